@@ -104,4 +104,10 @@ describe('answers between nodes', () => {
     }
     expect(() => decodeAnswer(Buffer.from('??'))).toThrow('cut short');
   });
+
+  it('say whether they give a token', () => {
+    const answer = { status: 200, headers: {}, body: '{}' };
+    expect(decodeAnswer(encodeAnswer({ ...answer, givesToken: true })).givesToken).toBe(true);
+    expect(decodeAnswer(encodeAnswer(answer))).not.toHaveProperty('givesToken');
+  });
 });

@@ -27,6 +27,7 @@ interface AnswerHeader {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly hasBody: boolean;
+  readonly givesToken?: true | undefined;
   readonly stream?: StreamPlace;
 }
 
@@ -136,6 +137,7 @@ export function encodeAnswer(rendered: Rendered, streams?: StreamExchange): Uint
     status: rendered.status,
     headers: rendered.headers,
     hasBody: body !== undefined,
+    givesToken: rendered.givesToken,
     ...(stream && streams ? { stream: streams.offer(stream) } : {}),
   };
   return frame(header, stream ? undefined : (body as string | Uint8Array | undefined));
@@ -144,7 +146,7 @@ export function encodeAnswer(rendered: Rendered, streams?: StreamExchange): Uint
 /** @throws Error */
 export function decodeAnswer(bytes: Uint8Array, streams?: StreamExchange): Rendered {
   const { header, body } = unframe(bytes);
-  const { status, headers, hasBody, stream } = header as AnswerHeader;
+  const { status, headers, hasBody, givesToken, stream } = header as AnswerHeader;
   if (stream && streams) return { status, headers, body: streams.fetch(stream) };
-  return { status, headers, body: hasBody ? body : undefined };
+  return { status, headers, body: hasBody ? body : undefined, ...(givesToken && { givesToken }) };
 }

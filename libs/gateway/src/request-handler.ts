@@ -307,6 +307,7 @@ export class RequestHandler {
   #send(exchange: Exchange, rendered: Rendered | GivenAgain, more = NO_HEADERS): void {
     const { body, status } = rendered;
     this.#deps.meter?.count('core.response_status_code', statusLabels(status));
+    if (rendered.givesToken) this.#strangers.get(exchange)?.trust();
     const streamed = isStreamed(body);
     const length =
       body === undefined || streamed ? 0 : typeof body === 'string' ? Buffer.byteLength(body) : body.length;

@@ -24,4 +24,6 @@ export interface Rendered {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string | Uint8Array | AsyncIterable<Uint8Array> | undefined;
+  /** It gives the client a token: that is no stranger any more. */
+  readonly givesToken?: true;
 }

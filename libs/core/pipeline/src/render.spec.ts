@@ -1,5 +1,5 @@
 import { RequestError } from '@coffer/sdk';
-import type { Request, Response } from '@coffer/sdk';
+import type { Request, Response, TokenAuth } from '@coffer/sdk';
 import { render } from './render.ts';
 
 const request = { id: 'r1', operation: 'update' } as unknown as Request;
@@ -23,6 +23,14 @@ describe('an answer that has its data at the top level, too', () => {
       data,
       other: ['read'],
     });
+  });
+});
+
+describe('an answer', () => {
+  it('says that it gives a token, and only where it does', () => {
+    const answered = { kind: 'answered', response: { data: { auth: 'x' } }, warnings: [], mountType: 'kv' } as const;
+    expect(render(request, { ...answered, auth: { clientToken: 't' } as TokenAuth }).givesToken).toBe(true);
+    expect(render(request, answered)).not.toHaveProperty('givesToken');
   });
 });
 

@@ -62,7 +62,8 @@ function renderAnswer(request: Request, outcome: Outcome & { readonly kind: 'ans
   const status = response?.status ?? 200;
   if (STATUS_WITHOUT_BODY.has(status)) return { status, headers: headersOf(response), body: undefined };
   if (response?.bare) return { status, headers: headersOf(response), body: `${JSON.stringify(response.data)}\n` };
-  return { status, headers: headersOf(response), body: envelope(request, outcome) };
+  const [headers, body] = [headersOf(response), envelope(request, outcome)];
+  return outcome.auth ? { status, headers, body, givesToken: true } : { status, headers, body };
 }
 
 /** Whether there is nothing to tell: then the status alone says so. */
