@@ -1,5 +1,5 @@
 import { CertificateGate } from '@coffer/handshakes';
-import { FairRoom } from '@coffer/kernel';
+import { FairRoom, Waves } from '@coffer/kernel';
 import { BodyBudget } from './body-budget.ts';
 import { Intake } from './intake.ts';
 import { LoopTurns } from './loop-turns.ts';
@@ -13,6 +13,7 @@ export class FrontLimits {
   readonly connections: FairRoom;
   readonly bodies = new BodyBudget();
   readonly turns = new LoopTurns();
+  readonly waves = new Waves();
   readonly certificates = new CertificateGate(this.turns);
   readonly intake = new Intake(() => this.turns.othersAsk);
 

@@ -59,7 +59,8 @@ export class LeanConnection implements ShortWay {
     this.#hooks = hooks;
     this.#listeners = {
       error: () => void socket.destroy(),
-      end: () => void socket.end(),
+      // Behind the wave that the last request may wait for.
+      end: () => void setImmediate(() => socket.end()),
       timeout: () => this.#fallSilent(),
     };
     for (const [name, listener] of Object.entries(this.#listeners)) socket.on(name, listener);

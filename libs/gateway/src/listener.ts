@@ -253,7 +253,13 @@ export class Listener implements RelayTarget {
         return this.#handler.repeats.knownAnswer(text, socket);
       },
       serve: (exchange, turnstile) => {
-        if (this.#connections.admit(turnstile, exchange)) this.#handler.serve(exchange, turnstile);
+        if (!this.#connections.admit(turnstile, exchange)) return;
+        // Strangers' work is measured in the turn that it was given.
+        if (!turnstile.trusted) this.#handler.serve(exchange, turnstile);
+        else
+          this.#limits.waves.join(turnstile.household, () => {
+            if (!socket.destroyed) this.#handler.serve(exchange, turnstile);
+          });
       },
       listen: () => listen(socket),
       tooLate: () => this.#refuse(socket, 'ERR_HTTP_REQUEST_TIMEOUT'),

@@ -130,6 +130,11 @@ export class Turnstile implements Client {
     return this.#trusted;
   }
 
+  /** The address under which it takes turns with others. */
+  get household(): string {
+    return this.#means.place.household;
+  }
+
   trust(): void {
     this.#trusted = true;
     this.#means.place.trust();

@@ -37,3 +37,4 @@ export * from './serial-queue.ts';
 export * from './uuid.ts';
 export * from './versions.ts';
 export * from './visible-text.ts';
+export * from './waves.ts';

@@ -107,7 +107,7 @@ describe('requests that standbys send here', () => {
       begun.push(id);
       return { status: 204, headers: {}, body: undefined };
     };
-    serveForwarded(channel, { handleForwarded }, systemClock, {} as BodyStreams, new FrontLimits().turns);
+    serveForwarded(channel, { handleForwarded }, systemClock, {} as BodyStreams, new FrontLimits());
     const ask = (id: string, isStranger: boolean, signal = NEVER_ABORTED): Promise<unknown> => {
       const connection = { remoteAddress: '10.0.0.1', remotePort: 1, isStranger };
       const payload = encodeRequest({ ...requestWith(undefined), id, connection }, systemClock.monotonicMs());
@@ -119,9 +119,13 @@ describe('requests that standbys send here', () => {
     const others = Array.from({ length: 50 }, () => ask('known', false));
     leaving.abort();
     expect(begun.filter((id) => id === 'stranger')).toHaveLength(2);
+    const refused = expect(gone).rejects.toThrow('aborted');
+    await new Promise(setImmediate);
+    // The first wave.
+    expect(begun.filter((id) => id === 'known')).toHaveLength(32);
+    await Promise.all([refused, ...flood, ...others]);
+    expect(begun.lastIndexOf('known')).toBeLessThan(begun.lastIndexOf('stranger'));
     expect(begun.filter((id) => id === 'known')).toHaveLength(50);
-    await expect(gone).rejects.toThrow('aborted');
-    await Promise.all([...flood, ...others]);
     expect(begun.filter((id) => id === 'stranger')).toHaveLength(50);
     expect(begun).not.toContain('gone');
   });

@@ -7,7 +7,7 @@ import type { ForwardFailureKind, Pipeline, Rendered, RequestForwarder } from '@
 import { decodeAnswer, encodeAnswer, encodeRequest, openRequest } from '@coffer/gateway';
 import type { FrontLimits, StreamExchange } from '@coffer/gateway';
 import { RequestError } from '@coffer/sdk';
-import type { Connection, Request } from '@coffer/sdk';
+import type { Request } from '@coffer/sdk';
 import type { HaCoordinator, NodeAddress } from '@coffer/storage';
 import type { BodyStreams, StreamRef } from './body-streams.ts';
 
@@ -107,27 +107,25 @@ export class ClusterForwarder implements RequestForwarder {
  */
 const NOT_ACTIVE = 421;
 
-/** As `LoopTurns`, which the front of this node has for the clients that it is connected to. */
-type Turns = Pick<FrontLimits['turns'], 'begin' | 'wait' | 'trustedAsked'>;
-
 /**
  * Answers requests that standbys send here. Strangers among their clients take turns with those of this node: a standby
- * on which nobody else asks lets all of them through.
+ * on which nobody else asks lets all of them through. The others join its waves.
  */
 export function serveForwarded(
   channel: ForwardChannel,
   pipeline: Pick<Pipeline, 'handleForwarded'>,
   clock: Clock,
   streams: BodyStreams,
-  turns: Turns,
+  { turns, waves }: Pick<FrontLimits, 'turns' | 'waves'>,
 ): void {
   const serve = async (payload: Uint8Array, from: string, signal: AbortSignal): Promise<Uint8Array> => {
     const arrived = openRequest(payload, clock.monotonicMs());
-    if (mustWait(arrived.connection, turns)) {
-      const address = clientNetwork(arrived.connection.remoteAddress);
-      await new Promise<void>((go) => turns.wait(false, address, go));
-      signal.throwIfAborted();
-    }
+    const address = clientNetwork(arrived.connection.remoteAddress);
+    if (!arrived.connection.isStranger) {
+      turns.trustedAsked();
+      await new Promise<void>((go) => waves.join(address, go));
+    } else if (!turns.begin(false)) await new Promise<void>((go) => turns.wait(false, address, go));
+    signal.throwIfAborted();
     const exchange = exchangeWith(streams, from, signal);
     const rendered = pipeline.handleForwarded(arrived.read(signal, exchange));
     const answer = isPromise(rendered) ? await rendered : rendered;
@@ -135,12 +133,6 @@ export function serveForwarded(
   };
   channel.serve(KIND, serve);
   channel.serve(AGAIN, serve);
-}
-
-function mustWait({ isStranger }: Connection, turns: Turns): boolean {
-  if (isStranger) return !turns.begin(false);
-  turns.trustedAsked();
-  return false;
 }
 
 function exchangeWith(streams: BodyStreams, nodeId: string, signal: AbortSignal): StreamExchange {

@@ -1,3 +1,4 @@
+import { Waves } from '@coffer/kernel';
 import { StorageError } from './backend.ts';
 import type { AppliedListener, WriteBatch, WriteResult } from './backend.ts';
 import { InmemBackend } from './inmem/inmem-backend.ts';
@@ -157,6 +158,22 @@ describe('transactions at once', () => {
     const transactor = new OptimisticTransactor(new SlowStore(seeded(seed)), ACTIVE);
     await Promise.all(Array.from({ length: 1000 }, () => transactor.run((tx) => increment(tx, 'counter'))));
     expect(await transactor.run(async (tx) => text(await tx.get('counter')))).toBe('1000');
+  });
+
+  it('of a wave all run before one commits, and lose no update', async () => {
+    const store = new Store();
+    const transactor = new OptimisticTransactor(store, ACTIVE);
+    const read: number[] = [];
+    const add = (tx: Transaction): void => {
+      const count = Number(text(tx.get('counter') as Uint8Array | undefined));
+      read.push(count);
+      tx.put('counter', bytes(count + 1));
+    };
+    const waves = new Waves();
+    await Promise.all([1, 2, 3].map(() => new Promise((done) => waves.join('', () => done(transactor.run(add))))));
+    expect(read.slice(0, 3)).toEqual([0, 0, 0]);
+    expect(text(store.get('counter'))).toBe('3');
+    await turns(1);
   });
 
   it('refuse write skew: two who each see the other on duty cannot both leave', async () => {

@@ -1,4 +1,4 @@
-import { isPromise } from '@coffer/kernel';
+import { isInWave, isPromise } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { StorageError } from './backend.ts';
 import { ChangeRecord, inRange } from './change-record.ts';
@@ -79,7 +79,8 @@ export class OptimisticTransactor implements Transactor {
       this.#changes.end();
       return result;
     }
-    if (isCurrent && this.#mustWait(tx, false) === undefined) {
+    // In a wave all run their bodies first, then all commit.
+    if (isCurrent && !isInWave() && this.#mustWait(tx, false) === undefined) {
       this.#changes.end();
       return this.#commit(tx).then(() => result);
     }

@@ -42,7 +42,7 @@ function makePipeline(
   inFlight: RequestsInFlight,
   observer: Telemetry,
   meter: Metrics,
-  { turns }: FrontLimits,
+  limits: FrontLimits,
 ): Pipeline {
   const streams = forward && new BodyStreams(forward, ha.self, systemClock, systemRandom);
   const forwarder = new ClusterForwarder(ha, forward, systemClock, streams);
@@ -56,6 +56,6 @@ function makePipeline(
     clock: systemClock,
     log: log.named('core'),
   });
-  if (forward && streams) serveForwarded(forward, pipeline, systemClock, streams, turns);
+  if (forward && streams) serveForwarded(forward, pipeline, systemClock, streams, limits);
   return pipeline;
 }

@@ -1,3 +1,4 @@
+import { Waves } from '@coffer/kernel';
 import type { Run } from './run.ts';
 import { runStages } from './run-stages.ts';
 import type { Stage, StageContext } from './stage.ts';
@@ -32,6 +33,22 @@ describe('the way through the stages', () => {
     );
     expect(passage).toBe(answer);
     expect(seen).toEqual([0, 1]);
+  });
+
+  it('has the requests of a wave wait for each other before large stages, and no other request', async () => {
+    const seen: string[] = [];
+    const begin = (who: string) => {
+      const note = (stage: string) => () => void seen.push(`${who} ${stage}`);
+      return pass(note('first'), { run: note('large'), isLarge: true }, note('small'), () => answer).passage;
+    };
+    expect(begin('alone')).toBe(answer);
+    seen.length = 0;
+    const waves = new Waves();
+    const passages = ['a', 'b'].map((who) => new Promise((resolve) => waves.join('', () => resolve(begin(who)))));
+    expect(await Promise.all(passages)).toEqual([answer, answer]);
+    expect(seen).toEqual(['a first', 'b first', 'a large', 'a small', 'b large', 'b small']);
+    // Until the wave is over.
+    await new Promise(setImmediate);
   });
 
   it('goes on when a stage has done its work', async () => {

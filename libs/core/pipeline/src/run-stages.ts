@@ -1,4 +1,4 @@
-import { assert, isPromise } from '@coffer/kernel';
+import { assert, isInWave, isPromise } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { timed } from '@coffer/core-api';
 import type { Outcome } from './outcome.ts';
@@ -30,6 +30,8 @@ export function runStages(stages: readonly Stage[], run: Run, context: StageCont
   for (let index = first; ; index++) {
     const stage = stages[index];
     assert(stage !== undefined, 'the last stage answers');
+    if (stage.isLarge && index > first && isInWave())
+      return Promise.resolve().then(() => runStages(stages, run, context, index));
     let step: MaybePromise<Step | void>;
     try {
       step = stage.timedAs ? timed(context, stage.timedAs, () => stage.run(run, context)) : stage.run(run, context);

@@ -20,6 +20,8 @@ export interface Stage {
   readonly run: (run: Run, context: StageContext) => MaybePromise<Step | void>;
   /** The metric that tells how long it takes. */
   readonly timedAs?: 'core.fetch_acl_and_token' | 'core.check_token';
+  /** It has much code: the requests of a wave (`Waves`) wait for each other before it. */
+  readonly isLarge?: true;
   /** What is done when this stage fails. @returns what the client is told */
   readonly failed?: (run: Run, error: unknown, context: StageContext) => Promise<unknown>;
 }

@@ -1,0 +1,70 @@
+import { systemClock } from './clock.ts';
+import type { Clock } from './clock.ts';
+import { FairQueue } from './fair-queue.ts';
+
+/** Larger waves gain nothing more. */
+const MEMBERS_MAX = 32;
+/** A wave takes no longer, in milliseconds, as far as the dearest of late tells. */
+const WAVE_MS_MAX = 8;
+/** Of what the dearest wave cost, so much still counts after each cheaper one. */
+const COST_KEPT = 0.8;
+
+let isUnderWay = false;
+
+/**
+ * Whether several requests are worked on in step just now. Each gives way to the others then, by one promise, before a
+ * large piece of code: all of them run that piece while it is in the processor's caches.
+ */
+export const isInWave = (): boolean => isUnderWay;
+
+/**
+ * Begins the requests together that came in one turn of the event loop. The code of a request is larger than the
+ * processor's caches: one request after the other loads all of it anew, and costs up to twice as much (cohort
+ * scheduling; Larus and Parkes 2002). No request waits for others to come.
+ */
+export class Waves {
+  readonly #clock: Clock;
+  /** As long as there are requests under way. */
+  readonly #waiting = new FairQueue<() => void>(Number.POSITIVE_INFINITY);
+  /** For each member of a wave, in milliseconds. */
+  #dearestMs = 0;
+  #scheduled = false;
+
+  constructor(clock: Clock = systemClock) {
+    this.#clock = clock;
+  }
+
+  /**
+   * Calls `begin` when this turn has read all that has come; in a later turn where there are too many.
+   *
+   * @param client clients take turns
+   * @param begin must not throw
+   */
+  join(client: string, begin: () => void): void {
+    this.#waiting.push(client, begin);
+    this.#schedule();
+  }
+
+  #schedule(): void {
+    if (this.#scheduled) return;
+    this.#scheduled = true;
+    let members = 0;
+    let beganMs = 0;
+    setImmediate(() => {
+      const fitting = Math.max(1, Math.floor(WAVE_MS_MAX / this.#dearestMs));
+      members = Math.min(this.#waiting.length, MEMBERS_MAX, fitting);
+      beganMs = this.#clock.monotonicMs();
+      isUnderWay = members > 1;
+      for (let count = 0; count < members; count++) this.#waiting.shift()?.();
+    });
+    // Between the two Node runs all promises that the members settle: that is most of their work.
+    setImmediate(() => this.#end((this.#clock.monotonicMs() - beganMs) / members));
+  }
+
+  #end(eachMs: number): void {
+    isUnderWay = false;
+    this.#dearestMs = Math.max(eachMs, this.#dearestMs * COST_KEPT);
+    this.#scheduled = false;
+    if (this.#waiting.length > 0) this.#schedule();
+  }
+}
