@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { TestAuthority } from '../../libs/testing/dist/databases/index.js';
 import { load, requestText } from '../bench/wrk.mjs';
 import { Cluster } from '../cluster.mjs';
-import { freePort, node as nodeProgram, pause, root, serverCommand } from '../program.mjs';
+import { node as nodeProgram, pause, root, serverCommand } from '../program.mjs';
+import { tlsListeners } from '../tls-listeners.mjs';
 import { INSPECTED } from './profile.mjs';
 
 /** What many systems give a process that nobody thought of. */
@@ -23,20 +24,11 @@ const AGREEMENT = 2;
 
 /** A cluster with an audit device, KV 2, userpass and approle on each node, and a listener with TLS beside the plain one. */
 async function start(nodes, authority, inspected) {
-  const { certFile, keyFile } = await authority.issue('server');
-  const tlsPorts = new Map();
-  for (let number = 1; number <= nodes; number++) tlsPorts.set(`node-${number}`, await freePort());
-  const tlsListener = ({ id }) => `
-listener "tcp" {
-  address       = "127.0.0.1:${tlsPorts.get(id)}"
-  tls_cert_file = "${certFile}"
-  tls_key_file  = "${keyFile}"
-}
-`;
+  const tls = await tlsListeners(authority, nodes);
   const command = [...(inspected ? INSPECTED : []), 'prlimit', `--nofile=${DESCRIPTORS}`, ...serverCommand()];
-  const cluster = await Cluster.start({ multiplier: 1, nodes, command, settings: tlsListener });
+  const cluster = await Cluster.start({ multiplier: 1, nodes, command, settings: tls.settings });
   try {
-    for (const node of cluster.nodes) node.tlsPort = tlsPorts.get(node.id);
+    for (const node of cluster.nodes) node.tlsPort = tls.portOf(node);
     // all nodes write to one: they share a machine
     const auditFile = join(cluster.folder, 'audit.log');
     return { cluster, auditFile, token: await prepare(cluster, auditFile) };

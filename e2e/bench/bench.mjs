@@ -8,14 +8,17 @@
  *   BENCH_SECONDS=3             how long each measurement takes
  *   BENCH_ROUNDS=3              how often each is repeated; the median counts
  *   BENCH_WARM_UP=2             seconds of the same load before each measurement: servers run for longer than compilers need
- *   BENCH_ONLY='KV 2 read,…'    some kinds of requests only (`kinds.mjs`), and neither starts nor failing over; `revocations` (`revocations.mjs`)
+ *   BENCH_ONLY='KV 2 read,…'    some kinds of requests only (`kinds.mjs`), and neither starts nor failing over; `revocations` (`revocations.mjs`);
+ *                               `TLS`, `mixed`, `audit`: the usual kinds among these by TLS, beside writes, with a file audit device
  *   BENCH_NODES=1               no cluster of three
  *   BENCH_USERS=10000           so many are revoked
  */
 import { execFileSync } from 'node:child_process';
 import { cpus, loadavg } from 'node:os';
+import { TestAuthority } from '../../libs/testing/dist/databases/index.js';
 import { Cluster, startDevServer } from '../cluster.mjs';
 import { coffer, pause, root, serverCommand } from '../program.mjs';
+import { tlsListeners } from '../tls-listeners.mjs';
 import { failOver } from './fail-over.mjs';
 import { KINDS, prepare } from './kinds.mjs';
 import { USERS, revokeMany } from './revocations.mjs';
@@ -33,6 +36,11 @@ const PEER = process.env.PEER_BIN;
 /** Until what starting and unsealing left behind is collected. */
 const REST_MS = 6000;
 
+/** These are measured by TLS, and with an audit device, too. */
+const USUAL = ['KV 2 read', 'KV 2 write', 'lookup-self'];
+
+const isWanted = (name) => ONLY?.includes(name) ?? true;
+
 const SUBJECTS = [{ name: 'coffer', program: coffer, command: serverCommand() }];
 if (PEER) SUBJECTS.push({ name: 'peer', program: PEER, command: [PEER, 'server'] });
 
@@ -46,8 +54,8 @@ async function ofEach(measure) {
 }
 
 /** One measurement of one kind of request, sent to one node. */
-async function measure(cluster, node, requests) {
-  const job = { port: node.apiPort, requests };
+async function measure({ cluster, node, tls = false }, requests) {
+  const job = { port: tls ? node.tlsPort : node.apiPort, tls, requests };
   if (WARM_UP > 0) await load({ ...job, seconds: WARM_UP });
   const used = () => cluster.nodes.map(({ process }) => threadsMs(process.pid));
   const before = used();
@@ -67,7 +75,7 @@ async function measure(cluster, node, requests) {
  * Measures kinds of requests in rounds.
  *
  * @param {string} where for the names of the rows
- * @param {Record<string, {cluster, place, node}>} targets for each subject
+ * @param {Record<string, {cluster, place, node, tls?: boolean}>} targets for each subject
  * @returns {Promise<{name: string, values: Record<string, {perSecond, processorUs, busiestUs, p50Ms, p99Ms}>}[]>}
  */
 async function measureAll(where, targets, kinds) {
@@ -77,8 +85,8 @@ async function measureAll(where, targets, kinds) {
     const found = Object.fromEntries(SUBJECTS.map((subject) => [subject.name, []]));
     for (let round = 0; round < ROUNDS; round++)
       for (const subject of SUBJECTS) {
-        const { cluster, place, node } = targets[subject.name];
-        const figures = await measure(cluster, node, KINDS[kind](place));
+        const target = targets[subject.name];
+        const figures = await measure(target, KINDS[kind](target.place));
         if (figures.failed > 0) console.error(`${name}, ${subject.name}: ${figures.failed} of ${figures.count} failed`);
         found[subject.name].push(figures);
       }
@@ -123,10 +131,15 @@ async function starts() {
 /** Starts a cluster of each subject, has them measured, and ends them. */
 async function withClusters(nodes, services, work) {
   const targets = {};
+  const authority = await TestAuthority.create();
   try {
     for (const { name, command } of SUBJECTS) {
-      const cluster = await Cluster.start({ multiplier: 1, nodes, command });
+      const tls = await tlsListeners(authority, nodes);
+      // OpenBao enables no audit device by its API without it.
+      const settings = (node) => `${tls.settings(node)}unsafe_allow_api_audit_creation = true\n`;
+      const cluster = await Cluster.start({ multiplier: 1, nodes, command, settings });
       targets[name] = { cluster };
+      for (const node of cluster.nodes) node.tlsPort = tls.portOf(node);
       targets[name].place = await prepare(cluster, services);
       targets[name].node = await cluster.active();
     }
@@ -134,6 +147,7 @@ async function withClusters(nodes, services, work) {
     return await work(targets);
   } finally {
     for (const { cluster } of Object.values(targets)) await cluster.stop();
+    authority.remove();
   }
 }
 
@@ -146,6 +160,32 @@ async function revocations(targets, services) {
     { name: '… p99 of reads by others before, ms', values: pick('idleMs') },
     { name: '… p99 of reads by others meanwhile, ms', values: pick('meanwhileMs') },
   ];
+}
+
+/** The p99 of reads by 16 connections, alone and while 16 others write. */
+async function mixed(targets) {
+  const p99Ms = (withWrites) =>
+    ofEach(async ({ name }) => {
+      const { node, place } = targets[name];
+      const half = (kind) =>
+        load({ port: node.apiPort, requests: KINDS[kind](place), seconds: SECONDS, connections: CONNECTIONS / 2 });
+      const [reads] = await Promise.all([half('KV 2 read'), withWrites && half('KV 2 write')]);
+      return reads.p99Ms;
+    });
+  return [
+    { name: 'p99 of KV 2 reads by 16 connections, ms', values: await p99Ms(false) },
+    { name: '… while 16 others write, ms', values: await p99Ms(true) },
+  ];
+}
+
+/** The devices stay: this comes last. */
+async function audited(targets, kinds) {
+  for (const { cluster, node } of Object.values(targets)) {
+    const body = { type: 'file', options: { file_path: `${cluster.folder}/audit.log` } };
+    const { status } = await cluster.request(node, 'PUT', 'sys/audit/file', { body });
+    if (status !== 204) throw new Error(`sys/audit answered ${status}`);
+  }
+  return measureAll('one node, audited', targets, kinds);
 }
 
 async function withThree(kinds, services, requests, figures) {
@@ -165,7 +205,8 @@ async function withThree(kinds, services, requests, figures) {
 }
 
 async function main(services) {
-  const kinds = Object.keys(KINDS).filter((kind) => ONLY?.includes(kind) ?? true);
+  const kinds = Object.keys(KINDS).filter(isWanted);
+  const usual = USUAL.filter(isWanted);
   const busyBefore = loadavg()[0];
   const beginMs = performance.now();
   const figures = ONLY ? [] : await starts();
@@ -176,7 +217,11 @@ async function main(services) {
     figures.push(await memory('one node, memory at rest, MiB'));
     requests.push(...(await measureAll('one node', targets, kinds)));
     figures.push(await memory('one node, memory after all of this load, MiB'));
-    if (ONLY?.includes('revocations') ?? true) figures.push(...(await revocations(targets, services)));
+    const byTls = await ofEach(({ name }) => ({ ...targets[name], tls: true }));
+    if (isWanted('TLS')) requests.push(...(await measureAll('one node, TLS', byTls, usual)));
+    if (isWanted('mixed')) figures.push(...(await mixed(targets)));
+    if (isWanted('revocations')) figures.push(...(await revocations(targets, services)));
+    if (isWanted('audit')) requests.push(...(await audited(targets, usual)));
   });
   if (HAS_THREE) await withThree(kinds, services, requests, figures);
   const commit = execFileSync('git', ['describe', '--always', '--dirty'], { cwd: root, encoding: 'utf8' }).trim();

@@ -30,12 +30,12 @@ export function requestText(method, path, { token, body } = {}) {
 /**
  * Sends requests, in turn and without end, by 32 connections with one under way on each.
  *
- * @param {{port: number, requests: string[], seconds: number, connections?: number, pauseMs?: number, until?: Promise<unknown>}} job
+ * @param {{port: number, tls?: boolean, requests: string[], seconds: number, connections?: number, pauseMs?: number, until?: Promise<unknown>}} job
  *   `pauseMs`: how long each connection rests before a request; `until`: ends it earlier
  * @returns {Promise<{count: number, perSecond: number, p50Ms: number, p99Ms: number, failed: number}>} `failed` are those that were
  *   lost, and those that were answered by a status from 400 on
  */
-export async function load({ port, requests, seconds, connections = CONNECTIONS, pauseMs, until }) {
+export async function load({ port, tls = false, requests, seconds, connections = CONNECTIONS, pauseMs, until }) {
   const folder = mkdtempSync(join(tmpdir(), 'coffer-bench-'));
   try {
     const file = join(folder, 'requests');
@@ -48,7 +48,7 @@ export async function load({ port, requests, seconds, connections = CONNECTIONS,
       '-s',
       join(root, 'e2e/bench/prepared.lua'),
     ];
-    const child = spawn('wrk', [...options, `http://127.0.0.1:${port}`], {
+    const child = spawn('wrk', [...options, `${tls ? 'https' : 'http'}://127.0.0.1:${port}`], {
       stdio: ['ignore', 'pipe', 'inherit'],
       env: { ...process.env, REQUESTS: file, ...(pauseMs ? { PAUSE_MS: String(pauseMs) } : {}) },
     });
