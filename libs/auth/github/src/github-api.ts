@@ -50,8 +50,13 @@ export class GithubApi {
     const user = await this.#object('user', token, signal);
     if (typeof user?.login !== 'string' || user.login === '') return undefined;
     const organizations = await this.#all<Organization>('user/orgs', token, signal);
-    if (!organizations.some(({ id }) => id === organizationId)) return undefined;
+    if (!organizations?.some(({ id }) => id === organizationId)) return undefined;
     const teams = await this.#all<Team>('user/teams', token, signal);
+    if (!teams)
+      throw new RequestError(
+        'outside-failed',
+        'GitHub tells no teams: the token lacks read:org, or has asked too often',
+      );
     const own = teams.filter(({ organization }) => organization?.id === organizationId);
     const names = own.flatMap(({ name, slug }) => [name, slug]).filter((name) => typeof name === 'string');
     return { login: user.login, teams: [...new Set(names)] };
@@ -63,18 +68,25 @@ export class GithubApi {
     return answer.status === 401 || answer.status === 403 ? undefined : readJson(answer, `GitHub's ${path}`);
   }
 
-  async #all<T>(path: string, token: string, signal: AbortSignal): Promise<readonly T[]> {
+  /**
+   * A whole list, and never a part of it: teams may deny something, or need a second factor. The owner of a token can
+   * use up its questions, which GitHub answers with 403, and join any number of teams elsewhere.
+   *
+   * @returns undefined where the token is not good for it
+   */
+  async #all<T>(path: string, token: string, signal: AbortSignal): Promise<readonly T[] | undefined> {
     const found: T[] = [];
     for (let page = 1; page <= PAGES_MAX; page++) {
       const further = page === 1 ? '' : `&page=${String(page)}`;
       const answer = await this.#ask(`${path}?per_page=${String(PAGE)}${further}`, token, signal);
-      // A token that may not say it proves nothing.
-      if (answer.status === 401 || answer.status === 403) return [];
-      const items = readJsonList(answer, `GitHub's ${path}`) as readonly T[];
-      found.push(...items);
-      if (items.length < PAGE) break;
+      if (answer.status === 401 || answer.status === 403) return undefined;
+      const items = readJsonList(answer, `GitHub's ${path}`);
+      if (items.some((item) => typeof item !== 'object' || item === null))
+        throw new RequestError('outside-failed', `GitHub's ${path}: expected a list of objects`);
+      found.push(...(items as readonly T[]));
+      if (items.length < PAGE) return found;
     }
-    return found;
+    throw new RequestError('outside-failed', `GitHub's ${path}: expected fewer than ${String(PAGE * PAGES_MAX)}`);
   }
 
   #ask(path: string, token: string | undefined, signal: AbortSignal) {

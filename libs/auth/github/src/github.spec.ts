@@ -27,6 +27,8 @@ class StandIn {
   ]);
   readonly asked: string[] = [];
   isDown = false;
+  /** What it says of teams in the place of the truth. */
+  teamsAnswer: readonly [number, unknown] | undefined;
   readonly #server: Server;
   url = '';
 
@@ -59,6 +61,7 @@ class StandIn {
     if (path === '/api/v3/user') return [200, { login: person.login }];
     if (path === '/api/v3/user/orgs') return [200, paged(person.orgs)];
     if (path !== '/api/v3/user/teams') return [404, { message: 'Not Found' }];
+    if (this.teamsAnswer) return this.teamsAnswer;
     // Other organizations come first, a page of them.
     const others = Array.from({ length: 100 }, () => ({ name: 'Admins', slug: 'admins', organization: { id: 9 } }));
     const own = person.teams.map((name) => ({
@@ -76,6 +79,7 @@ describe('logins with tokens of GitHub', () => {
   afterAll(() => github.close());
   beforeEach(() => {
     github.isDown = false;
+    github.teamsAnswer = undefined;
     github.asked.length = 0;
   });
 
@@ -121,6 +125,20 @@ describe('logins with tokens of GitHub', () => {
         message: 'the token is not that of a member of the organization',
       });
     await expect(engine.update('login', { token: 'a\r\nb: c' })).rejects.toThrow('missing token');
+  });
+
+  // A team may deny something, or need a second factor. The owner of a token can bring about the first two.
+  it.each([
+    ['the questions of the token are used up', 403, { message: 'API rate limit exceeded' }],
+    ['there are more teams than are read', 200, Array<unknown>(100).fill({ name: 'own', organization: { id: 9 } })],
+    ['the token has just ended', 401, { message: 'Bad credentials' }],
+    ['the teams are nonsense', 200, [null]],
+  ])('are refused, and not without teams, where %s', async (_, status, body) => {
+    const engine = await mounted();
+    const answer = await engine.update('login', { token: 'ann-token' });
+    github.teamsAnswer = [status, body];
+    await expect(engine.update('login', { token: 'ann-token' })).rejects.toMatchObject({ code: 'outside-failed' });
+    await expect(engine.renewLogin(answer)).rejects.toMatchObject({ code: 'outside-failed' });
   });
 
   it('end with the membership', async () => {
