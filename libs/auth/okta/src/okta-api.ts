@@ -1,7 +1,8 @@
 import { readJson, readJsonList } from '@coffer/http-client';
-import type { HttpClient } from '@coffer/http-client';
+import type { HttpAnswer, HttpClient } from '@coffer/http-client';
 import { sleep } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
+import { RequestError } from '@coffer/sdk';
 import type { Config } from './config.ts';
 
 /** What somebody shows. */
@@ -27,7 +28,9 @@ type Group = { readonly profile?: { readonly name?: unknown } } | null;
 type Json = Readonly<Record<string, unknown>>;
 
 const ASKED_EVERY_MS = 1000;
+/** Asked for at a time. Okta may give fewer, and name a next page. */
 const GROUPS_MAX = 10_000;
+const PAGES_MAX = 50;
 
 /** An organization at Okta. */
 export class OktaApi {
@@ -63,11 +66,20 @@ export class OktaApi {
   async groupsOf(id: string, signal: AbortSignal): Promise<readonly string[]> {
     const { apiToken } = this.#config;
     if (apiToken === '') return [];
-    const url = `${this.#base}/api/v1/users/${encodeURIComponent(id)}/groups?limit=${String(GROUPS_MAX)}`;
-    const headers = { accept: 'application/json', authorization: `SSWS ${apiToken}` };
-    const answer = await this.#client.send({ url, headers, signal });
-    const groups = readJsonList(answer, 'the groups of a user') as readonly Group[];
-    const names = groups.map((group) => group?.profile?.name);
+    const url = `${this.#base}/api/v1/users/${encodeURIComponent(id)}/groups`;
+    // A token from a file ends with a line break.
+    const headers = { accept: 'application/json', authorization: `SSWS ${apiToken.trim()}` };
+    const names: unknown[] = [];
+    let query: string | undefined = `?limit=${String(GROUPS_MAX)}`;
+    for (let page = 1; query !== undefined; page++) {
+      // A part of them will not do: groups may deny something, or need a second factor.
+      if (page > PAGES_MAX)
+        throw new RequestError('outside-failed', `the groups of a user: expected at most ${String(PAGES_MAX)} pages`);
+      const answer: HttpAnswer = await this.#client.send({ url: url + query, headers, signal });
+      for (const group of readJsonList(answer, 'the groups of a user') as readonly Group[])
+        names.push(group?.profile?.name);
+      query = queryOfNextPage(answer);
+    }
     return names.filter((name) => typeof name === 'string');
   }
 
@@ -96,4 +108,9 @@ export class OktaApi {
     });
     return answer.status === 401 || answer.status === 403 ? undefined : readJson(answer, "Okta's authentication");
   }
+}
+
+/** The query alone (RFC 8288): the token of the mount goes to no address that an answer names. */
+function queryOfNextPage({ headers: { link = '' } }: HttpAnswer): string | undefined {
+  return /<[^<>?]*(\?[^<>]*)>; *rel="next"/.exec(String(link))?.[1];
 }

@@ -14,7 +14,7 @@ describeEngine('okta', new OktaMethod(), {
   },
 });
 
-type Answer = readonly [status: number, body: unknown];
+type Answer = readonly [status: number, body: unknown, headers?: Readonly<Record<string, string>>];
 
 const USER = { _embedded: { user: { id: '00u1' } } };
 const FACTORS = [
@@ -29,13 +29,15 @@ class StandIn {
   /** What the person says on the phone, question by question. */
   phone: string[] = [];
   asked = 0;
+  /** Where it says that further groups are. */
+  nextPage = '';
   readonly #server: Server;
 
   constructor() {
     this.#server = createServer((request, response) => {
       this.#answer(request).then(
-        ([status, body]) =>
-          response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body)),
+        ([status, body, headers]) =>
+          response.writeHead(status, { 'content-type': 'application/json', ...headers }).end(JSON.stringify(body)),
         () => response.destroy(),
       );
     });
@@ -55,7 +57,9 @@ class StandIn {
     const { method = '', url = '', headers } = request;
     if (method === 'GET' && url.startsWith('/api/v1/users/00u1/groups')) {
       if (headers.authorization !== 'SSWS api-token') return [401, { errorCode: 'E0000011' }];
-      return [200, [{ profile: { name: 'Everyone' } }, { profile: { name: 'Dev Ops' } }]];
+      if (url.endsWith('after=2')) return [200, [{ profile: { name: 'Contractors' } }]];
+      const link = `<http://okta${url}>; rel="self"${this.nextPage && `, <${this.nextPage}>; rel="next"`}`;
+      return [200, [{ profile: { name: 'Everyone' } }, { profile: { name: 'Dev Ops' } }], { link }];
     }
     let text = '';
     for await (const piece of request.setEncoding('utf8') as AsyncIterable<string>) text += piece;
@@ -82,7 +86,9 @@ describe('logins with passwords of Okta', () => {
   let base = '';
   beforeAll(async () => void (base = await okta.open()));
   afterAll(() => okta.close());
-  beforeEach(() => Object.assign(okta, { password: 'wonderland', wantsFactor: false, phone: [], asked: 0 }));
+  beforeEach(() =>
+    Object.assign(okta, { password: 'wonderland', wantsFactor: false, phone: [], asked: 0, nextPage: '' }),
+  );
 
   const mounted = async (config: object = {}): Promise<OpenEngine> => {
     class Tested extends OktaMethod {
@@ -109,6 +115,18 @@ describe('logins with passwords of Okta', () => {
     // Okta counts failures: it is asked once, though the handler ran twice.
     expect(okta.asked).toBe(1);
     expect((await engine.read('config'))?.data).not.toHaveProperty('api_token');
+  });
+
+  it('have the groups of all pages, which are asked for at the organization alone', async () => {
+    const engine = await mounted();
+    okta.nextPage = 'http://127.0.0.1:9/api/v1/users/00u1/groups?after=2';
+    expect((await login(engine))?.login?.groupAliases).toEqual(['local', 'Everyone', 'Dev Ops', 'Contractors']);
+    okta.nextPage = `${base}/api/v1/users/00u1/groups?after=for-ever`;
+    await expect(login(engine)).rejects.toMatchObject({ code: 'outside-failed' });
+  });
+
+  it('work with an api_token from a file, which ends with a line break', async () => {
+    expect((await login(await mounted({ api_token: 'api-token\n' })))?.login?.policies).toEqual(['ops', 'own']);
   });
 
   it('refuse unknown names and wrong passwords alike, and end with the password', async () => {
