@@ -17,3 +17,19 @@ export function foldName(name: string): string {
   if (CROWDED.test(name)) return name.replaceAll('Σ', 'σ').toLowerCase();
   return name.normalize('NFC').replaceAll('Σ', 'σ').toLowerCase().normalize('NFC');
 }
+
+/**
+ * Whether a name is composed, and its capitals are the usual ones of small letters. Services outside tell names apart
+ * that fold alike here: who may make a group there could write `backend` with the sign for Kelvin. Only a plain name
+ * may stand for the others that it folds to.
+ */
+export function isPlainName(name: string): boolean {
+  return (
+    !BEYOND_ASCII.test(name) || (!CROWDED.test(name) && name === name.normalize('NFC') && [...name].every(isUsual))
+  );
+}
+
+function isUsual(letter: string): boolean {
+  const small = letter.toLowerCase();
+  return small === letter || small.toUpperCase() === letter;
+}

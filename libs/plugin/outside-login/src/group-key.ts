@@ -1,20 +1,8 @@
-import { foldName } from '@coffer/sdk';
+import { foldName, isPlainName } from '@coffer/kernel';
 
 /**
  * Under which name policies are looked for that a group of an outside service gives: its name in small letters.
  *
- * Services tell names apart that fold alike here: who may make a group there could write `backend` with the sign for
- * Kelvin, and have what `backend` gives. So only a composed name counts whose letters are the usual capitals of small
- * ones.
- *
- * @returns undefined for a name that gives nothing
+ * @returns undefined for a name that gives nothing, since it only looks like another one
  */
-export function groupKey(name: string): string | undefined {
-  const isPlain = name === name.normalize('NFC') && [...name].every(isUsual);
-  return isPlain ? foldName(name) : undefined;
-}
-
-function isUsual(letter: string): boolean {
-  const small = letter.toLowerCase();
-  return small === letter || small.toUpperCase() === letter;
-}
+export const groupKey = (name: string): string | undefined => (isPlainName(name) ? foldName(name) : undefined);

@@ -31,6 +31,14 @@ describe('groups of a login', () => {
     expect(await policies()).toEqual([]);
   });
 
+  it('are none whose names only look alike: the source tells them apart', async () => {
+    const { group, follow, policies } = await world();
+    await group('backend');
+    await group('e\u0301quipe');
+    await follow(['bac\u212aend', 'e\u0301quipe']);
+    expect(await policies()).toEqual(['p-\u00e9quipe']);
+  });
+
   it('are those of its own mount, and external ones without an alias', async () => {
     const { id, group, follow, policies, tell, make } = await world();
     await group('devs');

@@ -1,3 +1,4 @@
+import { isPlainName } from '@coffer/kernel';
 import type { Transaction } from '@coffer/storage';
 import { entityOfToken, putGroupIds } from '../entities.ts';
 import { groupByAlias, groupById } from './groups.ts';
@@ -6,7 +7,7 @@ import type { StoredGroup } from './records.ts';
 
 /**
  * Makes an entity a member of the external groups that a login's source names, and of no other external group of that
- * mount. Names that no group has count for nothing.
+ * mount. Names that no group has count for nothing, and neither do those that only look like a group's.
  */
 export async function followLogin(
   tx: Transaction,
@@ -19,7 +20,7 @@ export async function followLogin(
   const wanted = new Set<string>();
   for (const name of names) {
     const group = await groupByAlias(tx, entity.namespaceId, mountAccessor, name);
-    if (group) wanted.add(group.id);
+    if (group && (isPlainName(name) || name === group.alias?.name)) wanted.add(group.id);
   }
   const kept: string[] = [];
   for (const id of entity.groupIds) {
