@@ -22,6 +22,7 @@ async function world() {
   await lock('auth_userpass_2', 'eve');
   return {
     lockout,
+    lock,
     ...askPaths(
       servedPaths(lockedUserPaths, () => lockout),
       transactor,
@@ -67,6 +68,13 @@ describe('sys/locked-users', () => {
     // A user who is not locked out needs no unlocking.
     expect(await ask('update', 'locked-users/none/unlock/nobody')).toBeUndefined();
     expect((await ask('read', 'locked-users'))?.data).toMatchObject({ total: 2 });
+  });
+
+  it('unlocks a name with a slash, as directories have them', async () => {
+    const { ask, lockout, lock } = await world();
+    await lock('auth_ldap_1', 'ann/admin');
+    await ask('update', 'locked-users/auth_ldap_1/unlock/ann/admin');
+    expect(await lockout.begin(mount('auth_ldap_1'), 'ann/admin', CLIENT)).toBeDefined();
   });
 
   it('knows no other operations', async () => {

@@ -30,7 +30,7 @@ export const lockedUserPaths: readonly PathDeclaration<LockoutService>[] = [
       },
     },
   }),
-  definePath('locked-users/:mount_accessor/unlock/:alias_identifier', {
+  definePath('locked-users/:mount_accessor/unlock/:alias_identifier+', {
     fields: {
       mount_accessor: field.name('Accessor of the auth mount.'),
       alias_identifier: field.name('Name of the user, as the list of locked users has it.', { spelling: 'folded' }),
