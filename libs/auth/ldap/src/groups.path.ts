@@ -23,7 +23,7 @@ export const groupPath = definePath('groups/:name+', {
   },
   help: {
     synopsis: 'Gives policies to the members of a group.',
-    description: 'Tokens that members have stay as they are: revoke those of login/<name>.',
+    description: 'Tokens that members have stay as they are: disable the entity to stop them.',
   },
   read: {
     summary: 'Policies of a group',

@@ -24,7 +24,7 @@ export const userPath = definePath('users/:name+', {
   },
   help: {
     synopsis: 'Gives policies and groups to a user of the directory.',
-    description: 'Tokens that a user has stay as they are: revoke those of login/<name>.',
+    description: 'Tokens that a user has stay as they are: disable the entity to stop them.',
   },
   read: {
     summary: 'Policies and groups of a user',

@@ -14,7 +14,7 @@ export const userPath = definePath('users/:name+', {
   },
   help: {
     synopsis: 'Gives policies to a user of the server.',
-    description: 'Tokens that a user has stay as they are: revoke those of login/<name>.',
+    description: 'Tokens that a user has stay as they are: disable the entity to stop them.',
   },
   exists: (_: Radius, { name }, { view }) => users.has(view, name),
   read: {
