@@ -106,6 +106,18 @@ describe('guesses', () => {
       assert.equal(told(await login('locked', name, 'ann-pw')), '403 ["permission denied"]');
     assert.equal((await login('locked', 'bob', 'bob-pw')).status, 200);
   });
+
+  it('count together by whichever name the directory finds the user, and do not tell that it is one', async () => {
+    await enable('named', slapd.port, { userfilter: '(|(uid={{.Username}})(mail={{.Username}}))' });
+    const refusal = '400 ["ldap operation failed: failed to bind as user"]';
+    assert.equal((await login('named', 'ann@example.com', 'ann-pw')).status, 200);
+    for (let times = 0; times < 5; times++) assert.equal(told(await login('named', 'ann', 'wrong')), refusal);
+    assert.equal(told(await login('named', 'ann@example.com', 'ann-pw', standby)), refusal);
+    assert.equal((await login('named', 'bob', 'bob-pw')).status, 200);
+    const { accessor } = (await ok('GET', 'sys/auth/named')).data;
+    await ok('POST', `sys/locked-users/${accessor}/unlock/ann`, {});
+    assert.equal((await login('named', 'ann@example.com', 'ann-pw')).status, 200);
+  });
 });
 
 describe('a directory that fails', () => {

@@ -74,6 +74,21 @@ export interface RequestContext {
    * follow from that, the request, the mount and the caller alone. Of several the earliest counts.
    */
   validUntil(endMs: number): void;
+  /**
+   * For logins that learn only from a server outside whose password they try: a directory finds one user by several
+   * names, and each name would have its own guesses. Undefined where nobody is locked out.
+   *
+   * @param id the same by all names
+   */
+  readonly account?: ((id: string) => Account) | undefined;
+}
+
+/** A user whose wrong passwords count together, by all names. A refusal must look like that of a wrong password. */
+export interface Account {
+  /** Whether there were too many: no password is to be tried. */
+  isBarred(): boolean;
+  /** Counts a password that was tried, once for a request. A right one is refused, too, where others were quicker. */
+  admits(isRight: boolean): boolean;
 }
 
 export interface LeaseEnd {

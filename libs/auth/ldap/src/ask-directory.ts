@@ -11,7 +11,7 @@ import {
 } from '@coffer/ldap-client';
 import type { DirectoryEntry, Inquiry, PeopleConfig, SearchSettings } from '@coffer/ldap-client';
 import { RequestError, badRequest } from '@coffer/sdk';
-import type { Request } from '@coffer/sdk';
+import type { RequestContext } from '@coffer/sdk';
 import type { Ldap } from './ldap.ts';
 
 export interface Credentials {
@@ -31,7 +31,7 @@ export interface Person {
 export const refusal = (): RequestError =>
   new RequestError('invalid-credentials', 'ldap operation failed: failed to bind as user');
 
-interface Asking extends Inquiry {
+interface Asking extends Inquiry, Pick<RequestContext, 'account'> {
   readonly ldap: Ldap;
 }
 
@@ -44,13 +44,13 @@ export async function personOf(
   ldap: Ldap,
   config: PeopleConfig,
   { name, password }: Credentials,
-  client: Pick<Request, 'connection' | 'signal'>,
+  { request: client, account }: Pick<RequestContext, 'request' | 'account'>,
 ): Promise<Person> {
   const { signal } = client;
   const { mount } = ldap;
   try {
     return await ldap.directories.use(config.directory, client, (directory) =>
-      ask({ ldap, mount, config, directory, name, signal }, password),
+      ask({ ldap, mount, config, directory, name, signal, account }, password),
     );
   } catch (error) {
     if (!(error instanceof DirectoryError)) throw error;
@@ -71,22 +71,33 @@ async function ask(asking: Asking, password: string): Promise<Person> {
   return { groups: await groupsOf(asking, userDn ?? ''), aliasName: aliasNameOf(search, name, entry) };
 }
 
-/** Tries the password. A name that nobody has takes the same way. @throws RequestError `invalid-credentials` */
-async function prove(
-  { config, directory, ldap, signal }: Asking,
-  dn: string | undefined,
-  password: string,
-): Promise<void> {
-  const { bindTimes, mount } = ldap;
-  const nobody = composedName({ ...config.search, upndomain: '' }, mount.random.base62(16));
+/**
+ * Tries the password. A name that nobody has takes the same way, and so does a user who had too many wrong ones.
+ *
+ * @throws RequestError `invalid-credentials`
+ */
+async function prove(asking: Asking, dn: string | undefined, password: string): Promise<void> {
+  const { config, directory, ldap, mount, signal } = asking;
+  // A composed name says no more than the typed one, which is counted anyway.
+  const account = dn !== undefined && isSearched(config) ? asking.account?.(dn) : undefined;
+  if (dn === undefined || account?.isBarred()) {
+    const nobody = composedName({ ...config.search, upndomain: '' }, mount.random.base62(16));
+    await isTaken(ldap.bindTimes.imitate(() => directory.bind(nobody, password), signal));
+    throw refusal();
+  }
+  const isRight = await isTaken(ldap.bindTimes.measure(() => directory.bind(dn, password)));
+  if (!(account?.admits(isRight) ?? isRight)) throw refusal();
+}
+
+/** @throws DirectoryError for all but a refusal of the user */
+async function isTaken(bind: Promise<void>): Promise<boolean> {
   try {
-    if (dn === undefined) await bindTimes.imitate(() => directory.bind(nobody, password), signal);
-    else await bindTimes.measure(() => directory.bind(dn, password));
+    await bind;
+    return true;
   } catch (error) {
-    if (refusesUser(error)) throw refusal();
+    if (refusesUser(error)) return false;
     throw error;
   }
-  if (dn === undefined) throw refusal();
 }
 
 /** @throws RequestError where the entry names its user by no value or by several */

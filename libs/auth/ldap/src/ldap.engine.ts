@@ -39,14 +39,15 @@ export class LdapMethod implements EngineType<Ldap> {
   async renewLogin(
     ldap: Ldap,
     { internal }: Pick<LoginAuth, 'internal'>,
-    { view, request }: RequestContext,
+    context: RequestContext,
   ): Promise<LoginRenewal> {
+    const { view } = context;
     const { username: name, password } = internal ?? {};
     if (typeof name !== 'string' || typeof password !== 'string') throw badRequest('the token has no user to renew');
     const config = await configOf(view);
     const { parameters, search } = config;
     const credentials = { name, password: ldap.passwords.open(password, directoryServer(config.directory)) };
-    const person = await ldap.personFor(request, config, credentials).catch((error: unknown) => {
+    const person = await ldap.personFor(context, config, credentials).catch((error: unknown) => {
       // It was no guess of anybody's.
       throw error instanceof RequestError && error.code === 'invalid-credentials' ? badRequest(error.message) : error;
     });

@@ -1,7 +1,7 @@
 import { DirectoryPool } from '@coffer/ldap-client';
 import type { DirectoryError, PeopleConfig } from '@coffer/ldap-client';
 import { AskedOnce, Complaints, PasswordSeal } from '@coffer/outside-login';
-import type { MountContext, Request } from '@coffer/sdk';
+import type { MountContext, RequestContext } from '@coffer/sdk';
 import { personOf } from './ask-directory.ts';
 import type { Credentials, Person } from './ask-directory.ts';
 import { BindTimes } from './bind-times.ts';
@@ -29,7 +29,9 @@ export class Ldap {
   }
 
   /** @throws RequestError as `personOf` */
-  personFor(request: Request, config: PeopleConfig, credentials: Credentials): Promise<Person> {
-    return this.#persons.ask(request, { config, credentials }, () => personOf(this, config, credentials, request));
+  personFor(context: RequestContext, config: PeopleConfig, credentials: Credentials): Promise<Person> {
+    return this.#persons.ask(context.request, { config, credentials }, () =>
+      personOf(this, config, credentials, context),
+    );
   }
 }

@@ -17,7 +17,8 @@ export const loginPath = definePath('login/:username+', {
   login: true,
   update: {
     summary: 'Log in',
-    handler: async (ldap: Ldap, { username, password }, { view, request, warn }): Promise<Response> => {
+    handler: async (ldap: Ldap, { username, password }, context): Promise<Response> => {
+      const { view, request, warn } = context;
       const config = await configOf(view);
       const { parameters, search } = config;
       // Said of the place alone, before any name is looked at.
@@ -27,7 +28,7 @@ export const loginPath = definePath('login/:username+', {
       if (name === '') throw badRequest('missing username');
       if (isNoPassword(password) && search.deny_null_bind)
         throw badRequest('password cannot be of zero length when passwordless binds are being denied');
-      const person = await ldap.personFor(request, config, { name, password });
+      const person = await ldap.personFor(context, config, { name, password });
       if (person.groups.length === 0)
         warn(
           `no LDAP groups found in groupDN "${search.groupdn}"; only policies from locally-defined groups available`,

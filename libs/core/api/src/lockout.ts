@@ -1,4 +1,5 @@
 import type { MaybePromise } from '@coffer/kernel';
+import type { Account } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { MountEntry } from './mount-table.ts';
 import type { Client } from './waiting-line.ts';
@@ -28,6 +29,8 @@ export interface LoginAttempt {
    * under way. Then right credentials must not be told from wrong ones.
    */
   isLocked(tx: Transaction): MaybePromise<boolean>;
+  /** See `RequestContext.account`. */
+  readonly account: (id: string) => Account;
   /** The credentials were right: earlier failures are forgotten. */
   succeeded(): void;
   /**

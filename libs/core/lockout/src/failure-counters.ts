@@ -4,6 +4,13 @@ import type { Clock } from '@coffer/kernel';
 /** Users of a mount whose failures are remembered; a flood of names pushes out the oldest of the same mount only. */
 const USERS_MAX = 100_000;
 
+/** How a mount locks out. */
+export interface LockoutSettings {
+  readonly threshold: number;
+  readonly durationSeconds: number;
+  readonly counterResetSeconds: number;
+}
+
 interface Counter {
   readonly failures: number;
   /** By the steady clock. */

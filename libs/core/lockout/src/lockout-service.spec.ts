@@ -269,3 +269,44 @@ describe('LockoutService', () => {
     expect(await isLocked(lockout, strict, 'ann')).toBe(false);
   });
 });
+
+describe('an account with several names', () => {
+  async function accountBy(lockout: LockoutService, user: string, on = mount()) {
+    const attempt = await begin(lockout, user, on);
+    if (!attempt) throw new Error('nobody is locked out');
+    attempt.givenUp();
+    return attempt.account('uid=ann');
+  }
+  const guess = async (lockout: LockoutService, names: string): Promise<void> => {
+    for (const name of names) (await accountBy(lockout, name)).admits(false);
+  };
+
+  it('has five guesses by all of them, also at once, and then none for as long as a lock lasts', async () => {
+    const { lockout, time } = world();
+    const early = await accountBy(lockout, 'z');
+    await guess(lockout, 'abcd');
+    expect(early.isBarred()).toBe(false);
+    await guess(lockout, 'e');
+    expect(early.admits(true)).toBe(false);
+    expect((await accountBy(lockout, 'a', mount({ accessor: 'other' }))).isBarred()).toBe(false);
+    expect((await lockout.locked(ROOT_NAMESPACE)).size).toBe(0);
+    time.nowMs += MINUTES_15_MS - 1;
+    await guess(lockout, 'fghij');
+    expect(early.isBarred()).toBe(true);
+    time.nowMs += 1;
+    await guess(lockout, 'k');
+    expect(early.admits(true)).toBe(true);
+  });
+
+  it('begins anew after a right password, and when one of them is unlocked', async () => {
+    const { lockout } = world();
+    const account = await accountBy(lockout, 'z');
+    await guess(lockout, 'abcd');
+    account.admits(true);
+    await guess(lockout, 'abcd');
+    expect(account.isBarred()).toBe(false);
+    await guess(lockout, 'e');
+    await lockout.unlock(ROOT_NAMESPACE, mount().accessor, 'B');
+    expect(account.isBarred()).toBe(false);
+  });
+});

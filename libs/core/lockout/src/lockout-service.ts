@@ -6,7 +6,9 @@ import { placeOf } from '@coffer/core-api';
 import { RequestError } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
+import { Accounts } from './accounts.ts';
 import { FailureCounters } from './failure-counters.ts';
+import type { LockoutSettings } from './failure-counters.ts';
 import { NamePlaces } from './name-places.ts';
 
 /** Locks, by mount accessor and user: so many milliseconds since 1970 until it ends. */
@@ -25,20 +27,13 @@ const THRESHOLD = 5;
 const DURATION_SECONDS = 15 * 60;
 const COUNTER_RESET_SECONDS = 15 * 60;
 
-/** How a mount locks out. */
-interface Settings {
-  readonly threshold: number;
-  readonly durationSeconds: number;
-  readonly counterResetSeconds: number;
-}
-
 /** A user of one mount, whose failed logins are counted. */
 interface Name {
   readonly namespace: NamespaceRef;
   readonly accessor: string;
   readonly user: string;
   readonly key: string;
-  readonly settings: Settings;
+  readonly settings: LockoutSettings;
 }
 
 export interface LockoutServiceDeps {
@@ -68,11 +63,13 @@ export class LockoutService implements Lockout {
   /** Where the next look for locks that have ended begins, by namespace id; at the first one where nothing is said. */
   readonly #sweepFrom = new Map<string, string>();
   readonly #counters: FailureCounters;
+  readonly #accounts: Accounts;
   readonly #places = new NamePlaces();
 
   constructor(deps: LockoutServiceDeps) {
     this.#deps = deps;
     this.#counters = new FailureCounters(deps.clock);
+    this.#accounts = new Accounts(deps.clock);
   }
 
   async begin(mount: MountEntry, aliasName: string, client: Client): Promise<LoginAttempt | undefined> {
@@ -101,6 +98,7 @@ export class LockoutService implements Lockout {
     const end = (): boolean => !over && (over = true);
     return {
       isLocked: (tx) => this.#isLocked(tx, name.key),
+      account: (id) => this.#accounts.of(name.accessor, name.user, id, name.settings),
       succeeded: () => {
         if (!end()) return;
         this.#counters.forget(name.accessor, name.user);
@@ -126,7 +124,7 @@ export class LockoutService implements Lockout {
   }
 
   /** Removes a lock that would last far longer than locks do: the clock by which it was made was ahead. */
-  async #endOverlong(key: string, { durationSeconds }: Settings): Promise<void> {
+  async #endOverlong(key: string, { durationSeconds }: LockoutSettings): Promise<void> {
     const { backend, transactor, clock } = this.#deps;
     const until = await backend.getParsed(key, parseUntil);
     if (until === undefined || until - clock.nowMs() <= 2 * durationSeconds * 1000) return;
@@ -187,6 +185,7 @@ export class LockoutService implements Lockout {
   async unlock(namespace: NamespaceRef, accessor: string, aliasName: string): Promise<void> {
     const user = countedName(aliasName);
     this.#counters.forget(accessor, user);
+    this.#accounts.forget(accessor, user);
     await this.#deps.transactor.run((tx) => {
       tx.delete(lockKey(namespace, accessor, user));
     });
@@ -194,7 +193,7 @@ export class LockoutService implements Lockout {
 }
 
 /** Undefined where nobody is locked out. */
-function settingsOf(mount: MountEntry): Settings | undefined {
+function settingsOf(mount: MountEntry): LockoutSettings | undefined {
   const tuned = mount.tuning.userLockout;
   if (tuned?.disabled) return undefined;
   return {

@@ -40,6 +40,7 @@ export function contextFor(run: Run, transaction: Transaction, warnings: string[
     validUntil: (endMs) => {
       run.validUntilMs = Math.min(run.validUntilMs ?? endMs, endMs);
     },
+    account: run.loginAttempt?.account,
     transaction,
     mount,
     token,
