@@ -53,11 +53,27 @@ async function save(service: MfaService, sent: Sent, context: RequestContext): P
   const config = await readConfig(transaction, namespace);
   const known = config.rules.find(({ name }) => name === sent.name);
   const empty = { accessors: [], mountTypes: [], groupIds: [], entityIds: [], methodIds: [] };
-  const rule = changed(known ?? { id: service.newId(namespace), name: sent.name, ...empty }, sent);
+  const before = known ?? { id: service.newId(namespace), name: sent.name, ...empty };
+  const rule = changed(before, sent);
   refuseUnknownMethods(rule, config);
-  await service.refuseUnknownSubjects(transaction, namespace, rule);
+  await service.refuseUnknownSubjects(transaction, namespace, addedTo(before, rule));
   const rules = known ? config.rules.map((other) => (other === known ? rule : other)) : [...config.rules, rule];
   writeConfig(transaction, namespace, { ...config, rules });
+}
+
+/** What a rule names anew. What it named before may be gone by now, and must not stand in the way of a change. */
+function addedTo(before: LoginRule, rule: LoginRule): LoginRule {
+  const added = (list: 'accessors' | 'mountTypes' | 'groupIds' | 'entityIds'): readonly string[] => {
+    const known = new Set(before[list]);
+    return rule[list].filter((id) => !known.has(id));
+  };
+  return {
+    ...rule,
+    accessors: added('accessors'),
+    mountTypes: added('mountTypes'),
+    groupIds: added('groupIds'),
+    entityIds: added('entityIds'),
+  };
 }
 
 function refuseUnknownMethods({ methodIds }: LoginRule, { methods }: MfaConfig): void {

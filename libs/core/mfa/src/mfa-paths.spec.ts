@@ -153,6 +153,20 @@ describe('identity/mfa/login-enforcement', () => {
     expect(await ask('read', 'mfa/login-enforcement/a')).toBeUndefined();
   });
 
+  it('changes a rule that names an entity which is gone by now', async () => {
+    const { ask, makeMethod, rule, deleted } = world();
+    const id = await makeMethod();
+    await rule('a', [id], { identity_entity_ids: 'ann,bob' });
+    deleted.add('bob');
+    await rule('a', [id], { auth_method_types: 'approle' });
+    await rule('a', [id], { identity_entity_ids: 'ann,bob,anna' });
+    expect((await ask('read', 'mfa/login-enforcement/a'))?.data).toMatchObject({
+      auth_method_types: ['approle'],
+      identity_entity_ids: ['ann', 'bob', 'anna'],
+    });
+    await expect(rule('b', [id], { identity_entity_ids: 'bob' })).rejects.toThrow("entity ids doesn't exist");
+  });
+
   it.each([
     [{ mfa_method_ids: [] }, 'missing method ids'],
     [{ mfa_method_ids: ['none'] }, "one of the provided method ids doesn't exist"],

@@ -53,6 +53,8 @@ export function world(store = new TestStore(), clock = new ManualClock()) {
   /** Groups of entities, and entities that were merged into them. */
   const groups = new Map<string, readonly string[]>();
   const merged = new Map<string, readonly string[]>();
+  /** Entities that are gone. */
+  const deleted = new Set<string>();
   /** What the auth methods answer where a login is renewed; undefined: its user is gone. */
   const renewing: { answer: LoginRenewal | undefined } = { answer: { parameters: NO_TOKEN_PARAMETERS } };
   /** Of the tokens that were asked for. */
@@ -68,7 +70,7 @@ export function world(store = new TestStore(), clock = new ManualClock()) {
     },
   };
   const entity = (id: string): EntityView | undefined =>
-    /^(ann|bob)/.test(id)
+    /^(ann|bob)/.test(id) && !deleted.has(id)
       ? ({ id, name: `entity_${id}`, aliases: [{ name: id }] } as unknown as EntityView)
       : undefined;
   const service = new MfaService({
@@ -156,6 +158,7 @@ export function world(store = new TestStore(), clock = new ManualClock()) {
     mounted,
     groups,
     merged,
+    deleted,
     renewing,
     bounds,
     asker,
