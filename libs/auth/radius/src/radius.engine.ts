@@ -1,6 +1,6 @@
 import { userName } from '@coffer/outside-login';
 import { RequestError, badRequest, foldName } from '@coffer/sdk';
-import type { EngineType, LoginAuth, LoginRenewal, MountContext, RequestContext } from '@coffer/sdk';
+import type { EngineType, LoginRenewal, LoginToRenew, MountContext, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { configPath } from './config.path.ts';
 import { configs, serverOf } from './config.ts';
@@ -25,7 +25,7 @@ export class RadiusMethod implements EngineType<Radius> {
   /** Asks the server again. @throws RequestError where it refuses or is away */
   async renewLogin(
     radius: Radius,
-    { internal }: Pick<LoginAuth, 'internal'>,
+    { internal, isWaiting }: Pick<LoginToRenew, 'internal' | 'isWaiting'>,
     { view, request }: RequestContext,
   ): Promise<LoginRenewal> {
     const config = await configs.get(view);
@@ -35,7 +35,8 @@ export class RadiusMethod implements EngineType<Radius> {
       throw badRequest('the token has no user to renew');
     const credentials = { username, password: radius.passwords.open(password, serverOf(config)) };
     try {
-      await radius.prove(request, config, credentials);
+      // The password may be a code that was good once: the login would never get past its second factor.
+      if (!isWaiting) await radius.prove(request, config, credentials);
     } catch (error) {
       // It was no guess of anybody's.
       if (error instanceof RequestError && error.code === 'invalid-credentials') throw badRequest(error.message);

@@ -182,6 +182,17 @@ describe('a renewal', () => {
     await expect(engine.renewLogin(answer)).rejects.toMatchObject({ code: 'bad-request' });
   });
 
+  it('of a login that waits for its second factor spares the server, whose code may have been good once', async () => {
+    const engine = await open({ read_timeout: 1 });
+    const answer = await login(engine, 'ann', 'ann-pw');
+    await engine.update('users/ann', { policies: 'other' });
+    // From here on the server takes nothing of this mount.
+    await engine.update('config', { secret: 'another' });
+    expect((await engine.renewLogin(answer, { isWaiting: true }))?.policies).toEqual(['other']);
+    await engine.update('config', { port: server.port + 1, secret: SECRET });
+    await expect(engine.renewLogin(answer, { isWaiting: true })).rejects.toThrow('another server than at the login');
+  });
+
   it('tells another server neither the password nor anything made with the secret', async () => {
     const engine = await open();
     const answer = await login(engine, 'ann', 'ann-pw');

@@ -8,6 +8,7 @@ import type {
   EngineType,
   LeaseTerms,
   LoginRenewal,
+  LoginToRenew,
   MountContext,
   MountEvent,
   Operation,
@@ -218,7 +219,10 @@ export class OpenEngine {
   }
 
   /** What the method says to a renewal of the token of a login. @throws Error for an answer that is no login */
-  async renewLogin(answer: Response | undefined, asker: Asker = {}): Promise<LoginRenewal | undefined> {
+  async renewLogin(
+    answer: Response | undefined,
+    asker: Asker & Pick<LoginToRenew, 'isWaiting'> = {},
+  ): Promise<LoginRenewal | undefined> {
     const { type } = this;
     const login = answer?.login;
     if (!login || !type.renewLogin) throw new Error('the answer is no login that the method renews');
@@ -228,7 +232,7 @@ export class OpenEngine {
       '',
       async (context) => {
         if (!type.renewLogin) throw new Error('the method renews no logins');
-        return type.renewLogin(this.#engine, auth, context);
+        return type.renewLogin(this.#engine, { ...auth, isWaiting: asker.isWaiting ?? false }, context);
       },
       asker,
     );
