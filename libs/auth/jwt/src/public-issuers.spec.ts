@@ -45,6 +45,27 @@ describe('roles for issuers whose tokens anybody can get', () => {
     expect(await roleFor('https://gitlab.com', { bound_claims: { namespace_path: 'acme' } })).toBe('stored');
   });
 
+  it('must be bound to something for browsers, too', async () => {
+    const people = { role_type: 'oidc', allowed_redirect_uris: 'http://localhost:8250/oidc/callback' };
+    expect(await roleFor('https://gitlab.com', people)).toContain('anybody with an account at GitLab.com');
+    const bound = { ...people, bound_claims: { groups_direct: 'acme' } };
+    expect(await roleFor('https://gitlab.com', bound)).toBe('stored');
+    expect(await roleFor('https://gitlab.acme.example', people)).toBe('stored');
+  });
+
+  it('send no browser to an issuer that was named after the role', async () => {
+    const engine = await openJwt();
+    await engine.update('role/people', { user_claim: 'sub', allowed_redirect_uris: 'http://localhost:8250/' });
+    const client = { oidc_client_id: 'a', oidc_client_secret: 'b', skip_jwks_validation: true };
+    await engine.update('config', {
+      oidc_discovery_url: 'http://127.0.0.1:9',
+      bound_issuer: 'https://gitlab.com',
+      ...client,
+    });
+    const begun = engine.update('oidc/auth_url', { role: 'people', redirect_uri: 'http://localhost:8250/' });
+    await expect(begun).rejects.toThrow('would let in anybody');
+  });
+
   it('let nobody in where the issuer was named after the role', async () => {
     const engine = await openJwt();
     await engine.update('role/ci', { role_type: 'jwt', user_claim: 'sub', bound_audiences: 'vault' });

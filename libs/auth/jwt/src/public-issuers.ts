@@ -52,9 +52,16 @@ const PUBLIC_ISSUERS: readonly PublicIssuer[] = [
 /** @throws RequestError for a role that would let in anybody who has an account at the issuer */
 export function refuseStrangers(config: Config, role: Role): void {
   const issuer = PUBLIC_ISSUERS.find(({ url }) => isFrom(config, url));
-  // A browser gets a token for this client alone, and `bound_subject` is one project's.
-  if (!issuer || role.type === 'oidc' || role.boundSubject !== '') return;
+  // `bound_subject` is one project's, or one person's.
+  if (!issuer || role.boundSubject !== '') return;
   const { type, values } = role.boundClaims;
+  if (role.type === 'oidc') {
+    // People have other claims than jobs, and anybody may log in to a client of somebody else.
+    if (Object.keys(values ?? {}).length > 0) return;
+    throw badRequest(
+      `the role would let in anybody with an account at ${issuer.label}: set bound_subject, or bound_claims for a group of yours`,
+    );
+  }
   const isOwn = Object.entries(values ?? {}).some(([name, bound]) => {
     const owner = issuer.owners.get(name.replace(/^\//, ''));
     if (owner === undefined) return false;

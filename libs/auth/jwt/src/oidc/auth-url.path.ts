@@ -6,6 +6,7 @@ import { configs, hasClient } from '../config.ts';
 import type { Config } from '../config.ts';
 import type { JwtMount } from '../jwt-mount.ts';
 import { roleFor } from '../login.path.ts';
+import { refuseStrangers } from '../public-issuers.ts';
 import type { Role } from '../role.ts';
 import { askProvider } from './ask-provider.ts';
 import { clientNonceHash } from './login-state.ts';
@@ -45,6 +46,8 @@ export const authUrlPath = definePath('oidc/auth_url', {
       if (!config) throw badRequest('could not load configuration');
       if (!hasClient(config)) throw badRequest('OIDC login is not configured for this mount');
       const { roleName, role } = await roleFor(context.view, config, sent.role);
+      // The issuer may have been named after the role.
+      refuseStrangers(config, role);
       const { client_nonce: clientNonce, redirect_uri: redirectUri } = sent;
       if (!clientNonce && role.callbackMode !== 'client') throw badRequest('missing client_nonce');
       const begin = { engine, config, roleName, role, clientNonce, redirectUri, context };
