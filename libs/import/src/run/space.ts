@@ -1,6 +1,7 @@
 import { ApiClient, ApiError } from '@coffer/api-client';
 import { hasDotSegment } from '../source/dot-segments.ts';
 import { SourceError } from '../source/source-error.ts';
+import { NAMESPACES } from '../translate/entries.ts';
 import type { Entries } from '../translate/entries.ts';
 import type { Here } from './here.ts';
 
@@ -22,7 +23,6 @@ interface OldNamespace {
   readonly custom_metadata: Readonly<Record<string, string>> | null;
 }
 
-const NAMESPACES = 'core/namespaces/';
 /** A namespace with a seal of its own: the keys of the others do not open it. */
 const SEAL = 'core/seal-config';
 

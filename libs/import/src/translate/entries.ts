@@ -3,6 +3,9 @@ import { SourceError } from '../source/source-error.ts';
 import type { Source } from '../source/source.ts';
 import { parseEntry } from '../source/unpack.ts';
 
+/** Where a namespace has the records of those right below it. */
+export const NAMESPACES = 'core/namespaces/';
+
 /**
  * The entries of one place of the source, by keys relative to it. It notes which were read: all others are in the
  * report.

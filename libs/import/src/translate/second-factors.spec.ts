@@ -15,15 +15,27 @@ describe('rules of second factors', () => {
     [`${METHODS}codes`, message({ 1: 'totp', 3: 'codes', 6: message({ 2: 30 }) })],
   ]);
 
-  it('go on asking for codes where another method stays behind, and say where nothing is asked for', async () => {
-    const get = (key: string) => Promise.resolve(stored.get(key));
-    const all = new Entries({ keys: [...stored.keys()].sort(), get, close: () => Promise.resolve() });
+  async function translated(entries: ReadonlyMap<string, Uint8Array>): Promise<readonly Found[]> {
+    const get = (key: string) => Promise.resolve(entries.get(key));
+    const all = new Entries({ keys: [...entries.keys()].sort(), get, close: () => Promise.resolve() });
     const found: Found[] = [];
     for await (const one of factorRules.translate(all.within(RULES), new Moved(), all))
       found.push('left' in one || typeof one.body !== 'function' ? one : { ...one, body: one.body() });
-    expect(found).toMatchObject([
+    return found;
+  }
+
+  it('go on asking for codes where another method stays behind, and say where nothing is asked for', async () => {
+    expect(await translated(stored)).toMatchObject([
       { path: 'identity/mfa/login-enforcement/both', body: { mfa_method_ids: ['codes'] } },
       { left: 'the rule calls', why: expect.stringContaining('NO second factor') as unknown },
+    ]);
+  });
+
+  it('say that a rule for types of logins holds no longer in namespaces', async () => {
+    const found = await translated(new Map([...stored, ['core/namespaces/1', new Uint8Array()]]));
+    expect(found.slice(0, 2)).toMatchObject([
+      { left: 'the rule both in namespaces below the root' },
+      { path: 'identity/mfa/login-enforcement/both' },
     ]);
   });
 });

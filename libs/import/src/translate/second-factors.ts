@@ -1,6 +1,7 @@
 import type { ProtobufMessage } from '@coffer/kernel';
 import { readMessage } from '../source/message.ts';
 import type { CoreTranslator } from './core.ts';
+import { NAMESPACES } from './entries.ts';
 import type { Entries } from './entries.ts';
 import type { Found, Left } from './found.ts';
 import { ALGORITHMS } from './totp.ts';
@@ -72,6 +73,12 @@ export const factorRules: CoreTranslator = {
         };
         continue;
       }
+      const [below] = all.keys(NAMESPACES);
+      if (below !== undefined && rule.texts(5).length > 0)
+        yield {
+          left: `the rule ${rule.text(1)} in namespaces below the root`,
+          why: 'a rule holds in its own namespace alone: their logins need NO second factor until they have rules',
+        };
       yield {
         what: 'rules',
         path: `identity/mfa/login-enforcement/${rule.text(1)}`,
