@@ -226,6 +226,65 @@ class UseHvac(unittest.TestCase):
         with self.assertRaises(exceptions.InvalidPath):
             kubernetes.list_roles(**at)
 
+    def test_jwt_and_oidc(self):
+        # The server itself is the issuer, as in the tests of hvac.
+        identity = self.client.secrets.identity
+        identity.configure_tokens_backend(issuer=ADDRESS)
+        identity.create_named_key(self.name, allowed_client_ids=["*"])
+        identity.create_or_update_role(self.name, key=self.name, client_id=self.name)
+        self.client.sys.create_or_update_policy(self.name, 'path "identity/oidc/token/*" { capabilities = ["read"] }')
+        self.client.sys.enable_auth_method("userpass", path=self.name + "-people")
+        people = {"mount_point": self.name + "-people"}
+        self.client.auth.userpass.create_or_update_user("ann", password="pw", policies=self.name, **people)
+        own = hvac.Client(url=ADDRESS)
+        entity = own.auth.userpass.login("ann", "pw", **people)["auth"]["entity_id"]
+        token = own.secrets.identity.generate_signed_id_token(self.name)["data"]["token"]
+
+        self.client.sys.enable_auth_method("jwt", path=self.name)
+        at = {"path": self.name}
+        jwt, oidc = self.client.auth.jwt, self.client.auth.oidc
+        jwt.configure(oidc_discovery_url=ADDRESS + "/v1/identity/oidc", **at)
+        back = "http://localhost:8250/oidc/callback"
+        for role, audience in (("app", self.name), ("other", "somebody-else")):
+            jwt.create_role(role, "sub", [back], bound_audiences=[audience], token_policies=["app"], **at)
+        self.assertEqual(jwt.list_roles(**at)["data"]["keys"], ["app", "other"])
+        login = own.auth.jwt.jwt_login("app", token, **at)["auth"]
+        self.assertEqual((login["policies"], login["metadata"]), (["app", "default"], {"role": "app"}))
+        self.assertEqual(own.auth.token.lookup_self()["data"]["display_name"], f"{self.name}-{entity}")
+        with self.assertRaisesRegex(exceptions.InvalidRequest, "audience"):
+            own.auth.jwt.jwt_login("other", token, **at)
+
+        issuer = self.client.read("identity/oidc/provider/default/.well-known/openid-configuration")["issuer"]
+        oidc.configure(oidc_discovery_url=issuer, oidc_client_id="app", oidc_client_secret="s", **at)
+        oidc.create_role("people", "sub", [back], **at)
+        url = oidc.oidc_authorization_url_request("people", back, **at)["data"]["auth_url"]
+        self.assertIn("code_challenge_method=S256", url)
+        with self.assertRaisesRegex(exceptions.InvalidRequest, "Expired or missing OAuth state"):
+            oidc.oidc_callback("state", "nonce", "code", **at)
+        for path in (self.name, self.name + "-people"):
+            self.client.sys.disable_auth_method(path)
+
+    def test_settings_of_logins_by_services(self):
+        for kind in ("aws", "github", "okta"):
+            self.client.sys.enable_auth_method(kind, path=f"{self.name}-{kind}")
+        aws, at = self.client.auth.aws, {"mount_point": self.name + "-aws"}
+        aws.configure(iam_server_id_header_value="coffer.example", **at)
+        self.assertEqual(aws.read_config(**at)["iam_server_id_header_value"], "coffer.example")
+        arn = "arn:aws:iam::123456789012:role/app"
+        aws.create_role("app", auth_type="iam", bound_iam_principal_arn=[arn], resolve_aws_unique_ids=False, **at)
+        self.assertEqual(aws.read_role("app", **at)["bound_iam_principal_arn"], [arn])
+        with self.assertRaisesRegex(exceptions.InvalidRequest, 'expected "coffer.example" but got "other"'):
+            aws.iam_login("key", "secret", header_value="other", role="app", **at)
+        github, at = self.client.auth.github, {"mount_point": self.name + "-github"}
+        github.map_team("core", policies=["dev", "ops"], **at)
+        self.assertEqual(github.read_team_mapping("core", **at)["data"]["value"], "dev,ops")
+        okta, at = self.client.auth.okta, {"mount_point": self.name + "-okta"}
+        okta.configure("acme", api_token="token", **at)
+        okta.register_user("ann", groups=["dev"], policies=["own"], **at)
+        self.assertEqual(okta.read_user("ann", **at)["data"], {"groups": ["dev"], "policies": ["own"]})
+        for kind in ("aws", "github", "okta"):
+            self.client.sys.disable_auth_method(f"{self.name}-{kind}")
+
     def test_cert(self):
         self.client.sys.enable_auth_method("cert", path=self.name)
         at = {"mount_point": self.name}
