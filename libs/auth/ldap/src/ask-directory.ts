@@ -10,6 +10,7 @@ import {
   refusesUser,
 } from '@coffer/ldap-client';
 import type { DirectoryEntry, Inquiry, PeopleConfig, SearchSettings } from '@coffer/ldap-client';
+import type { Client } from '@coffer/outside-login';
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 import type { Ldap } from './ldap.ts';
@@ -44,7 +45,7 @@ export async function personOf(
   ldap: Ldap,
   config: PeopleConfig,
   { name, password }: Credentials,
-  { request: client, account }: Pick<RequestContext, 'request' | 'account'>,
+  { request: client, account }: Pick<RequestContext, 'account'> & { readonly request: Client },
 ): Promise<Person> {
   const { signal } = client;
   const { mount } = ldap;

@@ -6,9 +6,11 @@ import { describeEngine, freePort, openEngine } from '@coffer/testing';
 import type { OpenEngine } from '@coffer/testing';
 import { SLAPD_ADMIN, runSlapd } from '@coffer/testing/databases';
 import type { RunningSlapd } from '@coffer/testing/databases';
+import { personOf } from './ask-directory.ts';
 import { CONFIG, configOf, configs } from './config.ts';
 import { LDIF, SCHEMA, SID } from './directory.fixture.ts';
 import { LdapMethod } from './ldap.engine.ts';
+import { Ldap } from './ldap.ts';
 
 let slapd: RunningSlapd;
 const engines: OpenEngine[] = [];
@@ -331,5 +333,21 @@ describe('the password of binddn', () => {
   it('is not there where nobody searches', async () => {
     const engine = await open({ binddn: '' });
     await expect(engine.update('config/rotate-root')).rejects.toThrow('no root to rotate');
+  });
+});
+
+describe('a user who had too many wrong passwords', () => {
+  it('has none tried any more: the directory would count it, and take longer for the right one', async () => {
+    const engine = await open();
+    const ldap = new Ldap(engine.mount);
+    const request = { connection: { remoteAddress: '10.0.0.1', remotePort: 1 }, signal: new AbortController().signal };
+    const tried = jest.spyOn(ldap.bindTimes, 'measure');
+    const account = jest.fn(() => ({ isBarred: () => true, admits: () => false }));
+    const config = await configOf(engine.mount.view);
+    const asked = personOf(ldap, config, { name: 'ann', password: 'ann-pw' }, { request, account });
+    await expect(asked).rejects.toMatchObject(REFUSED);
+    ldap.directories.close();
+    expect(account.mock.calls).toEqual([['uid=ann,ou=people,dc=example,dc=com']]);
+    expect(tried).not.toHaveBeenCalled();
   });
 });
