@@ -98,6 +98,12 @@ const restrictedSyntax = [
   },
 ];
 
+/** Quadratic in the marks of a text, and clients send texts. */
+const normalize = {
+  selector: "CallExpression[callee.property.name='normalize'][callee.object.name!='posix']",
+  message: 'Use `composed` or `foldName` of @coffer/kernel.',
+};
+
 /** A plugin's code for the server, which would make the command line start slower. */
 const wholePlugin = {
   selector: ':matches(ImportDeclaration, ImportExpression)[source.value=/^@coffer.(auth|engine|audit)-[\\w-]+$/]',
@@ -133,6 +139,11 @@ export default tseslint.config(
       'no-console': 'error',
       'no-restricted-syntax': ['error', ...restrictedSyntax],
     },
+  },
+  {
+    files: ['libs/**/*.ts', 'apps/server/**/*.ts'],
+    ignores: ['**/*.{spec,fixture}.ts', 'libs/kernel/src/{composed,fold-name}.ts'],
+    rules: { 'no-restricted-syntax': ['error', ...restrictedSyntax, normalize] },
   },
   {
     files: ['apps/cli/src/**/*.ts'],

@@ -146,6 +146,15 @@ const CRAFTED_BODIES = [
     piece: () => piece(post('sys/init', { secret_shares: 1, secret_threshold: 1, pgp_keys: 'a,'.repeat(4 * MIB) })),
   },
   {
+    name: 'marks',
+    what: 'a name with 32,000 accents, in the order that is dearest to sort',
+    piece: () => {
+      const username = `a${'\u0301'.repeat(16_000)}${'\u0323'.repeat(16_000)}`;
+      const body = Buffer.from(JSON.stringify({ username, password: 'x' })).toString('latin1');
+      return piece(request('POST /v1/auth/radius/login', { body, announced: body.length }));
+    },
+  },
+  {
     name: 'form',
     what: 'a form of 200,000 fields',
     piece: () =>

@@ -56,7 +56,7 @@ async function prepare(cluster, auditFile) {
   };
   await ask('POST', 'sys/mounts/secret', { type: 'kv', options: { version: '2' } });
   // With `cert`, listeners ask for certificates.
-  for (const type of ['userpass', 'approle', 'cert']) await ask('POST', `sys/auth/${type}`, { type });
+  for (const type of ['userpass', 'approle', 'cert', 'radius']) await ask('POST', `sys/auth/${type}`, { type });
   for (const name of ['good', 'victim']) await ask('POST', `auth/userpass/users/${name}`, { password: name });
   await ask('PUT', 'sys/audit/file', { type: 'file', options: { file_path: auditFile } });
   await ask('PUT', 'sys/policies/acl/good', {

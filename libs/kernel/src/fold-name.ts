@@ -1,9 +1,6 @@
+import { composed } from './composed.ts';
+
 const BEYOND_ASCII = /[^\0-\u{7f}]/u;
-/**
- * More combining marks in a row than any language has (Stream-Safe Text Format, UAX #15, section 13). To put so many in
- * order takes quadratic time, and strangers send names.
- */
-const CROWDED = /\p{M}{31}/u;
 
 /**
  * One name for all spellings that differ by case, or by how letters are composed, only: the one function for names of
@@ -13,7 +10,8 @@ const CROWDED = /\p{M}{31}/u;
  */
 export function foldName(name: string): string {
   if (!BEYOND_ASCII.test(name)) return name.toLowerCase();
-  // Such a name is one with itself alone, however its marks could be put in order.
-  if (CROWDED.test(name)) return name.replaceAll('Σ', 'σ').toLowerCase();
-  return name.normalize('NFC').replaceAll('Σ', 'σ').toLowerCase().normalize('NFC');
+  const whole = composed(name, 'NFC');
+  const small = (whole ?? name).replaceAll('Σ', 'σ').toLowerCase();
+  // A name with marks without end is one with itself alone, however they could be put in order.
+  return whole === undefined ? small : small.normalize('NFC');
 }

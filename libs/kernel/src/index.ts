@@ -5,6 +5,7 @@ export * from './byte-reader.ts';
 export * from './byte-writer.ts';
 export * from './client-network.ts';
 export * from './clock.ts';
+export * from './composed.ts';
 export * from './crc32c.ts';
 export * from './dear-key.ts';
 export * from './dear-secret.ts';

@@ -1,4 +1,5 @@
 import type { BuiltInMount } from '@coffer/core-api';
+import { composed } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 
 /** Names that mean something else in a path or in the header. */
@@ -29,7 +30,7 @@ export function refuseName(name: string, reserved: ReadonlySet<string>): void {
   if (/[\s\p{Z}]/u.test(name)) refuse('contains space characters');
   if (/[+*]/.test(name)) refuse('contains wildcard characters');
   // Such names look like others.
-  if (/\p{C}/u.test(name) || name.normalize('NFKC') !== name) refuse('contains unicode characters');
+  if (/\p{C}/u.test(name) || composed(name, 'NFKC') !== name) refuse('contains unicode characters');
 }
 
 /** Each request goes down level by level. */

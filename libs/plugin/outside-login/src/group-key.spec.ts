@@ -16,3 +16,7 @@ it.each([
 ])('finds nothing for a name with %s', (_, name) => {
   expect(groupKey(name)).toBeUndefined();
 });
+
+it('finds nothing for a name with more marks than can be put in order', () => {
+  expect(groupKey(`q${'\u0301'.repeat(31)}`)).toBeUndefined();
+});

@@ -1,3 +1,4 @@
+import { composed } from '@coffer/kernel';
 import { foldName } from '@coffer/sdk';
 
 /**
@@ -10,7 +11,7 @@ import { foldName } from '@coffer/sdk';
  * @returns undefined for a name that gives nothing
  */
 export function groupKey(name: string): string | undefined {
-  const isPlain = name === name.normalize('NFC') && [...name].every(isUsual);
+  const isPlain = name === composed(name, 'NFC') && [...name].every(isUsual);
   return isPlain ? foldName(name) : undefined;
 }
 

@@ -46,3 +46,17 @@ describe('a name that a user typed', () => {
     expect(userName('\u200b \0', false)).toBe('');
   });
 });
+
+describe('a name with marks without end', () => {
+  it('is not put in order, which would take seconds', () => {
+    const marks = `${'\u0301'.repeat(16_000)}${'\u0323'.repeat(16_000)}`;
+    expect(userName(`Q${marks}`, false) === `q${marks}`).toBe(true);
+    // Signs that do not print are left out before the marks are counted.
+    expect(userName(`q${marks.replaceAll(/./g, '$&\u200b')}`, true) === `q${marks}`).toBe(true);
+  });
+
+  it('is not put in order either where its letters only become marks', () => {
+    const name = `q${'\u0301\uff9e'.repeat(12_000)}`;
+    expect(userName(name, true) === name).toBe(true);
+  });
+});

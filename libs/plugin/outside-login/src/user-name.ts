@@ -1,3 +1,4 @@
+import { composed } from '@coffer/kernel';
 import { foldName } from '@coffer/sdk';
 
 /** What directories leave out when they compare names, and what is a blank to them (RFC 4518, 2.2). */
@@ -9,6 +10,7 @@ const BLANKS = /[\t-\r\u0085\p{Z}]+/gu;
  * policies know the user by it: none of them is got around by another one (CVE-2025-6004, CVE-2025-6013).
  */
 export function userName(typed: string, isCaseSensitive: boolean): string {
-  const prepared = typed.replaceAll(NOTHING, '').normalize('NFKC').replaceAll(BLANKS, ' ').trim();
+  const printed = typed.replaceAll(NOTHING, '');
+  const prepared = (composed(printed, 'NFKC') ?? printed).replaceAll(BLANKS, ' ').trim();
   return isCaseSensitive ? prepared : foldName(prepared);
 }

@@ -1,5 +1,6 @@
 import { createHash, createHmac, pbkdf2 } from 'node:crypto';
 import { promisify } from 'node:util';
+import { composed } from '@coffer/kernel';
 import type { Random } from '@coffer/kernel';
 
 const derive = promisify(pbkdf2);
@@ -14,7 +15,7 @@ const ITERATIONS = 4096;
  */
 export async function scramHash(password: string, random: Random): Promise<string> {
   const salt = random.bytes(SALT_BYTES);
-  const salted = await derive(password.normalize('NFKC'), salt, ITERATIONS, KEY_BYTES, 'sha256');
+  const salted = await derive(composed(password, 'NFKC') ?? password, salt, ITERATIONS, KEY_BYTES, 'sha256');
   const hmac = (text: string): Buffer => createHmac('sha256', salted).update(text).digest();
   const storedKey = createHash('sha256').update(hmac('Client Key')).digest('base64');
   const serverKey = hmac('Server Key').toString('base64');
