@@ -19,6 +19,7 @@ export * from './fair-room.ts';
 export * from './fold-name.ts';
 export * from './local-host.ts';
 export * from './log.ts';
+export * from './log-gate.ts';
 export * from './loop-share.ts';
 export * from './maybe-promise.ts';
 export * from './mixed-random.ts';

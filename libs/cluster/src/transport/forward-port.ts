@@ -1,4 +1,4 @@
-import { assert } from '@coffer/kernel';
+import { LogGate, assert } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import type { NodeAddress } from '@coffer/storage';
 import { ForwardError } from '../cluster.ts';
@@ -8,7 +8,6 @@ import { ForwardLink } from './forward-link.ts';
 import { serveForward } from './forward-server.ts';
 import type { ForwardHandler } from './forward-server.ts';
 import { ClusterListener } from './listener.ts';
-import { LogGate } from './log-gate.ts';
 import { NodeNames } from './node-names.ts';
 import { TlsIdentity } from './tls-identity.ts';
 import { DEFAULT_LIMITS } from './transport-options.ts';

@@ -1,10 +1,9 @@
-import type { Log } from '@coffer/kernel';
+import type { Log, LogGate } from '@coffer/kernel';
 import { AssertionFailure } from '@coffer/kernel';
 import type { Connection } from './connection.ts';
 import { failureHead, idHead, readForwardFrame } from './forward-frames.ts';
 import type { FailureCode } from './forward-frames.ts';
 import { FrameType } from './frame.ts';
-import type { LogGate } from './log-gate.ts';
 import { ProtocolError } from './protocol-error.ts';
 import { NO_BYTES } from './send-queue.ts';
 

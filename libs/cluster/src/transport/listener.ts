@@ -4,6 +4,7 @@ import type { AddressInfo, Server } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
 import type { Server as TlsServer, TLSSocket } from 'node:tls';
 import { CertificateGate, EvenTurns, Handshakes } from '@coffer/handshakes';
+import { LogGate } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import type { NodeAddress } from '@coffer/storage';
 import { ConnectionLimits } from './connection-limits.ts';
@@ -17,7 +18,6 @@ import { FrameType, PROTOCOLS } from './frame.ts';
 import type { Protocol } from './frame.ts';
 import { decodeHello, encodeHello, encodeRefusal, HELLO_BYTES_MAX, REFUSAL_TEXTS } from './hello.ts';
 import type { Hello, Refusal } from './hello.ts';
-import { LogGate } from './log-gate.ts';
 import { nodeIdOf } from './node-name.ts';
 import { ProtocolError } from './protocol-error.ts';
 

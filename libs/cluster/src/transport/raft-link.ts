@@ -1,3 +1,4 @@
+import { LogGate } from '@coffer/kernel';
 import type { CancelTimer, Log } from '@coffer/kernel';
 import type { NodeAddress } from '@coffer/storage';
 import type { Message } from 'raft-ts';
@@ -8,7 +9,6 @@ import type { DialError, DialMeans } from './dial.ts';
 import { FrameType } from './frame.ts';
 import { HELLO_BYTES_MAX } from './hello.ts';
 import type { Hello } from './hello.ts';
-import { LogGate } from './log-gate.ts';
 import { ProtocolError } from './protocol-error.ts';
 import { NO_BYTES } from './send-queue.ts';
 import type { MessageCodec } from './transport-options.ts';

@@ -1,10 +1,9 @@
 import { createHash } from 'node:crypto';
-import type { Clock, Log } from '@coffer/kernel';
+import type { Clock, Log, LogGate } from '@coffer/kernel';
 import { AssertionFailure, equalInConstantTime } from '@coffer/kernel';
 import type { Message, PeerId, SnapshotMeta } from 'raft-ts';
 import type { Connection } from './connection.ts';
 import { FrameType } from './frame.ts';
-import type { LogGate } from './log-gate.ts';
 import { ProtocolError } from './protocol-error.ts';
 import { NO_BYTES } from './send-queue.ts';
 import {

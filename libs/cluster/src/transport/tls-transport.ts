@@ -1,4 +1,4 @@
-import { assert } from '@coffer/kernel';
+import { LogGate, assert } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import type { NodeAddress } from '@coffer/storage';
 import type { Message, PeerId, SnapshotMeta } from 'raft-ts';
@@ -17,7 +17,6 @@ import { sameLineage } from './hello.ts';
 import type { Hello, Refusal } from './hello.ts';
 import { ClusterListener } from './listener.ts';
 import type { Caller } from './listener.ts';
-import { LogGate } from './log-gate.ts';
 import { NodeNames } from './node-names.ts';
 import { PeerTable } from './peer-table.ts';
 import { ProtocolError } from './protocol-error.ts';

@@ -1,5 +1,5 @@
-import { BoundedCache } from '@coffer/kernel';
-import type { Clock } from '@coffer/kernel';
+import { BoundedCache } from './bounded-cache.ts';
+import type { Clock } from './clock.ts';
 
 const SUBJECTS_MAX = 256;
 const QUIET_MS = 10_000;
