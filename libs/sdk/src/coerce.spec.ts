@@ -17,6 +17,16 @@ const made = (declared: Field<unknown>, value: unknown): unknown => {
 const refused = 'RequestError';
 
 describe('coerce', () => {
+  it('spells no more than half a million characters of a field, alone or in a list', () => {
+    const half = 'Σ'.repeat(250_001);
+    const policies = field.strings('', { spelling: 'policy-name' });
+    expect(made(field.lowerCaseString(''), half + half) === refused).toBe(true);
+    expect(made(policies, [half, half]) === refused).toBe(true);
+    expect(() => coerceSpelled('f', policies, [half, half])).toThrow('f: expected at most 500000 characters');
+    expect(made(policies, [half])).toEqual(['σ'.repeat(half.length)]);
+    expect(made(field.string('', { spelling: 'policy-text', asWritten: true }), half + half)).toBe(half + half);
+  });
+
   it('reads no texts that are too long for what they are to be', () => {
     const long = '1ns'.repeat(3_000_000);
     for (const kind of [field.duration, field.int, field.float]) expect(made(kind(''), long)).toBe(refused);

@@ -34,6 +34,11 @@ const COMMA_LENGTH_MAX = 1_000_000;
 const NUMBER_LENGTH_MAX = 100;
 /** Characters of a field with keys or certificates: a thousand of them. To look at more takes long. */
 const PEM_LENGTH_MAX = 1_000_000;
+/**
+ * Characters of a field with names, paths or addresses, all items together. To spell them takes twenty times as long as
+ * to read them, and it is done before any policy is asked.
+ */
+const SPELLED_LENGTH_MAX = 500_000;
 /** Names that a warning tells of. */
 const UNKNOWN_SHOWN_MAX = 100;
 /** And so much of each. In characters. */
@@ -107,6 +112,7 @@ function sentValue(data: JsonObject, name: string, declared: Field<unknown>): un
 /** One value as the handler gets it. @throws RequestError `bad-request` */
 export function coerce(name: string, declared: Field<unknown>, sent: unknown): unknown {
   const typed = typedValue(name, declared, sent);
+  refuseLongSpelling(name, declared, typed);
   refuseDearKeys(name, typed);
   return declared.spelling === undefined || declared.asWritten ? typed : spell(typed, declared.spelling);
 }
@@ -149,7 +155,16 @@ function pemIn(value: unknown): string {
 /** One value in its one spelling, as policies judge it. @throws RequestError `bad-request` */
 export function coerceSpelled(name: string, declared: Field<unknown>, sent: unknown): unknown {
   const typed = typedValue(name, declared, sent);
+  refuseLongSpelling(name, declared, typed);
   return declared.spelling === undefined ? typed : spell(typed, declared.spelling);
+}
+
+/** Documents have bounds of their own. @throws RequestError `bad-request` */
+function refuseLongSpelling(name: string, { spelling }: Field<unknown>, value: unknown): void {
+  if (spelling === undefined || spelling === 'policy-text' || spelling === 'pairs') return;
+  const length = asSlice(value).reduce<number>((sum, item) => sum + (typeof item === 'string' ? item.length : 0), 0);
+  if (length > SPELLED_LENGTH_MAX)
+    throw badRequest(`${name}: expected at most ${String(SPELLED_LENGTH_MAX)} characters`);
 }
 
 /** By the field's kind. @throws RequestError `bad-request` */
