@@ -1,12 +1,12 @@
+import { GUEST_BODY_BYTES_MAX } from '@coffer/core-pipeline';
 import { RequestError, badRequest } from '@coffer/sdk';
 
 /*
  * What a request may cost whose token nobody knows, or that has none. A login, a share of a key or a wrapped token is
  * far smaller. The token is looked at only where a request is larger: who has a good one may send what the listener
- * allows.
+ * allows, to paths that need one.
  */
 
-const BODY_BYTES_MAX = 64 * 1024;
 /** A sealed node knows no tokens, and initialising it may bring a PGP key for each share. */
 const BODY_BYTES_MAX_WHILE_SEALED = 1024 * 1024;
 
@@ -14,7 +14,8 @@ const BODY_BYTES_MAX_WHILE_SEALED = 1024 * 1024;
 export const GUEST_MEMBERS_MAX = 1000;
 
 /** Bytes of a body. */
-export const guestBodyBytesMax = (sealed: boolean): number => (sealed ? BODY_BYTES_MAX_WHILE_SEALED : BODY_BYTES_MAX);
+export const guestBodyBytesMax = (sealed: boolean): number =>
+  sealed ? BODY_BYTES_MAX_WHILE_SEALED : GUEST_BODY_BYTES_MAX;
 
 export function bodyTooLargeForGuest(bytesMax: number): RequestError {
   return new RequestError(

@@ -1,9 +1,35 @@
+import { jest } from '@jest/globals';
+import { Secret, silentLog } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError, badRequest } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import { world } from './pipeline-world.fixture.ts';
 
 describe('at a login, the pipeline', () => {
   const login = { path: 'kv/login/ann', operation: 'update' as const, data: { password: 'x' } };
+
+  it('takes no larger body with a token than without one', async () => {
+    const { ask, state } = world();
+    state.handler = () => ({ data: {} });
+    const rawBody = new Uint8Array(64 * 1024 + 1);
+    const refused = await ask({ ...login, rawBody });
+    expect([refused.status, refused.text]).toEqual([413, expect.stringContaining('at most 65536 bytes')]);
+    expect((await ask({ ...login, rawBody: rawBody.subarray(1) })).status).toBe(200);
+    expect((await ask({ path: 'kv/item/a', operation: 'update', rawBody })).status).toBe(200);
+  });
+
+  it('logs one of the failures that strangers can repeat, and each one of a client with a token', async () => {
+    const { ask, state } = world();
+    const logged = jest.spyOn(silentLog, 'error');
+    state.handler = () => {
+      throw new RequestError('outside-failed');
+    };
+    for (const token of [undefined, new Secret('made up'), undefined])
+      expect((await ask({ ...login, token })).status).toBe(500);
+    expect(logged).toHaveBeenCalledTimes(1);
+    for (let count = 0; count < 3; count++) await ask();
+    expect(logged).toHaveBeenCalledTimes(4);
+    logged.mockRestore();
+  });
 
   it('makes a token and forgets the failures', async () => {
     const { ask, order, state } = world();

@@ -1,4 +1,4 @@
-import { AssertionFailure, isPromise, whenReady } from '@coffer/kernel';
+import { AssertionFailure, LogGate, isPromise, whenReady } from '@coffer/kernel';
 import type { MaybePromise, Secret } from '@coffer/kernel';
 import { BarrierError } from '@coffer/barrier';
 import type { BodyForm } from '@coffer/core-api';
@@ -60,6 +60,7 @@ export class Pipeline {
   readonly #inFlight: RequestsInFlight;
   readonly #waiting = new WaitingRoom();
   readonly #forwardPlaces = new ForwardPlaces();
+  readonly #strangersFailures: LogGate;
 
   constructor({ forwarder, slots, inFlight, observer, ...context }: PipelineDeps) {
     this.#context = context;
@@ -67,6 +68,7 @@ export class Pipeline {
     this.#forwarder = forwarder;
     this.#slots = slots;
     this.#inFlight = inFlight;
+    this.#strangersFailures = new LogGate(context.clock);
   }
 
   /**
@@ -300,9 +302,17 @@ export class Pipeline {
       const isAskedAgain = told.code === 'standby' || told.code === 'gateway-timeout' || told.code === 'locked';
       if (request.signal.aborted) log.debug('request given up by its client', fields);
       else if (isAskedAgain) log.debug('request refused for now', fields);
-      else log.error('request failed', fields);
+      else if (this.#isNews(request, told)) log.error('request failed', fields);
+      else log.debug('request failed', fields);
     }
     return told;
+  }
+
+  /** Anybody can have a login fail again and again while its server is away: such lines would fill the disk. */
+  #isNews({ namespace, path, token }: Request, { code }: RequestError): boolean {
+    const route = this.#context.node.services()?.router.route(namespace, path);
+    if (token !== undefined && !route?.path?.unauthenticated) return true;
+    return this.#strangersFailures.opens(`${code} ${route?.mount.entry.type ?? ''}`);
   }
 }
 
