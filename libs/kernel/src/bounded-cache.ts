@@ -17,6 +17,7 @@ export class BoundedCache<K, V> {
   readonly #held = new Map<K, Held<K, V>>();
   readonly #sizeMax: number;
   readonly #sizeOf: (value: V, key: K) => number;
+  readonly #pushedOut: ((value: V, key: K) => void) | undefined;
   #oldest: Held<K, V> | undefined;
   #newest: Held<K, V> | undefined;
   #size = 0;
@@ -24,11 +25,13 @@ export class BoundedCache<K, V> {
   /**
    * @param sizeMax the most that is held, in the unit of `sizeOf`
    * @param sizeOf what an entry counts for; 1 if left out, so that `sizeMax` counts entries
+   * @param pushedOut hears of each entry that goes to make room for another
    */
-  constructor(sizeMax: number, sizeOf: (value: V, key: K) => number = () => 1) {
+  constructor(sizeMax: number, sizeOf: (value: V, key: K) => number = () => 1, pushedOut?: (value: V, key: K) => void) {
     assert(sizeMax > 0, 'a cache has room');
     this.#sizeMax = sizeMax;
     this.#sizeOf = sizeOf;
+    this.#pushedOut = pushedOut;
   }
 
   get count(): number {
@@ -64,7 +67,11 @@ export class BoundedCache<K, V> {
       held.size = size;
       this.#touch(held);
     }
-    while (this.#size > this.#sizeMax && this.#oldest) this.#drop(this.#oldest);
+    while (this.#size > this.#sizeMax && this.#oldest) {
+      const oldest = this.#oldest;
+      this.#drop(oldest);
+      this.#pushedOut?.(oldest.value, oldest.key);
+    }
   }
 
   delete(key: K): boolean {

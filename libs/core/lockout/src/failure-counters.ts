@@ -1,20 +1,34 @@
 import { BoundedCache } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
+import { SharedCounts } from './shared-counts.ts';
 
-/** Users of a mount whose failures are remembered; a flood of names pushes out the oldest of the same mount only. */
+/** Users whose failures are remembered exactly, of all mounts together. */
 const USERS_MAX = 100_000;
+/** The slots are those of all namespaces: no mount's tuning keeps a count in them for longer, in milliseconds. */
+const SHARED_MS_MAX = 3_600_000;
 
 interface Counter {
   readonly failures: number;
   /** By the steady clock. */
   readonly lastMs: number;
+  /** As the mount was tuned then. */
+  readonly resetSeconds: number;
 }
 
-/** Failed logins of each user since the last good one, in memory. */
+/** No accessor has a slash. */
+const nameOf = (accessor: string, user: string): string => `${accessor}/${user}`;
+
+/**
+ * Failed logins of each user since the last good one, in memory. A flood of other names takes no failure away: a
+ * guesser would send one between his guesses. It can only make the first wrong password of somebody count for more.
+ */
 export class FailureCounters {
   readonly #clock: Clock;
-  /** By mount accessor, then by user. */
-  readonly #mounts = new Map<string, BoundedCache<string, Counter>>();
+  readonly #exact = new BoundedCache<string, Counter>(USERS_MAX, undefined, (counter, name) => {
+    this.#keepShared(name, counter);
+  });
+  /** Of users who were pushed out before their time; undefined until one is. */
+  #shared: SharedCounts | undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -22,20 +36,31 @@ export class FailureCounters {
 
   /** @param resetSeconds how long after the last failure all of them are forgotten */
   of(accessor: string, user: string, resetSeconds: number): number {
-    const counter = this.#mounts.get(accessor)?.get(user);
-    return counter && this.#clock.monotonicMs() - counter.lastMs < resetSeconds * 1000 ? counter.failures : 0;
+    const name = nameOf(accessor, user);
+    const counter = this.#exact.get(name);
+    const nowMs = this.#clock.monotonicMs();
+    if (!counter) return this.#shared?.of(name, nowMs) ?? 0;
+    return nowMs - counter.lastMs < resetSeconds * 1000 ? counter.failures : 0;
   }
 
   /** @returns the failures with this one */
   add(accessor: string, user: string, resetSeconds: number): number {
     const failures = this.of(accessor, user, resetSeconds) + 1;
-    const users = this.#mounts.get(accessor) ?? new BoundedCache<string, Counter>(USERS_MAX);
-    this.#mounts.set(accessor, users);
-    users.set(user, { failures, lastMs: this.#clock.monotonicMs() });
+    this.#exact.set(nameOf(accessor, user), { failures, lastMs: this.#clock.monotonicMs(), resetSeconds });
     return failures;
   }
 
   forget(accessor: string, user: string): void {
-    this.#mounts.get(accessor)?.delete(user);
+    const name = nameOf(accessor, user);
+    const nowMs = this.#clock.monotonicMs();
+    // Shared slots are not cleared for one name: an exact count of none stands before them.
+    if (this.#shared?.of(name, nowMs)) this.#exact.set(name, { failures: 0, lastMs: nowMs, resetSeconds: 0 });
+    else this.#exact.delete(name);
+  }
+
+  #keepShared(name: string, { failures, lastMs, resetSeconds }: Counter): void {
+    const nowMs = this.#clock.monotonicMs();
+    const endsMs = Math.min(lastMs + resetSeconds * 1000, nowMs + SHARED_MS_MAX);
+    if (endsMs > nowMs) (this.#shared ??= new SharedCounts()).note(name, failures, nowMs, endsMs);
   }
 }

@@ -44,8 +44,7 @@ export const lockedUserPaths: readonly PathDeclaration<LockoutService>[] = [
         { request: { namespace } },
       ): Promise<undefined> => {
         // A long name is listed shortened: by the whole one a rule for the listed one would be passed.
-        const locked = (await lockout.locked(namespace, accessor)).get(accessor);
-        if (locked?.includes(user)) await lockout.unlock(namespace, accessor, user);
+        if (await lockout.isListed(namespace, accessor, user)) await lockout.unlock(namespace, accessor, user);
       },
     },
   }),

@@ -247,6 +247,20 @@ describe('LockoutService', () => {
     expect(await isLocked(lockout, mount(), 'else 0')).toBe(true);
   });
 
+  it('lets others have their turn while it lists many locks', async () => {
+    const { lockout, store, transactor, time } = world();
+    const until = new TextEncoder().encode(String(time.nowMs + 1000));
+    await transactor.run((tx) => {
+      for (let number = 0; number < 20_000; number++) tx.put(`core/login-locks/a/${String(number)}`, until);
+    });
+    const keys = jest.spyOn(store, 'keys');
+    let hadTurn = false;
+    setImmediate(() => (hadTurn = true));
+    expect((await lockout.locked(ROOT_NAMESPACE)).get('a')?.length).toBe(20_000);
+    expect(hadTurn).toBe(true);
+    expect(keys.mock.calls.filter(([{ limit }]) => limit === undefined)).toEqual([]);
+  });
+
   it('keeps locks over a restart', async () => {
     const { lockout, restarted } = world();
     await fail(lockout, 5);

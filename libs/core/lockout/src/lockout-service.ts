@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
-import { foldName } from '@coffer/kernel';
+import { foldName, loopShare } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import type { Client, Lockout, LoginAttempt, MountEntry } from '@coffer/core-api';
-import { placeOf } from '@coffer/core-api';
+import { keyPages, placeOf } from '@coffer/core-api';
 import { RequestError } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
@@ -19,6 +19,9 @@ const SHOWN_LENGTH = 20;
 
 /** Locks that are looked at when one is made; more than one, so that those that have ended become fewer. */
 const SWEPT = 8;
+
+/** Locks that are read at a time when all are listed. */
+const LISTED_PAGE = 1024;
 
 /** Vault's defaults. */
 const THRESHOLD = 5;
@@ -175,13 +178,22 @@ export class LockoutService implements Lockout {
     const first = locksOf(namespace);
     const from = accessor === undefined ? first : `${first}${accessor}/`;
     const found = new Map<string, string[]>();
-    for (const key of await this.#deps.backend.keys({ from, to: `${from}\u{10ffff}` })) {
-      const until = await this.#deps.backend.getParsed(key, parseUntil);
-      if (until === undefined || until <= this.#deps.clock.nowMs()) continue;
-      const [owner = '', user = ''] = key.slice(first.length).split('/', 2);
-      found.set(owner, [...(found.get(owner) ?? []), decodeURIComponent(user)]);
-    }
+    // Strangers choose how many there are.
+    for await (const keys of keyPages(this.#deps.backend, from, LISTED_PAGE))
+      for (const key of keys) {
+        await loopShare();
+        if (!(await this.#isLocked(this.#deps.backend, key))) continue;
+        const [owner = '', user = ''] = key.slice(first.length).split('/', 2);
+        const users = found.get(owner) ?? [];
+        users.push(decodeURIComponent(user));
+        found.set(owner, users);
+      }
     return found;
+  }
+
+  /** Whether `locked` has this very name. */
+  async isListed(namespace: NamespaceRef, accessor: string, user: string): Promise<boolean> {
+    return countedName(user) === user && this.#isLocked(this.#deps.backend, lockKey(namespace, accessor, user));
   }
 
   async unlock(namespace: NamespaceRef, accessor: string, aliasName: string): Promise<void> {
