@@ -16,6 +16,13 @@ function printed(format: Format, field: string | undefined, text: string): { cod
 }
 
 describe('tables', () => {
+  it('have more rows, and a cell more lines, than a function takes arguments', () => {
+    const long = table([['a\n'.repeat(200_000), 'b']], false);
+    expect(heading('T', long)).toBe('== T ==');
+    const rows = Array.from({ length: 200_000 }, () => ['a']);
+    expect(table(rows, false).length).toBe(399_999);
+  });
+
   it('lines up columns, and says n/a for what is empty', () => {
     expect(
       titledTable(
