@@ -1,5 +1,6 @@
 export * from './contracts/index.ts';
 export * from './store/index.ts';
+export { checksAtOnce } from './checks-at-once.ts';
 export { freePort } from './free-port.ts';
 export { TestNameServer } from './name-server.ts';
 export { recordHello } from './recorded-hello.ts';

@@ -1,4 +1,5 @@
 import { encodeJson, parseFrozen } from '@coffer/core-api';
+import { SerialQueue } from '@coffer/kernel';
 import type { Transaction } from '@coffer/storage';
 import type { JWK } from 'jose';
 
@@ -18,6 +19,9 @@ const KEY = 'core/wrapping/jwt-key';
 const ALGORITHM = 'ES512';
 /** The clocks of those who read it may be behind. */
 const LEEWAY_SECONDS = 5;
+
+/** A check takes milliseconds of a thread on which the storage writes, and anybody can ask for one: one at a time. */
+const CHECKS = new SerialQueue();
 
 /** A token of the cluster's own form has no such beginning: it is the one of a JSON object in base64. */
 export const isJwt = (text: string): boolean => text.startsWith('eyJ');
@@ -55,7 +59,9 @@ export async function unpackToken(tx: Transaction, text: string): Promise<string
   const { d: _, ...publicKey } = key;
   void _;
   try {
-    const { payload } = await compactVerify(text, await importJWK(publicKey, ALGORITHM), { algorithms: [ALGORITHM] });
+    const { payload } = await CHECKS.take(async () =>
+      compactVerify(text, await importJWK(publicKey, ALGORITHM), { algorithms: [ALGORITHM] }),
+    );
     const { jti, type } = JSON.parse(new TextDecoder().decode(payload)) as {
       readonly jti?: string;
       readonly type?: string;

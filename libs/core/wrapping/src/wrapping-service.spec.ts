@@ -2,7 +2,7 @@ import { Secret } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
 import type { HeldRequest, NewToken } from '@coffer/core-api';
-import { ManualClock, TestStore } from '@coffer/testing';
+import { ManualClock, TestStore, checksAtOnce } from '@coffer/testing';
 import { plainTokens } from './plain-tokens.fixture.ts';
 import { WrappingService } from './wrapping-service.ts';
 
@@ -129,6 +129,13 @@ describe('wrapping', () => {
       expect(await unwrap(token)).toEqual({ data: { k: 'v' } });
       await expect(unwrap(token)).rejects.toThrow('wrapping token is not valid');
       await expect(unwrap(jti)).rejects.toThrow('wrapping token is not valid');
+    });
+
+    it('is checked one at a time, however many strangers send one', async () => {
+      const { transactor, service } = world();
+      const { token } = await transactor.run((tx) => service.wrap(tx, { data: {} }, asked, 60, undefined));
+      const lookUp = (): Promise<unknown> => transactor.run((tx) => service.describe(tx, new Secret(token)));
+      expect(await checksAtOnce(() => Promise.all(Array.from({ length: 8 }, lookUp)))).toBe(1);
     });
 
     it('is refused where its cluster did not sign it', async () => {

@@ -1,5 +1,6 @@
 import { errors, flattenedVerify } from 'jose';
 import { fitsKey, isSigningAlgorithm, SIGNING_ALGORITHMS } from '@coffer/jwt-keys';
+import { SerialQueue } from '@coffer/kernel';
 import { parseNestedJson } from '@coffer/sdk';
 import type { JsonObject } from '@coffer/sdk';
 import type { AccountKey } from './account-key.ts';
@@ -47,6 +48,12 @@ export function messageOf(parsed: JsonObject): SignedMessage {
 }
 
 /**
+ * Signatures are checked on the threads on which the storage writes. Those of the large curves take milliseconds, and
+ * strangers choose the curve: so they are checked one at a time.
+ */
+const DEAR_CHECKS = new SerialQueue();
+
+/**
  * What a message says, once its signature was checked.
  *
  * @returns undefined for an empty payload: the client only reads
@@ -61,8 +68,10 @@ export async function verifiedPayload(message: SignedMessage, { key }: AccountKe
       { members: { algorithms: SIGNING_ALGORITHMS } },
     );
   const { protected: header, payload, signature } = message;
+  const check = (): Promise<unknown> =>
+    flattenedVerify({ protected: header, payload, signature }, key, { algorithms: [alg] });
   try {
-    await flattenedVerify({ protected: header, payload, signature }, key, { algorithms: [alg] });
+    await (alg === 'ES384' || alg === 'ES512' ? DEAR_CHECKS.take(check) : check());
   } catch (error) {
     if (error instanceof errors.JOSEError) throw malformed('failed to verify signature');
     throw error;
