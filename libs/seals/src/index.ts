@@ -1,1 +1,2 @@
 export { SEAL_TYPES } from './seal-types.ts';
+export { seedOpenSsl } from './openssl-seed.ts';

@@ -3,9 +3,11 @@ import type { EntropyStanza, SealStanza } from '@coffer/config';
 import { MixedRandom, parseTruth } from '@coffer/kernel';
 import type { ConfiguredSeal, SealEntropy } from '@coffer/node';
 import type { SealOptions, SealType } from '@coffer/sdk';
-import { SEAL_TYPES } from '@coffer/seals';
+import { SEAL_TYPES, seedOpenSsl } from '@coffer/seals';
 
 type Environment = Readonly<Record<string, string | undefined>>;
+
+const TYPE_VARIABLES = ['COFFER_SEAL_TYPE', 'VAULT_SEAL_TYPE', 'BAO_SEAL_TYPE'];
 
 /**
  * The seals of a configuration, or the one of `VAULT_SEAL_TYPE`; nobody is asked yet.
@@ -18,11 +20,12 @@ export function sealSettings(
   env: Environment,
   caution: (text: string) => void,
 ): readonly ConfiguredSeal[] {
-  const named = env.COFFER_SEAL_TYPE || env.VAULT_SEAL_TYPE;
+  const variable = TYPE_VARIABLES.find((name) => env[name]) ?? '';
+  const named = env[variable];
   const enabled = stanzas.filter(({ disabled }) => !disabled);
-  if (named === undefined || named === '' || enabled.some(({ type }) => type === named))
+  if (named === undefined || enabled.some(({ type }) => type === named))
     return stanzas.map((stanza) => sealOf(stanza, env, caution));
-  const at = { file: 'environment variable VAULT_SEAL_TYPE', position: undefined };
+  const at = { file: `environment variable ${variable}`, position: undefined };
   if (enabled.length > 0)
     throw new ConfigError(at.file, undefined, `expected "${enabled[0]?.type ?? ''}", the seal of the configuration`);
   if (named === 'shamir') return stanzas.map((stanza) => sealOf(stanza, env, caution));
@@ -36,7 +39,7 @@ export function sealEntropy({ sealName, at }: EntropyStanza, seals: readonly Con
   const gives = seals.some(
     ({ name, type, disabled }) => !disabled && givers.includes(type) && (sealName ?? name) === name,
   );
-  if (gives) return { random: new MixedRandom(), sealName };
+  if (gives) return { random: new MixedRandom(), seedLibrary: seedOpenSsl, sealName };
   const wanted = sealName === undefined ? 'a seal' : `a seal with the name "${sealName}"`;
   const types = givers.map((type) => `"${type}"`).join(', ');
   throw new ConfigError(at.file, at.position, `entropy "seal": expected ${wanted} that gives random bytes: ${types}`);

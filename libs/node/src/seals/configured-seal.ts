@@ -16,6 +16,8 @@ export interface ConfiguredSeal {
 /** Random bytes of a seal for the keys that this node makes. */
 export interface SealEntropy {
   readonly random: MixedRandom;
+  /** Takes the bytes for keys that OpenSSL makes without `random`. */
+  readonly seedLibrary: (bytes: Uint8Array) => Promise<void>;
   /** Of the seal that gives them; undefined: the first that answers. */
   readonly sealName: string | undefined;
 }

@@ -148,16 +148,19 @@ describe('random bytes of key services', () => {
     const [silent, giver] = [new MemoryService(), Object.assign(new MemoryService(), gives)];
     const random = new MixedRandom({ ...systemRandom, bytes: (count) => new Uint8Array(count) });
     const seals = [sealOf('static', silent), sealOf('awskms', giver, { priority: 2 })];
-    const means = { clock: new ManualClock(), log: silentLog, entropy: { random, sealName } };
-    return { giver, random, services: new KeyServices(seals, means) };
+    const seeds: number[][] = [];
+    const seedLibrary = (bytes: Uint8Array): Promise<void> => Promise.resolve(void seeds.push([...bytes]));
+    const means = { clock: new ManualClock(), log: silentLog, entropy: { random, seedLibrary, sealName } };
+    return { giver, random, seeds, services: new KeyServices(seals, means) };
   };
   const isMixed = (random: MixedRandom): boolean => random.bytes(32).some((byte) => byte !== 0);
 
   it('come from the first that has some', async () => {
-    const { random, services } = mixed();
+    const { random, seeds, services } = mixed();
     expect(isMixed(random)).toBe(false);
     await services.stir();
     expect(isMixed(random)).toBe(true);
+    expect(seeds).toEqual([new Array(32).fill(7)]);
   });
 
   it('come from the one that was named, or from none', async () => {

@@ -107,12 +107,12 @@ export class KeyServices implements KeyGuard {
   async stir(): Promise<void> {
     const { entropy } = this.#means;
     if (!entropy) return;
-    const { random, sealName } = entropy;
+    const { sealName } = entropy;
     let failure: BarrierError | undefined;
     for (const service of this.enabled) {
       if (sealName !== undefined && service.seal.name !== sealName) continue;
       try {
-        if (await service.stir(random)) return;
+        if (await service.stir(entropy)) return;
       } catch (error) {
         failure ??= failureOf(service, error);
       }

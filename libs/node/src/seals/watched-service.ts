@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import type { WrappedKey } from '@coffer/barrier';
 import { Secret, equalInConstantTime, sleep, within, wipe } from '@coffer/kernel';
-import type { Clock, Log, MixedRandom } from '@coffer/kernel';
+import type { Clock, Log } from '@coffer/kernel';
 import { KeyRefusal } from '@coffer/sdk';
 import type { KeyService } from '@coffer/sdk';
-import type { ConfiguredSeal } from './configured-seal.ts';
+import type { ConfiguredSeal, SealEntropy } from './configured-seal.ts';
 
 /** For one request to a key service, in milliseconds. */
 const ANSWER_MS_MAX = 10_000;
@@ -126,13 +126,14 @@ export class WatchedService {
    * @returns whether the service has random bytes to give
    * @throws Error that says why it did not
    */
-  stir(random: MixedRandom): Promise<boolean> {
+  stir({ random, seedLibrary }: SealEntropy): Promise<boolean> {
     return this.#request(async (service, signal) => {
       const bytes = await service.random?.(ENTROPY_BYTES, signal);
-      if (bytes && bytes.length < ENTROPY_BYTES) throw new Error('it gave fewer random bytes than it was asked for');
-      if (bytes) random.stir(bytes);
-      wipe(bytes);
-      return bytes !== undefined;
+      if (!bytes) return false;
+      if (bytes.length < ENTROPY_BYTES) throw new Error('it gave fewer random bytes than it was asked for');
+      random.stir(bytes);
+      await seedLibrary(bytes).finally(() => wipe(bytes));
+      return true;
     });
   }
 
