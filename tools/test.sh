@@ -35,6 +35,8 @@ install_programs() {
   command -v systemd-analyze >/dev/null || missing+=(systemd)
   # clients of ACME
   for name in lego certbot; do command -v "$name" >/dev/null || missing+=("$name"); done
+  # a hardware security module
+  command -v softhsm2-util >/dev/null || missing+=(softhsm2)
   # an authenticator
   command -v oathtool >/dev/null || missing+=(oathtool)
   # what people log in with

@@ -2,8 +2,9 @@ import type { SealType } from '@coffer/sdk';
 import { awskms } from './awskms/awskms.seal.ts';
 import { azurekeyvault } from './azurekeyvault/azurekeyvault.seal.ts';
 import { gcpckms } from './gcpckms/gcpckms.seal.ts';
+import { pkcs11 } from './pkcs11/pkcs11.seal.ts';
 import { staticKey } from './static/static.seal.ts';
 import { transit } from './transit/transit.seal.ts';
 
 /** All seals that unseal by themselves. */
-export const SEAL_TYPES: readonly SealType[] = [awskms, azurekeyvault, gcpckms, transit, staticKey];
+export const SEAL_TYPES: readonly SealType[] = [awskms, azurekeyvault, gcpckms, pkcs11, transit, staticKey];

@@ -63,7 +63,7 @@ describe('seal stanzas', () => {
     ['seal "awskms" {}', 'f.hcl:1:1: seal "awskms": kms_key_id: expected'],
     [
       '\nseal "ocikms" {}',
-      'f.hcl:2:1: seal "ocikms" is not available: expected one of "awskms", "azurekeyvault", "gcpckms", "transit", "static"',
+      'f.hcl:2:1: seal "ocikms" is not available: expected one of "awskms", "azurekeyvault", "gcpckms", "pkcs11", "transit", "static"',
     ],
     ['seal "gcpckms" {\n  project = "p"\n  region = "a/b"\n}', 'f.hcl:3:12: seal "gcpckms": region: expected a name'],
     ['seal "azurekeyvault" {\n  vault_name = "v"\n}', 'f.hcl:1:1: seal "azurekeyvault": key_name: expected'],
@@ -97,6 +97,11 @@ describe('seal stanzas', () => {
     ]);
   });
 
+  it("may be OpenBao's variables alone", () => {
+    const token = { BAO_HSM_LIB: 'libhsm.so', BAO_HSM_SLOT: '0', BAO_HSM_PIN: '1', BAO_HSM_KEY_LABEL: 'k' };
+    expect(read('', { BAO_SEAL_TYPE: 'pkcs11', ...token })).toMatchObject([{ type: 'pkcs11' }]);
+  });
+
   it('refuses an environment that names another seal', () => {
     expect(complaint('seal "awskms" { kms_key_id = "a" }', { VAULT_SEAL_TYPE: 'transit' })).toBe(
       'environment variable VAULT_SEAL_TYPE: expected "awskms", the seal of the configuration',
@@ -124,7 +129,7 @@ describe('entropy "seal"', () => {
   });
 
   it.each([
-    ['', '', 'expected a seal that gives random bytes: "awskms", "gcpckms", "transit"'],
+    ['', '', 'expected a seal that gives random bytes: "awskms", "gcpckms", "pkcs11", "transit"'],
     [
       `seal "static" {\n current_key_id = "1"\n current_key = "${KEY}"\n}`,
       '',

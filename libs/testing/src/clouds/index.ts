@@ -1,2 +1,3 @@
 export { AzureCloud } from './azure-cloud.ts';
 export { GoogleCloud } from './google-cloud.ts';
+export { SoftHsm } from './soft-hsm.ts';

@@ -1,0 +1,113 @@
+import { Cryptoki, WORD_BYTES, wordAt } from './cryptoki.ts';
+import type { Word } from './cryptoki.ts';
+import type { TokenAccess } from './messages.ts';
+import { CryptokiError } from './return-codes.ts';
+
+const CKF_OS_LOCKING_OK = 2;
+const CKF_SERIAL_SESSION = 4;
+const CKU_USER = 1;
+/** `CK_TOKEN_INFO`, which begins with the label, filled up with blanks. */
+const TOKEN_INFO_BYTES = 208;
+const LABEL_BYTES = 32;
+/** More than the longest number of an RSA key, and than anything that a seal has encrypted. */
+const OUTPUT_BYTES = 4096;
+/** Objects of one name that are looked at. */
+const OBJECTS_MAX = 8;
+
+/** A session with a token, as its user. All methods block. */
+export class TokenSession {
+  readonly library: Cryptoki;
+  readonly #handle: bigint;
+
+  /** @throws Error that names no PIN */
+  constructor(access: TokenAccess) {
+    const library = (this.library = new Cryptoki(access.library));
+    library.call('C_Initialize', library.struct(0, 0, 0, 0, CKF_OS_LOCKING_OK, 0));
+    const opened = library.struct(0);
+    library.call('C_OpenSession', this.#slotOf(access), CKF_SERIAL_SESSION, 0, 0, opened);
+    this.#handle = wordAt(opened, 0);
+    const pin = Buffer.from(access.pin);
+    try {
+      library.call('C_Login', this.#handle, CKU_USER, pin, pin.length);
+    } catch (error) {
+      // Some tokens keep a login for all programs of a machine.
+      if (!(error instanceof CryptokiError && error.code === 'CKR_USER_ALREADY_LOGGED_IN')) throw error;
+    }
+  }
+
+  #slotOf({ slot, tokenLabel }: TokenAccess): bigint {
+    if (slot !== undefined && tokenLabel === undefined) return slot;
+    const fitting = this.#slots().filter((one) => (slot ?? one) === one && this.#labelIn(one) === tokenLabel);
+    const [first, second] = fitting;
+    const where = slot === undefined ? '' : ` in slot ${String(slot)}`;
+    if (first === undefined) throw new Error(`no token${where} has the label "${tokenLabel ?? ''}"`);
+    if (second !== undefined)
+      throw new Error(`the tokens in the slots ${fitting.join(', ')} have the same label: name one as slot`);
+    return first;
+  }
+
+  /** Those with a token. */
+  #slots(): readonly bigint[] {
+    const count = this.library.struct(0);
+    this.library.call('C_GetSlotList', 1, 0, count);
+    if (wordAt(count, 0) === 0n) return [];
+    const slots = this.library.room(Number(wordAt(count, 0)) * WORD_BYTES);
+    this.library.call('C_GetSlotList', 1, slots, count);
+    return wordsIn(slots, count);
+  }
+
+  #labelIn(slot: bigint): string | undefined {
+    const info = this.library.room(TOKEN_INFO_BYTES);
+    try {
+      this.library.call('C_GetTokenInfo', slot, info);
+    } catch (error) {
+      // Another slot may hold a card that is none of ours.
+      if (error instanceof CryptokiError && error.code.startsWith('CKR_TOKEN_NOT_')) return undefined;
+      throw error;
+    }
+    return new TextDecoder().decode(info.subarray(0, LABEL_BYTES)).replaceAll('\0', ' ').trimEnd();
+  }
+
+  /** @param attributes `CKA_…`, each with a number or bytes */
+  find(attributes: readonly (readonly [type: number, value: number | Uint8Array])[]): readonly bigint[] {
+    const { library } = this;
+    const template = attributes.flatMap(([type, value]): readonly Word[] =>
+      typeof value === 'number' ? [type, library.struct(value), WORD_BYTES] : [type, value, value.length],
+    );
+    const [found, count] = [library.room(OBJECTS_MAX * WORD_BYTES), library.struct(0)];
+    library.call('C_FindObjectsInit', this.#handle, library.struct(...template), attributes.length);
+    library.call('C_FindObjects', this.#handle, found, OBJECTS_MAX, count);
+    library.call('C_FindObjectsFinal', this.#handle);
+    return wordsIn(found, count);
+  }
+
+  attribute(object: bigint, type: number): Uint8Array {
+    const value = this.library.room(OUTPUT_BYTES);
+    const template = this.library.struct(type, value, value.length);
+    this.library.call('C_GetAttributeValue', this.#handle, object, template, 1);
+    return value.slice(0, Number(wordAt(template, 2)));
+  }
+
+  /** @param mechanism `CK_MECHANISM` */
+  crypt(way: 'Encrypt' | 'Decrypt', mechanism: Uint8Array, key: bigint, input: Uint8Array): Uint8Array {
+    const { library } = this;
+    const [output, length] = [library.room(OUTPUT_BYTES), library.struct(OUTPUT_BYTES)];
+    library.call(`C_${way}Init`, this.#handle, mechanism, key);
+    library.call(`C_${way}`, this.#handle, input, input.length, output, length);
+    return output.slice(0, Number(wordAt(length, 0)));
+  }
+
+  random(count: number): Uint8Array {
+    const bytes = this.library.room(count);
+    this.library.call('C_GenerateRandom', this.#handle, bytes, count);
+    return bytes.slice();
+  }
+
+  /** Ends the login, too. */
+  close(): void {
+    this.library.call('C_Finalize', 0);
+  }
+}
+
+const wordsIn = (list: Uint8Array, count: Uint8Array): readonly bigint[] =>
+  Array.from({ length: Number(wordAt(count, 0)) }, (_, index) => wordAt(list, index));
