@@ -192,6 +192,28 @@ describe('a server with an audit log', () => {
     assert.ok(!existsSync(target));
   });
 
+  it('writes JSONx that is well-formed and runs nothing, without what a condition leaves out', async () => {
+    const [xml, target] = [join(folder, 'xml.log'), join(server.folder, 'pwned')];
+    const exclude = JSON.stringify([{ condition: '"/request/path" matches "^secret/"', fields: ['/request/data'] }]);
+    const path = `secret/data/</a>"&;$(id>${target})`;
+    // The second time its file is there, as after a restart.
+    for (let round = 0; round < 2; round++) {
+      assert.equal((await enable('xml', xml, { format: 'jsonx', exclude })).status, 204);
+      for (const asked of [path, 'cubbyhole/a'])
+        await ask('POST', encodeURIComponent(asked).replaceAll('%2F', '/'), { body: { data: { a: 'b' } } });
+      assert.equal((await ask('DELETE', 'sys/audit/xml')).status, 204);
+    }
+    const read = `
+import json, sys, xml.etree.ElementTree as tree
+lines = [tree.fromstring('<a xmlns:json="x">%s</a>' % line) for line in sys.stdin]
+asked = [line.find('*[@name="request"]') for line in lines]
+print(json.dumps({one.findtext('*[@name="path"]'): one.find('*[@name="data"]') is not None for one in asked if one is not None}))`;
+    const hasData = JSON.parse(execFileSync('python3', ['-c', read], { input: readFileSync(xml) }));
+    assert.deepEqual([hasData[path], hasData['cubbyhole/a']], [false, true]);
+    execFileSync('bash', ['-c', `. ${xml}; true`], { stdio: 'ignore', cwd: server.folder });
+    assert.ok(!existsSync(target));
+  });
+
   it('does not record what every node tells anybody', async () => {
     const bytes = await growth(async () => {
       for (const path of ['sys/health', 'sys/seal-status', 'sys/leader', 'sys/init'])

@@ -82,6 +82,7 @@ describe('FileDevice', () => {
     ['the manifest of a store', 'MANIFEST-000005\n'],
     ['bytes', '\u0000\u0001{"'],
     ['an authorized key', 'ssh-ed25519 AAAA {"a":1}\n'],
+    ['a document in JSONx', '<json:object xmlns:json="http://www.ibm.com/xmlns/prod/2009/jsonx">\n'],
     ['settings', '{"keys":["k"]}\n'],
     ['settings in many lines', '{\n  "name": "x"\n}\n'],
   ])('neither appends to a file that holds %s, nor changes its mode', async (_, content) => {
@@ -91,13 +92,18 @@ describe('FileDevice', () => {
     expect([await readFile(at('other.log'), 'utf8'), await modeOf('other.log')]).toEqual([content, 0o644]);
   });
 
-  it.each([LINE, `@cee: ${LINE}`, `coffer ${LINE}`, `\n${LINE}`, `{"ti\n${LINE}`, '{'])(
-    'goes on with a log that begins with %j',
-    async (content) => {
-      await writeFile(at('a.log'), content);
-      await (await FileDevice.open({ path: at('a.log'), mode: 0o600 }, context())).close();
-    },
-  );
+  it.each([
+    LINE,
+    `@cee: ${LINE}`,
+    `coffer ${LINE}`,
+    `\n${LINE}`,
+    `{"ti\n${LINE}`,
+    '{',
+    '@cee: <json:object name="auth">',
+  ])('goes on with a log that begins with %j', async (content) => {
+    await writeFile(at('a.log'), content);
+    await (await FileDevice.open({ path: at('a.log'), mode: 0o600 }, context())).close();
+  });
 
   it('begins a line of its own after half a line that a killed process left', async () => {
     await writeFile(at('a.log'), `${LINE}{"time":"2026`);

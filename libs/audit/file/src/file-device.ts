@@ -57,9 +57,9 @@ export function parseFileOptions(options: Readonly<Record<string, string>>): Fil
   return { path, mode, ...rotation };
 }
 
-/** What each line of an audit log begins with, after its prefix. */
-const LINE_BEGIN = '{"time":"';
-const PREFIX = /^[\w@.:-]{0,64} ?(?=\{)/;
+/** What each line of an audit log begins with, after its prefix: in JSON, and in JSONx. */
+const LINE_BEGINS = ['{"time":"', ...['object', 'string', 'number'].map((kind) => `<json:${kind} name="`)];
+const PREFIX = /^[\w@.:-]{0,64} ?(?=[{<])/;
 
 /**
  * The caller names the file of a device. It must not be a file with another purpose, such as a key, a script or the
@@ -77,7 +77,7 @@ async function refuseOther(file: FileHandle): Promise<void> {
 /** Also of a line whose end is missing. */
 function isAuditLine(line: string): boolean {
   const entry = line.replace(PREFIX, '');
-  return entry.startsWith(LINE_BEGIN) || LINE_BEGIN.startsWith(entry);
+  return LINE_BEGINS.some((begin) => entry.startsWith(begin) || begin.startsWith(entry));
 }
 
 /** Whether the last line is whole: a process that was killed may have left half of one. */

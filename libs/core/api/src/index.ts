@@ -43,3 +43,4 @@ export * from './needs-sudo.ts';
 export * from './permit.ts';
 export * from './receipts.ts';
 export * from './refuse-unlisted.ts';
+export * from './parse-condition.ts';

@@ -221,8 +221,8 @@ describe('AuditService', () => {
     [{ prefix: '@reboot ' }, 'prefix'],
     [{ prefix: '0 0 1 1 0 root sh ' }, 'prefix'],
     [{ prefix: 'x'.repeat(65) }, 'prefix'],
-    [{ format: 'jsonx' }, 'jsonx formatting has been removed'],
-    [{ format: 'xml' }, 'only json'],
+    [{ format: 'xml' }, 'expected json or jsonx'],
+    [{ exclude: '[{}]' }, 'exclude: expected'],
     [{ log_raw: 'yes' }, 'log_raw'],
     [{ hmac_accessor: '' }, 'hmac_accessor'],
   ])('refuses the options %j', async (options, text) => {

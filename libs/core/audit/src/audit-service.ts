@@ -193,7 +193,7 @@ export class AuditService implements AuditBroker, AuditLogs {
     options: Readonly<Record<string, string>>,
   ): Promise<void> {
     const clean = asFolder(path);
-    checkOptions(options, (await this.#deps.plugins.auditDevice(type))?.options);
+    await checkOptions(options, (await this.#deps.plugins.auditDevice(type))?.options);
     const salt = Buffer.from(this.#deps.random.bytes(32)).toString('base64');
     const record: AuditDeviceRecord = { path: clean, type, description, local, options, salt, judged: true };
     await this.#turns.take(async () => {

@@ -12,20 +12,19 @@ const COMMON_OPTIONS = ['elide_list_responses', 'exclude', 'format', 'hmac_acces
  * @param own names of the options that only this type has; undefined: nobody knows the type
  * @throws RequestError
  */
-export function checkOptions(options: Readonly<Record<string, string>>, own: readonly string[] | undefined): void {
+export async function checkOptions(
+  options: Readonly<Record<string, string>>,
+  own: readonly string[] | undefined,
+): Promise<void> {
   if (own) refuseUnknown(Object.keys(options), [...own, ...COMMON_OPTIONS]);
   const { format, prefix, log_raw: raw, hmac_accessor: accessor, elide_list_responses: elide } = options;
-  if (format === 'jsonx')
-    throw badRequest(
-      'jsonx formatting has been removed, consider switching to json by omitting "format" or setting it to "json"',
-    );
-  if (format !== undefined && format !== 'json')
-    throw badRequest(`unknown format type "${format}": only json is supported`);
+  if (format !== undefined && format !== 'json' && format !== 'jsonx')
+    throw badRequest(`unknown format type "${format}": expected json or jsonx`);
   for (const [name, value] of Object.entries({ log_raw: raw, hmac_accessor: accessor, elide_list_responses: elide })) {
     if (value !== undefined && !['true', 'false', '1', '0', 't', 'f'].includes(value))
       throw badRequest(`option "${name}" must be true or false`);
   }
-  parseExclusions(options.exclude);
+  await parseExclusions(options.exclude);
   // What begins each line must not be a command or a line of cron (CVE-2025-6000). No command ends with a colon, and
   // collectors of logs want no more than "@cee: ".
   if (prefix !== undefined && (prefix.length > 64 || !/^(@?[\w.-]+: ?)?$/.test(prefix)))

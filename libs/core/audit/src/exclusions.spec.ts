@@ -1,15 +1,59 @@
 import { expect, it } from '@jest/globals';
 import { parseExclusions } from './exclusions.ts';
 
-it('leaves parts of entries out, and nothing else', () => {
-  const line =
-    '{"time":"t","type":"response","request":{"headers":{"a/b":["1"],"c":["2"]},"path":"p"},"response":{"data":1}}';
-  const rules = [{ fields: ['/response/data', '/request/headers/a~1b'] }, { condition: '', fields: ['/auth/none/x'] }];
-  expect(parseExclusions(JSON.stringify(rules)).without(line)).toBe(
-    '{"time":"t","type":"response","request":{"headers":{"c":["2"]},"path":"p"},"response":{}}',
-  );
-  expect(parseExclusions(undefined).without(line)).toBe(line);
+const LINE = JSON.stringify({
+  type: 'response',
+  auth: { client_token: 'hmac-sha256:1', policies: ['default', 'app'], token_ttl: 60, ok: true, metadata: {} },
+  request: { mount_type: 'transit', headers: { 'a/b': ['1'], c: ['2'] }, path: `v1.2/${'a'.repeat(100)}!` },
+  response: { data: 1 },
 });
+
+async function without(rules: readonly object[]): Promise<Record<string, Record<string, unknown>>> {
+  const entry = JSON.parse(LINE) as Record<string, Record<string, unknown>>;
+  (await parseExclusions(JSON.stringify(rules)))?.(entry);
+  return entry;
+}
+
+it('leaves parts of entries out, and nothing else', async () => {
+  const rules = [
+    { fields: ['/response/data', '/request/headers/a~1b'] },
+    { condition: '', fields: ['/auth/none/x', '/auth/policies/length'] },
+  ];
+  expect(JSON.stringify(await without(rules))).toBe(LINE.replace('"a/b":["1"],', '').replace('"data":1', ''));
+  expect(await parseExclusions(undefined)).toBeUndefined();
+});
+
+it.each([
+  ['"/request/mount_type" == transit', true],
+  ['"/request/mount_type" == kv', false],
+  ['request.mount_type == "transit" and type != request', true],
+  ['"/request/headers/a~1b/0" == 1', true],
+  ['"/auth/client_token" matches "hmac.+"', true],
+  ['auth.client_token not matches "(?i)^HMAC"', false],
+  ['request.path matches "^v1\\\\.2/"', true],
+  ['request.path matches `^v1\\.3/`', false],
+  // An engine that tries again would not end.
+  ['request.path matches "(a+)+$"', false],
+  ['app in auth.policies', true],
+  ['ap in auth.policies', false],
+  ['request.headers contains c', true],
+  ['constructor in request.headers', false],
+  ['auth.token_ttl == 60 and auth.ok == true', true],
+  ['auth.metadata is empty and auth.policies is not empty', true],
+  ['error == undefined or error matches "" or error contains ""', false],
+  ['error != x and error is empty and x not in response.auth.policies', true],
+])('leaves them out under the condition %s: %j', async (condition, isLeftOut) => {
+  const { response } = await without([{ condition, fields: ['/response/data'] }]);
+  expect(response).toEqual(isLeftOut ? {} : { data: 1 });
+});
+
+it('shows each condition the whole entry', async () => {
+  const condition = 'request.mount_type == transit';
+  const { response } = await without([{ fields: ['/request/mount_type'] }, { condition, fields: ['/response/data'] }]);
+  expect(response).toEqual({});
+});
+
+const under = (condition: unknown): string => JSON.stringify([{ fields: ['/response/data'], condition }]);
 
 it.each([
   ['no JSON', 'expected JSON such as'],
@@ -17,7 +61,12 @@ it.each([
   ['[{"fields":[]}]', 'expected JSON such as'],
   ['[{"fields":["response"]}]', 'expected JSON such as'],
   ['[{"fields":["/request"]}]', 'is in every entry'],
-  ['[{"fields":["/response/data"],"condition":"\\"/type\\" == \\"x\\""}]', 'conditions are not supported'],
-])('refuses %s', (text, told) => {
-  expect(() => parseExclusions(text)).toThrow(told);
+  ['[{"fields":["/request/data"],"conditon":"type == x"}]', '"conditon" is not known'],
+  [under(true), 'expected JSON such as'],
+  [under('mount_type == kv'), 'exclude: condition: expected a part of an entry'],
+  [under('type =='), 'exclude: condition: expected a value, found the end'],
+  [under('type matches "["'), 'exclude: condition: expected a regular expression of Go'],
+  [under('type matches "\\."'), 'exclude: condition: expected "\\\\" for a backslash'],
+])('refuses %s', async (text, told) => {
+  await expect(parseExclusions(text)).rejects.toThrow(told);
 });

@@ -7,10 +7,10 @@ import type { AuditedHeaders } from './audit-records.ts';
 import { isTrue } from './device-options.ts';
 import { DeviceRoom } from './device-room.ts';
 import { EntryFormatter } from './entry-formatter.ts';
-import { parseExclusions } from './exclusions.ts';
-import type { Exclusions } from './exclusions.ts';
 import { Hasher } from './hasher.ts';
 import type { Digests } from './hasher.ts';
+import { lineFormOf } from './line-form.ts';
+import type { LineForm } from './line-form.ts';
 
 /** What a device has not taken yet; beyond that it counts as failing, and the others go on. */
 const WAITING_LINES_MAX = 10_000;
@@ -38,7 +38,8 @@ export class OpenDevice {
   readonly #room: DeviceRoom;
   readonly #deps: OpenDeviceDeps;
   readonly #formatter: EntryFormatter;
-  readonly #exclusions: Exclusions;
+  /** Known before the device is open. */
+  #form: LineForm | undefined;
   #device: AuditDevice | undefined;
   #closed = false;
   #failing = false;
@@ -57,7 +58,6 @@ export class OpenDevice {
     this.record = record;
     this.#room = new DeviceRoom(record.path, deps.log);
     this.hasher = new Hasher(Buffer.from(record.salt, 'base64'));
-    this.#exclusions = parseExclusions(options.exclude);
     this.#formatter = new EntryFormatter({
       hasher: this.hasher,
       raw: isTrue(options.log_raw),
@@ -103,6 +103,7 @@ export class OpenDevice {
   }
 
   async #openNow(): Promise<void> {
+    this.#form ??= await lineFormOf(this.record.options);
     const device = await this.#deps.open();
     // One that hung may come beside the next, or after the end.
     if (this.#device || this.#closed) await device.close();
@@ -122,21 +123,24 @@ export class OpenDevice {
     headers: AuditedHeaders,
     digests: Digests,
   ): Promise<void> {
-    const { prefix = '' } = this.record.options;
     const { clock, meter } = this.#deps;
     const device = this.record.path;
     const begunMs = clock.monotonicMs();
     try {
       if (this.#waitingLines >= WAITING_LINES_MAX || this.#waitingCharacters >= WAITING_CHARACTERS_MAX)
         throw new Error('the device does not keep up');
-      const line = this.#exclusions.without(this.#formatter.format(type, event, headers, digests));
-      await this.#take(prefix + line);
+      await this.#take(this.#lineOf(this.#formatter.format(type, event, headers, digests)));
       meter?.took(`audit.{device}.log_${type}`, clock.monotonicMs() - begunMs, { device });
     } catch (error) {
       meter?.count(`audit.{device}.log_${type}_failure`, { device });
       this.#miss(error);
       throw error;
     }
+  }
+
+  #lineOf(json: string): string {
+    if (!this.#form) throw new Error('the device could not be opened');
+    return this.#form(json);
   }
 
   async #take(line: string): Promise<void> {
@@ -194,7 +198,7 @@ export class OpenDevice {
   async #writeNote(note: Readonly<Record<string, unknown>>): Promise<void> {
     if (!this.#device) throw new Error('the device could not be opened');
     const time = new Date(this.#deps.clock.nowMs()).toISOString();
-    await this.#device.write((this.record.options.prefix ?? '') + inertJson({ time, ...note }));
+    await this.#device.write(this.#lineOf(inertJson({ time, ...note })));
   }
 
   /** Tries to get a device going that does not work. @returns whether it works now */

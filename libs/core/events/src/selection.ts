@@ -4,8 +4,8 @@ import { badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { EventRecord } from './event-record.ts';
 import { operationOf } from './event-record.ts';
-import { parseFilter } from './filter/parse-filter.ts';
-import type { Filter } from './filter/parse-filter.ts';
+import { parseFilter } from './parse-filter.ts';
+import type { Filter } from './parse-filter.ts';
 
 /** What somebody asks for. */
 export interface Wish {

@@ -131,3 +131,9 @@ it('reads nothing more of a disk that hangs until it has answered', async () => 
   expect((await first).found).toHaveLength(1);
   expect((await scan()).found).toHaveLength(1);
 });
+
+it('says that it does not search JSONx, where it would find nothing', async () => {
+  const { ask } = cluster(['a'], devices({ format: 'jsonx' }));
+  await expect(ask()).rejects.toThrow('no audit device keeps files that could be searched');
+  await expect(ask({ device: 'file' })).rejects.toThrow('device "file" writes JSONx');
+});

@@ -62,6 +62,8 @@ const WORK_MS = 1000;
 /** A disk or a node that does not answer keeps nobody waiting for longer. On a busy machine the thread begins late. */
 const ANSWER_MS_MAX = 15_000;
 const TOO_MANY = 'too many searches of the audit log are under way; try again';
+const isJson = ({ options }: AuditDeviceRecord): boolean => options.format !== 'jsonx';
+
 const NO_FILES =
   'no audit device keeps files that could be searched: enable one, such as ' +
   '"coffer audit enable file file_path=/var/log/coffer/audit.log"';
@@ -149,10 +151,11 @@ export class LogSearch {
         () => true,
       );
     const kept: AuditDeviceRecord[] = [];
-    for (const device of audit.list()) if (await keepsFiles(device.path)) kept.push(device);
+    for (const device of audit.list()) if (isJson(device) && (await keepsFiles(device.path))) kept.push(device);
     if (name !== undefined) {
       const wanted = name.endsWith('/') ? name : `${name}/`;
       const found = audit.list().find(({ path }) => path === wanted);
+      if (found && !isJson(found)) throw badRequest(`device "${name}" writes JSONx: expected one with format=json`);
       if (found) return found;
       const names = kept.map(({ path }) => `"${path}"`).join(' or ');
       throw badRequest(`device "${name}": expected an audit device that keeps files${names && `: ${names}`}`);

@@ -1,0 +1,22 @@
+import { inertJson } from './audit-line.ts';
+import { parseExclusions } from './exclusions.ts';
+import { jsonxOf } from './jsonx.ts';
+
+/** Makes the line of a device of an entry in JSON. */
+export type LineForm = (json: string) => string;
+
+/** By the options `exclude`, `format` and `prefix`. @throws RequestError */
+export async function lineFormOf({
+  exclude,
+  format,
+  prefix = '',
+}: Readonly<Record<string, string>>): Promise<LineForm> {
+  const leaveOut = await parseExclusions(exclude);
+  if (!leaveOut && format !== 'jsonx') return (json) => prefix + json;
+  const write = format === 'jsonx' ? jsonxOf : inertJson;
+  return (json) => {
+    const entry = JSON.parse(json) as object;
+    leaveOut?.(entry);
+    return prefix + write(entry);
+  };
+}
