@@ -26,7 +26,8 @@ export class SoftHsm {
     const file = join(this.folder, 'key');
     const rsaKey = (modulusLength: number): string | Buffer =>
       generateKeyPairSync('rsa', { modulusLength }).privateKey.export({ format: 'pem', type: 'pkcs8' });
-    writeFileSync(file, kind === 'aes' ? randomBytes(32) : rsaKey(kind));
+    // The tool reads an AES key as a line of text: a line end or a zero among its 32 bytes would cut it short.
+    writeFileSync(file, kind === 'aes' ? randomBytes(24).toString('base64') : rsaKey(kind));
     const how = kind === 'aes' ? ['--aes'] : [];
     this.#run('--import', file, ...how, '--token', this.label, '--label', label, '--id', id);
   }
