@@ -121,6 +121,44 @@ describe('a release', { skip: isPossible() ? false : 'needs root, unshare and ov
     assert.match(output, /\nc$/m);
   });
 
+  it('can load each of its packages that the program imports, however late', () => {
+    const output = away(`
+      mkdir loaded
+      tar -xzf coffer-*.tar.gz -C loaded --strip-components=1
+      cd loaded
+      names=$(grep -ohE '(import\\(|from)"[@a-z][-a-z0-9/]*"' apps/cli/dist/bundle/*.mjs | cut -d'"' -f2 | sort -u)
+      node_modules/node/bin/node --input-type=module --eval '
+        for (const name of process.argv.slice(1)) console.log(name, typeof (await import(name)));
+      ' $(for name in $names; do [ ! -d node_modules/$name ] || echo $name; done)
+    `);
+    // The messages to systemd and the system log go through koffi.
+    for (const name of ['koffi', 'pg', '@aws-sdk/client-kms']) assert.ok(output.includes(`${name} object`), output);
+  });
+
+  it('unseals by a key in an HSM, from its archive', () => {
+    const output = away(`${SERVE}
+      mkdir -p hsm/tokens hsm/data
+      tar -xzf coffer-*.tar.gz -C hsm --strip-components=1
+      cd hsm
+      echo "directories.tokendir = $PWD/tokens" >softhsm2.conf
+      export SOFTHSM2_CONF=$PWD/softhsm2.conf VAULT_SEAL_TYPE=pkcs11 VAULT_HSM_LIB=/usr/lib/softhsm/libsofthsm2.so
+      export VAULT_HSM_TOKEN_LABEL=coffer VAULT_HSM_PIN=1234 VAULT_HSM_KEY_LABEL=unseal
+      softhsm2-util --init-token --free --label coffer --so-pin 4321 --pin 1234
+      printf %s $(openssl rand -base64 24) >key
+      softhsm2-util --import key --aes --token coffer --label unseal --id 01 --pin 1234
+      printf 'storage "raft" { path = "data" }\\nlistener "tcp" { tls_disable = true }\\napi_addr = "%s"\\n' $VAULT_ADDR >node.hcl
+      echo 'entropy "seal" { mode = "augmentation" }' >>node.hcl
+      ./coffer server -config=node.hcl >log 2>&1 &
+      up ./vault
+      ./vault operator init -recovery-shares=1 -recovery-threshold=1 >keys
+      for try in $(seq 100); do ./vault status && break; sleep 0.1; done
+      kill %1
+      wait %1
+    `);
+    assert.match(output, /^Seal Type +pkcs11$/m);
+    assert.match(output, /^Sealed +false$/m);
+  });
+
   it('unseals a container by the keys beside its data, and says so, where the listener speaks TLS', () => {
     cpSync(join(root, 'deploy/image/docker-entrypoint.sh'), join(folder, 'docker-entrypoint.sh'));
     const output = away(`

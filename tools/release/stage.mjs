@@ -2,16 +2,14 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { manifestOf, packagesBeside, packagesWithNeeds, packagesWithin, placeOf } from './packages.mjs';
 import { PROGRAMS, linkPrograms } from './programs.mjs';
 import { sbomOf } from './sbom.mjs';
 
-/** Nothing of these is read by the program. */
+/** Nothing of these is read by the program. `src` and `build` stay: a package's manifest does not tell whether its code is there. */
 const LEFT_OUT =
-  /\.(d\.[cm]?ts|map|ts|md|markdown)$|\/(dist-types|deps|test|tests|docs|example|examples|src|vendor|build)$/;
-/** Some packages have their code in such folders. */
-const KEPT = /\/(build\/src|build|src)$/;
+  /\.(d\.[cm]?ts|map|ts|md|markdown|c|cc|h|hh)$|\/(dist-types|deps|test|tests|docs|example|examples|vendor)$/;
 /** Folders of compiled parts are named for their platform, or for several: `darwin-x64+arm64`. */
 const isOfPlatform = (name, platform) => {
   const [system, processors = ''] = platform.split('-');
@@ -25,8 +23,6 @@ const isOfPlatform = (name, platform) => {
 };
 
 function copyPackage(from, to, platform) {
-  const { main = '', module = '' } = manifestOf(from);
-  const codeIn = (name) => [main, module].some((path) => path.replace(/^\.\//, '').startsWith(`${name}/`));
   cpSync(from, to, {
     recursive: true,
     dereference: true,
@@ -35,7 +31,6 @@ function copyPackage(from, to, platform) {
       if (inside === '') return true;
       if (inside.includes('/node_modules')) return false;
       if (/^\/prebuilds\/[^/]+/.test(inside)) return isOfPlatform(inside.split('/')[2], platform);
-      if (KEPT.test(inside) && codeIn(basename(inside))) return true;
       return !LEFT_OUT.test(inside);
     },
   });
