@@ -116,6 +116,28 @@ describe('a node with a key service', () => {
     await keeper.stop();
   });
 
+  it.each([
+    ['serves on', { sealed: false, leads: true }],
+    ['waits', { sealed: true }],
+  ])('%s while the service is away for a day, and needs nobody when it is back', async (_, state) => {
+    const { clock, service, services, node, seal, keeper, pass } = await world(state);
+    const { wrapped } = seal.stored;
+    service.failure = new Error('away');
+    keeper.start();
+    // Most of the day passes with pauses a hundred times as long: each one costs the test a tenth of a millisecond.
+    const after = clock.after.bind(clock);
+    clock.after = (delayMs, run) => after(delayMs * 100, run);
+    await clock.advance(85_800_000);
+    clock.after = after;
+    await clock.advance(600_000);
+    expect([node.isSealed, seal.stored.wrapped]).toEqual([state.sealed, wrapped]);
+    expect(clock.nowMs() - (services.enabled[0]?.unhealthySinceMs ?? NaN)).toBeGreaterThan(86_000_000);
+    service.failure = undefined;
+    await pass(state.sealed ? 7 : 70);
+    expect([node.isSealed, services.enabled[0]?.unhealthySinceMs]).toEqual([false, undefined]);
+    await keeper.stop();
+  });
+
   it('has the key guarded by a newer key of the service once it leads', async () => {
     const { service, seal, node, keeper, pass } = await world({ sealed: false });
     const [before] = seal.stored.wrapped ?? [];
