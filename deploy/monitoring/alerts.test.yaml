@@ -19,8 +19,10 @@ tests:
       - { series: 'vault_core_handle_request_seconds_bucket{instance="a",le="+Inf"}', values: 0+60x70 }
       - { series: 'vault_core_certificate_expiration_time_epoch{listener="a"}', values: 2000000x70 }
       - { series: 'vault_identity_scim_token_expiration_time_epoch{client="okta"}', values: 2000000x70 }
+      - { series: 'vault_seal_unreachable_time{instance="a",seal_wrapper_name="awskms"}', values: 0x29 60000 0x40 }
     alert_rule_test:
       - { eval_time: 30m, alertname: CofferDown }
+      - { eval_time: 30m, alertname: CofferKeyServiceAway }
       - { eval_time: 30m, alertname: CofferSealed }
       - { eval_time: 30m, alertname: CofferWithoutActiveNode }
       - { eval_time: 30m, alertname: CofferCannotLoseANode }
@@ -47,7 +49,15 @@ tests:
       - { series: 'vault_core_certificate_expiration_time_epoch{listener="a"}', values: 87000x10 }
       - { series: 'vault_identity_scim_token_expiration_time_epoch{client="okta"}', values: 0x10 }
       - { series: 'vault_mounts_tasks_failing{instance="b"}', values: 2x10 }
+      - { series: 'vault_seal_unreachable_time{instance="b",seal_wrapper_name="awskms"}', values: 0+60000x10 }
     alert_rule_test:
+      - eval_time: 10m
+        alertname: CofferKeyServiceAway
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: b, seal_wrapper_name: awskms }
+            exp_annotations:
+              summary: b cannot use its seal awskms. Restart no node
+              runbook: docs/seals.md#a-key-service-is-away
       - eval_time: 10m
         alertname: CofferSealed
         exp_alerts:

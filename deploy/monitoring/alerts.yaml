@@ -18,6 +18,13 @@ groups:
           summary: '{{ $labels.instance }} is sealed'
           runbook: docs/runbooks.md#a-node-is-sealed
 
+      - alert: CofferKeyServiceAway
+        expr: vault_seal_unreachable_time > 120000
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} cannot use its seal {{ $labels.seal_wrapper_name }}. Restart no node'
+          runbook: docs/seals.md#a-key-service-is-away
+
       - alert: CofferWithoutActiveNode
         expr: sum by (job) (vault_core_active) < 1
         for: 1m

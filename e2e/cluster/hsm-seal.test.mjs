@@ -105,6 +105,11 @@ seal "pkcs11" {
     hsm.unplug();
     await restart();
     await serves();
+    await eventually('the metrics say which seal is away', async () => {
+      const { Gauges: gauges } = await cluster.must('GET', 'sys/metrics');
+      const away = gauges.filter(({ Name, Value }) => Name.endsWith('seal.unreachable.time') && Value > 0);
+      return away.map(({ Labels }) => Labels.seal_wrapper_name).join() === 'pkcs11';
+    });
     hsm.plugIn();
     configure(stanza('rsa'));
     await restart();

@@ -93,7 +93,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
     });
     this.#replacement = new StateReplacement(this.#replaceable());
     this.#snapshots = parts.snapshots?.(this.#restorable());
-    this.introspection = new NodeIntrospection(parts, this.#life, this.#snapshots, this.#barrier);
+    this.introspection = new NodeIntrospection(parts, this.#life, this.#snapshots, this.#barrier, this.sealServices);
     this.#systemEngine = systemEngine(
       systemPaths(this, () => this.#life.unsealed(), {
         ...parts,

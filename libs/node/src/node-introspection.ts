@@ -6,6 +6,7 @@ import { describeInFlight } from './in-flight.ts';
 import { nodeReadings } from './node-readings.ts';
 import type { NodeParts } from './node-parts.ts';
 import { processReadings } from './process-readings.ts';
+import type { NodeSeal } from './seals/node-seal.ts';
 import type { ServiceLifecycle } from './service-lifecycle.ts';
 import type { NodeSnapshots } from './snapshots/cluster-snapshots.ts';
 import { UsageSurvey } from './usage-survey.ts';
@@ -16,6 +17,7 @@ export class NodeIntrospection implements Introspection {
   readonly #life: ServiceLifecycle;
   readonly #snapshots: NodeSnapshots | undefined;
   readonly #barrier: { readonly cacheFigures: CacheFigures };
+  readonly #seal: Pick<NodeSeal, 'readings'>;
   readonly #usage: UsageSurvey;
 
   constructor(
@@ -23,11 +25,13 @@ export class NodeIntrospection implements Introspection {
     life: ServiceLifecycle,
     snapshots: NodeSnapshots | undefined,
     barrier: { readonly cacheFigures: CacheFigures },
+    seal: Pick<NodeSeal, 'readings'>,
   ) {
     this.#parts = parts;
     this.#life = life;
     this.#snapshots = snapshots;
     this.#barrier = barrier;
+    this.#seal = seal;
     const leading = (): typeof life.current => (life.ha().role === 'active' ? life.current : undefined);
     this.#usage = new UsageSurvey(leading, parts.clock, parts.log.named('core').named('usage'));
   }
@@ -60,6 +64,7 @@ export class NodeIntrospection implements Introspection {
     });
     const readings = [
       ...own,
+      ...this.#seal.readings(),
       ...processReadings(clock.nowMs()),
       ...(cluster?.readings?.() ?? []),
       ...(certificates?.() ?? []),

@@ -1,5 +1,6 @@
 import { MixedRandom, Secret, silentLog, systemRandom } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
+import { Metrics, prometheusText } from '@coffer/metrics';
 import { KeyRefusal } from '@coffer/sdk';
 import { ManualClock } from '@coffer/testing';
 import { KeyServices } from './key-services.ts';
@@ -140,6 +141,23 @@ describe('two key services', () => {
     expect(services.enabled[0]?.unhealthySinceMs).toBeUndefined();
     expect(lines).toEqual(['a key service does not do what the seal needs', 'a key service answers again']);
   });
+});
+
+it('measures what key services are asked, and for how long one is away', async () => {
+  const [service, clock] = [new MemoryService(), new ManualClock()];
+  const meter = new Metrics(clock);
+  const services = new KeyServices([sealOf('awskms', service)], { clock, log: silentLog, meter });
+  const scraped = (): readonly string[] => prometheusText(meter.figures(services.readings(), '')).split('\n');
+  const wrapped = await services.wrap(key);
+  service.failure = away;
+  await services.check(wrapped);
+  await clock.advance(7000);
+  const counts = ['encrypt 1', 'encrypt_error 0', 'decrypt 2', 'decrypt_error 1', 'decrypt_time_count 1'];
+  for (const count of counts) expect(scraped()).toContain(`vault_seal_${count}`);
+  expect(scraped()).toContain('vault_seal_unreachable_time{seal_wrapper_name="awskms"} 7000');
+  service.failure = undefined;
+  await services.check(wrapped);
+  expect(scraped()).toContain('vault_seal_unreachable_time{seal_wrapper_name="awskms"} 0');
 });
 
 describe('random bytes of key services', () => {

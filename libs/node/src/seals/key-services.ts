@@ -1,14 +1,15 @@
 import { BarrierError } from '@coffer/barrier';
 import type { KeyGuard, SealConfig, WrappedKey } from '@coffer/barrier';
 import { equalInConstantTime, wipe } from '@coffer/kernel';
-import type { Clock, Log, Secret } from '@coffer/kernel';
+import type { Secret } from '@coffer/kernel';
+import { gauge } from '@coffer/metrics';
+import type { Reading } from '@coffer/metrics';
 import type { ConfiguredSeal, SealEntropy } from './configured-seal.ts';
 import { sealPlan } from './seal-plan.ts';
 import { WatchedService } from './watched-service.ts';
+import type { WatchMeans } from './watched-service.ts';
 
-export interface KeyServicesMeans {
-  readonly clock: Clock;
-  readonly log: Log;
+export interface KeyServicesMeans extends WatchMeans {
   readonly entropy?: SealEntropy;
 }
 
@@ -47,6 +48,14 @@ export class KeyServices implements KeyGuard {
 
   get all(): readonly WatchedService[] {
     return this.#services;
+  }
+
+  /** A service that is away stops nothing until the next restart: an alert has to tell of it before. */
+  readings(): readonly Reading[] {
+    const nowMs = this.#means.clock.nowMs();
+    return this.enabled.map(({ seal, unhealthySinceMs = nowMs }) =>
+      gauge('seal.unreachable.time', Math.max(0, nowMs - unhealthySinceMs), { seal_wrapper_name: seal.name }),
+    );
   }
 
   isLeft(config: SealConfig): boolean {

@@ -2,6 +2,7 @@ import { SealManager } from '@coffer/barrier';
 import type { AesGcmBarrier } from '@coffer/barrier';
 import type { SealBackends, SealServices } from '@coffer/core-system';
 import type { Secret } from '@coffer/kernel';
+import type { Reading } from '@coffer/metrics';
 import type { Backend } from '@coffer/storage';
 import { KnownSeal } from '../known-seal.ts';
 import type { NodeParts } from '../node-parts.ts';
@@ -25,10 +26,10 @@ export class NodeSeal implements SealServices {
     backend: Backend,
     node: Pick<KeptNode, 'leads' | 'unsealWith'>,
   ) {
-    const { ha, random, clock } = parts;
+    const { ha, random, clock, meter } = parts;
     const log = parts.log.named('seal');
     const { seals = [], entropy, wrapsNothing = false } = parts;
-    this.#services = new KeyServices(seals, { clock, log, ...(entropy ? { entropy } : {}) });
+    this.#services = new KeyServices(seals, { clock, log, meter, ...(entropy ? { entropy } : {}) });
     this.manager = new SealManager({ barrier, backend, ha, random, clock, guard: this.#services, wrapsNothing });
     this.known = new KnownSeal(this.manager, barrier, clock);
     this.#learnSeal = async () => parts.cluster?.learnSeal?.();
@@ -77,6 +78,10 @@ export class NodeSeal implements SealServices {
               unhealthyReason,
             })),
     };
+  }
+
+  readings(): readonly Reading[] {
+    return this.#services.readings();
   }
 
   get awaySinceMs(): number | undefined {

@@ -2,6 +2,8 @@ import { createHash } from 'node:crypto';
 import type { WrappedKey } from '@coffer/barrier';
 import { Secret, equalInConstantTime, sleep, within, wipe } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
+import { timed } from '@coffer/metrics';
+import type { Meter } from '@coffer/metrics';
 import { KeyRefusal } from '@coffer/sdk';
 import type { KeyService } from '@coffer/sdk';
 import type { ConfiguredSeal, SealEntropy } from './configured-seal.ts';
@@ -25,11 +27,18 @@ const PROBE_MS_MIN = 1000;
 /** Strangers who ask to join are told what is stored: not the account of a key, nor where it is. */
 const markOf = (keyId: string): string => createHash('sha256').update(keyId).digest('base64url');
 
+export interface WatchMeans {
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly meter?: Meter;
+}
+
 /** One key service: opened when it is first needed, with what its last answer says of its health. */
 export class WatchedService {
   readonly seal: ConfiguredSeal;
   readonly #clock: Clock;
   readonly #log: Log;
+  readonly #meter: Meter | undefined;
   #service: Promise<KeyService> | undefined;
   #unhealthySinceMs: number | undefined;
   #unhealthyReason: string | undefined;
@@ -38,10 +47,11 @@ export class WatchedService {
   #probedMs = Number.NEGATIVE_INFINITY;
   #nextProbe: Promise<void> | undefined;
 
-  constructor(seal: ConfiguredSeal, { clock, log }: { readonly clock: Clock; readonly log: Log }) {
+  constructor(seal: ConfiguredSeal, { clock, log, meter }: WatchMeans) {
     this.seal = seal;
     this.#clock = clock;
     this.#log = log;
+    this.#meter = meter;
   }
 
   /** Wall-clock milliseconds; undefined while the service answers, as far as known. */
@@ -94,7 +104,7 @@ export class WatchedService {
       try {
         const { name, type } = this.seal;
         const encrypted = await this.#encrypt(service, labelled, signal);
-        opened = await service.decrypt(encrypted.ciphertext, signal);
+        opened = await this.#metered('decrypt', () => service.decrypt(encrypted.ciphertext, signal));
         if (!equalInConstantTime(opened, labelled)) throw new Error('what it encrypted does not decrypt to the same');
         return { name, type, ...encrypted };
       } finally {
@@ -107,7 +117,7 @@ export class WatchedService {
   /** @throws Error that says why the service did not */
   unwrap(wrapped: WrappedKey): Promise<Secret<Uint8Array>> {
     return this.#ask(async (service, signal) => {
-      const labelled = await service.decrypt(wrapped.ciphertext, signal);
+      const labelled = await this.#metered('decrypt', () => service.decrypt(wrapped.ciphertext, signal));
       try {
         const isKey =
           labelled.length === LABEL.length + KEY_BYTES &&
@@ -148,9 +158,20 @@ export class WatchedService {
     plaintext: Uint8Array,
     signal: AbortSignal,
   ): Promise<Pick<WrappedKey, 'keyId' | 'ciphertext'>> {
-    const { keyId, ciphertext } = await service.encrypt(plaintext, signal);
+    const { keyId, ciphertext } = await this.#metered('encrypt', () => service.encrypt(plaintext, signal));
     this.#newestKeyId = markOf(keyId);
     return { keyId: this.#newestKeyId, ciphertext };
+  }
+
+  async #metered<T>(doing: 'encrypt' | 'decrypt', work: () => Promise<T>): Promise<T> {
+    const meter = this.#meter;
+    meter?.count(`seal.${doing}`);
+    try {
+      return await timed({ clock: this.#clock, meter }, `seal.${doing}.time`, work);
+    } catch (error) {
+      meter?.count(`seal.${doing}.error`);
+      throw error;
+    }
   }
 
   async #request<T>(work: (service: KeyService, signal: AbortSignal) => Promise<T>): Promise<T> {
