@@ -2,6 +2,8 @@
  * What requests cost the main thread and the reader threads, side by side in one run, so that the machine's other work falls on each
  * alike: `node e2e/bench/readers.mjs [--threads=0,1,2] [--rounds=5] [--seconds=2] [--connections=32]
  * [--kinds='KV 2 read,KV 2 write'] [--audited]`
+ *
+ * `--audited` puts a node with a file audit device beside each one: the two rates tell what the device costs.
  */
 import { readFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
@@ -51,13 +53,15 @@ const busyBefore = loadavg()[0];
 needWrk();
 const subjects = [];
 try {
-  for (const threads of values.threads.split(',')) {
+  const audits = values.audited ? [false, true] : [false];
+  for (const [threads, isAudited] of values.threads.split(',').flatMap((count) => audits.map((is) => [count, is]))) {
     const cluster = await Cluster.start({ nodes: 1, multiplier: 1, settings: `reader_threads = ${threads}\n` });
     const [node] = cluster.nodes;
-    const subject = { threads, cluster, pid: node.process.pid, port: node.apiPort, figures: {} };
+    const name = isAudited ? `${threads}, audited` : threads;
+    const subject = { name, cluster, pid: node.process.pid, port: node.apiPort, figures: {} };
     subjects.push(subject);
     subject.place = await prepare(cluster);
-    if (values.audited) {
+    if (isAudited) {
       const body = { type: 'file', options: { file_path: `${cluster.folder}/audit.log` } };
       const { status } = await cluster.request(node, 'PUT', 'sys/audit/file', { body });
       if (status !== 204) throw new Error(`sys/audit answered ${status}`);
@@ -78,10 +82,10 @@ try {
   );
   console.log(`| --- |${' ---: |'.repeat(8)}`);
   for (const kind of MEASURED)
-    for (const { threads, figures } of subjects) {
+    for (const { name: subject, figures } of subjects) {
       const of = (name) => median(figures[kind].map((each) => each[name]));
       const cells = [of('perSecond').toFixed(0), of('p50Ms').toFixed(2), of('p99Ms').toFixed(1), of('all').toFixed(1)];
-      console.log(`| ${[kind, threads, ...cells, ...PARTS.map((part) => of(part).toFixed(1))].join(' | ')} |`);
+      console.log(`| ${[kind, subject, ...cells, ...PARTS.map((part) => of(part).toFixed(1))].join(' | ')} |`);
     }
 } finally {
   for (const { cluster } of subjects) await cluster.stop();
