@@ -1,5 +1,6 @@
 import { MixedRandom, Secret, silentLog, systemRandom } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
+import { Metrics, prometheusText } from '@coffer/metrics';
 import { KeyRefusal } from '@coffer/sdk';
 import { ManualClock } from '@coffer/testing';
 import { KeyServices } from './key-services.ts';
@@ -142,22 +143,42 @@ describe('two key services', () => {
   });
 });
 
+it('measures what key services are asked, and for how long one is away', async () => {
+  const [service, clock] = [new MemoryService(), new ManualClock()];
+  const meter = new Metrics(clock);
+  const services = new KeyServices([sealOf('awskms', service)], { clock, log: silentLog, meter });
+  const scraped = (): readonly string[] => prometheusText(meter.figures(services.readings(), '')).split('\n');
+  const wrapped = await services.wrap(key);
+  service.failure = away;
+  await services.check(wrapped);
+  await clock.advance(7000);
+  const counts = ['encrypt 1', 'encrypt_error 0', 'decrypt 2', 'decrypt_error 1', 'decrypt_time_count 1'];
+  for (const count of counts) expect(scraped()).toContain(`vault_seal_${count}`);
+  expect(scraped()).toContain('vault_seal_unreachable_time{seal_wrapper_name="awskms"} 7000');
+  service.failure = undefined;
+  await services.check(wrapped);
+  expect(scraped()).toContain('vault_seal_unreachable_time{seal_wrapper_name="awskms"} 0');
+});
+
 describe('random bytes of key services', () => {
   const mixed = (sealName?: string) => {
     const gives = { random: (count: number) => Promise.resolve(new Uint8Array(count).fill(7)) };
     const [silent, giver] = [new MemoryService(), Object.assign(new MemoryService(), gives)];
     const random = new MixedRandom({ ...systemRandom, bytes: (count) => new Uint8Array(count) });
     const seals = [sealOf('static', silent), sealOf('awskms', giver, { priority: 2 })];
-    const means = { clock: new ManualClock(), log: silentLog, entropy: { random, sealName } };
-    return { giver, random, services: new KeyServices(seals, means) };
+    const seeds: number[][] = [];
+    const seedLibrary = (bytes: Uint8Array): Promise<void> => Promise.resolve(void seeds.push([...bytes]));
+    const means = { clock: new ManualClock(), log: silentLog, entropy: { random, seedLibrary, sealName } };
+    return { giver, random, seeds, services: new KeyServices(seals, means) };
   };
   const isMixed = (random: MixedRandom): boolean => random.bytes(32).some((byte) => byte !== 0);
 
   it('come from the first that has some', async () => {
-    const { random, services } = mixed();
+    const { random, seeds, services } = mixed();
     expect(isMixed(random)).toBe(false);
     await services.stir();
     expect(isMixed(random)).toBe(true);
+    expect(seeds).toEqual([new Array(32).fill(7)]);
   });
 
   it('come from the one that was named, or from none', async () => {
