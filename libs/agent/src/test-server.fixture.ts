@@ -1,4 +1,5 @@
 import { createServer } from 'node:http';
+import type { IncomingHttpHeaders } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { ClientSettings } from '@coffer/api-client';
 import { silentLog, systemRandom } from '@coffer/kernel';
@@ -10,6 +11,7 @@ export interface Seen {
   readonly request: string;
   readonly token: string;
   readonly body: string;
+  readonly headers: IncomingHttpHeaders;
 }
 
 type Answer = (seen: Seen) => {
@@ -34,6 +36,7 @@ export class TestServer {
           request: `${request.method ?? ''} ${request.url ?? ''}`,
           token: String(request.headers['x-vault-token'] ?? ''),
           body: Buffer.concat(chunks).toString('utf8'),
+          headers: request.headers,
         };
         this.seen.push(seen);
         const { status = 200, body, stream } = this.answer(seen);

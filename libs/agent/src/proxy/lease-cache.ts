@@ -2,13 +2,13 @@ import { createHash } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import { ApiClient } from '@coffer/api-client';
 import type { ApiResponse } from '@coffer/api-client';
-import { parseExactJson } from '@coffer/kernel';
 import type { TemplateSettings } from '../config/agent-config.ts';
 import { pause } from '../pause.ts';
 import { keepLease } from '../secrets/keep-lease.ts';
 import type { AgentWorld } from '../world.ts';
 import { pathOf } from './forward.ts';
 import type { Forwarded } from './forward.ts';
+import { parsedAnswer } from './parsed-answer.ts';
 
 export interface CachedAnswer {
   readonly status: number;
@@ -45,12 +45,15 @@ export type Eviction = 'all' | 'lease' | 'request_path' | 'token' | 'token_acces
 
 /** The most answers that are kept; each holds a lease that is renewed. */
 const ENTRIES_MAX = 10_000;
+/** A renewal has to take place, and what is wrapped is given out once. A namespace may stand before the path. */
+const NEVER_KEPT = /(^|\/)(auth\/token\/renew[a-z-]*|sys\/(leases\/)?renew|sys\/wrapping\/unwrap)(\/|$)/;
 
 /** Keeps answers with leases or tokens, and renews them: applications that ask again get the same credentials. */
 export class LeaseCache {
   readonly #settings: TemplateSettings;
   readonly #world: AgentWorld;
   readonly #entries = new Map<string, Entry>();
+  readonly #underWay = new Map<string, Promise<void>>();
   readonly #onChange: () => void;
 
   /** @param onChange is told of each entry that comes or goes */
@@ -76,7 +79,7 @@ export class LeaseCache {
   restore(answers: readonly KeptAnswer[]): void {
     for (const { key, token, path, status, headers, body, atMs } of answers) {
       const answer = { status, headers, body: Buffer.from(body, 'base64') };
-      const response = parsed(answer.body);
+      const response = parsedAnswer(answer.body);
       const gone = Math.ceil((this.#world.clock.nowMs() - atMs) / 1000);
       if (response) this.#add(key, { answer, token, path, atMs }, shortened(response, gone));
     }
@@ -85,6 +88,24 @@ export class LeaseCache {
   /** Ends all renewals. */
   stop(): void {
     for (const { stop } of this.#entries.values()) stop.abort();
+  }
+
+  /**
+   * Runs `ask` once an equal request that is under way has ended: each would get a lease of its own. Those that waited
+   * run side by side, since most answers are not kept.
+   */
+  async afterEqual<T>(request: Forwarded, token: string, ask: () => Promise<T>): Promise<T> {
+    const key = keyOf(request, token);
+    const first = this.#underWay.get(key);
+    if (first) return first.then(ask);
+    const ended = Promise.withResolvers<void>();
+    this.#underWay.set(key, ended.promise);
+    try {
+      return await ask();
+    } finally {
+      this.#underWay.delete(key);
+      ended.resolve();
+    }
   }
 
   /** The age is in whole seconds. */
@@ -103,8 +124,8 @@ export class LeaseCache {
    * @param ownToken that of the agent: answers to tokens that it does not keep alive are not kept
    */
   keep(request: Forwarded, token: string, ownToken: string, answer: CachedAnswer): void {
-    const response = answer.status < 300 ? parsed(answer.body) : undefined;
-    if (!response || response.wrap_info) return;
+    const response = answer.status < 300 ? parsedAnswer(answer.body) : undefined;
+    if (!response || response.wrap_info || NEVER_KEPT.test(pathOf(request.url))) return;
     if (!(token === ownToken || token === '' || this.#isManaged(token)) || this.#entries.size >= ENTRIES_MAX) return;
     this.#add(
       keyOf(request, token),
@@ -175,22 +196,19 @@ function shortened(response: ApiResponse, bySeconds: number): ApiResponse {
   };
 }
 
-/** Headers that change the answer. */
-const TELLING = ['x-vault-namespace', 'x-vault-wrap-ttl', 'accept'];
+/** Headers that change the answer, or by which a login shows who asks. */
+const TELLING = [
+  'accept',
+  'authorization',
+  'x-vault-mfa',
+  'x-vault-namespace',
+  'x-vault-policy-override',
+  'x-vault-wrap-ttl',
+];
 
 /** All of a request that an answer depends on; nothing secret can be read from it. */
 function keyOf({ method, url, headers, body }: Forwarded, token: string): string {
   const told = TELLING.map((name) => String(headers[name] ?? ''));
   const parts = [method === 'POST' ? 'PUT' : method, url, token, ...told];
   return createHash('sha256').update(JSON.stringify(parts)).update(body).digest('base64');
-}
-
-function parsed(body: Buffer): ApiResponse | undefined {
-  try {
-    const value = parseExactJson(body.toString('utf8'));
-    return typeof value === 'object' && value !== null ? (value as ApiResponse) : undefined;
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
-  }
 }

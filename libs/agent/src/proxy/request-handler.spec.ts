@@ -159,6 +159,62 @@ describe('requests through an agent', () => {
     expect(await creds()).toMatch(/x-cache: MISS[^]*db\/creds\/a\/7/i);
   });
 
+  it('get one lease where many ask at the same time', async () => {
+    server.answer = () => ({ body: { lease_id: `db/creds/a/${String(server.seen.length)}`, lease_duration: 600 } });
+    const answers = await Promise.all(Array.from({ length: 20 }, () => ask('GET /v1/db/creds/a HTTP/1.1')));
+    for (const answer of answers) expect(answer).toContain('db/creds/a/1"');
+    expect(server.seen).toHaveLength(1);
+  });
+
+  it('all reach the server where the answer is not kept', async () => {
+    await Promise.all(Array.from({ length: 5 }, () => ask('GET /v1/kv/a HTTP/1.1')));
+    expect(server.seen).toHaveLength(5);
+  });
+
+  it.each(['x-vault-mfa: phone:123456', 'authorization: Negotiate YQ=='])(
+    'get no login of another who showed more: %s',
+    async (header) => {
+      useToken = 'no';
+      server.answer = () => ({ body: { auth: { client_token: 'made', lease_duration: 600 } } });
+      const login = (more: string): Promise<string> => ask(`PUT /v1/auth/a/login HTTP/1.1\r\n${more}`, '{}');
+      await login(header);
+      expect(await login(header)).toMatch(/x-cache: HIT/i);
+      expect(await login('x-a: b')).toMatch(/x-cache: MISS/i);
+    },
+  );
+
+  it('keep their authorization, unless it is a token', async () => {
+    await ask('POST /v1/identity/oidc/provider/a/token HTTP/1.1\r\nauthorization: Basic YTpi');
+    useToken = 'force';
+    await ask('GET /v1/kv/a HTTP/1.1\r\nauthorization: Bearer theirs');
+    expect(server.seen.map(({ headers }) => headers.authorization)).toEqual(['Basic YTpi', undefined]);
+  });
+
+  it.each(['auth/token/renew-self', 'team/auth/token/renew', 'sys/leases/renew', 'sys/renew/a', 'sys/wrapping/unwrap'])(
+    'reach the server each time: %s',
+    async (path) => {
+      server.answer = () => ({ body: { lease_id: 'db/creds/a/1', lease_duration: 600 } });
+      await ask(`PUT /v1/${path} HTTP/1.1`, '{}');
+      await ask(`PUT /v1/${path} HTTP/1.1`, '{}');
+      expect(server.seen).toHaveLength(2);
+    },
+  );
+
+  it.each(['lookup-self', 'lookup', '%6cookup-self/', 'renew-self', 'renew'])(
+    'learn nothing of the token of the agent: %s',
+    async (end) => {
+      server.answer = ({ token }) => ({
+        body: end.startsWith('renew')
+          ? { auth: { client_token: token, accessor: `of ${token}`, lease_duration: 600 } }
+          : { data: { id: token, accessor: `of ${token}`, ttl: 600 } },
+      });
+      const hidden = await ask(`PUT /v1/auth/token/${end} HTTP/1.1`);
+      expect(hidden).toContain(':600');
+      expect(hidden).not.toContain('own');
+      expect(await ask(`PUT /v1/auth/token/${end} HTTP/1.1\r\nx-vault-token: theirs`)).toContain('"of theirs"');
+    },
+  );
+
   it('get a stream as it comes', async () => {
     server.answer = () => ({ stream: 'a line of the log' });
     const socket = connect((proxy.address() as AddressInfo).port, '127.0.0.1');

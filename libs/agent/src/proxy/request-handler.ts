@@ -5,6 +5,7 @@ import type { AgentConfig, AgentListenerConfig } from '../config/agent-config.ts
 import type { AgentWorld } from '../world.ts';
 import { forward, withoutConnection } from './forward.ts';
 import type { Forwarded, ServerAnswer } from './forward.ts';
+import { showsToken, withoutToken } from './hide-token.ts';
 import { evictRevoked } from './revocations.ts';
 import type { CachedAnswer, Eviction, LeaseCache } from './lease-cache.ts';
 import type { BodyRoom } from './body-room.ts';
@@ -118,42 +119,58 @@ function clearRequest(body: Buffer): Readonly<Record<string, string>> {
   throw new Refusal(400, 'expected JSON with type and value');
 }
 
+const bearerOf = ({ authorization = '' }: Forwarded['headers']): string | undefined =>
+  /^bearer (.+)$/i.exec(authorization)?.[1];
+
 /** Programs that have no token, or a token that does not count, ask with that of the agent. */
 function tokenOf({ headers }: Forwarded, { config, ownToken }: ProxySite): string {
-  const bearer = /^bearer (.+)$/i.exec(headers.authorization ?? '')?.[1];
-  const given = String(headers['x-vault-token'] ?? bearer ?? '');
+  const given = String(headers['x-vault-token'] ?? bearerOf(headers) ?? '');
   return config.useToken === 'force' || (config.useToken === 'yes' && given === '') ? ownToken() : given;
 }
 
-async function proxied(
-  request: Forwarded,
-  response: ServerResponse,
-  site: ProxySite,
-  read: (message: IncomingMessage) => Promise<Buffer>,
-): Promise<void> {
-  const { cache, world } = site;
+type ReadBody = (message: IncomingMessage) => Promise<Buffer>;
+
+async function proxied(request: Forwarded, response: ServerResponse, site: ProxySite, read: ReadBody): Promise<void> {
   const token = tokenOf(request, site);
+  const sent = withToken(request, token);
+  const ask = (): Promise<CachedAnswer | ServerAnswer> => answerTo(sent, token, site, read);
+  const { status, headers, body } = await (site.cache ? site.cache.afterEqual(sent, token, ask) : ask());
+  response.writeHead(status, { ...(site.cache ? { 'x-cache': 'MISS' } : {}), ...withoutConnection(headers) });
+  if (Buffer.isBuffer(body)) {
+    response.end(body);
+    return;
+  }
+  response.flushHeaders();
+  await pipeline(body, response);
+}
+
+/** Other kinds of authorization go on: Kerberos, and the clients of OpenID Connect. */
+function withToken(request: Forwarded, token: string): Forwarded {
+  const ofToken = bearerOf(request.headers) === undefined ? [] : ['authorization'];
+  const headers = withoutConnection(request.headers, 'x-vault-token', ...ofToken);
+  return { ...request, headers: { ...headers, ...(token === '' ? {} : { 'x-vault-token': token }) } };
+}
+
+/** From the cache, or from the server: whole where the agent has to read it. */
+async function answerTo(
+  request: Forwarded,
+  token: string,
+  site: ProxySite,
+  read: ReadBody,
+): Promise<CachedAnswer | ServerAnswer> {
+  const { cache, world } = site;
   const known = cache?.find(request, token);
-  if (known) {
-    const headers = { ...withoutConnection(known.answer.headers), 'x-cache': 'HIT', age: String(known.ageSeconds) };
-    response.writeHead(known.answer.status, headers).end(known.answer.body);
-    return;
-  }
-  const headers = withoutConnection(request.headers, 'authorization', 'x-vault-token');
-  const sent = { ...request, headers: { ...headers, ...(token === '' ? {} : { 'x-vault-token': token }) } };
-  const found = await forward(world.settings, sent);
-  if (found.status === 403 && token !== '' && token === site.ownToken()) site.refused(token);
-  const shown = { ...withoutConnection(found.headers), ...(cache ? { 'x-cache': 'MISS' } : {}) };
-  if (!cache || !isKept(found)) {
-    response.writeHead(found.status, shown);
-    response.flushHeaders();
-    await pipeline(found.body, response);
-    return;
-  }
+  if (known)
+    return { ...known.answer, headers: { ...known.answer.headers, 'x-cache': 'HIT', age: String(known.ageSeconds) } };
+  const isOwn = token !== '' && token === site.ownToken();
+  const hides = isOwn && site.config.useToken !== 'no' && showsToken(request.url);
+  const found = await forward(world.settings, request);
+  if (found.status === 403 && isOwn) site.refused(token);
+  if (!(cache || hides) || !isKept(found)) return found;
   const whole: CachedAnswer = { status: found.status, headers: found.headers, body: await read(found.body) };
-  cache.keep(request, token, site.ownToken(), whole);
-  if (found.status < 300) evictRevoked(request, token, cache);
-  response.writeHead(found.status, shown).end(whole.body);
+  cache?.keep(request, token, site.ownToken(), whole);
+  if (cache && found.status < 300) evictRevoked(request, token, cache);
+  return hides ? withoutToken(whole, token) : whole;
 }
 
 /** Snapshots, the log and other streams are passed on as they come. */
