@@ -136,6 +136,16 @@ describe('auto-auth', () => {
     expect(requests().filter((request) => request === 'PUT approle/login')).toHaveLength(2);
   });
 
+  it('reads the file of a token again that was in its last second', async () => {
+    server.answer = () => ({ body: { data: { ttl: 0, expire_time: '2026-01-01T00:00:00Z' } } });
+    void auth({ type: 'token_file', config: { token_file_path: join(folder, 'secret') } }).run(end.signal);
+    await until(() => tokens.length === 1);
+    writeFileSync(join(folder, 'secret'), 'next');
+    await clock.advance(1000);
+    await until(() => tokens.length === 2);
+    expect(tokens).toEqual(['s1', 'next']);
+  });
+
   it('tries again after failures', async () => {
     server.answer = () => (server.seen.length < 4 ? { status: 500, body: { errors: ['no'] } } : given('t', 300));
     void auth().run(end.signal);

@@ -218,7 +218,9 @@ export class AutoAuth {
 /** A token that somebody else keeps in a file: how long it lives is asked. */
 async function lookUp(client: ApiClient, token: string): Promise<ApiResponse> {
   const answer = await client.send({ method: 'GET', path: 'auth/token/lookup-self', token });
-  const { ttl, renewable } = answer?.data ?? {};
-  const auth = { client_token: token, lease_duration: Number(ttl ?? 0), renewable: renewable === true };
+  const { ttl, renewable, expire_time: end } = answer?.data ?? {};
+  // In its last second a token has the ttl of one that never ends.
+  const seconds = Math.max(Number(ttl ?? 0), end ? 1 : 0);
+  const auth = { client_token: token, lease_duration: seconds, renewable: renewable === true };
   return { auth: auth as NonNullable<ApiResponse['auth']> };
 }
