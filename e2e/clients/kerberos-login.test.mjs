@@ -1,7 +1,7 @@
 /** Logins with tickets of a real realm: by curl, as browsers do it, and by `coffer login -method=kerberos`, as it is built. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { SLAPD_ADMIN, runKerberos, runSlapd } from '../../libs/testing/dist/databases/index.js';
@@ -125,5 +125,27 @@ describe('a login with a ticket of Kerberos', () => {
     assert.match(stderr, /unable to get user binddn/);
     const without = loginByCoffer([`service=${SERVICE}`]);
     assert.match(without.stderr, /Error authenticating: .*(No credentials cache|not found)/i);
+  });
+
+  it('is done by the agent, with a keytab', async () => {
+    await configure();
+    const [keytab, config, sink] = ['ann.keytab', 'agent.hcl', 'token'].map((name) => join(server.folder, name));
+    writeFileSync(keytab, realm.keytabFor('ann'));
+    writeFileSync(
+      config,
+      `auto_auth {
+        method "kerberos" {
+          exit_on_err = true
+          config = { username = "ann", realm = "EXAMPLE.COM", service = "${SERVICE}", keytab_path = "${keytab}" }
+        }
+        sink "file" { config = { path = "${sink}" } }
+      }`,
+    );
+    const { status, stdout, stderr } = run(coffer, ['agent', `-config=${config}`, '-exit-after-auth'], {
+      env: { VAULT_ADDR: server.url },
+    });
+    assert.equal(status, 0, stdout + stderr);
+    const { body } = await call(server.url, 'GET', 'auth/token/lookup-self', { token: readFileSync(sink, 'utf8') });
+    assert.equal(body.data.meta.user, 'ann');
   });
 });

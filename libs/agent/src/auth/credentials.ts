@@ -35,6 +35,8 @@ export class CredentialFiles {
         return config.name === undefined ? {} : { name: config.name };
       case 'jwt':
         return { role: config.role ?? '', jwt: await this.#secret('path', 'remove_jwt_after_reading') };
+      case 'kerberos':
+        return config;
       case 'kubernetes':
         return { role: config.role ?? '', jwt: await contentsOf(config.token_path ?? ACCOUNT_TOKEN_FILE) };
       case 'token_file':

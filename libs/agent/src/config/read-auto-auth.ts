@@ -19,6 +19,8 @@ const METHOD_MEMBERS: Readonly<Record<string, readonly string[]>> = {
   // Certificates are read for each connection, whatever `reload` says.
   cert: ['name', 'ca_cert', 'client_cert', 'client_key', 'reload'],
   jwt: ['path', 'role', 'remove_jwt_after_reading', 'remove_jwt_follows_symlinks'],
+  // `kinit` needs no `disable_fast_negotiation`.
+  kerberos: ['username', 'service', 'realm', 'keytab_path', 'krb5conf_path', 'disable_fast_negotiation'],
   kubernetes: ['role', 'token_path'],
   ldap: ['username', 'password_file_path', 'remove_password_after_reading'],
   radius: ['username', 'password_file_path', 'remove_password_after_reading'],
@@ -37,6 +39,7 @@ const NOT_IN_EFFECT = {
 const NEEDED: Readonly<Record<string, readonly string[]>> = {
   approle: ['role_id_file_path'],
   jwt: ['path', 'role'],
+  kerberos: ['username', 'service', 'realm', 'keytab_path'],
   kubernetes: ['role'],
   ldap: ['username', 'password_file_path'],
   radius: ['username', 'password_file_path'],
