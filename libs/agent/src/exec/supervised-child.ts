@@ -1,16 +1,17 @@
-import { spawn } from 'node:child_process';
-import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
-import { fromBytesText } from '@coffer/go-template';
+import { TemplateError, fromBytesText } from '@coffer/go-template';
 import type { CancelTimer } from '@coffer/kernel';
 import type { ExecConfig } from '../config/agent-config.ts';
 import type { AgentWorld } from '../world.ts';
-import { commandLine } from './run-command.ts';
+import { startCommand } from './run-command.ts';
+import type { Started } from './run-command.ts';
 
 /** How long a program may take to end before it is killed, in milliseconds. */
 const GRACE_MS = 30_000;
 /** How long further variables are waited for, in milliseconds. */
 const SETTLE_MS = 200;
+/** Of one variable with its name: Linux starts no program with a longer one. */
+const VARIABLE_BYTES_MAX = 128 * 1024 - 2;
 /** What shells say of a program that could not be started. */
 const NOT_FOUND = 127;
 /** A program that a signal ended has this and the signal's number as its exit code. */
@@ -22,7 +23,7 @@ export class SupervisedChild {
   readonly #world: AgentWorld;
   readonly #onEnd: (code: number) => void;
   readonly #secrets = new Map<string, string>();
-  #child: ChildProcess | undefined;
+  #child: Started | undefined;
   #work = Promise.resolve();
   #cancelSoon: CancelTimer = () => undefined;
   #isStopped = false;
@@ -34,8 +35,16 @@ export class SupervisedChild {
     this.#onEnd = onEnd;
   }
 
-  /** Keeps a variable for the next start. @param text in bytes. @returns whether it had another value */
+  /**
+   * Keeps a variable for the next start.
+   *
+   * @param text in bytes
+   * @returns whether it had another value
+   * @throws TemplateError for a text that no environment can hold
+   */
   set(name: string, text: string): boolean {
+    if (text.includes('\0') || name.length + text.length > VARIABLE_BYTES_MAX)
+      throw new TemplateError(`${name}: expected a text without zero bytes, of less than 128 KiB`);
     const value = fromBytesText(text);
     if (this.#secrets.get(name) === value) return false;
     this.#secrets.set(name, value);
@@ -68,32 +77,32 @@ export class SupervisedChild {
   }
 
   #spawn(): void {
-    const [program, rest] = commandLine(this.#config.command);
+    const { command, stopSignal } = this.#config;
     const env = { ...this.#world.env, ...Object.fromEntries(this.#secrets) } as NodeJS.ProcessEnv;
-    const child = spawn(program, rest, { stdio: 'inherit', env });
-    this.#child = child;
-    child.once('error', (error) => {
+    const started = startCommand(command, { stdio: 'inherit', env }, stopSignal);
+    this.#child = started;
+    started.child.once('error', (error) => {
       this.#world.log.error('the program could not be started', { error });
-      this.#ended(child, NOT_FOUND);
+      this.#ended(started, NOT_FOUND);
     });
-    child.once('exit', (code, signal) =>
-      this.#ended(child, code ?? SIGNALLED + (signal ? constants.signals[signal] : 0)),
+    started.child.once('exit', (code, signal) =>
+      this.#ended(started, code ?? SIGNALLED + (signal ? constants.signals[signal] : 0)),
     );
   }
 
-  #ended(child: ChildProcess, code: number): void {
-    if (this.#child !== child) return;
+  #ended(started: Started, code: number): void {
+    if (this.#child !== started) return;
     this.#child = undefined;
     this.#onEnd(code);
   }
 
   async #end(signal: NodeJS.Signals): Promise<void> {
-    const child = this.#child;
-    if (!child) return;
+    if (!this.#child) return;
+    const { child, kill } = this.#child;
     this.#child = undefined;
     const ended = new Promise<void>((resolve) => child.once('exit', () => resolve()));
-    const cancel = this.#world.clock.after(GRACE_MS, () => child.kill('SIGKILL'));
-    child.kill(signal);
+    const cancel = this.#world.clock.after(GRACE_MS, () => kill('SIGKILL'));
+    kill(signal);
     await ended;
     cancel();
   }
