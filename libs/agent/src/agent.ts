@@ -8,6 +8,7 @@ import type { Kept } from './proxy/cache-file.ts';
 import { LeaseCache } from './proxy/lease-cache.ts';
 import { ProxyListener } from './proxy/proxy-listener.ts';
 import { requestHandler } from './proxy/request-handler.ts';
+import { followChanges } from './secrets/change-feed.ts';
 import { Sink } from './sinks/sink.ts';
 import { AgentTemplate } from './templates/agent-template.ts';
 import { TemplateFile } from './templates/template-file.ts';
@@ -34,15 +35,20 @@ export class Agent {
   readonly #cache: LeaseCache | undefined;
   readonly #cacheFile: CacheFile | undefined;
   #token = '';
-  #sinkStop = new AbortController();
+  #tokenStop = new AbortController();
   #isTokenWritten = false;
   #areTemplatesDone: boolean;
 
   /** @throws TemplateError for a mistake in a template, NodeJS.ErrnoException for a certificate that cannot be read */
-  constructor(config: AgentConfig, world: AgentWorld) {
+  constructor(config: AgentConfig, given: AgentWorld) {
     this.#config = config;
-    this.#world = world;
     const { method, exec, templateSettings } = config;
+    // Templates and sinks ask in the namespace of the login, unless another one is set.
+    const world = {
+      ...given,
+      settings: { ...given.settings, namespace: given.settings.namespace || method?.namespace },
+    };
+    this.#world = world;
     this.#auth = method && new AutoAuth(method, world, (token) => this.#useToken(token));
     this.#sinks = config.sinks.map((sink) => new Sink(sink, world));
     this.#child = exec && new SupervisedChild(exec, world, (code) => this.stop(code));
@@ -57,7 +63,7 @@ export class Agent {
     this.#runner.use(this.#targets(config));
     this.#areTemplatesDone = config.templates.length + config.envTemplates.length === 0;
     this.#cacheFile = config.persist && new CacheFile(config.persist, world);
-    this.#cache = config.caches ? new LeaseCache(templateSettings, world, () => this.#keepCache()) : undefined;
+    this.#cache = config.caches ? new LeaseCache(templateSettings, given, () => this.#keepCache()) : undefined;
     const bodies = new BodyRoom();
     this.#listeners = config.listeners.map(
       (listener) =>
@@ -65,7 +71,7 @@ export class Agent {
           listener,
           requestHandler(listener, {
             config,
-            world: { ...world, log: world.log.named('proxy') },
+            world: { ...given, log: given.log.named('proxy') },
             cache: this.#cache,
             bodies,
             ownToken: () => this.#token,
@@ -101,12 +107,17 @@ export class Agent {
     this.#code.resolve(code);
   }
 
-  /** Reads templates and certificates anew. @throws TemplateError, NodeJS.ErrnoException: then those of before stay */
+  /**
+   * Reads templates, certificates and stored secrets anew.
+   *
+   * @throws TemplateError, NodeJS.ErrnoException: then those of before stay
+   */
   reload(config: AgentConfig): void {
     const targets = this.#targets(config);
     for (const listener of this.#listeners) listener.reload();
     this.#runner.use(targets);
     if (this.#token !== '') this.#runner.useToken(this.#token);
+    this.#runner.refresh();
   }
 
   async #serveWorkloads(): Promise<void> {
@@ -156,14 +167,15 @@ export class Agent {
   }
 
   #useToken(token: AgentToken): void {
-    this.#sinkStop.abort();
-    this.#sinkStop = new AbortController();
-    const signal = AbortSignal.any([this.#sinkStop.signal, this.#end.signal]);
+    this.#tokenStop.abort();
+    this.#tokenStop = new AbortController();
+    const signal = AbortSignal.any([this.#tokenStop.signal, this.#end.signal]);
     if (!token.isWrapped) {
       this.#token = token.text;
       this.#keepCache();
       this.#runner.useToken(token.text);
       this.#workloads?.useToken(token.text);
+      this.#followChanges(token.text, signal);
     }
     // A sink that cannot be written keeps no other from its token, and the agent from nothing.
     void Promise.all(this.#sinks.map((sink) => sink.write(token, signal))).then(() => {
@@ -171,6 +183,13 @@ export class Agent {
       this.#isTokenWritten = true;
       this.#endIfDone();
     });
+  }
+
+  #followChanges(token: string, signal: AbortSignal): void {
+    const { templates, envTemplates, exitAfterAuth } = this.#config;
+    if (exitAfterAuth || templates.length + envTemplates.length === 0) return;
+    const changed = (paths: readonly string[] | undefined): void => this.#runner.refresh(paths);
+    void followChanges(token, this.#world, { changed, refused: () => this.#auth?.doubt(token) }, signal);
   }
 
   #templatesDone(): void {

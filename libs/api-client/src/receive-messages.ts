@@ -6,6 +6,7 @@ import { collect, connectionOptions, connectionText } from './transmit.ts';
 
 /** The client's end of a WebSocket. */
 export interface Receiver {
+  readonly onOpen?: () => void;
   readonly onMessage: (message: Buffer) => void;
   /** Ends the connection. */
   readonly signal?: AbortSignal;
@@ -24,7 +25,7 @@ export async function receiveMessages(
   settings: ClientSettings,
   url: string,
   headers: Record<string, string | string[]>,
-  { onMessage, signal }: Receiver,
+  { onOpen, onMessage, signal }: Receiver,
 ): Promise<RawAnswer> {
   const socket = new WebSocket(addressOf(settings, url), {
     headers: headers as Record<string, string>,
@@ -34,6 +35,7 @@ export async function receiveMessages(
   });
   const leave = (): void => socket.close(NORMAL);
   signal?.addEventListener('abort', leave, { once: true });
+  if (signal?.aborted) leave();
   try {
     return await new Promise<RawAnswer>((resolve, reject) => {
       socket.on('unexpected-response', (request, response: IncomingMessage) => {
@@ -41,6 +43,7 @@ export async function receiveMessages(
         collect(response, settings).then((body) => resolve({ status, headers: answered, body }), reject);
         response.once('close', () => request.destroy());
       });
+      socket.on('open', () => onOpen?.());
       socket.on('message', (data: Buffer) => onMessage(data));
       socket.on('error', reject);
       socket.on('close', (code, reason) => {

@@ -11,12 +11,16 @@ export interface Found {
   readonly answer: ApiResponse;
   /** In the place of what the answer says, in milliseconds. */
   readonly againMs?: number;
+  /** It is only read, and not made: asking again before its time does no harm. */
+  readonly isStored?: boolean;
 }
 
 /** Something that templates ask the server for. */
 export interface Query {
   /** Two queries with one key are the same. */
   readonly key: string;
+  /** The path that it reads, as far as that is known yet. */
+  readonly place?: () => string;
   /** @throws ApiError, ConnectionError, MissingSecret */
   ask(client: ApiClient): Promise<Found>;
 }
@@ -35,11 +39,12 @@ function cleanPath(path: string): string {
 /** `secret "kv/app?version=2"`. In version 2 of KV `data/` is put into the path. */
 export function readQuery(text: string): Query {
   const [path = '', query = ''] = cleanPath(text).split('?');
-  const placeOf = kvPlace(path, 'data');
+  const { find, known } = kvPlace(path, 'data');
   return {
     key: `read ${path}?${query}`,
+    place: known,
     ask: async (client) => {
-      const place = await placeOf(client);
+      const place = await find(client);
       const answer = await foundAt(
         place,
         client.send({ method: 'GET', path: place, query: Object.fromEntries(new URLSearchParams(query)) }),
@@ -47,7 +52,7 @@ export function readQuery(text: string): Query {
       // What is deleted is answered like what never was, with its metadata.
       if (!answer || (isVersion(answer) && answer.data?.data === null))
         throw new MissingSecret(`there is no secret at ${place}`);
-      return { value: secretValue(answer), answer };
+      return { value: secretValue(answer), answer, isStored: isOfKv(answer) };
     },
   };
 }
@@ -64,6 +69,10 @@ async function foundAt<T>(path: string, asked: Promise<T>): Promise<T> {
 
 const isVersion = ({ data }: ApiResponse): boolean => data !== null && typeof data?.metadata === 'object';
 
+/** Version 1 of KV names a duration without a lease. */
+const isOfKv = (answer: ApiResponse): boolean =>
+  !answer.lease_id && (isVersion(answer) || (answer.lease_duration ?? 0) > 0);
+
 /** `secret "pki/issue/web" "common_name=…"`: a write each time. */
 export function writeQuery(text: string, data: Readonly<Record<string, string>>): Query {
   const path = cleanPath(text);
@@ -79,15 +88,16 @@ export function writeQuery(text: string, data: Readonly<Record<string, string>>)
 /** `secrets "kv/apps"`: the names below a path. */
 export function listQuery(text: string): Query {
   const path = cleanPath(text);
-  const placeOf = kvPlace(path, 'metadata');
+  const { find, known } = kvPlace(path, 'metadata');
   return {
     key: `list ${path}`,
+    place: known,
     ask: async (client) => {
-      const place = await placeOf(client);
+      const place = await find(client);
       const answer = await foundAt(place, client.send({ method: 'LIST', path: place }));
       const keys = answer?.data?.keys;
       if (!Array.isArray(keys)) throw new MissingSecret(`there is nothing below ${place}`);
-      return { value: keys.map((key) => toBytesText(String(key))), answer: answer ?? {} };
+      return { value: keys.map((key) => toBytesText(String(key))), answer: answer ?? {}, isStored: true };
     },
   };
 }
@@ -97,9 +107,12 @@ export function listQuery(text: string): Query {
  *
  * @param part which of the paths of version 2 is meant where none is named
  */
-function kvPlace(path: string, part: 'data' | 'metadata'): (client: ApiClient) => Promise<string> {
+function kvPlace(
+  path: string,
+  part: 'data' | 'metadata',
+): { readonly find: (client: ApiClient) => Promise<string>; readonly known: () => string } {
   let known: string | undefined;
-  return async (client) => {
+  const find = async (client: ApiClient): Promise<string> => {
     try {
       return (known ??= placeIn(await findMount(client, path), path, part));
     } catch (error) {
@@ -108,6 +121,7 @@ function kvPlace(path: string, part: 'data' | 'metadata'): (client: ApiClient) =
       throw error;
     }
   };
+  return { find, known: () => known ?? path };
 }
 
 function placeIn({ mount, version }: FoundMount, path: string, part: 'data' | 'metadata'): string {

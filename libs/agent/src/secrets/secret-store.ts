@@ -25,11 +25,19 @@ export interface StoreEvents {
 
 /** One query, which is asked again when its answer is due. */
 interface Watch {
-  value: Value;
-  isKnown: boolean;
+  readonly query: Query;
+  /** Undefined before the first answer. */
+  found: Found | undefined;
+  /** It may have changed since it was last asked for. */
+  isStale: boolean;
   readonly stop: AbortController;
   /** Aborted where the answer is asked for anew before its time. */
   again: AbortController;
+}
+
+function wake(watch: Watch): void {
+  watch.again.abort();
+  watch.again = new AbortController();
 }
 
 /** The secrets that templates use. They are asked for while a template uses them, and their leases are renewed. */
@@ -47,22 +55,31 @@ export class SecretStore {
     this.#client = new ApiClient(world.settings);
   }
 
-  /** All secrets are asked for anew: leases end with the token that they belong to. */
+  /** With another token all secrets are asked for anew: leases end with the token that they belong to. */
   useToken(token: string): void {
+    if (token === this.#client.settings.token) return;
     this.#client = new ApiClient({ ...this.#world.settings, token });
+    for (const watch of this.#watches.values()) wake(watch);
+  }
+
+  /** Reads anew what is stored at these paths, and the lists above them; without paths, all that is stored. */
+  refresh(paths?: readonly string[]): void {
     for (const watch of this.#watches.values()) {
-      watch.again.abort();
-      watch.again = new AbortController();
+      const place = watch.query.place?.();
+      if (place === undefined || paths?.every((path) => !`${path}/`.startsWith(`${place}/`))) continue;
+      watch.isStale = true;
+      if (!watch.found || watch.found.isStored) wake(watch);
     }
   }
 
   /** The value of a query; undefined where it is not there yet. It is asked for from now on. */
   look(query: Query): { readonly value: Value } | undefined {
     const known = this.#watches.get(query.key);
-    if (known) return known.isKnown ? { value: known.value } : undefined;
+    if (known) return known.found && { value: known.found.value };
     const watch: Watch = {
-      value: undefined,
-      isKnown: false,
+      query,
+      found: undefined,
+      isStale: false,
       stop: new AbortController(),
       again: new AbortController(),
     };
@@ -89,9 +106,10 @@ export class SecretStore {
     while (!signal.aborted) {
       const found = await this.#ask(query, watch);
       if (!found || signal.aborted) continue;
-      const isSame = watch.isKnown && typeof found.value === 'string' && found.value === watch.value;
-      [watch.value, watch.isKnown] = [found.value, true];
+      const isSame = typeof found.value === 'string' && found.value === watch.found?.value;
+      watch.found = found;
       if (!isSame) this.#events.changed(query.key);
+      if (watch.isStale && found.isStored) continue;
       if (found.againMs === undefined) await this.#keep(found.answer, watch);
       else await this.#pause(found.againMs, watch);
     }
@@ -102,6 +120,7 @@ export class SecretStore {
     const backoff = new Backoff(RETRY_MS_MIN, RETRY_MS_MAX, random);
     while (!watch.stop.signal.aborted) {
       const client = this.#client;
+      watch.isStale = false;
       try {
         const found = await query.ask(client);
         // The lease of an answer to the former token ends with that.

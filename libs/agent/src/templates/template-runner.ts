@@ -29,7 +29,7 @@ export interface RunnerEvents {
 
 interface Entry {
   readonly target: Rendered;
-  used: ReadonlySet<string>;
+  used: Set<string>;
   isDone: boolean;
   /** Ends a wait for further changes. */
   cancel: (() => void) | undefined;
@@ -64,12 +64,13 @@ export class TemplateRunner {
     });
   }
 
-  /** Puts templates in the place of those of before. */
+  /** Puts templates in the place of those of before. Secrets that both use keep their leases. */
   use(targets: readonly Rendered[]): void {
     for (const { cancel } of this.#entries) cancel?.();
+    const usedBefore = new Map(this.#entries.map(({ target, used }) => [target.name, used]));
     this.#entries = targets.map((target) => ({
       target,
-      used: new Set(),
+      used: new Set(usedBefore.get(target.name)),
       isDone: false,
       cancel: undefined,
       lastMs: undefined,
@@ -79,7 +80,12 @@ export class TemplateRunner {
   /** Secrets are asked for with this token from now on. */
   useToken(token: string): void {
     this.#store.useToken(token);
-    for (const entry of this.#entries) if (entry.used.size === 0) this.#schedule(entry, 0);
+    for (const entry of this.#entries) if (!entry.isDone) this.#schedule(entry, 0);
+  }
+
+  /** See `SecretStore.refresh`. */
+  refresh(paths?: readonly string[]): void {
+    this.#store.refresh(paths);
   }
 
   stop(): void {
@@ -112,8 +118,12 @@ export class TemplateRunner {
     if (!this.#entries.includes(entry)) return;
     const { target } = entry;
     try {
-      const { text, used } = target.template.render((query) => this.#store.look(query));
-      entry.used = used;
+      const { text, used } = target.template.render((query) => {
+        // A template that fails is tried again when one of these changes.
+        entry.used.add(query.key);
+        return this.#store.look(query);
+      });
+      entry.used = new Set(used);
       this.#store.keepOnly(new Set(this.#entries.flatMap((one) => [...one.used])));
       if (text === undefined) return;
       await target.take(text);

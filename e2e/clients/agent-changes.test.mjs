@@ -1,0 +1,147 @@
+/** What makes the agent ask anew, and what does not: events, SIGHUP, namespaces, programs below a shell. */
+import assert from 'node:assert/strict';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, afterEach, before, describe, it } from 'node:test';
+import { ServerProcess, call, startDevServer } from '../cluster.mjs';
+import { Hopeless, coffer, eventually } from '../program.mjs';
+import { openWay } from '../storage/way.mjs';
+
+const READS = 'path "secret/*" { capabilities = ["read", "list"] }';
+const HEARS = `
+  path "sys/events/subscribe/kv*" { capabilities = ["read"] }
+  path "+/*" { capabilities = ["read", "list", "subscribe"] subscribe_event_types = ["kv*"] }`;
+/** Far less than the five minutes after which a secret is asked for anyway. */
+const WITHIN_MS = 60_000;
+
+describe('the agent, while things change', () => {
+  let server;
+  let way;
+  let agent;
+
+  const api = async (method, path, body) => {
+    const answer = await call(server.url, method, path, { token: server.token, body });
+    assert.ok(answer.status < 300, `${path}: ${JSON.stringify(answer.body)}`);
+    return answer.body;
+  };
+  const at = (name) => join(server.folder, name);
+  const read = (name) => (existsSync(at(name)) ? readFileSync(at(name), 'utf8') : undefined);
+  const until = (what, isSo) =>
+    eventually(
+      what,
+      async () => {
+        if (!agent.alive) throw new Hopeless(`the agent ended: ${agent.log.slice(-2000)}`);
+        assert.ok(isSo(), agent.log.slice(-1500));
+        return true;
+      },
+      WITHIN_MS,
+    );
+  const becomes = (name, text) => until(`${name} is ${text}`, () => read(name) === text);
+  const template = (name, contents) =>
+    `template { contents = ${JSON.stringify(contents)} destination = "${at(name)}" }\n`;
+  const valueOf = (path) => `{{ with secret "${path}" }}{{ or .Data.data.key .Data.key }}{{ end }}`;
+
+  /** Starts an agent whose token has these rules. */
+  async function start(name, rules, config, namespace = '') {
+    const within = namespace && `${namespace}/`;
+    await api('POST', `${within}sys/policies/acl/${name}`, { policy: rules });
+    const { auth } = await api('POST', `${within}auth/token/create`, { policies: [name], ttl: '1h' });
+    writeFileSync(at('token'), auth.client_token);
+    const own = namespace && `namespace = "${namespace}"`;
+    writeFileSync(
+      at('agent.hcl'),
+      `vault { address = "http://127.0.0.1:${way.port}" }
+       auto_auth { method "token_file" { ${own} config = { token_file_path = "${at('token')}" } } }
+       ${config}`,
+    );
+    agent = new ServerProcess([coffer, 'agent', `-config=${at('agent.hcl')}`], at(`${name}.log`));
+  }
+
+  before(async () => {
+    server = await startDevServer();
+    way = await openWay(Number(new URL(server.url).port));
+  });
+  afterEach(() => agent?.end());
+  after(async () => {
+    way?.close();
+    await server?.stop();
+  });
+
+  it('is told of changes where its token may hear of them, and misses none while its link is cut', async () => {
+    await api('POST', 'sys/mounts/plain', { type: 'kv' });
+    await api('POST', 'plain/app', { key: 'one' });
+    await api('POST', 'secret/data/told/app', { data: { key: 'one' } });
+    const names = '{{ range secrets "secret/told" }}{{ . }},{{ end }}';
+    await start('told', HEARS, template('told', `${valueOf('secret/told/app')} ${valueOf('plain/app')} ${names}`));
+    await becomes('told', 'one one app,');
+    await until('it listens', () => /the server tells of changes/.test(agent.log));
+    for (const [path, body, text] of [
+      ['secret/data/told/app', { data: { key: 'two' } }, 'two one app,'],
+      ['plain/app', { key: 'two' }, 'two two app,'],
+      ['secret/data/told/more', { data: {} }, 'two two app,more,'],
+    ]) {
+      await api('POST', path, body);
+      await becomes('told', text);
+    }
+    await api('DELETE', 'secret/metadata/told/more');
+    await becomes('told', 'two two app,');
+    way.cut();
+    await api('POST', 'secret/data/told/app', { data: { key: 'three' } });
+    way.mend();
+    await becomes('told', 'three two app,');
+  });
+
+  it('keeps what has a lease through SIGHUP, and reads the rest anew', async () => {
+    await api('POST', 'secret/data/hup', { data: { key: 'one' } });
+    const leased = '{{ with secret "auth/token/create" "ttl=1h" }}{{ .Auth.Accessor }}{{ end }}';
+    await start(
+      'hup',
+      `${READS}\npath "auth/token/create" { capabilities = ["update"] }`,
+      template('hup', valueOf('secret/hup')) + template('leased', leased),
+    );
+    await becomes('hup', 'one');
+    await until('the lease', () => read('leased'));
+    const first = read('leased');
+    for (const key of ['two', 'three']) {
+      await api('POST', 'secret/data/hup', { data: { key } });
+      agent.signal('SIGHUP');
+      await becomes('hup', key);
+    }
+    assert.equal(read('leased'), first);
+    assert.equal(agent.log.match(/the server does not tell of changes/g).length, 1);
+  });
+
+  it('reads secrets in the namespace of its method', async () => {
+    await api('POST', 'sys/namespaces/team', {});
+    await api('POST', 'team/sys/mounts/secret', { type: 'kv' });
+    await api('POST', 'team/secret/app', { key: 'of the team' });
+    await start('team', READS, template('team', valueOf('secret/app')), 'team');
+    await becomes('team', 'of the team');
+  });
+
+  it('ends a program below a shell before the next one starts, and tells no secret that fits no variable', async () => {
+    const put = (key) => api('POST', 'secret/data/env', { data: { key } });
+    writeFileSync(
+      at('app.sh'),
+      `trap 'sleep 0.3; echo "end $KEY" >>runs; exit' TERM
+       echo "start $KEY" >>runs
+       for turn in $(seq 1200); do sleep 0.1; done`,
+    );
+    await put('one');
+    await start(
+      'exec',
+      READS,
+      `template_config { static_secret_render_interval = "1s" }
+       env_template "KEY" { contents = ${JSON.stringify(valueOf('secret/env'))} }
+       exec { command = "cd ${server.folder} && sh app.sh; true" }`,
+    );
+    await becomes('runs', 'start one\n');
+    await put('canary\0');
+    await until('it says why', () => /KEY: .*expected a text without/.test(agent.log));
+    await put('two');
+    await becomes('runs', 'start one\nend one\nstart two\n');
+    assert.equal(await agent.end(), 0);
+    assert.equal(read('runs'), 'start one\nend one\nstart two\nend two\n');
+    assert.doesNotMatch(agent.log, /canary/);
+  });
+});
