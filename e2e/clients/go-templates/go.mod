@@ -1,0 +1,3 @@
+module example.test/coffer/templates
+
+go 1.26
