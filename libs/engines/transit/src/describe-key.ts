@@ -61,7 +61,8 @@ function versionsOf(key: Key, type: KeyType, context: Buffer | undefined): Reado
         : {
             name: type.curve?.shownAs ?? type.wholeSigner ?? type.kem ?? key.type,
             creation_time: timeText(version.createdMs),
-            public_key: publicText(key, version, context),
+            // Vault ends a PEM with a line break here.
+            public_key: publicText(key, version, context) + (type.isEd25519 ? '' : '\n'),
             certificate_chain: (version.certificates ?? []).map((der) => pemOf('CERTIFICATE', der)).join('\n'),
           },
     ]),
