@@ -13,6 +13,10 @@ interface Kind {
   /** The beginning of their keys, and of their path. */
   readonly from: string;
   readonly to: string;
+  /** `from` is a whole key: others begin with it. */
+  readonly isSingle?: true;
+  /** A field that holds further fields of the request. */
+  readonly nested?: string;
   /** Fields that a request calls otherwise. */
   readonly renamed?: Readonly<Record<string, string>>;
   /** Fields that count nanoseconds. */
@@ -25,7 +29,9 @@ interface Kind {
   readonly seen?: Step['seen'];
 }
 
-function bodyOf(old: Readonly<Record<string, unknown>>, kind: Kind): Readonly<Record<string, unknown>> {
+function bodyOf(stored: Readonly<Record<string, unknown>>, kind: Kind): Readonly<Record<string, unknown>> {
+  const { [kind.nested ?? '']: inner, ...outer } = stored;
+  const old = { ...(inner as object | undefined), ...outer };
   const { renamed = {}, durations = [], inJson = [], ofTokens, added = {} } = kind;
   const sent = (name: string, value: unknown): unknown => {
     if (durations.includes(name)) return secondsOf(value);
@@ -39,6 +45,7 @@ function bodyOf(old: Readonly<Record<string, unknown>>, kind: Kind): Readonly<Re
 
 async function* stepsOf(entries: Entries, base: string, kind: Kind): AsyncGenerator<Found> {
   for await (const [name, old] of entries.each<Readonly<Record<string, unknown>>>(kind.from)) {
+    if (kind.isSingle && name !== '') continue;
     const path = base + kind.to + name;
     yield { what: kind.what, path, body: bodyOf(old, kind), ...(kind.seen ? { seen: kind.seen } : {}) };
   }
@@ -59,6 +66,12 @@ const translator = (
 });
 
 const ROLES = { what: 'roles', from: 'role/', to: 'role/', ofTokens: true } as const;
+const GROUPS = { what: 'groups', from: 'group/', to: 'groups/', renamed: { Policies: 'policies' } } as const;
+const OF_DIRECTORY = {
+  CaseSensitiveNames: 'case_sensitive_names',
+  ClientTLSCert: 'client_tls_cert',
+  ClientTLSKey: 'client_tls_key',
+} as const;
 
 /** Mounts that ask others to do their work: all that they have is settings. */
 export const plainSettings: readonly MountTranslator[] = [
@@ -93,14 +106,10 @@ export const plainSettings: readonly MountTranslator[] = [
         from: 'config',
         to: 'config',
         ofTokens: true,
-        renamed: {
-          CaseSensitiveNames: 'case_sensitive_names',
-          ClientTLSCert: 'client_tls_cert',
-          ClientTLSKey: 'client_tls_key',
-        },
+        renamed: OF_DIRECTORY,
         seen: { isThere: ({ userdn, binddn }) => userdn !== '' || binddn !== '' },
       },
-      { what: 'groups', from: 'group/', to: 'groups/', renamed: { Policies: 'policies' } },
+      GROUPS,
       { what: 'users', from: 'user/', to: 'users/', renamed: { Policies: 'policies', Groups: 'groups' } },
     ],
   ),
@@ -140,6 +149,32 @@ export const plainSettings: readonly MountTranslator[] = [
     [
       { what: 'settings', from: 'config', to: 'config', ofTokens: true },
       { what: 'users', from: 'user/', to: 'users/', renamed: { Policies: 'policies' } },
+    ],
+  ),
+  translator(
+    'auth',
+    ['kerberos'],
+    [
+      { what: 'settings', from: 'config', to: 'config', isSingle: true },
+      { what: 'settings', from: 'config/ldap', to: 'config/ldap', ofTokens: true, renamed: OF_DIRECTORY },
+      GROUPS,
+    ],
+  ),
+  translator(
+    'mounts',
+    ['ldap', 'openldap'],
+    [
+      // Static roles and libraries stay: two servers would change the same password in turn.
+      { what: 'settings', from: 'config', to: 'config', nested: 'LDAP', renamed: OF_DIRECTORY },
+      { what: 'roles', from: 'role/', to: 'role/', durations: ['default_ttl', 'max_ttl'] },
+    ],
+  ),
+  translator(
+    'mounts',
+    ['kubernetes'],
+    [
+      { what: 'settings', from: 'config', to: 'config' },
+      { what: 'roles', from: 'roles/', to: 'roles/', durations: ['token_default_ttl', 'token_max_ttl'] },
     ],
   ),
   translator(

@@ -1,0 +1,48 @@
+import { Entries } from './entries.ts';
+import type { Found } from './found.ts';
+import type { OldMount } from './mount.ts';
+import { Moved } from './moved.ts';
+import { plainSettings } from './plain-settings.ts';
+
+const HOUR_NS = 3_600_000_000_000;
+
+async function stepsOf(table: string, type: string, stored: Readonly<Record<string, object>>): Promise<Found[]> {
+  const entries = new Entries({
+    keys: Object.keys(stored).sort(),
+    get: (key) => Promise.resolve(Buffer.from(JSON.stringify(stored[key]))),
+    close: () => Promise.resolve(),
+  });
+  const translator = plainSettings.find((one) => one.table === table && one.types.includes(type));
+  const mount = { table, type, path: 'a/' } as unknown as OldMount;
+  const found: Found[] = [];
+  for await (const one of translator?.translate(entries, mount, new Moved(), undefined) ?? []) found.push(one);
+  return found;
+}
+
+describe('mounts that have nothing but settings', () => {
+  it('bring the settings of a directory, and leave its static roles', async () => {
+    const stored = {
+      config: { LDAP: { url: 'ldap://a', bindpass: 'b', ClientTLSKey: 'c' }, password_policy: 'long' },
+      'role/app': { creation_ldif: 'dn: a', default_ttl: HOUR_NS },
+      'static-role/app': { username: 'app' },
+    };
+    expect(await stepsOf('mounts', 'openldap', stored)).toMatchObject([
+      { path: 'a/config', body: { url: 'ldap://a', bindpass: 'b', client_tls_key: 'c', password_policy: 'long' } },
+      { path: 'a/role/app', body: { creation_ldif: 'dn: a', default_ttl: 3600 } },
+    ]);
+  });
+
+  it('bring the roles of a cluster of Kubernetes', async () => {
+    expect(await stepsOf('mounts', 'kubernetes', { 'roles/app': { token_max_ttl: HOUR_NS } })).toMatchObject([
+      { path: 'a/roles/app', body: { token_max_ttl: 3600 } },
+    ]);
+  });
+
+  it('tell the two configurations of Kerberos apart', async () => {
+    const stored = { config: { keytab: 'a' }, 'config/ldap': { url: 'ldap://a', token_ttl: HOUR_NS } };
+    expect(await stepsOf('auth', 'kerberos', stored)).toMatchObject([
+      { path: 'auth/a/config', body: { keytab: 'a' } },
+      { path: 'auth/a/config/ldap', body: { url: 'ldap://a', token_ttl: 3600 } },
+    ]);
+  });
+});
