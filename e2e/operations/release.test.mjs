@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { createHash, generateKeyPairSync } from 'node:crypto';
-import { cpSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
@@ -149,16 +149,56 @@ describe('a release', { skip: isPossible() ? false : 'needs root, unshare and ov
     assert.match(output, /^Sealed +false$/m);
   });
 
+  it('has all code of the packages beside its bundle', () => {
+    const output = away(`
+      tar -xzf coffer-*.tar.gz
+      cd coffer-*/
+      node_modules/node/bin/node --input-type=module -e 'for (const name of process.argv.slice(1)) await import(name); console.log("loaded")' \\
+        bcrypt koffi openpgp pg jose classic-level/binding.js $(cd node_modules && ls -d @kubernetes/* @aws-sdk/client-* 2>/dev/null)
+    `);
+    assert.equal(output, 'loaded\n');
+  });
+
+  it('depends on the packages of the programs that its unit runs', () => {
+    const [depends, ...owners] = away(`
+      dpkg-deb --field coffer_*.deb Depends
+      dpkg --install coffer_*.deb >/dev/null
+      dpkg --search $(sed -n 's/^Exec[A-Za-z]*=\\([^ ]*\\).*/\\1/p' /usr/lib/systemd/system/coffer.service) | cut -d: -f1
+    `)
+      .trim()
+      .split('\n');
+    assert.equal(owners.length, 2);
+    for (const name of owners) assert.ok(['coffer', ...depends.split(', ')].includes(name), `${name}: ${depends}`);
+  });
+
+  it('is refused for a platform that it would not run on, and so is an image', () => {
+    const tool = (name, ...args) => spawnSync(node, [join(root, 'tools/release', name), ...args], { encoding: 'utf8' });
+    assert.match(tool('release.mjs', '--platform=win32-x64').stderr, /--platform: expected some of linux-x64, /);
+    const other = join(folder, 'other');
+    mkdirSync(join(other, 'coffer-0.1.0-darwin-arm64'), { recursive: true });
+    spawnSync('tar', ['-czf', 'other.tar.gz', 'coffer-0.1.0-darwin-arm64'], { cwd: other });
+    assert.match(
+      tool('image.mjs', join(other, 'other.tar.gz')).stderr,
+      /expected an archive for linux-\w+, got coffer-/,
+    );
+  });
+
   it('installs as a package of Debian, for a user of its own', () => {
     const output = away(`${SERVE}
       dpkg --install coffer_*.deb
       # as systemd does: the user may not read this folder
       cd /tmp
-      setpriv --reuid=coffer --regid=coffer --clear-groups coffer server -config=/etc/coffer >log 2>&1 &
+      # the unit has failed unless it is told that the server is ready
+      python3 -c 'import os, socket; own = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM); own.bind("notify"); os.chmod("notify", 0o666); own.settimeout(150); print(own.recv(99).decode())' &
+      supervisor=$!
+      for try in $(seq 300); do [ -S notify ] && break; sleep 0.1; done
+      NOTIFY_SOCKET=/tmp/notify setpriv --reuid=coffer --regid=coffer --clear-groups coffer server -config=/etc/coffer >log 2>&1 &
+      wait $supervisor || cat log
       up coffer
       stat -c '%U %a' /var/lib/coffer /etc/coffer/coffer.hcl
       systemd-analyze security --offline=true --threshold=25 /usr/lib/systemd/system/coffer.service
     `);
+    assert.match(output, /^READY=1$/m);
     assert.match(output, /^coffer 700\nroot 640$/m);
     assert.match(output, /Overall exposure level for coffer.service: [\d.]+ OK/);
   });

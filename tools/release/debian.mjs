@@ -15,7 +15,7 @@ Architecture: ${ARCHITECTURES[platform]}
 Maintainer: Coffer <maintainers@coffer.invalid>
 Section: admin
 Priority: optional
-Depends: libc6 (>= 2.28), libstdc++6, passwd
+Depends: libc6 (>= 2.28), libstdc++6, passwd, procps
 Description: secrets service that speaks the API of HashiCorp Vault
  Keeps, issues and rotates secrets, on one node or on several that replicate.
 `;

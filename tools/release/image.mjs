@@ -12,6 +12,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { manifestOf } from './packages.mjs';
+import { OWN_PLATFORM } from './platforms.mjs';
 import { PROGRAMS, linkPrograms } from './programs.mjs';
 
 const { values, positionals } = parseArgs({
@@ -28,6 +29,9 @@ const { values, positionals } = parseArgs({
 });
 const [archive] = positionals;
 if (archive === undefined) throw new Error('expected the archive of a release');
+// The C library and the shell are those of this machine: with another Node the image would be built, and never start.
+const [top] = execFileSync('tar', ['-tzf', archive], { encoding: 'utf8', maxBuffer: 2 ** 30 }).split('/', 1);
+if (!top.endsWith(`-${OWN_PLATFORM}`)) throw new Error(`expected an archive for ${OWN_PLATFORM}, got ${top}`);
 
 /** What Node is linked with, and a shell with the tools that scripts in containers take for granted. */
 const PACKAGES = ['libc6', 'libstdc++6', 'libgcc-s1', 'busybox-static'];

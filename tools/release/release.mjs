@@ -3,9 +3,10 @@
  * Makes a release of this checkout: an archive for each platform that needs nothing else, Debian packages, and their checksums.
  *
  *   node tools/release/release.mjs [--platform=linux-x64,linux-arm64,…] [--out=dist/release] [--level=9, of gzip]
- *                                     [--key=FILE, Ed25519 in PEM, that signs the checksums]
+ *                                     [--key=FILE, Ed25519 in PEM, that signs the checksums] [--node=VERSION]
  *
- * For another platform than this machine's, Node and compiled parts come from the registry that npm is set up with.
+ * For another platform than this machine's, Node and compiled parts come from the registry that npm is set up with. It may lack
+ * this checkout's version of Node for macOS: `--node` names another for them.
  */
 import { execFileSync } from 'node:child_process';
 import { createHash, createPrivateKey, sign } from 'node:crypto';
@@ -15,17 +16,23 @@ import { basename, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { isDebians, makeDebianPackage } from './debian.mjs';
 import { manifestOf } from './packages.mjs';
+import { OWN_PLATFORM, PLATFORMS } from './platforms.mjs';
 import { stage } from './stage.mjs';
 
 const root = resolve(import.meta.dirname, '../..');
 const { values } = parseArgs({
   options: {
-    platform: { type: 'string', default: `${process.platform}-${process.arch}` },
+    platform: { type: 'string', default: OWN_PLATFORM },
     out: { type: 'string', default: join(root, 'dist/release') },
     level: { type: 'string', default: '9' },
     key: { type: 'string' },
+    node: { type: 'string' },
   },
 });
+
+const platforms = values.platform.split(',');
+const unknown = platforms.find((platform) => !PLATFORMS.includes(platform));
+if (unknown !== undefined) throw new Error(`--platform: expected some of ${PLATFORMS.join(', ')}, got "${unknown}"`);
 
 /** Read first: a release takes a minute. */
 const key = values.key === undefined ? undefined : createPrivateKey(readFileSync(values.key));
@@ -48,12 +55,12 @@ execFileSync(join(root, 'node_modules/node/bin/node'), ['apps/cli/build.mjs'], {
 });
 const metafile = JSON.parse(readFileSync(meta, 'utf8'));
 
-const files = values.platform.split(',').flatMap((platform) => {
+const files = platforms.flatMap((platform) => {
   const { version } = manifestOf(root);
   const name = `coffer-${version}-${platform}`;
   const staged = join(scratch, name);
   mkdirSync(staged);
-  stage({ root, bundle, metafile, platform, into: staged });
+  stage({ root, bundle, metafile, platform, into: staged, otherNode: values.node });
   const archive = join(out, `${name}.tar.gz`);
   execFileSync('tar', [
     ...REPRODUCIBLE,

@@ -2,16 +2,15 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { manifestOf, packagesBeside, packagesWithNeeds, packagesWithin, placeOf } from './packages.mjs';
+import { OWN_PLATFORM, nodePackageOf } from './platforms.mjs';
 import { PROGRAMS, linkPrograms } from './programs.mjs';
 import { sbomOf } from './sbom.mjs';
 
-/** Nothing of these is read by the program. */
+/** Nothing of these is read by the program. Folders such as `src` and `build` stay: some packages have code there. */
 const LEFT_OUT =
-  /\.(d\.[cm]?ts|map|ts|md|markdown)$|\/(dist-types|deps|test|tests|docs|example|examples|src|vendor|build)$/;
-/** Some packages have their code in such folders. */
-const KEPT = /\/(build\/src|build|src)$/;
+  /\.(d\.[cm]?ts|map|ts|md|markdown|c|cc|cpp|h|hh|hpp)$|^\/(dist-types|deps|tests?|docs?|examples?|vendor)$/;
 /** Folders of compiled parts are named for their platform, or for several: `darwin-x64+arm64`. */
 const isOfPlatform = (name, platform) => {
   const [system, processors = ''] = platform.split('-');
@@ -25,8 +24,6 @@ const isOfPlatform = (name, platform) => {
 };
 
 function copyPackage(from, to, platform) {
-  const { main = '', module = '' } = manifestOf(from);
-  const codeIn = (name) => [main, module].some((path) => path.replace(/^\.\//, '').startsWith(`${name}/`));
   cpSync(from, to, {
     recursive: true,
     dereference: true,
@@ -35,7 +32,6 @@ function copyPackage(from, to, platform) {
       if (inside === '') return true;
       if (inside.includes('/node_modules')) return false;
       if (/^\/prebuilds\/[^/]+/.test(inside)) return isOfPlatform(inside.split('/')[2], platform);
-      if (KEPT.test(inside) && codeIn(basename(inside))) return true;
       return !LEFT_OUT.test(inside);
     },
   });
@@ -44,17 +40,17 @@ function copyPackage(from, to, platform) {
 /** Fetches a package for another platform from the registry that npm is set up with. @returns {string} its folder */
 function fetchPackage(specifier, into) {
   const folder = mkdtempSync(join(into, 'fetched-'));
-  const file = execFileSync('npm', ['pack', '--silent', specifier], { cwd: folder, encoding: 'utf8' }).trim();
+  const file = execFileSync('npm', ['pack', '--loglevel=error', specifier], { cwd: folder, encoding: 'utf8' }).trim();
   execFileSync('tar', ['-xzf', file], { cwd: folder });
   return join(folder, 'package');
 }
 
 /**
- * @param {{root: string, bundle: string, metafile: object, platform: string, into: string}} options `bundle`: its folder; `into`: one
- *   that is there and empty
+ * @param {{root: string, bundle: string, metafile: object, platform: string, into: string, otherNode?: string}} options `bundle`: its folder;
+ *   `into`: one that is there and empty; `otherNode`: the version for a platform that is not this machine's
  * @returns {{version: string}}
  */
-export function stage({ root, bundle, metafile, platform, into }) {
+export function stage({ root, bundle, metafile, platform, into, otherNode }) {
   const { version } = manifestOf(root);
   const scratch = mkdtempSync(join(tmpdir(), 'coffer-release-'));
   try {
@@ -64,9 +60,9 @@ export function stage({ root, bundle, metafile, platform, into }) {
     for (const folder of fetched)
       cpSync(folder, join(into, 'node_modules', manifestOf(folder).name), { recursive: true });
 
-    const node = manifestOf(join(root, 'node_modules/node'));
-    const isOwn = platform === `${process.platform}-${process.arch}`;
-    const program = isOwn ? join(root, 'node_modules/node') : fetchPackage(`node-${platform}@${node.version}`, scratch);
+    const own = join(root, 'node_modules/node');
+    const specifier = `${nodePackageOf(platform)}@${otherNode ?? manifestOf(own).version}`;
+    const program = platform === OWN_PLATFORM ? own : fetchPackage(specifier, scratch);
     mkdirSync(join(into, 'node_modules/node/bin'), { recursive: true });
     cpSync(join(program, 'bin/node'), join(into, 'node_modules/node/bin/node'));
 
@@ -76,7 +72,7 @@ export function stage({ root, bundle, metafile, platform, into }) {
     // Node reads it to see that the code is of modules.
     writeFileSync(join(into, 'package.json'), `${JSON.stringify({ name: 'coffer', version, type: 'module' })}\n`);
     const parts = [...folders, ...fetched, ...packagesWithin(metafile, root)];
-    const sbom = sbomOf({ version, nodeVersion: node.version, folders: parts });
+    const sbom = sbomOf({ version, nodeVersion: manifestOf(program).version.replace(/^v/, ''), folders: parts });
     writeFileSync(join(into, 'sbom.cdx.json'), `${JSON.stringify(sbom, null, 2)}\n`);
     chmodSync(into, 0o755);
     return { version };
