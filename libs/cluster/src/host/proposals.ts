@@ -35,8 +35,11 @@ export class Proposals {
     const refusal = this.#refusal(batch);
     if (refusal !== undefined) return Promise.reject(refusal);
     const data = encodeBatch(batch.ops);
-    if (data.length > this.#node.entryBytesMax)
-      return Promise.reject(new StorageError('too-large', 'the write is larger than an entry of the log may be'));
+    const { entryBytesMax } = this.#node;
+    if (data.length > entryBytesMax) {
+      const text = `the write has ${String(data.length)} bytes: expected at most ${String(entryBytesMax)} (max_entry_size)`;
+      return Promise.reject(new StorageError('too-large', `${text}; nothing was written`));
+    }
     return this.#queue(data, batch.epoch);
   }
 

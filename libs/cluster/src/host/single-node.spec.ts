@@ -79,7 +79,10 @@ describe('a cluster of one node', () => {
     const op = (key: string, bytes = 1): WriteOp => ({ kind: 'put', key, value: new Uint8Array(bytes) });
     await expect(node.write({ epoch: epoch - 1, ops: [op('k')] })).rejects.toMatchObject({ code: 'epoch-lost' });
     await expect(node.write({ epoch: epoch + 1, ops: [op('k')] })).rejects.toMatchObject({ code: 'epoch-lost' });
-    await expect(node.write({ epoch, ops: [op('k', 2 << 20)] })).rejects.toMatchObject({ code: 'too-large' });
+    await expect(node.write({ epoch, ops: [op('k', 2 << 20)] })).rejects.toMatchObject({
+      code: 'too-large',
+      message: expect.stringContaining('expected at most 1048576 (max_entry_size)'),
+    });
     await expect(node.write({ epoch, ops: [op('ü'.repeat(4097))] })).rejects.toMatchObject({ code: 'too-large' });
     await expect(node.write({ epoch, ops: [op('\ud800')] })).rejects.toMatchObject({ code: 'conflict' });
     expect(await node.list('')).toEqual([]);
