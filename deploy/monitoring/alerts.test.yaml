@@ -46,6 +46,7 @@ tests:
       - { series: 'vault_core_handle_request_seconds_bucket{instance="a",le="+Inf"}', values: 0+60x10 }
       - { series: 'vault_core_certificate_expiration_time_epoch{listener="a"}', values: 87000x10 }
       - { series: 'vault_identity_scim_token_expiration_time_epoch{client="okta"}', values: 0x10 }
+      - { series: 'vault_events_webhooks_failing{instance="b"}', values: 2x10 }
       - { series: 'vault_mounts_tasks_failing{instance="b"}', values: 2x10 }
     alert_rule_test:
       - eval_time: 10m
@@ -88,6 +89,11 @@ tests:
           - exp_labels: { severity: warning, client: okta }
             exp_annotations:
               summary: 'Who leaves is soon not barred any more: renew the token of the directory okta'
+      - eval_time: 10m
+        alertname: CofferWebhookFails
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: b }
+            exp_annotations: { summary: 2 webhooks take no events. The log of b names them }
       - eval_time: 10m
         alertname: CofferRotationFails
         exp_alerts:

@@ -106,6 +106,13 @@ groups:
         annotations:
           summary: The last snapshot of {{ $value }} schedules failed
 
+      - alert: CofferWebhookFails
+        expr: vault_events_webhooks_failing > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $value }} webhooks take no events. The log of {{ $labels.instance }} names them'
+
       - alert: CofferCertificateExpires
         expr: vault_core_certificate_expiration_time_epoch - time() < 14 * 86400
         labels: { severity: warning }

@@ -200,6 +200,7 @@ describe('events', () => {
       [{ url: 'https://a:b@example.com' }, 'url: expected no name or password in it'],
       [{ url: 'https://example.com', secret: 'short' }, 'secret: expected'],
       [{ url: 'https://example.com', filter: 'operation matches "a"' }, '\\"matches\\" is not served here'],
+      [{ url: 'https://example.com', ca_pem: 'ca.pem' }, 'ca_pem: expected certificates in PEM'],
       [{ url: 'https://example.com', event_types: [] }, 'event_types: expected one at least'],
       [{ url: `https://example.com/${'a'.repeat(4096)}` }, 'expected at most 4096 bytes for all fields together'],
     ])('refuse %j', async (data, text) => {
@@ -214,6 +215,13 @@ describe('events', () => {
       await write('kv/a', { b: 1 }, 'gone');
       const state = (await ask('read', 'sys/events/webhooks/a', {}, 'gone')).data;
       expect(state).toMatchObject({ waiting: 1 });
+      while ((await ask('read', 'sys/events/webhooks/a', {}, 'gone')).data.failed_attempts === 0)
+        await new Promise((resolve) => setImmediate(resolve));
+      const metrics = node.node.introspection.metrics('prometheus').split('\n');
+      expect(metrics.filter((line) => line.startsWith('vault_events_webhooks'))).toEqual([
+        'vault_events_webhooks_failing 1',
+        'vault_events_webhooks_waiting 1',
+      ]);
       expect((await ask('delete', 'sys/namespaces/gone')).status).toBeLessThan(300);
     });
   });

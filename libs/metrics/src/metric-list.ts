@@ -41,6 +41,8 @@ export const GAUGES = {
   'audit.devices_failing': { help: 'Audit devices that do not work.' },
   'audit.disk_free_bytes': { help: 'Room left on the fullest disk of an audit device, in bytes.' },
   'events.subscriptions': { help: 'Programs that hear of events by a connection to this node.' },
+  'events.webhooks_failing': { help: 'Webhooks that did not take their last message; on the active node.' },
+  'events.webhooks_waiting': { help: 'Events that wait for webhooks; on the active node.' },
   'autosnapshots.schedules': { help: 'Schedules of snapshots, on the active node.' },
   'autosnapshots.failing': { help: 'Schedules whose last snapshot failed.' },
   'autosnapshots.resting': { help: 'Schedules that rest after a restore.' },

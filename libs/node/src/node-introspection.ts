@@ -56,6 +56,7 @@ export class NodeIntrospection implements Introspection {
       cache: this.#barrier.cacheFigures,
       audit: services?.audit.figures,
       subscriptions: services?.events.subscriptions ?? 0,
+      webhooks: services?.events.webhooks.figures,
       snapshots: this.#snapshots?.schedules.figures,
     });
     const readings = [

@@ -14,6 +14,8 @@ export interface NodeState {
   readonly audit: AuditService['figures'] | undefined;
   /** Those who hear of events at this node. */
   readonly subscriptions: number;
+  /** Of an unsealed node. */
+  readonly webhooks: { readonly failing: number; readonly waiting: number } | undefined;
   /** Where the storage takes snapshots. */
   readonly snapshots: ScheduleFigures | undefined;
 }
@@ -27,6 +29,8 @@ export function nodeReadings(state: NodeState): readonly Reading[] {
     gauge('core.standby', Number(unsealed && !active)),
     gauge('core.in_flight_requests', inFlight),
     gauge('events.subscriptions', state.subscriptions),
+    gauge('events.webhooks_failing', state.webhooks?.failing ?? 0),
+    gauge('events.webhooks_waiting', state.webhooks?.waiting ?? 0),
     // Vault's dashboards ask for these: there is no replication between clusters.
     gauge('core.replication.dr.primary', 0),
     gauge('core.replication.dr.secondary', 0),

@@ -1,4 +1,4 @@
-import { whenReady } from '@coffer/kernel';
+import { isPromise, whenReady } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { encodeJson } from '@coffer/core-api';
 import type { ActiveNode, EventSender, MountEntry } from '@coffer/core-api';
@@ -93,11 +93,14 @@ export class EventService implements EventSender {
     return whenReady(readListeners(tx), ({ subscribedUntilMs, webhooks, selections }) => {
       const nowMs = this.#deps.clock.nowMs();
       const hasSubscribers = subscribedUntilMs > nowMs;
-      if (!hasSubscribers && webhooks.length === 0) return;
+      if (!hasSubscribers && webhooks.length === 0) return undefined;
       const record = eventRecord(this.#deps.random.uuid(), nowMs, from, event);
       const bytes = encodeJson(record);
       if (hasSubscribers) this.#log.write(tx, bytes);
-      for (const [id, selection] of selections) if (selection.has(record)) this.webhooks.queue.add(tx, id, bytes);
+      const added = webhooks
+        .filter(({ id }) => selections.get(id)?.has(record))
+        .map((webhook) => this.webhooks.queue.add(tx, webhook, bytes));
+      return added.some(isPromise) ? Promise.all(added).then(() => undefined) : undefined;
     });
   }
 

@@ -9,10 +9,12 @@ import { ManualClock, TestStore } from '@coffer/testing';
 import { LiveEvent } from '../live-event.ts';
 import { missedEvent } from '../notice.ts';
 import { newSecret } from './signature.ts';
-import { WebhookQueue, WAITING_MAX } from './webhook-queue.ts';
+import { WebhookQueue, WAITING_MAX, webhookOfKey } from './webhook-queue.ts';
 import { WebhookSender } from './webhook-sender.ts';
 
-const ID = 'hook-1';
+const HOOK = { id: 'hook-1', namespace: ROOT_NAMESPACE };
+const eventOf = (id: string): Uint8Array => encodeJson(missedEvent(id, 0, ROOT_NAMESPACE, 1));
+const numbers = (length: number): string[] => Array.from({ length }, (_, at) => String(at));
 
 describe('a webhook', () => {
   let receiver: Server;
@@ -21,11 +23,11 @@ describe('a webhook', () => {
   let status: number;
   let heard: () => void;
   let senders: WebhookSender[];
-  const store = new TestStore();
+  let store: TestStore;
   const clock = new ManualClock();
 
   beforeEach(async () => {
-    [received, status, senders] = [[], 204, []];
+    [received, status, senders, store] = [[], 204, [], new TestStore()];
     receiver = createServer((request, response) => {
       received.push(String(request.headers['webhook-id']));
       request.resume();
@@ -41,26 +43,29 @@ describe('a webhook', () => {
 
   /** A node that leads: it has read nothing yet. */
   function lead() {
-    const queue = new WebhookQueue(store, store.transactor(), clock);
+    const queue = new WebhookQueue({ backend: store, transactor: store.transactor(), clock, random: systemRandom });
     const { port } = receiver.address() as AddressInfo;
     const webhook = {
-      id: ID,
+      ...HOOK,
       name: 'a',
-      namespace: ROOT_NAMESPACE,
       url: `http://127.0.0.1:${String(port)}/`,
       wish: { types: ['*'], namespaces: [], filter: '' },
       secret: newSecret(systemRandom),
       caPem: '',
     };
     const liveEvent = (event: LiveEvent['record']) => new LiveEvent(event, 'vault://test', () => '');
-    const deps = { queue, clock, random: systemRandom, log: silentLog, liveEvent };
+    const deps = { queue, clock, log: silentLog, liveEvent };
     const sender = new WebhookSender(deps, webhook, ['127.0.0.1']);
     senders.push(sender);
+    store.subscribe(({ keys }) => {
+      for (const key of keys) if (webhookOfKey(key) === HOOK.id) queue.applied(HOOK.id, key);
+      sender.wake();
+    });
     return { queue, sender };
   }
   const send = (queue: WebhookQueue, ...ids: readonly string[]): Promise<void> =>
-    store.transactor().run((tx) => {
-      for (const id of ids) queue.add(tx, ID, encodeJson(missedEvent(id, 0, ROOT_NAMESPACE, 1)));
+    store.transactor().run(async (tx) => {
+      for (const id of ids) await queue.add(tx, HOOK, eventOf(id));
     });
   /** Waits until the receiver was asked so often. */
   const asked = (times: number): Promise<void> =>
@@ -103,46 +108,47 @@ describe('a webhook', () => {
     expect(received).toEqual(['c', 'd']);
   });
 
-  it('hears how many events there was no room for', async () => {
-    const { queue, sender } = lead();
-    const counted = new WebhookQueue(store, store.transactor(), clock);
-    await store.transactor().run((tx) => {
-      for (let event = 0; event < WAITING_MAX + 2; event++) counted.add(tx, 'other', new Uint8Array(1));
-    });
-    expect([counted.waiting('other'), counted.missed('other')]).toEqual([WAITING_MAX, 2]);
-    expect(await counted.ids()).toContain('other');
-    await counted.clear('other');
-    expect(await counted.ids()).not.toContain('other');
-    queue.told(ID, -3);
-    await send(queue, 'd');
-    void sender.run();
-    await asked(2);
-    while (sender.state.missed > 0) await new Promise((resolve) => setImmediate(resolve));
-    expect(received[0]).toBe('d');
+  it('hears how many events there was no room for, behind the others and from the next active node, too', async () => {
+    const { queue: former } = lead();
+    await send(former, ...numbers(WAITING_MAX + 2));
+    await send(former, 'one more');
+    const { queue } = lead();
+    await queue.count(HOOK.id);
+    expect([queue.waiting(HOOK.id), await queue.missed(HOOK.id)]).toEqual([WAITING_MAX, 3]);
+    const all = await queue.oldest(HOOK.id, 2 * WAITING_MAX);
+    expect(all.slice(WAITING_MAX - 1).map(({ event }) => event)).toMatchObject([
+      { id: String(WAITING_MAX - 1) },
+      { type: 'events/missed', metadata: { count: '3' } },
+    ]);
+    expect(await queue.ids()).toEqual([HOOK.id]);
+    await queue.clear(HOOK.id);
+    expect(await queue.ids()).toEqual([]);
   });
 
-  it('has no fault any more once it takes that events are missing', async () => {
+  it('loses no room to the events of a write that was refused', async () => {
     const { queue, sender } = lead();
-    queue.told(ID, -3);
-    status = 500;
     void sender.run();
-    while (sender.state.attempts === 0) await new Promise((resolve) => setImmediate(resolve));
-    status = 204;
-    await clock.advance(1000);
-    while (sender.state.missed > 0) await new Promise((resolve) => setImmediate(resolve));
-    expect(sender.state).toMatchObject({ attempts: 0, fault: undefined, deliveredMs: clock.nowMs() });
+    const refused = store.transactor().run(async (tx) => {
+      for (const id of numbers(WAITING_MAX + 1)) await queue.add(tx, HOOK, eventOf(id));
+      throw new Error('too large');
+    });
+    await expect(refused).rejects.toThrow('too large');
+    expect([queue.waiting(HOOK.id), await queue.missed(HOOK.id)]).toEqual([0, 0]);
+    await send(queue, 'later');
+    await asked(1);
+    expect(received).toEqual(['later']);
   });
 
   it('has what waits counted once for all pages', async () => {
     const { queue, sender } = lead();
-    const ids = Array.from({ length: 201 }, (_, at) => String(at));
+    const ids = numbers(201);
     await send(queue, ...ids);
     const listed = jest.spyOn(store, 'keys');
     void sender.run();
     await asked(ids.length);
     while (sender.state.waiting > 0) await new Promise((resolve) => setImmediate(resolve));
     expect(received).toEqual(ids);
-    expect(listed.mock.calls.filter(([{ limit }]) => limit === WAITING_MAX)).toHaveLength(1);
+    expect(listed.mock.calls.filter(([{ limit }]) => limit === undefined)).toHaveLength(1);
     listed.mockRestore();
   });
 });

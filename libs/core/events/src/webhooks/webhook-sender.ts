@@ -1,9 +1,8 @@
 import { sleep } from '@coffer/kernel';
-import type { Clock, Log, Random } from '@coffer/kernel';
+import type { Clock, Log } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { LiveEvent } from '../live-event.ts';
 import type { EventRecord } from '../event-record.ts';
-import { missedEvent } from '../notice.ts';
 import { WebhookClient } from './webhook-client.ts';
 import type { WebhookQueue } from './webhook-queue.ts';
 import type { Webhook, WebhookState } from './webhook.ts';
@@ -11,7 +10,6 @@ import type { Webhook, WebhookState } from './webhook.ts';
 export interface WebhookSenderDeps {
   readonly queue: WebhookQueue;
   readonly clock: Clock;
-  readonly random: Pick<Random, 'uuid'>;
   readonly log: Log;
   readonly liveEvent: (event: EventRecord) => LiveEvent;
 }
@@ -44,7 +42,6 @@ export class WebhookSender {
     const { id } = this.#webhook;
     return {
       waiting: queue.waiting(id),
-      missed: queue.missed(id),
       deliveredMs: this.#deliveredMs,
       fault: this.#fault,
       attempts: this.#attempts,
@@ -55,7 +52,7 @@ export class WebhookSender {
   async run(): Promise<void> {
     const { queue, clock, log } = this.#deps;
     const { signal } = this.#end;
-    const { id, name } = this.#webhook;
+    const { id, name, namespace } = this.#webhook;
     while (!signal.aborted) {
       try {
         await queue.count(id);
@@ -65,7 +62,8 @@ export class WebhookSender {
         this.#attempts++;
         this.#fault = error instanceof RequestError ? error.message : 'an unexpected failure: the log has it';
         const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** (this.#attempts - 1), PAUSE_MS_MAX);
-        log.warn('a webhook did not take an event, which is sent again', { webhook: name, pauseMs, error });
+        const about = { webhook: name, namespace: namespace.path, pauseMs, error };
+        log.warn('a webhook did not take an event, which is sent again', about);
         await sleep(clock, pauseMs, signal).catch(() => undefined);
       }
     }
@@ -91,19 +89,9 @@ export class WebhookSender {
         sent.push(key);
       }
     } finally {
-      await queue.remove(id, sent);
+      await queue.remove(sent);
     }
-    await this.#tellMissed();
     return page.length > 0;
-  }
-
-  async #tellMissed(): Promise<void> {
-    const { queue, clock, random } = this.#deps;
-    const { id, namespace } = this.#webhook;
-    const missed = queue.missed(id);
-    if (missed === 0) return;
-    await this.#send(missedEvent(random.uuid(), clock.nowMs(), namespace, missed));
-    queue.told(id, missed);
   }
 
   async #send(event: EventRecord): Promise<void> {

@@ -48,7 +48,7 @@ export class WebhookService {
 
   constructor(deps: WebhookServiceDeps) {
     this.#deps = deps;
-    this.queue = new WebhookQueue(deps.backend, deps.transactor, deps.clock);
+    this.queue = new WebhookQueue(deps);
   }
 
   async activate(): Promise<void> {
@@ -60,14 +60,26 @@ export class WebhookService {
     this.#leads = false;
     for (const { sender } of this.#senders.values()) sender.stop();
     this.#senders.clear();
+    this.queue.forget();
+  }
+
+  /** Of all webhooks that this node sends to: how many of them fail, and how many events wait. */
+  get figures(): { readonly failing: number; readonly waiting: number } {
+    const states = [...this.#senders.values()].map(({ sender }) => sender.state);
+    return {
+      failing: states.filter(({ attempts }) => attempts > 0).length,
+      waiting: states.reduce((sum, { waiting }) => sum + waiting, 0),
+    };
   }
 
   applied({ keys }: AppliedBatch): void {
     if (!this.#leads) return;
     for (const key of keys) {
       const id = webhookOfKey(key);
-      if (id !== undefined) this.#senders.get(id)?.sender.wake();
-      else if (key === LISTENERS)
+      if (id !== undefined) {
+        this.queue.applied(id, key);
+        this.#senders.get(id)?.sender.wake();
+      } else if (key === LISTENERS)
         this.#turns
           .take(() => this.#follow())
           .catch((error: unknown) => this.#deps.log.error('webhooks could not be followed', { error }));
@@ -147,7 +159,7 @@ export class WebhookService {
   state(webhook: Webhook): WebhookState | undefined {
     const { id } = webhook;
     if (!this.rests(webhook)) return this.#senders.get(id)?.sender.state;
-    return { waiting: this.queue.waiting(id), missed: this.queue.missed(id), fault: RESTS, attempts: 0 };
+    return { waiting: this.queue.waiting(id), fault: RESTS, attempts: 0 };
   }
 
   /** Sends a message that says nothing. @returns why it was not taken; undefined where it was */

@@ -21,8 +21,6 @@ export interface Webhook {
 export interface WebhookState {
   /** Events that wait. */
   readonly waiting: number;
-  /** Events that were dropped since more waited than there is room for. */
-  readonly missed: number;
   /** In milliseconds since 1970; undefined where there was none since this node leads. */
   readonly deliveredMs?: number | undefined;
   /** What went wrong last; undefined where the last attempt went well. */

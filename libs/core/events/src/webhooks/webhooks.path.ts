@@ -15,7 +15,11 @@ function timeOf(ms: number | undefined): string | null {
 }
 
 /** The secret is shown once, when it is made. */
-function shown({ name, url, wish, caPem }: Webhook, state: WebhookState | undefined): Record<string, unknown> {
+function shown(
+  { name, url, wish, caPem }: Webhook,
+  state: WebhookState | undefined,
+  missed: number,
+): Record<string, unknown> {
   return {
     name,
     url,
@@ -24,7 +28,7 @@ function shown({ name, url, wish, caPem }: Webhook, state: WebhookState | undefi
     filter: wish.filter,
     ca_pem: caPem,
     waiting: state?.waiting ?? 0,
-    missed: state?.missed ?? 0,
+    missed,
     failed_attempts: state?.attempts ?? 0,
     last_error: state?.fault ?? '',
     last_delivery: timeOf(state?.deliveredMs),
@@ -85,7 +89,7 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
       runs: 'active',
       handler: async ({ webhooks }: EventService, fields, context): Promise<Response | undefined> => {
         const found = await webhooks.get(coreContext(context).transaction, context.request.namespace, fields.name);
-        return found && { data: shown(found, webhooks.state(found)) };
+        return found && { data: shown(found, webhooks.state(found), await webhooks.queue.missed(found.id)) };
       },
     },
     update: {
@@ -106,6 +110,8 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
         void new Selection(namespace, wish);
         if (fields.secret) checkSecret(fields.secret);
         const secret = (fields.secret || before?.secret) ?? newSecret(random);
+        if (fields.ca_pem && !fields.ca_pem.includes('-----BEGIN CERTIFICATE-----'))
+          throw badRequest('ca_pem: expected certificates in PEM');
         const caPem = fields.ca_pem ?? before?.caPem ?? '';
         // What waits for one that rests was sent by the other cluster.
         const id = before && !webhooks.rests(before) ? before.id : random.uuid();
