@@ -1,7 +1,7 @@
 import { whenReady } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { encodeJson, parseFrozen } from '@coffer/core-api';
-import type { LeaseEntry, LeaseManager, LeasePlace, Meter, NewLease, Router } from '@coffer/core-api';
+import type { LeaseEntry, LeaseManager, LeasePlace, Meter, Mounts, NewLease, Router } from '@coffer/core-api';
 import { RequestError } from '@coffer/sdk';
 import type { AppliedBatch, ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { LeaseCounts } from './lease-counts.ts';
@@ -29,6 +29,7 @@ export interface LeaseQuotasDeps {
   readonly transactor: Transactor;
   readonly router: Router;
   readonly leases: () => Pick<LeaseManager, 'each'>;
+  readonly mounts: () => Pick<Mounts, 'awaken'>;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
@@ -206,6 +207,8 @@ export class LeaseQuotas {
     if (lease.isWrapping) return;
     const former = await this.#counts.countOf(tx, lease);
     const table = await this.#deps.table();
+    // Its path is told apart from that of its mount by the mount, which may rest.
+    if (table.hasMount(lease.mountAccessor)) await this.#deps.mounts().awaken(lease.namespace);
     const limit = await this.#limitOf(tx, lease);
     if (former === limit?.countId) return;
     // The role of a login is known to the quota that counted it, and to nobody else.

@@ -40,7 +40,10 @@ export class QuotaPlaces {
     { name, path: sent, role }: { readonly name: string; readonly path: string; readonly role: string },
   ): Promise<Omit<QuotaPlace, 'inheritable'>> {
     const { namespaces, mounts, router } = this.#deps;
-    const { namespace, path } = await namespaces().resolve(asking.path, sent.replace(/^\/+/, ''));
+    const plain = sent.replace(/^\/+/, '');
+    // The last part may name a namespace, too.
+    const whole = await namespaces().resolve(asking.path, withEndSlash(plain));
+    const { namespace, path } = whole.path === '' ? whole : await namespaces().resolve(asking.path, plain);
     if (isNowhere(namespace)) throw badRequest(`invalid path "${sent}"`);
     await mounts().awaken(namespace);
     const mount = path === '' ? undefined : router.mount(namespace, path);

@@ -63,6 +63,11 @@ export class QuotaTable<T extends { readonly limit: QuotaPlace }> {
     else of.whole = quota;
   }
 
+  /** Whether there are quotas for a mount, or for something within it. */
+  hasMount(mountAccessor: string): boolean {
+    return this.#byMount.has(mountAccessor);
+  }
+
   /** Whether a mount has quotas for roles: only then the role of a login is worth a look-up. */
   looksAtRoles(mountAccessor: string): boolean {
     return (this.#byMount.get(mountAccessor)?.byRole.size ?? 0) > 0;
