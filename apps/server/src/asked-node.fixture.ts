@@ -1,3 +1,4 @@
+import type { Clock } from '@coffer/kernel';
 import type { Operation } from '@coffer/sdk';
 import { InmemBackend } from '@coffer/storage';
 import { wholeNode } from './whole-node.fixture.ts';
@@ -10,8 +11,8 @@ export interface Asked {
 }
 
 /** A node of its own, asked by any token. */
-export async function askedNode() {
-  const { node, handle, rootToken, close } = await wholeNode(new InmemBackend(), 1 << 24);
+export async function askedNode(clock?: Clock) {
+  const { node, handle, rootToken, close } = await wholeNode(new InmemBackend(), 1 << 24, clock);
   /** @param token '' for none; that of root if left out */
   const ask = async (operation: Operation, path: string, data: Data = {}, token = rootToken): Promise<Asked> => {
     const { status, body } = await handle(await node.namespaces.resolve('', path), token, operation, data);

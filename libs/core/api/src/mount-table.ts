@@ -210,6 +210,8 @@ export interface Mounts {
   clear(namespace: NamespaceRef): Promise<void>;
   /** Starts a move and returns its id; it goes on in the background. */
   move(from: MoveEnd, to: MoveEnd): Promise<string>;
+  /** Whole paths of the mounts that are on their way from a namespace to another one. */
+  leaving(namespace: NamespaceRef): Promise<readonly string[]>;
   moveStatus(id: string): MaybePromise<
     | {
         readonly sourceMount: string;

@@ -6,7 +6,7 @@ import type { BuiltInMount, MountEntry, MoveEnd, ParsingReader } from '@coffer/c
 import type { Transactor } from '@coffer/storage';
 import { MountMoves } from './mount-moves.ts';
 import type { MoveRecord } from './mount-moves.ts';
-import { cleanMountPath, refuseOverlap, refuseProtected } from './mount-rules.ts';
+import { cleanMountPath, isStillAt, refuseOverlap, refuseProtected } from './mount-rules.ts';
 
 export interface MountMoverDeps {
   readonly barrier: ParsingReader;
@@ -41,6 +41,13 @@ export class MountMover {
 
   status(id: string): MaybePromise<MoveRecord | undefined> {
     return this.#moves.get(id);
+  }
+
+  /** Whole paths of the mounts that are on their way from a namespace to another one. */
+  async leaving({ id }: NamespaceRef): Promise<readonly string[]> {
+    return (await this.#moves.inProgress())
+      .filter(({ namespaceIds: [from, to] = [] }) => from === id && to !== id)
+      .map(({ sourceMount }) => sourceMount);
   }
 
   /** Starts a move. @returns its id @throws RequestError for ends between which nothing can move */
@@ -83,8 +90,7 @@ export class MountMover {
     const { entry, list, change, vacate } = this.#deps;
     // Others may have had their turn since it was asked for.
     const source = entry(asked.uuid);
-    if (!source || source.tainted || source.path !== asked.path)
-      throw badRequest(`no matching mount at "${prefixOf(asked)}"`);
+    if (!isStillAt(source, asked) || source.tainted) throw badRequest(`no matching mount at "${prefixOf(asked)}"`);
     const { uuid, table } = source;
     const refuseTaken = (): void => {
       const others = list(table, namespace).filter((other) => other.uuid !== uuid);

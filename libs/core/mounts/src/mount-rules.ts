@@ -5,6 +5,10 @@ import type { BuiltInMount, MountEntry, MountTuning, Router, TuningChange } from
 /** Paths of secrets engines that lead, or led, elsewhere. */
 const RESERVED: readonly string[] = ['audit/', 'auth/'];
 
+/** Whether a mount is still where somebody found it: meanwhile it may have moved, also to the same path elsewhere. */
+export const isStillAt = (now: MountEntry | undefined, found: MountEntry): now is MountEntry =>
+  now?.path === found.path && now.namespace.id === found.namespace.id;
+
 /** A mount path as stored: no leading slash, one trailing slash. @throws RequestError for one that is not to be used */
 export function cleanMountPath(path: string): string {
   const plain = withoutSlashes(path);

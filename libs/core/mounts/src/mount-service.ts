@@ -1,14 +1,14 @@
 import { SerialQueue, sleep } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
-import { ROOT_NAMESPACE, RequestError, badRequest } from '@coffer/sdk';
+import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { EMPTY, callEngine, encodeJson, placeOf, prefixOf } from '@coffer/core-api';
 import type { LiveMount, MountEntry, MountRequest, MountTraits, Mounts, MoveEnd, TuningChange } from '@coffer/core-api';
-import { StorageError } from '@coffer/storage';
 import type { AppliedBatch, Transaction } from '@coffer/storage';
 import { deleteBelow } from './delete-below.ts';
 import { drained } from './drained.ts';
 import { dutiesPrefixOf } from './duties/duty-keys.ts';
+import { leasesLeft } from './leases-left.ts';
 import { MountMover } from './mount-mover.ts';
 import type { MoveRecord } from './mount-moves.ts';
 import { hasWork, newBuiltIn, newEntry } from './new-entry.ts';
@@ -18,6 +18,7 @@ import {
   changedTuning,
   checkTuning,
   cleanMountPath,
+  isStillAt,
   refuseAccessor,
   refuseOverlap,
   refuseProtected,
@@ -35,6 +36,8 @@ export interface MountServiceDeps extends RunningMountsDeps {
   readonly revokeLeases: (namespace: NamespaceRef, prefix: string) => Promise<void>;
   /** Takes away what logins of an auth method left, with the method itself. */
   readonly forgetLogins: (transaction: Transaction, accessor: string, namespace: NamespaceRef) => void;
+  /** Takes the quotas of a mount along into the namespace that it has now. */
+  readonly moveQuotas: (transaction: Transaction, entry: MountEntry) => MaybePromise<void>;
   /** As the transaction sees it. */
   readonly hasNamespace: (tx: Transaction, parent: NamespaceRef, name: string) => MaybePromise<boolean>;
   /** See `NamespaceTree.refuseEnding`. */
@@ -192,10 +195,9 @@ export class MountService implements Mounts {
 
   traitsOf(entry: MountEntry): MountTraits {
     const builtIn = this.#running.builtIn(entry);
-    const isFixed = builtIn?.fixed ?? false;
     return {
       isBuiltIn: builtIn !== undefined,
-      isFixed,
+      isFixed: builtIn?.fixed ?? false,
       locksOut: this.#deps.router.byAccessor(entry.accessor)?.type.loginAlias !== undefined,
     };
   }
@@ -209,11 +211,14 @@ export class MountService implements Mounts {
     const clean = cleanMountPath(path);
     refuseProtected(this.#deps.builtIn, table, clean, table === 'auth' ? 'disable' : 'unmount');
     const found = this.list(table, namespace).find((candidate) => candidate.path === clean);
-    if (!found) return;
+    if (found) await this.#disableInTurn(found);
+  }
+
+  async #disableInTurn(found: MountEntry): Promise<void> {
     await this.#workOn(found.uuid, async () => {
       // Others may have had their turn since.
       const entry = this.#running.entry(found.uuid);
-      if (entry?.path === clean) await this.#disable(entry);
+      if (isStillAt(entry, found)) await this.#disable(entry);
     });
     if (!this.#running.entry(found.uuid)) this.#work.delete(found.uuid);
   }
@@ -284,7 +289,8 @@ export class MountService implements Mounts {
   }
 
   async #tune(entry: MountEntry, tuning: TuningChange, more: Parameters<Mounts['tune']>[2]): Promise<MountEntry> {
-    const current = this.#running.entry(entry.uuid) ?? entry;
+    const current = this.#running.entry(entry.uuid);
+    if (!isStillAt(current, entry)) throw badRequest(`no matching mount at "${prefixOf(entry)}"`);
     const merged = changedTuning(current.tuning, tuning);
     checkTuning(merged, this.#deps.systemTtl.maxSeconds, false);
     const { optionsNull, ...kept } = current;
@@ -307,6 +313,10 @@ export class MountService implements Mounts {
 
   move(from: MoveEnd, to: MoveEnd): Promise<string> {
     return this.#mover.move(from, to);
+  }
+
+  leaving(namespace: NamespaceRef): Promise<readonly string[]> {
+    return this.#mover.leaving(namespace);
   }
 
   moveStatus(id: string): MaybePromise<MoveRecord | undefined> {
@@ -340,7 +350,7 @@ export class MountService implements Mounts {
     const isOwn = (entry: MountEntry): boolean => this.#running.builtIn(entry) === undefined;
     const entries = this.#running.entriesOf(namespace.id);
     for (const entry of [...entries.filter(isOwn), ...entries.filter((each) => !isOwn(each))])
-      await this.#workOn(entry.uuid, () => this.#disable(entry)).finally(() => this.#work.delete(entry.uuid));
+      await this.#disableInTurn(entry);
     this.#stored.forget(namespace);
     await deleteBelow(this.#deps.transactor, placeOf(namespace.id));
   }
@@ -358,6 +368,7 @@ export class MountService implements Mounts {
         transaction.delete(atWorkKey(former));
         // Its logins are known there, and not here.
         if (entry.table === 'auth') this.#deps.forgetLogins(transaction, entry.accessor, former.namespace);
+        await this.#deps.moveQuotas(transaction, entry);
       }
       transaction.put(mountRecordKey(entry), encodeJson(entry));
       if (isAtWork) transaction.put(atWorkKey(entry), EMPTY);
@@ -387,11 +398,3 @@ export class MountService implements Mounts {
 }
 
 const atWorkKey = ({ namespace, uuid }: MountEntry): string => `${AT_WORK}${namespace.id}/${uuid}`;
-
-/** Errors of the store pass; of an engine's failure the client is told no more than the engine means it to see. */
-function leasesLeft(path: string, consequence: string, error: unknown): unknown {
-  if (error instanceof StorageError) return error;
-  const reason = error instanceof RequestError ? `: ${error.message}` : '';
-  const text = `failed to revoke leases of "${path}"${reason}; ${consequence}`;
-  return new RequestError('bad-request', text, { cause: error });
-}

@@ -169,6 +169,7 @@ export function world() {
       sendEvent: () => undefined,
       systemViewOf: () => ({}) as SystemView,
       forgetLogins: (_, accessor) => void log.push(`forget ${accessor.replace(/_[^_]*$/, '')}`),
+      moveQuotas: () => undefined,
       hasNamespace: () => false,
       refuseEnding: (_, { path }) => {
         if (failing.has(`enter ${path}`)) throw new RequestError('no-route', 'namespace not found');

@@ -8,8 +8,8 @@ import { MountService } from './mount-service.ts';
 export const mounts = definePart({
   name: 'mounts',
   needs: ['router', 'identity', 'passwords', 'policies'],
-  uses: ['events', 'leases', 'namespaces'],
-  create: ({ router, identity, passwords, events, leases, namespaces, ...context }) =>
+  uses: ['events', 'leases', 'namespaces', 'quotas'],
+  create: ({ router, identity, passwords, events, leases, namespaces, quotas, ...context }) =>
     new MountService({
       ...context,
       router,
@@ -18,6 +18,7 @@ export const mounts = definePart({
       sendEvent: (transaction, entry, event) => events().send(transaction, entry, event),
       systemViewOf: (entry) => systemView(context, entry, passwords),
       forgetLogins: (transaction, accessor, namespace) => identity.forgetMount(transaction, accessor, namespace),
+      moveQuotas: (transaction, { accessor, namespace }) => quotas().followMount(transaction, accessor, namespace.path),
       hasNamespace: (transaction, parent, name) => namespaces().hasChild(transaction, parent, name),
       refuseEnding: (transaction, namespace) => namespaces().refuseEnding(transaction, namespace),
       revokeLeases: (namespace, prefix) => leases().revokePrefix(namespace, prefix, { sync: true, force: false }),

@@ -155,6 +155,50 @@ describe('the mounts of a namespace', () => {
     expect(store.keys({ from: `ns/${TEAM.id}/`, to: `ns/${TEAM.id}0` })).toEqual([]);
   });
 
+  describe('of which one is on its way to another namespace', () => {
+    const end = (namespace: NamespaceRef, path: string) => ({ table: 'secret' as const, namespace, path });
+    /** The move waits for the leases of the mount until `arrive`. */
+    async function moving() {
+      const all = await world();
+      await all.mounts.awaken(TEAM);
+      const entry = await all.mounts.enable(kv('app', { namespace: TEAM }));
+      const { promise, resolve: arrive } = Promise.withResolvers<void>();
+      all.held.revoke = promise;
+      const id = await all.mounts.move(end(TEAM, 'app'), end(OTHER, 'app'));
+      await settled();
+      delete all.held.revoke;
+      return { ...all, entry, id, arrive };
+    }
+    type Moving = Awaited<ReturnType<typeof moving>>;
+
+    it.each<[string, (all: Moving) => Promise<unknown>]>([
+      ['clears the former namespace', ({ mounts }) => mounts.clear(TEAM)],
+      ['disables it there', ({ mounts }) => mounts.disable('secret', TEAM, 'app')],
+      ['moves it there', ({ mounts }) => mounts.move(end(TEAM, 'app'), end(TEAM, 'kept'))],
+      [
+        'tunes it there',
+        ({ mounts, entry }) =>
+          expect(mounts.tune(entry, {}, { description: 'mine' })).rejects.toThrow('no matching mount at "app/"'),
+      ],
+    ])('leave it alone once it has arrived, though somebody %s meanwhile', async (_, meanwhile) => {
+      const all = await moving();
+      const done = meanwhile(all);
+      await settled();
+      all.arrive();
+      await done;
+      await settled();
+      expect(all.router.mount(OTHER, 'app/')?.entry).toEqual({ ...all.entry, namespace: OTHER });
+    });
+
+    it('say so until it has arrived', async () => {
+      const { mounts, arrive } = await moving();
+      expect([await mounts.leaving(TEAM), await mounts.leaving(OTHER)]).toEqual([['team/app/'], []]);
+      arrive();
+      await settled();
+      expect(await mounts.leaving(TEAM)).toEqual([]);
+    });
+  });
+
   it('leave to the root what is done once for the node', async () => {
     const { mounts, log, rounds } = await world();
     log.length = 0;

@@ -11,10 +11,11 @@ function world() {
   const store = new TestStore();
   const transactor = store.transactor();
   const clock = new ManualClock();
-  const trouble: { clear?: Error } = {};
+  const trouble: { clear?: Error; leaving?: readonly string[] } = {};
   const cleared: string[] = [];
   const gone: string[] = [];
-  const mounts: Pick<Mounts, 'clear' | 'found'> = {
+  const mounts: Pick<Mounts, 'clear' | 'found' | 'leaving'> = {
+    leaving: () => Promise.resolve(trouble.leaving ?? []),
     found: (_parent, _namespace, write) => transactor.run(write),
     clear: async ({ id, path }) => {
       if (trouble.clear) throw trouble.clear;
@@ -183,6 +184,15 @@ describe('a namespace that ends', () => {
     expect(store.keys({ from: '', to: '~' })).toEqual(before);
     expect(await where('team', 'a')).toBe('nowhere');
     expect(await namespaces.end(ROOT_NAMESPACE, 'team', clock.nowMs())).toBeUndefined();
+  });
+
+  it('waits for a mount that is moved out of it', async () => {
+    const { put, namespaces, trouble } = world();
+    await put('team');
+    trouble.leaving = ['team/kv/'];
+    await expect(namespaces.end(ROOT_NAMESPACE, 'team', 0)).rejects.toThrow('while "team/kv/" is moved out of it');
+    trouble.leaving = [];
+    expect(await namespaces.end(ROOT_NAMESPACE, 'team', 0)).toBe('in-progress');
   });
 
   it('keeps to the log what nobody meant for clients', async () => {

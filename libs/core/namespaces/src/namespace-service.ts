@@ -28,7 +28,7 @@ export interface NamespaceServiceDeps extends NamespaceEnderDeps {
   readonly random: Random;
   readonly router: Pick<Router, 'mount'>;
   readonly builtIn: readonly Pick<BuiltInMount, 'path'>[];
-  readonly mounts: Pick<Mounts, 'clear' | 'found'>;
+  readonly mounts: Pick<Mounts, 'clear' | 'found' | 'leaving'>;
 }
 
 type Reader = Pick<Transaction, 'getParsed' | 'list'>;
@@ -291,7 +291,7 @@ export class NamespaceService implements NamespaceTree {
    * Begins to remove a namespace: it serves nobody from now on.
    *
    * @returns undefined where there is none
-   * @throws RequestError `bad-request` where others lie below it
+   * @throws RequestError `bad-request` where others lie below it, or a mount is on its way out of it
    */
   end(parent: NamespaceRef, name: string, nowMs: number): Promise<'in-progress' | undefined> {
     return this.#deps.transactor.run(async (tx) => {
@@ -300,6 +300,10 @@ export class NamespaceService implements NamespaceTree {
       if (before.ending) return 'in-progress';
       if ((await tx.list(childrenOf(before), { limit: 1 })).length > 0)
         throw badRequest('unable to delete namespace containing child namespaces');
+      // Where the move fails, the mount stays here, and would be deleted with all its data.
+      const [leaving] = await this.#deps.mounts.leaving(before);
+      if (leaving !== undefined)
+        throw badRequest(`unable to delete namespace while "${leaving}" is moved out of it: see sys/remount/status`);
       tx.put(recordKey(parent, name), encode({ ...before, ending: { dueMs: nowMs, attempts: 0 } }));
       tx.put(endings.key(nowMs, endingName(parent, before)), EMPTY);
       return 'in-progress';

@@ -230,6 +230,10 @@ export class QuotaService implements Quotas {
     if (await this.leaseLimits.forgetNamespace(tx, path)) this.leaseQuotas.changed(tx, false);
   }
 
+  async followMount(tx: Transaction, accessor: string, namespacePath: string): Promise<void> {
+    for (const quotas of [this.rateLimits, this.leaseLimits]) await quotas.followMount(tx, accessor, namespacePath);
+  }
+
   async config(tx: Transaction): Promise<QuotaConfig> {
     return (await tx.getParsed(CONFIG, parseConfig)) ?? DEFAULT_CONFIG;
   }

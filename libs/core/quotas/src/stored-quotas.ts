@@ -65,6 +65,11 @@ export class StoredQuotas<Q extends QuotaPlace> {
     return own.length > 0;
   }
 
+  async followMount(tx: Transaction, accessor: string, namespacePath: string): Promise<void> {
+    for (const quota of await this.all(tx))
+      if (quota.mountAccessor === accessor) tx.put(this.#prefix + quota.name, encodeJson({ ...quota, namespacePath }));
+  }
+
   /** Also one whose mount is gone. @returns whether there was one */
   async delete(tx: Transaction, name: string): Promise<boolean> {
     const quota = await tx.getParsed(this.#prefix + name, this.#parse);
