@@ -1,10 +1,27 @@
 /** Nodes that keep nothing themselves: three on one Consul, with the limits that Consul has by default. */
+import assert from 'node:assert/strict';
+import { it } from 'node:test';
 import { consulProgram, runConsul } from '../../libs/testing/dist/databases/index.js';
+import { Cluster, call } from '../cluster.mjs';
+import { eventually } from '../program.mjs';
 import { describeSharedStorage } from './shared-storage.mjs';
 
-if (consulProgram())
-  describeSharedStorage('Consul', async () => {
-    const server = await runConsul();
-    return { server, storage: () => `storage "consul" {\n  address = "${server.url}"\n}\n` };
+async function open() {
+  const server = await runConsul();
+  return { server, storage: () => `storage "consul" {\n  address = "${server.url}"\n}\n` };
+}
+
+if (consulProgram()) {
+  describeSharedStorage('Consul', open);
+
+  it('a node says by its health that Consul has lost its data', async (context) => {
+    const { server, storage } = await open();
+    context.after(() => server.program.remove());
+    const cluster = await Cluster.start({ nodes: 1, storage });
+    context.after(() => cluster.stop());
+    await (await fetch(`${server.url}/v1/kv/?recurse`, { method: 'DELETE' })).text();
+    const health = () => call(cluster.nodes[0].url, 'GET', 'sys/health');
+    await eventually('the loss is told', async () => /has lost the data/.test((await health()).body.storage_error));
+    assert.equal((await health()).status, 474);
   });
-else console.log('skipped: there is no Consul here');
+} else console.log('skipped: there is no Consul here');

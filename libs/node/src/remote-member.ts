@@ -1,5 +1,6 @@
 import { sleep } from '@coffer/kernel';
 import type { CancelTimer, Clock, Log, Random } from '@coffer/kernel';
+import { KEYRING_KEY } from '@coffer/barrier';
 import type { AesGcmBarrier } from '@coffer/barrier';
 import type { ClockWatch, ForwardPort } from '@coffer/cluster';
 import type { StorageTrouble } from '@coffer/core-system';
@@ -44,9 +45,23 @@ export class RemoteMember implements ClusterPart {
   #stopWatching: CancelTimer | undefined;
   /** When an active node was last known, while this one takes part. */
   #leaderAtMs = 0;
+  #isEmptied = false;
 
   constructor(deps: RemoteMemberDeps) {
     this.#deps = deps;
+    deps.backend.subscribe(({ everything }) => {
+      if (everything && deps.backend.wentBack) void this.#lookForKeyring();
+    });
+  }
+
+  /** The node goes on with the keys in its memory, and would refuse every token as if all were well. */
+  async #lookForKeyring(): Promise<void> {
+    const { backend, log } = this.#deps;
+    try {
+      this.#isEmptied = (await backend.get(KEYRING_KEY)) === undefined;
+    } catch (error) {
+      log.warn('the database went back in time, and does not say whether it has data left', { error });
+    }
   }
 
   async bootstrap(): Promise<undefined> {
@@ -145,6 +160,7 @@ export class RemoteMember implements ClusterPart {
       refusesWrites: backend.refusesWrites,
       dataFailsMs: backend.dataFailsMs(),
       wentBack: backend.wentBack,
+      isEmptied: this.#isEmptied,
     });
   }
 

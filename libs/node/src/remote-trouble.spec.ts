@@ -11,6 +11,7 @@ const well: RemoteCondition = {
   refusesWrites: false,
   dataFailsMs: 0,
   wentBack: false,
+  isEmptied: false,
 };
 const leaderless = { ...well, leaderlessMs: 5001 };
 
@@ -32,6 +33,7 @@ describe('what is wrong with a database', () => {
     ['failed', { ...well, dataFailsMs: 4001 }],
     ['read-only', { ...well, refusesWrites: true }],
     ['went-back', { ...well, wentBack: true }],
+    ['failed', { ...well, wentBack: true, isEmptied: true }],
   ])('is %s for %j', (status, condition) => {
     expect(remoteTrouble(condition)?.status).toBe(status);
   });

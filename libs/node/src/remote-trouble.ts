@@ -17,6 +17,8 @@ export interface RemoteCondition {
   /** For how long every read or write of data has failed. */
   readonly dataFailsMs: number;
   readonly wentBack: boolean;
+  /** It went back to where it had no keyring. */
+  readonly isEmptied: boolean;
 }
 
 /** The database is asked once a second: longer than this it does not answer, in milliseconds. */
@@ -45,6 +47,11 @@ export function remoteTrouble(found: RemoteCondition): StorageTrouble | undefine
       text: 'the database does not answer in time: the node comes back by itself when it does',
     };
   if (!found.takesPart) return undefined;
+  if (found.isEmptied)
+    return {
+      status: 'failed',
+      text: 'the database has lost the data of this cluster: stop all nodes, then restore it',
+    };
   if (found.clockWrong) return { status: 'clock', text: 'the clock of this node differs from those of the others' };
   if (found.dataFailsMs > DATA_FAILS_MS_MAX)
     return { status: 'failed', text: 'the database answers, but serves no data: see the log of this node' };
