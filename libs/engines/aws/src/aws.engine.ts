@@ -6,6 +6,7 @@ import { checkPath } from './check.path.ts';
 import { credsPath, stsPath } from './creds.path.ts';
 import { makingUser, sharedUser, userSecret } from './iam-user.ts';
 import { leaseConfigPath } from './lease-config.path.ts';
+import { removingEmptied } from './remove-user.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
 import { removingFormerKey, rootPath, rotateRootPath } from './root.path.ts';
 import { openingSession, sessionSecret } from './session.ts';
@@ -36,7 +37,7 @@ export class AwsEngine implements EngineType<Aws> {
   ];
   readonly secretTypes = [userSecret, sharedUser.secretType, sessionSecret];
   readonly intentTypes = [makingUser, openingSession, makingKey];
-  readonly taskTypes = [removingFormerKey, rotatingKey];
+  readonly taskTypes = [removingEmptied, removingFormerKey, rotatingKey];
 
   create(mount: MountContext): Aws {
     return new Aws(mount);

@@ -2,11 +2,14 @@ import {
   CreateAccessKeyCommand,
   CreateGroupCommand,
   CreateUserCommand,
+  DeleteAccessKeyCommand,
+  DeleteUserCommand,
   GetUserCommand,
   GetUserPolicyCommand,
   IAMClient,
   ListAccessKeysCommand,
   ListAttachedUserPoliciesCommand,
+  NoSuchEntityException,
   PutGroupPolicyCommand,
   TagUserCommand,
 } from '@aws-sdk/client-iam';
@@ -21,6 +24,16 @@ import { AwsEngine } from './aws.engine.ts';
 const DOCUMENT = '{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"ec2:Describe*","Resource":"*"}]}';
 const READ_ONLY = 'arn:aws:iam::aws:policy/AmazonS3ReadOnlyAccess';
 const ROLE = 'arn:aws:iam::123456789012:role/MyRole';
+const SPREADING_MS = 300_000;
+
+/** Has something happen before each command of a kind is sent. */
+function before(command: new (input: never) => object, happen: (send: () => Promise<unknown>) => Promise<unknown>) {
+  const send = IAMClient.prototype.send as (this: IAMClient, ...sent: unknown[]) => Promise<unknown>;
+  return jest.spyOn(IAMClient.prototype, 'send').mockImplementation(async function (this: IAMClient, ...sent) {
+    if (sent[0] instanceof command) await happen(() => send.apply(this, sent));
+    return send.apply(this, sent);
+  });
+}
 
 describe('the aws engine', () => {
   let moto: RunningMoto;
@@ -146,14 +159,55 @@ describe('the aws engine', () => {
   it('takes the user of a request that was sent again, since its answer came too late', async () => {
     const engine = await open();
     await engine.update('roles/late', { credential_type: 'iam_user', policy_arns: READ_ONLY });
-    const send = IAMClient.prototype.send as (this: IAMClient, ...sent: unknown[]) => Promise<unknown>;
-    const spy = jest.spyOn(IAMClient.prototype, 'send').mockImplementation(async function (this: IAMClient, ...sent) {
-      if (sent[0] instanceof CreateUserCommand) await send.apply(this, sent);
-      return send.apply(this, sent);
-    });
+    const spy = before(CreateUserCommand, (send) => send());
     const answer = await engine.read('creds/late').finally(() => spy.mockRestore());
     expect(await keysOf(userOf(answer))).toEqual([answer?.data?.access_key]);
     await engine.revoke(answer);
+    await expect(keysOf(userOf(answer))).rejects.toThrow('cannot be found');
+  });
+
+  it('takes a new user for removed whom the lost node had removed', async () => {
+    const engine = await open();
+    await engine.update('roles/brief', { credential_type: 'iam_user', policy_arns: READ_ONLY });
+    const answer = await engine.read('creds/brief');
+    await engine.revoke(answer);
+    // The lease was still stored when the node died.
+    const next = await engine.takenOver();
+    engines.push(next);
+    await next.revoke(answer);
+    await next.clock.advance(SPREADING_MS);
+    await next.idle();
+    expect([...(await next.stored()).keys()]).toEqual(['config/root', 'role/brief']);
+  });
+
+  it.each([
+    [DeleteUserCommand.name, 0, DeleteUserCommand],
+    [DeleteAccessKeyCommand.name, SPREADING_MS, DeleteAccessKeyCommand],
+  ])('removes a user though %s was sent again, after %d ms', async (_, ageMs, command) => {
+    const engine = await open();
+    await engine.update('roles/twice', { credential_type: 'iam_user', policy_arns: READ_ONLY });
+    const answer = await engine.read('creds/twice');
+    await engine.clock.advance(ageMs);
+    const spy = before(command, (send) => send());
+    await engine.revoke(answer).finally(() => spy.mockRestore());
+    await expect(keysOf(userOf(answer))).rejects.toThrow('cannot be found');
+  });
+
+  it('leaves no new user behind whom AWS does not know everywhere yet', async () => {
+    const engine = await open();
+    await engine.update('roles/young', { credential_type: 'iam_user', policy_arns: READ_ONLY });
+    const answer = await engine.read('creds/young');
+    const unknown = () => Promise.reject(new NoSuchEntityException({ message: 'not here yet', $metadata: {} }));
+    for (const command of [ListAccessKeysCommand, DeleteAccessKeyCommand]) {
+      const spy = before(command, unknown);
+      await expect(engine.revoke(answer).finally(() => spy.mockRestore())).rejects.toThrow('not here yet');
+    }
+    // Without key and policies it needs no lease any more.
+    const spy = before(DeleteUserCommand, unknown);
+    await engine.revoke(answer).finally(() => spy.mockRestore());
+    expect(await keysOf(userOf(answer))).toEqual([]);
+    await engine.clock.advance(SPREADING_MS);
+    await engine.idle();
     await expect(keysOf(userOf(answer))).rejects.toThrow('cannot be found');
   });
 
@@ -239,11 +293,7 @@ describe('the aws engine', () => {
   it('keeps the key that somebody has written while it replaces the former one', async () => {
     const engine = await open();
     const next = await newRoot();
-    const send = IAMClient.prototype.send as (this: IAMClient, ...sent: unknown[]) => Promise<unknown>;
-    const spy = jest.spyOn(IAMClient.prototype, 'send').mockImplementation(async function (this: IAMClient, ...sent) {
-      if (sent[0] instanceof CreateAccessKeyCommand) await engine.update('config/root', next);
-      return send.apply(this, sent);
-    });
+    const spy = before(CreateAccessKeyCommand, () => engine.update('config/root', next));
     const rotated = engine.update('config/rotate-root').finally(() => spy.mockRestore());
     await expect(rotated).rejects.toThrow('has got another access_key meanwhile');
     expect((await engine.read('config/root'))?.data?.access_key).toBe(next.access_key);

@@ -2,97 +2,22 @@ import {
   AddUserToGroupCommand,
   AttachUserPolicyCommand,
   CreateUserCommand,
-  DeleteAccessKeyCommand,
-  DeleteUserCommand,
-  DeleteUserPolicyCommand,
-  DetachUserPolicyCommand,
-  GetUserCommand,
-  ListAccessKeysCommand,
-  ListAttachedUserPoliciesCommand,
-  ListGroupsForUserCommand,
-  ListUserPoliciesCommand,
   PutUserPolicyCommand,
-  RemoveUserFromGroupCommand,
 } from '@aws-sdk/client-iam';
-import { createAccessKey, isMissing } from '@coffer/aws-client';
+import { createAccessKey } from '@coffer/aws-client';
 import type { AccessKey } from '@coffer/aws-client';
 import { defineIntent, defineSecretType, defineSharedSecret } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 import type { Aws } from './aws.ts';
 import { leaseConfig } from './lease-config.path.ts';
+import { ID_TAG, isAnother, removeUser } from './remove-user.ts';
+import type { IamUser } from './remove-user.ts';
 import type { Role } from './role.ts';
 import { root } from './root.ts';
 import { newName } from './user-name.ts';
 
-/** An IAM user, as the lease and the intent keep it. */
-export interface IamUser {
-  /** Another user may have had the name, or get it. */
-  readonly id: string;
-  readonly username: string;
-  /** Wall-clock milliseconds. */
-  readonly madeMs: number;
-  /** An operator's template may make the same name again: AWS then keeps the id as a tag. */
-  readonly isTagged?: boolean;
-}
-
-const ID_TAG = 'coffer-id';
-
-/** AWS may not know a new user everywhere yet: it is not taken for removed before that. In milliseconds. */
-const SPREADING_MS = 300_000;
-
-/** Whether AWS has another user of that name. @throws RequestError */
-async function isAnother(
-  aws: Aws,
-  { id, username: UserName, isTagged }: IamUser,
-  signal: AbortSignal,
-  isBegun: boolean,
-): Promise<boolean> {
-  if (!isTagged) return false;
-  return aws.iam('Error looking for the IAM user', signal, async (iam, options) => {
-    try {
-      const { User: found } = await iam.send(new GetUserCommand({ UserName }), options);
-      const own = found?.Tags?.find(({ Key }) => Key === ID_TAG)?.Value;
-      // Of a user who was given out an operator may have taken the tag away.
-      return own === undefined ? isBegun : own !== id;
-    } catch (error) {
-      if (isMissing(error)) return false;
-      throw error;
-    }
-  });
-}
-
-/**
- * Removes a user with its keys, policies and groups. What is gone already does no harm.
- *
- * @throws RequestError; also where AWS may not know the user yet: then it is tried again
- */
-async function deleteUser(aws: Aws, { id, username: UserName, madeMs }: IamUser, signal: AbortSignal): Promise<void> {
-  if (aws.absentUsers.get(id)) return;
-  const user = { UserName };
-  await aws.iam('Error removing IAM user', signal, async (iam, options) => {
-    try {
-      const { AccessKeyMetadata: keys = [] } = await iam.send(new ListAccessKeysCommand(user), options);
-      for (const { AccessKeyId } of keys) await iam.send(new DeleteAccessKeyCommand({ ...user, AccessKeyId }), options);
-      const { AttachedPolicies: attached = [] } = await iam.send(new ListAttachedUserPoliciesCommand(user), options);
-      for (const { PolicyArn } of attached)
-        await iam.send(new DetachUserPolicyCommand({ ...user, PolicyArn }), options);
-      const { PolicyNames: policies = [] } = await iam.send(new ListUserPoliciesCommand(user), options);
-      for (const PolicyName of policies) await iam.send(new DeleteUserPolicyCommand({ ...user, PolicyName }), options);
-      const { Groups: groups = [] } = await iam.send(new ListGroupsForUserCommand(user), options);
-      for (const { GroupName } of groups)
-        await iam.send(new RemoveUserFromGroupCommand({ ...user, GroupName }), options);
-      await iam.send(new DeleteUserCommand(user), options);
-      aws.absentUsers.set(id, true);
-    } catch (error) {
-      if (!isMissing(error) || aws.mount.clock.nowMs() < madeMs + SPREADING_MS) throw error;
-    }
-  });
-}
-
 export const makingUser = defineIntent('user', {
-  async undo(aws: Aws, user: IamUser, signal: AbortSignal): Promise<void> {
-    if (!(await isAnother(aws, user, signal, true))) await deleteUser(aws, user, signal);
-  },
+  undo: (aws: Aws, user: IamUser, signal: AbortSignal) => removeUser(aws, user, signal, { hasLease: false }),
 });
 
 export const userSecret = defineSecretType('iam-user', {
@@ -100,9 +25,7 @@ export const userSecret = defineSecretType('iam-user', {
     const { leaseSeconds = 0, maxSeconds = 0 } = (await leaseConfig.get(view)) ?? {};
     return { ttlSeconds: incrementSeconds || leaseSeconds, maxTtlSeconds: maxSeconds };
   },
-  async revoke(aws: Aws, user: IamUser, { request: { signal } }): Promise<void> {
-    if (!(await isAnother(aws, user, signal, false))) await deleteUser(aws, user, signal);
-  },
+  revoke: (aws: Aws, user: IamUser, { request }) => removeUser(aws, user, request.signal, { hasLease: true }),
 });
 
 /** For roles with `share_per_entity`. */
