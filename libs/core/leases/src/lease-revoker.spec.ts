@@ -29,6 +29,35 @@ describe('leases whose secrets cannot be revoked', () => {
     }
   });
 
+  it.each([16_000, 80_000, 310_000, 2 * HOUR_MS])('are all settled within ten seconds after %d ms', async (awayMs) => {
+    const { clock, leases, grant, revoked, faults } = world();
+    leases.activate();
+    faults.isAway = true;
+    await grant('lives', 86_400);
+    await grant('soon', 100 + awayMs / 1000);
+    for (const user of ['ann', 'ben', 'cy']) await grant(user, 60);
+    await clock.advance(60_000 + awayMs);
+    faults.isAway = false;
+    await clock.advance(10_000);
+    expect(revoked.toSorted()).toEqual(['ann', 'ben', 'cy']);
+    expect(await leases.count(ROOT_NAMESPACE, 'all')).toBe(2);
+  });
+
+  it('have a service that is away asked for one of them in five seconds, by the active node alone', async () => {
+    const { clock, leases, grant, faults } = world();
+    leases.activate();
+    faults.isAway = true;
+    for (let n = 0; n < 20; n++) await grant(`user-${String(n)}`, 60);
+    await clock.advance(600_000);
+    expect(await leases.irrevocable(100)).toHaveLength(20);
+    faults.unanswered = 0;
+    await clock.advance(60_000);
+    expect(faults.unanswered).toBe(12);
+    leases.deactivate();
+    await clock.advance(60_000);
+    expect(faults.unanswered).toBe(12);
+  });
+
   it('are irrevocable after six attempts, until someone asks again', async () => {
     const { clock, leases, grant, revoked, faults } = world();
     leases.activate();

@@ -1,3 +1,4 @@
+import { loopShare } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise } from '@coffer/kernel';
 import { TurnsByName } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
@@ -5,10 +6,11 @@ import { keyPages, timed } from '@coffer/core-api';
 import type { Meter, Quotas } from '@coffer/core-api';
 import { StorageError } from '@coffer/storage';
 import type { ParsingBackend, Transactor } from '@coffer/storage';
+import { AwayWatch, isAway } from './away-watch.ts';
 import { Pace } from './pace.ts';
 import { deleteLease, putLease } from './lease-writer.ts';
-import { dueKey, idKey, irrevocableOf, parseLease } from './records.ts';
-import type { LeaseName } from './records.ts';
+import { DUE_INDEX, dueKey, folderOf, idKey, irrevocableOf, leaseNameOf, parseLease, roleKeyOf } from './records.ts';
+import type { LeaseName, StoredLease } from './records.ts';
 import { revokeSecret } from './secret-calls.ts';
 import type { SecretCallDeps } from './secret-calls.ts';
 
@@ -26,16 +28,16 @@ export interface LeaseRevokerDeps extends SecretCallDeps {
 }
 
 /**
- * How long a lease waits after its first failed attempt, its second and so on, in milliseconds: a service that was away
- * for some seconds finds all settled within ten more. Behind the last one, after five minutes, the lease is
- * irrevocable: operators see it listed.
+ * How long a lease waits after its first failed attempt, its second and so on, in milliseconds. `AwayWatch` ends the
+ * wait when a service is back. Behind the last one, after five minutes, the lease is irrevocable: operators see it
+ * listed.
  */
 const RETRIES_MS = [1000, 4000, 10_000, 60_000, 225_000];
 /** A database that was away for a night finds its users gone in the morning, though nobody asks: milliseconds. */
 const IRREVOCABLE_RETRY_MS = 60 * 60_000;
 /** One that failed so lately does so for a reason of its own. In milliseconds. */
 const LATELY_MS = 5 * 60_000;
-/** Irrevocable leases that one transaction makes due. */
+/** Failed leases that one transaction makes due. */
 const HURRIED_AT_ONCE = 32;
 /** The time after which a node is taken for lost that was to revoke a lease at once. */
 const LEFT_BEHIND_MS = 5000;
@@ -55,10 +57,35 @@ export class LeaseRevoker {
   /** Roles, of whose leases the last one could not be revoked. */
   readonly #failing = new Set<string>();
   readonly #pace: Pace;
+  readonly #away: AwayWatch;
 
   constructor(deps: LeaseRevokerDeps) {
     this.#deps = deps;
     this.#pace = new Pace(deps.clock);
+    this.#away = new AwayWatch({
+      clock: deps.clock,
+      log: deps.log,
+      tryOut: (name) => this.#tryOut(name),
+      hurry: (name) => this.#hurryAll(name),
+    });
+  }
+
+  /** This node leads no more. */
+  deactivate(): void {
+    this.#away.stop();
+  }
+
+  #tryOut(name: LeaseName): Promise<void> {
+    const key = idKey(name.namespaceId, name.id);
+    return this.#turns.take(key, async () => {
+      const lease = await this.#deps.backend.getParsed(key, parseLease);
+      if (lease && this.#hasFailed(lease)) await this.#end(name, lease.dueMs);
+    });
+  }
+
+  /** A clock that was set back may have let it be renewed since. */
+  #hasFailed({ revokeAttempts, expiresMs }: StoredLease): boolean {
+    return revokeAttempts !== undefined && expiresMs <= this.#deps.clock.nowMs();
   }
 
   /** Deals with one lease whose time came. */
@@ -90,22 +117,47 @@ export class LeaseRevoker {
   /** Revokes a lease, unless it was renewed meanwhile. @param dueMs undefined: whenever it is due */
   async #end(name: LeaseName, dueMs: number | undefined): Promise<void> {
     await timed(this.#deps, 'expire.revoke', () => this.#endUntimed(name, dueMs));
-    if (this.#failing.delete(idKey(name.namespaceId, folderOf(name.id)))) await this.#hurry(name);
+    if (this.#failing.delete(roleKeyOf(name))) await this.#hurryIrrevocable(name, IRREVOCABLE_RETRY_MS - LATELY_MS);
   }
 
   /** The service does again what it is asked: irrevocable leases of the same role wait no longer. */
-  async #hurry({ namespaceId, id }: LeaseName): Promise<void> {
-    const { backend, transactor, clock } = this.#deps;
+  async #hurryIrrevocable({ namespaceId, id }: LeaseName, withinMs: number): Promise<void> {
     const naming = irrevocableOf(namespaceId);
-    for await (const keys of keyPages(backend, naming + folderOf(id), HURRIED_AT_ONCE))
-      await transactor.run(async (tx) => {
-        const dueMs = clock.nowMs();
-        for (const key of keys) {
-          const lease = await tx.getParsed(idKey(namespaceId, key.slice(naming.length)), parseLease);
-          if (lease && lease.dueMs > dueMs && lease.dueMs <= dueMs + IRREVOCABLE_RETRY_MS - LATELY_MS)
-            putLease(tx, { ...lease, dueMs }, lease);
-        }
-      });
+    for await (const keys of keyPages(this.#deps.backend, naming + folderOf(id), HURRIED_AT_ONCE))
+      await this.#hurry(
+        keys.map((key) => ({ namespaceId, id: key.slice(naming.length) })),
+        withinMs,
+      );
+  }
+
+  /** The same for all that have failed. Those that are not irrevocable yet are among the next ones that are due. */
+  async #hurryAll(name: LeaseName): Promise<void> {
+    const { backend, clock } = this.#deps;
+    const to = DUE_INDEX.key(clock.nowMs() + Math.max(...RETRIES_MS) + 1, '');
+    for (let from = DUE_INDEX.key(clock.nowMs() + 1, ''); ; await loopShare()) {
+      const keys = await backend.keys({ from, to, limit: HURRIED_AT_ONCE });
+      const last = keys.at(-1);
+      if (last === undefined) break;
+      const names = keys.map((key) => leaseNameOf(DUE_INDEX.nameOf(key), ''));
+      await this.#hurry(
+        names.filter((other) => roleKeyOf(other) === roleKeyOf(name)),
+        IRREVOCABLE_RETRY_MS,
+      );
+      from = `${last}\u0000`;
+    }
+    await this.#hurryIrrevocable(name, IRREVOCABLE_RETRY_MS);
+  }
+
+  /** Makes those of them due that have failed, and whose next attempt lies within that time. */
+  #hurry(names: readonly LeaseName[], withinMs: number): Promise<void> {
+    return this.#deps.transactor.run(async (tx) => {
+      const dueMs = this.#deps.clock.nowMs();
+      for (const { namespaceId, id } of names) {
+        const lease = await tx.getParsed(idKey(namespaceId, id), parseLease);
+        if (lease && this.#hasFailed(lease) && lease.dueMs > dueMs && lease.dueMs <= dueMs + withinMs)
+          putLease(tx, { ...lease, dueMs }, lease);
+      }
+    });
   }
 
   async #endUntimed(name: LeaseName, dueMs: number | undefined): Promise<void> {
@@ -158,7 +210,8 @@ export class LeaseRevoker {
         lease,
       );
     });
-    this.#failing.add(idKey(name.namespaceId, folderOf(name.id)));
+    this.#failing.add(roleKeyOf(name));
+    if (isAway(error)) this.#away.watch(name);
     this.#deps.log.warn('a lease could not be revoked', { lease: name.id, error });
   }
 
@@ -214,6 +267,3 @@ export class LeaseRevoker {
     });
   }
 }
-
-/** What a lease shares with the others of its role. */
-const folderOf = (id: string): string => id.slice(0, id.lastIndexOf('/') + 1);

@@ -72,6 +72,7 @@ export class LeaseService implements LeaseManager {
 
   deactivate(): void {
     this.#due.stop();
+    this.#revoker.deactivate();
   }
 
   stop(): void {

@@ -1,5 +1,5 @@
 import { silentLog, systemRandom } from '@coffer/kernel';
-import { ROOT_NAMESPACE } from '@coffer/sdk';
+import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
 import type { EngineType, NamespaceRef } from '@coffer/sdk';
 import { nowhere } from '@coffer/core-api';
 import type { LiveMount, Router } from '@coffer/core-api';
@@ -14,7 +14,7 @@ export function leaseWorld(store = new TestStore()) {
   const clock = new ManualClock();
   const revoked: string[] = [];
   const endedTokens: string[] = [];
-  const faults = { revoke: 0, hanging: false };
+  const faults = { revoke: 0, hanging: false, isAway: false, unanswered: 0 };
   const type: EngineType<null> = {
     help: { synopsis: 'x', description: 'x' },
     paths: [],
@@ -25,6 +25,10 @@ export function leaseWorld(store = new TestStore()) {
         renew: (_, _internal, { incrementSeconds }) => ({ ttlSeconds: incrementSeconds }),
         revoke: (_, internal) => {
           if (faults.hanging && String(internal.user).startsWith('stuck')) return new Promise(() => undefined);
+          if (faults.isAway) {
+            faults.unanswered += 1;
+            throw new RequestError('outside-failed');
+          }
           if (faults.revoke > 0) {
             faults.revoke -= 1;
             throw new Error('the database is down');

@@ -37,6 +37,11 @@ export const tokenKey = (saltedTokenId: string, namespaceId: string, id: string)
   `${leasesOfToken(saltedTokenId)}${namespaceId}/${id}`;
 export const irrevocableKey = (namespaceId: string, id: string): string => irrevocableOf(namespaceId) + id;
 
+/** What a lease shares with the others of its role. */
+export const folderOf = (id: string): string => id.slice(0, id.lastIndexOf('/') + 1);
+/** The same for all namespaces. */
+export const roleKeyOf = ({ namespaceId, id }: LeaseName): string => `${namespaceId}/${folderOf(id)}`;
+
 /** The lease that an index key below `prefix` names. */
 export function leaseNameOf(key: string, prefix: string): LeaseName {
   const rest = key.slice(prefix.length);
