@@ -5,6 +5,8 @@ import type { AddressInfo } from 'node:net';
 /** Of the one service account that may do all. */
 export const STEWARD = 'steward-token';
 
+const DRY_RUN = '?dryRun=All';
+
 interface Metadata {
   readonly name: string;
   readonly uid: string;
@@ -26,7 +28,7 @@ export class FakeCluster {
   readonly tokenSpecs: { readonly audiences: readonly string[]; readonly expirationSeconds: number }[] = [];
   /** The longest that it lets tokens live. */
   tokenSecondsMax = 1_000_000;
-  /** Fails requests whose method and path begin with one of them. */
+  /** Fails requests whose method and path begin with one of them. The method of a dry run is `TRY`. */
   broken: readonly string[] = [];
   #made = 0;
   readonly #server: Server;
@@ -68,25 +70,28 @@ export class FakeCluster {
   }
 
   #answer(method: string, url: string, body: unknown): [number, object] {
-    if (this.broken.some((start) => `${method} ${url}`.startsWith(start))) return failure(500, 'etcd is away');
+    const isTried = url.endsWith(DRY_RUN);
+    const asked = `${isTried ? 'TRY' : method} ${url}`;
+    if (this.broken.some((start) => asked.startsWith(start))) return failure(500, 'etcd is away');
+    if (isTried) return this.#create(url.slice(0, -DRY_RUN.length), body as Stored, false);
     if (method === 'POST' && url.endsWith('/token')) return this.#token(url.slice(0, -'/token'.length), body);
-    if (method === 'POST') return this.#create(url, body as Stored);
+    if (method === 'POST') return this.#create(url, body as Stored, true);
     if (url === '/version') return [200, { gitVersion: 'v1.36.3' }];
     const found = this.objects.get(url);
     if (!found) return notFound(url);
-    if (method === 'GET') return [200, found];
+    if (method === 'GET') return [200, { kind: 'Namespace', ...found }];
     const { preconditions } = body as { readonly preconditions?: { readonly uid: string } };
     if (preconditions && preconditions.uid !== found.metadata.uid) return failure(409, 'the UID in the precondition');
     this.objects.delete(url);
     return [200, { kind: 'Status', status: 'Success' }];
   }
 
-  #create(folder: string, sent: Stored): [number, object] {
+  #create(folder: string, sent: Stored, isKept: boolean): [number, object] {
     const { name } = sent.metadata;
     const path = `${folder}/${name}`;
     if (this.objects.has(path)) return failure(409, `${folder.split('/').at(-1) ?? ''} "${name}" already exists`);
     const made = { ...sent, metadata: { ...sent.metadata, uid: `uid-${String(++this.#made)}` } };
-    this.objects.set(path, made);
+    if (isKept) this.objects.set(path, made);
     return [201, made];
   }
 

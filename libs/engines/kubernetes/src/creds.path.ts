@@ -2,7 +2,7 @@ import { badRequest, collection, defineIntent, definePath, defineSecretType, fie
 import type { Response } from '@coffer/sdk';
 import { allowedNamespace } from './allowed-namespace.ts';
 import type { Cluster } from './cluster.ts';
-import { makeObjects, plannedObjects, removeObjects } from './made-objects.ts';
+import { makeObjects, plannedObjects, refuseTakenName, removeObjects } from './made-objects.ts';
 import type { MadeObject } from './made-objects.ts';
 import { newObjectName } from './object-name.ts';
 import { roles } from './role.ts';
@@ -67,6 +67,7 @@ export const credsPath = definePath('creds/:name', {
         const parts = { DisplayName: caller?.displayName ?? '', RoleName: sent.name };
         const name = role.serviceAccountName || newObjectName(role.nameTemplate, parts, cluster.mount);
         const access = { name, namespace, isClusterWide, attempt: cluster.mount.random.uuid() };
+        if (role.nameTemplate !== '') await refuseTakenName(cluster, role, access, signal);
         const planned = plannedObjects(role, access);
         if (planned.length > 0) await begin({ objects: planned });
         const objects = await makeObjects(cluster, role, access, signal);

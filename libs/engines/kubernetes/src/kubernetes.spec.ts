@@ -169,6 +169,20 @@ describe('accounts that are made for a token', () => {
     expect(cluster.kinds).toEqual(['serviceaccounts', 'rolebindings', 'serviceaccounts']);
   });
 
+  it('leave that alone, too, where the cluster is away and another node undoes the attempt', async () => {
+    const engine = await open();
+    await engine.update('roles/made', { ...MADE, name_template: 'web' });
+    cluster.broken = [''];
+    await expect(engine.update('creds/made', { kubernetes_namespace: 'apps' })).rejects.toThrow('etcd is away');
+    const next = await engine.takenOver();
+    engines.push(next);
+    cluster.broken = [];
+    await next.idle();
+    await next.clock.advance(120_000);
+    await next.idle();
+    expect(cluster.kinds).toEqual(['serviceaccounts']);
+  });
+
   it('take nothing from who has their name by the end of the lease', async () => {
     const engine = await open();
     await engine.update('roles/made', { ...MADE, name_template: 'again' });

@@ -71,6 +71,43 @@ function planOf(role: Role, { name, namespace, isClusterWide }: Access): readonl
 export const plannedObjects = (role: Role, access: Access): readonly MadeObject[] =>
   planOf(role, access).map((plan) => ({ path: plannedPath(plan, access.name), attempt: access.attempt }));
 
+function objectOf({ kind, namespace, content }: Plan, role: Role, name: string, owner?: object) {
+  const metadata = {
+    name,
+    ...(namespace === undefined ? {} : { namespace }),
+    labels: { ...role.labels, ...LABELS },
+    ...(role.annotations ? { annotations: role.annotations } : {}),
+    ...(owner ? { ownerReferences: [owner] } : {}),
+  };
+  return { apiVersion: kind === 'ServiceAccount' ? 'v1' : `${RBAC}/v1`, kind, metadata, ...content };
+}
+
+const making = ({ kind }: Plan, { namespace, name }: Access): string =>
+  `failed to create ${kind} '${namespace}/${name}'`;
+
+/**
+ * Refuses a name that an object of somebody else has. An attempt is undone by names, also by a node that never heard
+ * of a refusal. A dry run tells that, and needs no right to read.
+ *
+ * @throws RequestError
+ */
+export async function refuseTakenName(
+  cluster: Cluster,
+  role: Role,
+  access: Access,
+  signal: AbortSignal,
+): Promise<void> {
+  for (const plan of planOf(role, access)) {
+    const body = objectOf(plan, role, access.name);
+    try {
+      await cluster.ask(making(plan, access), { method: 'POST', path: `${plan.folder}?dryRun=All`, body, signal });
+    } catch (error) {
+      // Other refusals may hold for a dry run alone: the role of a binding is not there yet.
+      if (!(error instanceof ApiFailure && [400, 403, 404].includes(error.apiStatus))) throw error;
+    }
+  }
+}
+
 /** Makes the objects of a role. The first owns the others: Kubernetes removes them with it. @throws RequestError */
 export async function makeObjects(
   cluster: Cluster,
@@ -83,23 +120,12 @@ export async function makeObjects(
   let owner: object | undefined;
   const plans = planOf(role, access);
   for (const [at, plan] of plans.entries()) {
-    const { kind, folder, namespace, content } = plan;
-    const apiVersion = kind === 'ServiceAccount' ? 'v1' : `${RBAC}/v1`;
-    const metadata = {
-      name,
-      ...(namespace === undefined ? {} : { namespace }),
-      labels: { ...role.labels, ...LABELS },
-      ...(role.annotations ? { annotations: role.annotations } : {}),
-      ...(owner ? { ownerReferences: [owner] } : {}),
-    };
-    const path = plannedPath(plan, name);
-    const body = { apiVersion, kind, metadata, ...content };
-    const doing = `failed to create ${kind} '${access.namespace}/${name}'`;
+    const body = objectOf(plan, role, name, owner);
     try {
-      const answer = await cluster.ask(doing, { method: 'POST', path: folder, body, signal });
+      const answer = await cluster.ask(making(plan, access), { method: 'POST', path: plan.folder, body, signal });
       const { uid = '' } = answer.metadata as { readonly uid?: string };
-      objects.push({ path, uid });
-      owner ??= { apiVersion, kind, name, uid };
+      objects.push({ path: plannedPath(plan, name), uid });
+      owner ??= { apiVersion: body.apiVersion, kind: plan.kind, name, uid };
     } catch (error) {
       const absent = plans.slice(isRefusal(error) ? at : at + 1);
       for (const other of absent) cluster.refused.set(access.attempt + plannedPath(other, name), true);

@@ -40,8 +40,7 @@ async function makeAccount(ldap: Ldap, name: string, role: Role, context: Reques
     const rollback =
       role.rollbackLdif === '' ? deletion : ldifFrom('rollback_ldif', role.rollbackLdif, parts, mount).text;
     const id = mount.random.uuid();
-    await begin({ id, username, ldif: rollback });
-    await create(ldap, id, changes, signal);
+    await create(ldap, id, changes, () => begin({ id, username, ldif: rollback }), signal);
     return { username, password, deletion, dns: changes.map(({ dn }) => dn) };
   });
   const { username, password, deletion, dns } = made;

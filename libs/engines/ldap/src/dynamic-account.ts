@@ -4,7 +4,7 @@ import { badRequest, collection, defineIntent, defineSecretType, defineSharedSec
 import type { Ldap } from './ldap.ts';
 import { parseLdif } from './ldif.ts';
 import type { LdifChange } from './ldif.ts';
-import { accountKey } from './managed-accounts.ts';
+import { accountKey, isSameEntry } from './managed-accounts.ts';
 import { roles } from './role.ts';
 
 /** No such attribute, no such object: it is gone already. */
@@ -40,31 +40,58 @@ async function apply(directory: Directory, change: LdifChange): Promise<void> {
   else await directory.remove(change.dn);
 }
 
-/** Makes an account. @throws RequestError */
-export async function create(
+/** Whether binddn sees an entry. */
+async function isThere(directory: Directory, dn: string): Promise<boolean> {
+  try {
+    const found = await directory.search({
+      base: dn,
+      isBaseOnly: true,
+      filter: '(objectClass=*)',
+      attributes: ['1.1'],
+    });
+    return found.length > 0;
+  } catch (error) {
+    // It may add entries without the right to read them.
+    if (error instanceof DirectoryError && !error.isSilence) return false;
+    throw error;
+  }
+}
+
+/** Undoing goes by names, also on a node that never heard of a refusal: it would remove the entry of somebody else. */
+async function refuseTakenNames(directory: Directory, changes: readonly LdifChange[]): Promise<void> {
+  const removed: string[] = [];
+  for (const { type, dn } of changes)
+    if (type === 'delete') removed.push(dn);
+    else if (type === 'add' && !removed.some((other) => isSameEntry(other, dn)) && (await isThere(directory, dn)))
+      throw badRequest(`creation_ldif: Entry Already Exists: expected a new name, got ${JSON.stringify(dn)}`);
+}
+
+/**
+ * Makes an account.
+ *
+ * @param begin stores what undoing needs
+ * @throws RequestError
+ */
+export function create(
   ldap: Ldap,
   id: string,
   changes: readonly LdifChange[],
+  begin: () => Promise<void>,
   signal: AbortSignal,
 ): Promise<void> {
-  let mayBeThere = false;
-  try {
-    await ldap.ask(signal, async (directory) => {
-      for (const [at, change] of changes.entries()) {
-        try {
-          mayBeThere = true;
-          await apply(directory, change);
-        } catch (error) {
-          if (at === 0 && error instanceof DirectoryError && !error.isSilence) mayBeThere = false;
-          throw error;
-        }
+  return ldap.ask(signal, async (directory) => {
+    await refuseTakenNames(directory, changes);
+    await begin();
+    for (const [at, change] of changes.entries()) {
+      try {
+        await apply(directory, change);
+      } catch (error) {
+        // Nothing is to be removed: what is there under its name is another's.
+        if (at === 0 && error instanceof DirectoryError && !error.isSilence) ldap.refused.set(id, true);
+        throw error;
       }
-    });
-  } catch (error) {
-    // Nothing is to be removed: what is there under its name is another's.
-    if (!mayBeThere) ldap.refused.set(id, true);
-    throw error;
-  }
+    }
+  });
 }
 
 /** Does all that can be done, and tolerates that it was done already. @throws RequestError for the first failure */

@@ -156,10 +156,13 @@ describe('accounts that are made', () => {
 
   it('leave an account alone that was there under their name', async () => {
     const engine = await open();
-    await engine.update('role/temp', { ...TEMP, username_template: 'robot' });
-    await expect(engine.read('creds/temp')).rejects.toThrow('Already Exists');
-    await engine.idle();
-    expect(await letsIn(dn('robot'), 'robot-pw')).toBe(true);
+    const [entry, member] = CREATION.split('\n\n');
+    for (const creation of [CREATION, `${String(member)}\n${String(entry)}\n`]) {
+      await engine.update('role/temp', { ...TEMP, creation_ldif: creation, username_template: 'robot' });
+      await expect(engine.read('creds/temp')).rejects.toThrow('Already Exists');
+      await engine.idle();
+      expect(await letsIn(dn('robot'), 'robot-pw')).toBe(true);
+    }
   });
 
   it('stay where an earlier attempt of their name is undone late', async () => {
