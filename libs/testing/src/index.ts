@@ -5,3 +5,4 @@ export { TestNameServer } from './name-server.ts';
 export { recordHello } from './recorded-hello.ts';
 export { RecordWriter } from './record-writer.ts';
 export { SeededRandom } from './sim/seeded-random.ts';
+export { STRANGE_ANSWERS, withStranger } from './stranger-server.ts';

@@ -44,10 +44,7 @@ export const accessPath = definePath('config/access', {
 async function firstToken(config: Access, signal: AbortSignal): Promise<string> {
   const api = new ConsulApi(config);
   try {
-    const { SecretID: token } = await api.ask('Token not provided and failed to bootstrap ACLs', 'PUT', 'bootstrap', {
-      signal,
-    });
-    return String(token);
+    return await api.ask('Token not provided and failed to bootstrap ACLs', 'PUT', 'bootstrap', { signal });
   } finally {
     api.close();
   }

@@ -39,9 +39,17 @@ export class ConsulApi {
     }
   }
 
-  /** @param doing begins the text of an error. @throws RequestError */
-  async ask(doing: string, method: string, path: string, ask: Ask): Promise<Json> {
-    return checked(doing, await this.#send(method, path, ask));
+  /**
+   * Asks what Consul answers with a token.
+   *
+   * @param doing begins the text of an error
+   * @returns the token's secret
+   * @throws RequestError
+   */
+  async ask(doing: string, method: string, path: string, ask: Ask): Promise<string> {
+    const { SecretID: secret } = (jsonIn(doing, await this.#send(method, path, ask)) ?? {}) as Json;
+    if (typeof secret !== 'string') throw notConsul(doing);
+    return secret;
   }
 
   /** One that is gone does no harm. @throws RequestError */
@@ -51,7 +59,7 @@ export class ConsulApi {
     // Consul says the same where it does not know the mount's own token: a 404 since 1.15, and these words before.
     if (answer.status === 404 || answer.text.includes('ACL not found'))
       await this.ask(doing, 'GET', 'token/self', { signal });
-    else checked(doing, answer);
+    else if (jsonIn(doing, answer) !== true) throw notConsul(doing);
   }
 
   close(): void {
@@ -75,18 +83,19 @@ export class ConsulApi {
   }
 }
 
-function checked(doing: string, { status, text }: Answer): Json {
-  if (status >= 200 && status < 300) return objectIn(doing, text);
-  throw new RequestError(refusalCode(status), `${doing}: Unexpected response code: ${String(status)} (${text})`);
-}
+const notConsul = (doing: string): RequestError =>
+  new RequestError('outside-failed', `${doing}: the server's answer is not that of Consul`);
 
-/** Empty for `true`, with which Consul answers deletions. @throws RequestError for the page of a proxy */
-function objectIn(doing: string, text: string): Json {
-  let value: unknown;
-  try {
-    value = JSON.parse(text || 'null');
-  } catch {
-    throw new RequestError('outside-failed', `${doing}: the server answered with something else than JSON`);
+/** @throws RequestError for a refusal, and for the page of a proxy */
+function jsonIn(doing: string, { status, text }: Answer): unknown {
+  if (status < 200 || status >= 300) {
+    // Consul has each of these paths.
+    const code = status === 404 ? 'outside-failed' : refusalCode(status);
+    throw new RequestError(code, `${doing}: Unexpected response code: ${String(status)} (${text})`);
   }
-  return typeof value === 'object' && value !== null ? (value as Json) : {};
+  try {
+    return JSON.parse(text);
+  } catch {
+    throw notConsul(doing);
+  }
 }

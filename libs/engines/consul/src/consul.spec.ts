@@ -42,7 +42,7 @@ it('takes a token for gone that a newer Consul does not find, and none where it 
   let isKnown = true;
   const server = createServer(({ method }, response) => {
     if (method === 'DELETE') response.writeHead(404).end('Cannot find token to delete');
-    else response.writeHead(isKnown ? 200 : 403).end('{}');
+    else response.writeHead(isKnown ? 200 : 403).end('{"SecretID":"a-secret"}');
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const engine = await openEngine(new ConsulEngine());

@@ -59,8 +59,14 @@ export class Cluster {
     const ownToken = token || (disableLocalCaJwt ? '' : await this.#podToken(host));
     const answer = await server.send({ ...request, token: ownToken });
     const body = bodyOf(answer);
-    if (answer.status >= 200 && answer.status < 300 && body) return body;
-    const message = typeof body?.message === 'string' ? body.message : `status ${String(answer.status)}`;
+    // A proxy without a way to the cluster says 404, too. All that the API server says has a kind, but for its version.
+    if (!body || typeof (body.kind ?? body.gitVersion) !== 'string')
+      throw new RequestError(
+        'outside-failed',
+        `${doing}: the answer with status ${String(answer.status)} is not that of an API server`,
+      );
+    if (answer.status >= 200 && answer.status < 300) return body;
+    const message = typeof body.message === 'string' ? body.message : `status ${String(answer.status)}`;
     throw new ApiFailure(doing, answer.status, message);
   }
 

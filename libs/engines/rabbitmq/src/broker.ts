@@ -24,14 +24,14 @@ export class Broker {
 
   /** Proves that the broker lets the mount make users. */
   async verify(signal: AbortSignal): Promise<void> {
-    await this.#ask('listing users', 'GET', ['users', this.#connection.username], signal);
+    userIn('listing users', await this.#send('GET', ['users', this.#connection.username], signal));
   }
 
   /** @returns undefined where there is no user of that name */
   async passwordHashOf(name: string, signal: AbortSignal): Promise<string | undefined> {
     const answer = await this.#send('GET', ['users', name], signal);
-    if (answer.status === 404) return undefined;
-    const { password_hash: hash } = jsonOf(checked('looking for a user', answer));
+    if (isAbsent(answer)) return undefined;
+    const { password_hash: hash } = userIn('looking for a user', answer);
     return typeof hash === 'string' ? hash : '';
   }
 
@@ -59,7 +59,7 @@ export class Broker {
   /** Ends the user's connections, too. One that is gone does no harm. */
   async deleteUser(name: string, signal: AbortSignal): Promise<void> {
     const answer = await this.#send('DELETE', ['users', name], signal);
-    if (answer.status !== 404) checked('removing a user', answer);
+    if (!isAbsent(answer)) expectDone('removing a user', answer);
   }
 
   async #ask(
@@ -69,7 +69,7 @@ export class Broker {
     signal: AbortSignal,
     body?: unknown,
   ): Promise<void> {
-    checked(doing, await this.#send(method, path, signal, body));
+    expectDone(doing, await this.#send(method, path, signal, body));
   }
 
   #send(method: string, path: readonly string[], signal: AbortSignal, body?: unknown): Promise<HttpAnswer> {
@@ -91,12 +91,30 @@ function segment(name: string): string {
   return encodeURIComponent(name);
 }
 
-function checked(doing: string, answer: HttpAnswer): HttpAnswer {
-  const { status } = answer;
-  if (status >= 200 && status < 300) return answer;
+/** A proxy without a way to the broker says 404, too, but gives no reason. */
+const isAbsent = (answer: HttpAnswer): boolean => answer.status === 404 && reasonIn(answer) !== undefined;
+
+/** The broker confirms no change by a 200, as a page of a proxy would. */
+function expectDone(doing: string, answer: HttpAnswer): void {
+  if (answer.status !== 201 && answer.status !== 204) throw failure(doing, answer);
+}
+
+function userIn(doing: string, answer: HttpAnswer): Readonly<Record<string, unknown>> {
+  const user = jsonOf(answer);
+  if (answer.status !== 200 || typeof user.name !== 'string') throw failure(doing, answer);
+  return user;
+}
+
+function failure(doing: string, answer: HttpAnswer): RequestError {
+  const reason = reasonIn(answer);
+  const code = reason === undefined ? 'outside-failed' : refusalCode(answer.status);
+  const said = reason ?? 'no reason given: the answer may be that of a proxy';
+  return new RequestError(code, `RabbitMQ refuses ${doing}: ${String(answer.status)}: ${said}`);
+}
+
+function reasonIn(answer: HttpAnswer): string | undefined {
   const { reason, error } = jsonOf(answer);
-  const said = [reason, error].find((text) => typeof text === 'string') ?? 'no reason given';
-  throw new RequestError(refusalCode(status), `RabbitMQ refuses ${doing}: ${String(status)}: ${said}`);
+  return [reason, error].find((text) => typeof text === 'string');
 }
 
 /** Empty for what is no JSON object: a proxy's page of an error. */

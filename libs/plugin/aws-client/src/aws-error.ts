@@ -23,6 +23,7 @@ export function awsError(doing: string, error: unknown): RequestError {
   const isOfSignature = name.includes('Signature');
   const told = isOfSignature ? 'the signature is not that of the access key' : message;
   const text = `${doing}: ${name}: ${told}${status === undefined ? '' : ` (status ${String(status)})`}`;
-  const isRefusal = $fault === 'client' && !/Throttl|RequestLimitExceeded/.test(name);
+  // AWS names each refusal: the libraries call that of a proxy 'Unknown'.
+  const isRefusal = $fault === 'client' && !/Throttl|RequestLimitExceeded|^Unknown$/.test(name);
   return new RequestError(isRefusal ? 'bad-request' : 'outside-failed', text, isOfSignature ? {} : { cause: error });
 }

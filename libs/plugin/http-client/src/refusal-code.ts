@@ -5,4 +5,4 @@ const TROUBLES = new Set([401, 403, 408, 429]);
 
 /** The code of the error for a status with which a server has refused what an engine asked for. */
 export const refusalCode = (status: number): ErrorCode =>
-  status < 500 && !TROUBLES.has(status) ? 'bad-request' : 'outside-failed';
+  status >= 400 && status < 500 && !TROUBLES.has(status) ? 'bad-request' : 'outside-failed';
