@@ -40,7 +40,7 @@ async function makeCreds(
   const { expiresMs } = context.leaseTerms(terms);
   const { user, credential } = await makeUser(database, connection, name, role, withGrace(expiresMs), context);
   await tell(database, context.view, 'creds-create', 'creds', name);
-  if (user.mayComeAgain) namedUsers.put(context.view, nameKey(user), { role: name });
+  if (user.mayComeAgain) namedUsers.put(context.view, nameKey(user), { id: user.id, role: name });
   return { data: { username: user.username, ...credential }, secret: userSecret.grant(user, terms) };
 }
 
@@ -51,7 +51,7 @@ async function makeUser(
   role: Role,
   expiresMs: number,
   context: RequestContext,
-): Promise<{ readonly user: User; readonly credential: NewCredential['data'] }> {
+): Promise<{ readonly user: Required<User>; readonly credential: NewCredential['data'] }> {
   const { dbName, revocationStatements, rollbackStatements } = role;
   const written = statementsOf(role.creationStatements);
   const statements = written.length > 0 ? written : driverTypeOf(connection).creationStatements;
@@ -70,8 +70,8 @@ async function makeUser(
       throw badRequest(`username_template made the name "${username}", and there is a user of that name already`);
     const names = { ...parts, Username: username };
     const { data, password, values } = await newCredential(database, connection, role, names, context);
-    const user: User = { username, role: roleName, dbName, revocationStatements, mayComeAgain };
-    const begun = { ...user, id: mount.random.uuid(), rollbackStatements };
+    const user = { id: mount.random.uuid(), username, role: roleName, dbName, revocationStatements, mayComeAgain };
+    const begun = { ...user, rollbackStatements };
     await begin(begun);
     await users.make(begun, () =>
       database.ask(dbName, connection, signal, (driver, until) =>

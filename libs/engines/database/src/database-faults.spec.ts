@@ -54,6 +54,18 @@ describe('the database engine, when something goes wrong', () => {
     expect(await world.rolesLike('fixed-app')).toEqual(['fixed-app']);
   });
 
+  it('leaves the next user of a name alone when the lease of the former one ends', async () => {
+    const engine = await world.open();
+    await engine.update('config/pg', { username_template: 'next-{{.RoleName}}' });
+    const former = await engine.read('creds/app');
+    await world.run('DROP ROLE "next-app"');
+    const next = await engine.read('creds/app');
+    await engine.revoke(former);
+    expect(await world.rolesLike('next-app')).toEqual(['next-app']);
+    await engine.revoke(next);
+    expect(await world.rolesLike('next-app')).toEqual([]);
+  });
+
   it('revokes users whose role is gone, and renews them no more', async () => {
     const engine = await world.open();
     const answer = await engine.read('creds/app');

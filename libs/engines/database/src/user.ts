@@ -7,6 +7,8 @@ import { roles } from './role.ts';
 
 /** A user of a database, as a lease keeps it. */
 export interface User {
+  /** Tells it from a later one of its name. Left out by earlier versions. */
+  readonly id?: string;
   readonly username: string;
   readonly role: string;
   readonly dbName: string;
@@ -22,8 +24,8 @@ export interface BegunUser extends User {
   readonly rollbackStatements: readonly string[];
 }
 
-/** Users whose names may come again, while they live: who undoes one must not take away the next. */
-export const namedUsers = collection<{ readonly role: string }>('named-user/');
+/** Users whose names may come again, while they live: who undoes or revokes one must not take away the next. */
+export const namedUsers = collection<Pick<User, 'id' | 'role'>>('named-user/');
 
 export const nameKey = ({ dbName, username }: User): string => `${dbName}/${encodeURIComponent(username)}`;
 
@@ -99,6 +101,9 @@ export const userSecret = defineSecretType('creds', {
     return terms;
   },
   async revoke(database: Database, user: User, { view, request }) {
+    const holder = user.mayComeAgain ? await namedUsers.get(view, nameKey(user)) : undefined;
+    // The name was free for another one, so this user is gone.
+    if (holder?.id !== undefined && holder.id !== user.id) return;
     const role = await roles.get(view, user.role);
     // The role may make its users somewhere else by now, or have lost this connection: nothing new of it is run here.
     const isSame = role?.dbName === user.dbName && allowsRole(await connectionNamed(view, user.dbName), user.role);

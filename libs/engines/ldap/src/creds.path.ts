@@ -41,12 +41,12 @@ async function makeAccount(ldap: Ldap, name: string, role: Role, context: Reques
       role.rollbackLdif === '' ? deletion : ldifFrom('rollback_ldif', role.rollbackLdif, parts, mount).text;
     const id = mount.random.uuid();
     await create(ldap, id, changes, () => begin({ id, username, ldif: rollback }), signal);
-    return { username, password, deletion, dns: changes.map(({ dn }) => dn) };
+    return { id, username, password, deletion, dns: changes.map(({ dn }) => dn) };
   });
-  const { username, password, deletion, dns } = made;
-  leasedAccounts.put(context.view, accountKey(username), true);
+  const { id, username, password, deletion, dns } = made;
+  leasedAccounts.put(context.view, accountKey(username), { id, ldif: deletion });
   return {
     data: { username, password, distinguished_names: dns },
-    secret: accountSecret.grant({ role: name, username, ldif: deletion }, terms),
+    secret: accountSecret.grant({ id, role: name, username, ldif: deletion }, terms),
   };
 }

@@ -21,6 +21,8 @@ export interface Begun {
 
 /** An account, as its lease keeps it. */
 export interface Leased {
+  /** Tells it from a later one of its name. Left out by earlier versions. */
+  readonly id?: string;
   readonly role: string;
   /** Left out by earlier versions. */
   readonly username?: string;
@@ -29,10 +31,10 @@ export interface Leased {
 }
 
 /**
- * Accounts that live with a lease, by `accountKey`. An earlier attempt of their name may be undone late, and must not
- * take them away.
+ * Accounts that live with a lease, by `accountKey`. An earlier attempt of their name may be undone late, or an earlier
+ * lease may end: neither must take them away. Earlier versions stored `true`.
  */
-export const leasedAccounts = collection<true>('leased-account/');
+export const leasedAccounts = collection<Pick<Leased, 'id' | 'ldif'> | true>('leased-account/');
 
 async function apply(directory: Directory, change: LdifChange): Promise<void> {
   if (change.type === 'add') await directory.add(change.dn, change.attributes);
@@ -126,7 +128,10 @@ export const accountSecret = defineSecretType('creds', {
     if (!role) throw badRequest('unable to renew: role does not exist');
     return { ttlSeconds: incrementSeconds || role.defaultTtlSeconds, maxTtlSeconds: role.maxTtlSeconds };
   },
-  async revoke(ldap: Ldap, { username = '', ldif }: Leased, { view, request }): Promise<void> {
+  async revoke(ldap: Ldap, { id, username = '', ldif }: Leased, { view, request }): Promise<void> {
+    const holder = await leasedAccounts.get(view, accountKey(username));
+    // Roles may make the same name in different places: the same removal says that it is the same entry.
+    if (typeof holder === 'object' && holder.id !== id && holder.ldif === ldif) return;
     await remove(ldap, ldif, request.signal);
     leasedAccounts.delete(view, accountKey(username));
   },

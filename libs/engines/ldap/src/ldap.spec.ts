@@ -178,6 +178,11 @@ describe('accounts that are made', () => {
     expect(await letsIn(dn(username), password)).toBe(true);
     await engine.revoke(answer);
     expect(await letsIn(dn(username), password)).toBe(false);
+    const next = await engine.read('creds/temp');
+    // As after a crash: the former lease is revoked once more.
+    await engine.revoke(answer);
+    expect(await letsIn(dn(username), next?.data?.password)).toBe(true);
+    await engine.revoke(next);
     expect([...(await engine.stored()).keys()]).toEqual(['config', 'role/temp']);
   });
 

@@ -18,8 +18,8 @@ export const credsPath = definePath('creds/:name', {
       const terms = await leaseConfig.get(context.view);
       const sharing = { name, role, isShared: role.isSharedPerEntity };
       return sharedUser.answer(rabbitmq, sharing, context, async (own) => {
-        const { username, password } = await makeUser(rabbitmq, name, role, own);
-        return { data: { username, password }, secret: userSecret.grant({ username }, terms) };
+        const { user, password } = await makeUser(rabbitmq, name, role, own);
+        return { data: { username: user.username, password }, secret: userSecret.grant(user, terms) };
       });
     },
   },

@@ -117,7 +117,13 @@ describe('the rabbitmq engine', () => {
     );
     expect(await usersLike(/^one-app$/)).toEqual(['one-app']);
     await engine.revoke(given);
+    const next = await engine.read('creds/app');
+    // As after a crash, too: the former lease is revoked once more.
+    await engine.revoke(given);
+    expect((await ask('whoami', next?.data)).status).toBe(200);
+    await engine.revoke(next);
     expect(await usersLike(/^one-app$/)).toEqual([]);
+    expect([...(await engine.stored()).keys()]).toEqual(['config/connection', 'role/app']);
   });
 
   it('says what is wrong with a connection, and keeps none that does not work', async () => {

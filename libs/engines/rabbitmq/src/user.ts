@@ -1,4 +1,4 @@
-import { badRequest, defineIntent, defineSecretType, defineSharedSecret } from '@coffer/sdk';
+import { badRequest, collection, defineIntent, defineSecretType, defineSharedSecret } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 import type { Broker } from './broker.ts';
 import { leaseConfig } from './lease-config.path.ts';
@@ -10,7 +10,12 @@ import { newUsername } from './username.ts';
 /** A user of the broker, as its lease keeps it. */
 export interface User {
   readonly username: string;
+  /** Where an operator's template may make the name again: tells the user from a later one. */
+  readonly id?: string;
 }
+
+/** Ids of such users by their names, while they live: the end of an earlier lease must not take them away. */
+const namedUsers = collection<string>('named-user/');
 
 /** A user that may be there, and that nobody was given. */
 export interface BegunUser extends User {
@@ -36,9 +41,13 @@ export const userSecret = defineSecretType('creds', {
     const { ttlSeconds = 0, maxTtlSeconds = 0 } = (await leaseConfig.get(view)) ?? {};
     return { ttlSeconds: incrementSeconds || ttlSeconds, maxTtlSeconds };
   },
-  async revoke(rabbitmq: Rabbitmq, { username }: User, { request }): Promise<void> {
+  async revoke(rabbitmq: Rabbitmq, { id, username }: User, { view, request }): Promise<void> {
+    const holder = await namedUsers.get(view, encodeURIComponent(username));
+    // The name was free for another one, so this user is gone.
+    if (holder !== undefined && holder !== id) return;
     const broker = await rabbitmq.broker();
     await rabbitmq.turns.take(username, () => broker.deleteUser(username, request.signal));
+    if (holder !== undefined) namedUsers.delete(view, encodeURIComponent(username));
   },
 });
 
@@ -46,13 +55,13 @@ export const userSecret = defineSecretType('creds', {
 export const sharedUser = defineSharedSecret(userSecret);
 
 /** Makes a user who may do what a role says. @throws RequestError */
-export function makeUser(
+export async function makeUser(
   rabbitmq: Rabbitmq,
   roleName: string,
   role: Role,
   context: RequestContext,
-): Promise<{ readonly username: string; readonly password: string }> {
-  return context.outside(makingUser, async (begin, signal) => {
+): Promise<{ readonly user: User; readonly password: string }> {
+  const made = await context.outside(makingUser, async (begin, signal) => {
     const { mount, turns } = rabbitmq;
     const connection = await rabbitmq.connection();
     const broker = await rabbitmq.broker();
@@ -68,8 +77,12 @@ export function makeUser(
       await broker.putUser({ name: username, passwordHash: hash, tags: role.tags }, signal);
       await permitAll(broker, username, role, signal);
     });
-    return { username, password };
+    const user: User = { username, ...(connection.usernameTemplate === '' ? {} : { id: mount.random.uuid() }) };
+    return { user, password };
   });
+  const { id, username } = made.user;
+  if (id !== undefined) namedUsers.put(context.view, encodeURIComponent(username), id);
+  return made;
 }
 
 async function permitAll(broker: Broker, name: string, role: Role, signal: AbortSignal): Promise<void> {
