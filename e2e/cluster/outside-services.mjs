@@ -189,6 +189,8 @@ export const SERVICES = {
       [...text.matchAll(new RegExp(`<${name}>([^<]*)</${name}>`, 'g'))].map(([, found]) => found);
     const users = async () => textsIn(await ask({ Action: 'ListUsers', MaxItems: '1000' }), 'UserName');
     const keysOf = new Map();
+    // Moto loads AWS's policies at its first request. That takes seconds, which are not those of the first blow.
+    await users();
     return {
       type: 'aws',
       writes: (at) => ({
