@@ -4,7 +4,7 @@ import { badRequest, collection, defineIntent, defineSecretType, defineSharedSec
 import type { Ldap } from './ldap.ts';
 import { parseLdif } from './ldif.ts';
 import type { LdifChange } from './ldif.ts';
-import { accountKey } from './managed-accounts.ts';
+import { accountKey, isSameEntry } from './managed-accounts.ts';
 import { roles } from './role.ts';
 
 /** No such attribute, no such object: it is gone already. */
@@ -21,6 +21,8 @@ export interface Begun {
 
 /** An account, as its lease keeps it. */
 export interface Leased {
+  /** Tells it from a later one of its name. Left out by earlier versions. */
+  readonly id?: string;
   readonly role: string;
   /** Left out by earlier versions. */
   readonly username?: string;
@@ -29,10 +31,10 @@ export interface Leased {
 }
 
 /**
- * Accounts that live with a lease, by `accountKey`. An earlier attempt of their name may be undone late, and must not
- * take them away.
+ * Accounts that live with a lease, by `accountKey`. An earlier attempt of their name may be undone late, or an earlier
+ * lease may end: neither must take them away. Earlier versions stored `true`.
  */
-export const leasedAccounts = collection<true>('leased-account/');
+export const leasedAccounts = collection<Pick<Leased, 'id' | 'ldif'> | true>('leased-account/');
 
 async function apply(directory: Directory, change: LdifChange): Promise<void> {
   if (change.type === 'add') await directory.add(change.dn, change.attributes);
@@ -40,31 +42,58 @@ async function apply(directory: Directory, change: LdifChange): Promise<void> {
   else await directory.remove(change.dn);
 }
 
-/** Makes an account. @throws RequestError */
-export async function create(
+/** Whether binddn sees an entry. */
+async function isThere(directory: Directory, dn: string): Promise<boolean> {
+  try {
+    const found = await directory.search({
+      base: dn,
+      isBaseOnly: true,
+      filter: '(objectClass=*)',
+      attributes: ['1.1'],
+    });
+    return found.length > 0;
+  } catch (error) {
+    // It may add entries without the right to read them.
+    if (error instanceof DirectoryError && !error.isSilence) return false;
+    throw error;
+  }
+}
+
+/** Undoing goes by names, also on a node that never heard of a refusal: it would remove the entry of somebody else. */
+async function refuseTakenNames(directory: Directory, changes: readonly LdifChange[]): Promise<void> {
+  const removed: string[] = [];
+  for (const { type, dn } of changes)
+    if (type === 'delete') removed.push(dn);
+    else if (type === 'add' && !removed.some((other) => isSameEntry(other, dn)) && (await isThere(directory, dn)))
+      throw badRequest(`creation_ldif: Entry Already Exists: expected a new name, got ${JSON.stringify(dn)}`);
+}
+
+/**
+ * Makes an account.
+ *
+ * @param begin stores what undoing needs
+ * @throws RequestError
+ */
+export function create(
   ldap: Ldap,
   id: string,
   changes: readonly LdifChange[],
+  begin: () => Promise<void>,
   signal: AbortSignal,
 ): Promise<void> {
-  let mayBeThere = false;
-  try {
-    await ldap.ask(signal, async (directory) => {
-      for (const [at, change] of changes.entries()) {
-        try {
-          mayBeThere = true;
-          await apply(directory, change);
-        } catch (error) {
-          if (at === 0 && error instanceof DirectoryError && !error.isSilence) mayBeThere = false;
-          throw error;
-        }
+  return ldap.ask(signal, async (directory) => {
+    await refuseTakenNames(directory, changes);
+    await begin();
+    for (const [at, change] of changes.entries()) {
+      try {
+        await apply(directory, change);
+      } catch (error) {
+        // Nothing is to be removed: what is there under its name is another's.
+        if (at === 0 && error instanceof DirectoryError && !error.isSilence) ldap.refused.set(id, true);
+        throw error;
       }
-    });
-  } catch (error) {
-    // Nothing is to be removed: what is there under its name is another's.
-    if (!mayBeThere) ldap.refused.set(id, true);
-    throw error;
-  }
+    }
+  });
 }
 
 /** Does all that can be done, and tolerates that it was done already. @throws RequestError for the first failure */
@@ -99,7 +128,10 @@ export const accountSecret = defineSecretType('creds', {
     if (!role) throw badRequest('unable to renew: role does not exist');
     return { ttlSeconds: incrementSeconds || role.defaultTtlSeconds, maxTtlSeconds: role.maxTtlSeconds };
   },
-  async revoke(ldap: Ldap, { username = '', ldif }: Leased, { view, request }): Promise<void> {
+  async revoke(ldap: Ldap, { id, username = '', ldif }: Leased, { view, request }): Promise<void> {
+    const holder = await leasedAccounts.get(view, accountKey(username));
+    // Roles may make the same name in different places: the same removal says that it is the same entry.
+    if (typeof holder === 'object' && holder.id !== id && holder.ldif === ldif) return;
     await remove(ldap, ldif, request.signal);
     leasedAccounts.delete(view, accountKey(username));
   },
