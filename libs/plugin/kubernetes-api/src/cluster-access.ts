@@ -2,6 +2,10 @@ import { ApiException, KubeConfig, Observable } from '@kubernetes/client-node';
 import type { ConfigurationOptions, ObservableMiddleware } from '@kubernetes/client-node';
 import { reasonOf } from '@coffer/kernel';
 
+const SAID_LENGTH_MAX = 300;
+const FORBIDDEN =
+  /User "system:serviceaccount:([\w:.-]+)" cannot (\w+) resource "(\w+)(\/\w+)?" in API group "([\w.-]*)"(?: in the namespace "([\w-]+)")?/;
+
 /**
  * As kubectl: the file that is named, `KUBECONFIG`, `~/.kube/config`, or the account of the pod that this runs in.
  *
@@ -48,7 +52,22 @@ export function explainedFailure(error: unknown, config: KubeConfig): Error {
   const server = config.getCurrentCluster()?.server ?? '';
   if (!(error instanceof ApiException))
     return new Error(`the Kubernetes API at ${server} cannot be asked: ${reasonOf(error)}`);
-  return new Error(`the Kubernetes API at ${server} answered ${String(error.code)}${saidBy(error.body)}`);
+  const said = saidBy(error.body);
+  const shown = said.slice(0, SAID_LENGTH_MAX);
+  return new Error(`the Kubernetes API at ${server} answered ${String(error.code)}${shown}${roleAgainst(said)}`);
+}
+
+/** The commands that give a service account the right that it was refused; '' for other refusals. */
+function roleAgainst(said: string): string {
+  const [, account, verb = '', resource = '', part = '', group = '', namespace] = FORBIDDEN.exec(said) ?? [];
+  if (account === undefined) return '';
+  const [kind, within] = namespace === undefined ? ['clusterrole', ''] : ['role', ` -n ${namespace}`];
+  const name = `coffer-${verb}-${resource}${part.replace('/', '-')}`;
+  return (
+    `. The service account needs a Role: kubectl create ${kind} ${name}${within} --verb=${verb} ` +
+    `--resource=${resource}${group && `.${group}`}${part} && ` +
+    `kubectl create ${kind}binding ${name}${within} --${kind}=${name} --serviceaccount=${account}`
+  );
 }
 
 /** What a `Status` of the API says: who may not do what. */
@@ -63,5 +82,5 @@ function saidBy(body: unknown): string {
   }
   if (typeof status !== 'object' || status === null) return '';
   const message = new Map<string, unknown>(Object.entries(status)).get('message');
-  return typeof message === 'string' ? `: ${message.slice(0, 300)}` : '';
+  return typeof message === 'string' ? `: ${message}` : '';
 }
