@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { generateKeyPairSync, sign } from 'node:crypto';
-import { mkdtempSync, rmSync, statSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
@@ -179,6 +179,20 @@ describe('the CSI provider', () => {
     const [noRole, role] = await refusal({ roleName: 'none' }, { uid: 'uid-4' });
     assert.equal(noRole, INVALID_ARGUMENT);
     assert.match(role, /the role failed: there is no auth\/jwt\/role\/none/);
+  });
+
+  it('reads no file of TLS that has no end, and takes a folder as Kubernetes mounts it', async () => {
+    const vaultAddress = `https://127.0.0.1:${await freePort()}`;
+    const pair = { vaultTLSClientCertPath: '/dev/null', vaultTLSClientKeyPath: '/dev/null' };
+    for (const files of [{ vaultCACertPath: '/dev/null' }, { vaultCACertPath: '/proc/self/status' }, pair]) {
+      const [code, said] = await refusal({ vaultAddress, ...files });
+      assert.equal(code, INVALID_ARGUMENT);
+      assert.match(said, new RegExp(`^${Object.keys(files)[0]}: expected PEM in plain files`));
+    }
+    const volume = join(folder, 'volume');
+    mkdirSync(join(volume, '..2040'), { recursive: true });
+    symlinkSync('..2040', join(volume, '..data'));
+    assert.match((await refusal({ vaultAddress, vaultCADirectory: volume }))[1], /connection refused/);
   });
 
   it('gives nothing to a pod of another account, and writes no secret to its log', async () => {

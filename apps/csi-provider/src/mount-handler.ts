@@ -8,6 +8,7 @@ import { readOrder } from './mount-order.ts';
 import type { MountOrder, ProviderDefaults } from './mount-order.ts';
 import type { MountRequest, MountResponse } from './provider-service.ts';
 import { readSecrets } from './read-secrets.ts';
+import { checkTlsFiles } from './tls-files.ts';
 import type { VersionKey } from './version-key.ts';
 
 const CODES: Readonly<Record<AccessFailureKind, status>> = {
@@ -47,6 +48,7 @@ export class MountHandler {
   }
 
   async #respond(order: MountOrder): Promise<MountResponse> {
+    if (order.login.server.address.startsWith('https:')) checkTlsFiles(order.login.server);
     const key = await this.#versionKey.get();
     const secrets = await readSecrets(order, this.#sessions);
     return {

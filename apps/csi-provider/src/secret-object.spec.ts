@@ -49,6 +49,16 @@ it.each([
   ['- {objectName: a, secretPath: b, encoding: rot13}', 'utf-8, base64, hex, got "rot13"'],
   ['- {objectName: a, secretPath: b, method: DELETE}', 'GET, POST, PUT, got "DELETE"'],
   ['- {objectName: a, secretPath: b}\n- {objectName: a, secretPath: c}', 'two have the objectName "a"'],
+  ['- {objectName: a, objectName: b}', 'a key comes twice'],
 ])('says what is wrong with %j', (text, expected) => {
   expect(() => readObjects(text)).toThrow(expected);
+});
+
+it('refuses what would take long to read', () => {
+  const withArgs = (args: string) => () => readObjects(`- {objectName: &a a, secretPath: b, secretArgs: [${args}]}`);
+  expect(withArgs(`"${'a'.repeat(70_000)}"`)).toThrow('objects: expected at most 65536 characters');
+  expect(withArgs(Array.from({ length: 101 }, (_, at) => `&n${String(at)} 1, *n${String(at)}`).join())).toThrow(
+    'at most 100 aliases',
+  );
+  expect(withArgs('*a')).not.toThrow();
 });

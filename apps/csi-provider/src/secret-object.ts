@@ -1,6 +1,9 @@
 import { AccessFailure } from '@coffer/workload-access';
-import { parse } from 'yaml';
+import { isScalar, parseDocument, visit } from 'yaml';
 
+/** Some hundred objects. The pods of all namespaces wait while one class is read. */
+const LENGTH_MAX = 64 * 1024;
+const ALIASES_MAX = 100;
 const ENCODINGS = ['utf-8', 'base64', 'hex'] as const;
 const METHODS = ['GET', 'POST', 'PUT'] as const;
 const MEMBERS = [
@@ -39,6 +42,11 @@ type Members = Readonly<Record<string, unknown>>;
  * @throws AccessFailure that names the entry, the member, and what was expected
  */
 export function readObjects(text: string): readonly SecretObject[] {
+  if (text.length > LENGTH_MAX)
+    throw new AccessFailure(
+      'mistake',
+      `objects: expected at most ${String(LENGTH_MAX)} characters, got ${String(text.length)}`,
+    );
   // Once as texts, so that the key 007 and the mode 0600 are what was written, and once for the types of arguments.
   const objects = listOf(text, 'failsafe');
   const typed = listOf(text, 'core');
@@ -55,7 +63,7 @@ export function readObjects(text: string): readonly SecretObject[] {
 function listOf(text: string, schema: 'failsafe' | 'core'): readonly Members[] {
   let value: unknown;
   try {
-    value = parse(text, { schema });
+    value = parsed(text, schema);
   } catch (error) {
     throw new AccessFailure('mistake', `objects: malformed YAML: ${(error as Error).message.split('\n')[0] ?? ''}`);
   }
@@ -63,6 +71,25 @@ function listOf(text: string, schema: 'failsafe' | 'core'): readonly Members[] {
   if (!Array.isArray(value) || !value.every((item): item is Members => typeof item === 'object' && item !== null))
     throw new AccessFailure('mistake', 'objects: expected a list, each item with objectName and secretPath');
   return value;
+}
+
+/** The library compares each key with all others, and goes through the whole text for each alias. @throws Error */
+function parsed(text: string, schema: 'failsafe' | 'core'): unknown {
+  const document = parseDocument(text, { schema, uniqueKeys: false, prettyErrors: false });
+  const [mistake] = document.errors;
+  if (mistake)
+    throw new Error(`${mistake.message} in line ${String(text.slice(0, mistake.pos[0]).split('\n').length)}`);
+  let aliases = 0;
+  visit(document, {
+    Alias() {
+      if (++aliases > ALIASES_MAX) throw new Error(`expected at most ${String(ALIASES_MAX)} aliases`);
+    },
+    Map(_, { items }) {
+      if (!items.every(({ key }) => isScalar(key))) throw new Error('expected texts as keys');
+      if (new Set(items.map(({ key }) => String(key))).size < items.length) throw new Error('a key comes twice');
+    },
+  });
+  return document.toJS();
 }
 
 function readObject(members: Members, secretArgs: unknown, at: number): SecretObject {

@@ -207,10 +207,12 @@ function tlsOptions(settings: ClientSettings): TlsOptions {
   };
 }
 
+/** Links are followed: a volume of Kubernetes has one to a folder, `..data`. */
 function folderOfPem(folder: string): string[] {
-  return readdirSync(folder, { withFileTypes: true })
-    .filter((entry) => !entry.isDirectory())
-    .map((entry) => readFileSync(join(folder, entry.name), 'utf8'));
+  return readdirSync(folder)
+    .map((name) => join(folder, name))
+    .filter((path) => !statSync(path).isDirectory())
+    .map((path) => readFileSync(path, 'utf8'));
 }
 
 /** What system errors tell; of whatever realm they are, since `instanceof` knows those of one only. */
