@@ -12,6 +12,23 @@ const NODES = ['vault-0', 'vault-1', 'vault-2'];
 /** Those of containers, and the one that the injector gives to agents. */
 const IMAGE = /(?:image: |AGENT_INJECT_VAULT_IMAGE"\n +value: )"?([^"\n]+)/g;
 const WAIT_MS_MAX = 280_000;
+const MODES = {
+  dev: ['server.dev.enabled=true'],
+  standalone: ['server.standalone.enabled=true'],
+  raft: ['server.ha.enabled=true', 'server.ha.raft.enabled=true'],
+  'data in Secrets': ['server.ha.enabled=true'],
+  external: ['global.externalVaultAddr=https://coffer.example:8200'],
+};
+/** Without routes, monitors and alerts: their kinds are not those of Kubernetes itself. */
+const EXTRAS = [
+  ...['global.tlsDisable=false', 'server.tls.secretName=tls', 'global.image.repository=registry.example/coffer'],
+  ...['server.setUp.existingSecret=keys', 'server.auditStorage.enabled=true', 'server.livenessProbe.enabled=true'],
+  ...['server.ingress.enabled=true', 'server.networkPolicy.enabled=true', 'server.serviceAccount.createSecret=true'],
+  ...['server.preStopSleepSeconds=20', 'server.terminationGracePeriodSeconds=45', 'server.resources.limits.cpu=2'],
+  ...['server.service.publishNotReadyAddresses=true', 'ui.enabled=true', 'serverTelemetry.dashboard.enabled=true'],
+  ...['injector.replicas=2', 'injector.podDisruptionBudget.maxUnavailable=1'],
+  ...['csi.enabled=true', 'csi.extraArgs={--endpoint=/provider/coffer.sock}'],
+];
 
 describe('the chart', { skip: whyNoKubernetes() }, () => {
   let cluster;
@@ -26,12 +43,44 @@ describe('the chart', { skip: whyNoKubernetes() }, () => {
 
   it('refuses what is misspelt, by its name, and takes what a chart around it passes on', async () => {
     const rendered = (value) => release.helm('template', 'vault', CHART, '--set', value);
-    for (const value of ['server.ha.replica=5', 'server.ha.enabled=ture', 'global.tlsDisabled=false']) {
+    for (const [value, name] of [
+      ['server.ha.replica=5', /'replica'/],
+      ['server.ha.enabled=ture', /enabled/],
+      ['global.tlsDisabled=false', /tlsDisabled/],
+      ['server.resources.limit.memory=1Gi', /'limit'/],
+      ['server.ingress.hosts[0].hots=a', /'hots'/],
+      ['server.extraSecretEnvironmentVars[0].envname=A', /'envname'/],
+    ]) {
       const { code, stderr } = await rendered(value);
       assert.notEqual(code, 0, value);
-      assert.match(stderr, /replica|enabled|tlsDisabled/);
+      assert.match(stderr, name);
     }
     assert.equal((await rendered('enabled=true,global.region=eu')).code, 0);
+  });
+
+  for (const [mode, values] of Object.entries(MODES))
+    it(`makes what the API server takes: ${mode}, alone and with all other values of the documentation`, async () => {
+      for (const more of [[], EXTRAS]) {
+        const flags = ['-n', 'default', '--set', [...values, ...more].join(',')];
+        const rendered = await cluster.run('helm', ['template', 'dry', CHART, ...flags]);
+        assert.equal(rendered.code, 0, rendered.stderr);
+        // The pod of `helm test` needs it.
+        await eventually('the account', () =>
+          cluster.must('GET', '/api/v1/namespaces/default/serviceaccounts/default'),
+        );
+        const dry = ['apply', '--dry-run=server', '--validate=strict', '-f', '-'];
+        const { code, stderr } = await cluster.run('kubectl', dry, rendered.stdout);
+        assert.equal(code, 0, stderr);
+      }
+    });
+
+  it('lets injectors change no webhook but their own, and read no Secret', async () => {
+    const rights = await release.succeeds(
+      ...['template', 'vault', CHART, '--set', 'injector.replicas=2'],
+      ...['-s', 'templates/injector-role.yaml', '-s', 'templates/injector-clusterrole.yaml'],
+    );
+    assert.doesNotMatch(rights, /secrets|pods/);
+    assert.match(rights, /resourceNames: \[vault-agent-injector-cfg\]/);
   });
 
   it("takes Vault's images for Coffer's, and others as they are", async () => {
@@ -130,6 +179,8 @@ describe('the chart', { skip: whyNoKubernetes() }, () => {
       /3 nodes, of which 1 would stay: no majority/,
     );
     assert.match((await upgradeWith('--set', 'server.ha.enabled=true')).stderr, /keep their data in volumes/);
+    const noCertificate = await upgradeWith('--reuse-values', '--set', 'global.tlsDisable=false');
+    assert.match(noCertificate.stderr, /server.tls.secretName: expected a Secret/);
     const more = await upgradeWith('--set', 'server.ha.enabled=true,server.ha.raft.enabled=true,server.ha.replicas=5');
     assert.equal(more.code, 0, more.stderr);
   });

@@ -15,6 +15,8 @@ const RIGHTS = ['serviceaccount', 'clusterrole', 'clusterrolebinding'].flatMap((
   '-s',
   `templates/injector-${name}.yaml`,
 ]);
+/** The only one that the chart lets it change. */
+const WEBHOOK = 'vault-agent-injector-cfg';
 const WEBHOOKS = '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations';
 
 describe('the injector', { skip: whyNoKubernetes() }, () => {
@@ -61,7 +63,7 @@ describe('the injector', { skip: whyNoKubernetes() }, () => {
     const port = await freePort();
     await cluster.must('POST', WEBHOOKS, {
       body: {
-        metadata: { name: 'injector' },
+        metadata: { name: WEBHOOK },
         webhooks: [
           {
             name: 'injector.coffer.test',
@@ -81,7 +83,7 @@ describe('the injector', { skip: whyNoKubernetes() }, () => {
       [
         join(root, 'apps/injector/bin/coffer-injector'),
         `-listen=${address}:${port}`,
-        '-tls-auto=injector',
+        `-tls-auto=${WEBHOOK}`,
         `-tls-auto-hosts=${address}`,
         `-vault-address=${server.url}`,
       ],
@@ -89,7 +91,7 @@ describe('the injector', { skip: whyNoKubernetes() }, () => {
       { KUBECONFIG: await cluster.kubeconfigOf('shop', 'vault-agent-injector') },
     );
     await eventually('the API server knows whom to trust', async () => {
-      const { webhooks } = await cluster.must('GET', `${WEBHOOKS}/injector`);
+      const { webhooks } = await cluster.must('GET', `${WEBHOOKS}/${WEBHOOK}`);
       return webhooks[0].clientConfig.caBundle;
     });
   });

@@ -35,3 +35,8 @@ AGENT_INJECT_{{ $name }}: {{ $value | quote }}
 {{- end }}
 AGENT_INJECT_TEMPLATE_CONFIG_EXIT_ON_RETRY_FAILURE: {{ $defaults.templateConfig.exitOnRetryFailure }}
 {{- end -}}
+
+{{/* "true" where the values name an image of their own, which may be a copy of vault-k8s: that needs more rights. */}}
+{{- define "vault.injectorIsOther" -}}
+{{- with .Values.injector.image.repository }}{{ if not (include "vault.isVaults" .) }}true{{ end }}{{ end -}}
+{{- end -}}

@@ -180,7 +180,7 @@ true
 
 {{- define "vault.mounts" -}}
 {{- $server := .Values.server -}}
-{{- if eq ($server.auditStorage.enabled | toString) "true" }}
+{{- if and (eq ($server.auditStorage.enabled | toString) "true") (ne (include "vault.mode" .) "dev") }}
 - name: audit
   mountPath: {{ $server.auditStorage.mountPath }}
 {{- end }}

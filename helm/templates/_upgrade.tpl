@@ -15,6 +15,7 @@ begin a cluster of its own, empty, and clients would get to it.
 {{- if ne $had $has -}}
 {{- fail (printf "the nodes of %s keep their data %s volumes, and with these values they would not. %s" $name (ternary "in" "outside of" $had) $hint) -}}
 {{- end -}}
+{{- with include "vault.certificateMissing" $ }}{{ fail . }}{{ end -}}
 {{- $wanted := int (include "vault.replicas" $) -}}
 {{- if and $has $wanted (le (mul 2 $wanted) (int .replicas)) -}}
 {{- fail (printf "%s has %d nodes, of which %d would stay: no majority, so that nothing is served. %s. To have fewer, first take out one after the other: `operator raft remove-peer`, then `kubectl scale`" $name (int .replicas) $wanted $hint) -}}
@@ -29,5 +30,13 @@ begin a cluster of its own, empty, and clients would get to it.
 {{- if and $isWanted (lookup "v1" "PersistentVolumeClaim" (include "vault.namespace" .) $claim) -}}
 {{- $secret := include "vault.setUpSecret" . -}}
 {{- fail (printf "there is no Secret %s, whose seal-key opens the data in the volume %s. Bring it back from your copy, or from a node that runs (`printenv COFFER_SEAL_KEY`); or name another one by server.setUp.existingSecret; or delete the volumes" $secret $claim) -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Why no node would start, where the configuration names a certificate that no volume brings. */}}
+{{- define "vault.certificateMissing" -}}
+{{- $isRead := and (has (include "vault.mode" .) (list "standalone" "ha")) (contains "/vault/tls/tls.crt" (include "vault.config" .)) -}}
+{{- if and $isRead (not (contains "/vault/tls" (include "vault.mounts" .))) -}}
+server.tls.secretName: expected a Secret with tls.crt, tls.key and ca.crt, since the configuration reads /vault/tls/tls.crt
 {{- end -}}
 {{- end -}}

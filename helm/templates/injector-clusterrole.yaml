@@ -8,7 +8,12 @@ metadata:
 rules:
   - apiGroups: [admissionregistration.k8s.io]
     resources: [mutatingwebhookconfigurations]
+    {{- if include "vault.injectorIsOther" . }}
     verbs: [get, list, watch, patch]
+    {{- else }}
+    resourceNames: [{{ include "vault.fullname" . }}-agent-injector-cfg]
+    verbs: [get, patch]
+    {{- end }}
   {{- if include "vault.injectorsElect" . }}
   - apiGroups: [""]
     resources: [nodes]

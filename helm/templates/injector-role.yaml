@@ -6,6 +6,10 @@ metadata:
   namespace: {{ include "vault.namespace" . }}
   labels:
     {{- include "vault.labels" (list . "-agent-injector") | nindent 4 }}
+{{- if not (include "vault.injectorIsOther" .) }}
+# Coffer's injectors elect nobody. A right to Secrets would be one to the key that unseals the nodes.
+rules: []
+{{- else }}
 rules:
   - apiGroups: [""]
     resources: [secrets, configmaps]
@@ -16,4 +20,5 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [get, patch, delete]
+{{- end }}
 {{- end }}
