@@ -7,6 +7,10 @@ import { collect, connectionOptions, connectionText } from './transmit.ts';
 /** The client's end of a WebSocket. */
 export interface Receiver {
   readonly onMessage: (message: Buffer) => void;
+  /** The server has taken the request: nothing is missed from now on. */
+  readonly onOpen?: () => void;
+  /** A larger message ends the connection. */
+  readonly messageBytesMax?: number;
   /** Ends the connection. */
   readonly signal?: AbortSignal;
 }
@@ -24,12 +28,13 @@ export async function receiveMessages(
   settings: ClientSettings,
   url: string,
   headers: Record<string, string | string[]>,
-  { onMessage, signal }: Receiver,
+  { onMessage, onOpen, messageBytesMax, signal }: Receiver,
 ): Promise<RawAnswer> {
   const socket = new WebSocket(addressOf(settings, url), {
     headers: headers as Record<string, string>,
     handshakeTimeout: settings.timeoutMs,
     perMessageDeflate: false,
+    ...(messageBytesMax !== undefined && { maxPayload: messageBytesMax }),
     ...connectionOptions(settings, url.startsWith('https:')),
   });
   const leave = (): void => socket.close(NORMAL);
@@ -41,6 +46,7 @@ export async function receiveMessages(
         collect(response, settings).then((body) => resolve({ status, headers: answered, body }), reject);
         response.once('close', () => request.destroy());
       });
+      socket.on('open', () => onOpen?.());
       socket.on('message', (data: Buffer) => onMessage(data));
       socket.on('error', reject);
       socket.on('close', (code, reason) => {

@@ -1,5 +1,5 @@
 import { ApiClient, ApiError, ConnectionError } from '@coffer/api-client';
-import type { ApiRequest, ApiResponse } from '@coffer/api-client';
+import type { ApiRequest, ApiResponse, Receiver } from '@coffer/api-client';
 import { BoundedCache } from '@coffer/kernel';
 import { AccessFailure } from './access-failure.ts';
 import type { AccountTokens } from './account-tokens.ts';
@@ -26,30 +26,38 @@ export class WorkloadSessions {
    * @throws AccessFailure that names the path
    */
   async ask(login: WorkloadLogin, request: ApiRequest, accountToken?: string): Promise<ApiResponse> {
-    try {
-      const answer = await this.#send(login, request, accountToken);
-      if (answer?.data) return answer;
-      throw new AccessFailure('missing', `${request.path} has no data`);
-    } catch (error) {
-      if (error instanceof ApiError) throw refusalOf(error, request.path, login);
-      if (error instanceof ConnectionError) throw new AccessFailure('unavailable', error.message);
-      throw error;
-    }
+    const answer = await explained(
+      this.#loggedIn(login, (client, token) => client.send({ ...request, token }), accountToken),
+      request,
+      login,
+    );
+    if (answer?.data) return answer;
+    throw new AccessFailure('missing', `${request.path} has no data`);
   }
 
-  async #send(login: WorkloadLogin, request: ApiRequest, accountToken?: string): Promise<ApiResponse | undefined> {
+  /** Receives messages until either end closes the connection. @throws AccessFailure */
+  listen(login: WorkloadLogin, request: ApiRequest, receiver: Receiver): Promise<void> {
+    const listening = this.#loggedIn(login, (client, token) => client.receive({ ...request, token }, receiver));
+    return explained(listening, request, login);
+  }
+
+  async #loggedIn<T>(
+    login: WorkloadLogin,
+    work: (client: ApiClient, token: string) => Promise<T>,
+    accountToken?: string,
+  ): Promise<T> {
     const client = new ApiClient(login.server);
     const key = JSON.stringify(login);
     const known = this.#tokens.get(key);
     const first = known ?? this.#login(key, login, client, accountToken);
     try {
-      return await client.send({ ...request, token: await first });
+      return await work(client, await first);
     } catch (error) {
       if (!known || !(error instanceof ApiError) || error.status !== 403) throw error;
       // Another request of the workload may have logged in meanwhile.
       const newer = this.#tokens.get(key);
       const token = await (newer && newer !== known ? newer : this.#login(key, login, client, accountToken));
-      return client.send({ ...request, token });
+      return work(client, token);
     }
   }
 
@@ -74,6 +82,16 @@ export class WorkloadSessions {
     } catch (error) {
       throw error instanceof ApiError ? loginRefusal(error, login) : error;
     }
+  }
+}
+
+async function explained<T>(work: Promise<T>, { path }: ApiRequest, login: WorkloadLogin): Promise<T> {
+  try {
+    return await work;
+  } catch (error) {
+    if (error instanceof ApiError) throw refusalOf(error, path, login);
+    if (error instanceof ConnectionError) throw new AccessFailure('unavailable', error.message);
+    throw error;
   }
 }
 
