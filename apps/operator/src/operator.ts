@@ -11,6 +11,7 @@ import { Events } from './cluster/events.ts';
 import { Leadership } from './cluster/leadership.ts';
 import { ResourceWatch } from './cluster/resource-watch.ts';
 import { WorkLoop } from './cluster/work-loop.ts';
+import { Subscriptions } from './synced-secret/subscriptions.ts';
 import { SYNCED_SECRET } from './synced-secret/synced-secret.ts';
 import { SyncedSecrets } from './synced-secret/synced-secrets.ts';
 import { VAULT_SERVICE } from './vault-service/vault-service.ts';
@@ -63,17 +64,21 @@ export const operator: Program<keyof typeof SETTINGS> = {
       random: systemRandom,
       log: log.named('vaultservice'),
     });
+    const sessions = new WorkloadSessions(new AccountTokens(cluster.config), SESSIONS_MAX);
+    const syncing: WorkLoop = new WorkLoop((at) => secrets.look(at), clock, log);
+    const subscriptions = new Subscriptions(sessions, (at) => syncing.changed(at), clock, log);
     const secrets = new SyncedSecrets({
       cluster,
       events,
-      sessions: new WorkloadSessions(new AccountTokens(cluster.config), SESSIONS_MAX),
+      sessions,
+      subscriptions,
       server: serverOf(settings['vault-addr'], settings['vault-ca-cert']),
       clock,
       log: log.named('syncedsecret'),
     });
     const works = [
       { kind: VAULT_SERVICE, loop: new WorkLoop((at) => services.look(at), clock, log) },
-      { kind: SYNCED_SECRET, loop: new WorkLoop((at) => secrets.look(at), clock, log) },
+      { kind: SYNCED_SECRET, loop: syncing },
     ];
     const watches = works.map(
       ({ kind, loop }) => new ResourceWatch(cluster, kind, settings.namespace, (at) => loop.changed(at), clock, log),
@@ -88,6 +93,7 @@ export const operator: Program<keyof typeof SETTINGS> = {
       async stop() {
         for (const watch of watches) await watch.stop();
         for (const { loop } of works) await loop.stop();
+        subscriptions.stop();
         await leadership.release();
         await stopHealth();
       },

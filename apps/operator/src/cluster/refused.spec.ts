@@ -3,6 +3,7 @@ import type { KubernetesObject } from '@kubernetes/client-node';
 import { silentLog, systemRandom } from '@coffer/kernel';
 import { ManualClock } from '@coffer/testing';
 import type { WorkloadSessions } from '@coffer/workload-access';
+import { Subscriptions } from '../synced-secret/subscriptions.ts';
 import { SyncedSecrets } from '../synced-secret/synced-secrets.ts';
 import type { SyncedSecretsWorld } from '../synced-secret/synced-secrets.ts';
 import { VaultServices } from '../vault-service/vault-services.ts';
@@ -58,6 +59,7 @@ it('does not call a Secret in step that Kubernetes refuses', async () => {
   const { told, world } = refusing('Secret', { path: 'secret/data/app', role: 'app' });
   const sessions = { ask: () => Promise.resolve({ data: { 'my key': '1' } }) } as unknown as WorkloadSessions;
   const server = {} as SyncedSecretsWorld['server'];
-  await new SyncedSecrets({ ...world, sessions, server }).look(PLACE);
+  const subscriptions = new Subscriptions(sessions, () => undefined, world.clock, silentLog);
+  await new SyncedSecrets({ ...world, sessions, subscriptions, server }).look(PLACE);
   expect(told).toEqual([condition('Synced')]);
 });

@@ -3,6 +3,7 @@ import type { KubernetesObject } from '@kubernetes/client-node';
 import type { CancelTimer, Clock, Log } from '@coffer/kernel';
 import { explainedFailure, refusalCode } from '@coffer/kubernetes-api/cluster-access';
 import type { Cluster, OwnKind, Place } from './cluster.ts';
+import { Generations } from './generations.ts';
 
 const AGAIN_MS = 5000;
 
@@ -28,9 +29,17 @@ export class ResourceWatch {
     const objects = KubernetesObjectApi.makeApiClient(config);
     const list = () => objects.list(apiVersion, kind, namespace || undefined);
     this.#list = new ListWatch(path, new Watch(config), list, false);
-    this.#list.on('change', ({ metadata }) =>
-      onChange({ namespace: metadata?.namespace ?? '', name: metadata?.name ?? '' }),
-    );
+    const generations = new Generations();
+    const tell = ({ metadata }: KubernetesObject): void =>
+      onChange({ namespace: metadata?.namespace ?? '', name: metadata?.name ?? '' });
+    for (const verb of ['add', 'update'] as const)
+      this.#list.on(verb, (resource) => {
+        if (generations.isNew(resource)) tell(resource);
+      });
+    this.#list.on('delete', (resource) => {
+      generations.forget(resource);
+      tell(resource);
+    });
     this.#list.on('error', (error: unknown) => {
       if (this.#isEnding) return;
       const isUnknown = refusalCode(error) === 404;

@@ -1,7 +1,7 @@
 import type { CancelTimer, Clock, Log } from '@coffer/kernel';
 import type { Place } from './cluster.ts';
 
-/** Work on one object. @returns in how many milliseconds to look again; undefined where the object is gone */
+/** Work on one object. @returns in how many milliseconds to look again; undefined for when it changes */
 export type Work = (place: Place) => Promise<number | undefined>;
 
 interface Task {

@@ -27,6 +27,8 @@ export interface SyncedSecret extends KubernetesObject {
     readonly caCert?: string;
     /** `30s`, `5m`. */
     readonly refreshInterval?: string;
+    /** The server tells of changes, beside that. */
+    readonly instantUpdates?: boolean;
     readonly target?: {
       /** That of the resource if left out. */
       readonly name?: string;

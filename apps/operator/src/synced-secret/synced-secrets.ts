@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { ClientSettings } from '@coffer/api-client';
 import type { V1Secret } from '@kubernetes/client-node';
 import { parseDurationSeconds } from '@coffer/kernel';
@@ -10,17 +11,22 @@ import { refusalBy } from '../cluster/cluster.ts';
 import type { Cluster, Place, Stored } from '../cluster/cluster.ts';
 import type { Events } from '../cluster/events.ts';
 import { loginOf } from './login-of.ts';
+import type { Subscriptions } from './subscriptions.ts';
 import { SYNCED_SECRET } from './synced-secret.ts';
 import type { SyncedSecret } from './synced-secret.ts';
 
 const SECRET = { apiVersion: 'v1', kind: 'Secret' } as const;
 const INTERVAL = '1m';
 const INTERVAL_MS_MIN = 5000;
+/** Without a subscription that it wants, a resource is looked at so often at least. */
+const UNHEARD_MS_MAX = 60_000;
+const LEASED = 'Leased';
 
 export interface SyncedSecretsWorld {
   readonly cluster: Cluster;
   readonly events: Events;
   readonly sessions: WorkloadSessions;
+  readonly subscriptions: Subscriptions;
   /** Of Coffer, for resources that name no server. */
   readonly server: ClientSettings;
   readonly clock: Clock;
@@ -35,21 +41,35 @@ export class SyncedSecrets {
     this.#world = world;
   }
 
-  /** @returns when to look again, in milliseconds; undefined where there is no such resource */
+  /** @returns when to look again, in milliseconds; undefined for when it changes */
   async look(place: Place): Promise<number | undefined> {
-    const { cluster } = this.#world;
+    const { cluster, subscriptions } = this.#world;
     const resource = await cluster.read<SyncedSecret>(SYNCED_SECRET, place);
-    if (!resource || resource.metadata.deletionTimestamp) return undefined;
-    let finding: Finding;
-    try {
-      finding = await this.#sync(resource);
-    } catch (error) {
-      const refusal = refusalOf(error);
-      if (!refusal) throw error;
-      finding = refusal;
+    if (!resource || resource.metadata.deletionTimestamp) {
+      subscriptions.end(place);
+      return undefined;
     }
-    await this.#tell(resource, finding);
-    return intervalOf(resource);
+    // Before the read: a change in between would be missed.
+    const heard = resource.spec.instantUpdates ? await found('Subscribed', this.#subscribe(resource)) : undefined;
+    const synced = await found('Synced', this.#sync(resource));
+    const isLeased = synced.reason === LEASED;
+    if (!heard || isLeased) subscriptions.end(place);
+    await this.#tell(resource, heard && !isLeased ? [synced, heard] : [synced]);
+    // Each read would make another user, or whatever the lease stands for.
+    if (isLeased) return undefined;
+    return Math.min(intervalOf(resource), heard?.status === 'False' ? UNHEARD_MS_MAX : Infinity);
+  }
+
+  async #subscribe(resource: Stored<SyncedSecret>): Promise<Finding> {
+    const { namespace, name } = resource.metadata;
+    const path = pathOf(resource);
+    await this.#world.subscriptions.follow({ namespace, name }, loginOf(resource, this.#world.server), path);
+    return {
+      type: 'Subscribed',
+      status: 'True',
+      reason: 'Listening',
+      message: `the server tells when ${path} changes`,
+    };
   }
 
   async #sync(resource: Stored<SyncedSecret>): Promise<Finding> {
@@ -63,24 +83,25 @@ export class SyncedSecrets {
         `Secret ${name} belongs to somebody else: name another one by spec.target.name`,
       );
     const login = loginOf(resource, this.#world.server);
-    const answer = await this.#world.sessions.ask(login, { method: 'GET', path: path.replace(/^\/?(v1\/)?/, '') });
-    if (answer.lease_id)
-      throw new AccessFailure(
-        'mistake',
-        `${path} has a lease, which ends: mount it by the CSI provider, or use the agent`,
-      );
+    const headers = this.#world.subscriptions.takeHeaders(resource.metadata);
+    const answer = await this.#world.sessions.ask(login, { method: 'GET', path: pathOf(resource), headers });
+    if (answer.lease_id) {
+      const message = `${path} has a lease, which ends: mount it by the CSI provider, or use the agent`;
+      return { type: 'Synced', status: 'False', reason: LEASED, message };
+    }
     const data = encoded(secretMembers(answer), target.keys, path);
     const type = target.type ?? 'Opaque';
     await this.#world.cluster.apply<V1Secret>({ ...SECRET, metadata: ownedBy(resource, name), type, data });
     return { type: 'Synced', status: 'True', reason: 'InStep', message: `Secret ${name} holds what ${path} does` };
   }
 
-  async #tell(resource: Stored<SyncedSecret>, finding: Finding): Promise<void> {
+  async #tell(resource: Stored<SyncedSecret>, findings: readonly Finding[]): Promise<void> {
     const { cluster, events, clock } = this.#world;
     const { generation = 0 } = resource.metadata;
     const now = new Date(clock.nowMs()).toISOString().replace(/\.\d+/, '');
-    const { conditions, changed } = mergeConditions(resource.status?.conditions ?? [], [finding], generation, now);
-    if (changed.length === 0) return;
+    const before = resource.status?.conditions ?? [];
+    const { conditions, changed } = mergeConditions(before, findings, generation, now);
+    if (isDeepStrictEqual(conditions, before)) return;
     await cluster.setStatus(SYNCED_SECRET, resource.metadata, { conditions });
     await events.tell({ ...SYNCED_SECRET, metadata: resource.metadata }, changed);
   }
@@ -93,10 +114,20 @@ const REASONS = {
   unavailable: 'Unavailable',
 } as const;
 
-const refusalOf = (error: unknown): Finding | undefined =>
-  error instanceof AccessFailure
-    ? { type: 'Synced', status: 'False', reason: REASONS[error.kind], message: error.message }
-    : refusalBy(error, 'Synced');
+/** What the work finds, or why it was refused. */
+async function found(type: string, work: Promise<Finding>): Promise<Finding> {
+  try {
+    return await work;
+  } catch (error) {
+    if (error instanceof AccessFailure)
+      return { type, status: 'False', reason: REASONS[error.kind], message: error.message };
+    const refusal = refusalBy(error, type);
+    if (!refusal) throw error;
+    return refusal;
+  }
+}
+
+const pathOf = ({ spec }: SyncedSecret): string => spec.path.replace(/^\/?(v1\/)?/, '');
 
 const ownedBy = ({ metadata }: Stored<SyncedSecret>, name: string) => ({
   name,
