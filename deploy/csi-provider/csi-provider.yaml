@@ -46,6 +46,8 @@ spec:
           # The socket belongs to root, as does the driver that calls there.
           securityContext: { runAsUser: 0, allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           ports: [{ name: health, containerPort: 8080 }]
+          # A busy machine takes longer to start it than the liveness probe waits.
+          startupProbe: { httpGet: { path: /health/ready, port: health }, periodSeconds: 5, failureThreshold: 60 }
           readinessProbe: { httpGet: { path: /health/ready, port: health } }
           livenessProbe: { httpGet: { path: /health/ready, port: health } }
           resources: { requests: { cpu: 10m, memory: 64Mi }, limits: { memory: 512Mi } }

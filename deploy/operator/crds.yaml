@@ -53,10 +53,40 @@ spec:
                     resources:
                       description: Requests and limits of a node; they may stand below the container's name, vault.
                       type: object
-                      x-kubernetes-preserve-unknown-fields: true
+                      properties:
+                        requests: &quantities
+                          type: object
+                          additionalProperties: { x-kubernetes-preserve-unknown-fields: true } # 2, 0.5 or 500m
+                        limits: *quantities
+                        vault:
+                          type: object
+                          properties: { requests: *quantities, limits: *quantities }
                     securityContext:
+                      description: That of a pod.
                       type: object
-                      x-kubernetes-preserve-unknown-fields: true
+                      properties:
+                        runAsNonRoot: { type: boolean }
+                        runAsUser: { type: integer, format: int64 }
+                        runAsGroup: { type: integer, format: int64 }
+                        fsGroup: { type: integer, format: int64 }
+                        fsGroupChangePolicy: { type: string }
+                        supplementalGroups: { type: array, items: { type: integer, format: int64 } }
+                        supplementalGroupsPolicy: { type: string }
+                        seccompProfile: &profile
+                          type: object
+                          properties: { type: { type: string }, localhostProfile: { type: string } }
+                        appArmorProfile: *profile
+                        seLinuxChangePolicy: { type: string }
+                        seLinuxOptions:
+                          type: object
+                          properties:
+                            user: { type: string }
+                            role: { type: string }
+                            type: { type: string }
+                            level: { type: string }
+                        sysctls:
+                          type: array
+                          items: { type: object, properties: { name: { type: string }, value: { type: string } } }
                 TLS:
                   type: object
                   properties:
@@ -106,6 +136,9 @@ spec:
                     aws_s3_force_path_style: { type: boolean }
                     aws_s3_server_side_encryption: { type: boolean }
                     aws_s3_kms_key: { type: string }
+                    credentialsSecret:
+                      description: A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+                      type: string
             status:
               type: object
               properties:
@@ -119,6 +152,7 @@ spec:
                     active: { type: string }
                     standby: { type: array, items: { type: string } }
                     sealed: { type: array, items: { type: string } }
+                version: { type: string }
                 updatedNodes: { type: array, items: { type: string } }
                 nodes: { type: integer }
                 labelSelector: { type: string }
@@ -197,6 +231,9 @@ spec:
                   description: Of Coffer.
                   type: string
                 refreshInterval: { type: string, pattern: '^([0-9]+(s|m|h))+$', default: 1m }
+                instantUpdates:
+                  description: The server tells of each change at once. The role needs the right to subscribe.
+                  type: boolean
                 target:
                   type: object
                   properties:

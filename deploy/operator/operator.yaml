@@ -15,9 +15,8 @@ rules:
   - { apiGroups: [vault.security.coreos.com], resources: [vaultservices/status], verbs: [patch] }
   - { apiGroups: [vault.security.coreos.com], resources: [vaultservices/finalizers], verbs: [update] }
   - { apiGroups: [apps], resources: [statefulsets], verbs: [get, create, patch] }
-  - { apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [create, patch] }
-  - { apiGroups: [''], resources: [services], verbs: [create, patch] }
-  - { apiGroups: [''], resources: [configmaps, secrets], verbs: [get, create, patch] }
+  - { apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, create, patch] }
+  - { apiGroups: [''], resources: [configmaps, secrets, services], verbs: [get, create, patch] }
   - { apiGroups: [''], resources: [pods], verbs: [list, delete] }
   - { apiGroups: [''], resources: [events], verbs: [create] }
 ---
@@ -58,6 +57,8 @@ spec:
           env:
             - { name: POD_NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
           ports: [{ name: health, containerPort: 8080 }]
+          # A busy machine takes longer to start it than the liveness probe waits.
+          startupProbe: { httpGet: { path: /health/ready, port: health }, periodSeconds: 5, failureThreshold: 60 }
           readinessProbe: { httpGet: { path: /health/ready, port: health } }
           livenessProbe: { httpGet: { path: /health/ready, port: health } }
           resources: { requests: { cpu: 10m, memory: 128Mi }, limits: { memory: 512Mi } }

@@ -18,6 +18,12 @@ const RESOURCE = '/apis/vault.security.coreos.com/v1alpha1/namespaces/vault/vaul
 const MERGE = 'application/merge-patch+json';
 /** As Kubernetes does: on a busy machine the operator may lose its lease, and ends. */
 const AGAIN = ['sh', '-c', 'while :; do setpriv --pdeathsig KILL "$@"; done', 'sh'];
+const SUBSCRIBER = `
+path "sys/events/subscribe/kv*" { capabilities = ["read"] }
+path "secret/data/app" {
+  capabilities          = ["read", "list", "subscribe"]
+  subscribe_event_types = ["kv*"]
+}`;
 const base64 = (text) => Buffer.from(text).toString('base64');
 
 describe('the operator', { skip: whyNoKubernetes() }, () => {
@@ -132,11 +138,23 @@ spec:
 apiVersion: vault.security.coreos.com/v1alpha1
 kind: VaultService
 metadata: { name: other, namespace: vault }
-spec: { node: 3 }
+spec: { node: 3, pod: { resources: { limit: { cpu: 1 } }, securityContext: { runAsUsr: 5 } } }
 `,
     );
     assert.notEqual(unknown.code, 0);
-    assert.match(unknown.stderr, /unknown field "spec.node"/);
+    for (const field of ['node', 'pod.resources.limit', 'pod.securityContext.runAsUsr'])
+      assert.ok(unknown.stderr.includes(`unknown field "spec.${field}"`), unknown.stderr);
+  });
+
+  it('has the cluster take backups, and goes on with them where another schedule is refused', async () => {
+    await change({ backup: { interval: '1h', storage_type: 'local', path_prefix: '/vault/data/backups' } });
+    await eventually('a backup', async () => (await condition('BackedUp'))?.reason === 'OnSchedule');
+    await change({ backup: { interval: 'often' } });
+    await eventually('it is refused', async () => (await condition('BackedUp')).reason === 'ScheduleRefused');
+    const token = (await secret('coffer-initial-keys'))['root-token'].toString();
+    const { data } = await ask('GET', 'sys/storage/raft/snapshot-auto/config/operator', { token });
+    assert.equal(data.interval, 3600);
+    await change({ backup: null });
   });
 
   it('says that the cluster does not know it, as after a restore, and is let in again by a root token', async () => {
@@ -191,7 +209,7 @@ spec: { node: 3 }
     const server = await startDevServer({ host: cluster.network.address });
     try {
       await letPodsIn(cluster, server, 'vault', { password: 'first', port: 5432 });
-      const synced = (name, path) =>
+      const synced = (name, path, when = 'refreshInterval: 5s') =>
         cluster.apply(`
 apiVersion: secrets.coffer/v1alpha1
 kind: SyncedSecret
@@ -202,11 +220,11 @@ spec:
   role: app
   serviceAccountName: app
   audience: vault
-  refreshInterval: 5s
+  ${when}
 `);
-      const reason = async (name) => {
+      const reason = async (name, at = 0) => {
         const path = `/apis/secrets.coffer/v1alpha1/namespaces/vault/syncedsecrets/${name}`;
-        return (await cluster.must('GET', path)).status?.conditions?.[0].reason;
+        return (await cluster.must('GET', path)).status?.conditions?.[at].reason;
       };
       await synced('app', 'secret/data/app');
       await eventually('it is in step', async () => (await reason('app')) === 'InStep');
@@ -214,6 +232,11 @@ spec:
       await call(server.url, 'POST', 'secret/data/app', { token: 'root', body: { data: { password: 'second' } } });
       await eventually('it follows', async () => String((await secret('app')).password) === 'second');
       assert.deepEqual(Object.keys(await secret('app')), ['password']);
+      await call(server.url, 'POST', 'sys/policies/acl/app', { token: 'root', body: { policy: SUBSCRIBER } });
+      await synced('told', 'secret/data/app', 'refreshInterval: 24h\n  instantUpdates: true');
+      await eventually('it listens', async () => (await reason('told', 1)) === 'Listening');
+      await call(server.url, 'POST', 'secret/data/app', { token: 'root', body: { data: { password: 'third' } } });
+      await eventually('it is told', async () => String((await secret('told')).password) === 'third');
       await synced('coffer-tls', 'secret/data/app');
       await eventually('it is refused', async () => (await reason('coffer-tls')) === 'Refused');
       await synced('other', 'secret/data/other');

@@ -16,6 +16,8 @@ export interface Member {
   readonly isReady: boolean;
   /** Somebody has it removed already. */
   readonly isEnding: boolean;
+  /** No container of it has started: it waits for an image, a machine or a volume. */
+  readonly isPending: boolean;
   /** Asks this very node. */
   readonly client: ApiClient;
 }
@@ -43,6 +45,7 @@ export const lookAt = (pods: readonly Stored<V1Pod>[], tls: ServerTls | undefine
         state: podIP === '' ? 'silent' : await stateOf(client),
         isReady: conditions.some(({ type, status }) => type === 'Ready' && status === 'True'),
         isEnding: pod.metadata.deletionTimestamp !== undefined,
+        isPending: pod.status?.phase === 'Pending',
         client,
       };
     }),

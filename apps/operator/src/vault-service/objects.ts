@@ -26,6 +26,8 @@ export interface Blueprint {
   readonly tls: ServerTls | undefined;
   /** Of `serverConfig`. */
   readonly config: string;
+  /** What the resource adds by `configMapName`. Nodes read a copy: a mistake in the original does not get to them. */
+  readonly userText: string;
   readonly hasOwnSeal: boolean;
   /** May be more than the plan has, while members leave. */
   readonly replicas: number;
@@ -33,7 +35,8 @@ export interface Blueprint {
 
 /** A node that is sealed, or belongs to no cluster yet, is well: to kill it would help nobody. */
 const ALIVE = 'standbyok=true&perfstandbyok=true&sealedcode=204&uninitcode=204&removedcode=204';
-const STATEFUL_SET = { apiVersion: 'apps/v1', kind: 'StatefulSet' } as const;
+export const STATEFUL_SET = { apiVersion: 'apps/v1', kind: 'StatefulSet' } as const;
+const SEAL_VOLUME = 'seal';
 
 /** All but the StatefulSet, and Secrets, which outlive the resource. Kubernetes removes these with it. */
 export function objectsBeside(blueprint: Blueprint): readonly KubernetesObject[] {
@@ -47,7 +50,7 @@ export function objectsBeside(blueprint: Blueprint): readonly KubernetesObject[]
     apiVersion: 'v1',
     kind: 'ConfigMap',
     metadata: metadataOf(owner, names.config),
-    data: { 'coffer.json': blueprint.config },
+    data: { 'coffer.json': blueprint.config, 'vault.hcl': blueprint.userText },
   };
   const service: V1Service = {
     apiVersion: 'v1',
@@ -89,9 +92,10 @@ const metadataOf = ({ metadata }: Stored<VaultService>, name: string) => ({
 });
 
 export function statefulSetOf(blueprint: Blueprint): V1StatefulSet {
-  const { owner, plan, replicas, config } = blueprint;
+  const { owner, plan, replicas, config, userText } = blueprint;
   const labels = labelsOf(owner.metadata);
   const { storage } = plan;
+  const configMark = createHash('sha256').update(config).update(userText).digest('hex').slice(0, 16);
   return {
     ...STATEFUL_SET,
     metadata: metadataOf(owner, owner.metadata.name),
@@ -108,7 +112,7 @@ export function statefulSetOf(blueprint: Blueprint): V1StatefulSet {
       template: {
         metadata: {
           labels,
-          annotations: { 'coffer/config': createHash('sha256').update(config).digest('hex').slice(0, 16) },
+          annotations: { 'coffer/config': configMark },
         },
         spec: {
           automountServiceAccountToken: false,
@@ -133,12 +137,16 @@ export function statefulSetOf(blueprint: Blueprint): V1StatefulSet {
   };
 }
 
+/** Whether its nodes are unsealed by the key that the operator has made. */
+export const usesSealKey = ({ spec }: V1StatefulSet): boolean =>
+  spec?.template.spec?.volumes?.some(({ name }) => name === SEAL_VOLUME) ?? false;
+
 function containerOf(blueprint: Blueprint): V1Container {
   const { owner, plan, tls } = blueprint;
   const scheme = tls ? 'HTTPS' : 'HTTP';
   const health = (query: string) => ({ path: `/v1/sys/health?${query}`, port: API_PORT, scheme });
   const data = { name: 'data', mountPath: FOLDERS.data };
-  const own = plan.configMapName ? [`-config=${FOLDERS.own}/vault.hcl`] : [];
+  const own = plan.configMapName ? [`-config=${FOLDERS.config}/vault.hcl`] : [];
   return {
     name: CONTAINER,
     image: plan.image,
@@ -183,7 +191,7 @@ function volumesOf({ owner, plan, tls, hasOwnSeal }: Blueprint): readonly (reado
   const secret = (secretName: string) => ({ secret: { secretName, defaultMode: 0o440 } });
   return [
     mounted({ configMap: { name: names.config } }, 'config', FOLDERS.config),
-    ...(hasOwnSeal ? [] : [mounted(secret(names.sealKey), 'seal', FOLDERS.seal)]),
+    ...(hasOwnSeal ? [] : [mounted(secret(names.sealKey), SEAL_VOLUME, FOLDERS.seal)]),
     ...(tls ? [mounted(secret(tls.secretName), 'tls', FOLDERS.tls)] : []),
     ...(plan.configMapName ? [mounted({ configMap: { name: plan.configMapName } }, 'own', FOLDERS.own)] : []),
   ];

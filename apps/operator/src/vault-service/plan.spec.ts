@@ -1,4 +1,4 @@
-import { PlanError, checkUpgrade, readPlan } from './plan.ts';
+import { PlanError, checkUpgrade, newestVersion, readPlan } from './plan.ts';
 import type { VaultServiceSpec } from './vault-service.ts';
 
 const OWN = { repository: 'registry/coffer', tag: '0.1.0' };
@@ -35,7 +35,10 @@ it.each([
 });
 
 it('refuses an older program than the one that runs', () => {
-  expect(() => checkUpgrade('mine/coffer:0.2.0', 'mine/coffer:0.1.9')).toThrow(PlanError);
-  for (const current of [undefined, 'mine/coffer:0.1.0', 'mine/coffer:0.1.9', 'localhost:5000/coffer'])
-    expect(() => checkUpgrade(current, 'mine/coffer:0.1.9')).not.toThrow();
+  const after = (before: string, image: string) => () =>
+    checkUpgrade(newestVersion(before, [image, 'mine/coffer:0.1.0']), 'mine/coffer:0.1.9');
+  expect(after('', 'mine/coffer:0.2.0')).toThrow(PlanError);
+  expect(after('0.10.0', 'mine/coffer:0.1.0')).toThrow(PlanError);
+  for (const image of ['mine/coffer:0.1.0', 'mine/coffer:0.1.9', 'localhost:5000/coffer'])
+    expect(after('', image)).not.toThrow();
 });

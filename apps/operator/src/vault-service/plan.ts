@@ -90,13 +90,26 @@ function imageOf({ baseImage = 'vault', version = '' }: VaultServiceSpec, own: O
   return `${own.repository}:${own.tag}`;
 }
 
-/** @throws PlanError where an older program would have to read what a newer one wrote */
-export function checkUpgrade(current: string | undefined, wanted: string): void {
-  const [from, to] = [tagOf(current ?? ''), tagOf(wanted)];
+/**
+ * The newest version that has had the data. One that was only asked for has not: its image may not exist.
+ *
+ * @param before the one that was known until now
+ * @param images of the nodes that answer
+ * @returns '' where none has run
+ */
+export const newestVersion = (before: string, images: readonly string[]): string =>
+  [before, ...images.map(tagOf)].filter(isVersion).sort(compareVersions).at(-1) ?? '';
+
+/**
+ * @param from of `newestVersion`
+ * @throws PlanError where an older program would have to read what a newer one wrote
+ */
+export function checkUpgrade(from: string, wanted: string): void {
+  const to = tagOf(wanted);
   if (isVersion(from) && isVersion(to) && compareVersions(to, from) < 0)
     throw new PlanError(
       'DowngradeRefused',
-      `spec.version: ${from} runs, and ${to} is older: restore a snapshot of before into a new cluster instead`,
+      `spec.version: ${from} has run, and ${to} is older: restore a snapshot of before into a new cluster instead`,
     );
 }
 

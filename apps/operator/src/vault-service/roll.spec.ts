@@ -5,7 +5,7 @@ const member = (name: string, state: Member['state'], isReady = true, isEnding =
   ({ name, state, isReady, isEnding }) as Member;
 const [a, b, c] = [member('a', 'active'), member('b', 'standby'), member('c', 'standby')];
 const next = (outdated: readonly Member[], members: readonly Member[]): string | undefined =>
-  nextToReplace({ updated: [], outdated }, members, 3)?.name;
+  nextToReplace({ updated: [], outdated }, members, 3, true)?.name;
 
 it('replaces standbys first, and the active node last', () => {
   expect(next([a, b, c], [a, b, c])).toBe('c');

@@ -26,10 +26,17 @@ export function rollOf({ metadata, status }: Stored<V1StatefulSet>, members: rea
 
 /**
  * The next pod that may be replaced: one that does not work, else a standby, the active node last; none while another
- * is away.
+ * is away. Pods that have never served wait for no other: a mistake may keep all of them from starting.
  */
-export function nextToReplace({ outdated }: Roll, members: readonly Member[], nodes: number): Member | undefined {
+export function nextToReplace(
+  { outdated }: Roll,
+  members: readonly Member[],
+  nodes: number,
+  isInitialized: boolean,
+): Member | undefined {
   if (members.some(({ isEnding }) => isEnding)) return undefined;
+  const unused = outdated.find(({ isPending, isReady }) => isPending || (!isInitialized && !isReady));
+  if (unused) return unused;
   const unwell = members.filter((member) => !member.isReady);
   if (unwell.length > 0) return outdated.find((member) => unwell.length === 1 && unwell.includes(member));
   if (members.length < nodes) return undefined;

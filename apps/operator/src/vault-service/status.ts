@@ -11,7 +11,7 @@ export function statusOf(
   members: readonly Member[],
   roll: Roll | undefined,
   wasInitialized: boolean,
-): Omit<VaultServiceStatus, 'conditions' | 'observedGeneration' | 'backupSchedule'> {
+): Omit<VaultServiceStatus, 'conditions' | 'observedGeneration' | 'backupSchedule' | 'version'> {
   const those = (state: MemberState): readonly string[] =>
     members.filter((member) => member.state === state).map(({ name }) => name);
   const [active = ''] = those('active');

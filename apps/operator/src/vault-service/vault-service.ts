@@ -8,7 +8,7 @@ export const VAULT_SERVICE: OwnKind = {
   plural: 'vaultservices',
 };
 
-/** A cluster as somebody wants it. The schema in `deploy/kubernetes/operator` has judged the types. */
+/** A cluster as somebody wants it. The schema in `deploy/operator/crds.yaml` has judged the types. */
 export interface VaultService extends KubernetesObject {
   readonly spec: VaultServiceSpec;
   readonly status?: VaultServiceStatus;
@@ -30,8 +30,8 @@ export interface VaultServiceSpec {
   /** More configuration, in the member `vault.hcl`. */
   readonly configMapName?: string;
   readonly storage?: { readonly size?: string; readonly storageClassName?: string };
-  /** Members of `sys/storage/raft/snapshot-auto/config/…`. */
-  readonly backup?: Readonly<Record<string, string | number | boolean>>;
+  /** Members of `sys/storage/raft/snapshot-auto/config/…`, and the name of a Secret with an access key of S3. */
+  readonly backup?: Readonly<Record<string, string | number | boolean>> & { readonly credentialsSecret?: string };
 }
 
 export interface VaultServiceStatus {
@@ -44,6 +44,8 @@ export interface VaultServiceStatus {
     readonly standby: readonly string[];
     readonly sealed: readonly string[];
   };
+  /** The newest that a node has run. */
+  readonly version: string;
   /** Pods of the newest version. */
   readonly updatedNodes: readonly string[];
   /** How many pods there are, and how to find them: for `kubectl scale` and autoscalers. */

@@ -6,7 +6,7 @@ import type { Cluster, Place, Stored } from '../cluster/cluster.ts';
 import { mergeConditions } from '../cluster/conditions.ts';
 import type { Finding } from '../cluster/conditions.ts';
 import type { Events } from '../cluster/events.ts';
-import { backupFinding, scheduleBackups, scheduleMark } from './backups.ts';
+import { readSchedule, scheduleBackups } from './backups.ts';
 import { letLeave } from './departures.ts';
 import { initialise } from './initialise.ts';
 import { ClusterKeys } from './keys.ts';
@@ -14,9 +14,10 @@ import { canSpareOne } from './majority.ts';
 import { lookAt } from './members.ts';
 import type { Member } from './members.ts';
 import { namesOf, selectorOf } from './names.ts';
-import { objectsBeside, statefulSetOf } from './objects.ts';
+import { STATEFUL_SET, objectsBeside, statefulSetOf, usesSealKey } from './objects.ts';
 import { operatorToken } from './operator-token.ts';
-import { PlanError, checkUpgrade, readPlan } from './plan.ts';
+import { checkNamesFree, isNodeOf } from './ownership.ts';
+import { PlanError, checkUpgrade, newestVersion, readPlan } from './plan.ts';
 import type { OwnImage, Plan } from './plan.ts';
 import { nextToReplace, replace, rollOf } from './roll.ts';
 import type { Roll } from './roll.ts';
@@ -27,7 +28,6 @@ import type { ServerTls } from './tls.ts';
 import { VAULT_SERVICE } from './vault-service.ts';
 import type { VaultService, VaultServiceStatus } from './vault-service.ts';
 
-const STATEFUL_SET = { apiVersion: 'apps/v1', kind: 'StatefulSet' } as const;
 const POD = { apiVersion: 'v1', kind: 'Pod' } as const;
 const CONFIG_MAP = { apiVersion: 'v1', kind: 'ConfigMap' } as const;
 const REST_MS = 10_000;
@@ -83,9 +83,12 @@ export class VaultServices {
     const place = placeOf(service);
     const plan = readPlan(service.spec, this.#world.image);
     const current = await cluster.read<V1StatefulSet>(STATEFUL_SET, place);
-    checkUpgrade(current?.spec?.template.spec?.containers[0]?.image, plan.image);
     const tls = await readServerTls(cluster, place.namespace, plan.tls);
-    const members = await lookAt(await cluster.list<V1Pod>(POD, place.namespace, selectorOf(place)), tls);
+    const labelled = await cluster.list<V1Pod>(POD, place.namespace, selectorOf(place));
+    const pods = labelled.filter((pod) => isNodeOf(place, pod));
+    const members = await lookAt(pods, tls);
+    const version = newestVersion(service.status?.version ?? '', runningImages(members));
+    checkUpgrade(version, plan.image);
     const active = members.find(({ state }) => state === 'active');
     const token = active && (await operatorToken(place, active.client, this.#keys));
     const look = { service, plan, tls, members, active, token };
@@ -95,10 +98,10 @@ export class VaultServices {
     const findings: Finding[] = [{ type: 'Accepted', status: 'True', reason: 'Followed', message: `as ${plan.image}` }];
     const ready = readiness(members, plan.nodes, roll);
     findings.push(ready, ...(active && !token ? [lockedOut(place)] : []));
-    if (roll) await this.#replaceOne(look, roll);
+    const status = statusOf(place, members, roll, isNew || (service.status?.initialized ?? false));
+    if (roll) await this.#replaceOne(look, roll, status.initialized);
     const backupSchedule = await this.#backUp(look, findings);
-    const status = statusOf(place, members, roll, service.status?.initialized ?? false);
-    await this.#tell(service, { ...status, backupSchedule }, findings);
+    await this.#tell(service, { ...status, version, backupSchedule }, findings);
     const isSettled = !isNew && ready.status === 'True' && roll?.outdated.length === 0;
     return isSettled ? REST_MS : BUSY_MS;
   }
@@ -109,9 +112,16 @@ export class VaultServices {
     const userText = await this.#userConfig(place, plan);
     const config = serverConfig(place, plan, tls, userText);
     const isSealedByUser = hasOwnSeal(userText);
-    if (!isSealedByUser) await this.#keys.ensureSealKey(place, service.status?.initialized ?? false);
-    const replicas = await this.#replicas(look, current?.spec?.replicas ?? 0);
-    const blueprint = { owner: service, plan, tls, config, hasOwnSeal: isSealedByUser, replicas };
+    const hasData = service.status?.initialized ?? false;
+    const wanted = { owner: service, plan, tls, config, userText, hasOwnSeal: isSealedByUser, replicas: plan.nodes };
+    await checkNamesFree(this.#world.cluster, place, [statefulSetOf(wanted), ...objectsBeside(wanted)]);
+    if (hasData && current && usesSealKey(current) === isSealedByUser)
+      throw new PlanError(
+        'SealChangeRefused',
+        `spec.configMapName: expected ${isSealedByUser ? 'no' : 'a'} seal in vault.hcl, as before: another one does not open the data`,
+      );
+    if (!isSealedByUser) await this.#keys.ensureSealKey(place, hasData);
+    const blueprint = { ...wanted, replicas: await this.#replicas(look, current?.spec?.replicas ?? 0) };
     // Where Kubernetes refuses it, a pod that restarts has to find the configuration that it had.
     const applied = await this.#world.cluster.apply(statefulSetOf(blueprint));
     for (const object of objectsBeside(blueprint)) await this.#world.cluster.apply(object);
@@ -145,9 +155,9 @@ export class VaultServices {
     return true;
   }
 
-  async #replaceOne({ plan, members, active, token }: Look, roll: Roll): Promise<void> {
+  async #replaceOne({ plan, members, active, token }: Look, roll: Roll, isInitialized: boolean): Promise<void> {
     const { cluster, log } = this.#world;
-    const next = nextToReplace(roll, members, plan.nodes);
+    const next = nextToReplace(roll, members, plan.nodes, isInitialized);
     if (!next) return;
     const isMissed = next.isReady && plan.storage.kind === 'raft';
     if (isMissed && active && token && !(await canSpareOne(plan.nodes, active.client, token))) return;
@@ -158,9 +168,10 @@ export class VaultServices {
   async #backUp({ service, plan, active, token }: Look, findings: Finding[]): Promise<string> {
     const before = service.status?.backupSchedule ?? '';
     if (plan.storage.kind !== 'raft' || !active || !token) return before;
-    await scheduleBackups(plan.backup, before, active.client, token);
-    if (plan.backup) findings.push(await backupFinding(active.client, token));
-    return scheduleMark(plan.backup);
+    const schedule = await readSchedule(this.#world.cluster, service.metadata.namespace, plan.backup);
+    const { mark, finding } = await scheduleBackups(schedule, before, active.client, token);
+    if (finding) findings.push(finding);
+    return mark;
   }
 
   async #tell(
@@ -183,6 +194,9 @@ const lockedOut = (place: Place): Finding => ({
   reason: 'TokenRefused',
   message: `no token of the operator is good here, so that it changes no members and no backups: put a root token into Secret ${namesOf(place).initialKeys}, as root-token, until it has made its own`,
 });
+
+const runningImages = (members: readonly Member[]): readonly string[] =>
+  members.filter(({ state }) => state !== 'silent').map(({ pod }) => pod.spec?.containers[0]?.image ?? '');
 
 const placeOf = ({ metadata: { namespace, name } }: Stored<VaultService>): Place => ({ namespace, name });
 
