@@ -6,8 +6,11 @@ import { collect, connectionOptions, connectionText } from './transmit.ts';
 
 /** The client's end of a WebSocket. */
 export interface Receiver {
-  readonly onOpen?: () => void;
   readonly onMessage: (message: Buffer) => void;
+  /** The server has taken the request: nothing is missed from now on. */
+  readonly onOpen?: () => void;
+  /** A larger message ends the connection. */
+  readonly messageBytesMax?: number;
   /** Ends the connection. */
   readonly signal?: AbortSignal;
 }
@@ -25,12 +28,13 @@ export async function receiveMessages(
   settings: ClientSettings,
   url: string,
   headers: Record<string, string | string[]>,
-  { onOpen, onMessage, signal }: Receiver,
+  { onMessage, onOpen, messageBytesMax, signal }: Receiver,
 ): Promise<RawAnswer> {
   const socket = new WebSocket(addressOf(settings, url), {
     headers: headers as Record<string, string>,
     handshakeTimeout: settings.timeoutMs,
     perMessageDeflate: false,
+    ...(messageBytesMax !== undefined && { maxPayload: messageBytesMax }),
     ...connectionOptions(settings, url.startsWith('https:')),
   });
   const leave = (): void => socket.close(NORMAL);
