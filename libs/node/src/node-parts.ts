@@ -1,6 +1,6 @@
 import type { Clock, Log, Random } from '@coffer/kernel';
 import type { ForwardChannel } from '@coffer/cluster';
-import type { PluginSource } from '@coffer/core-api';
+import type { NodeLockout, PluginSource } from '@coffer/core-api';
 import type { RequestsInFlight } from '@coffer/core-pipeline';
 import type {
   AutopilotOperations,
@@ -48,6 +48,8 @@ export interface NodeParts {
   readonly auditLogFolders: readonly string[];
   /** Mounts of namespaces may act as this node, at the places that its environment names; left out: no. */
   readonly namespacesUseNodeIdentity?: boolean;
+  /** Left out: as Vault does by default. */
+  readonly userLockout?: NodeLockout;
   readonly sanitizedConfig: Readonly<Record<string, unknown>>;
   readonly logLevels: LogLevelControl;
   readonly logStreams?: LogStreams;

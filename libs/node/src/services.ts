@@ -1,7 +1,7 @@
 import type { Clock, Log, Random } from '@coffer/kernel';
 import type { AesGcmBarrier } from '@coffer/barrier';
 import { JudgedTransactor } from '@coffer/core-api';
-import type { ActiveNode, BuiltInMount, OtherNodes, PluginSource } from '@coffer/core-api';
+import type { ActiveNode, BuiltInMount, NodeLockout, OtherNodes, PluginSource } from '@coffer/core-api';
 import { makeParts } from '@coffer/core-parts';
 import type { PartSequence, PartServices } from '@coffer/core-parts';
 import { KeptAnswers, StateTokens } from '@coffer/core-pipeline';
@@ -35,6 +35,7 @@ export interface ServiceDeps {
   readonly cacheBytesMax: number;
   /** See `PartSettings.namespacesUseNodeIdentity`; left out: no. */
   readonly namespacesUseNodeIdentity?: boolean;
+  readonly userLockout?: NodeLockout;
 }
 
 /** The services of an unsealed node: those of the core's parts, and what they stand on. */
@@ -65,6 +66,7 @@ export function makeServices(deps: ServiceDeps): NodeServices {
       systemTtl: deps.systemTtl,
       auditLogFolders: deps.auditLogFolders,
       namespacesUseNodeIdentity: deps.namespacesUseNodeIdentity ?? false,
+      userLockout: deps.userLockout ?? {},
       othersWrite: deps.othersWrite ?? false,
     },
     plugins: deps.plugins,

@@ -3,6 +3,7 @@ import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { writeAnew } from '../process/private-files.ts';
+import { lockoutSettings } from '../settings/lockout-settings.ts';
 import {
   AUDIT_LOG_FOLDERS,
   BODY_BYTES_MAX,
@@ -79,6 +80,7 @@ export function devSettings(options: DevOptions): ServerSettings {
     rawStorageEndpoint: true,
     // Where people who try things out write: nothing else reads logs there.
     auditLogFolders: [...AUDIT_LOG_FOLDERS, '/tmp', tmpdir(), homedir()],
+    userLockout: lockoutSettings(undefined, process.env),
     ui: true,
     seeds: options.seeds,
     sanitized: {

@@ -104,6 +104,7 @@ function makeNode(
     rawStorageEndpoint: settings.rawStorageEndpoint,
     auditLogFolders: settings.auditLogFolders,
     namespacesUseNodeIdentity: settings.namespacesUseNodeIdentity ?? false,
+    userLockout: settings.userLockout ?? {},
     sanitizedConfig: settings.sanitized,
     logLevels,
     logStreams,

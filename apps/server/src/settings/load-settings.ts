@@ -12,6 +12,7 @@ import { logFileSettings } from '../logging/log-file.ts';
 import { RenewableTls, certificateFindings, fileText } from './listener-tls.ts';
 import { registrationSettings } from './consul-settings.ts';
 import { podRegistrationSettings } from './kubernetes-settings.ts';
+import { lockoutSettings } from './lockout-settings.ts';
 import { remoteSettings } from './remote-settings.ts';
 import { sealEntropy, sealSettings } from './seal-settings.ts';
 import { telemetrySettings } from './telemetry-settings.ts';
@@ -102,6 +103,7 @@ export function loadSettings(flags: LoadFlags, env: Environment = process.env): 
     rawStorageEndpoint: config.rawStorageEndpoint,
     auditLogFolders: config.auditLogFolders ?? AUDIT_LOG_FOLDERS,
     namespacesUseNodeIdentity: config.namespacesUseNodeIdentity ?? false,
+    userLockout: lockoutSettings(config.userLockout, env),
     ...telemetrySettings(config.telemetry, env),
     ui: config.ui,
     seeds: config.seeds,

@@ -3,7 +3,7 @@ import type { JoinSource } from '@coffer/cluster';
 import type { ListenerOptions, HandlerOptions } from '@coffer/gateway';
 import type { LogLevel } from '@coffer/kernel';
 import type { MetricsOptions } from '@coffer/metrics';
-import type { ConfiguredSeal, SealEntropy } from '@coffer/node';
+import type { ConfiguredSeal, NodeParts, SealEntropy } from '@coffer/node';
 import type { AuthorityTimes } from '@coffer/node/cluster-tls';
 import type { LogFileSettings } from '../logging/log-file.ts';
 import type { LogFormat } from '../logging/line-log.ts';
@@ -78,6 +78,7 @@ export interface ServerSettings {
   readonly auditLogFolders: readonly string[];
   /** Mounts of namespaces may act as this node, at the places that its environment names; left out: no. */
   readonly namespacesUseNodeIdentity?: boolean;
+  readonly userLockout?: NonNullable<NodeParts['userLockout']>;
   /** What is measured, where that is not the usual. */
   readonly metrics?: Partial<MetricsOptions>;
   /** Collectors that are told of it. */

@@ -23,7 +23,6 @@ export const TOP_NOT_IN_EFFECT: Readonly<Record<string, MemberKind>> = {
   introspection_endpoint: 'bool',
   enable_response_header_hostname: 'bool',
   enable_response_header_raft_node_id: 'bool',
-  user_lockout: 'block',
   experiments: 'texts',
   imprecise_lease_role_tracking: 'bool',
   reporting: 'block',

@@ -11,6 +11,7 @@ import { readStorage } from './read-storage.ts';
 import { checkSeals, readEntropy, readSeals } from './read-seals.ts';
 import { readRegistration } from './read-registration.ts';
 import { readTelemetry } from './read-telemetry.ts';
+import { readUserLockout } from './read-user-lockout.ts';
 import { BlockReader } from './reader.ts';
 import type { Block, ConfigNote } from './reader.ts';
 import { readHaStorage, refuseContradiction } from './read-remote-storage.ts';
@@ -81,14 +82,16 @@ function combine(files: readonly ParsedFile[]): ServerConfig {
     seals.push(...readSeals(name, reader));
     takesSeveral = (reader.bool('enable_multiseal') ?? false) || takesSeveral;
     const telemetry = readTelemetry(name, reader);
+    const lockout = readUserLockout(name, reader);
     const { notes: notesOfRegistration, ...registration } = readRegistration(name, reader);
     top = merge(top, {
       ...readTop(reader),
       ...optional('telemetry', telemetry.telemetry),
       ...registration,
+      ...(reader.has('user_lockout') ? { userLockout: { ...top.userLockout, ...lockout.byType } } : {}),
       ...optional('entropy', readEntropy(name, reader)),
     });
-    notes.push(...telemetry.notes, ...notesOfRegistration);
+    notes.push(...telemetry.notes, ...lockout.notes, ...notesOfRegistration);
     notes.push(...reader.notInEffect(TOP_NOT_IN_EFFECT));
     // Memory is never locked here: only the wish to do it has no effect.
     if (reader.bool('disable_mlock') === false) notes.push(...reader.notInEffect({ disable_mlock: 'bool' }));

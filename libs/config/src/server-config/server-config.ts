@@ -300,7 +300,17 @@ export interface ServerConfig {
   /** `namespaces_use_node_identity`. */
   readonly namespacesUseNodeIdentity?: boolean;
   readonly telemetry?: TelemetryConfig;
+  /** By the type of auth methods, or `all`. */
+  readonly userLockout?: Readonly<Record<string, UserLockoutStanza>>;
   /** What a new cluster does first. */
   readonly seeds: readonly SeedRequest[];
   readonly notes: readonly ConfigNote[];
+}
+
+/** A block `user_lockout`. */
+export interface UserLockoutStanza {
+  readonly disabled?: boolean;
+  readonly threshold?: number;
+  readonly durationSeconds?: number;
+  readonly counterResetSeconds?: number;
 }

@@ -1,8 +1,16 @@
 import type { MaybePromise } from '@coffer/kernel';
 import type { Account } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
-import type { MountEntry } from './mount-table.ts';
+import type { MountEntry, UserLockoutTuning } from './mount-table.ts';
 import type { Client } from './waiting-line.ts';
+
+/** How the node is set to lock out. */
+export interface NodeLockout {
+  /** By the environment; goes before all else, also where it is false. */
+  readonly disabled?: boolean;
+  /** By the type of auth methods, or `all`. A mount's tuning goes before them; 0 is as good as nothing. */
+  readonly byType?: Readonly<Record<string, Partial<UserLockoutTuning>>>;
+}
 
 /**
  * Locks a user out after failed logins, where the auth method takes part (`EngineType.loginAlias`): the others take no

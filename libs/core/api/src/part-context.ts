@@ -4,6 +4,7 @@ import type { Meter } from '@coffer/metrics';
 import type { Transactor } from '@coffer/storage';
 import type { ActiveNode } from './active-node.ts';
 import type { BuiltInMount } from './built-in-mount.ts';
+import type { NodeLockout } from './lockout.ts';
 import type { OffLoop } from './off-loop.ts';
 import type { OtherNodes } from './other-nodes.ts';
 import type { PluginSource } from './plugin-source.ts';
@@ -15,6 +16,7 @@ export interface PartSettings {
   readonly auditLogFolders: readonly string[];
   /** Mounts of namespaces may act as the node, at the places that its environment names. */
   readonly namespacesUseNodeIdentity: boolean;
+  readonly userLockout: NodeLockout;
   /** Others than nodes may write to the storage. */
   readonly othersWrite: boolean;
 }

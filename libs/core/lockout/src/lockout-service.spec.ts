@@ -1,5 +1,5 @@
 import { jest } from '@jest/globals';
-import type { LoginAttempt, MountEntry } from '@coffer/core-api';
+import type { LoginAttempt, MountEntry, NodeLockout } from '@coffer/core-api';
 import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
 import { InmemBackend, OptimisticTransactor } from '@coffer/storage';
 import type { ParsingBackend } from '@coffer/storage';
@@ -21,7 +21,7 @@ const mount = (more: Partial<MountEntry> = {}): MountEntry =>
     ...more,
   }) as unknown as MountEntry;
 
-function world() {
+function world(ofNode: NodeLockout = {}) {
   const time = { nowMs: 1_700_000_000_000 };
   const clock = {
     nowMs: () => time.nowMs,
@@ -31,7 +31,7 @@ function world() {
   };
   const store = new Store();
   const transactor = new OptimisticTransactor(store, { state: () => ({ role: 'active', epoch: 1, sinceMs: 0 }) });
-  const make = (): LockoutService => new LockoutService({ backend: store, transactor, clock });
+  const make = (): LockoutService => new LockoutService({ backend: store, transactor, clock, ofNode });
   return { time, lockout: make(), restarted: make, store, transactor };
 }
 
@@ -251,6 +251,23 @@ describe('LockoutService', () => {
     const { lockout, restarted } = world();
     await fail(lockout, 5);
     expect(await isLocked(restarted(), mount(), 'ann')).toBe(true);
+  });
+
+  it.each<[NodeLockout, object | undefined, number | undefined]>([
+    [{ byType: { all: { threshold: 2 }, ldap: { threshold: 1 } } }, undefined, 2],
+    [{ byType: { all: { threshold: 2 }, userpass: { threshold: 3 } } }, { threshold: 0 }, 3],
+    [{ byType: { all: { threshold: 2 }, userpass: { durationSeconds: 9 } } }, undefined, 2],
+    [{ byType: { userpass: { threshold: 3 } } }, { threshold: 4 }, 4],
+    [{ byType: { all: { disabled: true } } }, { disabled: false }, undefined],
+    [{ byType: { all: { disabled: true }, userpass: { disabled: false } } }, undefined, 5],
+    [{ disabled: true }, { threshold: 1 }, undefined],
+    [{ disabled: false, byType: { all: { disabled: true } } }, { disabled: true }, 5],
+  ])('with the settings %j and the tuning %j locks after %s failures', async (ofNode, userLockout, expected) => {
+    const { lockout } = world(ofNode);
+    const on = mount({ tuning: { userLockout } as unknown as MountEntry['tuning'] });
+    let failures = 0;
+    for (; failures < 9 && !(await isLocked(lockout, on, 'ann')); failures++) await fail(lockout, 1, 'ann', on);
+    expect(failures).toBe(expected ?? 9);
   });
 
   it('does as the mount is tuned', async () => {

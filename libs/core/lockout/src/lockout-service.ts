@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { foldName } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
-import type { Client, Lockout, LoginAttempt, MountEntry } from '@coffer/core-api';
+import type { Client, Lockout, LoginAttempt, MountEntry, NodeLockout } from '@coffer/core-api';
 import { placeOf } from '@coffer/core-api';
 import { RequestError } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
@@ -40,6 +40,7 @@ export interface LockoutServiceDeps {
   readonly backend: ParsingBackend;
   readonly transactor: Transactor;
   readonly clock: Clock;
+  readonly ofNode?: NodeLockout;
 }
 
 const decoder = new TextDecoder();
@@ -73,7 +74,7 @@ export class LockoutService implements Lockout {
   }
 
   async begin(mount: MountEntry, aliasName: string, client: Client): Promise<LoginAttempt | undefined> {
-    const settings = settingsOf(mount);
+    const settings = settingsOf(mount, this.#deps.ofNode);
     if (!settings) return undefined;
     const user = countedName(aliasName);
     const { namespace } = mount;
@@ -192,13 +193,19 @@ export class LockoutService implements Lockout {
   }
 }
 
-/** Undefined where nobody is locked out. */
-function settingsOf(mount: MountEntry): LockoutSettings | undefined {
-  const tuned = mount.tuning.userLockout;
-  if (tuned?.disabled) return undefined;
+/**
+ * The mount's tuning goes before the node's settings for its type, and these before those for all.
+ *
+ * @returns undefined where nobody is locked out
+ */
+function settingsOf(mount: MountEntry, { disabled, byType = {} }: NodeLockout = {}): LockoutSettings | undefined {
+  const [tuned, ofType, ofAll] = [mount.tuning.userLockout, byType[mount.type], byType.all];
+  // Tuning has `false` for whatever was not said, too: it cannot turn on what a file turns off.
+  if (disabled ?? (tuned?.disabled || (ofType?.disabled ?? ofAll?.disabled))) return undefined;
+  const first = (name: keyof LockoutSettings): number | undefined => tuned?.[name] || ofType?.[name] || ofAll?.[name];
   return {
-    threshold: tuned?.threshold || THRESHOLD,
-    durationSeconds: tuned?.durationSeconds || DURATION_SECONDS,
-    counterResetSeconds: tuned?.counterResetSeconds || COUNTER_RESET_SECONDS,
+    threshold: first('threshold') || THRESHOLD,
+    durationSeconds: first('durationSeconds') || DURATION_SECONDS,
+    counterResetSeconds: first('counterResetSeconds') || COUNTER_RESET_SECONDS,
   };
 }

@@ -6,6 +6,7 @@ import { LockoutService } from './lockout-service.ts';
 export const lockout = definePart({
   name: 'lockout',
   needs: [],
-  create: ({ barrier, transactor, clock }) => new LockoutService({ backend: barrier, transactor, clock }),
+  create: ({ barrier, transactor, clock, settings }) =>
+    new LockoutService({ backend: barrier, transactor, clock, ofNode: settings.userLockout }),
   paths: lockedUserPaths,
 });
