@@ -1,13 +1,15 @@
 /** Namespaces on three nodes: known everywhere at once, and removed whatever happens to the node that does it. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
+import { codeOf } from '../authenticator.mjs';
 import { Cluster, call } from '../cluster.mjs';
 import { eventually } from '../program.mjs';
 
 describe('namespaces in a cluster of three', () => {
   let cluster;
   before(async () => {
-    cluster = await Cluster.start({ nodes: 3, settings: 'raw_storage_endpoint = true\n' });
+    const settings = 'raw_storage_endpoint = true\nuser_lockout "userpass" { lockout_threshold = 1 }\n';
+    cluster = await Cluster.start({ nodes: 3, settings });
   });
   after(() => cluster?.stop());
 
@@ -29,6 +31,71 @@ describe('namespaces in a cluster of three', () => {
         assert.deepEqual(data, { of: String(round) });
       }
     }
+  });
+
+  it('lock users out as the files of the nodes say', async () => {
+    const [node] = cluster.nodes;
+    await ask(node, 'PUT', 'sys/namespaces/strict', {});
+    await ask(node, 'POST', 'strict/sys/auth/userpass', { type: 'userpass' });
+    await ask(node, 'POST', 'strict/auth/userpass/users/ann', { password: 'p' });
+    const logIn = async (password) =>
+      (await call(node.url, 'POST', 'strict/auth/userpass/login/ann', { body: { password } })).status;
+    assert.deepEqual([await logIn('p'), await logIn('wrong'), await logIn('p')], [200, 400, 403]);
+  });
+
+  it('ask for the second factors of those above, and take their keys along when they go', async () => {
+    const [node, other] = cluster.nodes;
+    await ask(node, 'PUT', 'sys/namespaces/firm', {});
+    const { data: shop } = await ask(node, 'PUT', 'firm/sys/namespaces/shop', {});
+    const logIn = (place, codes) =>
+      call(other.url, 'POST', `${place}auth/userpass/login/ann`, {
+        body: { password: 'p' },
+        headers: codes ? { 'X-Vault-MFA': codes } : {},
+      });
+    const entities = {};
+    const methods = {};
+    for (const place of ['', 'firm/', 'firm/shop/']) {
+      await ask(node, 'POST', `${place}sys/auth/userpass`, { type: 'userpass' });
+      await ask(node, 'POST', `${place}auth/userpass/users/ann`, { password: 'p' });
+      entities[place] = (await logIn(place)).body.auth.entity_id;
+    }
+    for (const place of ['', 'firm/']) {
+      const method = { issuer: 'e2e', method_name: 'phone', enable_self_enrollment: place !== '' };
+      methods[place] = (await ask(node, 'POST', `${place}identity/mfa/method/totp`, method)).data.method_id;
+      const rule = { mfa_method_ids: methods[place], auth_method_types: 'userpass' };
+      await ask(node, 'POST', `${place}identity/mfa/login-enforcement/all`, rule);
+    }
+    const asked = async (place) => (await logIn(place)).body.auth.mfa_requirement;
+    const demand = await asked('firm/shop/');
+    assert.deepEqual(Object.keys(demand?.mfa_constraints ?? {}), ['all', 'firm/all']);
+    assert.deepEqual(Object.keys((await asked('')).mfa_constraints), ['all']);
+
+    const keys = (place, deed, method, entity) =>
+      cluster.request(node, 'POST', `${place}identity/mfa/method/totp/admin-${deed}`, {
+        body: { method_id: methods[method], entity_id: entities[entity] },
+      });
+    // A namespace has no say over the entities of others, and no use of methods below it.
+    for (const deed of ['generate', 'destroy']) assert.equal((await keys('firm/', deed, '', '')).status, 400);
+    assert.equal((await keys('', 'generate', 'firm/', '')).status, 400);
+    await keys('firm/', 'generate', '', 'firm/');
+    const ofRoot = (await keys('firm/shop/', 'generate', '', 'firm/shop/')).body.data.url;
+    const { mfa_request_id: id } = demand;
+    const enrolment = { mfa_request_id: id, mfa_method_id: methods['firm/'] };
+    const ofFirm = (await ask(node, 'POST', 'firm/shop/identity/mfa/method/totp/self-enroll', enrolment)).data.url;
+    assert.equal((await logIn('firm/shop/', `phone:${codeOf(ofRoot)}`)).status, 403);
+    const codes = { phone: [codeOf(ofRoot)], 'firm/phone': [codeOf(ofFirm)] };
+    const { auth } = await ask(node, 'POST', 'firm/shop/sys/mfa/validate', { mfa_request_id: id, mfa_payload: codes });
+    assert.equal(auth.entity_id, entities['firm/shop/']);
+
+    const active = await cluster.active();
+    const kept = async () =>
+      (await cluster.request(active, 'LIST', `sys/raw/sys/mfa/key/${methods['']}`)).body.data?.keys ?? [];
+    assert.ok((await kept()).includes(`${shop.id}/`));
+    await ask(node, 'DELETE', 'firm/sys/namespaces/shop');
+    await eventually('the keys of the namespace are gone', async () => !(await kept()).includes(`${shop.id}/`));
+    assert.equal((await kept()).length, 1);
+    await ask(node, 'DELETE', `firm/identity/entity/id/${entities['firm/']}`);
+    assert.deepEqual(await kept(), []);
   });
 
   it('are removed with all tokens though the active node dies at it', async () => {

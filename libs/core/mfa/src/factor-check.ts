@@ -75,9 +75,10 @@ export class FactorCheck {
     throw refused(rule, errorsInAList(reasons));
   }
 
-  #codesOf({ id, name }: TotpMethod): readonly string[] | undefined {
+  /** Clients of Vault put the path of a method's namespace before its name. */
+  #codesOf({ id, name, namespacePath = '' }: TotpMethod): readonly string[] | undefined {
     const { codes } = this.#deps.shown;
-    return codes.get(id) ?? (name === '' ? undefined : codes.get(name));
+    return codes.get(id) ?? (name === '' ? undefined : (codes.get(namespacePath + name) ?? codes.get(name)));
   }
 
   async #check(method: TotpMethod, mayEnrol: boolean): Promise<string | undefined> {

@@ -53,9 +53,9 @@ export const importPaths: readonly PathDeclaration<MfaService>[] = [
       handler: async (service: MfaService, sent, context): Promise<undefined> => {
         needRootToken(context, DEED);
         if (!decodeBase32(sent.key)?.length) throw badRequest('key: expected a key in base32');
-        const method = await methodOf(sent.method_id, context);
+        const method = await methodOf(service, sent.method_id, context);
         const key = keyBy(totpMethodOf(sent, method.id, method.name), sent.key);
-        await service.enrol(coreContext(context).transaction, method, sent.entity_id, key);
+        await service.enrol(coreContext(context).transaction, context.request.namespace, method, sent.entity_id, key);
       },
     },
   }),

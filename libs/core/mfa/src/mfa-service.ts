@@ -7,6 +7,7 @@ import type {
   EntityIds,
   Identity,
   Mounts,
+  NamespaceTree,
   OfferedMethod,
   ProvenLogin,
   Router,
@@ -20,8 +21,9 @@ import { OTPAUTH_TYPE } from '@coffer/totp';
 import { newKey } from './enrolment.ts';
 import { FactorCheck, hasKey } from './factor-check.ts';
 import { Guesses } from './guesses.ts';
+import { configInForce, parentOf } from './in-force.ts';
 import { loginNow } from './login-now.ts';
-import { deleteKey, methodsOf, readConfig, readKey, writeKey } from './records.ts';
+import { deleteKey, folderOf, methodsOf, readKey, writeKey } from './records.ts';
 import type { EnrolledKey, LoginRule, MfaConfig, TotpMethod } from './records.ts';
 import { Sweeper } from './sweeper.ts';
 import type { SweeperDeps } from './sweeper.ts';
@@ -33,6 +35,7 @@ export interface MfaServiceDeps extends SweeperDeps {
   readonly tokens: () => Pick<TokenStore, 'login'>;
   readonly router: () => Pick<Router, 'byAccessor'>;
   readonly mounts: () => Pick<Mounts, 'list' | 'stillServes'>;
+  readonly namespaces: () => Pick<NamespaceTree, 'byId' | 'resolve'>;
   readonly random: Random;
 }
 
@@ -65,12 +68,17 @@ export class MfaService implements SecondFactor {
     this.#unsubscribe();
   }
 
+  /** The methods and rules that hold in a namespace: its own, and those of all above it. */
+  inForce(tx: Transaction, namespace: NamespaceRef): MaybePromise<MfaConfig> {
+    return configInForce(tx, this.#deps.namespaces(), namespace);
+  }
+
   judge(
     tx: Transaction,
     proven: ProvenLogin,
     warn: (text: string) => void,
   ): MaybePromise<SecondFactorDemand | undefined> {
-    return whenReady(readConfig(tx, proven.mount.namespace), (config) => {
+    return whenReady(this.inForce(tx, proven.mount.namespace), (config) => {
       if (config.rules.length > 0) return this.#judge(tx, config, proven, warn);
       if (proven.from.shown) warn(IN_VAIN);
       return undefined;
@@ -182,7 +190,7 @@ export class MfaService implements SecondFactor {
   ): Promise<{ readonly method: TotpMethod; readonly key: EnrolledKey; readonly entity: EntityView }> {
     const waiting = await this.#waiting(tx, namespace, waitingId);
     const { entityId } = waiting.proven;
-    const config = await readConfig(tx, namespace);
+    const config = await this.inForce(tx, namespace);
     const method = config.methods.find(({ id }) => id === methodId);
     const ids = await this.#deps.identity().idsOf(tx, entityId);
     const rules = this.#rulesFor(config, waiting.proven, ids).filter(({ methodIds }) => methodIds.includes(methodId));
@@ -198,18 +206,19 @@ export class MfaService implements SecondFactor {
   }
 
   /**
-   * Gives an entity a key.
+   * Gives an entity of the namespace a key.
    *
    * @returns undefined where it has one already, which stays
    * @throws RequestError `bad-request` where there is no such entity
    */
   async enrol(
     tx: Transaction,
+    namespace: NamespaceRef,
     method: TotpMethod,
     entityId: string,
     key = newKey(method, this.#deps.random),
   ): Promise<{ readonly key: EnrolledKey; readonly entity: EntityView } | undefined> {
-    const entity = await this.#entity(entityId, namespaceIdOf(method.id));
+    const entity = await this.#entity(entityId, namespace.id);
     const { own } = await this.#deps.identity().idsOf(tx, entityId);
     if (await readKey(tx, method.id, own)) return undefined;
     writeKey(tx, method.id, own[0] ?? entityId, key);
@@ -225,8 +234,8 @@ export class MfaService implements SecondFactor {
   }
 
   /** Takes the key of an entity away. @throws RequestError `bad-request` where there is no such entity */
-  async dismiss(tx: Transaction, method: TotpMethod, entityId: string): Promise<void> {
-    await this.#entity(entityId, namespaceIdOf(method.id));
+  async dismiss(tx: Transaction, namespace: NamespaceRef, method: TotpMethod, entityId: string): Promise<void> {
+    await this.#entity(entityId, namespace.id);
     const { own } = await this.#deps.identity().idsOf(tx, entityId);
     for (const id of own) deleteKey(tx, method.id, id);
   }
@@ -248,13 +257,21 @@ export class MfaService implements SecondFactor {
   }
 
   async forget(tx: Transaction, namespaceId: string, ids: readonly string[]): Promise<void> {
-    const { methods } = await readConfig(tx, { id: namespaceId });
+    const namespace = await this.#deps.namespaces().byId(namespaceId);
+    // Its keys went with it.
+    if (!namespace) return;
+    const { methods } = await this.inForce(tx, namespace);
     for (const method of methods) for (const id of ids) deleteKey(tx, method.id, id);
+  }
+
+  async forgetNamespace(tx: Transaction, namespace: NamespaceRef): Promise<void> {
+    const { methods } = await this.inForce(tx, await parentOf(this.#deps.namespaces(), namespace));
+    for (const { id } of methods) this.#sweeper.forgetFolder(tx, folderOf(id, namespace.id));
   }
 
   /** Has the keys of a method that is gone removed, soon after the transaction. */
   forgetKeys(tx: Transaction, methodId: string): void {
-    this.#sweeper.forgetMethod(tx, methodId);
+    this.#sweeper.forgetFolder(tx, methodId);
   }
 
   newId(namespace: NamespaceRef): string {

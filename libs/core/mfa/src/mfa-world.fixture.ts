@@ -93,6 +93,7 @@ export function world(store = new TestStore(), clock = new ManualClock()) {
         }) as unknown as LiveMount,
     }),
     mounts: () => ({ list: () => ACCESSORS.map(entryOf), stillServes: (_, { accessor }) => mounted.has(accessor) }),
+    namespaces: () => ({ byId: () => ROOT_NAMESPACE, resolve: (_, path) => ({ namespace: ROOT_NAMESPACE, path }) }),
     clock,
     random: systemRandom,
   });

@@ -10,13 +10,14 @@ import { validatePath } from './validate.path.ts';
 export const mfa = definePart({
   name: 'mfa',
   needs: [],
-  uses: ['identity', 'mounts', 'router', 'tokens'],
-  create: ({ barrier, transactor, identity, mounts, router, tokens, clock, random, log }) =>
+  uses: ['identity', 'mounts', 'namespaces', 'router', 'tokens'],
+  create: ({ barrier, transactor, identity, mounts, namespaces, router, tokens, clock, random, log }) =>
     new MfaService({
       backend: barrier,
       transactor,
       identity,
       mounts,
+      namespaces,
       router,
       tokens,
       clock,

@@ -1,4 +1,4 @@
-import { encodeJson, parseFrozen, placeOf, placeOfId } from '@coffer/core-api';
+import { encodeJson, namespaceIdOf, parseFrozen, placeOf, placeOfId } from '@coffer/core-api';
 import type { MaybePromise } from '@coffer/kernel';
 import { whenReady } from '@coffer/kernel';
 import type { NamespaceRef } from '@coffer/sdk';
@@ -10,6 +10,8 @@ export interface TotpMethod extends PasscodeSettings {
   readonly id: string;
   /** '' for none. */
   readonly name: string;
+  /** Of its namespace, unless that is the root. Not stored: `configInForce` adds it. */
+  readonly namespacePath?: string;
   readonly issuer: string;
   readonly keyBytes: number;
   /** Codes of so many steps before and after the present one are good, too. */
@@ -62,9 +64,23 @@ const NOTHING: MfaConfig = Object.freeze({ methods: [], rules: [] });
 
 const parseConfig = (bytes: Uint8Array): MfaConfig => parseFrozen(bytes) as MfaConfig;
 const parseKey = (bytes: Uint8Array): EnrolledKey => parseFrozen(bytes) as EnrolledKey;
-const keyOf = (methodId: string, entityId: string): string => `${placeOfId(methodId)}${KEYS}${methodId}/${entityId}`;
-/** Where the keys of all users of a method lie. */
-export const keysOf = (methodId: string): KeyRange => ({ from: keyOf(methodId, ''), to: keyOf(methodId, '~') });
+
+/**
+ * The folder with the keys that the entities of a namespace have of a method. Those of namespaces below the method's
+ * own lie within its folder: so they can be removed with the method, and with their namespace.
+ */
+export const folderOf = (methodId: string, namespaceId: string): string =>
+  namespaceId === namespaceIdOf(methodId) ? methodId : `${methodId}/${namespaceId}`;
+
+function pathOf(folder: string): string {
+  const [methodId = ''] = folder.split('/');
+  return `${placeOfId(methodId)}${KEYS}${folder}/`;
+}
+
+const keyOf = (methodId: string, entityId: string): string =>
+  pathOf(folderOf(methodId, namespaceIdOf(entityId))) + entityId;
+/** Where the keys of a folder lie. The id of a method stands for those of all its users. */
+export const keysOf = (folder: string): KeyRange => ({ from: pathOf(folder), to: `${pathOf(folder)}~` });
 
 export function readConfig(tx: Transaction, { id }: Pick<NamespaceRef, 'id'>): MaybePromise<MfaConfig> {
   return whenReady(tx.getParsed(placeOf(id) + CONFIG + id, parseConfig), (config) => config ?? NOTHING);

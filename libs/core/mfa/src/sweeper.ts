@@ -13,10 +13,10 @@ export interface SweeperDeps {
 
 /** Keys of one transaction: it may hold up logins. */
 const PAGE = 128;
-/** Methods that are gone, whose users' keys may still be there. All of them are due at once. */
-const goneMethods = new DueIndex('sys/mfa/gone/');
+/** Folders of keys (`folderOf`) whose method or namespace is gone. All of them are due at once. */
+const goneFolders = new DueIndex('sys/mfa/gone/');
 
-/** Removes, on the active node, logins that waited in vain, and the keys of methods that are gone: in small steps. */
+/** Removes, on the active node, logins that waited in vain, and keys that nobody needs any more: in small steps. */
 export class Sweeper {
   readonly #deps: SweeperDeps;
   readonly #queues: readonly DueQueue[];
@@ -25,7 +25,7 @@ export class Sweeper {
     this.#deps = deps;
     const { backend: reader, transactor, clock, log } = deps;
     this.#queues = [
-      new DueQueue({ reader, clock, log, index: goneMethods, settle: (methodId) => this.#dropKeys(methodId) }),
+      new DueQueue({ reader, clock, log, index: goneFolders, settle: (folder) => this.#dropKeys(folder) }),
       new DueQueue({
         reader,
         clock,
@@ -48,19 +48,19 @@ export class Sweeper {
     for (const queue of this.#queues) queue.applied(batch);
   }
 
-  /** Has the keys of a method removed, soon after the transaction. */
-  forgetMethod(tx: Transaction, methodId: string): void {
-    tx.put(goneMethods.key(0, methodId), EMPTY);
+  /** Has the keys of a folder removed, soon after the transaction. */
+  forgetFolder(tx: Transaction, folder: string): void {
+    tx.put(goneFolders.key(0, folder), EMPTY);
   }
 
-  async #dropKeys(methodId: string): Promise<void> {
+  async #dropKeys(folder: string): Promise<void> {
     const { backend, transactor } = this.#deps;
     for (let count = PAGE; count === PAGE;) {
-      const keys = await backend.keys({ ...keysOf(methodId), limit: PAGE });
+      const keys = await backend.keys({ ...keysOf(folder), limit: PAGE });
       count = keys.length;
       await transactor.run((tx) => {
         for (const key of keys) tx.delete(key);
-        if (count < PAGE) tx.delete(goneMethods.key(0, methodId));
+        if (count < PAGE) tx.delete(goneFolders.key(0, folder));
       });
     }
   }

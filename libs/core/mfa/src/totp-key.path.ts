@@ -3,16 +3,19 @@ import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { keyForUser } from './enrolment.ts';
 import type { MfaService } from './mfa-service.ts';
-import { readConfig } from './records.ts';
 import type { TotpMethod } from './records.ts';
 
 const methodField = field.string('Id of the method.', { required: true });
 const entityField = field.string('Id of the entity.', { required: true });
 
-/** @throws RequestError `bad-request` */
-export async function methodOf(id: string | undefined, context: RequestContext): Promise<TotpMethod> {
+/** A method of the request's namespace, or of one above. @throws RequestError `bad-request` */
+export async function methodOf(
+  service: MfaService,
+  id: string | undefined,
+  context: RequestContext,
+): Promise<TotpMethod> {
   if (!id) throw badRequest('missing method ID');
-  const { methods } = await readConfig(coreContext(context).transaction, context.request.namespace);
+  const { methods } = await service.inForce(coreContext(context).transaction, context.request.namespace);
   const method = methods.find((known) => known.id === id);
   if (!method) throw badRequest(`configuration for method ID "${id}" does not exist`);
   return method;
@@ -24,9 +27,9 @@ async function generate(
   entityId: string | undefined,
   context: RequestContext,
 ): Promise<Response> {
-  const method = await methodOf(methodId, context);
+  const method = await methodOf(service, methodId, context);
   if (!entityId) throw badRequest('missing entityID');
-  const enrolled = await service.enrol(coreContext(context).transaction, method, entityId);
+  const enrolled = await service.enrol(coreContext(context).transaction, context.request.namespace, method, entityId);
   if (enrolled) return keyForUser(method, enrolled.key, enrolled.entity, context);
   context.warn(`Entity already has a secret for MFA method "${method.name}"`);
   return {};
@@ -64,9 +67,9 @@ export const totpKeyPaths: readonly PathDeclaration<MfaService>[] = [
         { method_id: methodId, entity_id: entityId },
         context,
       ): Promise<undefined> => {
-        const method = await methodOf(methodId, context);
+        const method = await methodOf(service, methodId, context);
         if (!entityId) throw badRequest('missing entity ID');
-        await service.dismiss(coreContext(context).transaction, method, entityId);
+        await service.dismiss(coreContext(context).transaction, context.request.namespace, method, entityId);
       },
     },
   }),

@@ -6,11 +6,13 @@ import { namespacePaths } from './namespaces.path.ts';
 export const namespaces = definePart({
   name: 'namespaces',
   needs: ['mounts', 'router'],
-  uses: ['events', 'quotas'],
-  create: ({ barrier, log, events, quotas, ...context }) =>
+  uses: ['events', 'mfa', 'quotas'],
+  create: ({ barrier, log, events, mfa, quotas, ...context }) =>
     new NamespaceService({
       ...context,
-      gone: async (tx, { path }) => {
+      gone: async (tx, namespace) => {
+        const { path } = namespace;
+        await mfa().forgetNamespace(tx, namespace);
         await quotas().forgetNamespace(tx, path);
         await events().forgetNamespace(tx, path);
       },

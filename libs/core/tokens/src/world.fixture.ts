@@ -118,7 +118,11 @@ export function worldOn<S extends ParsingBackend>(store: S, clock: ManualClock) 
     },
     policiesOf: (): readonly string[] => [],
   };
-  const secondFactor: SecondFactor = { judge: () => undefined, forget: () => undefined };
+  const secondFactor: SecondFactor = {
+    judge: () => undefined,
+    forget: () => undefined,
+    forgetNamespace: () => undefined,
+  };
   const tokens = new TokenService({
     backend: store,
     transactor,

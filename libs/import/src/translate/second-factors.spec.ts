@@ -31,10 +31,10 @@ describe('rules of second factors', () => {
     ]);
   });
 
-  it('say that a rule for types of logins holds no longer in namespaces', async () => {
+  it('say that users of namespaces need new keys for a rule for types of logins', async () => {
     const found = await translated(new Map([...stored, ['core/namespaces/1', new Uint8Array()]]));
     expect(found.slice(0, 2)).toMatchObject([
-      { left: 'the rule both in namespaces below the root' },
+      { left: 'keys for the rule both in namespaces below the root' },
       { path: 'identity/mfa/login-enforcement/both' },
     ]);
   });

@@ -76,8 +76,8 @@ export const factorRules: CoreTranslator = {
       const [below] = all.keys(NAMESPACES);
       if (below !== undefined && rule.texts(5).length > 0)
         yield {
-          left: `the rule ${rule.text(1)} in namespaces below the root`,
-          why: 'a rule holds in its own namespace alone: their logins need NO second factor until they have rules',
+          left: `keys for the rule ${rule.text(1)} in namespaces below the root`,
+          why: 'the rule holds there, but their entities stay behind: these users get no token until they have new keys',
         };
       yield {
         what: 'rules',
