@@ -31,9 +31,9 @@ describe('the command line, with credentials of AWS', () => {
     await moto?.program.remove();
   });
 
-  const login = (keys) => {
+  const login = (keys, named = ['role=ann']) => {
     const env = { ...cleanEnvironment(), VAULT_ADDR: server.url, AWS_EC2_METADATA_DISABLED: 'true', ...keys };
-    return spawnSync(coffer, ['login', '-no-store', '-format=json', '-method=aws', 'role=ann'], {
+    return spawnSync(coffer, ['login', '-no-store', '-format=json', '-method=aws', ...named], {
       env,
       encoding: 'utf8',
     });
@@ -45,6 +45,14 @@ describe('the command line, with credentials of AWS', () => {
       AWS_SECRET_ACCESS_KEY: key.SecretAccessKey,
     });
     assert.equal(JSON.parse(stdout || '{}').auth?.metadata.account_id, '123456789012', stderr);
+  });
+
+  it('counts for the quota of the role that it does not name', async () => {
+    const body = { path: 'auth/aws', role: 'ann', rate: 1, interval: '1h' };
+    await call(server.url, 'POST', 'sys/quotas/rate-limit/ann', { body, token: server.token });
+    const keys = { AWS_ACCESS_KEY_ID: key.AccessKeyId, AWS_SECRET_ACCESS_KEY: key.SecretAccessKey };
+    assert.equal(login(keys, []).status, 0);
+    assert.match(login({ ...keys, VAULT_MAX_RETRIES: '0' }, []).stderr, /rate limit quota exceeded: "ann"/);
   });
 
   it('says where there are none', () => {

@@ -109,6 +109,27 @@ listener "tcp" {
     await assert.rejects(login(), /no client certificate found/);
   });
 
+  it('count for the quotas of their entry, whether they name it or not', async () => {
+    const [standby] = await cluster.standbys();
+    const active = await cluster.active();
+    const statuses = async (node, ...bodies) => {
+      const found = [];
+      for (const body of bodies) found.push((await ask(node, 'auth/cert/login', { shown: ann, body })).status);
+      return found;
+    };
+    const limit = async (kind, more) => {
+      const body = { path: 'auth/cert', role: 'staff', ...more };
+      assert.equal((await cluster.request(active, 'POST', `sys/quotas/${kind}/staff`, { body })).status, 204);
+    };
+    await limit('rate-limit', { rate: 3, interval: '1h' });
+    assert.deepEqual(await statuses(active, { name: 'staff' }, {}), [200, 200]);
+    assert.deepEqual(await statuses(standby, {}, {}), [200, 429]);
+    await cluster.request(active, 'DELETE', 'sys/quotas/rate-limit/staff');
+    await limit('lease-count', { max_leases: 1 });
+    assert.equal((await statuses(active, {}, {})).at(-1), 429);
+    await cluster.request(active, 'DELETE', 'sys/quotas/lease-count/staff');
+  });
+
   it('are for those alone whom the authority has certified', async () => {
     const stranger = await certify('CN=ann');
     for (const node of cluster.nodes)

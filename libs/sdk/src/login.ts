@@ -26,6 +26,11 @@ export interface LoginAuth {
    * without groups leave it out.
    */
   readonly groupAliases?: readonly string[];
+  /**
+   * The role, where `EngineType.loginRole` cannot tell it for every login: it may follow from the credentials. Its
+   * quotas hold.
+   */
+  readonly role?: string;
   /** All `token_*` fields of the role or user. */
   readonly parameters: TokenParameters;
   readonly renewable: boolean;

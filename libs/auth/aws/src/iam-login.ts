@@ -65,6 +65,7 @@ export async function loginBySignature(
   return {
     login: {
       displayName: sessionName === '' ? principal.name : `${principal.name}/${sessionName}`,
+      role: name,
       policies: parameters.policies,
       metadata: { role_id: role.id, ...metadata },
       alias: { name: { role_id: role.id, unique_id: uniqueId, full_arn: arn }[iamAlias], metadata },

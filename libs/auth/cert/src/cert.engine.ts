@@ -48,7 +48,7 @@ export class CertMethod implements EngineType<CertLogins> {
     return renew(engine, auth, context);
   }
 
-  /** Quotas may be set for an entry, where the client names it. */
+  /** Quotas may be set for an entry. Where the client names none, the login tells which it found. */
   async loginRole(
     _: CertLogins,
     { name }: Readonly<Record<string, unknown>>,

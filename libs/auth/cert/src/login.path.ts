@@ -29,6 +29,7 @@ export const loginPath = definePath('login', {
       return {
         login: {
           displayName,
+          role: name,
           policies: parameters.policies,
           metadata,
           // Certificates without a common name lead to no entity: all of them would be one.

@@ -48,9 +48,11 @@ export class JwtMethod implements EngineType<JwtMount> {
   async loginRole(
     _: JwtMount,
     { role }: Readonly<Record<string, unknown>>,
-    _path: string,
+    path: string,
     view: ReadableView,
   ): Promise<string | undefined> {
+    // The role of a login with a browser is in its state, and need not be the default one.
+    if (path !== 'login') return undefined;
     const name = typeof role === 'string' && role !== '' ? role : (await configs.get(view))?.defaultRole;
     return name && (await roles.has(view, name)) ? name : undefined;
   }

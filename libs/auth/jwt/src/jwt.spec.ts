@@ -28,9 +28,10 @@ describe('jwt', () => {
 
   it('takes the role of the configuration where none is named', async () => {
     const engine = await withRole({}, { jwt_validation_pubkeys: [pem], default_role: 'App' });
-    expect((await engine.update('login', { jwt: tokenFor(engine) }))?.login).toBeDefined();
-    const role = await engine.withType((type, own) => type.loginRole?.(own, {}, 'login', engine.mount.view));
-    expect(role).toBe('app');
+    expect((await engine.update('login', { jwt: tokenFor(engine) }))?.login?.role).toBe('app');
+    const roleAt = (path: string) => engine.withType((type, own) => type.loginRole?.(own, {}, path, engine.mount.view));
+    // A login with a browser has its role in its state.
+    expect([await roleAt('login'), await roleAt('oidc/callback')]).toEqual(['app', undefined]);
   });
 
   it('says what is missing before it looks at the token', async () => {

@@ -35,6 +35,7 @@ export function loginBy(
   const { parameters } = role;
   return {
     displayName: name,
+    role: roleName,
     policies: role.templatesPolicies ? policiesBy(parameters.policies, claims, mount) : parameters.policies,
     metadata: { ...metadata, ...providerTokens },
     alias: { name, metadata },

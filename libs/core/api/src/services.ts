@@ -4,7 +4,7 @@ import type { Transaction } from '@coffer/storage';
 import type { HeldRequest } from './approvals.ts';
 import type { AuditDeviceRecord } from './cluster-record.ts';
 import type { MountEntry } from './mount-table.ts';
-import type { RoutedRequest } from './part-stage.ts';
+import type { PartVerdict, RoutedRequest } from './part-stage.ts';
 import type { Decision } from './policies.ts';
 import type { TokenEntry } from './tokens.ts';
 
@@ -104,8 +104,10 @@ export interface Quotas {
   refuseFull(tx: Transaction, place: LeasePlace): MaybePromise<void>;
   /** As far as this node knows, before an engine makes what would get no lease. @throws as `addLease` */
   refuseKnownFull(place: LeasePlace): void;
-  /** The role of a login, where a quota counts the leases of roles. */
-  roleForLease(asked: RoutedRequest): MaybePromise<string | undefined>;
+  /** The role of a login, where a quota counts the leases of roles. @param found see `LoginAuth.role` */
+  roleForLease(asked: RoutedRequest, found?: string): MaybePromise<string | undefined>;
+  /** Counts a login for the rate limit of the role that it has found, unless that was known when it came. */
+  judgeFoundRole(asked: RoutedRequest, role: string): MaybePromise<PartVerdict | undefined>;
 }
 
 /** Keeps an answer until its wrapping token asks for it once. */

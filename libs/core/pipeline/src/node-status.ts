@@ -38,7 +38,7 @@ export interface CoreServices {
   readonly audit: AuditBroker;
   readonly lockout: Lockout;
   readonly receipts: Receipts;
-  readonly quotas: Pick<Quotas, 'roleForLease' | 'refuseKnownFull'>;
+  readonly quotas: Pick<Quotas, 'judgeFoundRole' | 'roleForLease' | 'refuseKnownFull'>;
   readonly stateTokens: StateTokens;
   readonly answers: KeptAnswers;
   /** What parts of the core do with every request. */

@@ -291,7 +291,7 @@ export function world() {
         return { leaseId: 'kv/item/a/l1', ttlSeconds: 60, renewable: true, warnings: ['shorter'] };
       },
     },
-    quotas: { roleForLease: () => undefined, refuseKnownFull: () => undefined },
+    quotas: { judgeFoundRole: () => undefined, roleForLease: () => undefined, refuseKnownFull: () => undefined },
     wrapping: {
       wrap: (_: unknown, response: Response) => {
         order.push(`wrapped ${JSON.stringify(response.data)}`);

@@ -66,6 +66,8 @@ export interface Run {
   keysRead?: readonly string[] | undefined;
   /** A limit of requests has counted it. */
   isCounted?: boolean;
+  /** Of a login, by the limit of the role that it has found: it counts once, however often its transaction runs. */
+  roleJudged?: Promise<void>;
   /** What the client gets, once the audit devices know. */
   outcome?: Outcome;
   workDone?: WorkDone;

@@ -153,15 +153,24 @@ export class QuotaService implements Quotas {
   /** Counts a request of a client. @returns undefined where no limit is for it */
   judge(asked: RoutedRequest): MaybePromise<PartVerdict | undefined> {
     if (this.#reading) return this.#reading.then(() => this.judge(asked));
-    const { limits, exempt, absolutelyExempt } = this.#rules;
-    if (limits.isEmpty) return undefined;
-    const { namespace, path } = asked.request;
-    if (exempt.has(path) || absolutelyExempt.has(namespace.path + path)) return undefined;
+    const { limits } = this.#rules;
+    if (limits.isEmpty || this.#isExempt(asked)) return undefined;
     const { route } = asked;
     const place = placeOf(asked);
     if (route?.path?.login && limits.looksAtRoles(route.mount.entry.accessor))
       return roleOf(route, asked).then((role) => this.#judgeBy(asked, limits.find({ ...place, role })));
     return this.#judgeBy(asked, limits.find(place));
+  }
+
+  async judgeFoundRole(asked: RoutedRequest, role: string): Promise<PartVerdict | undefined> {
+    const running = this.#rules.limits.find({ ...placeOf(asked), role });
+    if (running?.limit.role !== role || !asked.route || this.#isExempt(asked)) return undefined;
+    return (await roleOf(asked.route, asked)) === role ? undefined : this.#judgeBy(asked, running);
+  }
+
+  #isExempt({ request: { namespace, path } }: RoutedRequest): boolean {
+    const { exempt, absolutelyExempt } = this.#rules;
+    return exempt.has(path) || absolutelyExempt.has(namespace.path + path);
   }
 
   #judgeBy(asked: RoutedRequest, running: RunningLimit | undefined): MaybePromise<PartVerdict | undefined> {
@@ -215,11 +224,11 @@ export class QuotaService implements Quotas {
     this.leaseQuotas.refuseKnownFull(place);
   }
 
-  roleForLease(asked: RoutedRequest): MaybePromise<string | undefined> {
+  roleForLease(asked: RoutedRequest, found?: string): MaybePromise<string | undefined> {
     const { route } = asked;
     if (!route) return undefined;
     return whenReady(this.#leaseTable(), (table) =>
-      table.looksAtRoles(route.mount.entry.accessor) ? roleOf(route, asked) : undefined,
+      table.looksAtRoles(route.mount.entry.accessor) ? (found ?? roleOf(route, asked)) : undefined,
     );
   }
 

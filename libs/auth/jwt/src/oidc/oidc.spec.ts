@@ -50,6 +50,7 @@ describe('a login with a browser', () => {
     expect(answer?.login).toMatchObject({
       alias: { name: 'ann@a.example', metadata: { role: 'app', name: 'ann' } },
       groupAliases: ['dev', 'ops'],
+      role: 'app',
     });
   });
 

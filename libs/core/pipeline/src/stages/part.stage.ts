@@ -23,13 +23,26 @@ export function ofPart(name: PartStageName): Stage {
 
 /** @throws the refusal */
 function follow(run: Run, services: CoreServices, verdict: PartVerdict, { log }: StageContext): MaybePromise<void> {
-  const { headers, refusal, recorded } = verdict;
-  run.isCounted = true;
-  verdict.told?.();
-  if (headers) run.headers = { ...run.headers, ...headers };
+  const { refusal, recorded } = verdict;
+  note(run, verdict);
   if (!refusal) return undefined;
   if (!recorded) throw refusal;
   return recordRefusal(run, services, refusal, log);
+}
+
+function note(run: Run, verdict: PartVerdict): void {
+  run.isCounted = true;
+  verdict.told?.();
+  if (verdict.headers) run.headers = { ...run.headers, ...verdict.headers };
+}
+
+/** Holds a login to the rate limit of the role that its handler has found. @throws the refusal */
+export function limitFoundRole(run: Run, services: CoreServices, role: string): Promise<void> {
+  run.roleJudged ??= Promise.resolve(services.quotas.judgeFoundRole(run, role)).then((verdict) => {
+    if (verdict) note(run, verdict);
+    if (verdict?.refusal) throw verdict.refusal;
+  });
+  return run.roleJudged;
 }
 
 /** A device that does not work must not hold up who is to be refused quickly. @throws the refusal */

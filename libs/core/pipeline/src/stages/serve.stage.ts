@@ -15,6 +15,7 @@ import { leadToReason } from './explained-refusal.ts';
 import { noteKept } from './home.ts';
 import { refuseGone } from './namespace.stage.ts';
 import { hasEnded, judgeRead, judgeToken, permitted } from './judged-writes.ts';
+import { limitFoundRole } from './part.stage.ts';
 import { keepAnswer } from './recall.stage.ts';
 import { untilStarted } from './start.stage.ts';
 import { refuseLeaseOfLastUse } from './use.stage.ts';
@@ -227,7 +228,8 @@ async function logIn(
   const { accessor, path, namespace } = mount.entry;
   const { id: requestId, path: requestPath, connection, headers } = run.request;
   const codes = codesOfHeader(headers['x-vault-mfa']);
-  const role = await services.quotas.roleForLease(run);
+  if (login.role !== undefined) await limitFoundRole(run, services, login.role);
+  const role = await services.quotas.roleForLease(run, login.role);
   const outcome = await services.tokens.login(
     transaction,
     login,
