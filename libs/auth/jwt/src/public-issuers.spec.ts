@@ -48,6 +48,14 @@ describe('roles for issuers whose tokens anybody can get', () => {
   it('must be bound to something for browsers, too', async () => {
     const people = { role_type: 'oidc', allowed_redirect_uris: 'http://localhost:8250/oidc/callback' };
     expect(await roleFor('https://gitlab.com', people)).toContain('anybody with an account at GitLab.com');
+    for (const claims of [
+      { email_verified: true },
+      { iss: 'https://gitlab.com' },
+      { email: ['a@acme.example', '*'] },
+    ]) {
+      const loose = { ...people, bound_claims: claims, bound_claims_type: 'email' in claims ? 'glob' : 'string' };
+      expect(await roleFor('https://gitlab.com', loose)).toContain('anybody with an account at GitLab.com');
+    }
     const bound = { ...people, bound_claims: { groups_direct: 'acme' } };
     expect(await roleFor('https://gitlab.com', bound)).toBe('stored');
     expect(await roleFor('https://gitlab.acme.example', people)).toBe('stored');

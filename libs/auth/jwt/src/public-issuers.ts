@@ -49,6 +49,9 @@ const PUBLIC_ISSUERS: readonly PublicIssuer[] = [
   },
 ];
 
+/** Claims that are the same for all people who log in to a client, or that each of them can make true. */
+const OF_EVERYBODY: ReadonlySet<string> = new Set(['iss', 'aud', 'azp', 'email_verified']);
+
 /** @throws RequestError for a role that would let in anybody who has an account at the issuer */
 export function refuseStrangers(config: Config, role: Role): void {
   const issuer = PUBLIC_ISSUERS.find(({ url }) => isFrom(config, url));
@@ -57,7 +60,7 @@ export function refuseStrangers(config: Config, role: Role): void {
   const { type, values } = role.boundClaims;
   if (role.type === 'oidc') {
     // People have other claims than jobs, and anybody may log in to a client of somebody else.
-    if (Object.keys(values ?? {}).length > 0) return;
+    if (Object.entries(values ?? {}).some(([name, bound]) => keepsSomeOut(name, bound, type))) return;
     throw badRequest(
       `the role would let in anybody with an account at ${issuer.label}: set bound_subject, or bound_claims for a group of yours`,
     );
@@ -74,6 +77,11 @@ export function refuseStrangers(config: Config, role: Role): void {
   throw badRequest(
     `the role would let in anybody with an account at ${issuer.label}, since anybody names the audience of his tokens: bind the subject, or one of the claims ${[...issuer.owners.keys()].join(', ')}, to what is yours (a glob must name the owner before its first *)`,
   );
+}
+
+function keepsSomeOut(name: string, bound: unknown, type: Role['boundClaims']['type']): boolean {
+  const takesAll = type !== 'string' && itemsOf(bound)?.some((item) => /^\*+$/.test(String(item)));
+  return !takesAll && !OF_EVERYBODY.has(name.replace(/^\//, ''));
 }
 
 function namesOwner(glob: string, owner: RegExp | null): boolean {
