@@ -1,9 +1,12 @@
+import { FairTurns } from '@coffer/outside-login';
 import type { MountContext } from '@coffer/sdk';
 import type { Config } from './config.ts';
 import { Issuer } from './issuer.ts';
 import { LoginRecords } from './oidc/login-records.ts';
-import { ProviderTurns } from './oidc/provider-turns.ts';
 import { LoginStates } from './oidc/login-state.ts';
+
+/** Questions of one mount that its provider has at once. */
+const QUESTIONS_MAX = 8;
 
 /** One mount of the method, with the issuer of its configuration. */
 export class JwtMount {
@@ -11,12 +14,14 @@ export class JwtMount {
   /** Logins with a browser. */
   readonly states: LoginStates;
   readonly records = new LoginRecords();
-  readonly turns = new ProviderTurns();
+  /** Anybody can begin a login and bring a code that is made up, and the provider is asked for each. */
+  readonly turns: FairTurns;
   #open: { readonly revision: string; readonly issuer: Issuer } | undefined;
 
   constructor(mount: MountContext) {
     this.mount = mount;
     this.states = new LoginStates(mount);
+    this.turns = new FairTurns(mount.clock, QUESTIONS_MAX);
   }
 
   /** The issuer of the stored configuration, with the keys that are known of it. */

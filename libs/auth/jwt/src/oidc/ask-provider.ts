@@ -14,10 +14,10 @@ export function askProvider<T>(
   intent: DefinedIntent<never, object>,
   work: (provider: Provider) => Promise<T>,
 ): Promise<T> {
-  const { remoteAddress } = context.request.connection;
+  const { connection } = context.request;
   return context.outside(intent, (_, signal) =>
-    engine.turns.take(remoteAddress, () => {
-      // The client may have gone while it waited.
+    engine.turns.take({ connection, signal }, 0, () => {
+      // The client may have gone already.
       signal.throwIfAborted();
       return toldToClient(() => work(new Provider(config, engine)));
     }),
