@@ -4,7 +4,7 @@ import { badRequest, definePath, field } from '@coffer/sdk';
 import type { RequestContext, Response } from '@coffer/sdk';
 import { configOf, pageAt } from './config.ts';
 import type { PasskeyMount } from './passkey-mount.ts';
-import { users } from './user.ts';
+import { userByHandle, users } from './user.ts';
 import type { User } from './user.ts';
 
 const SECRET_BYTES = 24;
@@ -24,12 +24,13 @@ export const enrolmentPath = definePath('users/:name/enrolment', {
     summary: 'Make an address that is good for one passkey',
     handler: async (engine: PasskeyMount, { name, ttl }, { view, request, nowMs }): Promise<Response> => {
       const { origins } = await configOf(view);
-      if (!(await users.has(view, name))) throw badRequest(`there is no user "${name}"`);
+      const user = await users.get(view, name);
+      if (!user) throw badRequest(`there is no user "${name}"`);
       if (ttl <= 0 || ttl > TTL_SECONDS_MAX) throw badRequest('ttl: expected a time of up to 7 days');
       const expiresMs = nowMs + ttl * 1000;
       const secret = Buffer.from(engine.mount.random.bytes(SECRET_BYTES)).toString('base64url');
       const code = `${String(expiresMs)}.${secret}`;
-      engine.enrolments.put(view, enrolmentOf(code), name);
+      engine.enrolments.put(view, enrolmentOf(code), user.handle);
       // What follows a # is sent to nobody, and stands in no log.
       const place = `${pageAt(origins, request.namespace, engine.mount.path(), 'register')}#${code}`;
       return { data: { code, url: place, expiration: new Date(expiresMs).toISOString() } };
@@ -56,8 +57,8 @@ export async function invitedBy(
   { view, nowMs }: RequestContext,
 ): Promise<Invited> {
   const enrolment = enrolmentOf(code ?? '');
-  const name = enrolment.expiresMs > nowMs ? await engine.enrolments.get(view, enrolment) : undefined;
-  const user = name === undefined ? undefined : await users.get(view, name);
-  if (name === undefined || !user) throw badRequest('the invitation is unknown, used, or too old: ask for another one');
-  return { enrolment, name, user };
+  const handle = enrolment.expiresMs > nowMs ? await engine.enrolments.get(view, enrolment) : undefined;
+  const found = await userByHandle(view, handle);
+  if (!found) throw badRequest('the invitation is unknown, used, or too old: ask for another one');
+  return { enrolment, ...found };
 }

@@ -5,7 +5,7 @@ import { Challenges } from './challenges.ts';
 
 /** Challenges by which somebody has logged in. */
 const used = endingRecords<true>('used/');
-/** Invitations to make a passkey, with the name of the user. */
+/** Invitations to make a passkey, with the handle of the user: a name may be given to somebody else. */
 const enrolments = endingRecords<string>('enrolment/');
 
 /** A mount of the method: what its paths share. */

@@ -166,6 +166,22 @@ describe('passkeys', () => {
     for (const entry of await engine.stored()) expect(entry.join()).not.toContain(String(code));
   });
 
+  it('are not made for a new user by the invitation of a former one of that name', async () => {
+    const engine = await mounted();
+    const code = await invitation(engine);
+    await engine.delete('users/ann');
+    await engine.update('users/ann', { token_policies: 'admin' });
+    await expect(engine.update('registration/options', { code })).rejects.toThrow('the invitation is unknown');
+  });
+
+  it.each(['userHandle', 'authenticatorData'])('are refused where %s is no text', async (name) => {
+    const engine = await mounted();
+    const credential = (await enrolled(engine)).get(await dataOf(engine.update('login/options')));
+    const response = { ...(credential as { response: object }).response, [name]: { toString: 1 } };
+    const sent = engine.update('login', { credential: { ...credential, response } });
+    await expect(sent).rejects.toMatchObject({ status: 400 });
+  });
+
   it('are not registered unless a browser made them here, for somebody whom the device knows', async () => {
     const engine = await mounted();
     for (const lies of [{ origin: 'https://evil.example:8200' }, { isVerified: false }])

@@ -43,12 +43,12 @@ export function deleteUser(view: StorageView, name: string, { handle }: User): v
   handles.delete(view, handle);
 }
 
-/** The user whom a passkey names. */
+/** The user whom a passkey or an invitation names. */
 export async function userByHandle(
   view: ReadableView,
-  handle: string,
+  handle: unknown,
 ): Promise<{ readonly name: string; readonly user: User } | undefined> {
-  const name = /^[\w-]+$/.test(handle) ? await handles.get(view, handle) : undefined;
+  const name = typeof handle === 'string' && /^[\w-]+$/.test(handle) ? await handles.get(view, handle) : undefined;
   const user = name === undefined ? undefined : await users.get(view, name);
   return name !== undefined && user ? { name, user } : undefined;
 }
