@@ -78,6 +78,10 @@ describe('logins with a signed request', () => {
     expect((await engine.renewLogin(answer))?.parameters).toBeDefined();
     await engine.update('role/eve', { bound_iam_principal_arn: arnOf('user/eve') });
     await expect(engine.renewLogin(answer)).rejects.toThrow('no longer bound');
+    // A role for instances names no principals, which must not let in all of them.
+    await engine.delete('role/eve');
+    await engine.update('role/eve', { auth_type: 'ec2', bound_ami_id: 'ami-1' });
+    await expect(engine.renewLogin(answer)).rejects.toThrow('auth method iam not allowed for role eve');
   });
 
   it('compare patterns with the path that IAM knows, and not with a role of the same name elsewhere', async () => {

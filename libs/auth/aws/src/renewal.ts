@@ -1,5 +1,5 @@
 import { badRequest } from '@coffer/sdk';
-import type { LoginAuth, LoginRenewal, RequestContext } from '@coffer/sdk';
+import type { LoginAuth, LoginRenewal, ReadableView, RequestContext } from '@coffer/sdk';
 import { accessList } from './access-list.ts';
 import type { AwsMount } from './aws-mount.ts';
 import { isBound } from './bound-principals.ts';
@@ -9,6 +9,7 @@ import type { IamLogin } from './iam-login.ts';
 import { runningInstance } from './instance.ts';
 import { principalOf } from './principal.ts';
 import { roles } from './role.ts';
+import type { Role } from './role.ts';
 
 /** Renews as long as the role lets in who has logged in, and the instance runs. @throws RequestError to refuse */
 export async function renew(
@@ -25,8 +26,7 @@ async function renewSigned(
   { role: name, arn, uniqueId }: IamLogin,
   { view, request }: RequestContext,
 ): Promise<LoginRenewal> {
-  const role = await roles.get(view, name);
-  if (!role) throw badRequest('role entry not found');
+  const role = await roleFor(view, name, 'iam');
   const principal = principalOf(arn);
   if (role.inferredRegion !== '') {
     const { accountId, sessionName: instanceId } = principal;
@@ -45,9 +45,16 @@ async function renewInstance(
   await runningInstance(aws, view, { instanceId, accountId, region }, request);
   const known = await accessList.get(view, instanceId);
   if (!known) throw badRequest(`failed to verify the access list identity entry for instance ID: "${instanceId}"`);
-  const role = await roles.get(view, name);
-  if (!role) throw badRequest('role entry not found');
+  const role = await roleFor(view, name, 'ec2');
   const untilMs = expiresMs(aws.mount.system.maxLeaseTtlSeconds(), role, tagTtlSeconds, nowMs);
   accessList.put(view, instanceId, { ...known, updatedMs: nowMs, expiresMs: untilMs });
   return { parameters: parametersOf(role, tagTtlSeconds) };
+}
+
+/** @throws RequestError where the role is gone, or was made anew for the other kind of logins */
+async function roleFor(view: ReadableView, name: string, type: Role['authType']): Promise<Role> {
+  const role = await roles.get(view, name);
+  if (!role) throw badRequest('role entry not found');
+  if (role.authType !== type) throw badRequest(`auth method ${type} not allowed for role ${name}`);
+  return role;
 }
