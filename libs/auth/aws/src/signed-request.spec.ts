@@ -6,7 +6,7 @@ const SERVER_ID = 'x-vault-aws-iam-server-id';
 const CREDENTIAL = 'Credential=AKIAIOSFODNN7EXAMPLE/20260101/eu-west-1/sts/aws4_request';
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
-const readWith = (authorization: string, serverId = ''): SignedRequest =>
+const readWith = (authorization: unknown, serverId = ''): SignedRequest =>
   readSignedRequest(
     {
       method: 'POST',
@@ -32,6 +32,10 @@ it.each([
   `AWS4-HMAC-SHA256 ${CREDENTIAL}, SignedHeaders=host, Signature=ab`,
 ])('takes no id of the server that the signature does not cover: %s', (authorization) => {
   expect(() => readWith(authorization, 'here')).toThrow("vault header wasn't signed");
+});
+
+it('refuses a header that is no text', () => {
+  expect(() => readWith([{ toString: 1 }])).toThrow('expected an object of headers');
 });
 
 it('takes a long header that is no signature in no time', () => {

@@ -109,6 +109,7 @@ function headersOf(value: unknown): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
   for (const [name, each] of Object.entries(object)) {
     const texts: readonly unknown[] = Array.isArray(each) ? each : [each];
+    if (texts.some((one) => typeof one === 'object')) throw malformedHeaders();
     const text = texts.map(String).join(',');
     const key = name.toLowerCase();
     if (!/^[a-z0-9-]+$/.test(key) || !/^[\x20-\x7e]*$/.test(text) || found.has(key)) throw malformedHeaders();

@@ -147,6 +147,8 @@ describe('kubernetes', () => {
       [{ aud: 'vault', iss: 'https://other' }, '(iss)'],
       [{ aud: 'vault', exp: seconds - 100 }, '(exp)'],
       [{ aud: 'vault', nbf: seconds + 100 }, '(nbf)'],
+      [{ aud: 'vault', exp: { valueOf: 1, toString: 1 } }, 'permission denied'],
+      [{ aud: 'vault', nbf: { valueOf: 1, toString: 1 } }, 'permission denied'],
     ] as const;
     for (const [claims, text] of refusals)
       await expect(login(engine, await server.token('apps', 'web', claims))).rejects.toThrow(text);

@@ -12,10 +12,11 @@ export interface ServiceAccount {
 
 const OLD_CLAIM = 'kubernetes.io/serviceaccount/';
 
-/** @returns undefined for a text that is no JWT */
+/** @returns undefined for a text that is no JWT, or whose times are no numbers */
 export function claimsOf(token: string): JWTPayload | undefined {
   try {
-    return decodeJwt(token);
+    const claims = decodeJwt(token);
+    return [claims.exp, claims.nbf].every((time) => typeof (time ?? 0) === 'number') ? claims : undefined;
   } catch {
     return undefined;
   }
