@@ -56,7 +56,8 @@ async function provenId(engine: SpiffeMount, config: Config, jwt: string, nowMs:
     const claims = await engine.complaints.asked('the trust bundle cannot be read', () =>
       verifyJwt(jwt, engine.keysOf(config), ALGORITHMS),
     );
-    checkClaims(claims, { audiences }, nowMs);
+    // A JWT-SVID need not say when it was made (section 3): it is good until its end.
+    checkClaims(claims, { audiences, notBeforeLeewaySeconds: Number.POSITIVE_INFINITY }, nowMs);
     const id = spiffeIdOf(claims.sub);
     if (claims.exp === undefined) throw new InvalidJwt('a JWT-SVID has an end (exp)');
     if (id?.trustDomain !== trustDomain)

@@ -54,6 +54,12 @@ describe('spiffe', () => {
     await expect(login(engine, {}, 'other')).rejects.toMatchObject(refusal);
   });
 
+  it('takes a token that has no time but its end', async () => {
+    const engine = await mounted();
+    const times = { iat: undefined, nbf: undefined, exp: engine.clock.nowMs() / 1000 + 3600 };
+    expect((await login(engine, times))?.login).toBeDefined();
+  });
+
   it('renews nothing of a trust domain that was replaced', async () => {
     const engine = await mounted();
     const answer = await login(engine);
