@@ -1,5 +1,6 @@
 import { ConfigError } from '@coffer/config';
 import type { ServerConfig } from '@coffer/config';
+import { parseTruth } from '@coffer/kernel';
 import type { ServerSettings } from './settings.ts';
 
 /** How users are locked out, by the files and the environment. @throws ConfigError */
@@ -11,6 +12,7 @@ export function lockoutSettings(
   const name = env.COFFER_DISABLE_USER_LOCKOUT ? 'COFFER_DISABLE_USER_LOCKOUT' : 'VAULT_DISABLE_USER_LOCKOUT';
   const text = env[name];
   if (!text) return ofFiles;
-  if (!/^(1|t|true|0|f|false)$/i.test(text)) throw new ConfigError(name, undefined, 'expected true or false');
-  return { ...ofFiles, disabled: /^[1t]/i.test(text) };
+  const disabled = parseTruth(text);
+  if (disabled === undefined) throw new ConfigError(name, undefined, 'expected true or false');
+  return { ...ofFiles, disabled };
 }
