@@ -22,9 +22,7 @@ export function foldName(name: string): string {
  * may stand for the others that it folds to.
  */
 export function isPlainName(name: string): boolean {
-  return (
-    !BEYOND_ASCII.test(name) || (!CROWDED.test(name) && name === name.normalize('NFC') && [...name].every(isUsual))
-  );
+  return !BEYOND_ASCII.test(name) || (name === composed(name, 'NFC') && [...name].every(isUsual));
 }
 
 function isUsual(letter: string): boolean {
