@@ -1,5 +1,5 @@
 import { RequestError, badRequest, definePath, field, isAllowedFrom } from '@coffer/sdk';
-import type { ReadableView, RequestContext, Response } from '@coffer/sdk';
+import type { Asker, ReadableView, RequestContext, Response } from '@coffer/sdk';
 import { InvalidJwt, checkClaims, verifyJwt } from '@coffer/jwt-keys';
 import type { Claims } from '@coffer/jwt-keys';
 import { itemsOf } from './claims.ts';
@@ -49,16 +49,16 @@ export const loginPath = definePath('login', {
       refuseElsewhere(role, context);
       // The issuer may have been named after the role.
       refuseStrangers(config, role);
-      const claims = await claimsOf(engine, config, role, jwt);
+      const claims = await claimsOf(engine, config, role, jwt, context.request);
       return { login: loginBy({ mount: engine.mount, config, roleName, role }, claims) };
     },
   },
 });
 
 /** What the token says, if it is good for this role. @throws RequestError */
-async function claimsOf(engine: JwtMount, config: Config, role: Role, jwt: string): Promise<Claims> {
+async function claimsOf(engine: JwtMount, config: Config, role: Role, jwt: string, asker: Asker): Promise<Claims> {
   try {
-    const claims = await verifyJwt(jwt, engine.issuerOf(config).keys, config.algorithms);
+    const claims = await verifyJwt(jwt, engine.issuerOf(config).keys, config.algorithms, asker);
     const expected = {
       issuer: config.boundIssuer,
       subject: role.boundSubject,

@@ -3,6 +3,7 @@ import { InvalidJwt, fixedKeys, publicKeyOf, verifyJwt } from '@coffer/jwt-keys'
 import type { KeySource } from '@coffer/jwt-keys';
 import { parseSelector, selects } from '@coffer/kubernetes-api';
 import { RequestError } from '@coffer/sdk';
+import type { Asker } from '@coffer/sdk';
 import type { JWTPayload } from 'jose';
 import type { Config } from './config.ts';
 import type { Kubernetes } from './kubernetes.ts';
@@ -28,10 +29,14 @@ const denied = (text?: string): RequestError => new RequestError('permission-den
  *
  * @throws RequestError 403
  */
-export async function readToken(token: string, { role, config }: Door): Promise<[ServiceAccount, JWTPayload]> {
+export async function readToken(
+  token: string,
+  { role, config }: Door,
+  asker?: Asker,
+): Promise<[ServiceAccount, JWTPayload]> {
   const claims = claimsOf(token);
   const account = claims && serviceAccountOf(claims);
-  if (!account || !(await isSigned(token, config.pemKeys))) throw denied();
+  if (!account || !(await isSigned(token, config.pemKeys, asker))) throw denied();
   if (!config.disableIssValidation && config.issuer !== '' && claims.iss !== config.issuer)
     throw denied('invalid issuer (iss) claim');
   if (role.audience !== '' && !audiencesOf(claims).includes(role.audience))
@@ -114,12 +119,12 @@ export const asked = <T>(engine: Kubernetes, ask: () => Promise<T>): Promise<T> 
 const sources = new WeakMap<readonly string[], KeySource>();
 
 /** Whether one of the keys has signed a token; without keys that is left to the API server. */
-async function isSigned(token: string, pemKeys: readonly string[]): Promise<boolean> {
+async function isSigned(token: string, pemKeys: readonly string[], asker: Asker | undefined): Promise<boolean> {
   if (pemKeys.length === 0) return true;
   const source = sources.get(pemKeys) ?? fixedKeys(pemKeys.map(publicKeyOf));
   sources.set(pemKeys, source);
   try {
-    await verifyJwt(token, source);
+    await verifyJwt(token, source, [], asker);
     return true;
   } catch (error) {
     if (error instanceof InvalidJwt) return false;

@@ -31,7 +31,7 @@ export const loginPath = definePath('login', {
       if (!isAllowedFrom(request.connection.remoteAddress, parameters.boundCidrs)) throw refusal();
       const config = await engine.config(view);
       const door = { role, config, api: await engine.api(config) };
-      const token = await readToken(jwt, door);
+      const token = await readToken(jwt, door, request);
       checkTimes(token[1], nowMs);
       await reviewToken(engine, jwt, token, door, request.signal);
       const [account] = token;

@@ -1,7 +1,7 @@
-import type { SpiffeId } from '@coffer/jwt-keys';
+import type { KeySource, SpiffeId } from '@coffer/jwt-keys';
 import { InvalidJwt, SIGNING_ALGORITHMS, checkClaims, spiffeIdOf, verifyJwt } from '@coffer/jwt-keys';
 import { RequestError, badRequest, definePath, field, isAllowedFrom } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import type { Asker, Response } from '@coffer/sdk';
 import { configOf } from './config.ts';
 import type { Config } from './config.ts';
 import { roles } from './roles.path.ts';
@@ -24,7 +24,7 @@ export const loginPath = definePath('login', {
     handler: async (engine: SpiffeMount, { role: name, jwt }, { view, request, nowMs }): Promise<Response> => {
       if (!name) throw badRequest('missing role');
       if (!jwt) throw badRequest('missing jwt');
-      const { trustDomain, workload } = await provenId(engine, await configOf(view), jwt, nowMs);
+      const { trustDomain, workload } = await provenId(engine, await configOf(view), jwt, nowMs, request);
       const id = `spiffe://${trustDomain}/${workload}`;
       const role = await roles.get(view, name);
       const refusal = (): RequestError => new RequestError('permission-denied', `role "${name}" does not let in ${id}`);
@@ -48,14 +48,25 @@ export const loginPath = definePath('login', {
   },
 });
 
+/** Why they cannot be had stands in the log alone. */
+function bundleKeys(engine: SpiffeMount, config: Config): KeySource {
+  const asked = <T>(ask: (source: KeySource) => T): Promise<Awaited<T>> =>
+    engine.complaints.asked('the trust bundle cannot be read', () => Promise.resolve(ask(engine.keysOf(config))));
+  return { keys: () => asked((source) => source.keys()), newerKeys: () => asked((source) => source.newerKeys()) };
+}
+
 /** The workload that a token is of. @throws RequestError */
-async function provenId(engine: SpiffeMount, config: Config, jwt: string, nowMs: number): Promise<SpiffeId> {
+async function provenId(
+  engine: SpiffeMount,
+  config: Config,
+  jwt: string,
+  nowMs: number,
+  asker: Asker,
+): Promise<SpiffeId> {
   const { audiences, trustDomain } = config;
   if (audiences.length === 0) throw badRequest('no token is taken, since config names no audience');
   try {
-    const claims = await engine.complaints.asked('the trust bundle cannot be read', () =>
-      verifyJwt(jwt, engine.keysOf(config), ALGORITHMS),
-    );
+    const claims = await verifyJwt(jwt, bundleKeys(engine, config), ALGORITHMS, asker);
     checkClaims(claims, { audiences }, nowMs);
     const id = spiffeIdOf(claims.sub);
     if (claims.exp === undefined) throw new InvalidJwt('a JWT-SVID has an end (exp)');

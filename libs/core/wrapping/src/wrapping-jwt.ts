@@ -1,5 +1,5 @@
 import { encodeJson, parseFrozen } from '@coffer/core-api';
-import { SerialQueue } from '@coffer/kernel';
+import { ClientTurns } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { JWK } from 'jose';
 
@@ -20,8 +20,8 @@ const ALGORITHM = 'ES512';
 /** The clocks of those who read it may be behind. */
 const LEEWAY_SECONDS = 5;
 
-/** A check takes milliseconds of a thread on which the storage writes, and anybody can ask for one: one at a time. */
-const CHECKS = new SerialQueue();
+/** A check takes milliseconds of a thread on which the storage writes: one at a time. */
+const CHECKS = new ClientTurns();
 
 /** A token of the cluster's own form has no such beginning: it is the one of a JSON object in base64. */
 export const isJwt = (text: string): boolean => text.startsWith('eyJ');
@@ -51,22 +51,26 @@ export async function packToken(tx: Transaction, claims: WrappingClaims): Promis
 /**
  * The token in such a JWT; undefined for one that this cluster did not sign. How long it is good, the token itself
  * knows.
+ *
+ * @param isThere whether there is such a token: no signature is checked for who knows none
  */
-export async function unpackToken(tx: Transaction, text: string): Promise<string | undefined> {
-  const { compactVerify, errors, importJWK } = await import('jose');
+export async function unpackToken(
+  tx: Transaction,
+  text: string,
+  isThere: (token: string) => Promise<boolean>,
+): Promise<string | undefined> {
+  const { compactVerify, decodeJwt, errors, importJWK } = await import('jose');
   const key = await storedKey(tx);
   if (!key) return undefined;
   const { d: _, ...publicKey } = key;
   void _;
   try {
-    const { payload } = await CHECKS.take(async () =>
+    const { jti, type } = decodeJwt(text);
+    if (type !== 'wrapping' || typeof jti !== 'string' || !(await isThere(jti))) return undefined;
+    await CHECKS.take(undefined, async () =>
       compactVerify(text, await importJWK(publicKey, ALGORITHM), { algorithms: [ALGORITHM] }),
     );
-    const { jti, type } = JSON.parse(new TextDecoder().decode(payload)) as {
-      readonly jti?: string;
-      readonly type?: string;
-    };
-    return type === 'wrapping' ? jti : undefined;
+    return jti;
   } catch (error) {
     if (error instanceof errors.JOSEError) return undefined;
     throw error;

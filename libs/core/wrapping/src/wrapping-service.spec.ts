@@ -138,6 +138,14 @@ describe('wrapping', () => {
       expect(await checksAtOnce(() => Promise.all(Array.from({ length: 8 }, lookUp)))).toBe(1);
     });
 
+    it('has no signature checked for who knows no wrapping token', async () => {
+      const { transactor, service, unwrap } = world();
+      const { token } = await transactor.run((tx) => service.wrap(tx, { data: {} }, asked, 60, undefined));
+      const claims = Buffer.from('{"jti":"hvs.99","type":"wrapping"}').toString('base64url');
+      const forged = token.replace(/\..*\./, `.${claims}.`);
+      expect(await checksAtOnce(() => expect(unwrap(forged)).rejects.toThrow('is not valid'))).toBe(0);
+    });
+
     it('is refused where its cluster did not sign it', async () => {
       const own = world();
       const { token } = await own.transactor.run((tx) => own.service.wrap(tx, { data: {} }, asked, 60, undefined));

@@ -247,7 +247,9 @@ export class WrappingService implements Wrapping, TokenBelongings {
   ): Promise<{ readonly wrapped: WrappedResponse; readonly entry: TokenEntry }> {
     const { tokens } = this.#deps;
     const invalid = (): RequestError => badRequest('wrapping token is not valid or does not exist');
-    const text = isJwt(token.reveal()) ? await unpackToken(tx, token.reveal()) : token.reveal();
+    const isThere = async (named: string): Promise<boolean> =>
+      (await tokens.inTransaction(tx, tokens.saltedIdOf(new Secret(named))))?.wrapping === true;
+    const text = isJwt(token.reveal()) ? await unpackToken(tx, token.reveal(), isThere) : token.reveal();
     if (!text) throw invalid();
     const saltedId = tokens.saltedIdOf(new Secret(text));
     const entry = await tokens.inTransaction(tx, saltedId);

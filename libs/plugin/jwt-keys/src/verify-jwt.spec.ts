@@ -90,7 +90,7 @@ describe('the threads on which the storage writes', () => {
     expect(keysOfSet({ keys: [key.export({ format: 'jwk' })] })).toEqual([]);
   });
 
-  it('try one token of an issuer at a time', async () => {
+  it('try one token of an issuer at a time, and none of who has hung up', async () => {
     const tried: string[] = [];
     const watched = ['first', 'second'].map((name) => {
       const { publicKey } = issuerKey(name);
@@ -107,6 +107,11 @@ describe('the threads on which the storage writes', () => {
     await Promise.allSettled(tokens.map((token) => verifyJwt(token, keys)));
     const turn = ['first', 'second'];
     expect(tried).toEqual([...turn, ...turn, ...turn, ...turn, ...turn, ...turn]);
+    tried.length = 0;
+    const gone = { connection: { remoteAddress: '10.0.0.1', remotePort: 1 }, signal: AbortSignal.abort() };
+    const late = verifyJwt(signedToken({ sub: 'gone' }, known), keys, [], gone);
+    await expect(late).rejects.toMatchObject({ code: 'gateway-timeout' });
+    expect(tried).toEqual(turn);
   });
 });
 

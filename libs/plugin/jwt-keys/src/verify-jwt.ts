@@ -1,5 +1,7 @@
 import { compactVerify, decodeProtectedHeader, errors } from 'jose';
-import { SerialQueue, parseExactJson } from '@coffer/kernel';
+import { parseExactJson } from '@coffer/kernel';
+import { ClientTurns } from '@coffer/sdk';
+import type { Asker } from '@coffer/sdk';
 import { SIGNING_ALGORITHMS, fitsKey, isSigningAlgorithm } from './algorithms.ts';
 import type { SigningAlgorithm } from './algorithms.ts';
 import { InvalidJwt } from './invalid-jwt.ts';
@@ -19,19 +21,21 @@ const TOKEN_LENGTH_MAX = 64 * 1024;
  * `checkClaims` does that.
  *
  * @param allowed the algorithms that the operator trusts; all that are safe if left out or empty
- * @throws InvalidJwt; RequestError `outside-failed` where the keys cannot be had
+ * @param asker who sent it: tokens that several keys may have signed wait for a turn
+ * @throws InvalidJwt; RequestError `outside-failed` where the keys cannot be had, and as `ClientTurns`
  */
 export async function verifyJwt(
   token: string,
   source: KeySource,
   allowed: readonly SigningAlgorithm[] = [],
+  asker?: Asker,
 ): Promise<Claims> {
   if (token.length > TOKEN_LENGTH_MAX)
     throw new InvalidJwt(
       `error verifying token signature: the token has more than ${String(TOKEN_LENGTH_MAX)} characters`,
     );
   const keys = await source.keys();
-  const verified = recallToken(keys, token) ?? (await verifiedBy(token, keys, source));
+  const verified = recallToken(keys, token) ?? (await verifiedBy(token, keys, source, asker));
   if (allowed.length > 0 && !allowed.includes(verified.algorithm))
     throw new InvalidJwt('invalid algorithm (alg) header parameter: token signed with unexpected algorithm');
   return verified.claims;
@@ -46,15 +50,20 @@ export interface VerifiedToken {
 }
 
 /** @throws InvalidJwt */
-async function verifiedBy(token: string, known: readonly VerificationKey[], source: KeySource): Promise<VerifiedToken> {
+async function verifiedBy(
+  token: string,
+  known: readonly VerificationKey[],
+  source: KeySource,
+  asker: Asker | undefined,
+): Promise<VerifiedToken> {
   const header = headerOf(token);
   const { algorithm } = header;
   if (!isSigningAlgorithm(algorithm)) throw new InvalidJwt(UNKNOWN_KEY);
   let keys: readonly VerificationKey[] | undefined = known;
-  let payload = await payloadBy(token, { ...header, algorithm }, keys);
+  let payload = await payloadBy(token, { ...header, algorithm }, keys, asker);
   if (!payload) {
     keys = await source.newerKeys();
-    payload = keys && (await payloadBy(token, { ...header, algorithm }, keys));
+    payload = keys && (await payloadBy(token, { ...header, algorithm }, keys, asker));
   }
   if (!payload || !keys) throw new InvalidJwt(UNKNOWN_KEY);
   const verified = { algorithm, claims: claimsOf(payload), length: token.length };
@@ -92,13 +101,14 @@ function decodedHeader(token: string): ReturnType<typeof decodeProtectedHeader> 
  * Tokens that several keys may have signed, by the keys. They are tried on the threads on which the storage writes: so
  * one token of an issuer is tried at a time.
  */
-const TRIALS = new WeakMap<readonly VerificationKey[], SerialQueue>();
+const TRIALS = new WeakMap<readonly VerificationKey[], ClientTurns>();
 
 /** @returns undefined where none of the keys signed it */
 async function payloadBy(
   token: string,
   { algorithm, keyId }: Header & { readonly algorithm: SigningAlgorithm },
   keys: readonly VerificationKey[],
+  asker: Asker | undefined,
 ): Promise<Uint8Array | undefined> {
   // A token or a key without a name may belong to any other.
   const fitting = keys.filter(
@@ -108,9 +118,9 @@ async function payloadBy(
       fitsKey(algorithm, key),
   );
   if (fitting.length < 2) return signedPayload(token, fitting);
-  const turns = TRIALS.get(keys) ?? new SerialQueue();
+  const turns = TRIALS.get(keys) ?? new ClientTurns();
   TRIALS.set(keys, turns);
-  return turns.take(() => signedPayload(token, fitting.slice(0, KEYS_MAX)));
+  return turns.take(asker, () => signedPayload(token, fitting.slice(0, KEYS_MAX)));
 }
 
 async function signedPayload(token: string, keys: readonly VerificationKey[]): Promise<Uint8Array | undefined> {

@@ -98,7 +98,8 @@ export class AgentTokens {
         this.#deps.log.debug('the token of an agent was refused', { issuer, error });
         return undefined;
       }
-      if (!(error instanceof RequestError)) throw error;
+      // A full line of tokens that wait is no failure of the issuer.
+      if (!(error instanceof RequestError) || error.code === 'standby') throw error;
       // Strangers can come here, and are not to hear of addresses in the network. One failure answers many of them.
       if (error !== this.#toldFailure) this.#deps.log.warn('the keys of an issuer cannot be had', { issuer, error });
       this.#toldFailure = error;

@@ -169,7 +169,7 @@ const keyChangePaths = signedPaths('key-change', {
     if (!isObject(jwk) || url !== directory.requestUrl || nonce !== undefined)
       throw malformed("the inner JWS: expected 'jwk', the same 'url' as outside, and no 'nonce'");
     const next = await accountKeyOf(jwk);
-    const said = await verifiedPayload(inner, next);
+    const said = await verifiedPayload(inner, next, context.request);
     if (said?.account !== urlOf(directory, signer.id))
       throw malformed(`account: expected ${urlOf(directory, signer.id)}`);
     if (!isObject(said.oldKey) || (await accountKeyOf(said.oldKey)).thumbprint !== key.thumbprint)

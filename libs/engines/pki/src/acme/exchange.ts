@@ -38,7 +38,7 @@ export async function readExchange(pki: Pki, context: RequestContext, directory:
   const signer = kid === undefined ? undefined : await accountAt(context, directory, textOf(kid) ?? '');
   if (!signer && !isObject(jwk)) throw malformed("invalid header: expected a key as 'jwk'");
   const key = await accountKeyOf(signer?.account.jwk ?? (jwk as JsonObject));
-  const payload = await verifiedPayload(message, key);
+  const payload = await verifiedPayload(message, key, request);
   if (url !== directory.requestUrl)
     throw new AcmeProblem('unauthorized', `url: expected ${directory.requestUrl}, to which the request was sent`);
   const epoch = (await nonceEpoch.get(view))?.id;

@@ -1,8 +1,7 @@
 import { errors, flattenedVerify } from 'jose';
 import { fitsKey, isSigningAlgorithm, SIGNING_ALGORITHMS } from '@coffer/jwt-keys';
-import { SerialQueue } from '@coffer/kernel';
-import { parseNestedJson } from '@coffer/sdk';
-import type { JsonObject } from '@coffer/sdk';
+import { ClientTurns, parseNestedJson } from '@coffer/sdk';
+import type { Asker, JsonObject } from '@coffer/sdk';
 import type { AccountKey } from './account-key.ts';
 import { AcmeProblem, malformed } from './problem.ts';
 
@@ -51,15 +50,19 @@ export function messageOf(parsed: JsonObject): SignedMessage {
  * Signatures are checked on the threads on which the storage writes. Those of the large curves take milliseconds, and
  * strangers choose the curve: so they are checked one at a time.
  */
-const DEAR_CHECKS = new SerialQueue();
+const DEAR_CHECKS = new ClientTurns();
 
 /**
  * What a message says, once its signature was checked.
  *
  * @returns undefined for an empty payload: the client only reads
- * @throws AcmeProblem
+ * @throws AcmeProblem; RequestError as `ClientTurns`
  */
-export async function verifiedPayload(message: SignedMessage, { key }: AccountKey): Promise<JsonObject | undefined> {
+export async function verifiedPayload(
+  message: SignedMessage,
+  { key }: AccountKey,
+  asker: Asker,
+): Promise<JsonObject | undefined> {
   const { alg } = message.header;
   if (!isSigningAlgorithm(alg) || !fitsKey(alg, key))
     throw new AcmeProblem(
@@ -71,7 +74,7 @@ export async function verifiedPayload(message: SignedMessage, { key }: AccountKe
   const check = (): Promise<unknown> =>
     flattenedVerify({ protected: header, payload, signature }, key, { algorithms: [alg] });
   try {
-    await (alg === 'ES384' || alg === 'ES512' ? DEAR_CHECKS.take(check) : check());
+    await (alg === 'ES384' || alg === 'ES512' ? DEAR_CHECKS.take(asker, check) : check());
   } catch (error) {
     if (error instanceof errors.JOSEError) throw malformed('failed to verify signature');
     throw error;
