@@ -1,6 +1,9 @@
 import { badRequest } from '@coffer/sdk';
 import type { Headers } from '@coffer/sdk';
 
+/** Of one login. It needs one for each rule. */
+const CODES_MAX = 100;
+
 /**
  * Codes that came with a login, in headers `X-Vault-MFA: METHOD:CODE`; METHOD is an id or a name. Undefined: there are
  * none.
@@ -10,7 +13,9 @@ import type { Headers } from '@coffer/sdk';
 export function codesOfHeader(header: Headers[string]): ReadonlyMap<string, readonly string[]> | undefined {
   const lines = (typeof header === 'string' ? [header] : (header ?? [])).flatMap((line) => line.split(','));
   const codes = new Map<string, readonly string[]>();
-  for (const line of lines.map((text) => text.trim()).filter((text) => text !== '')) {
+  const shown = lines.map((text) => text.trim()).filter((text) => text !== '');
+  if (shown.length > CODES_MAX) throw badRequest(`X-Vault-MFA: expected at most ${String(CODES_MAX)} codes`);
+  for (const line of shown) {
     const at = line.indexOf(':');
     const [method, code] = at === -1 ? [line, undefined] : [line.slice(0, at), line.slice(at + 1)];
     if (method === '' || code === '') throw badRequest('X-Vault-MFA: expected METHOD or METHOD:CODE');
