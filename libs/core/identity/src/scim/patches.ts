@@ -54,7 +54,7 @@ export function textOf({ attribute, value }: Patch): string {
 
 /** Entra writes `"False"`. @throws ScimFault */
 export function booleanOf({ attribute, value }: Patch): boolean {
-  const text = String(value).toLowerCase();
+  const text = typeof value === 'object' ? '' : String(value).toLowerCase();
   if (text !== 'true' && text !== 'false') throw invalidValue(`${attribute}: expected true or false`);
   return text === 'true';
 }

@@ -73,6 +73,8 @@ describe('users of a directory', () => {
     expect((await scim('read', 'Users', { filter: 'externalId eq "00u1"' })).body.totalResults).toBe(1);
     expect((await scim('read', 'Users', { filter: 'externalId eq "00U1"' })).body.totalResults).toBe(0);
 
+    const odd = { Operations: [{ op: 'replace', path: 'active', value: { toString: 1 } }] };
+    expect((await scim('patch', `Users/${id}`, odd)).status).toBe(400);
     // Entra's way to say it.
     const off = await scim('patch', `Users/${id}`, {
       Operations: [{ op: 'Replace', path: 'active', value: 'False' }],
