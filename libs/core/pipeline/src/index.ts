@@ -11,4 +11,4 @@ export * from './render.ts';
 export * from './request-observer.ts';
 export * from './requests-in-flight.ts';
 export * from './state-tokens.ts';
-export { GUEST_BODY_BYTES_MAX } from './stages/locate.stage.ts';
+export { GUEST_BODY_BYTES_MAX } from './stages/guest-body.ts';

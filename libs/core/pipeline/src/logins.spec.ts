@@ -17,6 +17,14 @@ describe('at a login, the pipeline', () => {
     expect((await ask({ path: 'kv/item/a', operation: 'update', rawBody })).status).toBe(200);
   });
 
+  it('takes none either from a token that is passed over where a listener opens the path', async () => {
+    const { ask } = world();
+    const connection = { remoteAddress: '10.0.0.1', remotePort: 1, opens: ['unauthenticated-rekey' as const] };
+    const opened = { path: 'kv/opened', connection, token: new Secret('ended') };
+    expect((await ask({ ...opened, rawBody: new Uint8Array(64 * 1024 + 1) })).status).toBe(413);
+    expect((await ask({ ...opened, rawBody: new Uint8Array(64 * 1024) })).status).toBe(200);
+  });
+
   it('logs one of the failures that strangers can repeat, and each one of a client with a token', async () => {
     const { ask, state } = world();
     const logged = jest.spyOn(silentLog, 'error');

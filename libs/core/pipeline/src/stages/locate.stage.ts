@@ -3,16 +3,14 @@ import type { MaybePromise } from '@coffer/kernel';
 import { isNowhere } from '@coffer/core-api';
 import type { Router } from '@coffer/core-api';
 import { ERRORS, ROOT_NAMESPACE, RequestError, badRequest, coerceFields, errorsInAList } from '@coffer/sdk';
-import type { Operation, PathTraits, Request } from '@coffer/sdk';
+import type { Operation, Request } from '@coffer/sdk';
 import type { CoreServices } from '../node-status.ts';
 import type { Run } from '../run.ts';
 import { StorageError } from '@coffer/storage';
 import type { StageContext } from '../stage.ts';
+import { refuseLargeForAnybody } from './guest-body.ts';
 import { homeOfNamed } from './home.ts';
 import { isOpened } from './opened-path.stage.ts';
-
-/** Bytes of a body without a good token, and of one for a path that asks for none. */
-export const GUEST_BODY_BYTES_MAX = 64 * 1024;
 
 /**
  * Finds mount, path and operation, and gives the path its one spelling for all stages behind. What it does not find is
@@ -60,28 +58,15 @@ function findPath(run: Run, router: Router): void {
   }
   if (route.path.rootNamespaceOnly && request.namespace.id !== ROOT_NAMESPACE.id)
     throw badRequest('operation only available in root namespace');
-  refuseLargeForAnybody(route.path, request);
   const isForAll = isOpened(route.path.openedToAllBy, request);
   run.path = isForAll ? { ...route.path, unauthenticated: true, whileSealed: true } : route.path;
+  // A sealed node has a bound of its own: `sys/init` may bring a PGP key for each share.
+  if (run.path.unauthenticated && run.services) refuseLargeForAnybody(request);
   const declared = route.path.operations[declaredOperation(request.operation)];
   const { enabledByListener } = route.path;
   const isServed =
     enabledByListener === undefined || request.token !== undefined || isOpened(enabledByListener, request);
   if (declared && isServed) run.declared = declared;
-}
-
-/**
- * No policy is asked where anybody may go, so that any token would do to send megabytes there. The handlers of such
- * paths are made for what strangers may send. `sys/init` may bring a PGP key for each share.
- *
- * @throws RequestError `too-large`
- */
-function refuseLargeForAnybody({ unauthenticated, whileSealed }: PathTraits, { rawBody }: Request): void {
-  if (!unauthenticated || whileSealed || (rawBody?.length ?? 0) <= GUEST_BODY_BYTES_MAX) return;
-  throw new RequestError(
-    'too-large',
-    `http: request body too large: at most ${String(GUEST_BODY_BYTES_MAX)} bytes are accepted where no token is needed`,
-  );
 }
 
 /**

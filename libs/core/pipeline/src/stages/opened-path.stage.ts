@@ -4,6 +4,7 @@ import { RequestError } from '@coffer/sdk';
 import type { ListenerOpening, Request } from '@coffer/sdk';
 import type { CoreServices } from '../node-status.ts';
 import type { Run } from '../run.ts';
+import { refuseLargeForAnybody } from './guest-body.ts';
 
 /** Whether the listener that took a request opens a path to clients without a token. */
 export function isOpened(opening: ListenerOpening | undefined, { connection }: Request): boolean {
@@ -15,7 +16,7 @@ export function isOpened(opening: ListenerOpening | undefined, { connection }: R
  * whose token may not go is served like one without a token. (An old token in the environment must not keep a key
  * holder away.)
  *
- * @throws RequestError as `stage`
+ * @throws RequestError as `stage`; `too-large`
  */
 export function unlessOpened(
   run: Run,
@@ -29,6 +30,7 @@ export function unlessOpened(
   if (!isOpened(opening, run.request)) return stage(run, services);
   const goOnWithoutToken = (error: unknown): void => {
     if (!(error instanceof RequestError)) throw error;
+    refuseLargeForAnybody(run.request);
     delete run.token;
     delete run.acl;
     delete run.decision;

@@ -1,0 +1,19 @@
+import { RequestError } from '@coffer/sdk';
+import type { Request } from '@coffer/sdk';
+
+/** Bytes of a body without a good token, and of one for a path that asks for none. */
+export const GUEST_BODY_BYTES_MAX = 64 * 1024;
+
+/**
+ * For requests that no policy has allowed: any token would do to send megabytes there. The handlers of such paths are
+ * made for what strangers may send.
+ *
+ * @throws RequestError `too-large`
+ */
+export function refuseLargeForAnybody({ rawBody }: Request): void {
+  if ((rawBody?.length ?? 0) <= GUEST_BODY_BYTES_MAX) return;
+  throw new RequestError(
+    'too-large',
+    `http: request body too large: at most ${String(GUEST_BODY_BYTES_MAX)} bytes are accepted where no token is needed`,
+  );
+}
