@@ -200,6 +200,22 @@ describe('a server with an audit log', () => {
     assert.equal(bytes, 0);
   });
 
+  /** While no device works. The log takes one line of theirs in ten seconds, for each type of mount. */
+  async function strangersFillNoLog() {
+    const lines = (path) => server.process.log.split('\n').filter((line) => line.includes(path)).length;
+    const many = (method, path, options) =>
+      Promise.all(Array.from({ length: 30 }, () => call(server.url, method, path, options)));
+    const answers = [
+      ...(await many('POST', 'auth/userpass/login/stranger-1', { body: { password: 'x' } })),
+      ...(await many('GET', 'cubbyhole/stranger-2', { token: 'made-up' })),
+      ...(await many('GET', 'cubbyhole/known', root)),
+    ];
+    assert.deepEqual([...new Set(answers.map(({ status }) => status))], [500]);
+    await eventually('each failure of a known client is logged', () => lines('cubbyhole/known') === 30);
+    for (const path of ['stranger-1', 'stranger-2'])
+      assert.ok(lines(path) > 0 && lines(path) < 10, `${lines(path)} lines of ${path}`);
+  }
+
   it('refuses requests while no device works, but tells its health; and comes back by itself', async () => {
     const ready = async () => (await fetch(`${server.url}/health/ready`)).status;
     assert.equal(await ready(), 200);
@@ -208,6 +224,7 @@ describe('a server with an audit log', () => {
     await eventually('it refuses', async () => (await ask('GET', 'secret/data/x')).status === 500);
     assert.equal((await call(server.url, 'GET', 'sys/health')).status, 200);
     assert.equal((await call(server.url, 'GET', 'sys/seal-status')).status, 200);
+    await strangersFillNoLog();
     const answer = await fetch(`${server.url}/health/ready`);
     assert.equal(answer.status, 503);
     assert.match((await answer.json()).error.audit.reason, /audit device/);

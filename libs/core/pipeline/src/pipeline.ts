@@ -302,16 +302,17 @@ export class Pipeline {
       const isAskedAgain = told.code === 'standby' || told.code === 'gateway-timeout' || told.code === 'locked';
       if (request.signal.aborted) log.debug('request given up by its client', fields);
       else if (isAskedAgain) log.debug('request refused for now', fields);
-      else if (this.#isNews(request, told)) log.error('request failed', fields);
+      else if (this.#isNews(request, passage, told)) log.error('request failed', fields);
       else log.debug('request failed', fields);
     }
     return told;
   }
 
-  /** Anybody can have a login fail again and again while its server is away: such lines would fill the disk. */
-  #isNews({ namespace, path, token }: Request, { code }: RequestError): boolean {
+  /** Anybody can fail again and again while a login's server or the audit is away: such lines would fill the disk. */
+  #isNews({ namespace, path, token }: Request, passage: Unanswered, { code }: RequestError): boolean {
     const route = this.#context.node.services()?.router.route(namespace, path);
-    if (token !== undefined && !route?.path?.unauthenticated) return true;
+    const isOfStranger = token === undefined || (passage.kind === 'failure' && passage.isOfStranger);
+    if (!isOfStranger && !route?.path?.unauthenticated) return true;
     return this.#strangersFailures.opens(`${code} ${route?.mount.entry.type ?? ''}`);
   }
 }

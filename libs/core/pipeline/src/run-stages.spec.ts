@@ -70,10 +70,14 @@ describe('the way through the stages', () => {
     ],
     ['rejects', () => Promise.reject(new Error('first'))],
   ])('ends with a stage that %s, and with what that one says of it', async (_, run) => {
-    expect(await pass(run, () => answer).passage).toEqual({ kind: 'failure', error: new Error('first') });
+    expect(await pass(run, () => answer).passage).toEqual({
+      kind: 'failure',
+      error: new Error('first'),
+      isOfStranger: true,
+    });
     const told = await pass({ run, failed: () => Promise.resolve('second') }, () => answer).passage;
-    expect(told).toEqual({ kind: 'failure', error: 'second' });
+    expect(told).toEqual({ kind: 'failure', error: 'second', isOfStranger: true });
     const worse = await pass({ run, failed: () => Promise.reject(new Error('third')) }).passage;
-    expect(worse).toEqual({ kind: 'failure', error: new Error('third') });
+    expect(worse).toEqual({ kind: 'failure', error: new Error('third'), isOfStranger: true });
   });
 });

@@ -10,6 +10,8 @@ import type { Forward, Step } from './step.ts';
 export interface Failure {
   readonly kind: 'failure';
   readonly error: unknown;
+  /** No good token was found for it until then, whatever it brought along. */
+  readonly isOfStranger?: true;
 }
 
 /** What became of a request on its way through the stages. */
@@ -17,8 +19,6 @@ export type Passage = Outcome | Forward | Failure;
 
 /** That of a request that no stage answered. */
 export type Unanswered = Exclude<Passage, Outcome>;
-
-const failure = (error: unknown): Failure => ({ kind: 'failure', error });
 
 /**
  * Takes a request through the stages, until one of them answers or says that another node does. Never throws, and gives
@@ -49,6 +49,11 @@ export function runStages(stages: readonly Stage[], run: Run, context: StageCont
 }
 
 function failed(stage: Stage, run: Run, error: unknown, context: StageContext): MaybePromise<Failure> {
+  const failure = (told: unknown): Failure => ({
+    kind: 'failure',
+    error: told,
+    ...(!run.token && { isOfStranger: true }),
+  });
   if (!stage.failed) return failure(error);
   return stage.failed(run, error, context).then(failure, failure);
 }

@@ -1,4 +1,6 @@
+import { jest } from '@jest/globals';
 import type { PartVerdict } from '@coffer/core-api';
+import { silentLog } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import { ForwardFailure } from '../forward-failure.ts';
 import { world } from '../pipeline-world.fixture.ts';
@@ -31,7 +33,10 @@ describe('the stage of a part', () => {
     expect((await ask()).status).toBe(429);
     expect(events).toMatchObject([{ type: 'request', event: { error: 'too many' } }]);
     state.auditFails.add('request');
+    const warned = jest.spyOn(silentLog, 'warn');
     expect((await ask()).status).toBe(429);
+    expect(warned).not.toHaveBeenCalled();
+    warned.mockRestore();
   });
 
   it('adds headers to whatever is answered, here or by the active node', async () => {

@@ -37,7 +37,8 @@ async function recordRefusal(run: Run, services: CoreServices, refusal: RequestE
   try {
     await auditRequest(run, services, refusal);
   } catch (error) {
-    log.warn('a refused request could not be recorded', { requestId: run.request.id, error });
+    // A flood is refused here. The device says itself, once, that it fails.
+    log.debug('a refused request could not be recorded', { requestId: run.request.id, error });
   }
   throw refusal;
 }
