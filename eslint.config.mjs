@@ -104,6 +104,12 @@ const normalize = {
   message: 'Use `composed` or `foldName` of @coffer/kernel.',
 };
 
+/** Quadratic in the letters of a host, and clients send URLs. */
+const urlParser = {
+  selector: "CallExpression[callee.object.name='URL'][callee.property.name=/^(canParse|parse)$/][arguments.length=1]",
+  message: 'Use `parseUrl` or `isUrl` of @coffer/kernel.',
+};
+
 /** A plugin's code for the server, which would make the command line start slower. */
 const wholePlugin = {
   selector: ':matches(ImportDeclaration, ImportExpression)[source.value=/^@coffer.(auth|engine|audit)-[\\w-]+$/]',
@@ -144,6 +150,11 @@ export default tseslint.config(
     files: ['libs/**/*.ts', 'apps/server/**/*.ts'],
     ignores: ['**/*.{spec,fixture}.ts', 'libs/kernel/src/{composed,fold-name}.ts'],
     rules: { 'no-restricted-syntax': ['error', ...restrictedSyntax, normalize] },
+  },
+  {
+    files: ['libs/{auth,cluster,core,engines,gateway,node,plugin,sdk}/**/*.ts', 'apps/server/**/*.ts'],
+    ignores: ['**/*.{spec,fixture}.ts'],
+    rules: { 'no-restricted-syntax': ['error', ...restrictedSyntax, normalize, urlParser] },
   },
   {
     files: ['apps/cli/src/**/*.ts'],

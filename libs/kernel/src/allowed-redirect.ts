@@ -1,3 +1,5 @@
+import { parseUrl } from './parse-url.ts';
+
 const LOOPBACK: readonly string[] = ['localhost', '127.0.0.1', '[::1]'];
 
 /**
@@ -12,7 +14,7 @@ export function isAllowedRedirect(uri: string, allowed: readonly string[]): bool
 
 /** Undefined for what is no address on the user's own machine. */
 function withoutPort(uri: string): string | undefined {
-  const url = URL.canParse(uri) ? new URL(uri) : undefined;
+  const url = parseUrl(uri);
   if (!url || !LOOPBACK.includes(url.hostname)) return undefined;
   url.port = '';
   return url.href;

@@ -27,6 +27,7 @@ export * from './needle.ts';
 export * from './next-piece.ts';
 export * from './once-for-each.ts';
 export * from './own-curve.ts';
+export * from './parse-url.ts';
 export * from './protobuf-message.ts';
 export * from './random.ts';
 export * from './secret.ts';

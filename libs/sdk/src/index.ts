@@ -1,4 +1,4 @@
-export { isRawJson } from '@coffer/kernel';
+export { isRawJson, isUrl, parseUrl } from '@coffer/kernel';
 export * from './audit-device.ts';
 export * from './context.ts';
 export * from './engine.ts';

@@ -1,4 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http';
+import { isUrl, parseUrl } from '@coffer/kernel';
 
 /**
  * Says what a request of the interface is for the session. Pages of others cannot send it: a browser would ask first,
@@ -27,7 +28,7 @@ export interface PagePlace {
 }
 
 export function placeOf({ [PLACE_HEADER]: origin }: Readonly<Record<string, unknown>>): PagePlace {
-  const { protocol, port } = typeof origin === 'string' && URL.canParse(origin) ? new URL(origin) : { port: '' };
+  const { protocol, port } = (typeof origin === 'string' ? parseUrl(origin) : undefined) ?? { port: '' };
   return { isOverTls: protocol === 'https:', port };
 }
 
@@ -38,6 +39,6 @@ export function refusalOf(headers: IncomingHttpHeaders): string | undefined {
   if (site !== undefined) return site === 'same-origin' ? undefined : 'only pages of this server may ask here';
   const { origin, host } = headers;
   // Browsers tell the site over TLS only, and the origin of what writes.
-  const isOwn = origin === undefined || (URL.canParse(origin) && new URL(origin).host === host);
+  const isOwn = origin === undefined || (isUrl(origin) && new URL(origin).host === host);
   return isOwn ? undefined : 'only pages of this server may ask here';
 }

@@ -1,4 +1,4 @@
-import { assertNever, isLocalHost } from '@coffer/kernel';
+import { assertNever, isLocalHost, parseUrl } from '@coffer/kernel';
 import { parametersOf } from './remote-settings.ts';
 import type { DatabaseSettings, RemoteSettings } from './remote-settings.ts';
 
@@ -41,7 +41,7 @@ export function connectionCaution(
 
 function cautionOfHttp(name: string, addresses: readonly string[]): string | undefined {
   const plain = addresses.some(
-    (address) => address.startsWith('http:') && !isLocalHost(URL.parse(address)?.hostname ?? ''),
+    (address) => address.startsWith('http:') && !isLocalHost(parseUrl(address)?.hostname ?? ''),
   );
   return plain
     ? `${name} is reached without TLS: who is on the way can read passwords, and change what is stored`
@@ -53,7 +53,7 @@ function cautionOfPostgresql(
   env: Readonly<Record<string, string | undefined>>,
 ): string | undefined {
   const parameters = parametersOf(connectionUrl);
-  const host = parameters.get('host') ?? URL.parse(connectionUrl)?.hostname ?? '';
+  const host = parameters.get('host') ?? parseUrl(connectionUrl)?.hostname ?? '';
   if (host === '' || decodeURIComponent(host).startsWith('/') || isLocalHost(host)) return undefined;
   const mode = parameters.get('sslmode') ?? (parameters.has('ssl') ? 'verify-full' : (env['PGSSLMODE'] ?? 'disable'));
   if (mode === 'disable')

@@ -1,3 +1,4 @@
+import { isUrl } from '@coffer/kernel';
 import { badRequest, refuseLargeJson } from '@coffer/sdk';
 import type { ClientConfig } from './client-config.ts';
 
@@ -85,7 +86,7 @@ function decoded(name: string, text: string | undefined): string {
 }
 
 function hostOf(text: string, { stsEndpoint }: ClientConfig): string {
-  if (!URL.canParse(text)) throw badRequest('error parsing iam_request_url');
+  if (!isUrl(text)) throw badRequest('error parsing iam_request_url');
   const { protocol, host, hostname, pathname, search } = new URL(text);
   if (!/^https?:$/.test(protocol) || search !== '' || pathname !== '/')
     throw badRequest('iam_request_url: expected the address of STS, without a path and a query');

@@ -1,3 +1,4 @@
+import { parseUrl } from '@coffer/kernel';
 import {
   applyTokenFields,
   badRequest,
@@ -66,7 +67,7 @@ export const configPath = definePath('config', {
 /** With a slash at its end. @throws RequestError */
 function baseUrlOf(text: string): string {
   if (text === '') return '';
-  const { protocol = '', search = '' } = URL.canParse(text) ? new URL(text) : {};
+  const { protocol = '', search = '' } = parseUrl(text) ?? {};
   if (!/^https?:$/.test(protocol) || search !== '')
     throw badRequest(`base_url: expected an http or https URL, not "${text}"`);
   return text.endsWith('/') ? text : `${text}/`;

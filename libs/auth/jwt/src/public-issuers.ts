@@ -1,3 +1,4 @@
+import { isUrl } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import { itemsOf } from './claims.ts';
 import type { Config } from './config.ts';
@@ -86,6 +87,6 @@ function isFrom({ boundIssuer, discoveryUrl, keySets }: Config, url: string): bo
   const host = new URL(url).host;
   if (boundIssuer !== '') return boundIssuer.replace(/\/$/, '') === url;
   return [discoveryUrl, ...keySets.map((place) => place.url)].some(
-    (place) => URL.canParse(place) && new URL(place).host === host,
+    (place) => isUrl(place) && new URL(place).host === host,
   );
 }

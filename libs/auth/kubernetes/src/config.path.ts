@@ -1,4 +1,5 @@
 import type { KeyObject } from 'node:crypto';
+import { isUrl } from '@coffer/kernel';
 import { badRequest, definePath, field, refuseDearKey } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import { KEYS_MAX, publicKeyOf } from '@coffer/jwt-keys';
@@ -57,7 +58,7 @@ export const configPath = definePath('config', {
     handler: (kubernetes: Kubernetes, fields, { view, warn }): undefined => {
       const { kubernetes_host: host, kubernetes_ca_cert: caCert, pem_keys: pemKeys } = fields;
       if (!host) throw badRequest('no host provided');
-      if (!URL.canParse(/^https?:\/\//i.test(host) ? host : `https://${host}`))
+      if (!isUrl(/^https?:\/\//i.test(host) ? host : `https://${host}`))
         throw badRequest(`kubernetes_host: "${host}" is neither a URL nor host:port`);
       if (caCert !== '' && !caCert.includes(CERTIFICATE))
         throw badRequest(`kubernetes_ca_cert holds no certificate: expected PEM with ${CERTIFICATE}`);

@@ -1,3 +1,4 @@
+import { parseUrl } from '@coffer/kernel';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import { USER_VERIFICATIONS, configs } from './config.ts';
@@ -46,7 +47,7 @@ export const configPath = definePath('config', {
 
 /** As browsers write it. Without TLS they have passkeys at `localhost` alone. @throws RequestError */
 function originOf(text: string): string {
-  const { protocol = '', hostname = '', origin = '' } = URL.canParse(text) ? new URL(text) : {};
+  const { protocol = '', hostname = '', origin = '' } = parseUrl(text) ?? {};
   const isSecure = protocol === 'https:' || (protocol === 'http:' && belongsTo(hostname, 'localhost'));
   if (!isSecure || /^[\d.]+$|^\[/.test(hostname))
     throw badRequest(`origins: expected https:// and the name of a host, or http://localhost, not "${text}"`);

@@ -1,6 +1,6 @@
 import { lookup, resolveSrv } from 'node:dns/promises';
 import { isIP } from 'node:net';
-import { assertNever } from '@coffer/kernel';
+import { assertNever, parseUrl } from '@coffer/kernel';
 import type { Log, LogFields } from '@coffer/kernel';
 import type { JoinTarget } from '../cluster.ts';
 import type { Discovery, InstanceDiscovery, JoinSource, PodDiscovery } from './join-source.ts';
@@ -73,7 +73,7 @@ export class JoinTargets {
 
   /** One target for each address of its name. */
   async #each(target: JoinTarget): Promise<readonly JoinTarget[]> {
-    const host = URL.parse(target.leaderApiAddress)?.hostname.replace(/^\[|\]$/g, '') ?? '';
+    const host = parseUrl(target.leaderApiAddress)?.hostname.replace(/^\[|\]$/g, '') ?? '';
     if (host === '' || isIP(host) !== 0) return [target];
     const addresses = await this.#directories.addresses(host);
     return addresses.length < 2 ? [target] : addresses.map((address) => ({ ...target, address }));

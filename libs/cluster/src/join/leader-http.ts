@@ -3,6 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { isIP } from 'node:net';
 import type { LookupFunction } from 'node:net';
+import { parseUrl } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import type { JoinTarget } from '../cluster.ts';
 import { JoinError } from './join-error.ts';
@@ -57,8 +58,8 @@ interface Answer {
 }
 
 function urlOf(apiAddress: string, path: string): URL {
-  const base = URL.parse(apiAddress);
-  if (base === null || !/^https?:$/.test(base.protocol)) {
+  const base = parseUrl(apiAddress);
+  if (base === undefined || !/^https?:$/.test(base.protocol)) {
     throw new JoinError('unreachable', 'a leader’s API address is like https://10.0.0.1:8200');
   }
   return new URL(`/v1/${path}`, base);

@@ -1,3 +1,5 @@
+import { parseUrl } from '@coffer/kernel';
+
 /** Where to listen or to dial. An IPv6 address is without its brackets. */
 export interface Endpoint {
   readonly host: string;
@@ -7,8 +9,8 @@ export interface Endpoint {
 /** Reads a cluster address (`https://10.0.0.1:8201`, or without the scheme). @throws RangeError */
 export function endpointOf(clusterAddress: string): Endpoint {
   const text = clusterAddress.includes('://') ? clusterAddress : `https://${clusterAddress}`;
-  const url = URL.parse(text);
-  if (url === null || url.hostname === '') throw new RangeError('a cluster address is like https://10.0.0.1:8201');
+  const url = parseUrl(text);
+  if (url === undefined || url.hostname === '') throw new RangeError('a cluster address is like https://10.0.0.1:8201');
   return { host: url.hostname.replace(/^\[|\]$/g, ''), port: url.port === '' ? 443 : Number(url.port) };
 }
 

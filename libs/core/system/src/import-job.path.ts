@@ -1,5 +1,5 @@
 import { hasRootToken } from '@coffer/core-api';
-import { Secret } from '@coffer/kernel';
+import { Secret, isUrl } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, PathTraits, RequestContext, Response } from '@coffer/sdk';
 import type { ImportJobs, ImportPart, ImportPerson, ImportRemainder, ImportStatus } from './import-job.ts';
@@ -83,7 +83,7 @@ function snapshotPath(jobs: ImportJobs): PathDeclaration<unknown> {
 
 /** Whether a text is the URL of a server, and nothing besides: it goes into the log. */
 function isServer(address: string): boolean {
-  if (!URL.canParse(address)) return false;
+  if (!isUrl(address)) return false;
   const { protocol, username, password, search, hash } = new URL(address);
   return ['http:', 'https:'].includes(protocol) && username + password + search + hash === '';
 }

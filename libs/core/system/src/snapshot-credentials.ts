@@ -1,3 +1,4 @@
+import { isUrl } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 
 /** Where snapshots go; each part of it can lead them to somebody else. */
@@ -56,6 +57,6 @@ export function credentialsFor(
 /** @throws RequestError `bad-request` */
 function hostOf(endpoint: string): string {
   const url = /^https?:\/\//.test(endpoint) ? endpoint : `https://${endpoint}`;
-  if (!URL.canParse(url)) throw badRequest('aws_s3_endpoint: expected a host or a URL');
+  if (!isUrl(url)) throw badRequest('aws_s3_endpoint: expected a host or a URL');
   return new URL(url).hostname;
 }

@@ -1,3 +1,4 @@
+import { isUrl } from '@coffer/kernel';
 import { badRequest, defineIntent, definePath, field } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import { NOT_CONFIGURED, access } from './access.ts';
@@ -31,7 +32,7 @@ export const accessPath = definePath('config/access', {
     handler: async (_: Consul, sent, { view, outside }): Promise<undefined> => {
       const { address, scheme, token = '', ca_cert: caCert, client_cert: clientCert, client_key: clientKey } = sent;
       if (scheme !== 'http' && scheme !== 'https') throw badRequest(`scheme: expected http or https, got "${scheme}"`);
-      if (!/^[^/?#@\s]+$/.test(address) || !URL.canParse(`${scheme}://${address}`))
+      if (!/^[^/?#@\s]+$/.test(address) || !isUrl(`${scheme}://${address}`))
         throw badRequest('address: expected host and port of Consul, such as 127.0.0.1:8500');
       if ((clientCert === '') !== (clientKey === '')) throw badRequest('client_cert and client_key belong together');
       const config: Access = { address, scheme, token, caCert, clientCert, clientKey };

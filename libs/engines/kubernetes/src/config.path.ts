@@ -1,3 +1,4 @@
+import { isUrl } from '@coffer/kernel';
 import { ownClusterUrl } from '@coffer/kubernetes-api';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
@@ -74,7 +75,7 @@ export const configPath = definePath('config', {
 function check({ host, caCert }: Config, environment: Cluster['environment']): void {
   if (host === '' && ownClusterUrl(environment) === '')
     throw badRequest('kubernetes_host was unset and could not be determined from environment variables');
-  if (host !== '' && !URL.canParse(/^https?:\/\//i.test(host) ? host : `https://${host}`))
+  if (host !== '' && !isUrl(/^https?:\/\//i.test(host) ? host : `https://${host}`))
     throw badRequest(`kubernetes_host: ${JSON.stringify(host)} is neither a URL nor host:port`);
   if (caCert !== '' && !caCert.includes(CERTIFICATE))
     throw badRequest(`kubernetes_ca_cert holds no certificate: expected PEM with ${CERTIFICATE}`);

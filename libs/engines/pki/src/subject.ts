@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { loopShare } from '@coffer/kernel';
+import { isUrl, loopShare } from '@coffer/kernel';
 import { IdentityTexts, badRequest, inCidrs } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 import { addressText } from '@coffer/x509';
@@ -146,7 +146,7 @@ function checkUris(allowed: readonly string[], uris: readonly string[], by: stri
   if (uris.length === 0) return;
   if (allowed.length === 0)
     throw badRequest(`URI Subject Alternative Names are not allowed in this role, but were provided via ${by}`);
-  const fits = (uri: string): boolean => URL.canParse(uri) && matchesAny(allowed, uri);
+  const fits = (uri: string): boolean => isUrl(uri) && matchesAny(allowed, uri);
   if (!uris.every(fits))
     throw badRequest(`URI Subject Alternative Names were provided via ${by} which are not valid for this role`);
 }

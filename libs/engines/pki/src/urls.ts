@@ -1,3 +1,4 @@
+import { parseUrl } from '@coffer/kernel';
 import { badRequest, requestBudget, singleton } from '@coffer/sdk';
 import type { ReadableView } from '@coffer/sdk';
 import { extensions } from '@coffer/x509';
@@ -32,7 +33,7 @@ const LISTS = [
 ] as const;
 
 export const isUrl = (text: string): boolean =>
-  /^[a-z]+:\/\/[^\s/]/i.test(text) && URL.canParse(text) && !/[\s{}]/.test(text);
+  /^[a-z]+:\/\/[^\s/]/i.test(text) && parseUrl(text) !== undefined && !/[\s{}]/.test(text);
 
 /** @throws RequestError for what is no address */
 export function checkUrls(urls: Urls): void {

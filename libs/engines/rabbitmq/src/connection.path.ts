@@ -1,3 +1,4 @@
+import { parseUrl } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import { Broker } from './broker.ts';
 import { connections } from './connection.ts';
@@ -35,7 +36,7 @@ export const connectionPath = definePath('config/connection', {
 });
 
 function addressIn(text: string): string {
-  const url = URL.canParse(text) ? new URL(text) : undefined;
+  const url = parseUrl(text);
   if (!url || !/^https?:$/.test(url.protocol) || url.username !== '' || url.search !== '' || url.hash !== '')
     throw badRequest('connection_uri: expected the address of the management API, such as http://localhost:15672');
   return url.href.replace(/\/+$/, '');

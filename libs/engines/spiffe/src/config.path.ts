@@ -1,4 +1,5 @@
 import { isTrustDomain } from '@coffer/jwt-keys';
+import { parseUrl } from '@coffer/kernel';
 import { makingFirstPairs, makingKeyPair, namedPair, rotated } from '@coffer/signed-claims';
 import type { SigningKeys } from '@coffer/signed-claims';
 import { badRequest, definePath, field } from '@coffer/sdk';
@@ -34,7 +35,7 @@ const describe = ({ trustDomain, refreshHintSeconds, issuer, forOpenId, keys }: 
 });
 
 function checkIssuer(issuer: string): void {
-  const parsed = URL.parse(issuer);
+  const parsed = parseUrl(issuer);
   if (issuer === '' || (parsed && /^https?:$/.test(parsed.protocol) && issuer.replace(/\/$/, '') === parsed.origin))
     return;
   throw badRequest('jwt_issuer_url: expected the address of a server, such as https://coffer.example.com:8200');

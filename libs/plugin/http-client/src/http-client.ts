@@ -5,7 +5,7 @@ import { isIP } from 'node:net';
 import type { LookupFunction } from 'node:net';
 import { checkServerIdentity } from 'node:tls';
 import type { PeerCertificate } from 'node:tls';
-import { RequestError, lookupOutside } from '@coffer/sdk';
+import { RequestError, lookupOutside, parseUrl } from '@coffer/sdk';
 import { PlainAgent, SecureAgent } from './outside-agents.ts';
 import { lookupPublic, refusePrivate } from './public-addresses.ts';
 import { readBody } from './read-body.ts';
@@ -119,7 +119,7 @@ function otherThan(names: readonly string[], shown: PeerCertificate): Error | un
 
 /** @throws RequestError `bad-request` */
 function targetOf(text: string): URL {
-  const url = URL.canParse(text) ? new URL(text) : undefined;
+  const url = parseUrl(text);
   if (url?.protocol !== 'https:' && url?.protocol !== 'http:')
     throw new RequestError('bad-request', `${JSON.stringify(text)} is not an http or https URL`);
   return url;

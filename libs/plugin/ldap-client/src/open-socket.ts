@@ -2,6 +2,7 @@ import { isIP } from 'node:net';
 import type { Socket } from 'node:net';
 import type { ConnectionOptions, SecureVersion } from 'node:tls';
 import { connectToOutside } from '@coffer/handshakes';
+import { parseUrl } from '@coffer/kernel';
 import { connectOutside } from '@coffer/sdk';
 import { BerReader, ExtendedRequest, ProtocolOperation, StatusCodeParser } from 'ldapts';
 import type { MessageResponse } from 'ldapts';
@@ -26,7 +27,7 @@ const TLS_VERSIONS: Readonly<Record<string, SecureVersion>> = {
  * @throws DirectoryError; the signal's reason where that ends it
  */
 export async function openSocket(url: string, settings: DirectorySettings, signal: AbortSignal): Promise<Socket> {
-  const target = URL.canParse(url) ? new URL(url) : undefined;
+  const target = parseUrl(url);
   if (target?.protocol !== 'ldap:' && target?.protocol !== 'ldaps:')
     throw DirectoryError.network('expected a URL that begins with ldap:// or ldaps://');
   const isSecure = target.protocol === 'ldaps:';

@@ -1,3 +1,4 @@
+import { isUrl } from '@coffer/kernel';
 import { derElements } from './der.ts';
 import { generalNames } from './general-names.ts';
 import type { DirectoryName, GeneralNames } from './general-names.ts';
@@ -122,7 +123,7 @@ function emailWithin(email: string, constraint: string): boolean {
 
 /** @returns undefined for a URI without a host that has a name */
 function hostOfUri(uri: string): string | undefined {
-  const host = URL.canParse(uri) ? new URL(uri).hostname : '';
+  const host = isUrl(uri) ? new URL(uri).hostname : '';
   return isDnsName(host) ? host : undefined;
 }
 

@@ -1,4 +1,4 @@
-import { isAllowedRedirect } from '@coffer/kernel';
+import { isAllowedRedirect, isUrl } from '@coffer/kernel';
 import { createHash } from 'node:crypto';
 import { badRequest, defineIntent, definePath, field } from '@coffer/sdk';
 import type { RequestContext, Response } from '@coffer/sdk';
@@ -62,7 +62,7 @@ async function beginInBrowser(begin: Begin): Promise<Response> {
   const { uri, namespace } = config.namespaceInState
     ? withoutNamespace(begin.redirectUri)
     : { uri: begin.redirectUri, namespace: '' };
-  if (!URL.canParse(uri) || !isAllowedRedirect(uri, role.redirectUris ?? [])) {
+  if (!isUrl(uri) || !isAllowedRedirect(uri, role.redirectUris ?? [])) {
     context.warn('redirect_uri is not among the allowed_redirect_uris of the role');
     return { data: { auth_url: '' } };
   }

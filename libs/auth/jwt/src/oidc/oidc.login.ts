@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { hearBrowser, sendToBrowser, terminalSettings } from '@coffer/browser-login/terminal';
 import type { Sent, TerminalLogin, TerminalSettings } from '@coffer/browser-login/terminal';
+import { isUrl } from '@coffer/kernel';
 import { LoginError } from '@coffer/login-method';
 import type { LoginAnswer, LoginMethod, LoginSession } from '@coffer/login-method';
 import { DONE } from './pages.ts';
@@ -61,7 +62,7 @@ async function logIn<Answer extends LoginAnswer>(session: LoginSession<Answer>):
   const body = { role: settings.role, redirect_uri: settings.redirectUri, client_nonce: clientNonce };
   const begun = (await send({ method: 'PUT', path: `auth/${path}/oidc/auth_url`, body }))?.data ?? {};
   const { auth_url: url, state, poll_interval: interval, user_code: code } = begun;
-  if (typeof url !== 'string' || !URL.canParse(url))
+  if (typeof url !== 'string' || !isUrl(url))
     throw new LoginError(
       `Unable to authorize role ${JSON.stringify(settings.role)} with redirect_uri ${JSON.stringify(settings.redirectUri)}: it is not among the allowed_redirect_uris of the role`,
     );

@@ -2,6 +2,7 @@ import type { HttpAnswer } from '@coffer/http-client';
 import { readJson } from '@coffer/http-client';
 import { InvalidJwt, audiencesOf, checkClaims, verifyJwt } from '@coffer/jwt-keys';
 import type { Claims, IssuerMetadata } from '@coffer/jwt-keys';
+import { isUrl } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { MountContext } from '@coffer/sdk';
 import { claimAt } from '../claims.ts';
@@ -183,7 +184,7 @@ export class Provider {
   async #endpoint(name: keyof IssuerMetadata & ('authorizationUrl' | 'tokenUrl' | 'deviceUrl')): Promise<string> {
     const url = (await this.#issuer.metadata())[name];
     if (url === undefined) throw badRequest(`the provider names no ${ENDPOINTS[name]}`);
-    if (!/^https?:\/\//i.test(url) || !URL.canParse(url))
+    if (!/^https?:\/\//i.test(url) || !isUrl(url))
       throw badRequest(`the provider's ${ENDPOINTS[name]} is no address of a website`);
     return url;
   }

@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import { coreContext } from '@coffer/core-api';
+import { parseUrl } from '@coffer/kernel';
 import { badRequest, definePath, field, isOpenAddress, listResponse, parseCidr } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import type { EventService } from '../event-service.ts';
@@ -33,7 +34,7 @@ function shown({ name, url, wish, caPem }: Webhook, state: WebhookState | undefi
 
 /** @throws RequestError `bad-request` */
 function checkUrl(url: string): void {
-  const parsed = URL.canParse(url) ? new URL(url) : undefined;
+  const parsed = parseUrl(url);
   if (!parsed || !['https:', 'http:'].includes(parsed.protocol))
     throw badRequest(`url: expected one that begins with https:// or http://`);
   if (parsed.username !== '' || parsed.password !== '') throw badRequest('url: expected no name or password in it');

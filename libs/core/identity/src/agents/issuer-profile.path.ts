@@ -1,4 +1,5 @@
 import { SIGNING_ALGORITHMS, publicKeyOf } from '@coffer/jwt-keys';
+import { parseUrl } from '@coffer/kernel';
 import { badRequest, definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { transactionOf } from '../identity-paths.ts';
@@ -76,7 +77,7 @@ function sourceOf(
   }
   if (sent.public_keys) throw badRequest('public_keys: expected none beside use_jwks=true');
   const jwksUri = sent.jwks_uri ?? before?.jwksUri ?? '';
-  if (!/^https?:$/.test(URL.parse(jwksUri)?.protocol ?? ''))
+  if (!/^https?:$/.test(parseUrl(jwksUri)?.protocol ?? ''))
     throw badRequest('jwks_uri: expected the address of a key set, such as https://id.example.com/jwks');
   return { jwksUri, jwksCaPem: sent.jwks_ca_pem ?? before?.jwksCaPem ?? '', publicKeys: [] };
 }

@@ -1,3 +1,4 @@
+import { isUrl } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { ParsedReader } from '../reader.ts';
@@ -18,7 +19,7 @@ export const CONFIG = 'config';
  * @throws RequestError `bad-request`
  */
 export function checkIssuer(issuer: string): void {
-  if (issuer === '' || (/^https?:\/\/[^/?#@\s]+$/i.test(issuer) && URL.canParse(issuer))) return;
+  if (issuer === '' || (/^https?:\/\/[^/?#@\s]+$/i.test(issuer) && isUrl(issuer))) return;
   throw badRequest(
     'invalid issuer, which must include only a scheme, host, and optional port (e.g. https://example.com:8200)',
   );

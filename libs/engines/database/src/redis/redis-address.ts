@@ -1,3 +1,4 @@
+import { isUrl } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { ConnectionSettings } from '../driver/database-driver.ts';
 
@@ -15,7 +16,7 @@ export function redisUrl({ host = '', port = 0, tls = false }: RedisPlace): stri
   if (host === '') throw wrong('host cannot be empty');
   if (port < 1 || port > 65_535) throw wrong('port: expected 1 to 65535');
   const url = `${tls ? 'rediss' : 'redis'}://${host.includes(':') ? `[${host}]` : host}:${String(port)}`;
-  if (!/^[\w.:-]+$/.test(host) || !URL.canParse(url)) throw wrong('host: expected a name or an address');
+  if (!/^[\w.:-]+$/.test(host) || !isUrl(url)) throw wrong('host: expected a name or an address');
   return url;
 }
 
