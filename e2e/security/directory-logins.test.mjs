@@ -107,6 +107,20 @@ describe('guesses', () => {
     assert.equal((await login('locked', 'bob', 'bob-pw')).status, 200);
   });
 
+  it('by names with more accents in a row than any language has are not put in order', async () => {
+    await enable('accents', slapd.port);
+    // The order costs the square of their number. A lock shows whether two orders were made one.
+    const locksOtherOrder = async (count) => {
+      const [above, below] = ['\u0301'.repeat(count), '\u0323'.repeat(count)];
+      for (let times = 0; times < 5; times++)
+        assert.equal((await login('accents', `a${above}${below}`, 'wrong', standby)).status, 400);
+      assert.equal((await login('accents', `a${above}${below}`, 'wrong')).status, 403);
+      return (await login('accents', `a${below}${above}`, 'wrong')).status === 403;
+    };
+    assert.equal(await locksOtherOrder(2), true);
+    assert.equal(await locksOtherOrder(100), false);
+  });
+
   it('count together by whichever name the directory finds the user, and do not tell that it is one', async () => {
     await enable('named', slapd.port, { userfilter: '(|(uid={{.Username}})(mail={{.Username}}))' });
     const refusal = '400 ["ldap operation failed: failed to bind as user"]';

@@ -109,6 +109,37 @@ describe('strangers at one node', () => {
     }
   });
 
+  it('may send no more with a token where none is needed', async () => {
+    for (const path of ['auth/userpass/login/large', 'sys/wrapping/lookup', 'sys/unseal', 'sys/init']) {
+      const send = (length) => call(server.url, 'POST', path, { token, body: { password: 'x'.repeat(length) } });
+      const refused = await send(70_000);
+      assert.equal(refused.status, 413, path);
+      assert.match(refused.body.errors[0], /at most 65536 bytes .* where no token is needed/);
+      assert.equal((await send(60_000)).status, 400, path);
+    }
+  });
+
+  it('may have no more than 500,000 characters of names spelled', async () => {
+    const body = { policies: ['É'.repeat(500_001)] };
+    const refused = await call(server.url, 'POST', 'auth/token/create', { token: 'root', body });
+    assert.deepEqual([refused.status, refused.body.errors], [400, ['policies: expected at most 500000 characters']]);
+  });
+
+  it('have no host name of thousands of letters read, though it would be that of their own page', async () => {
+    const ask = async (host) => {
+      const connection = new RawConnection(server.url);
+      const origin = `http://${host.replace('xn--9ca', '%C3%A9')}`;
+      connection.send(
+        `GET /ui/v1/sys/health HTTP/1.1\r\nHost: ${host}\r\nOrigin: ${origin}\r\nX-Coffer-Session: idle\r\n\r\n`,
+      );
+      const [answer] = await connection.answered();
+      connection.close();
+      return answer.status;
+    };
+    assert.equal(await ask('xn--9ca.example'), 200);
+    assert.equal(await ask(`xn--9ca.${'a'.repeat(8000)}`), 403);
+  });
+
   it('get no token by having an answer wrapped, and a wrapping token proves nothing', async () => {
     const headers = { 'X-Vault-Wrap-TTL': '768h' };
     const root = { token: 'root', body: { password: 'x' } };
