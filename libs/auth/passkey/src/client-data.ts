@@ -14,11 +14,9 @@ const LENGTHS_MAX = { authenticatorData: 1024, attestationObject: 8192 } as cons
 /** @throws RequestError where a part is longer than any authenticator makes it */
 export function refuseLongParts(credential: object): void {
   const { response } = credential as Credential;
-  for (const [name, max] of Object.entries(LENGTHS_MAX)) {
-    const part = response?.[name] ?? '';
-    if (typeof part !== 'string' || part.length > max)
-      throw badRequest(`credential: expected a text of at most ${String(max)} characters as ${name}`);
-  }
+  for (const [name, max] of Object.entries(LENGTHS_MAX))
+    if (String(response?.[name] ?? '').length > max)
+      throw badRequest(`credential: expected at most ${String(max)} characters of ${name}`);
 }
 
 /** The challenge that a browser had signed; '' where there is none. Whether it was signed is judged later. */

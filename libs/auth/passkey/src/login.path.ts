@@ -70,8 +70,7 @@ export const loginPath = definePath('login', {
       const begun = engine.challenges.open(PURPOSE, challenge);
       if (!begun || (await engine.used.get(view, begun)))
         throw badRequest('the login took too long, or was completed before: begin it again');
-      const { userHandle } = credential.response;
-      const found = typeof userHandle === 'string' ? await userByHandle(view, userHandle) : undefined;
+      const found = await userByHandle(view, String(credential.response.userHandle));
       const passkey = found?.user.passkeys.find(({ id }) => id === credential.id);
       const counter = await counterOf(engine, credential, challenge, config, passkey ?? NOBODY);
       if (!found || !passkey || counter === undefined) throw refusal();

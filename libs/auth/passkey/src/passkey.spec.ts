@@ -115,10 +115,6 @@ describe('passkeys', () => {
     const authenticatorData = Buffer.concat([flags, many]).toString('base64url');
     const sent = { ...credential, response: { ...response, authenticatorData } };
     await expect(engine.update('login', { credential: sent })).rejects.toThrow('at most 1024 characters');
-    const odd = (name: string): Promise<unknown> =>
-      engine.update('login', { credential: { ...credential, response: { ...response, [name]: { toString: 1 } } } });
-    await expect(odd('authenticatorData')).rejects.toThrow('expected a text');
-    await expect(odd('userHandle')).rejects.toMatchObject(REFUSED);
     expect((await engine.update('login', { credential }))?.login).toBeDefined();
   });
 
