@@ -266,6 +266,8 @@ const READS = [
   },
 ];
 
+const LETTERS = String.fromCodePoint(...Array.from({ length: 1600 }, (_, number) => 0x4e00 + number));
+
 const HEADS = [
   {
     name: 'headers',
@@ -282,6 +284,11 @@ const HEADS = [
     name: 'header',
     what: 'a header of 15 kB',
     ...flood(get('/v1/secret/data/a', [`X-Vault-Token: ${'h'.repeat(15_000)}`]), 4),
+  },
+  {
+    name: 'host',
+    what: 'an origin whose host has 1,600 different letters',
+    ...flood(get('/ui/v1/sys/health', ['X-Coffer-Session: idle', `Origin: http://${encodeURIComponent(LETTERS)}`]), 4),
   },
   { name: 'query', what: 'a query of 3,700 parameters', ...flood(get(`/v1/secret/data/a?${'a=1&'.repeat(3700)}`), 4) },
   { name: 'path', what: 'a path of 7,000 segments', ...flood(get(`/v1/secret/data/${'a/'.repeat(7000)}b`), 4) },

@@ -22,11 +22,12 @@ const CALM_PHASES_MAX = 12;
 /** They agree where the slowest is no more than so many times as slow as the quickest. */
 const AGREEMENT = 2;
 
-/** A cluster with an audit device, KV 2, userpass and approle on each node, and a listener with TLS beside the plain one. */
+/** A cluster with an audit device, KV 2, logins and the web interface on each node, and a listener with TLS beside the plain one. */
 async function start(nodes, authority, inspected) {
   const tls = await tlsListeners(authority, nodes);
   const command = [...(inspected ? INSPECTED : []), 'prlimit', `--nofile=${DESCRIPTORS}`, ...serverCommand()];
-  const cluster = await Cluster.start({ multiplier: 1, nodes, command, settings: tls.settings });
+  const settings = (node) => `${tls.settings(node)}ui = true\n`;
+  const cluster = await Cluster.start({ multiplier: 1, nodes, command, settings });
   try {
     for (const node of cluster.nodes) node.tlsPort = tls.portOf(node);
     // all nodes write to one: they share a machine
