@@ -17,7 +17,7 @@ export * from './storage-view.ts';
 export * from './token-parameters.ts';
 export * from './basic-pair.ts';
 export * from './cidr.ts';
-export * from './client-turns.ts';
+export * from './fair-turns.ts';
 export * from './coerce.ts';
 export * from './collection.ts';
 export * from './dear-key.ts';

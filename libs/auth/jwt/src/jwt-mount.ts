@@ -1,4 +1,4 @@
-import { FairTurns } from '@coffer/outside-login';
+import { FairTurns } from '@coffer/sdk';
 import type { MountContext } from '@coffer/sdk';
 import type { Config } from './config.ts';
 import { Issuer } from './issuer.ts';

@@ -10,9 +10,8 @@ import {
   refusesUser,
 } from '@coffer/ldap-client';
 import type { DirectoryEntry, Inquiry, PeopleConfig, SearchSettings } from '@coffer/ldap-client';
-import type { Client } from '@coffer/outside-login';
 import { RequestError, badRequest } from '@coffer/sdk';
-import type { RequestContext } from '@coffer/sdk';
+import type { Asker, RequestContext } from '@coffer/sdk';
 import type { Ldap } from './ldap.ts';
 
 export interface Credentials {
@@ -45,7 +44,7 @@ export async function personOf(
   ldap: Ldap,
   config: PeopleConfig,
   { name, password }: Credentials,
-  { request: client, account }: Pick<RequestContext, 'account'> & { readonly request: Client },
+  { request: client, account }: Pick<RequestContext, 'account'> & { readonly request: Asker },
 ): Promise<Person> {
   const { signal } = client;
   const { mount } = ldap;

@@ -1,6 +1,6 @@
 import { httpClient } from '@coffer/http-client';
-import { AskedOnce, Complaints, FairTurns, PasswordSeal } from '@coffer/outside-login';
-import { RequestError } from '@coffer/sdk';
+import { AskedOnce, Complaints, PasswordSeal } from '@coffer/outside-login';
+import { FairTurns, RequestError } from '@coffer/sdk';
 import type { MountContext, Request } from '@coffer/sdk';
 import type { Config } from './config.ts';
 import { OktaApi } from './okta-api.ts';

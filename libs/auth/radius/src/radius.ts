@@ -1,5 +1,5 @@
-import { AskedOnce, FairTurns, PasswordSeal } from '@coffer/outside-login';
-import { RequestError, badRequest } from '@coffer/sdk';
+import { AskedOnce, PasswordSeal } from '@coffer/outside-login';
+import { FairTurns, RequestError, badRequest } from '@coffer/sdk';
 import type { MountContext, Request } from '@coffer/sdk';
 import { askServer } from './ask-server.ts';
 import type { Config } from './config.ts';

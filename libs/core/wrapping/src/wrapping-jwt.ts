@@ -1,5 +1,5 @@
 import { encodeJson, parseFrozen } from '@coffer/core-api';
-import { ClientTurns } from '@coffer/sdk';
+import { signatureTurns } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { JWK } from 'jose';
 
@@ -21,7 +21,7 @@ const ALGORITHM = 'ES512';
 const LEEWAY_SECONDS = 5;
 
 /** A check takes milliseconds of a thread on which the storage writes: one at a time. */
-const CHECKS = new ClientTurns();
+const CHECKS = signatureTurns();
 
 /** A token of the cluster's own form has no such beginning: it is the one of a JSON object in base64. */
 export const isJwt = (text: string): boolean => text.startsWith('eyJ');
@@ -67,7 +67,7 @@ export async function unpackToken(
   try {
     const { jti, type } = decodeJwt(text);
     if (type !== 'wrapping' || typeof jti !== 'string' || !(await isThere(jti))) return undefined;
-    await CHECKS.take(undefined, async () =>
+    await CHECKS.take(undefined, 0, async () =>
       compactVerify(text, await importJWK(publicKey, ALGORITHM), { algorithms: [ALGORITHM] }),
     );
     return jti;

@@ -1,4 +1,5 @@
 import { parseExactJson } from '@coffer/kernel';
+import { checksAtOnce } from '@coffer/testing';
 import { dearCertificate } from '@coffer/testing/certificates';
 import { forgedToken, issuerKey, signedToken } from '@coffer/testing/issuer';
 import type { IssuerKey } from '@coffer/testing/issuer';
@@ -6,7 +7,6 @@ import { SIGNING_ALGORITHMS } from './algorithms.ts';
 import { InvalidJwt } from './invalid-jwt.ts';
 import { fixedKeys } from './key-source.ts';
 import { keysOfSet, publicKeyOf } from './verification-key.ts';
-import type { VerificationKey } from './verification-key.ts';
 import { verifyJwt } from './verify-jwt.ts';
 
 const claims = { sub: 'ann' };
@@ -91,27 +91,12 @@ describe('the threads on which the storage writes', () => {
   });
 
   it('try one token of an issuer at a time, and none of who has hung up', async () => {
-    const tried: string[] = [];
-    const watched = ['first', 'second'].map((name) => {
-      const { publicKey } = issuerKey(name);
-      return Object.defineProperty({}, 'key', {
-        get: () => {
-          tried.push(name);
-          return publicKey;
-        },
-      }) as VerificationKey;
-    });
-    const keys = fixedKeys(watched);
-    tried.length = 0;
+    const keys = fixedKeys(['first', 'second'].map((name) => ({ key: issuerKey(name).publicKey })));
     const tokens = ['ann', 'bob', 'eve'].map((sub) => signedToken({ sub }, known));
-    await Promise.allSettled(tokens.map((token) => verifyJwt(token, keys)));
-    const turn = ['first', 'second'];
-    expect(tried).toEqual([...turn, ...turn, ...turn, ...turn, ...turn, ...turn]);
-    tried.length = 0;
+    expect(await checksAtOnce(() => Promise.allSettled(tokens.map((token) => verifyJwt(token, keys))))).toBe(1);
     const gone = { connection: { remoteAddress: '10.0.0.1', remotePort: 1 }, signal: AbortSignal.abort() };
-    const late = verifyJwt(signedToken({ sub: 'gone' }, known), keys, [], gone);
-    await expect(late).rejects.toMatchObject({ code: 'gateway-timeout' });
-    expect(tried).toEqual(turn);
+    const late = (): Promise<unknown> => verifyJwt(signedToken({ sub: 'gone' }, known), keys, [], gone);
+    expect(await checksAtOnce(() => expect(late()).rejects.toMatchObject({ status: 503 }))).toBe(0);
   });
 });
 

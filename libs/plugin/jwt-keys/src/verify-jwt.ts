@@ -1,7 +1,7 @@
 import { compactVerify, decodeProtectedHeader, errors } from 'jose';
 import { parseExactJson } from '@coffer/kernel';
-import { ClientTurns } from '@coffer/sdk';
-import type { Asker } from '@coffer/sdk';
+import { signatureTurns } from '@coffer/sdk';
+import type { Asker, FairTurns } from '@coffer/sdk';
 import { SIGNING_ALGORITHMS, fitsKey, isSigningAlgorithm } from './algorithms.ts';
 import type { SigningAlgorithm } from './algorithms.ts';
 import { InvalidJwt } from './invalid-jwt.ts';
@@ -22,7 +22,7 @@ const TOKEN_LENGTH_MAX = 64 * 1024;
  *
  * @param allowed the algorithms that the operator trusts; all that are safe if left out or empty
  * @param asker who sent it: tokens that several keys may have signed wait for a turn
- * @throws InvalidJwt; RequestError `outside-failed` where the keys cannot be had, and as `ClientTurns`
+ * @throws InvalidJwt; RequestError `outside-failed` where the keys cannot be had, and as `FairTurns`
  */
 export async function verifyJwt(
   token: string,
@@ -101,7 +101,7 @@ function decodedHeader(token: string): ReturnType<typeof decodeProtectedHeader> 
  * Tokens that several keys may have signed, by the keys. They are tried on the threads on which the storage writes: so
  * one token of an issuer is tried at a time.
  */
-const TRIALS = new WeakMap<readonly VerificationKey[], ClientTurns>();
+const TRIALS = new WeakMap<readonly VerificationKey[], FairTurns>();
 
 /** @returns undefined where none of the keys signed it */
 async function payloadBy(
@@ -118,9 +118,9 @@ async function payloadBy(
       fitsKey(algorithm, key),
   );
   if (fitting.length < 2) return signedPayload(token, fitting);
-  const turns = TRIALS.get(keys) ?? new ClientTurns();
+  const turns = TRIALS.get(keys) ?? signatureTurns();
   TRIALS.set(keys, turns);
-  return turns.take(asker, () => signedPayload(token, fitting.slice(0, KEYS_MAX)));
+  return turns.take(asker, 0, () => signedPayload(token, fitting.slice(0, KEYS_MAX)));
 }
 
 async function signedPayload(token: string, keys: readonly VerificationKey[]): Promise<Uint8Array | undefined> {

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { CancelTimer, Clock } from '@coffer/kernel';
-import { FairTurns } from '@coffer/outside-login';
-import type { Client } from '@coffer/outside-login';
+import { FairTurns } from '@coffer/sdk';
+import type { Asker } from '@coffer/sdk';
 import { Directory } from './directory.ts';
 import type { DirectorySettings } from './directory-fields.ts';
 import { DownServers } from './down-servers.ts';
@@ -39,7 +39,7 @@ export class DirectoryPool {
    *
    * @throws what `work` throws; DirectoryError where no server lets it; RequestError 503 where too many wait
    */
-  use<T>(settings: DirectorySettings, client: Client, work: (directory: Directory) => Promise<T>): Promise<T> {
+  use<T>(settings: DirectorySettings, client: Asker, work: (directory: Directory) => Promise<T>): Promise<T> {
     const { signal } = client;
     // Those who are connected wait no longer for an answer either.
     return this.#turns.take(client, settings.requestTimeoutSeconds, async () => {

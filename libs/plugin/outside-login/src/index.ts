@@ -1,7 +1,5 @@
 export { AskedOnce } from './asked-once.ts';
 export { Complaints } from './complaints.ts';
-export { FairTurns } from './fair-turns.ts';
-export type { Client } from './fair-turns.ts';
 export { groupKey } from './group-key.ts';
 export { isNoPassword } from './is-no-password.ts';
 export { PasswordSeal } from './password-seal.ts';
