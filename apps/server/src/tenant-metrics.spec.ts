@@ -11,7 +11,7 @@ function ofSecretMounts(name: string): number {
   return found.reduce((sum, text) => sum + Number(text.split(' ').at(-1)), 0);
 }
 
-it('the metrics of mounts are those of all namespaces', async () => {
+it('the metrics of mounts are those of all namespaces in use', async () => {
   let mounts = 0;
   for (const namespace of ['', 'red', 'blue'])
     mounts += Object.keys(await made(namespace, 'sys/mounts', {}, 'read')).length;

@@ -20,7 +20,7 @@ export const GAUGES = {
   'core.in_flight_requests': { help: 'Requests that are being answered.', ofCluster: true },
   'core.locked_users': { help: 'Names that are locked out after failed logins.', ofCluster: true },
   'core.mount_table.num_entries': {
-    help: 'Mounts of all namespaces, on the active node.',
+    help: 'Mounts of the namespaces in use, on the active node.',
     labels: ['type', 'local'],
     ofCluster: true,
   },
@@ -130,7 +130,7 @@ export const GAUGES = {
     labels: ['namespace', 'creation_ttl'],
     ofCluster: true,
   },
-  'identity.num_entities': { help: 'Entities; on the active node.' },
+  'identity.num_entities': { help: 'Entities of the namespaces in use; on the active node.' },
   'identity.entity.count': { help: 'Entities; on the active node.', labels: ['namespace'], ofCluster: true },
   'identity.scim.token_expiration_time_epoch': {
     help: 'When the last token of a SCIM client ends, in seconds since 1970, 0 if there is none; on the active node.',

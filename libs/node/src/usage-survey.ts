@@ -14,9 +14,9 @@ const HOUR_MS = 3_600_000;
 const HOURS_MAX = 168;
 
 /**
- * Counts mounts, tokens, leases and entities on the active node. It looks at all of them, so it does that beside
+ * Counts mounts, tokens, leases and entities on the active node. It looks at each of them, so it does that beside
  * requests, only where somebody asks for the figures, and the more rarely the longer it takes. Who asks gets the last
- * count.
+ * count. A namespace that rests and has no lease, so no token either, is not looked at.
  */
 export class UsageSurvey {
   readonly #services: () => NodeServices | undefined;
@@ -52,11 +52,14 @@ export class UsageSurvey {
     this.#isRunning = true;
     const begunMs = this.#clock.monotonicMs();
     try {
+      const { byExpiration, namespaceIds } = await dueLeases(services, this.#clock.nowMs());
+      const namespaces = await namespacesInUse(services, namespaceIds);
       const counted = [
-        ...(await this.#leases(services)),
-        ...(await countMounts(services)),
-        ...(await countTokens(services)),
-        ...(await others(services)),
+        ...(await countLeases(services, namespaces)),
+        ...byExpiration,
+        ...(await countMounts(services, namespaces)),
+        ...(await countTokens(services, namespaces)),
+        ...(await others(services, namespaces)),
       ];
       if (this.#of === services) this.#counted = counted;
     } catch (error) {
@@ -66,42 +69,60 @@ export class UsageSurvey {
     this.#nextMs = endMs + Math.max(REST_MS_MIN, (endMs - begunMs) * REST_SHARE);
     this.#isRunning = false;
   }
+}
 
-  async #leases(services: NodeServices): Promise<readonly Reading[]> {
-    const { leases, mounts } = services;
-    const nowMs = this.#clock.nowMs();
-    const hours = new Map<number, number>();
-    for await (const dueMs of leases.dueTimes()) {
-      await loopShare();
-      const hour = Math.round(Math.max(0, dueMs - nowMs) / HOUR_MS);
-      if (hour < HOURS_MAX) hours.set(hour, (hours.get(hour) ?? 0) + 1);
-    }
-    let [all, irrevocable] = [0, 0];
-    for await (const namespace of allNamespaces(services)) {
-      all += await leases.count(namespace, 'all');
-      irrevocable += await leases.count(namespace, 'irrevocable');
-    }
-    return [
-      gauge('expire.num_leases', all),
-      gauge('expire.num_irrevocable_leases', irrevocable),
-      gauge('mounts.tasks_failing', mounts.failingTasks),
-      ...[...hours].map(([hour, count]) =>
-        gauge('expire.leases.by_expiration', count, { expiring: new Date(nowMs + hour * HOUR_MS).toISOString() }),
-      ),
-    ];
+/** Leases by the hour in which they are due, and the namespaces that have some: one index tells both. */
+async function dueLeases(
+  { leases }: NodeServices,
+  nowMs: number,
+): Promise<{ readonly byExpiration: readonly Reading[]; readonly namespaceIds: ReadonlySet<string> }> {
+  const hours = new Map<number, number>();
+  const namespaceIds = new Set<string>();
+  for await (const { dueMs, namespaceId } of leases.dueTimes()) {
+    await loopShare();
+    namespaceIds.add(namespaceId);
+    const hour = Math.round(Math.max(0, dueMs - nowMs) / HOUR_MS);
+    if (hour < HOURS_MAX) hours.set(hour, (hours.get(hour) ?? 0) + 1);
   }
+  const byExpiration = [...hours].map(([hour, count]) =>
+    gauge('expire.leases.by_expiration', count, { expiring: new Date(nowMs + hour * HOUR_MS).toISOString() }),
+  );
+  return { byExpiration, namespaceIds };
 }
 
-async function* allNamespaces({ namespaces }: NodeServices): AsyncGenerator<NamespaceRef> {
-  yield ROOT_NAMESPACE;
-  yield* namespaces.below(ROOT_NAMESPACE);
+/** In the order of their paths: where there are too many series, the same ones are left out each time. */
+async function namespacesInUse(
+  { mounts, namespaces }: NodeServices,
+  withLeases: ReadonlySet<string>,
+): Promise<readonly NamespaceRef[]> {
+  const found: NamespaceRef[] = [];
+  for (const id of new Set([ROOT_NAMESPACE.id, ...mounts.awake(), ...withLeases])) {
+    await loopShare();
+    const namespace = await namespaces.byId(id);
+    if (namespace) found.push(namespace);
+  }
+  return found.sort((a, b) => (a.path < b.path ? -1 : 1));
 }
 
-async function countMounts(services: NodeServices): Promise<readonly Reading[]> {
+async function countLeases(services: NodeServices, namespaces: readonly NamespaceRef[]): Promise<readonly Reading[]> {
+  const { leases, mounts } = services;
+  let [all, irrevocable] = [0, 0];
+  for (const namespace of namespaces) {
+    all += await leases.count(namespace, 'all');
+    irrevocable += await leases.count(namespace, 'irrevocable');
+  }
+  return [
+    gauge('expire.num_leases', all),
+    gauge('expire.num_irrevocable_leases', irrevocable),
+    gauge('mounts.tasks_failing', mounts.failingTasks),
+  ];
+}
+
+async function countMounts(services: NodeServices, namespaces: readonly NamespaceRef[]): Promise<readonly Reading[]> {
   const kinds = (['secret', 'auth'] as const).flatMap((table) =>
     [false, true].map((local) => ({ table, local, entries: 0, bytes: 0 })),
   );
-  for await (const namespace of allNamespaces(services))
+  for (const namespace of namespaces)
     for await (const { entry, bytes } of services.mounts.stored(namespace)) {
       await loopShare();
       const kind = kinds.find(({ table, local }) => table === entry.table && local === entry.local);
@@ -115,11 +136,11 @@ async function countMounts(services: NodeServices): Promise<readonly Reading[]> 
   });
 }
 
-async function countTokens(services: NodeServices): Promise<readonly Reading[]> {
+async function countTokens(services: NodeServices, namespaces: readonly NamespaceRef[]): Promise<readonly Reading[]> {
   const { identity, tokens, router } = services;
   const [all, byAuth, byPolicy, byTtl] = [new Tally(), new Tally(), new Tally(), new Tally()];
   const directories: Reading[] = [];
-  for await (const namespace of allNamespaces(services)) {
+  for (const namespace of namespaces) {
     const of = nameOf(namespace);
     const clients = await identity.scimClients(namespace);
     const ends = new Map([...clients.values()].map((client) => [client, 0]));
@@ -148,11 +169,11 @@ async function countTokens(services: NodeServices): Promise<readonly Reading[]> 
   ];
 }
 
-async function others(services: NodeServices): Promise<readonly Reading[]> {
+async function others(services: NodeServices, namespaces: readonly NamespaceRef[]): Promise<readonly Reading[]> {
   const { identity, lockout } = services;
   const entities = new Tally();
   let [allEntities, locked] = [0, 0];
-  for await (const namespace of allNamespaces(services)) {
+  for (const namespace of namespaces) {
     const count = await identity.count(namespace);
     entities.add(nameOf(namespace), '', count);
     allEntities += count;

@@ -168,6 +168,8 @@ export interface Mounts {
   list(table: 'secret' | 'auth', namespace: NamespaceRef): readonly MountEntry[];
   /** Those of a namespace as they are stored, with their sizes in bytes; none is woken. */
   stored(namespace: Pick<NamespaceRef, 'id'>): AsyncIterable<{ readonly entry: MountEntry; readonly bytes: number }>;
+  /** Ids of the namespaces whose mounts do not rest on this node. */
+  awake(): readonly string[];
   traitsOf(entry: MountEntry): MountTraits;
   /**
    * Whether a mount is where a request found it, and serves. What the transaction writes stays true: a mount that is

@@ -289,7 +289,7 @@ export class LeaseService implements LeaseManager {
   }
 
   /** When each lease is due, in milliseconds since 1970, from the first; reads index keys only, page by page. */
-  dueTimes(): AsyncIterable<number> {
+  dueTimes(): ReturnType<LeaseSurvey['dueTimes']> {
     return this.#survey.dueTimes();
   }
 

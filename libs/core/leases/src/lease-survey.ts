@@ -14,6 +14,11 @@ export interface LeaseSurveyDeps {
   readonly namespaces: () => Pick<NamespaceTree, 'childNames' | 'resolve'>;
 }
 
+export interface DueLease {
+  readonly dueMs: number;
+  readonly namespaceId: string;
+}
+
 /** Looks over all leases, page by page: for operators, not for requests. */
 export class LeaseSurvey {
   readonly #deps: LeaseSurveyDeps;
@@ -49,10 +54,11 @@ export class LeaseSurvey {
     return countKeys(this.#deps.backend, kind === 'all' ? leasesOf(id) : irrevocableOf(id));
   }
 
-  /** When each lease is due, in milliseconds since 1970, from the first. */
-  async *dueTimes(): AsyncGenerator<number> {
+  /** When each lease is due, in milliseconds since 1970, from the first; irrevocable ones are due again, too. */
+  async *dueTimes(): AsyncGenerator<DueLease> {
     for await (const keys of keyPages(this.#deps.backend, DUE_INDEX.prefix, PAGE))
-      for (const key of keys) yield DUE_INDEX.dueMsOf(key);
+      for (const key of keys)
+        yield { dueMs: DUE_INDEX.dueMsOf(key), namespaceId: leaseNameOf(DUE_INDEX.nameOf(key), '').namespaceId };
   }
 
   /** See `LeaseManager.each`. */

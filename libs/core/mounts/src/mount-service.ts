@@ -128,6 +128,10 @@ export class MountService implements Mounts {
     return this.#stored.entries(namespace);
   }
 
+  awake(): readonly string[] {
+    return this.#stored.awake();
+  }
+
   awaken(namespace: Pick<NamespaceRef, 'id'>): MaybePromise<void> {
     return this.#stored.awaken(namespace);
   }
@@ -195,11 +199,8 @@ export class MountService implements Mounts {
 
   traitsOf(entry: MountEntry): MountTraits {
     const builtIn = this.#running.builtIn(entry);
-    return {
-      isBuiltIn: builtIn !== undefined,
-      isFixed: builtIn?.fixed ?? false,
-      locksOut: this.#deps.router.byAccessor(entry.accessor)?.type.loginAlias !== undefined,
-    };
+    const locksOut = this.#deps.router.byAccessor(entry.accessor)?.type.loginAlias !== undefined;
+    return { isBuiltIn: builtIn !== undefined, isFixed: builtIn?.fixed ?? false, locksOut };
   }
 
   async reload({ uuid }: MountEntry): Promise<void> {
@@ -360,9 +361,13 @@ export class MountService implements Mounts {
     const hasMoved = former !== undefined && former.namespace.id !== entry.namespace.id;
     const isAtWork = entry.namespace.id !== ROOT_NAMESPACE.id && hasWork(await this.#running.typeOf(entry));
     const isNewThere = hasMoved || former?.path !== entry.path;
-    await this.#deps.transactor.run(async (transaction) => {
+    const { transactor, hasNamespace } = this.#deps;
+    await transactor.run(async (transaction) => {
       if (isNewThere) await this.#deps.refuseEnding(transaction, entry.namespace);
-      if (isNewThere && entry.table === 'secret') await this.#refuseNamespaceAt(transaction, entry);
+      // A mount and a namespace never have the same path.
+      const [first = ''] = entry.path.split('/', 1);
+      if (isNewThere && entry.table === 'secret' && (await hasNamespace(transaction, entry.namespace, first)))
+        throw badRequest(`path is already in use at ${first}/, which is a namespace`);
       if (hasMoved) {
         transaction.delete(mountRecordKey(former));
         transaction.delete(atWorkKey(former));
@@ -373,13 +378,6 @@ export class MountService implements Mounts {
       transaction.put(mountRecordKey(entry), encodeJson(entry));
       if (isAtWork) transaction.put(atWorkKey(entry), EMPTY);
     });
-  }
-
-  /** A mount and a namespace never have the same path. @throws RequestError `bad-request` */
-  async #refuseNamespaceAt(transaction: Transaction, { namespace, path }: MountEntry): Promise<void> {
-    const [first = ''] = path.split('/', 1);
-    if (await this.#deps.hasNamespace(transaction, namespace, first))
-      throw badRequest(`path is already in use at ${first}/, which is a namespace`);
   }
 
   /** Every node: follows the tables, and tells instances what changed in their part of the store. */

@@ -73,6 +73,10 @@ export class StoredMounts {
     return loading;
   }
 
+  awake(): readonly string[] {
+    return [...this.#awake.keys()];
+  }
+
   async *entries({ id }: Pick<NamespaceRef, 'id'>): ReturnType<Mounts['stored']> {
     const { barrier } = this.#deps;
     const prefix = mountRecordsOf(id);
