@@ -31,6 +31,22 @@ describe('namespaces in a cluster of three', () => {
     }
   });
 
+  it('tell by a dry run that a copy is too large for the storage', async () => {
+    const [standby] = await cluster.standbys();
+    await ask(standby, 'PUT', 'sys/namespaces/large', {});
+    await ask(standby, 'POST', 'large/sys/mounts/kv', { type: 'kv' });
+    for (const name of ['a', 'b', 'c'])
+      await ask(standby, 'PUT', `large/kv/from/${name}`, { text: 'x'.repeat(400_000) });
+    for (const isPreview of [true, false]) {
+      const body = { from: 'kv/from/', to: 'kv/to/', dry_run: isPreview };
+      const answer = await cluster.request(standby, 'POST', 'large/sys/secrets/copy', { body });
+      assert.equal(answer.status, 413, `dry_run=${isPreview}`);
+      assert.match(answer.body.errors[0], /max_entry_size/);
+    }
+    await ask(standby, 'POST', 'large/sys/secrets/move', { from: 'kv/from/a', to: 'kv/to/', dry_run: true });
+    assert.deepEqual((await ask(standby, 'LIST', 'large/kv')).data.keys, ['from/']);
+  });
+
   it('are removed with all tokens though the active node dies at it', async () => {
     const active = await cluster.active();
     const { data: team } = await ask(active, 'PUT', 'sys/namespaces/team', {});

@@ -43,6 +43,13 @@ describe('moving secrets', () => {
     expect((await ask('read', data(to))).data).toMatchObject({ metadata: { version: 5 } });
   });
 
+  it('is refused in a dry run for what the new place does not take', async () => {
+    const [from, to] = [`${folder()}a`, `${folder('one')}a`];
+    for (const value of [1, 2]) await write(from, value);
+    expect(await take('move', from, to, { dry_run: true })).toEqual([400, expect.stringContaining('version 1 of kv')]);
+    expect(await statusOf(data(from))).toBe(200);
+  });
+
   it('shows what would be replaced, and replaces it on demand alone', async () => {
     const [from, to] = [folder(), folder()];
     for (const name of ['a', 'b/c']) await write(from + name, name);

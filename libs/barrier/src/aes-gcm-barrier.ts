@@ -304,18 +304,11 @@ export class AesGcmBarrier implements Barrier {
 
   write(batch: WriteBatch): Promise<WriteResult> {
     const { backend, random, encryptionsMax = ENCRYPTIONS_MAX } = this.#deps;
-    const wrap = this.#wrap;
     let opened: OpenKeys;
     let ops: WriteOp[];
     try {
       opened = this.#keys.open();
-      const { keyring } = opened;
-      ops = batch.ops.map((op) => {
-        if (isBarrierKey(op.key)) throw new StorageError('conflict', 'this key belongs to the barrier');
-        if (op.kind === 'delete') return op;
-        if (!wrap?.covers(op.key)) return sealedOp(keyring, op.key, op.value, random);
-        return sealedOp(keyring, op.key, wrap.wrap(op.key, op.value), random, true);
-      });
+      ops = this.#sealedOps(batch.ops, opened);
     } catch (error) {
       return Promise.reject(error as Error);
     }
@@ -339,6 +332,22 @@ export class AesGcmBarrier implements Barrier {
         throw error;
       },
     );
+  }
+
+  /** The store judges ciphertext. This one never leaves the process, so it does not use up the key. */
+  refuseSize(ops: readonly WriteOp[]): StorageError | undefined {
+    return this.#deps.backend.refuseSize(this.#sealedOps(ops, this.#keys.open()));
+  }
+
+  #sealedOps(ops: readonly WriteOp[], { keyring }: OpenKeys): WriteOp[] {
+    const { random } = this.#deps;
+    const wrap = this.#wrap;
+    return ops.map((op) => {
+      if (isBarrierKey(op.key)) throw new StorageError('conflict', 'this key belongs to the barrier');
+      if (op.kind === 'delete') return op;
+      if (!wrap?.covers(op.key)) return sealedOp(keyring, op.key, op.value, random);
+      return sealedOp(keyring, op.key, wrap.wrap(op.key, op.value), random, true);
+    });
   }
 
   #wrote({ ops }: WriteBatch, begunMs: number): void {

@@ -13,6 +13,7 @@ export function coreBackend(backend: Backend): Backend {
     list: (prefix, options) => workForCore(() => backend.list(prefix, options)),
     keys: (range) => workForCore(() => backend.keys(range)),
     write: (batch) => workForCore(() => backend.write(batch)),
+    refuseSize: (ops) => backend.refuseSize(ops),
     readBarrier: (signal) => workForCore(() => backend.readBarrier(signal)),
     subscribe: (listener) => backend.subscribe(listener),
     appliedIndex: () => backend.appliedIndex(),

@@ -79,6 +79,8 @@ export interface Backend extends Reader {
    *   may not take effect: only when this node dies or is cut off), `too-large`, `disk` (nothing was written)
    */
   write(batch: WriteBatch): Promise<WriteResult>;
+  /** What `write` would refuse these operations with for their size, by the limits that this node knows. */
+  refuseSize(ops: readonly WriteOp[]): StorageError | undefined;
   /**
    * Returns (at once where nothing is to wait for) when this node's state is at least as new as any write acknowledged
    * anywhere before the call: reads that follow are linearizable.

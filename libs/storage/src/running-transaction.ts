@@ -137,6 +137,17 @@ export class RunningTransaction implements Transaction {
     (this.#written ??= new Map()).set(key, undefined);
   }
 
+  async rehearse(body: () => Promise<void>): Promise<void> {
+    const before = this.#written && new Map(this.#written);
+    try {
+      await body();
+      const refusal = this.#backend.refuseSize(this.ops());
+      if (refusal) throw refusal;
+    } finally {
+      this.#written = before;
+    }
+  }
+
   /** @returns what to wait for before the key is read, if anything */
   #noteKey(key: string): Promise<void> | undefined {
     this.#reads++;

@@ -13,6 +13,12 @@ export interface Transaction extends Reader {
   readonly epoch: Epoch | undefined;
   put(key: string, value: Uint8Array): void;
   delete(key: string): void;
+  /**
+   * Runs `body`, and takes back what it wrote: for previews.
+   *
+   * @throws StorageError `too-large` where the store would not take it
+   */
+  rehearse(body: () => Promise<void>): Promise<void>;
   /** Whether anything would be written. */
   readonly dirty: boolean;
   /** Keys that were read so far, but for own writes. */

@@ -1,5 +1,5 @@
 import { StorageError, refuseKeys } from '@coffer/storage';
-import type { Epoch, WriteBatch, WriteResult } from '@coffer/storage';
+import type { Epoch, WriteBatch, WriteOp, WriteResult } from '@coffer/storage';
 import { encodeBatch } from '../disk/payload.codec.ts';
 import { notActive } from './node-errors.ts';
 import type { PendingWrites } from './pending-writes.ts';
@@ -35,12 +35,20 @@ export class Proposals {
     const refusal = this.#refusal(batch);
     if (refusal !== undefined) return Promise.reject(refusal);
     const data = encodeBatch(batch.ops);
+    const tooLarge = this.#refuseEntry(data);
+    return tooLarge ? Promise.reject(tooLarge) : this.#queue(data, batch.epoch);
+  }
+
+  /** See `Backend.refuseSize`. */
+  refuseSize(ops: readonly WriteOp[]): StorageError | undefined {
+    return refuseKeys(ops) ?? this.#refuseEntry(encodeBatch(ops));
+  }
+
+  #refuseEntry({ length }: Uint8Array): StorageError | undefined {
     const { entryBytesMax } = this.#node;
-    if (data.length > entryBytesMax) {
-      const text = `the write has ${String(data.length)} bytes: expected at most ${String(entryBytesMax)} (max_entry_size)`;
-      return Promise.reject(new StorageError('too-large', `${text}; nothing was written`));
-    }
-    return this.#queue(data, batch.epoch);
+    if (length <= entryBytesMax) return undefined;
+    const text = `the write has ${String(length)} bytes: expected at most ${String(entryBytesMax)} (max_entry_size)`;
+    return new StorageError('too-large', `${text}; nothing was written`);
   }
 
   /** An entry of the node's own. @throws StorageError `not-active` */

@@ -48,6 +48,7 @@ export class RaftBackend implements RaftNode {
   readonly enabled = true;
   readonly self: NodeAddress;
   readonly forward: ForwardChannel;
+  readonly refuseSize: RaftNode['refuseSize'] = (ops) => this.#proposals.refuseSize(ops);
   readonly #parts: RaftNodeParts;
   readonly #timing: Timing;
   readonly #log: Log;

@@ -2,6 +2,7 @@ import { NOT_IN_PATHS, RequestError, badRequest } from '@coffer/sdk';
 import type { StorageView } from '@coffer/sdk';
 import { MountView } from '@coffer/core-api';
 import type { CoreRequestContext } from '@coffer/core-api';
+import type { Transaction } from '@coffer/storage';
 import type { SecretsService } from './secrets-service.ts';
 import type { Reach } from './sight.ts';
 
@@ -10,6 +11,8 @@ export interface SecretPlace extends Reach {
   /** '' or ending with `/` for a folder. */
   readonly name: string;
   readonly view: StorageView;
+  /** The one that `view` writes into. */
+  readonly transaction: Pick<Transaction, 'rehearse'>;
 }
 
 /** No key of the store is longer, and each path is compared with all rules of the caller. */
@@ -47,5 +50,5 @@ export async function placeOf(
   if (!(await mounts().stillServes(transaction, mount.entry)))
     throw new RequestError('no-route', `no handler for route "${path}". route entry not found.`);
   const view = new MountView(transaction, mount.storagePrefix);
-  return { acl, namespace, mount, tree, view, name: path.slice(mount.prefix.length) };
+  return { acl, namespace, mount, tree, view, transaction, name: path.slice(mount.prefix.length) };
 }

@@ -66,9 +66,12 @@ export async function transfer(from: SecretPlace, to: SecretPlace, wish: Wish): 
     throw badRequest(
       `"${to.mount.prefix + taken.target}" is there already: overwrite replaces it with all its versions`,
     );
-  // All were read before: the places of some may be the old ones of others.
-  if (!wish.isPreview && wish.kind === 'move') for (const { name } of pieces) await takeAway(from, name);
-  for (const { target, secret } of pieces) await put(to, target, secret, wish);
+  const write = async (): Promise<void> => {
+    // All were read before: the places of some may be the old ones of others.
+    if (wish.kind === 'move') for (const { name } of pieces) await takeAway(from, name);
+    for (const { target, secret } of pieces) await put(to, target, secret, wish);
+  };
+  await (wish.isPreview ? to.transaction.rehearse(write) : write());
   return pieces.map(({ name, target, secret, replaces }) => ({
     from: from.mount.prefix + name,
     to: to.mount.prefix + target,
@@ -134,7 +137,6 @@ async function takeAway({ tree, view, mount }: SecretPlace, name: string): Promi
 }
 
 async function put(to: SecretPlace, target: string, secret: WholeSecret, wish: Wish): Promise<void> {
-  if (wish.isPreview) return;
   await to.tree.remove(to.view, target);
   await to.tree.put(to.view, target, secret, wish.nowMs);
   const [path] = to.tree.readPaths(target);

@@ -17,6 +17,7 @@ import { closedError } from '../closed-error.ts';
 import { Unreachable } from '../remote-store.ts';
 import type { Dated, Feed, LockStore, RemoteStore } from '../remote-store.ts';
 import { AppliedFeed } from './applied-feed.ts';
+import { refuseBatch, sizeOf } from './batch-size.ts';
 import { DataWatch } from './data-watch.ts';
 import { GroupWriter } from './group-writer.ts';
 import { LockElection } from './lock-election.ts';
@@ -287,6 +288,10 @@ export class RemoteBackend implements Backend {
     if (state.role !== 'active')
       return Promise.reject(new StorageError('not-active', 'this node is not the active one'));
     return this.#writer.write(batch);
+  }
+
+  refuseSize(ops: readonly WriteOp[]): StorageError | undefined {
+    return refuseBatch(ops, sizeOf(ops), this.#parts.store.limits);
   }
 
   async close(): Promise<void> {

@@ -71,7 +71,11 @@ export class InmemBackend implements Backend {
   #refusal(batch: WriteBatch): StorageError | undefined {
     if (this.#closed) return closed();
     if (batch.epoch !== this.#epoch()) return new StorageError('epoch-lost', 'the batch is of another epoch');
-    return refuseKeys(batch.ops);
+    return this.refuseSize(batch.ops);
+  }
+
+  refuseSize(ops: WriteBatch['ops']): StorageError | undefined {
+    return refuseKeys(ops);
   }
 
   readBarrier(): void {

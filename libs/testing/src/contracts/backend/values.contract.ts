@@ -36,6 +36,8 @@ export function describeValues({ store, write, read }: SetUp, traits: BackendTra
     if (refused !== undefined) {
       it('are refused where they are too large, with nothing written', async () => {
         const ops: WriteOp[] = [...puts('small'), { kind: 'put', key: 'large', value: new Uint8Array(refused) }];
+        expect(store().refuseSize(ops)).toMatchObject({ code: 'too-large' });
+        expect(store().refuseSize(puts('small'))).toBeUndefined();
         await expect(write(ops)).rejects.toMatchObject({ name: 'StorageError', code: 'too-large' });
         expect(await store().get('small')).toBeUndefined();
         await write(puts('small'));
