@@ -84,9 +84,14 @@ describe('events of a cluster', () => {
   it('refuses a webhook at an address of the node, unless the operator allows it', async () => {
     const [node] = cluster.nodes;
     const url = `http://127.0.0.1:${receiver.address().port}/hook`;
-    const made = await ok(node, 'PUT', 'sys/events/webhooks/audit', { url, event_types: 'kv-v2/*' });
-    ({ secret } = made.data);
-    assert.match(made.warnings[0], /127\.0\.0\.1 is a private address/);
+    const body = { url, event_types: 'kv-v2/*' };
+    const written = await cluster.request(node, 'PUT', 'sys/events/webhooks/audit', { body });
+    assert.equal(written.status, 400);
+    assert.match(written.body.errors[0], /127\.0\.0\.1 is a private address/);
+    await ok(node, 'PUT', 'sys/events/config', { allowed_internal_addresses: '127.0.0.1' });
+    ({ secret } = (await ok(node, 'PUT', 'sys/events/webhooks/audit', body)).data);
+    // The operator takes the permission back: the webhook stays, and gets nothing.
+    await ok(node, 'PUT', 'sys/events/config', { allowed_internal_addresses: [] });
     const refused = await ok(node, 'PUT', 'sys/events/webhooks/audit/test', {});
     assert.equal(refused.data.delivered, false);
     assert.match(refused.data.error, /no public address was found/);

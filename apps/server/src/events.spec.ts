@@ -198,6 +198,10 @@ describe('events', () => {
       [{}, 'url: expected one that begins with https:// or http://'],
       [{ url: 'ftp://example.com' }, 'url: expected one that begins with https:// or http://'],
       [{ url: 'https://a:b@example.com' }, 'url: expected no name or password in it'],
+      [{ url: 'http://127.0.0.1:8200/v1/sys/seal' }, 'url: 127.0.0.1 is a private address'],
+      [{ url: 'http://0x7f.1/' }, 'url: 127.0.0.1 is a private address'],
+      [{ url: 'http://[::ffff:169.254.169.254]/' }, 'is a private address'],
+      [{ url: 'http://LocalHost./' }, 'is a private address'],
       [{ url: 'https://example.com', secret: 'short' }, 'secret: expected'],
       [{ url: 'https://example.com', filter: 'operation matches "a"' }, '\\"matches\\" is not served here'],
       [{ url: 'https://example.com', ca_pem: 'ca.pem' }, 'ca_pem: expected certificates in PEM'],
@@ -211,6 +215,7 @@ describe('events', () => {
     it('keep what waits, and go with their namespace', async () => {
       await write('sys/namespaces/gone');
       await write('sys/mounts/kv', { type: 'kv' }, 'gone');
+      await write('sys/events/config', { allowed_internal_addresses: '127.0.0.1' });
       await write('sys/events/webhooks/a', { url: 'http://127.0.0.1:9/' }, 'gone');
       await write('kv/a', { b: 1 }, 'gone');
       const state = (await ask('read', 'sys/events/webhooks/a', {}, 'gone')).data;

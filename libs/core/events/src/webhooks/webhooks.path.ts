@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { coreContext } from '@coffer/core-api';
 import { badRequest, definePath, field, isOpenAddress, listResponse, parseCidr } from '@coffer/sdk';
-import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import type { PathDeclaration, Response } from '@coffer/sdk';
 import type { EventService } from '../event-service.ts';
 import { readListeners } from '../listeners.ts';
 import { Selection } from '../selection.ts';
@@ -43,11 +43,19 @@ function checkUrl(url: string): void {
   if (parsed.username !== '' || parsed.password !== '') throw badRequest('url: expected no name or password in it');
 }
 
-/** Of an address in the place of a name it is known at once. Names are looked up at each message. */
-function warnOfPrivate(url: string, allowed: readonly string[], { warn }: RequestContext): void {
+/**
+ * Of an address in the place of a name it is known at once, and so of `localhost` (RFC 6761, section 6.3). Other names
+ * are looked up at each message.
+ *
+ * @throws RequestError `bad-request`
+ */
+function refusePrivate(url: string, allowed: readonly string[]): void {
   const host = new URL(url).hostname.replace(/^\[|\]$/g, '');
-  if (isIP(host) !== 0 && !isOpenAddress(host, allowed))
-    warn(`${host} is a private address: nothing is sent there unless sys/events/config allows it.`);
+  const addresses = /(^|\.)localhost\.?$/.test(host) ? ['127.0.0.1', '::1'] : [host];
+  if (addresses.every((address) => isIP(address) !== 0 && !isOpenAddress(address, allowed)))
+    throw badRequest(
+      `url: ${host} is a private address: expected a public one, or one within allowed_internal_addresses of sys/events/config`,
+    );
 }
 
 /** `sys/events/webhooks`. Who writes them hears of all that happens in the namespace: they take `sudo`. */
@@ -105,7 +113,7 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
           filter: fields.filter ?? before?.wish.filter ?? '',
         };
         checkUrl(url);
-        warnOfPrivate(url, (await readListeners(transaction)).allowedAddresses, context);
+        refusePrivate(url, (await readListeners(transaction)).allowedAddresses);
         if (wish.types.length === 0) throw badRequest('event_types: expected one at least');
         void new Selection(namespace, wish);
         if (fields.secret) checkSecret(fields.secret);
