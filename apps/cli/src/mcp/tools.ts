@@ -43,7 +43,9 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
   read_secret: {
     description:
       'Has the server read a secret, or make a credential, and keep the answer. You get a token with which a person or a program opens it once, within five minutes, by the command in the answer. You never see the values: give the token on.',
-    parameters: { path: 'secret/team/app, database/creds/app, …' },
+    parameters: {
+      path: 'As a search tells it, without the data/ of the HTTP interface: secret/team/app, database/creds/app, …',
+    },
     required: ['path'],
     async run(client, { path }) {
       const asked = clean(path);
@@ -69,12 +71,12 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
   },
 };
 
-/** In version 2 of KV, `data/` is put into the path. */
+/** In version 2 of KV, `data/` is put into the path; also before a `data/`, which is the name of a folder. */
 async function placeOf(client: ApiClient, path: string): Promise<string> {
   try {
     const { mount, version } = await findMount(client, path);
     const below = path.slice(mount.length);
-    return version === 2 && !/^data\//.test(below) ? `${mount}data/${below}` : path;
+    return version === 2 ? `${mount}data/${below}` : path;
   } catch (error) {
     // The mount is none that the token may know, or no store of secrets: the read says what is wrong.
     if (error instanceof ApiError && error.status < 500) return path;
