@@ -57,6 +57,23 @@ describe('an agent', () => {
     };
     assert.deepEqual(await read('secret/data/mine'), [200, 'of-mine']);
     assert.deepEqual(await read('secret/data/yours'), [403, undefined]);
+    await ask('POST', 'identity/oidc/key/k', { allowed_client_ids: '*' });
+    await ask('POST', 'identity/oidc/role/r', { key: 'k' });
+    await ask('POST', 'sys/mounts/spiffe', { type: 'spiffe' });
+    await ask('POST', 'spiffe/config', { trust_domain: 'example.org' });
+    await ask('POST', 'spiffe/role/r', { template: '{"sub": "/{{identity.entity.name}}"}' });
+    await ask('POST', 'sys/policies/acl/reader', { policy: 'path "*" { capabilities = ["read", "update"] }' });
+    await ask('POST', `identity/entity/id/${bot}`, { policies: 'reader' });
+    // A token that says "this is Ann" knows no ceiling: the agent gets one for itself alone.
+    const mint = async (claims) => {
+      const all = [{ ...grant, path: '*', capabilities: ['read', 'update'] }];
+      const shown = issuer.token({ ...claims, authorization_details: all }, Date.now());
+      const signed = await call(server.url, 'GET', 'identity/oidc/token/r', { token: shown });
+      const svid = await call(server.url, 'POST', 'spiffe/role/r/mintjwt', { token: shown, body: { audience: 'a' } });
+      return [signed.status, svid.status];
+    };
+    assert.deepEqual(await mint({ sub: 'ann-sub', act: { sub: 'bot-sub' } }), [403, 403]);
+    assert.deepEqual(await mint({ sub: 'bot-sub' }), [200, 200]);
     await ask('POST', 'sys/policies/acl/reader', { policy: 'path "other" { capabilities = ["read"] }' });
     assert.deepEqual(await read('secret/data/mine'), [403, undefined]);
     const lines = readFileSync(join(folder, 'audit.log'), 'utf8');
@@ -89,6 +106,11 @@ describe('an agent', () => {
       assert.match((await use('explain_access', { path: 'secret/data/mine' })).message, /root/);
       assert.match(await use('read_secret', {}), /path: expected a text/);
       assert.match(await use('read_secret', { path: 'secret/none' }), /nothing at this path/);
+      // It is the path that a search tells, not that of the secret "mine" in the HTTP interface.
+      await ask('POST', 'secret/data/data/mine', { data: { password: 'of-the-folder' } });
+      const { wrapping_token: token } = await use('read_secret', { path: 'secret/data/mine' });
+      const opened = await call(server.url, 'POST', 'sys/wrapping/unwrap', { token });
+      assert.equal(opened.body.data.data.password, 'of-the-folder');
       for (const tool of ['list_secrets', 'read_secret'])
         assert.match(await use(tool, { path: '../../../../secret/data/mine' }), /cannot have the parts/);
     } finally {

@@ -16,6 +16,8 @@ export interface Caller {
    * of the token's own login, as in its policies.
    */
   entity(): MaybePromise<EntityView | undefined>;
+  /** An agent that acts for the entity, below a ceiling: it is not to get what proves to be that entity. */
+  readonly actsForAnother?: boolean;
   readonly policies: readonly string[];
   /** To show, not to judge by: who makes a token for another chooses it. */
   readonly metadata: Readonly<Record<string, string>>;

@@ -1,6 +1,6 @@
 import { spiffeIdOf } from '@coffer/jwt-keys';
 import { NOBODY, fillClaims, signClaims } from '@coffer/signed-claims';
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { MountContext, RequestContext, Response } from '@coffer/sdk';
 import { TEMPLATE_RULES, configOf, roles } from './records.ts';
 import type { Config } from './records.ts';
@@ -53,6 +53,8 @@ export const mintPath = definePath('role/:name/mintjwt', {
     summary: 'A token',
     handler: async (mount: MountContext, { name, audience }, context): Promise<Response> => {
       const { view, caller, nowMs } = context;
+      if (caller?.actsForAnother)
+        throw new RequestError('permission-denied', 'an agent gets no SVID of the person for whom it acts');
       if (audience.length === 0) throw badRequest('audience: expected the service that the token is for');
       const role = await roles.get(view, name);
       if (!role) throw badRequest(`role "${name}" not found`);

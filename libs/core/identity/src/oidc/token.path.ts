@@ -1,4 +1,4 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-api';
 import { saidTo, viewOf } from '../entity-view.ts';
@@ -14,6 +14,8 @@ import { rolesKeySet } from './well-known.path.ts';
 
 /** A signed token that says who the caller is. */
 async function makeToken(deps: IdentityPathDeps, name: string, context: RequestContext): Promise<Response> {
+  if (context.caller?.actsForAnother)
+    throw new RequestError('permission-denied', 'an agent gets no identity token of the person for whom it acts');
   const tx = transactionOf(context);
   const { namespace } = context.request;
   const role = await oidcRoles.get(tx, namespace.id, name);

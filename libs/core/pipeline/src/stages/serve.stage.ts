@@ -81,6 +81,7 @@ function callerOf({ services }: Run, token: TokenEntry, mount: LiveMount): Calle
     displayName: token.displayName,
     entityId: token.entityId,
     entity: () => services?.identity.entityOf(token),
+    actsForAnother: token.limits?.some(({ entityId }) => entityId !== token.entityId) ?? false,
     policies: token.policies,
     metadata: token.metadata ?? {},
     tokenType: token.type,
