@@ -1,4 +1,5 @@
 import type { Clock, LogFields, MaybePromise } from '@coffer/kernel';
+import { RequestError } from '@coffer/sdk';
 import type { LiveMount } from './mount-table.ts';
 import { workFor } from './mount-at-work.ts';
 
@@ -6,6 +7,10 @@ import { workFor } from './mount-at-work.ts';
 export class EngineOverdue extends Error {
   override readonly name = 'EngineOverdue';
 }
+
+/** Whether an error says nothing about one lease or effect, but that its service does not answer. */
+export const isAway = (error: unknown): boolean =>
+  error instanceof EngineOverdue || (error instanceof RequestError && error.code === 'outside-failed');
 
 export interface EngineCall {
   /** As `EngineType` names it. */

@@ -1,10 +1,12 @@
 import type { CancelTimer, Clock, Log } from '@coffer/kernel';
-import { RequestError } from '@coffer/sdk';
-import { EngineOverdue, workForCore } from '@coffer/core-api';
-import { roleKeyOf } from './records.ts';
+import { encodeJson, isAway, keyPages, parseFrozen, workForCore } from '@coffer/core-api';
+import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
+import { AWAY_KEYS, awayKey, roleKeyOf } from './records.ts';
 import type { LeaseName } from './records.ts';
 
 export interface AwayWatchDeps {
+  readonly backend: ParsingBackend;
+  readonly transactor: Transactor;
   readonly clock: Clock;
   readonly log: Log;
   /** Revokes a lease, and counts no attempt. @throws what the engine throws */
@@ -21,25 +23,51 @@ interface Watched {
 
 /** A service that is back finds all settled within ten seconds. In milliseconds. */
 const PAUSE_MS = 5000;
-
-/** Whether an error says nothing about one lease, but that its service does not answer. */
-export const isAway = (error: unknown): boolean =>
-  error instanceof EngineOverdue || (error instanceof RequestError && error.code === 'outside-failed');
+const PAGE = 64;
 
 /**
  * Notices when a service is back. Each lease waits longer after each attempt, so that thousands are no burden. One of
- * each role is tried every few seconds for all of them.
+ * each role is tried every few seconds for all of them. The store knows these roles, so that the next active node goes
+ * on.
  */
 export class AwayWatch {
   readonly #deps: AwayWatchDeps;
   readonly #roles = new Map<string, Watched>();
+  #isActive = false;
 
   constructor(deps: AwayWatchDeps) {
     this.#deps = deps;
   }
 
+  /** This node leads. */
+  start(): void {
+    this.#isActive = true;
+    void this.#adopt();
+  }
+
+  async #adopt(): Promise<void> {
+    const { backend, clock, log } = this.#deps;
+    try {
+      for await (const keys of keyPages(backend, AWAY_KEYS, PAGE))
+        for (const key of keys) {
+          const name = (await backend.getParsed(key, parseFrozen)) as LeaseName | undefined;
+          if (name) this.watch(name);
+        }
+    } catch (error) {
+      if (!this.#isActive) return;
+      log.warn('services that were away could not be looked for: it is tried again', { error });
+      clock.after(PAUSE_MS, () => void (this.#isActive && this.#adopt()));
+    }
+  }
+
+  /** For the next active node, in the batch that counts the failed attempt. */
+  note(tx: Transaction, name: LeaseName): void {
+    tx.put(awayKey(name), encodeJson(name));
+  }
+
   /** The service of this lease did not answer. */
   watch(name: LeaseName): void {
+    if (!this.#isActive) return;
     const known = this.#roles.get(roleKeyOf(name));
     if (known) {
       known.name = name;
@@ -52,6 +80,7 @@ export class AwayWatch {
 
   /** This node leads no more. */
   stop(): void {
+    this.#isActive = false;
     for (const { cancel } of this.#roles.values()) cancel?.();
     this.#roles.clear();
   }
@@ -62,7 +91,7 @@ export class AwayWatch {
   }
 
   async #look(watched: Watched): Promise<void> {
-    const { tryOut, hurry, log } = this.#deps;
+    const { tryOut, hurry, transactor, log } = this.#deps;
     const { name } = watched;
     // Its own next attempt logs a failure, and keeps it with the lease.
     const isStillAway = await tryOut(name).then(() => false, isAway);
@@ -71,6 +100,10 @@ export class AwayWatch {
     this.#roles.delete(roleKeyOf(name));
     try {
       await hurry(name);
+      await transactor.run((tx) => {
+        // Another lease of the role may have failed meanwhile.
+        if (!this.#roles.has(roleKeyOf(name))) tx.delete(awayKey(name));
+      });
     } catch (error) {
       log.warn('a service is back, but its leases wait for their own next attempts', { lease: name.id, error });
     }

@@ -43,6 +43,25 @@ describe('leases whose secrets cannot be revoked', () => {
     expect(await leases.count(ROOT_NAMESPACE, 'all')).toBe(2);
   });
 
+  it.each([20_000, 2 * HOUR_MS])('are settled as soon by a node that took the lead after %d ms', async (awayMs) => {
+    const former = world();
+    former.leases.activate();
+    former.faults.isAway = true;
+    for (const user of ['ann', 'ben']) await former.grant(user, 60);
+    await former.grant('cy', 60, { role: 'other', namespace: SHOP });
+    await former.clock.advance(60_000 + awayMs);
+    former.leases.stop();
+    const { clock, leases, revoked, faults, store } = world(former.store);
+    await clock.advance(60_000 + awayMs);
+    faults.isAway = true;
+    leases.activate();
+    await clock.advance(12_000);
+    faults.isAway = false;
+    await clock.advance(10_000);
+    expect(revoked.toSorted()).toEqual(['ann', 'ben', 'cy']);
+    expect(await store.list('sys/expire/')).toEqual([]);
+  });
+
   it('have a service that is away asked for one of them in five seconds, by the active node alone', async () => {
     const { clock, leases, grant, faults } = world();
     leases.activate();

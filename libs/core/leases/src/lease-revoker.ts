@@ -2,11 +2,11 @@ import { loopShare } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise } from '@coffer/kernel';
 import { TurnsByName } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
-import { keyPages, timed } from '@coffer/core-api';
+import { isAway, keyPages, timed } from '@coffer/core-api';
 import type { Meter, Quotas } from '@coffer/core-api';
 import { StorageError } from '@coffer/storage';
 import type { ParsingBackend, Transactor } from '@coffer/storage';
-import { AwayWatch, isAway } from './away-watch.ts';
+import { AwayWatch } from './away-watch.ts';
 import { Pace } from './pace.ts';
 import { deleteLease, putLease } from './lease-writer.ts';
 import { DUE_INDEX, dueKey, folderOf, idKey, irrevocableOf, leaseNameOf, parseLease, roleKeyOf } from './records.ts';
@@ -63,11 +63,18 @@ export class LeaseRevoker {
     this.#deps = deps;
     this.#pace = new Pace(deps.clock);
     this.#away = new AwayWatch({
+      backend: deps.backend,
+      transactor: deps.transactor,
       clock: deps.clock,
       log: deps.log,
       tryOut: (name) => this.#tryOut(name),
       hurry: (name) => this.#hurryAll(name),
     });
+  }
+
+  /** This node leads. */
+  activate(): void {
+    this.#away.start();
   }
 
   /** This node leads no more. */
@@ -209,6 +216,7 @@ export class LeaseRevoker {
         },
         lease,
       );
+      if (isAway(error)) this.#away.note(tx, name);
     });
     this.#failing.add(roleKeyOf(name));
     if (isAway(error)) this.#away.watch(name);

@@ -68,6 +68,7 @@ export class LeaseService implements LeaseManager {
   /** On becoming active: begins, in the background, to deal with what is due. */
   activate(): void {
     this.#due.start();
+    this.#revoker.activate();
   }
 
   deactivate(): void {

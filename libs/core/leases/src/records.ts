@@ -8,6 +8,8 @@ import type { LeaseEntry } from '@coffer/core-api';
 
 const ID_KEYS = 'sys/expire/id/';
 export const DUE_INDEX = new DueIndex('sys/expire/due/');
+/** Below this lie the roles whose service does not answer, each with the id of a lease that has failed. */
+export const AWAY_KEYS = 'sys/expire/away/';
 const TOKEN_KEYS = 'sys/expire/token/';
 const IRREVOCABLE_KEYS = 'sys/expire/irrevocable/';
 
@@ -41,6 +43,8 @@ export const irrevocableKey = (namespaceId: string, id: string): string => irrev
 export const folderOf = (id: string): string => id.slice(0, id.lastIndexOf('/') + 1);
 /** The same for all namespaces. */
 export const roleKeyOf = ({ namespaceId, id }: LeaseName): string => `${namespaceId}/${folderOf(id)}`;
+
+export const awayKey = (name: LeaseName): string => AWAY_KEYS + roleKeyOf(name).slice(0, -1);
 
 /** The lease that an index key below `prefix` names. */
 export function leaseNameOf(key: string, prefix: string): LeaseName {
