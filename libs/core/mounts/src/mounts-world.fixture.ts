@@ -132,6 +132,7 @@ export function world() {
         {
           kind: 'user',
           undo: (engine, data) => {
+            if (failing.has('service')) throw new RequestError('outside-failed');
             if (failing.has(`undo ${String(data.name)}`)) throw new Error('no database');
             log.push(`rollback ${engine.context.path()} user ${JSON.stringify(data)}`);
           },

@@ -125,6 +125,17 @@ describe('what was begun outside and not settled', () => {
     expect(undone(log)).toEqual(['a/stuck']);
   });
 
+  it.each([1, 400])('is undone within seconds of the return of a service that was away long: %d', async (count) => {
+    const { engineAt, record, advance, log, failing, keys } = await two();
+    failing.add('service');
+    for (let n = 0; n < count; n++) engineAt('a/').context.intents.abandon(await record('a/', `user${String(n)}`));
+    await advance(count === 1 ? 3_610_000 : 45_000);
+    failing.clear();
+    await advance(5000);
+    expect(undone(log)).toHaveLength(count);
+    expect(keys()).toEqual([]);
+  });
+
   it('is refused where the type does not list it, and so is a task', async () => {
     const { engineAt, record, keys } = await two();
     await expect(record('a/', 'x', 'other')).rejects.toThrow('intent `other` is not in `intentTypes`');

@@ -8,6 +8,8 @@ import {
   dueTime,
   encodeJson,
   faultOf,
+  isAway,
+  keyPages,
   parseFrozen,
   currentIntents,
   workForCore,
@@ -40,7 +42,10 @@ export interface DutyDeps {
 const BEGUN_MS_MAX = 10 * 60_000;
 const UNDO_MS_MAX = 60_000;
 const FIRST_PAUSE_MS = 1000;
-/** A service that comes back finds all settled within seconds: pauses grow no longer than this for a while. */
+/**
+ * A service that comes back finds all settled within seconds: pauses grow no longer than this while it is away. What it
+ * refuses is tried so often for a while.
+ */
 const SOON_MS = 5000;
 const SOON_FAILURES = 120;
 /** Where many fail, so much for each: a service that is away is not asked all the time. */
@@ -48,11 +53,15 @@ const EACH_MS = 50;
 const PAUSE_MS_MAX = 5 * 60_000;
 /** When a mount is removed, so many are undone at the same time. */
 const AT_ONCE = 16;
+/** Ends the name of one that waits for its service. */
+const AWAY = '/away';
+/** Of those, how many one transaction makes due. */
+const HURRIED_AT_ONCE = 64;
 
 /**
  * The effects of one mount that were begun and not settled. Each is stored under its id; those that are to be undone
  * are in an index of due times, too: `once/<id>`, or `twice/<id>` where the effect may still happen after the first
- * undoing.
+ * undoing. `/away` follows where its service did not answer.
  */
 export class MountIntents implements Intents {
   readonly index: DueIndex;
@@ -62,6 +71,8 @@ export class MountIntents implements Intents {
   readonly #underWay = new Set<string>();
   /** Ids of those that could not be undone so far. */
   readonly #failing = new Set<string>();
+  /** The id of the one that is tried every few seconds, however many wait for their service. The others follow it. */
+  #scout: string | undefined;
 
   constructor(deps: DutyDeps) {
     this.#deps = deps;
@@ -112,6 +123,7 @@ export class MountIntents implements Intents {
   async adopt(): Promise<void> {
     const { barrier, clock } = this.#deps;
     this.#failing.clear();
+    this.#scout = undefined;
     const ids = await barrier.list(this.#records);
     if (ids.length === 0) return;
     // Nothing is put off for so long, unless the clock was ahead.
@@ -160,9 +172,12 @@ export class MountIntents implements Intents {
         // The first time, and each time that there were twice as many.
         const level = (failures & (failures - 1)) === 0 ? 'warn' : 'debug';
         log[level]('an effect could not be undone and is tried again', faultOf(mount, 'undo', error));
-        return this.#failed(name, key, id, intent);
+        if (isAway(error)) this.#scout ??= id;
+        else await this.#followScout(id);
+        return this.#failed(`${times}/${id}${isAway(error) ? AWAY : ''}`, key, id, intent);
       }
     }
+    await this.#followScout(id);
     this.#failing.delete(id);
     const type = mount.type.intentTypes?.find(({ kind }) => kind === intent?.kind);
     await transactor.run((transaction) => {
@@ -173,11 +188,28 @@ export class MountIntents implements Intents {
     });
   }
 
+  /** This one waits for its service no more. Where it is the scout, the others are tried at once. */
+  async #followScout(id: string): Promise<void> {
+    if (this.#scout !== id) return;
+    const { barrier, transactor, clock } = this.#deps;
+    const nowMs = clock.nowMs();
+    for await (const keys of keyPages(barrier, this.index.prefix, HURRIED_AT_ONCE))
+      await transactor.run((transaction) => {
+        for (const key of keys.filter((each) => each.endsWith(AWAY) && this.index.dueMsOf(each) > clock.nowMs())) {
+          transaction.delete(key);
+          transaction.put(this.index.key(nowMs, this.index.nameOf(key)), EMPTY);
+        }
+      });
+    this.#scout = undefined;
+  }
+
   #failed(name: string, key: string, id: string, intent: StoredIntent): Promise<void> {
     const { transactor, clock } = this.#deps;
     const { failures = 0 } = intent;
-    const soonMs = Math.min(FIRST_PAUSE_MS * 2 ** failures, Math.max(SOON_MS, EACH_MS * this.#failing.size));
-    const laterMs = failures > SOON_FAILURES ? SOON_MS * 2 ** (failures - SOON_FAILURES) : 0;
+    const spreadMs = id === this.#scout ? 0 : EACH_MS * this.#failing.size;
+    const soonMs = Math.min(FIRST_PAUSE_MS * 2 ** failures, Math.max(SOON_MS, spreadMs));
+    const isStuck = failures > SOON_FAILURES && !name.endsWith(AWAY);
+    const laterMs = isStuck ? SOON_MS * 2 ** (failures - SOON_FAILURES) : 0;
     const pauseMs = Math.min(Math.max(soonMs, laterMs), PAUSE_MS_MAX);
     return transactor.run((transaction) => {
       transaction.delete(key);
