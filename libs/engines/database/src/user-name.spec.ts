@@ -24,6 +24,10 @@ describe('names of users', () => {
     expect(performance.now() - beganMs).toBeLessThan(200);
   });
 
+  it('have no characters of four bytes, for which MySQL cannot even look', () => {
+    expect(nameOf('ann\u{1f600}日本')).toBe('ann_日本');
+  });
+
   it('are not made of texts without end', () => {
     expect(() => nameOf('a'.repeat(20_000))).toThrow('username_template: expected texts of at most 10000 characters');
   });

@@ -11,9 +11,10 @@ export interface NameParts {
 
 /**
  * Signs that could end a name within a statement. Clients may choose their display names, and operators write
- * statements within statements, where nothing is quoted for them.
+ * statements within statements, where nothing is quoted for them. MySQL keeps names in characters of three
+ * bytes at most, and fails when it is asked for another: such a user could never be undone.
  */
-const DANGEROUS = /["'`;\\$\p{C}]/gu;
+const DANGEROUS = /["'`;\\$\p{C}\u{10000}-\u{10ffff}]/gu;
 
 /** A name that ends no text of a statement, however that is written. */
 export const harmless = (name: string): string => name.replace(DANGEROUS, '_');
