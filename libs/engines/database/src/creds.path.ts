@@ -62,23 +62,25 @@ async function makeUser(
     const parts = { DisplayName: context.caller?.displayName ?? '', RoleName: roleName };
     const username = newUserName(connection, parts, mount);
     const mayComeAgain = Boolean(connection.details.username_template);
-    // A user who was there before must not be dropped, also after a crash.
-    if (
-      mayComeAgain &&
-      (await database.ask(dbName, connection, signal, (driver, until) => driver.hasUser(username, until)))
-    )
-      throw badRequest(`username_template made the name "${username}", and there is a user of that name already`);
-    const names = { ...parts, Username: username };
-    const { data, password, values } = await newCredential(database, connection, role, names, context);
-    const user = { id: mount.random.uuid(), username, role: roleName, dbName, revocationStatements, mayComeAgain };
-    const begun = { ...user, rollbackStatements };
-    await begin(begun);
-    await users.make(begun, () =>
-      database.ask(dbName, connection, signal, (driver, until) =>
-        driver.createUser({ name: username, password, values, expiresMs, statements }, until),
-      ),
-    );
-    return { user, credential: data };
+    return database.turns.take(username, async () => {
+      // A user who was there before must not be dropped, also after a crash.
+      if (
+        mayComeAgain &&
+        (await database.ask(dbName, connection, signal, (driver, until) => driver.hasUser(username, until)))
+      )
+        throw badRequest(`username_template made the name "${username}", and there is a user of that name already`);
+      const names = { ...parts, Username: username };
+      const { data, password, values } = await newCredential(database, connection, role, names, context);
+      const user = { id: mount.random.uuid(), username, role: roleName, dbName, revocationStatements, mayComeAgain };
+      const begun = { ...user, rollbackStatements };
+      await begin(begun);
+      await users.make(begun, () =>
+        database.ask(dbName, connection, signal, (driver, until) =>
+          driver.createUser({ name: username, password, values, expiresMs, statements }, until),
+        ),
+      );
+      return { user, credential: data };
+    });
   });
 }
 

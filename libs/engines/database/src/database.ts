@@ -1,5 +1,5 @@
 import { within } from '@coffer/kernel';
-import { RequestError } from '@coffer/sdk';
+import { RequestError, TurnsByName } from '@coffer/sdk';
 import type { MountContext } from '@coffer/sdk';
 import { driverTypeOf, settingsOf } from './connection.ts';
 import type { Connection } from './connection.ts';
@@ -20,6 +20,8 @@ interface OpenDatabase {
 export class Database {
   readonly mount: MountContext;
   readonly users: BegunUsers;
+  /** By the names of new users: Redis would add the rules and the password of a second one to the first. */
+  readonly turns = new TurnsByName();
   readonly #open = new Map<string, OpenDatabase>();
 
   constructor(mount: MountContext) {

@@ -80,7 +80,7 @@ const mysqlType = (pluginName: string, usernameTemplate: string, usernameBytesMa
 const redisType = (pluginName: string): DriverType => ({
   pluginName,
   usernameTemplate:
-    '{{ printf "V_%s_%s_%s_%s" (.DisplayName | replace " " "_" | truncate 64) (.RoleName | truncate 64) (random 20) (unix_time) | uppercase }}',
+    '{{ printf "V_%s_%s_%s_%s" (.DisplayName | replace " " "_" | uppercase | truncate 64) (.RoleName | truncate 64) (random 20) (unix_time) | uppercase }}',
   usernameBytesMax: 255,
   creationStatements: ['~*', '+@read'],
   takesKeys: false,

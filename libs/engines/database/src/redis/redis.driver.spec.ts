@@ -42,6 +42,24 @@ describe('the database engine on Redis', () => {
     expect(ask(user, 'DEL', 'orders:1')).toContain('NOPERM');
   });
 
+  it('gives a name to one of those who ask for it at once, with the rules of one role', async () => {
+    await engine.update('config/named', { ...connection(), username_template: 'same' });
+    const keys = ['a', 'b', 'c', 'd'];
+    for (const key of keys)
+      await engine.update(`roles/key-${key}`, { db_name: 'named', creation_statements: `["~${key}", "+set"]` });
+    const answers = await Promise.allSettled(keys.map((key) => engine.read(`creds/key-${key}`)));
+    const users = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value?.data] : []));
+    expect(users).toHaveLength(1);
+    expect(keys.filter((key) => ask(users[0], 'SET', key, 'x') === 'OK')).toHaveLength(1);
+  });
+
+  it('keeps what is random in a name whose capitals are longer than its small letters', async () => {
+    const role = 'r'.repeat(64);
+    await engine.update(`roles/${role}`, { db_name: 'cache' });
+    const answer = await engine.read(`creds/${role}`, {}, { caller: { displayName: '\u0390'.repeat(32) } });
+    expect(answer?.data?.username).toMatch(/_[0-9A-Z]{20}_\d{10}$/);
+  });
+
   it('makes users who read everything where the role has no rules', async () => {
     await engine.update('roles/plain', { db_name: 'cache' });
     const { data: user } = (await engine.read('creds/plain')) ?? {};
