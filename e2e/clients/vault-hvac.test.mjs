@@ -7,14 +7,15 @@ import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { runFreeradius, runPostgresqlWithPasswords, runSlapd } from '../../libs/testing/dist/databases/index.js';
 import { Cluster, cleanEnvironment } from '../cluster.mjs';
+import { SERVICES } from '../cluster/outside-services.mjs';
 import { pythonPrograms } from '../python-venv.mjs';
 
 const here = join(dirname(fileURLToPath(import.meta.url)), 'python');
 const requirements = join(here, 'requirements.txt');
 
-function unittest(program, environment) {
+function unittest(program, file, environment) {
   return new Promise((resolve, reject) => {
-    const child = spawn(program, [join(here, 'use_hvac.py'), '-v'], { env: { ...cleanEnvironment(), ...environment } });
+    const child = spawn(program, [join(here, file), '-v'], { env: { ...cleanEnvironment(), ...environment } });
     let output = '';
     child.stdout.on('data', (data) => (output += data));
     child.stderr.on('data', (data) => (output += data));
@@ -46,7 +47,7 @@ describe('hvac', () => {
 
   for (const number of [1, 2, 3]) {
     it(`works through node ${number}`, async () => {
-      const { code, output } = await unittest(program, {
+      const { code, output } = await unittest(program, 'use_hvac.py', {
         VAULT_ADDR: cluster.nodes[number - 1].url,
         VAULT_TOKEN: cluster.token,
         UNSEAL_KEY: cluster.keys[0],
@@ -58,4 +59,22 @@ describe('hvac', () => {
       assert.doesNotMatch(output, /skipped/);
     });
   }
+
+  it('gets credentials of AWS, LDAP and Consul through a standby', async (t) => {
+    const start = async (name) => {
+      const service = await SERVICES[name]?.();
+      if (service) t.after(() => service.stop());
+      return service;
+    };
+    const [aws, consul] = await Promise.all(['aws', 'consul'].map(start));
+    const access = consul?.writes(consul.port)['config/access'];
+    const { code, output } = await unittest(program, 'use_hvac_engines.py', {
+      VAULT_ADDR: (await cluster.standbys())[0].url,
+      VAULT_TOKEN: cluster.token,
+      AWS: `http://127.0.0.1:${aws.port}`,
+      LDAP: `127.0.0.1:${slapd.port}`,
+      ...(access ? { CONSUL: access.address, CONSUL_TOKEN: access.token } : {}),
+    });
+    assert.equal(code, 0, output + (code === 0 ? '' : cluster.logs(8000)));
+  });
 });
