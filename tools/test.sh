@@ -22,6 +22,7 @@ install_programs() {
   command -v kvno >/dev/null || missing+=(krb5-user)
   command -v mariadb-install-db >/dev/null || missing+=(mariadb-server)
   command -v redis-server >/dev/null || missing+=(redis-server)
+  command -v influxd >/dev/null || missing+=(influxdb)
   [ -x /usr/lib/rabbitmq/bin/rabbitmq-server ] || missing+=(rabbitmq-server)
   # what the document's commands speak to
   for name in slapd prometheus openssl; do PATH=$PATH:/usr/sbin command -v "$name" >/dev/null || missing+=("$name"); done

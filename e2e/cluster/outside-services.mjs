@@ -10,10 +10,12 @@ import { Client } from 'ldapts';
 import pg from 'pg';
 import { createPool } from 'mysql2/promise';
 import {
+  INFLUXDB_ADMIN,
   RABBITMQ_ADMIN,
   REDIS_ADMIN,
   SLAPD_ADMIN,
   consulProgram,
+  runInfluxdb,
   runMariadb,
   runMoto,
   runPostgresqlWithPasswords,
@@ -141,6 +143,24 @@ export const SERVICES = {
         output('redis-cli', [...login, 'ACL', 'USERS'])
           .split('\n')
           .filter((name) => name.includes(`_${role.toUpperCase()}_`)),
+      nameIn: byUsername,
+      port,
+      ...dying(program),
+      stop: () => program.remove(),
+    };
+  },
+
+  async influxdb() {
+    const { port, program, ask } = await runInfluxdb();
+    const place = { plugin_name: 'influxdb-database-plugin', host: '127.0.0.1' };
+    return {
+      type: 'database',
+      writes: (at) => ({ 'config/db': { ...place, port: at, ...INFLUXDB_ADMIN, allowed_roles: '*' } }),
+      role: (name) => ({ [`roles/${name}`]: { db_name: 'db' } }),
+      users: (role) =>
+        JSON.parse(ask('SHOW USERS'))
+          .results[0].series[0].values.map(([name]) => name)
+          .filter((name) => name.includes(`_${role}_`)),
       nameIn: byUsername,
       port,
       ...dying(program),

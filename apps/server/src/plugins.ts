@@ -28,6 +28,7 @@ export const PLUGINS: ListedPlugin[] = [
     kind: 'secret',
     names: ['database'],
     databases: [
+      'influxdb-database-plugin',
       'mysql-aurora-database-plugin',
       'mysql-database-plugin',
       'mysql-legacy-database-plugin',

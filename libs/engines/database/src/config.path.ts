@@ -19,11 +19,15 @@ export const connectionsPath = listPath('config', connections, 'Lists the connec
 /** They are stored and shown under these names. */
 const detailFields = {
   connection_url: field.string('Where the database is; {{username}} and {{password}} are replaced.'),
-  host: field.string('Name or address of the server, in place of connection_url; Redis only.'),
+  host: field.string('Name or address of the server, in place of connection_url; Redis and InfluxDB only.'),
   port: field.int('Port of that server.'),
   tls: field.bool('Whether that server is spoken to by TLS.'),
   insecure_tls: field.bool('Whether any certificate of that server will do.'),
   ca_cert: field.string('Certificate of the authority that this server is judged by, as PEM.'),
+  pem_bundle: field.string('In place of ca_cert: an authority, or a certificate, its key and its authority, as PEM.', {
+    secret: true,
+  }),
+  pem_json: field.string('Is refused: send pem_bundle.', { secret: true }),
   username: field.string('User of this program, who makes the others.'),
   password: field.string('Password of that user.', { secret: true }),
   max_open_connections: field.int('Connections that are open at a time; 4 if not given.'),

@@ -5,9 +5,11 @@ import type { ReadableView } from '@coffer/sdk';
 import { DRIVERS } from './drivers.ts';
 import type { DriverType } from './drivers.ts';
 import type { ConnectionSettings } from './driver/database-driver.ts';
+import { bundledTls } from './influxdb/pem-bundle.ts';
+import type { PemFields } from './influxdb/pem-bundle.ts';
 
 /** What a client said of the way to the database, by the names of its fields. */
-export interface ConnectionDetails {
+export interface ConnectionDetails extends PemFields {
   readonly connection_url?: string;
   readonly host?: string;
   readonly port?: number;
@@ -110,6 +112,7 @@ export function settingsOf(connection: Connection): ConnectionSettings {
     // One text may hold both.
     tlsCertificate: details.tls_certificate || (details.tls_certificate_key ?? ''),
     privateKey: details.private_key || (details.tls_certificate_key ?? ''),
+    ...bundledTls(details),
     tlsServerName: details.tls_server_name ?? '',
     skipsTlsVerification: details.tls_skip_verify || (details.insecure_tls ?? false),
     passwordAuthentication: details.password_authentication ?? '',

@@ -1,12 +1,13 @@
 import type { Clock, Random } from '@coffer/kernel';
 import type { ConnectionSettings, DatabaseDriver } from './driver/database-driver.ts';
 import { badRequest } from '@coffer/sdk';
+import * as byHost from './driver/host-address.ts';
+import { bundledTls } from './influxdb/pem-bundle.ts';
+import type { PemFields } from './influxdb/pem-bundle.ts';
 import * as mysql from './mysql/data-source.ts';
 import { withoutPassword } from './postgresql/connection-string.ts';
 import { connectionTarget } from './postgresql/connection-target.ts';
 import { leadsElsewhere } from './postgresql/leads-elsewhere.ts';
-import * as redis from './redis/redis-address.ts';
-import type { RedisPlace } from './redis/redis-address.ts';
 
 export interface Login {
   readonly user: string;
@@ -14,7 +15,7 @@ export interface Login {
   readonly server: string;
 }
 
-interface DatabasePlace extends RedisPlace {
+interface DatabasePlace extends byHost.HostPlace, PemFields {
   readonly connection_url?: string;
 }
 
@@ -76,6 +77,16 @@ const mysqlType = (pluginName: string, usernameTemplate: string, usernameBytesMa
   },
 });
 
+/** Databases that are named by `host` and `port`, and know passwords alone. */
+const BY_HOST = {
+  takesKeys: false,
+  withoutPassword: (url) => url,
+  loginOf: ({ username, connectionUrl }) => ({ user: username, server: connectionUrl }),
+  leadsElsewhere: byHost.leadsElsewhere,
+} satisfies Partial<DriverType>;
+
+const INFLUXDB_PORT = 8086;
+
 /** Redis, and Valkey, which went on from it. Names with blanks are refused there. */
 const redisType = (pluginName: string): DriverType => ({
   pluginName,
@@ -83,11 +94,8 @@ const redisType = (pluginName: string): DriverType => ({
     '{{ printf "V_%s_%s_%s_%s" (.DisplayName | replace " " "_" | uppercase | truncate 64) (.RoleName | truncate 64) (random 20) (unix_time) | uppercase }}',
   usernameBytesMax: 255,
   creationStatements: ['~*', '+@read'],
-  takesKeys: false,
-  urlOf: redis.redisUrl,
-  withoutPassword: (url) => url,
-  loginOf: ({ username, connectionUrl }) => ({ user: username, server: connectionUrl }),
-  leadsElsewhere: redis.leadsElsewhere,
+  ...BY_HOST,
+  urlOf: (place) => byHost.hostUrl('redis', place),
   load: async () => {
     const { RedisDriver } = await import('./redis/redis.driver.ts');
     return (settings, world) => new RedisDriver(settings, world);
@@ -126,4 +134,18 @@ export const DRIVERS: readonly DriverType[] = [
   ),
   redisType('redis-database-plugin'),
   redisType('valkey-database-plugin'),
+  {
+    pluginName: 'influxdb-database-plugin',
+    usernameTemplate:
+      '{{ printf "v_%s_%s_%s_%s" (.DisplayName | truncate 15) (.RoleName | truncate 15) (random 20) (unix_time) | truncate 100 | replace "-" "_" | replace ":" "_" | lowercase }}',
+    usernameBytesMax: 255,
+    creationStatements: [`CREATE USER "{{username}}" WITH PASSWORD '{{password}}'`],
+    ...BY_HOST,
+    urlOf: (place) =>
+      byHost.hostUrl('http', { port: INFLUXDB_PORT, ...place, ...(bundledTls(place) && { tls: true }) }),
+    load: async () => {
+      const { InfluxdbDriver } = await import('./influxdb/influxdb.driver.ts');
+      return (settings) => new InfluxdbDriver(settings);
+    },
+  },
 ];

@@ -4,6 +4,7 @@ export { pythonPrograms } from './python-programs.ts';
 export * from './run-consul.ts';
 export * from './run-etcd.ts';
 export * from './run-freeradius.ts';
+export * from './run-influxdb.ts';
 export * from './run-kerberos.ts';
 export * from './run-kubernetes.ts';
 export * from './run-mariadb.ts';

@@ -1,9 +1,9 @@
 import { isUrl } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
-import type { ConnectionSettings } from '../driver/database-driver.ts';
+import type { ConnectionSettings } from './database-driver.ts';
 
-/** What a client says of the way to Redis, in place of a `connection_url`. */
-export interface RedisPlace {
+/** What a client says of the way to Redis or InfluxDB, in place of a `connection_url`. */
+export interface HostPlace {
   readonly host?: string;
   readonly port?: number;
   readonly tls?: boolean;
@@ -11,11 +11,11 @@ export interface RedisPlace {
 
 const wrong = (text: string) => badRequest(`error creating database object: ${text}`);
 
-/** `redis://HOST:PORT`, or `rediss://` with TLS. @throws RequestError */
-export function redisUrl({ host = '', port = 0, tls = false }: RedisPlace): string {
+/** `SCHEME://HOST:PORT`; with TLS the scheme ends with an `s`. @throws RequestError */
+export function hostUrl(scheme: 'redis' | 'http', { host = '', port = 0, tls = false }: HostPlace): string {
   if (host === '') throw wrong('host cannot be empty');
   if (port < 1 || port > 65_535) throw wrong('port: expected 1 to 65535');
-  const url = `${tls ? 'rediss' : 'redis'}://${host.includes(':') ? `[${host}]` : host}:${String(port)}`;
+  const url = `${scheme}${tls ? 's' : ''}://${host.includes(':') ? `[${host}]` : host}:${String(port)}`;
   if (!/^[\w.:-]+$/.test(host) || !isUrl(url)) throw wrong('host: expected a name or an address');
   return url;
 }
@@ -26,7 +26,7 @@ export function leadsElsewhere(before: ConnectionSettings, after: ConnectionSett
   return (
     connectionUrl !== after.connectionUrl ||
     username !== after.username ||
-    (connectionUrl.startsWith('rediss:') &&
+    (/^(redis|http)s:/.test(connectionUrl) &&
       !skipsTlsVerification &&
       (after.skipsTlsVerification || tlsCa !== after.tlsCa))
   );

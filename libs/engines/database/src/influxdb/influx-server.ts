@@ -1,0 +1,101 @@
+import { httpClient } from '@coffer/http-client';
+import type { HttpAnswer, HttpClient } from '@coffer/http-client';
+import { DatabaseFailure, LATEST_MS } from '../driver/database-driver.ts';
+import type { ConnectionSettings } from '../driver/database-driver.ts';
+import { withoutSecrets } from '../driver/without-secrets.ts';
+import { escaped } from './fill-statements.ts';
+
+/** Who asks. With a `nextPassword` both are tried. */
+export type InfluxLogin = Pick<ConnectionSettings, 'username' | 'password' | 'nextPassword'>;
+
+interface Said {
+  readonly error?: unknown;
+  readonly results?: unknown;
+}
+
+/** The endpoint `/query` of InfluxDB 1.x. */
+export class InfluxServer {
+  readonly #url: string;
+  readonly #client: HttpClient;
+  #underWay = 0;
+  #isClosed = false;
+
+  /** Connects to nothing yet. @throws DatabaseFailure `settings` */
+  constructor({ connectionUrl, tlsCa, tlsCertificate, privateKey, skipsTlsVerification }: ConnectionSettings) {
+    this.#url = `${connectionUrl}/query`;
+    try {
+      this.#client = httpClient({
+        caPem: tlsCa,
+        trustsAnybody: skipsTlsVerification,
+        timeoutMs: LATEST_MS,
+        ...(privateKey === '' ? {} : { clientCertificate: { certPem: tlsCertificate, keyPem: privateKey } }),
+      });
+    } catch (error) {
+      throw new DatabaseFailure('settings', `expected certificates and keys in PEM: ${(error as Error).message}`);
+    }
+  }
+
+  /**
+   * Runs statements, up to the first that fails. Those before it stay in effect.
+   *
+   * @param secrets are taken out of what the server says
+   * @throws DatabaseFailure; the reason of the signal
+   */
+  async run(login: InfluxLogin, query: string, signal: AbortSignal, secrets: readonly string[] = []): Promise<void> {
+    const { username, password, nextPassword } = login;
+    let answer = await this.#send(username, password, query, signal);
+    if (answer.status === 401 && nextPassword !== undefined)
+      answer = await this.#send(username, nextPassword, query, signal);
+    const reason = reasonIn(answer);
+    if (reason === undefined) return;
+    if (answer.status === 401)
+      throw new DatabaseFailure('not-let-in', `the server does not let "${username}" in: wrong name or password`);
+    const text = withoutSecrets(reason, [...secrets.map(escaped), ...secrets]);
+    throw new DatabaseFailure(answer.status >= 500 || answer.status === 429 ? 'unreachable' : 'refused', text);
+  }
+
+  /** Ends its connections as soon as nothing is under way. */
+  close(): void {
+    this.#isClosed = true;
+    if (this.#underWay === 0) this.#client.close();
+  }
+
+  /** Passwords stand in headers and bodies alone: the server logs URLs. */
+  async #send(username: string, password: string, query: string, signal: AbortSignal): Promise<HttpAnswer> {
+    const headers = {
+      authorization: `Basic ${Buffer.from(`${username}:${password}`).toString('base64')}`,
+      'content-type': 'application/x-www-form-urlencoded',
+    };
+    const body = new URLSearchParams({ q: query }).toString();
+    this.#underWay++;
+    try {
+      return await this.#client.send({ url: this.#url, method: 'POST', headers, body, signal });
+    } catch (error) {
+      throw signal.aborted ? signal.reason : new DatabaseFailure('unreachable', (error as Error).message);
+    } finally {
+      this.#underWay--;
+      if (this.#isClosed) this.close();
+    }
+  }
+}
+
+/**
+ * @returns undefined where all statements were run
+ * @throws DatabaseFailure `unreachable` for the page of a proxy
+ */
+function reasonIn({ status, headers, body }: HttpAnswer): string | undefined {
+  const { error, results } = ('x-influxdb-version' in headers && saidIn(body)) || {};
+  if (typeof error === 'string') return error;
+  if (status !== 200 || !Array.isArray(results))
+    throw new DatabaseFailure('unreachable', `the answer with status ${String(status)} is not that of InfluxDB`);
+  return (results as readonly (Said | null)[]).map((result) => result?.error).find((text) => typeof text === 'string');
+}
+
+function saidIn(body: Uint8Array): Said | null {
+  try {
+    return JSON.parse(new TextDecoder().decode(body)) as Said | null;
+  } catch (error) {
+    if (error instanceof SyntaxError) return null;
+    throw error;
+  }
+}
