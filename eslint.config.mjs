@@ -148,7 +148,7 @@ export default tseslint.config(
   },
   {
     files: ['libs/**/*.ts', 'apps/server/**/*.ts'],
-    ignores: ['**/*.{spec,fixture}.ts', 'libs/kernel/src/{composed,fold-name}.ts'],
+    ignores: ['**/*.{spec,fixture}.ts', 'libs/testing/**', 'libs/kernel/src/{composed,fold-name}.ts'],
     rules: { 'no-restricted-syntax': ['error', ...restrictedSyntax, normalize] },
   },
   {
