@@ -5,7 +5,7 @@ import type { ConnectionSettings } from '../driver/database-driver.ts';
 import { withoutSecrets } from '../driver/without-secrets.ts';
 import { escaped } from './fill-statements.ts';
 
-/** Who asks. With a `nextPassword` both are tried. */
+/** The user that asks. With a `nextPassword` both are tried. */
 export type InfluxLogin = Pick<ConnectionSettings, 'username' | 'password' | 'nextPassword'>;
 
 interface Said {
