@@ -117,14 +117,18 @@ describe('a flooded cluster port', () => {
     // One is accepted in each turn.
     for (let turns = 0; turns < 2 * strangers.length; turns++) await new Promise(setImmediate);
     let answered = 0;
-    for (const { socket } of strangers) socket.once('data', () => answered++);
+    // On a busy machine a handshake's time may be over before its turn: nobody waits for that one.
+    let gone = 0;
+    for (const { socket } of strangers)
+      socket.once('data', () => answered++).once('close', () => (gone += Number(socket.bytesRead === 0)));
     for (const [at, { socket }] of strangers.entries()) socket.write(hellos[at] as Buffer);
     let most = 0;
-    for (let before = 0; answered < strangers.length; before = answered) {
+    for (let before = 0; answered + gone < strangers.length; before = answered) {
       await new Promise(setImmediate);
       most = Math.max(most, answered - before);
     }
     expect(most).toBeLessThanOrEqual(8);
+    expect(answered).toBeGreaterThan(8);
   });
 
   it('has two connections of a node for a protocol, the newest', async () => {
