@@ -7,6 +7,7 @@
  *   --seconds=60        how long each family attacks; its kinds take turns
  *   --only=NAME,NAME    some families, or kinds by themselves; --list shows them
  *   --nodes=1           or 3; both if left out. On three, attackers go to the active node, then to a standby
+ *   --at=active         or standby: to one of them alone
  *   --from=127.0.0.9    the attackers' address; by default that of everybody, as behind an ingress
  *   --percent=25        what attackers may take of one core: the server needs the cores of this machine itself
  *   --profile=FOLDER    a processor profile of each attacked node goes there, and its busiest functions are printed
@@ -25,6 +26,7 @@ const { values: options } = parseArgs({
     seconds: { type: 'string', default: '60' },
     only: { type: 'string' },
     nodes: { type: 'string' },
+    at: { type: 'string' },
     from: { type: 'string', default: '127.0.0.1' },
     percent: { type: 'string', default: '25' },
     profile: { type: 'string' },
@@ -76,8 +78,10 @@ function tell(where, result, found, seconds) {
 async function main() {
   needWrk();
   const seconds = Number(options.seconds);
-  const places = PLACES.filter(({ nodes }) => options.nodes === undefined || String(nodes) === options.nodes);
-  if (places.length === 0) throw new Error('--nodes is 1 or 3');
+  const places = PLACES.filter(
+    ({ nodes, at }) => String(nodes) === (options.nodes ?? String(nodes)) && at === (options.at ?? at),
+  );
+  if (places.length === 0) throw new Error('--nodes is 1 or 3, and --at is active, or standby for three');
   if (options.profile) mkdirSync(options.profile, { recursive: true });
   console.log(`attackers come from ${options.from} and take at most ${options.percent} % of one core\n`);
   const trials = [];
