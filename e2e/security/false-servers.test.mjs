@@ -97,7 +97,7 @@ describe('a node goes on beside', () => {
 it('a server outside is trusted where the machine trusts its authority', async () => {
   const { certFile, keyFile } = await authority.issue('server');
   const tls = { cert: readFileSync(certFile), key: readFileSync(keyFile) };
-  const broker = createSecureServer(tls, (_, response) => response.end('{}'));
+  const broker = createSecureServer(tls, (_, response) => response.end('{"name":"ann"}'));
   servers.push(broker);
   await new Promise((resolve) => broker.listen(0, '127.0.0.1', resolve));
   await ask('POST', 'sys/mounts/rabbitmq', { type: 'rabbitmq' });
