@@ -17,6 +17,7 @@ const { values, positionals: names } = parseArgs({ options: { lanes: { type: 'st
 const lanes = Number(values.lanes ?? 2 * availableParallelism());
 const BUILD = { name: 'build', args: ['tools/build.mjs'], limitSeconds: 900 };
 const TAIL_LINES = Number(process.env.TAIL_LINES ?? 80);
+const REPEATED_LINES = 15;
 /** What runs then is ended, and the rest does not begin: a run that says what hung is worth more than one that somebody has to end. */
 const WHOLE_LIMIT_SECONDS = 4800;
 /** A file that failed, and says nothing for so long, waits for what a broken test left open. */
@@ -48,6 +49,8 @@ const total = { passed: 0, failed: 0 };
 const toTryAgain = [];
 const TRIED_AGAIN_MAX = 6;
 const triedAgain = [];
+/** The end of the output of each task that has failed, by its name. */
+const failures = new Map();
 /** Processor time of all children that have ended, in seconds. */
 function processorSeconds() {
   if (process.platform !== 'linux') return NaN;
@@ -126,10 +129,14 @@ async function run(task, again = false) {
   const times = `${String(seconds(taskBegunMs)).padStart(5)} s, busy ${busySeconds.toFixed(1).padStart(5)} s`;
   console.log(`${name.padEnd(30)} ${counts} ${times}`);
   for (const remark of remarks) console.log(`    ${remark}`);
-  if (failed > 0)
-    console.log(
-      `---- ${name}: the end of its output\n${text.trimEnd().split('\n').slice(-TAIL_LINES).join('\n')}\n----`,
-    );
+  failures.delete(name);
+  if (failed === 0) return;
+  failures.set(name, text.trimEnd().split('\n'));
+  showFailure(name, TAIL_LINES);
+}
+
+function showFailure(name, lines) {
+  console.log(`---- ${name}: the end of its output\n${failures.get(name).slice(-lines).join('\n')}\n----`);
 }
 
 const tasks = [BUILD, ...allTasks()];
@@ -154,6 +161,9 @@ if (toTryAgain.length <= TRIED_AGAIN_MAX)
     await run(task, true);
     if (total.failed === before) triedAgain.push(task.name);
   }
+// A CI may keep no more than the last lines of an hour's output.
+if (names.length === 0) for (const name of failures.keys()) showFailure(name, REPEATED_LINES);
+if (failures.size > 0) console.log(`failed: ${[...failures.keys()].join(', ')}`);
 if (triedAgain.length > 0) console.log(`passed only alone, at the second try: ${triedAgain.join(', ')}`);
 console.log(
   `${seconds(begunMs)} s in ${lanes} to ${2 * lanes} lanes, busy ${(usedSeconds - installedSeconds).toFixed(0)} s`,
