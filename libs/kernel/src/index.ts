@@ -17,6 +17,7 @@ export * from './exact-json.ts';
 export * from './fair-queue.ts';
 export * from './fair-room.ts';
 export * from './fold-name.ts';
+export * from './keyed-hash.ts';
 export * from './local-host.ts';
 export * from './log.ts';
 export * from './log-gate.ts';

@@ -1,5 +1,4 @@
-import { createHmac, createSecretKey } from 'node:crypto';
-import type { KeyObject } from 'node:crypto';
+import { KeyedHash } from '@coffer/kernel';
 import { RequestError, badRequest, foldName } from '@coffer/sdk';
 import type { MountContext, ReadableView, StorageView } from '@coffer/sdk';
 import { roleIds, roleKey, roles, secretIdAccessors, secretIds } from './role.ts';
@@ -15,21 +14,21 @@ export interface KnownSecretId {
 export const formerName = (hash: string): string => `former-${hash}`;
 
 const formerHash = (key: string, text: string): string =>
-  formerName(createHmac('sha256', key).update(text).digest('hex'));
+  formerName(new KeyedHash(Buffer.from(key)).hex(text));
 
 /** A mount of the method: what its paths share. */
 export class AppRole {
   readonly mount: MountContext;
-  readonly #key: KeyObject;
+  readonly #ids: KeyedHash;
 
   constructor(mount: MountContext) {
     this.mount = mount;
-    this.#key = createSecretKey(mount.derive('approle-ids', 32));
+    this.#ids = new KeyedHash(mount.derive('approle-ids', 32));
   }
 
   /** Role ids and secret ids are stored under their HMACs. */
   hash(kind: 'role-id' | 'secret-id', text: string): string {
-    return createHmac('sha256', this.#key).update(`${kind}\0${text}`).digest('hex');
+    return this.#ids.hex(`${kind}\0${text}`);
   }
 
   /**

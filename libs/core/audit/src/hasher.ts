@@ -1,6 +1,6 @@
-import { createHmac, createSecretKey, hash } from 'node:crypto';
-import type { KeyObject } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { TokenEntry } from '@coffer/core-api';
+import { KeyedHash } from '@coffer/kernel';
 
 /** Of longer texts the SHA-256 is hashed in their place: that is the same for all devices. In characters or bytes. */
 const PLAIN_LENGTH_MAX = 65_536;
@@ -35,7 +35,7 @@ export interface TokenHashes {
 
 /** HMAC-SHA-256 under a device's salt: lines can be searched for a known text, but show none. */
 export class Hasher {
-  readonly #salt: KeyObject;
+  readonly #salted: KeyedHash;
   /**
    * By the entry of the token, so that no token's text is kept; an entry goes when its token does, or the node is
    * sealed.
@@ -43,13 +43,13 @@ export class Hasher {
   readonly #tokens = new WeakMap<TokenEntry, TokenHashes>();
 
   constructor(salt: Uint8Array) {
-    this.#salt = createSecretKey(salt);
+    this.#salted = new KeyedHash(salt);
   }
 
   /** `hmac-sha256:<hex>`, whatever the device's options. */
   hash(text: string | Uint8Array, digests = new Digests()): string {
     const hashed = text.length > PLAIN_LENGTH_MAX ? digests.of(text) : text;
-    return `hmac-sha256:${createHmac('sha256', this.#salt).update(hashed).digest('hex')}`;
+    return `hmac-sha256:${this.#salted.hex(hashed)}`;
   }
 
   /** Of a token that was looked up by its text. */

@@ -1,6 +1,4 @@
-import { createHmac, createSecretKey } from 'node:crypto';
-import type { KeyObject } from 'node:crypto';
-import { equalInConstantTime } from '@coffer/kernel';
+import { KeyedHash, equalInConstantTime } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 
 const FORM = /^v1:([^:]{1,128}):(\d{1,15}):(\d{1,15})$/;
@@ -13,20 +11,20 @@ const TEXT_LENGTH_MAX = 512;
  * from one that this cluster gave.
  */
 export class StateTokens {
-  readonly #key: KeyObject;
+  readonly #hmac: KeyedHash;
   readonly #clusterId: () => string;
   /** Writes of one group share an index. */
   #latest: { readonly index: number; readonly text: string } | undefined;
 
   constructor(key: Uint8Array, clusterId: () => string) {
-    this.#key = createSecretKey(key);
+    this.#hmac = new KeyedHash(key);
     this.#clusterId = clusterId;
   }
 
   issue(index: number): string {
     if (this.#latest?.index === index) return this.#latest.text;
     const state = `v1:${this.#clusterId()}:${String(index)}:${String(index)}`;
-    const text = Buffer.from(`${state}:${this.#hmac(state)}`).toString('base64');
+    const text = Buffer.from(`${state}:${this.#hmac.hex(state)}`).toString('base64');
     this.#latest = { index, text };
     return text;
   }
@@ -39,13 +37,9 @@ export class StateTokens {
     const state = whole.slice(0, Math.max(end, 0));
     const [, clusterId, index] = FORM.exec(state) ?? [];
     if (index === undefined) throw malformed();
-    if (clusterId !== this.#clusterId() || !equalInConstantTime(whole.slice(end + 1), this.#hmac(state)))
+    if (clusterId !== this.#clusterId() || !equalInConstantTime(whole.slice(end + 1), this.#hmac.hex(state)))
       throw badRequest('X-Vault-Index: this cluster has not issued it');
     return Number(index);
-  }
-
-  #hmac(state: string): string {
-    return createHmac('sha256', this.#key).update(state).digest('hex');
   }
 }
 

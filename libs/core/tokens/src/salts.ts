@@ -1,7 +1,5 @@
-import { createHmac, createSecretKey } from 'node:crypto';
-import type { KeyObject } from 'node:crypto';
 import { idIn, namespaceIdOf } from '@coffer/core-api';
-import { BoundedCache } from '@coffer/kernel';
+import { BoundedCache, KeyedHash } from '@coffer/kernel';
 import { innerToken } from './inner-token.ts';
 
 const CACHED_IDS_MAX = 50_000;
@@ -15,20 +13,20 @@ export const TOKEN_LENGTH_MAX = 32_768;
  * tells. Those of tokens in use are remembered.
  */
 export class Salts {
-  readonly #tokenKey: KeyObject;
-  readonly #accessorKey: KeyObject;
+  readonly #tokens: KeyedHash;
+  readonly #accessors: KeyedHash;
   readonly #ids = new BoundedCache<string, string>(CACHED_IDS_MAX);
 
   constructor(tokenKey: Uint8Array, accessorKey: Uint8Array) {
-    this.#tokenKey = createSecretKey(tokenKey);
-    this.#accessorKey = createSecretKey(accessorKey);
+    this.#tokens = new KeyedHash(tokenKey);
+    this.#accessors = new KeyedHash(accessorKey);
   }
 
   ofToken(token: string): string {
     const known = this.#ids.get(token);
     if (known !== undefined) return known;
     const inner = innerToken(token);
-    return idIn(namespaceIdOf(inner), createHmac('sha256', this.#tokenKey).update(inner).digest('hex'));
+    return idIn(namespaceIdOf(inner), this.#tokens.hex(inner));
   }
 
   /** Only of tokens that exist: guesses do not push them out. */
@@ -37,6 +35,6 @@ export class Salts {
   }
 
   ofAccessor(accessor: string): string {
-    return idIn(namespaceIdOf(accessor), createHmac('sha256', this.#accessorKey).update(accessor).digest('hex'));
+    return idIn(namespaceIdOf(accessor), this.#accessors.hex(accessor));
   }
 }
