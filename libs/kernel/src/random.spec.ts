@@ -53,3 +53,14 @@ describe('the system’s random bytes', () => {
     expect(Buffer.from(second).toString('hex')).toBe(before);
   });
 });
+
+describe('the system’s random texts', () => {
+  it('have each of 62 characters equally often', () => {
+    const counts = new Map<string, number>();
+    for (let round = 0; round < 10_000; round++)
+      for (const character of systemRandom.base62(62)) counts.set(character, (counts.get(character) ?? 0) + 1);
+    expect([...counts.keys()].join('')).toMatch(/^[0-9A-Za-z]{62}$/);
+    // Six standard deviations.
+    for (const count of counts.values()) expect(Math.abs(count - 10_000)).toBeLessThan(600);
+  });
+});

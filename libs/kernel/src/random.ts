@@ -13,8 +13,6 @@ export interface Random {
 }
 
 const BASE62 = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz';
-/** The largest multiple of 62 below 256: bytes from there on are thrown away, so that no character is likelier. */
-const BASE62_CUTOFF = 248;
 
 /**
  * Nonces and ids come from a stock that is drawn at once: a call for each costs more than the encryption. Keys do not.
@@ -70,12 +68,10 @@ export const systemRandom: Random = {
   uuid: () => randomUUID(),
   below: numberBelow,
   base62(length) {
-    let text = '';
-    while (text.length < length) {
-      for (const byte of randomBytes(length - text.length + 8)) {
-        if (byte < BASE62_CUTOFF && text.length < length) text += BASE62[byte % 62];
-      }
-    }
+    const codes = Buffer.allocUnsafe(length);
+    for (let at = 0; at < length; at++) codes[at] = BASE62.charCodeAt(numberBelow(BASE62.length));
+    const text = codes.toString('latin1');
+    codes.fill(0);
     return text;
   },
 };
