@@ -22,6 +22,25 @@ export type CipherKey = Uint8Array | KeyObject;
 /** How many bytes longer than its plaintext an envelope is. */
 export const ENVELOPE_OVERHEAD_BYTES = TEXT_AT + TAG_BYTES;
 
+const SHEET_BYTES = 32_768;
+const SHARING_BYTES_MAX = 4096;
+let sheet = Buffer.alloc(0);
+let sheetAt = 0;
+
+/**
+ * Room for an envelope. Short ones lie side by side: a buffer for each costs as much as its encryption. Node's own pool
+ * will not do, since it holds plaintext, too.
+ */
+function roomFor(length: number): Buffer {
+  if (length > SHARING_BYTES_MAX) return Buffer.allocUnsafeSlow(length);
+  if (sheetAt + length > sheet.length) {
+    sheet = Buffer.alloc(SHEET_BYTES);
+    sheetAt = 0;
+  }
+  sheetAt += length;
+  return sheet.subarray(sheetAt - length, sheetAt);
+}
+
 /**
  * AES-256-GCM (NIST SP 800-38D) with a random 96-bit nonce; the storage path is the additional data, so that a value
  * moved to another path does not decrypt. The term needs no protection: another one names another key, which does not
@@ -35,14 +54,13 @@ export function sealEnvelope(
   random: Random,
   isWrapped = false,
 ): Uint8Array {
-  const envelope = Buffer.allocUnsafeSlow(TEXT_AT + plaintext.length + TAG_BYTES);
+  const envelope = roomFor(plaintext.length + ENVELOPE_OVERHEAD_BYTES);
   envelope.writeUInt32BE(term, 0);
   envelope[TERM_BYTES] = isWrapped ? WRAPPED_VERSION : VERSION;
-  const nonce = random.bytes(NONCE_BYTES);
-  envelope.set(nonce, NONCE_AT);
-  const cipher = createCipheriv('aes-256-gcm', key, nonce);
+  envelope.set(random.bytes(NONCE_BYTES), NONCE_AT);
+  const cipher = createCipheriv('aes-256-gcm', key, envelope.subarray(NONCE_AT, TEXT_AT));
   cipher.setAAD(additionalData(path, isWrapped));
-  envelope.set(cipher.update(plaintext), TEXT_AT);
+  if (plaintext.length > 0) envelope.set(cipher.update(plaintext), TEXT_AT);
   cipher.final();
   envelope.set(cipher.getAuthTag(), TEXT_AT + plaintext.length);
   return envelope;

@@ -1,11 +1,14 @@
 import { parseExactJson } from '@coffer/kernel';
 
-const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
-/** A record as it is stored: JSON in UTF-8. */
+/**
+ * A record as it is stored: JSON in UTF-8. Short ones share a buffer with other bytes, since one of their own would cost
+ * more than all the rest: copy what is kept for long.
+ */
 export function encodeJson(value: unknown): Uint8Array {
-  return encoder.encode(JSON.stringify(value));
+  const { buffer, byteOffset, length } = Buffer.from(JSON.stringify(value));
+  return new Uint8Array(buffer, byteOffset, length);
 }
 
 /** Parses stored JSON and freezes it deeply, since the result is shared. */
