@@ -316,18 +316,19 @@ export class AesGcmBarrier implements Barrier {
     for (const { kind } of ops) if (kind === 'put') usage.add(1);
     const note = usage.note();
     if (note) ops.push(sealedOp(keyring, KEY_USAGE_KEY, note, random));
-    this.#own.begin(batch.ops);
+    const wanted = this.#worthKeeping(batch.ops);
+    this.#own.begin(wanted);
     const begunMs = this.#deps.clock.monotonicMs();
     const written = backend.write({ ops, epoch: batch.epoch });
     if (usage.used >= encryptionsMax) this.#keys.rotateBecauseUsed();
     return written.then(
       (result) => {
-        this.#keep(this.#own.end(batch.ops, result.index));
+        this.#keep(this.#own.end(wanted, result.index));
         this.#wrote(batch, begunMs);
         return result;
       },
       (error: unknown) => {
-        this.#own.end(batch.ops, undefined);
+        this.#own.end(wanted, undefined);
         if (note) usage.noteLost();
         throw error;
       },
@@ -358,9 +359,14 @@ export class AesGcmBarrier implements Barrier {
   }
 
   /**
-   * Keeps values that were just written, since they are likely to be read. That a key is gone is not kept: KV deletes a
-   * version with each that it writes, and nobody asks for those.
+   * Writes to keys that somebody has asked for. Nobody reads most new records, such as the indexes of a token, and they
+   * would push out what is in use. All count where a miss is a question to a database.
    */
+  #worthKeeping(ops: readonly WriteOp[]): readonly WriteOp[] {
+    return this.#deps.othersWrite ? ops : ops.filter(({ key }) => this.#cache.get(key) !== undefined);
+  }
+
+  /** Keeps values that were just written. That a key is gone is not kept: nobody asks for old versions of KV. */
   #keep(ops: readonly WriteOp[]): void {
     if (this.sealed) return;
     const deleted = new Set<string>();

@@ -37,6 +37,9 @@ describe('the cache', () => {
   });
 
   it('holds what was just written, as far as it is still what is stored', async () => {
+    const readAll = async (node: AesGcmBarrier): Promise<(string | undefined)[]> =>
+      Promise.all(['logical/a', 'logical/b', 'logical/c'].map((key) => read(node, key)));
+    await readAll(barrier);
     await barrier.write({
       epoch: 1,
       ops: [
@@ -48,8 +51,6 @@ describe('the cache', () => {
       ],
     });
     const before = backend.reads;
-    const readAll = async (node: AesGcmBarrier): Promise<(string | undefined)[]> =>
-      Promise.all(['logical/a', 'logical/b', 'logical/c'].map((key) => read(node, key)));
     expect(await readAll(barrier)).toEqual(['two', undefined, 'one']);
     // For the one that was deleted: with each version that KV writes, another is, and nobody asks for it.
     expect(backend.reads).toBe(before + 1);
@@ -63,7 +64,19 @@ describe('the cache', () => {
     expect(await readAll(barrier)).toEqual(['two', undefined, 'later']);
   });
 
+  it('is not filled by records that nobody has asked for, unless they lie in a database', async () => {
+    for (const othersWrite of [false, true]) {
+      const { barrier: node } = makeNode(backend, { othersWrite });
+      await node.unseal(rootKey);
+      await put(node, 'logical/new', 'one');
+      const before = backend.reads;
+      expect(await read(node, 'logical/new')).toBe('one');
+      expect(backend.reads - before).toBe(othersWrite ? 0 : 1);
+    }
+  });
+
   it('holds nothing of a write that failed', async () => {
+    await read(barrier, 'logical/a');
     const batch = { epoch: 7, ops: [{ kind: 'put', key: 'logical/a', value: bytes('x') } as const] };
     await expect(barrier.write(batch)).rejects.toMatchObject({ code: 'epoch-lost' });
     expect(await read(barrier, 'logical/a')).toBeUndefined();
@@ -125,9 +138,10 @@ describe('the cache', () => {
   });
 
   it('counts what it answers, and all that is put there', async () => {
-    for (const key of ['logical/a', 'logical/b']) await put(barrier, key, 'one');
+    await read(barrier, 'logical/a');
+    await put(barrier, 'logical/a', 'one');
     for (const key of ['logical/a', 'logical/none', 'logical/none']) await read(barrier, key);
-    expect(barrier.cacheFigures).toEqual({ hits: 2, misses: 1, writes: 3 });
+    expect(barrier.cacheFigures).toEqual({ hits: 2, misses: 2, writes: 3 });
   });
 
   it('is bounded in bytes', async () => {
