@@ -19,10 +19,10 @@ const WRITES_PER_CHECK = 64;
  */
 const WRITE_MS_MAX = 10_000;
 
-interface Waiting {
-  readonly line: string;
-  readonly resolve: () => void;
-  readonly reject: (error: unknown) => void;
+/** Lines that are written together, and share their fate. */
+interface Group {
+  text: string;
+  readonly written: PromiseWithResolvers<undefined>;
 }
 
 /** What a file device is opened with. */
@@ -140,7 +140,7 @@ export class FileDevice implements AuditDevice {
   #inode = 0;
   /** Whether lines fill a disk, and not a pipe or a device. */
   #fills = false;
-  #waiting: Waiting[] = [];
+  #waiting: Group | undefined;
   #writing = false;
   /** The write under way has taken too long. */
   #hangs = false;
@@ -214,25 +214,25 @@ export class FileDevice implements AuditDevice {
   write(line: string): Promise<void> {
     if (this.#options.path === 'discard') return Promise.resolve();
     if (this.#hangs) return Promise.reject(tooSlow());
-    return new Promise((resolve, reject) => {
-      this.#waiting.push({ line, resolve, reject });
-      if (!this.#writing) this.#flushed = this.#flush();
-    });
+    const group = (this.#waiting ??= { text: '', written: Promise.withResolvers() });
+    group.text += `${line}\n`;
+    if (!this.#writing) this.#flushed = this.#flush();
+    return group.written.promise;
   }
 
   async #flush(): Promise<void> {
     this.#writing = true;
     // One write for all requests of this turn of the event loop.
     await new Promise(setImmediate);
-    while (this.#waiting.length > 0) {
+    while (this.#waiting) {
       const group = this.#waiting;
-      this.#waiting = [];
+      this.#waiting = undefined;
       const cancel = this.#context.clock.after(WRITE_MS_MAX, () => this.#giveUp(group));
       try {
-        await this.#writeText(group.map(({ line }) => `${line}\n`).join(''));
-        for (const { resolve } of group) resolve();
+        await this.#writeText(group.text);
+        group.written.resolve(undefined);
       } catch (error) {
-        for (const { reject } of group) reject(error);
+        group.written.reject(error);
       }
       cancel();
       this.#hangs = false;
@@ -241,10 +241,11 @@ export class FileDevice implements AuditDevice {
   }
 
   /** The write may still come to its end: until then there is no other, and nobody waits. */
-  #giveUp(group: readonly Waiting[]): void {
+  #giveUp(group: Group): void {
     this.#hangs = true;
-    for (const { reject } of [...group, ...this.#waiting]) reject(tooSlow());
-    this.#waiting = [];
+    group.written.reject(tooSlow());
+    this.#waiting?.written.reject(tooSlow());
+    this.#waiting = undefined;
   }
 
   async #writeText(text: string): Promise<void> {

@@ -155,7 +155,7 @@ export class AuditService implements AuditBroker, AuditLogs {
     return Promise.any(written).then(
       async () => {
         await this.#letOthersFinish(devices, written);
-        meter?.took(`audit.log_${type}`, clock.monotonicMs() - begunMs);
+        meter?.took(type === 'request' ? 'audit.log_request' : 'audit.log_response', clock.monotonicMs() - begunMs);
       },
       (error: unknown) => {
         this.#unrecorded++;

@@ -20,6 +20,9 @@ const STUCK_MS = 5_000;
 /** How long a device that works may take for a line until no answer waits for it, while another has the line. */
 export const PROMPT_MS = 50;
 
+/** Written out: a name that is put together for each line has to be hashed for each. */
+const TIMED_AS = { request: 'audit.{device}.log_request', response: 'audit.{device}.log_response' } as const;
+
 export interface OpenDeviceDeps {
   readonly record: AuditDeviceRecord;
   readonly clock: Clock;
@@ -130,7 +133,7 @@ export class OpenDevice {
       if (this.#waitingLines >= WAITING_LINES_MAX || this.#waitingCharacters >= WAITING_CHARACTERS_MAX)
         throw new Error('the device does not keep up');
       await this.#take(this.#lineOf(this.#formatter.format(type, event, headers, digests)));
-      meter?.took(`audit.{device}.log_${type}`, clock.monotonicMs() - begunMs, { device });
+      meter?.took(TIMED_AS[type], clock.monotonicMs() - begunMs, { device });
     } catch (error) {
       meter?.count(`audit.{device}.log_${type}_failure`, { device });
       this.#miss(error);
