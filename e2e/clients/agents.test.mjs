@@ -113,6 +113,7 @@ describe('an agent', () => {
       assert.equal(opened.body.data.data.password, 'of-the-folder');
       for (const tool of ['list_secrets', 'read_secret'])
         assert.match(await use(tool, { path: '../../../../secret/data/mine' }), /cannot have the parts/);
+      assert.match(await use('read_secret', { path: 'secret/\ud800' }), /^path: expected Unicode/);
     } finally {
       await client.close();
     }

@@ -47,6 +47,8 @@ async function answerOf(
   if (/(^|\/)\.{1,2}(\/|$)/.test(typeof sent.path === 'string' ? sent.path : ''))
     return { isError: true, text: 'path: it cannot have the parts "." and ".."' };
   const texts = Object.entries(sent).filter((entry): entry is [string, string] => typeof entry[1] === 'string');
+  const [broken] = texts.find(([, text]) => !text.isWellFormed()) ?? [];
+  if (broken !== undefined) return { isError: true, text: `${broken}: expected Unicode, not half of a surrogate pair` };
   try {
     return { isError: false, text: JSON.stringify(await tool.run(client, Object.fromEntries(texts)), undefined, 2) };
   } catch (error) {
