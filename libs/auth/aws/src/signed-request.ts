@@ -1,4 +1,4 @@
-import { isUrl } from '@coffer/kernel';
+import { parseUrl } from '@coffer/kernel';
 import { badRequest, refuseLargeJson } from '@coffer/sdk';
 import type { ClientConfig } from './client-config.ts';
 
@@ -86,8 +86,9 @@ function decoded(name: string, text: string | undefined): string {
 }
 
 function hostOf(text: string, { stsEndpoint }: ClientConfig): string {
-  if (!isUrl(text)) throw badRequest('error parsing iam_request_url');
-  const { protocol, host, hostname, pathname, search } = new URL(text);
+  const url = parseUrl(text);
+  if (!url) throw badRequest('error parsing iam_request_url');
+  const { protocol, host, hostname, pathname, search } = url;
   if (!/^https?:$/.test(protocol) || search !== '' || pathname !== '/')
     throw badRequest('iam_request_url: expected the address of STS, without a path and a query');
   if (!STS_HOST.test(hostname) && (stsEndpoint === '' || host !== new URL(stsEndpoint).host))

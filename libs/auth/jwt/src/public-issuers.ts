@@ -1,4 +1,4 @@
-import { isUrl } from '@coffer/kernel';
+import { parseUrl } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import { itemsOf } from './claims.ts';
 import type { Config } from './config.ts';
@@ -94,7 +94,5 @@ function namesOwner(glob: string, owner: RegExp | null): boolean {
 function isFrom({ boundIssuer, discoveryUrl, keySets }: Config, url: string): boolean {
   const host = new URL(url).host;
   if (boundIssuer !== '') return boundIssuer.replace(/\/$/, '') === url;
-  return [discoveryUrl, ...keySets.map((place) => place.url)].some(
-    (place) => isUrl(place) && new URL(place).host === host,
-  );
+  return [discoveryUrl, ...keySets.map((place) => place.url)].some((place) => parseUrl(place)?.host === host);
 }

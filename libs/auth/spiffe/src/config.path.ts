@@ -1,5 +1,5 @@
 import { isTrustDomain } from '@coffer/jwt-keys';
-import { isUrl } from '@coffer/kernel';
+import { parseUrl } from '@coffer/kernel';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { FieldValues, Response } from '@coffer/sdk';
 import { PROFILES, configs } from './config.ts';
@@ -51,7 +51,7 @@ function configFrom(sent: FieldValues<typeof fields>, before: Config | undefined
   if (!isTrustDomain(trustDomain))
     throw badRequest('trust_domain: expected small letters, digits, ".", "-" and "_", such as example.org');
   if (!profile) throw badRequest(`profile: expected ${PROFILES.join(' or ')}`);
-  if (profile === 'https_web_bundle' && !(isUrl(endpointUrl) && new URL(endpointUrl).protocol === 'https:'))
+  if (profile === 'https_web_bundle' && parseUrl(endpointUrl)?.protocol !== 'https:')
     throw badRequest('endpoint_url: expected an https URL');
   if (caPem !== '' && !caPem.includes('-----BEGIN CERTIFICATE-----'))
     throw badRequest('endpoint_root_ca_truststore_pem: expected certificates in PEM');

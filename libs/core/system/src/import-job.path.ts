@@ -1,5 +1,5 @@
 import { hasRootToken } from '@coffer/core-api';
-import { Secret, isUrl } from '@coffer/kernel';
+import { Secret, parseUrl } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, PathTraits, RequestContext, Response } from '@coffer/sdk';
 import type { ImportJobs, ImportPart, ImportPerson, ImportRemainder, ImportStatus } from './import-job.ts';
@@ -83,8 +83,9 @@ function snapshotPath(jobs: ImportJobs): PathDeclaration<unknown> {
 
 /** Whether a text is the URL of a server, and nothing besides: it goes into the log. */
 function isServer(address: string): boolean {
-  if (!isUrl(address)) return false;
-  const { protocol, username, password, search, hash } = new URL(address);
+  const url = parseUrl(address);
+  if (!url) return false;
+  const { protocol, username, password, search, hash } = url;
   return ['http:', 'https:'].includes(protocol) && username + password + search + hash === '';
 }
 

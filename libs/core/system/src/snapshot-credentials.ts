@@ -1,4 +1,4 @@
-import { isUrl } from '@coffer/kernel';
+import { parseUrl } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 
 /** Where snapshots go; each part of it can lead them to somebody else. */
@@ -57,6 +57,7 @@ export function credentialsFor(
 /** @throws RequestError `bad-request` */
 function hostOf(endpoint: string): string {
   const url = /^https?:\/\//.test(endpoint) ? endpoint : `https://${endpoint}`;
-  if (!isUrl(url)) throw badRequest('aws_s3_endpoint: expected a host or a URL');
-  return new URL(url).hostname;
+  const parsed = parseUrl(url);
+  if (!parsed) throw badRequest('aws_s3_endpoint: expected a host or a URL');
+  return parsed.hostname;
 }

@@ -1,4 +1,4 @@
-import { badRequest, isUrl } from '@coffer/sdk';
+import { badRequest, parseUrl } from '@coffer/sdk';
 import { awsError } from './aws-error.ts';
 
 /** What each command is sent with. */
@@ -36,6 +36,6 @@ export async function askAws<T>(
 export function awsEndpoint(field: string, text = ''): string {
   if (text === '') return text;
   const url = text.includes('://') ? text : `https://${text}`;
-  if (/^https?:$/.test(isUrl(url) ? new URL(url).protocol : '')) return url;
+  if (/^https?:$/.test(parseUrl(url)?.protocol ?? '')) return url;
   throw badRequest(`${field}: expected an http or https URL, got ${JSON.stringify(text)}`);
 }

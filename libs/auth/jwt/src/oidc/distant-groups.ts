@@ -1,7 +1,7 @@
 import { readJson } from '@coffer/http-client';
 import type { HttpClient } from '@coffer/http-client';
 import type { Claims } from '@coffer/jwt-keys';
-import { isUrl } from '@coffer/kernel';
+import { parseUrl } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import { claimAt } from '../claims.ts';
 
@@ -31,8 +31,8 @@ export async function distantGroups(
 ): Promise<unknown> {
   const source = claimAt(claims, `/_claim_names/${name}`);
   const place = typeof source === 'string' ? claimAt(claims, `/_claim_sources/${source}/endpoint`) : undefined;
-  if (typeof place !== 'string' || !isUrl(place)) return undefined;
-  const url = new URL(place);
+  const url = typeof place === 'string' ? parseUrl(place) : undefined;
+  if (!url) return undefined;
   const successor = SUCCESSORS.get(url.host);
   if (successor !== undefined) {
     url.host = successor;
