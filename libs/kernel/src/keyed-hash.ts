@@ -8,9 +8,9 @@ const INNER_PAD = 0x36;
 const OUTER_PAD = 0x5c;
 
 /**
- * HMAC-SHA-256 (RFC 2104) of many short texts under one key, as two calls of OpenSSL's hash. `createHmac` makes a native
- * object for each text, which costs three times as much and has to be collected. A login takes five such hashes, and an
- * audit entry one for each text in it.
+ * HMAC-SHA-256 (RFC 2104) of many short texts under one key, as two calls of OpenSSL's hash. `createHmac` makes a
+ * native object for each text, which costs three times as much and has to be collected. A login takes five such hashes,
+ * and an audit entry one for each text in it.
  */
 export class KeyedHash {
   /** The padded key, and room for what is hashed behind it. */

@@ -3,8 +3,8 @@ import { parseExactJson } from '@coffer/kernel';
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
 /**
- * A record as it is stored: JSON in UTF-8. Short ones share a buffer with other bytes, since one of their own would cost
- * more than all the rest: copy what is kept for long.
+ * A record as it is stored: JSON in UTF-8. Short ones share a buffer with other bytes, since one of their own would
+ * cost more than all the rest: copy what is kept for long.
  */
 export function encodeJson(value: unknown): Uint8Array {
   const { buffer, byteOffset, length } = Buffer.from(JSON.stringify(value));
