@@ -13,8 +13,7 @@ export interface KnownSecretId {
 /** The name of a secret id of another server: HMAC-SHA-256, as Vault makes it. */
 export const formerName = (hash: string): string => `former-${hash}`;
 
-const formerHash = (key: string, text: string): string =>
-  formerName(new KeyedHash(Buffer.from(key)).hex(text));
+const formerHash = (key: string, text: string): string => formerName(new KeyedHash(Buffer.from(key)).hex(text));
 
 /** A mount of the method: what its paths share. */
 export class AppRole {

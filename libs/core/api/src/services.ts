@@ -6,7 +6,7 @@ import type { AuditDeviceRecord } from './cluster-record.ts';
 import type { MountEntry } from './mount-table.ts';
 import type { PartVerdict, RoutedRequest } from './part-stage.ts';
 import type { Decision } from './policies.ts';
-import type { TokenEntry } from './tokens.ts';
+import type { ShownBy, TokenEntry } from './tokens.ts';
 
 /** The entity of a login. */
 export interface LoginEntity {
@@ -52,7 +52,7 @@ export interface Identity {
    *
    * @throws RequestError `permission-denied` for one that is good, and lets nobody in
    */
-  agentToken(token: string, saltedId: string, namespace: NamespaceRef): Promise<TokenEntry | undefined>;
+  agentToken(token: string, saltedId: string, request: ShownBy): Promise<TokenEntry | undefined>;
   entity(entityId: string): MaybePromise<EntityView | undefined>;
   /**
    * The entity as the policies of a token may see it: what logins say of an alias comes from the token's own login, so

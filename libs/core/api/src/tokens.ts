@@ -1,5 +1,5 @@
 import type { MaybePromise, Secret } from '@coffer/kernel';
-import type { LoginAuth, NamespaceRef, TokenAuth } from '@coffer/sdk';
+import type { Asker, LoginAuth, NamespaceRef, TokenAuth } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { LoginMount, SecondFactorDemand, ShownFactors } from './second-factor.ts';
 
@@ -111,15 +111,20 @@ export type LoginOutcome = { readonly warnings: readonly string[] } & (
   | { readonly auth?: undefined; readonly demand: SecondFactorDemand }
 );
 
+/** The request that shows a token. Its namespace says which issuers count, and its address whose turn it takes. */
+export interface ShownBy extends Asker {
+  readonly namespace: NamespaceRef;
+}
+
 /** Service tokens live in the store; batch tokens carry themselves, encrypted. */
 export interface TokenStore {
   /**
    * One look-up by salted id, cached. Undefined for unknown, ended or revoked tokens. Judges no use limit.
    *
-   * @param namespace of the request: its issuers are those whose tokens agents may show; left out, none are
+   * @param request left out: no token of another issuer counts
    * @throws RequestError `permission-denied` for the token of an agent that lets nobody in
    */
-  lookup(token: Secret<string>, namespace?: NamespaceRef): MaybePromise<TokenEntry | undefined>;
+  lookup(token: Secret<string>, request?: ShownBy): MaybePromise<TokenEntry | undefined>;
   bySaltedId(saltedId: string): MaybePromise<TokenEntry | undefined>;
   byAccessor(accessor: string): MaybePromise<TokenEntry | undefined>;
   /** Keys of the store that say whether a token is good; none for a batch token. */

@@ -14,6 +14,7 @@ import type {
   TokenEntry,
   TokenIdentity,
   SecondFactor,
+  ShownBy,
 } from '@coffer/core-api';
 import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { AgentTokens } from './agents/agent-tokens.ts';
@@ -179,8 +180,8 @@ export class IdentityService implements Identity {
     return client?.aliasMountAccessor === mountAccessor ? user : undefined;
   }
 
-  agentToken(token: string, saltedId: string, namespace: NamespaceRef): Promise<TokenEntry | undefined> {
-    return this.#agentTokens.entryOf(token, saltedId, namespace);
+  agentToken(token: string, saltedId: string, request: ShownBy): Promise<TokenEntry | undefined> {
+    return this.#agentTokens.entryOf(token, saltedId, request);
   }
 
   followLogin(tx: Transaction, entityId: string, mountAccessor: string, groups: readonly string[]): Promise<void> {

@@ -175,9 +175,9 @@ export class QuotaService implements Quotas {
 
   #judgeBy(asked: RoutedRequest, running: RunningLimit | undefined): MaybePromise<PartVerdict | undefined> {
     if (!running) return undefined;
-    const { token, namespace } = asked.request;
+    const { token } = asked.request;
     if (!token || !countsEntities(running.limit)) return this.#count(asked, running, '');
-    const found = this.#deps.tokens().lookup(token, namespace);
+    const found = this.#deps.tokens().lookup(token, asked.request);
     // A token of another issuer that lets nobody in is refused further on, with the reason.
     const known = isPromise(found) ? found.catch(undefinedIfRefused) : found;
     return whenReady(known, (entry) => this.#count(asked, running, entry?.entityId ?? ''));

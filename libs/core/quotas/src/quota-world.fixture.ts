@@ -1,7 +1,7 @@
 import { Secret, silentLog, systemRandom } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { servedPaths } from '@coffer/core-api';
-import type { LiveMount, NewLease, PartVerdict, Route, Router, TokenEntry } from '@coffer/core-api';
+import type { LiveMount, NewLease, PartVerdict, Route, Router, ShownBy, TokenEntry } from '@coffer/core-api';
 import { ROOT_NAMESPACE, RequestError, field } from '@coffer/sdk';
 import type { EngineType, NamespaceRef, Request, Response } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
@@ -61,11 +61,11 @@ export async function world() {
     for (const lease of leases) await transactor.run((tx) => visit(tx, lease));
   };
   /** The text of a token is the id of its entity. Those of agents (`eyJ…`) are good in their namespace alone. */
-  const lookup = (token: Secret<string>, namespace?: NamespaceRef): MaybePromise<TokenEntry | undefined> => {
+  const lookup = (token: Secret<string>, request?: ShownBy): MaybePromise<TokenEntry | undefined> => {
     const entry = { entityId: token.reveal() } as TokenEntry;
     if (!entry.entityId.startsWith('eyJ')) return entry;
     if (entry.entityId === 'eyJ.refused') return Promise.reject(new RequestError('permission-denied'));
-    return Promise.resolve(namespace === TEAM ? entry : undefined);
+    return Promise.resolve(request?.namespace === TEAM ? entry : undefined);
   };
   const quotas = new QuotaService({
     backend: store,

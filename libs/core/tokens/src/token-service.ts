@@ -12,6 +12,7 @@ import type {
   RootOrigin,
   Router,
   SecondFactor,
+  ShownBy,
   TokenEntry,
   TokenLease,
   TokenStore,
@@ -135,16 +136,16 @@ export class TokenService implements TokenStore {
     this.#unsubscribe = undefined;
   }
 
-  lookup(token: Secret<string>, namespace?: NamespaceRef): MaybePromise<TokenEntry | undefined> {
-    return timed(this.#deps, 'token.lookup', () => this.#lookUp(token, namespace));
+  lookup(token: Secret<string>, request?: ShownBy): MaybePromise<TokenEntry | undefined> {
+    return timed(this.#deps, 'token.lookup', () => this.#lookUp(token, request));
   }
 
-  #lookUp(token: Secret<string>, namespace: NamespaceRef | undefined): MaybePromise<TokenEntry | undefined> {
+  #lookUp(token: Secret<string>, request: ShownBy | undefined): MaybePromise<TokenEntry | undefined> {
     const text = token.reveal();
     if (text === '' || text.length > TOKEN_LENGTH_MAX) return undefined;
     const saltedId = this.#salts.ofToken(text);
     if (text.startsWith(BATCH_PREFIX)) return this.#openBatch(text, saltedId);
-    if (text.startsWith(JWT_PREFIX) && namespace) return this.#deps.identity().agentToken(text, saltedId, namespace);
+    if (text.startsWith(JWT_PREFIX) && request) return this.#deps.identity().agentToken(text, saltedId, request);
     return whenReady(this.bySaltedId(saltedId), (entry) => {
       if (!entry || this.#revoked?.refuses(text, saltedId, entry.accessor)) return undefined;
       this.#salts.remember(text, saltedId);

@@ -1,11 +1,11 @@
-import type { TokenEntry, TokenLimit } from '@coffer/core-api';
+import type { ShownBy, TokenEntry, TokenLimit } from '@coffer/core-api';
 import { httpClient } from '@coffer/http-client';
 import type { HttpClient } from '@coffer/http-client';
 import { InvalidJwt, checkClaims, fixedKeys, publicKeyOf, remoteKeys, verifyJwt } from '@coffer/jwt-keys';
 import type { Claims, KeySource, SigningAlgorithm } from '@coffer/jwt-keys';
 import type { Clock, Log } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
-import type { NamespaceRef } from '@coffer/sdk';
+import type { Asker, NamespaceRef } from '@coffer/sdk';
 import type { KnownRecords } from '../known-records.ts';
 import type { IndexReader } from '../reader.ts';
 import { rulesOfDetails } from './details.ts';
@@ -74,19 +74,20 @@ export class AgentTokens {
    * @returns undefined for one that is no good, or whose issuer nobody trusts here
    * @throws RequestError `permission-denied` for a good one that lets nobody in, with the reason
    */
-  async entryOf(token: string, saltedId: string, namespace: NamespaceRef): Promise<TokenEntry | undefined> {
+  async entryOf(token: string, saltedId: string, request: ShownBy): Promise<TokenEntry | undefined> {
+    const { namespace } = request;
     const issuer = issuerIn(token);
     if (issuer === undefined) return undefined;
     const profile = (await this.#deps.profiles.of(namespace.id)).get(issuer);
-    const claims = profile && (await this.#checked(token, profile));
+    const claims = profile && (await this.#checked(token, profile, request));
     if (!profile || !claims) return undefined;
     return this.#judged(claims, profile, { saltedId, namespace });
   }
 
-  async #checked(token: string, profile: IssuerProfile): Promise<Claims | undefined> {
+  async #checked(token: string, profile: IssuerProfile, asker: Asker): Promise<Claims | undefined> {
     const { audiences, algorithms, leewaySeconds } = profile;
     try {
-      const claims = await verifyJwt(token, this.#keysOf(profile), algorithms as readonly SigningAlgorithm[]);
+      const claims = await verifyJwt(token, this.#keysOf(profile), algorithms as readonly SigningAlgorithm[], asker);
       // `null` and 0 are no end either, and an entry with 0 would be good for ever.
       if (!(Number(claims.exp) > 0)) throw new InvalidJwt('the token has no end (exp)');
       const leeway = { clockSkewLeewaySeconds: leewaySeconds === 0 ? -1 : leewaySeconds };

@@ -2,6 +2,7 @@ import { generateKeyPairSync } from 'node:crypto';
 import { SignJWT } from 'jose';
 import { servedPaths } from '@coffer/core-api';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
+import type { Asker } from '@coffer/sdk';
 import { askPaths, outcomeOf } from '@coffer/testing';
 import { world as identityWorld } from '../identity-world.fixture.ts';
 import { issuerProfilePaths } from './issuer-profile.path.ts';
@@ -33,12 +34,14 @@ async function world(settings: object = {}, agent: object = {}) {
   const [ann, bot] = [await known('ann'), await known('bot')];
   const register = { display_name: 'Bot', entity_id: bot, ceiling_policies: 'bots', ...agent };
   const agentId = await all.make('agent-registry/register', register);
-  const token = (claims: object, key = privateKey) =>
+  const token = (claims: object, key = privateKey, header: object = { kid: 'k' }) =>
     new SignJWT({ iss: ISSUER, authorization_details: details, exp: all.clock.nowMs() / 1000 + 60, ...claims })
-      .setProtectedHeader({ alg: 'ES256', kid: 'k' })
+      .setProtectedHeader({ alg: 'ES256', ...header })
       .sign(key);
-  const entryOf = async (text: string) => {
-    const found = all.service.agentToken(text, 'salted', ROOT_NAMESPACE);
+  const entryOf = async (text: string, remoteAddress = '10.0.0.1') => {
+    const connection = { remoteAddress, remotePort: 1 } as Asker['connection'];
+    const request = { namespace: ROOT_NAMESPACE, connection, signal: new AbortController().signal };
+    const found = all.service.agentToken(text, 'salted', request);
     return found.catch(({ status, message }: { status: number; message: string }) => [status, message]);
   };
   const enter = async (claims: object) => entryOf(await token(claims));
@@ -102,6 +105,16 @@ describe('the token of an agent', () => {
     const { token, entryOf } = await world();
     expect(await entryOf(await token({ sub: 'bot-id' }, other.privateKey))).toBeUndefined();
     for (const text of ['eyJ', 'eyJ.eyJ.x', 'eyJ.bnVsbA.x', 'eyJ.e30.x']) expect(await entryOf(text)).toBeUndefined();
+  });
+
+  it('is checked in its turn while another address fills the line with forged ones', async () => {
+    const second = { key_id: 'l', pem: other.publicKey.export({ type: 'spki', format: 'pem' }) };
+    const { token, entryOf } = await world({ public_keys: [...profile.public_keys, second] });
+    const forged = await token({ sub: 'bot-id' }, generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey, {});
+    const good = await token({ sub: 'bot-id' }, privateKey, {});
+    const flood = Array.from({ length: 1100 }, () => entryOf(forged, '10.0.0.66'));
+    expect(await entryOf(good)).toMatchObject({ type: 'batch' });
+    expect(await Promise.all(flood)).toContainEqual([503, expect.stringContaining('too many signatures')]);
   });
 
   it('ends with the agent, its entity, the trust in its issuer, and at once', async () => {

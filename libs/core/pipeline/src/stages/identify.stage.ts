@@ -28,7 +28,7 @@ export function identify(run: Run, services: CoreServices): MaybePromise<void> {
   const { token } = run.request;
   if (run.path?.unauthenticated && !(run.path.optionalToken && token)) return;
   if (!token) throw new RequestError('missing-token');
-  return whenReady(services.tokens.lookup(token, run.request.namespace), (entry) => {
+  return whenReady(services.tokens.lookup(token, run.request), (entry) => {
     if (!entry) throw new RequestError('invalid-token');
     if (!isAllowedFrom(run.request.connection.remoteAddress, entry.boundCidrs)) {
       throw new RequestError('permission-denied');

@@ -16,7 +16,7 @@ export async function findToken(
   text: string,
 ): Promise<TokenEntry | undefined> {
   const token = new Secret(text);
-  const known = await tokens.lookup(token, context.request.namespace);
+  const known = await tokens.lookup(token, context.request);
   const entry =
     known?.type === 'batch'
       ? known

@@ -15,7 +15,7 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
   const revoke = async (text: string, context: RequestContext): Promise<undefined> => {
     if (text === '') throw badRequest('missing token ID');
     const token = new Secret(text);
-    const entry = await deps.tokens().lookup(token, context.request.namespace);
+    const entry = await deps.tokens().lookup(token, context.request);
     // Of another namespace there is nothing to revoke here. Only what is stored says in its text where it is.
     if ((entry?.namespace.id ?? namespaceIdOf(text)) !== context.request.namespace.id) return;
     if (entry) refuseBatch(entry, 'revoked');
@@ -44,7 +44,7 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
         handler: async (_: null, { token }, context): Promise<undefined> => {
           if (!hasSudo(context)) throw badRequest('root or sudo privileges required to revoke and orphan');
           if (token === '') throw badRequest('missing token ID');
-          const entry = await deps.tokens().lookup(new Secret(token), context.request.namespace);
+          const entry = await deps.tokens().lookup(new Secret(token), context.request);
           if (!entry || !isOfNamespace(entry, context)) throw badRequest('token to revoke not found');
           refuseBatch(entry, 'revoked');
           await deps.tokens().revokeOrphan(entry.saltedId);
