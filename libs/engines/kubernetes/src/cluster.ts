@@ -1,5 +1,4 @@
-import { refusalCode } from '@coffer/http-client';
-import type { HttpAnswer } from '@coffer/http-client';
+import { membersIn, refusalCode } from '@coffer/http-client';
 import { BoundedCache } from '@coffer/kernel';
 import { ApiServers, mayHavePodToken, ownClusterUrl } from '@coffer/kubernetes-api';
 import type { ApiRequest, Environment, PodFiles } from '@coffer/kubernetes-api';
@@ -58,9 +57,9 @@ export class Cluster {
     );
     const ownToken = token || (disableLocalCaJwt ? '' : await this.#podToken(host));
     const answer = await server.send({ ...request, token: ownToken });
-    const body = bodyOf(answer);
+    const body = membersIn(answer);
     // A proxy without a way to the cluster says 404, too. All that the API server says has a kind, but for its version.
-    if (!body || typeof (body.kind ?? body.gitVersion) !== 'string')
+    if (typeof (body.kind ?? body.gitVersion) !== 'string')
       throw new RequestError(
         'outside-failed',
         `${doing}: the answer with status ${String(answer.status)} is not that of an API server`,
@@ -80,15 +79,5 @@ export class Cluster {
 
   close(): void {
     this.#servers.close();
-  }
-}
-
-/** @returns undefined for what is no JSON object: a proxy's page of an error */
-function bodyOf({ body }: HttpAnswer): Json | undefined {
-  try {
-    const value: unknown = JSON.parse(new TextDecoder().decode(body));
-    return typeof value === 'object' && value !== null ? (value as Json) : undefined;
-  } catch {
-    return undefined;
   }
 }

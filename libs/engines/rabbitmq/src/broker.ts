@@ -1,4 +1,4 @@
-import { refusalCode } from '@coffer/http-client';
+import { membersIn, refusalCode } from '@coffer/http-client';
 import type { HttpAnswer, HttpClient } from '@coffer/http-client';
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { Connection } from './connection.ts';
@@ -100,7 +100,7 @@ function expectDone(doing: string, answer: HttpAnswer): void {
 }
 
 function userIn(doing: string, answer: HttpAnswer): Readonly<Record<string, unknown>> {
-  const user = jsonOf(answer);
+  const user = membersIn(answer);
   if (answer.status !== 200 || typeof user.name !== 'string') throw failure(doing, answer);
   return user;
 }
@@ -113,17 +113,6 @@ function failure(doing: string, answer: HttpAnswer): RequestError {
 }
 
 function reasonIn(answer: HttpAnswer): string | undefined {
-  const { reason, error } = jsonOf(answer);
+  const { reason, error } = membersIn(answer);
   return [reason, error].find((text) => typeof text === 'string');
-}
-
-/** Empty for what is no JSON object: a proxy's page of an error. */
-function jsonOf({ body }: HttpAnswer): Readonly<Record<string, unknown>> {
-  try {
-    const value: unknown = JSON.parse(new TextDecoder().decode(body));
-    return typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>) : {};
-  } catch (error) {
-    if (error instanceof SyntaxError) return {};
-    throw error;
-  }
 }

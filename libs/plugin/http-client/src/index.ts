@@ -2,5 +2,5 @@ export { httpClient } from './http-client.ts';
 export { PlainAgent, SecureAgent } from './outside-agents.ts';
 export { readBody } from './read-body.ts';
 export type { HttpAnswer, HttpClient, HttpClientOptions, HttpRequest } from './http-client.ts';
-export { readJson, readJsonList } from './read-json.ts';
+export { membersIn, readJson, readJsonList } from './read-json.ts';
 export { refusalCode } from './refusal-code.ts';

@@ -1,4 +1,4 @@
-import { httpClient } from '@coffer/http-client';
+import { httpClient, membersIn } from '@coffer/http-client';
 import type { HttpAnswer, HttpClient } from '@coffer/http-client';
 import { DatabaseFailure, LATEST_MS } from '../driver/database-driver.ts';
 import type { ConnectionSettings } from '../driver/database-driver.ts';
@@ -8,9 +8,8 @@ import { escaped } from './fill-statements.ts';
 /** The user that asks. With a `nextPassword` both are tried. */
 export type InfluxLogin = Pick<ConnectionSettings, 'username' | 'password' | 'nextPassword'>;
 
-interface Said {
+interface Result {
   readonly error?: unknown;
-  readonly results?: unknown;
 }
 
 /** The endpoint `/query` of InfluxDB 1.x. */
@@ -83,19 +82,11 @@ export class InfluxServer {
  * @returns undefined where all statements were run
  * @throws DatabaseFailure `unreachable` for the page of a proxy
  */
-function reasonIn({ status, headers, body }: HttpAnswer): string | undefined {
-  const { error, results } = ('x-influxdb-version' in headers && saidIn(body)) || {};
+function reasonIn(answer: HttpAnswer): string | undefined {
+  const { status, headers } = answer;
+  const { error, results } = 'x-influxdb-version' in headers ? membersIn(answer) : {};
   if (typeof error === 'string') return error;
   if (status !== 200 || !Array.isArray(results))
     throw new DatabaseFailure('unreachable', `the answer with status ${String(status)} is not that of InfluxDB`);
-  return (results as readonly (Said | null)[]).map((result) => result?.error).find((text) => typeof text === 'string');
-}
-
-function saidIn(body: Uint8Array): Said | null {
-  try {
-    return JSON.parse(new TextDecoder().decode(body)) as Said | null;
-  } catch (error) {
-    if (error instanceof SyntaxError) return null;
-    throw error;
-  }
+  return (results as readonly (Result | null)[]).map((result) => result?.error).find((text) => typeof text === 'string');
 }
