@@ -92,6 +92,24 @@ describe('leases whose secrets cannot be revoked', () => {
     expect(await leases.irrevocable(10)).toEqual([]);
   });
 
+  it.each([true, false])(
+    'that are irrevocable stay listed while they are asked for in vain, sync: %s',
+    async (sync) => {
+      const { clock, leases, grant, revoked, faults } = world();
+      leases.activate();
+      faults.revoke = 7;
+      const { leaseId } = await grant('ann', 60);
+      await clock.advance(HOUR_MS);
+      const asked = leases.revoke(ROOT_NAMESPACE, leaseId, { sync });
+      await (sync ? expect(asked).rejects.toThrow('the database is down') : asked);
+      await clock.advance(500);
+      expect(await leases.irrevocable(10)).toMatchObject([{ id: leaseId, revokeError: 'the database is down' }]);
+      await clock.advance(5000);
+      expect(revoked).toEqual(['ann']);
+      expect(await leases.irrevocable(10)).toEqual([]);
+    },
+  );
+
   it('that are irrevocable are shown with those of namespaces below, where that is wanted', async () => {
     const { clock, leases, grant, faults } = world();
     leases.activate();

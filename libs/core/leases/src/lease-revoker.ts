@@ -200,15 +200,13 @@ export class LeaseRevoker {
     await this.#deps.transactor.run(async (tx) => {
       const lease = await tx.getParsed(idKey(name.namespaceId, name.id), parseLease);
       if (!lease) return;
-      const { irrevocable, ...rest } = lease;
-      void irrevocable;
       const attempts = (lease.revokeAttempts ?? 0) + 1;
       const retryMs = RETRIES_MS[attempts - 1];
       const text = error instanceof Error ? error.message : 'unknown failure';
       putLease(
         tx,
         {
-          ...rest,
+          ...lease,
           revokeAttempts: attempts,
           revokeError: text.slice(0, ERROR_TEXT_MAX),
           dueMs: this.#deps.clock.nowMs() + (retryMs ?? IRREVOCABLE_RETRY_MS),
@@ -265,9 +263,8 @@ export class LeaseRevoker {
       for (const name of names) {
         const lease = await tx.getParsed(idKey(name.namespaceId, name.id), parseLease);
         if (!lease) continue;
-        // Somebody asks for it: the attempts begin anew.
-        const { irrevocable, revokeAttempts, ...rest } = lease;
-        void irrevocable;
+        // Somebody asks for it: the attempts begin anew. An irrevocable one stays listed until it is gone.
+        const { revokeAttempts, ...rest } = lease;
         void revokeAttempts;
         const expiresMs = earlier(lease.expiresMs, nowMs);
         putLease(tx, { ...rest, expiresMs, dueMs: earlier(lease.dueMs, nowMs + dueInMs) }, lease);
