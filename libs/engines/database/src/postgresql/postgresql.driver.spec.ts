@@ -1,3 +1,4 @@
+import { jest } from '@jest/globals';
 import { systemClock, systemRandom } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import type { RunningPostgresql } from '@coffer/testing/databases';
@@ -141,6 +142,33 @@ describe('the driver for PostgreSQL', () => {
     const late = open({}, hasty).createUser(user('late', 'SELECT pg_sleep(0.7)'), signal);
     await expect(late).rejects.toThrow('division by zero');
     expect(await roleOf('late')).toBeUndefined();
+  });
+
+  it('makes a user by two messages', async () => {
+    const driver = open();
+    await driver.verify(signal);
+    const query = jest.spyOn(pg.Client.prototype, 'query');
+    await driver.createUser(user('brief'), signal);
+    const { length } = query.mock.calls;
+    query.mockRestore();
+    expect(length).toBe(2);
+  });
+
+  it('counts the time of a slow first statement once', async () => {
+    // Its own clock says that three seconds are left when the statement is over, which took longer than that.
+    let nowMs = 0;
+    const driver = open({}, { ...systemClock, monotonicMs: () => nowMs });
+    await steward.query('SELECT pg_advisory_lock(1)');
+    const made = driver.createUser(
+      { ...user('patient'), statements: [`${CREATE}; SELECT pg_advisory_xact_lock(1)`] },
+      signal,
+    );
+    const waited = `SELECT FROM pg_stat_activity WHERE wait_event = 'advisory' AND now() - xact_start > interval '3 s'`;
+    while ((await steward.query(waited)).rowCount === 0) await steward.query('SELECT pg_sleep(0.2)');
+    nowMs = 17_000;
+    await steward.query('SELECT pg_advisory_unlock(1)');
+    await made;
+    expect(await roleOf('patient')).toBeDefined();
   });
 
   it('leaves nothing of a statement that it gives up', async () => {

@@ -33,6 +33,16 @@ const UNDEFINED_OBJECT = '42704';
 const commitWithin = (ageMs: number): string =>
   `SELECT 1 / (clock_timestamp() < now() + interval '${String(Math.floor(ageMs))} milliseconds')::int; COMMIT`;
 
+/** In milliseconds. */
+const SLOW_MS = 1000;
+
+/** By the server's own clock. */
+async function transactionAgeMs(client: Client): Promise<number> {
+  const text = 'SELECT extract(epoch FROM clock_timestamp() - now()) * 1000 AS age';
+  const { rows } = await client.query<{ readonly age: unknown }>(text);
+  return Number(rows[0]?.age);
+}
+
 /** `2026-12-24 09:30:00+0000`, as Vault writes it into statements. */
 const serverTime = (timeMs: number): string =>
   new Date(timeMs)
@@ -171,11 +181,15 @@ export class PostgresqlDriver implements DatabaseDriver {
     endMs: number,
   ): Promise<void> {
     const budget = statementBudget();
-    const filled = statements.map((statement) => fillStatement(statement, values, budget));
+    const [first = '', ...others] = statements.map((statement) => fillStatement(statement, values, budget));
     await this.#inTurn(client, endMs, async () => {
-      await client.query('BEGIN');
-      const ageMs = endMs - this.#clock.monotonicMs();
-      for (const statement of filled) await client.query(statement);
+      const askedMs = this.#clock.monotonicMs();
+      // Each message wakes the server, which costs more than all else here. Most roles have one text.
+      await client.query(`BEGIN; ${first}`);
+      // It is at least 0 ms old. That will do unless the statement was slow, whose time would count twice.
+      const spentMs = this.#clock.monotonicMs() - askedMs < SLOW_MS ? 0 : await transactionAgeMs(client);
+      const ageMs = spentMs + endMs - this.#clock.monotonicMs();
+      for (const statement of others) await client.query(statement);
       // By itself: a server that goes on with a statement that was given up commits nothing.
       await client.query(commitWithin(ageMs));
     });
