@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { describeRotation, nextRotationMs, rotationOf } from '@coffer/schedule';
 import { badRequest, definePath, field, listPath } from '@coffer/sdk';
 import type { FieldValues, Response } from '@coffer/sdk';
-import { connections, driverTypeOf, rootUserOf } from './connection.ts';
+import { TLS_VERSIONS, connections, driverTypeOf, rootUserOf } from './connection.ts';
 import type { Connection, ConnectionDetails } from './connection.ts';
 import type { Database } from './database.ts';
 import { DRIVERS } from './drivers.ts';
@@ -28,6 +28,13 @@ const detailFields = {
     secret: true,
   }),
   pem_json: field.string('Is refused: send pem_bundle.', { secret: true }),
+  tls_min_version: field.string('Oldest TLS that is spoken, though none before 1.2; InfluxDB only.', {
+    allowedValues: TLS_VERSIONS,
+  }),
+  connect_timeout: field.string('How long an answer may take; 20s at most, and if not given. InfluxDB only.', {
+    spelling: 'duration',
+    asWritten: true,
+  }),
   username: field.string('User of this program, who makes the others.'),
   password: field.string('Password of that user.', { secret: true }),
   max_open_connections: field.int('Connections that are open at a time; 4 if not given.'),

@@ -16,6 +16,8 @@ export interface ConnectionDetails extends PemFields {
   readonly tls?: boolean;
   readonly insecure_tls?: boolean;
   readonly ca_cert?: string;
+  readonly tls_min_version?: string;
+  readonly connect_timeout?: string;
   readonly username?: string;
   readonly password?: string;
   readonly max_open_connections?: number;
@@ -53,6 +55,8 @@ export interface Connection {
 export const connections = collection<Connection>('config/');
 
 const OPEN_MAX = 4;
+
+export const TLS_VERSIONS = ['tls10', 'tls11', 'tls12', 'tls13'];
 
 /** @throws RequestError where there is none */
 export async function connectionNamed(view: ReadableView, name: string): Promise<Connection> {
@@ -94,9 +98,8 @@ export function settingsOf(connection: Connection): ConnectionSettings {
   const connectionUrl = driverTypeOf(connection).urlOf(details);
   if (/\{\{(username|password)\}\}/.test(`${username} ${password}`))
     throw badRequest('error creating database object: username and password cannot contain the template variables');
-  const lifetimeSeconds = parseDurationSeconds(details.max_connection_lifetime ?? '');
-  if (lifetimeSeconds === undefined)
-    throw badRequest('error creating database object: max_connection_lifetime: expected a duration such as 30s');
+  if (details.tls_min_version && !TLS_VERSIONS.includes(details.tls_min_version))
+    throw badRequest('error creating database object: tls_min_version: expected tls10, tls11, tls12 or tls13');
   const openMax = details.max_open_connections || OPEN_MAX;
   if (openMax < 0) throw badRequest('error creating database object: max_open_connections: expected 1 or more');
   return {
@@ -107,7 +110,7 @@ export function settingsOf(connection: Connection): ConnectionSettings {
     disableEscaping: details.disable_escaping ?? false,
     maxOpenConnections: openMax,
     maxIdleConnections: Math.max(0, Math.min(details.max_idle_connections || openMax, openMax)),
-    maxConnectionLifetimeSeconds: lifetimeSeconds,
+    maxConnectionLifetimeSeconds: secondsIn(details, 'max_connection_lifetime'),
     tlsCa: details.tls_ca || (details.ca_cert ?? ''),
     // One text may hold both.
     tlsCertificate: details.tls_certificate || (details.tls_certificate_key ?? ''),
@@ -115,8 +118,18 @@ export function settingsOf(connection: Connection): ConnectionSettings {
     ...bundledTls(details),
     tlsServerName: details.tls_server_name ?? '',
     skipsTlsVerification: details.tls_skip_verify || (details.insecure_tls ?? false),
+    timeoutSeconds: secondsIn(details, 'connect_timeout'),
+    needsTls13: details.tls_min_version === 'tls13',
     passwordAuthentication: details.password_authentication ?? '',
   };
+}
+
+/** 0 where it is left out. @throws RequestError */
+function secondsIn(details: ConnectionDetails, field: 'max_connection_lifetime' | 'connect_timeout'): number {
+  const seconds = parseDurationSeconds(details[field] ?? '');
+  if (seconds === undefined)
+    throw badRequest(`error creating database object: ${field}: expected a duration such as 30s`);
+  return seconds;
 }
 
 /** For root rotation. @throws RequestError where the connection has no user of its own, or no password */

@@ -74,10 +74,10 @@ async function makeUser(
       const user = { id: mount.random.uuid(), username, role: roleName, dbName, revocationStatements, mayComeAgain };
       const begun = { ...user, rollbackStatements };
       await begin(begun);
+      const undoing = statementsOf(rollbackStatements);
+      const wanted = { name: username, password, values, expiresMs, statements, rollbackStatements: undoing };
       await users.make(begun, () =>
-        database.ask(dbName, connection, signal, (driver, until) =>
-          driver.createUser({ name: username, password, values, expiresMs, statements }, until),
-        ),
+        database.ask(dbName, connection, signal, (driver, until) => driver.createUser(wanted, until)),
       );
       return { user, credential: data };
     });

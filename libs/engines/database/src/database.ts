@@ -63,11 +63,23 @@ export class Database {
     }
   }
 
-  /** Whether the database lets us in now, and not once before: by a connection of its own. @throws RequestError */
-  async check(connection: Connection, signal: AbortSignal): Promise<void> {
+  /** Whether the database lets us in, and make users. @throws RequestError */
+  check(connection: Connection, signal: AbortSignal): Promise<void> {
+    return this.#askAnew(connection, signal, async (driver, until) => {
+      await driver.verify(until);
+      await driver.verifyRights?.(until);
+    });
+  }
+
+  /** By a connection of its own: one that is open was let in once before. @throws RequestError */
+  async #askAnew(
+    connection: Connection,
+    signal: AbortSignal,
+    work: (driver: DatabaseDriver, signal: AbortSignal) => Promise<void>,
+  ): Promise<void> {
     const driver = await this.#make(connection);
     try {
-      await this.#limited(signal, (until) => driver.verify(until));
+      await this.#limited(signal, (until) => work(driver, until));
     } finally {
       driver.close();
     }
@@ -77,7 +89,8 @@ export class Database {
   async letsIn(connection: Connection, username: string, password: string, signal: AbortSignal): Promise<boolean> {
     const details = { ...connection.details, username, password };
     try {
-      await this.check({ ...connection, details, nextPassword: undefined }, signal);
+      const other = { ...connection, details, nextPassword: undefined };
+      await this.#askAnew(other, signal, (driver, until) => driver.verify(until));
       return true;
     } catch (error) {
       if (isNotLetIn(error)) return false;

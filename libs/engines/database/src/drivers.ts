@@ -87,6 +87,10 @@ const BY_HOST = {
 
 const INFLUXDB_PORT = 8086;
 
+/** A `pem_bundle` turns TLS on. @throws RequestError */
+const hostUrl = (scheme: 'redis' | 'http', place: DatabasePlace): string =>
+  byHost.hostUrl(scheme, { ...place, ...(bundledTls(place) && { tls: true }) });
+
 /** Redis, and Valkey, which went on from it. Names with blanks are refused there. */
 const redisType = (pluginName: string): DriverType => ({
   pluginName,
@@ -95,7 +99,7 @@ const redisType = (pluginName: string): DriverType => ({
   usernameBytesMax: 255,
   creationStatements: ['~*', '+@read'],
   ...BY_HOST,
-  urlOf: (place) => byHost.hostUrl('redis', place),
+  urlOf: (place) => hostUrl('redis', place),
   load: async () => {
     const { RedisDriver } = await import('./redis/redis.driver.ts');
     return (settings, world) => new RedisDriver(settings, world);
@@ -141,8 +145,7 @@ export const DRIVERS: readonly DriverType[] = [
     usernameBytesMax: 255,
     creationStatements: [`CREATE USER "{{username}}" WITH PASSWORD '{{password}}'`],
     ...BY_HOST,
-    urlOf: (place) =>
-      byHost.hostUrl('http', { port: INFLUXDB_PORT, ...place, ...(bundledTls(place) && { tls: true }) }),
+    urlOf: (place) => hostUrl('http', { port: INFLUXDB_PORT, ...place }),
     load: async () => {
       const { InfluxdbDriver } = await import('./influxdb/influxdb.driver.ts');
       return (settings) => new InfluxdbDriver(settings);

@@ -19,6 +19,8 @@ export interface HttpClientOptions {
   readonly clientCertificate?: { readonly certPem: string; readonly keyPem: string };
   /** Takes any certificate: whoever is between can read and change all. */
   readonly trustsAnybody?: boolean;
+  /** Refuses servers that know no TLS 1.3. Otherwise 1.2 will do. */
+  readonly needsTls13?: boolean;
   /** For one exchange from its connection to the last byte. */
   readonly timeoutMs?: number;
   /** An answer with more fails. */
@@ -76,7 +78,7 @@ interface Way {
 /** @throws Error if `caPem` holds no certificate */
 export function httpClient(options: HttpClientOptions = {}): HttpClient {
   const { caPem = '', serverNames = [], timeoutMs = TIMEOUT_MS, answerBytesMax = ANSWER_BYTES_MAX } = options;
-  const { clientCertificate, trustsAnybody = false, publicBut } = options;
+  const { clientCertificate, trustsAnybody = false, needsTls13 = false, publicBut } = options;
   const kept = { keepAlive: true, maxSockets: CONNECTIONS_MAX, timeout: IDLE_MS };
   const plain = new PlainAgent(kept);
   const secure = new SecureAgent({
@@ -84,6 +86,7 @@ export function httpClient(options: HttpClientOptions = {}): HttpClient {
     ...(caPem === '' ? {} : { ca: caPem }),
     ...(clientCertificate ? { cert: clientCertificate.certPem, key: clientCertificate.keyPem } : {}),
     ...(trustsAnybody ? { rejectUnauthorized: false } : {}),
+    ...(needsTls13 ? { minVersion: 'TLSv1.3' } : {}),
     ...(serverNames.length === 0 ? {} : { checkServerIdentity: (_, shown) => otherThan(serverNames, shown) }),
   });
   const way: Way = publicBut

@@ -21,6 +21,9 @@ export interface ConnectionSettings {
   /** The name that the server's certificate must have, if not that of the host. */
   readonly tlsServerName: string;
   readonly skipsTlsVerification: boolean;
+  /** InfluxDB alone reads these two. The longest wait for an answer; 0: `LATEST_MS`. */
+  readonly timeoutSeconds?: number;
+  readonly needsTls13?: boolean;
   /** `password`, or how the database is to get hashed ones. */
   readonly passwordAuthentication: string;
   /**
@@ -48,6 +51,8 @@ export interface NewUser {
   readonly expiresMs: number;
   /** What operators wrote, with `{{name}}` and the like; not empty. */
   readonly statements: readonly string[];
+  /** For a database without transactions: they take back what the statements did before one failed. */
+  readonly rollbackStatements?: readonly string[];
 }
 
 export interface PasswordChange {
@@ -77,6 +82,8 @@ export interface UserToDelete {
 export interface DatabaseDriver {
   /** Proves that the database lets this program in. */
   verify(signal: AbortSignal): Promise<void>;
+  /** Proves that this program may make users, where the database says so without a change. */
+  verifyRights?(signal: AbortSignal): Promise<void>;
   /** Whether there is a user, or anything else that has the name for itself. */
   hasUser(name: string, signal: AbortSignal): Promise<boolean>;
   /**

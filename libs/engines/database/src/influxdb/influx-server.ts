@@ -12,6 +12,12 @@ interface Result {
   readonly error?: unknown;
 }
 
+/** The server says these with status 200: its file of users cannot be written, it is busy, or it ends. */
+const PASSING =
+  /\/meta\.db(?:tmp)?: |^(?:max-concurrent-queries|query-timeout) limit |^query (?:engine shutdown|interrupted)/;
+
+const basic = (username: string, password: string): string => Buffer.from(`${username}:${password}`).toString('base64');
+
 /** The endpoint `/query` of InfluxDB 1.x. */
 export class InfluxServer {
   readonly #url: string;
@@ -20,13 +26,16 @@ export class InfluxServer {
   #isClosed = false;
 
   /** Connects to nothing yet. @throws DatabaseFailure `settings` */
-  constructor({ connectionUrl, tlsCa, tlsCertificate, privateKey, skipsTlsVerification }: ConnectionSettings) {
+  constructor(settings: ConnectionSettings) {
+    const { connectionUrl, tlsCa, tlsCertificate, privateKey, skipsTlsVerification } = settings;
+    const { timeoutSeconds = 0, needsTls13 = false } = settings;
     this.#url = `${connectionUrl}/query`;
     try {
       this.#client = httpClient({
         caPem: tlsCa,
         trustsAnybody: skipsTlsVerification,
-        timeoutMs: LATEST_MS,
+        needsTls13,
+        timeoutMs: timeoutSeconds > 0 ? Math.min(Math.ceil(timeoutSeconds * 1000), LATEST_MS) : LATEST_MS,
         ...(privateKey === '' ? {} : { clientCertificate: { certPem: tlsCertificate, keyPem: privateKey } }),
       });
     } catch (error) {
@@ -42,6 +51,7 @@ export class InfluxServer {
    */
   async run(login: InfluxLogin, query: string, signal: AbortSignal, secrets: readonly string[] = []): Promise<void> {
     const { username, password, nextPassword } = login;
+    if (username === '') throw new DatabaseFailure('settings', 'username cannot be empty');
     let answer = await this.#send(username, password, query, signal);
     if (answer.status === 401 && nextPassword !== undefined)
       answer = await this.#send(username, nextPassword, query, signal);
@@ -49,8 +59,10 @@ export class InfluxServer {
     if (reason === undefined) return;
     if (answer.status === 401)
       throw new DatabaseFailure('not-let-in', `the server does not let "${username}" in: wrong name or password`);
-    const text = withoutSecrets(reason, [...secrets.map(escaped), ...secrets]);
-    throw new DatabaseFailure(answer.status >= 500 || answer.status === 429 ? 'unreachable' : 'refused', text);
+    const own = [password, nextPassword ?? password].flatMap((each) => [basic(username, each), each]);
+    const text = withoutSecrets(reason, [...secrets.map(escaped), ...secrets, ...own]);
+    const isPassing = answer.status >= 500 || answer.status === 429 || PASSING.test(reason);
+    throw new DatabaseFailure(isPassing ? 'unreachable' : 'refused', text);
   }
 
   /** Ends its connections as soon as nothing is under way. */
@@ -62,7 +74,7 @@ export class InfluxServer {
   /** Passwords stand in headers and bodies alone: the server logs URLs. */
   async #send(username: string, password: string, query: string, signal: AbortSignal): Promise<HttpAnswer> {
     const headers = {
-      authorization: `Basic ${Buffer.from(`${username}:${password}`).toString('base64')}`,
+      authorization: `Basic ${basic(username, password)}`,
       'content-type': 'application/x-www-form-urlencoded',
     };
     const body = new URLSearchParams({ q: query }).toString();
@@ -88,5 +100,7 @@ function reasonIn(answer: HttpAnswer): string | undefined {
   if (typeof error === 'string') return error;
   if (status !== 200 || !Array.isArray(results))
     throw new DatabaseFailure('unreachable', `the answer with status ${String(status)} is not that of InfluxDB`);
-  return (results as readonly (Result | null)[]).map((result) => result?.error).find((text) => typeof text === 'string');
+  return (results as readonly (Result | null)[])
+    .map((result) => result?.error)
+    .find((text) => typeof text === 'string');
 }

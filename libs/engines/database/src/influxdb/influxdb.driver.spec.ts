@@ -1,7 +1,10 @@
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import type { RequestListener } from 'node:http';
+import { createServer as createSecureServer } from 'node:https';
+import type { AddressInfo, Server } from 'node:net';
+import { join } from 'node:path';
 import { openEngine } from '@coffer/testing';
 import type { OpenEngine } from '@coffer/testing';
 import { INFLUXDB_ADMIN, TestAuthority, runInfluxdb } from '@coffer/testing/databases';
@@ -54,6 +57,43 @@ describe('the database engine on InfluxDB', () => {
     expect(server.ask('SHOW USERS')).toContain('"steward"');
   });
 
+  it('runs the rollback_statements of a user whose grant fails, and drops the user whatever they do', async () => {
+    await engine.update('roles/undone', {
+      db_name: 'series',
+      creation_statements: `${CREATE} CREATE DATABASE "{{username}}"; GRANT READ ON "metrics" TO "nobody"`,
+      rollback_statements: 'DROP DATABASE "{{username}}"; DROP CONTINUOUS QUERY "no" ON "nowhere"; DROP USER "nobody"',
+    });
+    await expect(engine.read('creds/undone')).rejects.toThrow('user not found; rollback_statements failed, too');
+    expect(server.ask('SHOW DATABASES; SHOW USERS')).not.toContain('_undone_');
+  });
+
+  it('takes a full disk for a fault that goes away', async () => {
+    await engine.update('roles/plain', { db_name: 'series' });
+    const answer = await engine.read('creds/plain');
+    const written = join(server.program.folder, 'meta', 'meta.dbtmp');
+    symlinkSync('/dev/full', written);
+    const failure = { status: 500, message: expect.stringContaining('no space left on device') as string };
+    await expect(engine.revoke(answer).finally(() => rmSync(written))).rejects.toMatchObject(failure);
+    await engine.revoke(answer);
+  });
+
+  it('refuses a connection whose user could make no others', async () => {
+    server.ask(`CREATE USER guest WITH PASSWORD 'guest-pw'`);
+    const guest = { ...connection(), username: 'guest', password: 'guest-pw' };
+    await expect(engine.update('config/guest', guest)).rejects.toThrow('requires admin privilege');
+    await engine.update('config/guest', { ...guest, verify_connection: false });
+    await expect(engine.update('check/guest')).rejects.toThrow('requires admin privilege');
+  });
+
+  it('lets administrators change their own passwords, by a connection without a user', async () => {
+    server.ask(`CREATE USER alone WITH PASSWORD 'alone-pw' WITH ALL PRIVILEGES`);
+    await engine.update('config/self', { ...place(), allowed_roles: '*', pem_bundle: caPem(), self_managed: true });
+    const role = { db_name: 'self', username: 'alone', password: 'alone-pw', rotation_period: '1h' };
+    await engine.update('static-roles/alone', role);
+    expect(askAs(role, 'SHOW USERS')).toContain('authorization failed');
+    expect(askAs((await engine.read('static-creds/alone'))?.data, 'SHOW USERS')).toContain('"alone"');
+  });
+
   it('changes its own password, and those of static roles', async () => {
     server.ask(`CREATE USER keeper WITH PASSWORD 'k' WITH ALL PRIVILEGES; CREATE USER clerk WITH PASSWORD 'c'`);
     await engine.update('config/own', { ...connection(), username: 'keeper', password: 'k' });
@@ -68,8 +108,9 @@ describe('the database engine on InfluxDB', () => {
     await expect(engine.update('config/new', { ...bare, tls: true })).rejects.toThrow(/certificate/);
     await engine.update('config/careless', { ...bare, tls: true, insecure_tls: true });
     const { certFile, keyFile } = await authority.issue('client');
-    const issued = [certFile, keyFile, authority.caFile].map((file) => readFileSync(file, 'utf8')).join('\n');
-    await engine.update('config/issued', { ...bare, pem_bundle: issued });
+    const own = [certFile, keyFile].map((file) => readFileSync(file, 'utf8')).join('\n');
+    await engine.update('config/issued', { ...bare, pem_bundle: `${own}\n${caPem()}` });
+    await engine.update('config/apart', { ...bare, pem_bundle: own, ca_cert: caPem() });
     expect(JSON.stringify(await engine.read('config/issued'))).not.toContain('BEGIN');
     await expect(engine.update('config/series', { insecure_tls: true })).rejects.toThrow('password: expected again');
   });
@@ -81,16 +122,45 @@ describe('the database engine on InfluxDB', () => {
     [{ port: 1 }, 'ECONNREFUSED'],
     [{ pem_bundle: 'words' }, 'pem_bundle: expected a certificate in PEM'],
     [{ pem_json: '{}' }, 'pem_json: expected pem_bundle in its place'],
+    [{ tls_min_version: 'ssl3' }, 'tls_min_version: expected tls10, tls11, tls12 or tls13'],
+    [{ connect_timeout: 'soon' }, 'connect_timeout: expected a duration'],
   ])('says what is wrong with %j', async (fields, message) => {
     const written = engine.update('config/new', { ...connection(), ...fields });
     await expect(written).rejects.toMatchObject({ status: 400, message: expect.stringContaining(message) as string });
   });
 
+  /** Writes a connection to a server that is no InfluxDB. */
+  async function connectTo(other: Server, fields: Readonly<Record<string, unknown>> = {}): Promise<unknown> {
+    await once(other.listen(0, '127.0.0.1'), 'listening');
+    const { port } = other.address() as AddressInfo;
+    return engine
+      .update('config/other', { ...place(), ...INFLUXDB_ADMIN, port, ...fields })
+      .finally(() => other.close());
+  }
+  const page: RequestListener = (_, response) => response.end('{"results":[]}');
+
   it('takes no page of a proxy for an answer', async () => {
-    const proxy = createServer((_, response) => response.end('{"results":[]}')).listen(0, '127.0.0.1');
-    await once(proxy, 'listening');
-    const { port } = proxy.address() as AddressInfo;
-    const written = engine.update('config/new', { ...place(), ...INFLUXDB_ADMIN, port });
-    await expect(written.finally(() => proxy.close())).rejects.toThrow('is not that of InfluxDB');
+    await expect(connectTo(createServer(page))).rejects.toThrow('is not that of InfluxDB');
+  });
+
+  it('tells nobody its own password that a server repeats', async () => {
+    const echo = createServer(({ headers: { authorization = '' } }, response) => {
+      const error = `${authorization} is ${atob(authorization.slice('Basic '.length))}`;
+      response.writeHead(403, { 'x-influxdb-version': '1' }).end(JSON.stringify({ error }));
+    });
+    await expect(connectTo(echo)).rejects.toThrow('Basic [password] is steward:[password]');
+  });
+
+  it('waits no longer than connect_timeout', async () => {
+    await expect(connectTo(createServer(), { connect_timeout: '1s' })).rejects.toThrow('no answer within 1 s');
+  });
+
+  it('speaks no older TLS than tls_min_version', async () => {
+    const { certFile, keyFile } = (await authority.issue('old')).issuedFor(undefined);
+    const tls = { cert: readFileSync(certFile), key: readFileSync(keyFile), maxVersion: 'TLSv1.2' } as const;
+    const by = (version: string) =>
+      connectTo(createSecureServer(tls, page), { pem_bundle: caPem(), tls_min_version: version });
+    await expect(by('tls12')).rejects.toThrow('is not that of InfluxDB');
+    await expect(by('tls13')).rejects.toThrow('protocol version');
   });
 });

@@ -24,7 +24,6 @@ export class InfluxdbDriver implements DatabaseDriver {
 
   /** Connects to nothing yet. @throws DatabaseFailure `settings` */
   constructor(settings: ConnectionSettings) {
-    if (settings.username === '') throw new DatabaseFailure('settings', 'username cannot be empty');
     this.#login = settings;
     this.#server = new InfluxServer(settings);
   }
@@ -32,6 +31,11 @@ export class InfluxdbDriver implements DatabaseDriver {
   /** Every user may ask this, also one of a static role. */
   verify(signal: AbortSignal): Promise<void> {
     return this.#server.run(this.#login, 'SHOW DATABASES', signal);
+  }
+
+  /** Administrators alone may ask for the grants of a user, and make others. */
+  async verifyRights(signal: AbortSignal): Promise<void> {
+    await this.hasUser(this.#login.username, signal);
   }
 
   async hasUser(name: string, signal: AbortSignal): Promise<boolean> {
@@ -44,14 +48,35 @@ export class InfluxdbDriver implements DatabaseDriver {
     }
   }
 
-  async createUser({ name, password, statements }: NewUser, signal: AbortSignal): Promise<void> {
+  async createUser(
+    { name, password, statements, rollbackStatements = [] }: NewUser,
+    signal: AbortSignal,
+  ): Promise<void> {
     // Somebody else's user must not be removed below. And a server that hangs would make ours whenever it goes on.
     if (await this.hasUser(name, signal)) throw new DatabaseFailure('refused', `there is a user "${name}" already`);
     try {
       await this.#run(statements, name, signal, password);
     } catch (error) {
-      if (isRefusal(error)) await this.#removeHalfMade(name, error, signal);
-      throw error;
+      if (!isRefusal(error)) throw error;
+      const refusal = await this.#rollBack(name, rollbackStatements, error, signal);
+      await this.#removeHalfMade(name, refusal, signal);
+      throw refusal;
+    }
+  }
+
+  /** @returns what the client is to hear */
+  async #rollBack(
+    name: string,
+    statements: readonly string[],
+    refusal: DatabaseFailure,
+    signal: AbortSignal,
+  ): Promise<DatabaseFailure> {
+    try {
+      if (statements.length > 0) await this.#run(statements, name, signal);
+      return refusal;
+    } catch (error) {
+      if (!(error instanceof DatabaseFailure) || error.kind === 'unreachable') throw error;
+      return new DatabaseFailure('refused', `${refusal.message}; rollback_statements failed, too: ${error.message}`);
     }
   }
 

@@ -15,11 +15,13 @@ const wrong = (text: string) => badRequest(`error creating database object: ${te
 export function bundledTls({
   pem_bundle: pem = '',
   pem_json: json = '',
-}: PemFields): Pick<ConnectionSettings, 'tlsCa' | 'tlsCertificate' | 'privateKey'> | undefined {
+}: PemFields): Partial<Pick<ConnectionSettings, 'tlsCa' | 'tlsCertificate' | 'privateKey'>> | undefined {
   if (json !== '') throw wrong('pem_json: expected pem_bundle in its place');
   if (pem === '') return undefined;
   const certificates = pem.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g) ?? [];
   if (certificates.length === 0) throw wrong('pem_bundle: expected a certificate in PEM');
-  const own = pem.includes('PRIVATE KEY-----') ? pem : '';
-  return { tlsCa: certificates.slice(own === '' ? 0 : 1).join('\n'), tlsCertificate: own, privateKey: own };
+  const hasKey = pem.includes('PRIVATE KEY-----');
+  const tlsCa = certificates.slice(hasKey ? 1 : 0).join('\n');
+  // Other fields may have what it lacks: without their authority, those of the system would judge the server.
+  return { ...(tlsCa === '' ? {} : { tlsCa }), ...(hasKey ? { tlsCertificate: pem, privateKey: pem } : {}) };
 }

@@ -126,6 +126,8 @@ describe('the database engine on Redis', () => {
     await expect(engine.update('config/secure', secure)).rejects.toThrow(/certificate/);
     await engine.update('config/secure', { ...secure, ca_cert: readFileSync(authority.caFile, 'utf8') });
     await engine.update('config/careless', { ...secure, insecure_tls: true });
+    const bundled = { ...connection(), port: server.securePort, pem_bundle: readFileSync(authority.caFile, 'utf8') };
+    await engine.update('config/bundled', bundled);
     await expect(engine.update('config/secure', { insecure_tls: true })).rejects.toThrow('password: expected again');
   });
 
