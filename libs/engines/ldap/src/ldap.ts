@@ -1,5 +1,5 @@
 import { BoundedCache } from '@coffer/kernel';
-import { Directory, DirectoryError } from '@coffer/ldap-client';
+import { Directory, DirectoryError, DownServers } from '@coffer/ldap-client';
 import { RequestError } from '@coffer/sdk';
 import type { MountContext } from '@coffer/sdk';
 import { configOf } from './config.ts';
@@ -24,9 +24,11 @@ export class Ldap {
    * second undo, too.
    */
   readonly refused = new BoundedCache<string, true>(REFUSED_MAX);
+  readonly #down: DownServers;
 
   constructor(mount: MountContext) {
     this.mount = mount;
+    this.#down = new DownServers(mount.clock);
   }
 
   /**
@@ -37,10 +39,10 @@ export class Ldap {
   async ask<T>(signal: AbortSignal, work: (directory: Directory, config: Config) => Promise<T>): Promise<T> {
     const config = await configOf(this.mount.view);
     try {
-      const directory = await Directory.connect(config.directory, AbortSignal.any([signal, this.mount.signal]));
+      const until = AbortSignal.any([signal, this.mount.signal]);
+      const directory = await Directory.connect(config.directory, until, this.#down, (one) => this.#bind(one, config));
       const leave = directory.follow(signal);
       try {
-        await this.#bind(directory, config);
         return await work(directory, config);
       } finally {
         leave();

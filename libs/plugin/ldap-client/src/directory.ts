@@ -87,27 +87,40 @@ export class Directory {
    *
    * @param signal gives up
    * @param down is told which servers did not answer
-   * @throws DirectoryError that says of each server what is wrong
+   * @param greet asks what changes nothing, such as a bind. A server that hangs still takes connections: where it is
+   *   silent to this, the next one is tried. The last one has as long as for any answer.
+   * @throws DirectoryError that says of each server what is wrong; what `greet` throws for an answer
    */
   static async connect(
     settings: DirectorySettings,
     signal: AbortSignal,
     down = new DownServers(systemClock),
+    greet?: (directory: Directory) => Promise<void>,
   ): Promise<Directory> {
     const failures: string[] = [];
-    for (const url of down.last(urlsOf(settings))) {
+    const urls = down.last(urlsOf(settings));
+    for (const url of urls) {
       const limit = new AbortController();
       const { connectionTimeoutSeconds: seconds } = settings;
       const late = DirectoryError.network(`no connection within ${String(seconds)} s`);
       const cancel = after(seconds, () => limit.abort(late));
+      const limited = AbortSignal.any([limit.signal, signal]);
+      let directory: Directory | undefined;
+      let leave: (() => void) | undefined;
       try {
-        const socket = await openSocket(url, settings, AbortSignal.any([limit.signal, signal]));
-        return new Directory(url, socket, settings);
+        directory = new Directory(url, await openSocket(url, settings, limited), settings);
+        leave = directory.follow(url === urls.at(-1) ? signal : limited);
+        await greet?.(directory);
+        return directory;
       } catch (error) {
+        directory?.close();
         if (signal.aborted) throw givenUp();
+        if (directory && !(error instanceof DirectoryError && error.isSilence)) throw error;
         down.note(url);
-        failures.push(`error connecting to host "${url}": ${DirectoryError.of(error).message}`);
+        const reason = limit.signal.aborted && url !== urls.at(-1) ? late : DirectoryError.of(error);
+        failures.push(`error connecting to host "${url}": ${reason.message}`);
       } finally {
+        leave?.();
         cancel();
       }
     }

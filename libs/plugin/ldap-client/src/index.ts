@@ -1,6 +1,7 @@
 export { Directory } from './directory.ts';
 export type { AttributeChange, AttributeValues, Dereference, DirectoryEntry, DirectorySearch } from './directory.ts';
 export { DirectoryPool } from './directory-pool.ts';
+export { DownServers } from './down-servers.ts';
 export { DirectoryError } from './directory-error.ts';
 export { describeDirectory, directoryFields, directoryServer, directorySettings } from './directory-fields.ts';
 export type { DirectorySettings } from './directory-fields.ts';
