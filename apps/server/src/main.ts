@@ -11,6 +11,7 @@ import { collectStart } from './process/collect-start.ts';
 import { setLaterOptions } from './process/later-options.ts';
 import { keepPidFile } from './process/pid-file.ts';
 import { keepFilesPrivate } from './process/private-files.ts';
+import { reload } from './process/reload.ts';
 import type { ReloadableSettings } from './process/reload.ts';
 import { explainStartFailure } from './process/start-failure.ts';
 import { exitWhenTold } from './process/signals.ts';
@@ -21,7 +22,7 @@ import { untilTold } from './process/until-told.ts';
 import { Seeder } from './seed/seeder.ts';
 import { FlagError, parseServerFlags, splitAddress } from './settings/server-flags.ts';
 import type { ServerFlags } from './settings/server-flags.ts';
-import { startServer } from './start-server.ts';
+import { startModule, startServer } from './start-server.ts';
 
 const say = (text: string): void => void process.stdout.write(`${text}\n`);
 const complain = (text: string): void => void process.stderr.write(`${text}\n`);
@@ -51,7 +52,7 @@ export async function runServer(argv: readonly string[]): Promise<number> {
       const { runTest } = await import('./diagnose/diagnose.ts');
       return await runTest(flags);
     }
-    await stayAlive(() => serve(flags, logStrayErrors));
+    await stayAlive(() => (flags.recovery ? recover : serve)(flags, logStrayErrors));
     return 0;
   } catch (error) {
     complain(explainStartFailure(error));
@@ -71,10 +72,26 @@ async function serve(flags: ServerFlags, logStrayErrors: (log: Log) => void): Pr
   setLaterOptions(systemClock);
   const settings = flags.dev ? undefined : await reloadableSettings(flags);
   const supervisor = await Supervisor.find(process.env, complain);
-  const told = untilTold(server, complain, settings, supervisor);
+  const told = untilTold(server, complain, () => reload(server, settings), supervisor);
   // After it: a signal that nobody heeds ends the process at once.
   heedAsUsual?.();
   await told;
+}
+
+/** `-recovery` */
+async function recover(flags: ServerFlags, logStrayErrors: (log: Log) => void): Promise<void> {
+  const { loadSettings, describeSettings } = await import('./settings/load-settings.ts');
+  const { RecoveryModule } = await import('./recovery/recovery.module.ts');
+  const { RecoveryServer } = await import('./recovery/recovery-server.ts');
+  // A port that threads may share could be shared with a server that still runs.
+  const settings = loadSettings({ ...flags, readerThreads: 0 });
+  say(describeSettings(settings));
+  const server = await startModule(RecoveryModule.forRoot(settings));
+  if (settings.pidFile !== undefined) keepPidFile(settings.pidFile);
+  say('==> Coffer server started in recovery mode! Log data will stream in below:\n');
+  logStrayErrors(server.get<Log>(LOG));
+  const supervisor = await Supervisor.find(process.env, complain);
+  await untilTold(server, complain, () => server.get(RecoveryServer).reload(), supervisor);
 }
 
 async function reloadableSettings(flags: ServerFlags): Promise<ReloadableSettings> {

@@ -1,6 +1,6 @@
 // Nest's decorators need the metadata API first.
 import 'reflect-metadata';
-import type { INestApplicationContext } from '@nestjs/common';
+import type { DynamicModule, INestApplicationContext } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import type { Log } from '@coffer/kernel';
 import { AppModule } from './app.module.ts';
@@ -13,8 +13,13 @@ import type { ServerSettings } from './settings/settings.ts';
  *
  * @throws StorageError, NodeJS.ErrnoException (an address in use)
  */
-export async function startServer(settings: ServerSettings): Promise<INestApplicationContext> {
-  const server = await NestFactory.createApplicationContext(AppModule.forRoot(settings), {
+export function startServer(settings: ServerSettings): Promise<INestApplicationContext> {
+  return startModule(AppModule.forRoot(settings));
+}
+
+/** The same for another composition of the server. */
+export async function startModule(module: DynamicModule): Promise<INestApplicationContext> {
+  const server = await NestFactory.createApplicationContext(module, {
     // What goes wrong is thrown. Nest would also print it, and end the process.
     logger: false,
     abortOnError: false,

@@ -187,6 +187,16 @@ export class SealManager {
     else wipe(sealKey.reveal());
   }
 
+  /**
+   * Unseals with a key that shares made up elsewhere: the seal's, or the recovery key. It is this manager's afterwards.
+   *
+   * @throws BarrierError `wrong-key`, `guard-away`
+   */
+  async unsealByShared(key: Secret<Uint8Array>): Promise<void> {
+    const wrapped = (await this.config())?.wrapped;
+    await (wrapped ? this.#recover(key, wrapped, false) : this.#unsealWith(key));
+  }
+
   async #recover(key: Secret<Uint8Array>, wrapped: readonly WrappedKey[], migrates: boolean): Promise<void> {
     const { guard, backend } = this.#deps;
     let isKept = false;

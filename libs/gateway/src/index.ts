@@ -5,6 +5,7 @@ export * from './json-body.ts';
 export * from './listener.ts';
 export * from './open-connections.ts';
 export * from './readers/reader-threads.ts';
+export { answerRefusal } from './refusals.ts';
 export * from './request-handler.ts';
 export * from './request-path.ts';
 export * from './response-headers.ts';

@@ -2,7 +2,15 @@ import { hostname } from 'node:os';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import { SEAL_CONFIG_KEY } from '@coffer/barrier';
 import type { AesGcmBarrier, SealManager, StoredKeys } from '@coffer/barrier';
-import { AddressFinder, JoinServer, JoinTargets, challengeToJson, fromBase64, toBase64 } from '@coffer/cluster';
+import {
+  AddressFinder,
+  JoinServer,
+  JoinTargets,
+  challengeToJson,
+  createClusterTls,
+  fromBase64,
+  toBase64,
+} from '@coffer/cluster';
 import type { Directories, Echo, JoinSource, MemberTraits, PeerInfo, RaftNode } from '@coffer/cluster';
 import type {
   AutopilotOperations,
@@ -47,6 +55,8 @@ export interface ClusterMemberDeps {
 const LEAVE_MS_MAX = 10_000;
 const LEAVE_MS = 1000;
 const LEAVE_LOOK_MS = 50;
+/** How long the one member may take to lead in recovery mode, in milliseconds. */
+const LEAD_ALONE_MS_MAX = 30_000;
 
 /** A node's part in a raft cluster: founding it, joining it, taking part while unsealed. */
 export class ClusterMember implements RaftOperations, RaftStatusOperations, AutopilotOperations {
@@ -123,6 +133,22 @@ export class ClusterMember implements RaftOperations, RaftStatusOperations, Auto
     const { raft, clock, meter } = this.#deps;
     this.#endWatch?.();
     this.#endWatch = watchFollowers(clock, meter, () => raft.membership.autopilot());
+  }
+
+  /** A minority's write would be lost, or divide the cluster: only `raft/peers.json` may do that, with its guards. */
+  async leadAlone(): Promise<void> {
+    const { raft, random } = this.#deps;
+    const others = this.standbys().map(({ peer }) => peer.nodeId);
+    if (others.length > 0) {
+      throw new RequestError(
+        'bad-request',
+        `this node writes in recovery mode only as the one member of its cluster, which also has ${others.join(', ')}: ` +
+          'start it with a raft/peers.json that names it alone (docs/runbooks.md, "A record keeps all nodes from serving")',
+      );
+    }
+    // An authority that nobody else has: no node gets in, and the stored one may be damaged.
+    const tls = await createClusterTls(random);
+    await told(() => raft.connect(tls, AbortSignal.timeout(LEAD_ALONE_MS_MAX)));
   }
 
   keepAuthority(barrier: AesGcmBarrier, state: StoredKeys | undefined, restore: Restore): Promise<unknown> {

@@ -31,6 +31,12 @@ export interface ClusterPart {
   clusterId?(): string | undefined;
   /** After unsealing. */
   connect(barrier: AesGcmBarrier): Promise<void>;
+  /**
+   * In recovery mode, in the place of `connect`: leads, and has nothing to do with other nodes until `disconnect`.
+   *
+   * @throws RequestError where others may write, or have written what this node has not; StorageError
+   */
+  leadAlone(barrier: AesGcmBarrier): Promise<void>;
   /** Before sealing: hands over. */
   disconnect(): Promise<void>;
   /**

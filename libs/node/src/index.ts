@@ -8,6 +8,8 @@ export * from './node-parts.ts';
 export * from './process-readings.ts';
 export * from './proof-key.ts';
 export * from './raft-figures.ts';
+export * from './recovery/recovery-node.ts';
+export * from './recovery/recovery-pipeline.ts';
 export * from './remote-member.ts';
 export type { ConfiguredSeal, SealEntropy } from './seals/configured-seal.ts';
 export * from './snapshots/cluster-snapshots.ts';

@@ -100,6 +100,17 @@ export class RemoteMember implements ClusterPart {
     this.#authority.tend();
   }
 
+  async leadAlone(barrier: AesGcmBarrier): Promise<void> {
+    const { backend, proofs } = this.#deps;
+    proofs.take(barrier);
+    await this.#takePart();
+    if (backend.ha.state().role === 'active') return;
+    throw new RequestError(
+      'standby',
+      'this node did not get the lock of the storage: in recovery mode, all other nodes have to be stopped before a write',
+    );
+  }
+
   /** In the election, as soon as the clock was compared. */
   async #takePart(): Promise<void> {
     const { backend, clocks, clock } = this.#deps;

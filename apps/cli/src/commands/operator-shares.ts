@@ -23,10 +23,12 @@ const isRefused = (error: unknown): error is ApiError => error instanceof ApiErr
  * the documented one tells why, unless it is not there.
  */
 async function sendRoot(
-  client: CommandContext['client'],
+  { client, flags }: CommandContext,
   step: string,
   request: Omit<ApiRequest, 'path'>,
 ): Promise<Fields> {
+  if (flags.bool('recovery-token'))
+    return fieldsOf(await client.send({ ...request, path: `sys/generate-recovery-token/${step}` }));
   try {
     return fieldsOf(await client.send({ ...request, path: `sys/generate-root/${step}` }));
   } catch (first) {
@@ -52,17 +54,18 @@ const generateRoot: Command = {
     { name: 'generate-otp', kind: 'bool', help: 'Print a one-time password.' },
     { name: 'otp', kind: 'text', help: 'One-time password.' },
     { name: 'pgp-key', kind: 'text', help: 'File of a PGP public key for the token.' },
+    { name: 'recovery-token', kind: 'bool', help: 'Make the token of a server in recovery mode.' },
     nonceFlag,
   ],
   arguments: { min: 0, max: 1, text: '0-1' },
   async run(context) {
-    const { client, flags, print } = context;
+    const { flags, print } = context;
     if (flags.bool('generate-otp')) return generateOtp(context);
     if (flags.has('decode')) return decode(context, flags.text('decode') ?? '');
     if (flags.bool('cancel')) {
       await asHolder(
         'Error canceling root token generation',
-        sendRoot(client, 'attempt', { method: 'DELETE', ...nonceQuery(context) }),
+        sendRoot(context, 'attempt', { method: 'DELETE', ...nonceQuery(context) }),
       );
       print.line('Success! Root token generation canceled (if it was started)');
       return 0;
@@ -70,7 +73,7 @@ const generateRoot: Command = {
     if (flags.bool('init')) return printAttempt(context, await startAttempt(context));
     const status = await asHolder(
       'Error getting root generation status',
-      sendRoot(client, 'attempt', { method: 'GET' }),
+      sendRoot(context, 'attempt', { method: 'GET' }),
     );
     if (flags.bool('status')) return printAttempt(context, status);
     if (status.started !== true)
@@ -80,20 +83,25 @@ const generateRoot: Command = {
     const body = await shareFor(context, status, 'Operation');
     return printAttempt(
       context,
-      await withErrorPrefix('Error posting unseal key', sendRoot(client, 'update', { method: 'PUT', body })),
+      await withErrorPrefix('Error posting unseal key', sendRoot(context, 'update', { method: 'PUT', body })),
     );
   },
 };
 
-function startAttempt({ client, flags }: CommandContext): Promise<Fields> {
+function startAttempt(context: CommandContext): Promise<Fields> {
+  const { flags } = context;
   const [otp, pgp] = [flags.text('otp'), flags.text('pgp-key')];
   if (otp && pgp) throw new UsageError('Error initializing: cannot specify both -otp and -pgp-key');
   const body = { otp: otp ?? '', pgp_key: pgp ? (pgpKeys([pgp])[0] ?? '') : '' };
-  return asHolder('Error initializing root generation', sendRoot(client, 'attempt', { method: 'PUT', body }));
+  return asHolder('Error initializing root generation', sendRoot(context, 'attempt', { method: 'PUT', body }));
 }
 
-async function generateOtp({ client, print }: CommandContext): Promise<number> {
-  const status = await asHolder('Error getting root generation status', sendRoot(client, 'attempt', { method: 'GET' }));
+async function generateOtp(context: CommandContext): Promise<number> {
+  const { print } = context;
+  const status = await asHolder(
+    'Error getting root generation status',
+    sendRoot(context, 'attempt', { method: 'GET' }),
+  );
   const otp = oneTimePassword(number(status.otp_length) || 28);
   if (!print.value({ otp, otp_length: otp.length })) print.text(otp);
   return 0;

@@ -5,6 +5,7 @@ import type { FlagSpec } from '../flags.ts';
 const FLAGS: readonly FlagSpec[] = [
   { name: 'config', kind: 'texts', help: 'A configuration file, or a folder of them; may be given several times.' },
   { name: 'test', kind: 'bool', help: 'Check the configuration and end.' },
+  { name: 'recovery', kind: 'bool', help: 'Serve nothing but sys/raw, to repair the storage; see docs/runbooks.md.' },
   { name: 'log-level', kind: 'text', help: 'What is logged: "trace", "debug", "info", "warn" or "error".' },
   { name: 'log-format', kind: 'text', help: 'Format of the log: "standard" or "json".' },
   { name: 'log-file', kind: 'text', help: 'File that the log is added to.' },

@@ -2,8 +2,6 @@ import type { INestApplicationContext } from '@nestjs/common';
 import type { Log } from '@coffer/kernel';
 import { RequestsInFlight } from '@coffer/core-pipeline';
 import { LOG } from '../logging/logging.module.ts';
-import { reload } from './reload.ts';
-import type { ReloadableSettings } from './reload.ts';
 import { ENDS, describeOnSignal } from './signals.ts';
 import type { Supervisor } from './supervisor.ts';
 
@@ -12,20 +10,20 @@ import type { Supervisor } from './supervisor.ts';
  * at once, which Nest's own handlers (`enableShutdownHooks`) would not. SIGHUP reloads, SIGUSR2 describes.
  *
  * @param complain tells people
- * @param settings read the configuration anew; undefined where there is none
+ * @param reload what SIGHUP does; never rejects
  * @param supervisor hears how the server is
  */
 export function untilTold(
   server: INestApplicationContext,
   complain: (text: string) => void,
-  settings: ReloadableSettings | undefined,
+  reload: () => Promise<void>,
   supervisor: Supervisor,
 ): Promise<void> {
   const inFlight = server.get(RequestsInFlight);
   describeOnSignal(server.get<Log>(LOG), () => inFlight.size);
   process.on('SIGHUP', () => {
     supervisor.tell('reloading');
-    void reload(server, settings).then(() => supervisor.tell('ready'));
+    void reload().then(() => supervisor.tell('ready'));
   });
   supervisor.tell('ready');
   return new Promise((resolve, reject) => {

@@ -1,12 +1,17 @@
 import { parseServerFlags } from './server-flags.ts';
 
 describe('flags of a server', () => {
-  it.each(['-recovery', '-exit-on-core-shutdown', '-combine-logs', '-dev-ha'])(
+  it.each(['-exit-on-core-shutdown', '-combine-logs', '-dev-ha'])(
     'refuse %s, which nobody would heed, and say what to do',
     (flag) => {
       expect(() => parseServerFlags([flag], {})).toThrow(/^the flag -[a-z-]+ is not supported: ./);
     },
   );
+
+  it('take -recovery, but not for a development server', () => {
+    expect(parseServerFlags(['-recovery', '-config=x'], {}).recovery).toBe(true);
+    expect(() => parseServerFlags(['-recovery', '-dev-tls'], {})).toThrow('-recovery cannot be used with -dev');
+  });
 
   it('refuse what Vault does not know either', () => {
     expect(() => parseServerFlags(['-x'], {})).toThrow('flag provided but not defined: -x');

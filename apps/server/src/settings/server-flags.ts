@@ -19,6 +19,8 @@ export interface ServerFlags {
   readonly logFile: string | undefined;
   /** Check the configuration and end. */
   readonly test: boolean;
+  /** Serve nothing but `sys/raw`, for repairs. */
+  readonly recovery: boolean;
   /** Whether plain requests are read and answered without `node:http`. */
   readonly leanFront: boolean;
   /** Threads that accept connections beside the main one; undefined: as the configuration says. */
@@ -30,7 +32,7 @@ export class FlagError extends Error {
   override readonly name = 'FlagError';
 }
 
-const BOOLEANS = new Set(['dev', 'dev-tls', 'dev-no-store-token', 'dev-no-kv', 'dev-kv-v1', 'test']);
+const BOOLEANS = new Set(['dev', 'dev-tls', 'dev-no-store-token', 'dev-no-kv', 'dev-kv-v1', 'test', 'recovery']);
 const TEXTS = new Set([
   'config',
   'dev-root-token-id',
@@ -43,7 +45,6 @@ const TEXTS = new Set([
 ]);
 /** Flags of Vault's servers that this one does not have, and what to do without them. Who sets them relies on them. */
 const MISSING = new Map([
-  ['recovery', 'there is no recovery mode; see "The quorum is lost" in docs/runbooks.md'],
   ['combine-logs', 'redirect standard error to where standard output goes'],
   ['exit-on-core-shutdown', 'a server that cannot serve stays, and its health says why'],
   ['dev-ha', 'a development server is one node; "npm start" starts three'],
@@ -74,9 +75,11 @@ export function parseServerFlags(
   }
   const text = (name: string): string | undefined => texts.get(name)?.at(-1);
   const is = (name: string): boolean => booleans.get(name) ?? false;
+  const dev = is('dev') || is('dev-tls');
+  if (dev && is('recovery')) throw new FlagError('-recovery cannot be used with -dev: expected -config=FILE-OR-FOLDER');
   return {
     configPaths: texts.get('config') ?? [],
-    dev: is('dev') || is('dev-tls'),
+    dev,
     devRootTokenId: text('dev-root-token-id') ?? env.VAULT_DEV_ROOT_TOKEN_ID ?? env.COFFER_DEV_ROOT_TOKEN_ID,
     devListenAddress:
       text('dev-listen-address') ?? env.COFFER_DEV_LISTEN_ADDRESS ?? env.VAULT_DEV_LISTEN_ADDRESS ?? '127.0.0.1:8200',
@@ -90,6 +93,7 @@ export function parseServerFlags(
     logFormat: formatOf(text('log-format') ?? env.COFFER_LOG_FORMAT ?? env.VAULT_LOG_FORMAT),
     logFile: text('log-file') || env.COFFER_LOG_FILE || env.VAULT_LOG_FILE || undefined,
     test: is('test'),
+    recovery: is('recovery'),
     leanFront: truthOf('COFFER_LEAN_FRONT', env.COFFER_LEAN_FRONT) ?? true,
     readerThreads: threadsOf('COFFER_READER_THREADS', env.COFFER_READER_THREADS),
   };

@@ -1,3 +1,4 @@
+import type { MaybePromise } from '@coffer/kernel';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, PathTraits, Response } from '@coffer/sdk';
 import { beginningData, participantOf } from './attempt-owner.ts';
@@ -92,7 +93,7 @@ function attemptPath(
 function updatePath(
   pattern: string,
   deps: GenerateRootPathDeps,
-  traits: object,
+  traits: Pick<PathTraits, 'sudo' | 'whileSealed'>,
   shape: Shape,
 ): PathDeclaration<unknown> {
   return definePath(pattern, {
@@ -104,22 +105,30 @@ function updatePath(
     ...traits,
     update: {
       summary: 'Give a share',
-      handler: (_: unknown, fields, context): Response => {
+      handler: (_: unknown, fields, context): MaybePromise<Response> => {
         const key = given(fields.key);
         if (key === undefined) throw badRequest('key is required');
         const by = participantOf(context);
-        // Once: a second run would find the attempt over, and a root token would live on that nobody has.
-        return {
-          afterCommit: async () => {
-            const status = await withShare(key, context.request, (share) =>
-              deps.generateRoot().give(fields.nonce, share, by),
-            );
-            return answer(shape, status, shape.afterShare);
-          },
+        const give = async (): Promise<Response> => {
+          const status = await withShare(key, context.request, (share) =>
+            deps.generateRoot().give(fields.nonce, share, by),
+          );
+          return answer(shape, status, shape.afterShare);
         };
+        // Once: a second run would find the attempt over, and a root token would live on that nobody has.
+        return traits.whileSealed ? give() : { afterCommit: give };
       },
     },
   });
+}
+
+/** `sys/generate-recovery-token/…`, of a node in recovery mode. It has no transactions, so nothing is run twice. */
+export function recoveryTokenPaths(deps: GenerateRootPathDeps): readonly PathDeclaration<unknown>[] {
+  const open = { unauthenticated: true, whileSealed: true } as const;
+  return [
+    attemptPath('generate-recovery-token/attempt', deps, open, OLDER),
+    updatePath('generate-recovery-token/update', deps, open, OLDER),
+  ];
 }
 
 /** `sys/generate-root/…`, the same as `sys/generate-root-token/…`, and `sys/decode-token`. */

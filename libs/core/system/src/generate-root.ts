@@ -11,10 +11,17 @@ import type { PresentSeal } from './present-shares.ts';
  * Characters of a root token that is made here, and so of the one-time password that hides it: what clients count on.
  */
 export const OTP_LENGTH = 26;
-const TOKEN_PREFIX = 's.';
+const ROOT_TOKEN: TokenForm = { prefix: 's.', length: OTP_LENGTH };
 /** Bytes of the shortest and the longest thing that could be a share. */
 const SHARE_BYTES_MIN = 16;
 const SHARE_BYTES_MAX = 33;
+
+/** What a token looks like that is made here. */
+export interface TokenForm {
+  readonly prefix: string;
+  /** In characters, with the prefix. */
+  readonly length: number;
+}
 
 export interface GenerateRootDeps {
   readonly seal: PresentSeal;
@@ -22,6 +29,10 @@ export interface GenerateRootDeps {
   readonly clock: Clock;
   /** Makes a root token with this id. */
   readonly createRootToken: (id: string) => Promise<void>;
+  /** Left out: that of root tokens. */
+  readonly form?: TokenForm;
+  /** @throws RequestError where no attempt may begin now */
+  readonly refuseStart?: () => void;
 }
 
 export interface GenerateRootStatus {
@@ -55,18 +66,20 @@ interface Attempt {
  */
 export class GenerateRoot {
   readonly #deps: GenerateRootDeps;
+  readonly #form: TokenForm;
   readonly #turns = new JudgedTurns();
   #attempt: Attempt | undefined;
 
   constructor(deps: GenerateRootDeps) {
     this.#deps = deps;
+    this.#form = deps.form ?? ROOT_TOKEN;
   }
 
   /** @param by who asks: the nonce is not for everybody */
   async status(by: Participant): Promise<GenerateRootStatus> {
     const { threshold: required } = await this.#deps.seal.status();
     const attempt = this.#attempt;
-    const common = { complete: false, required, otp: '', otpLength: OTP_LENGTH };
+    const common = { complete: false, required, otp: '', otpLength: this.#form.length };
     if (!attempt) return { ...common, started: false, progress: 0 };
     return {
       ...common,
@@ -83,16 +96,17 @@ export class GenerateRoot {
    */
   start(wanted: { readonly otp?: string; readonly pgpKey?: string }, by: Participant): Promise<GenerateRootStatus> {
     return this.#turns.take(async () => {
-      const { random, clock } = this.#deps;
+      const { random, clock, refuseStart } = this.#deps;
+      refuseStart?.();
       if (wanted.otp !== undefined && wanted.pgpKey !== undefined) {
         throw badRequest('otp and pgp_key cannot both be given');
       }
-      if (wanted.otp !== undefined && Buffer.byteLength(wanted.otp) !== OTP_LENGTH) {
+      if (wanted.otp !== undefined && Buffer.byteLength(wanted.otp) !== this.#form.length) {
         throw badRequest('OTP string has incorrect length');
       }
       if (this.#attempt && !this.#attempt.owner.givesWayTo(by))
         throw badRequest('root generation already in progress for this namespace');
-      const chosen = random.base62(OTP_LENGTH);
+      const chosen = random.base62(this.#form.length);
       const cover: Cover =
         wanted.pgpKey === undefined
           ? { kind: 'otp', otp: wanted.otp ?? chosen }
@@ -142,7 +156,8 @@ export class GenerateRoot {
   }
 
   async #makeToken(cover: Cover): Promise<string> {
-    const token = TOKEN_PREFIX + this.#deps.random.base62(OTP_LENGTH - TOKEN_PREFIX.length);
+    const { prefix, length } = this.#form;
+    const token = prefix + this.#deps.random.base62(length - prefix.length);
     // First hidden, then made: a token that cannot be handed out must not live.
     const hidden =
       cover.kind === 'otp'

@@ -1,6 +1,7 @@
 import { withoutEndSlashes } from '@coffer/kernel';
+import type { MaybePromise } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field, listResponse } from '@coffer/sdk';
-import type { PathDeclaration, Response } from '@coffer/sdk';
+import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { coreContext, hasRootToken } from '@coffer/core-api';
 
 /** What not even this endpoint shows or changes: keys, and what guards them. */
@@ -9,6 +10,7 @@ const PROTECTED: readonly string[] = [
   'core/seal',
   'core/derivation-key',
   'core/key-usage',
+  'core/restored',
   'core/wrapping/jwt-key',
 ];
 /** The key of the cluster's authority: it makes members. Root tokens may see it, whose holders can do that anyway. */
@@ -25,51 +27,84 @@ function allowed(path: string, isRoot = false): string {
   return plain;
 }
 
+/** The store, as the caller of `sys/raw` has it. */
+export interface RawStore {
+  readonly isRoot: boolean;
+  get(key: string): MaybePromise<Uint8Array | undefined>;
+  list(prefix: string): MaybePromise<readonly string[]>;
+  /** @param value undefined deletes the key */
+  set(key: string, value: Uint8Array | undefined): MaybePromise<undefined>;
+}
+
 /** `sys/raw/…`: the store below all engines, for repairs; declared only where `raw_storage_endpoint` is on. */
-export const rawPaths: readonly PathDeclaration<unknown>[] = [
-  definePath('raw/:path*', {
+export const rawPaths: readonly PathDeclaration<unknown>[] = [rawPath({ sudo: true }, storeOfRequest)];
+
+/**
+ * The same of a node in recovery mode, which knows no tokens and no policies.
+ *
+ * @param storeOf throws for a caller without the recovery token
+ */
+export function recoveryRawPath(storeOf: (context: RequestContext) => RawStore): PathDeclaration<unknown> {
+  return rawPath({ unauthenticated: true, whileSealed: true }, storeOf);
+}
+
+function storeOfRequest(context: RequestContext): RawStore {
+  const { transaction } = coreContext(context);
+  return {
+    isRoot: hasRootToken(context),
+    get: (key) => transaction.get(key),
+    list: (prefix) => transaction.list(prefix),
+    set: (key, value) => {
+      if (value) transaction.put(key, value);
+      else transaction.delete(key);
+      return undefined;
+    },
+  };
+}
+
+function rawPath(traits: object, storeOf: (context: RequestContext) => RawStore): PathDeclaration<unknown> {
+  return definePath('raw/:path*', {
     fields: {
       path: field.name('The key in the store.'),
       value: field.string('The new value.', { secret: true }),
       encoding: field.string('"base64", or nothing for text.', { default: '' }),
     },
     help: { synopsis: 'Reads and writes the store directly.' },
-    sudo: true,
+    ...traits,
     rootNamespaceOnly: true,
     read: {
       summary: 'Read a key',
       handler: async (_: unknown, fields, context): Promise<Response | undefined> => {
-        const { transaction } = coreContext(context);
-        const bytes = await transaction.get(allowed(fields.path, hasRootToken(context)));
+        const store = storeOf(context);
+        const bytes = await store.get(allowed(fields.path, store.isRoot));
         return bytes && { data: { value: encode(bytes, fields.encoding) } };
       },
     },
     update: {
       summary: 'Write a key',
-      handler: (_: unknown, fields, context): undefined => {
+      handler: (_: unknown, fields, context): MaybePromise<undefined> => {
+        const store = storeOf(context);
         const path = allowed(fields.path);
         if (path === '') throw badRequest('missing path');
         if (fields.value === undefined) throw badRequest('missing value');
-        coreContext(context).transaction.put(path, decode(fields.value, fields.encoding));
-        return undefined;
+        return store.set(path, decode(fields.value, fields.encoding));
       },
     },
     delete: {
       summary: 'Delete a key',
-      handler: (_: unknown, { path }, context): undefined => {
-        coreContext(context).transaction.delete(allowed(path));
-        return undefined;
-      },
+      handler: (_: unknown, { path }, context): MaybePromise<undefined> =>
+        storeOf(context).set(allowed(path), undefined),
     },
     list: {
       summary: 'The keys of a folder',
       handler: async (_: unknown, { path }, context): Promise<Response | undefined> => {
+        const store = storeOf(context);
         const folder = allowed(path);
-        return listResponse(await coreContext(context).transaction.list(folder === '' ? '' : `${folder}/`));
+        return listResponse(await store.list(folder === '' ? '' : `${folder}/`));
       },
     },
-  }),
-];
+  });
+}
 
 function encode(bytes: Uint8Array, encoding: string): string {
   if (encoding === 'base64') return Buffer.from(bytes).toString('base64');

@@ -11,6 +11,12 @@ import { SealKeeper } from './seal-keeper.ts';
 import type { KeptNode } from './seal-keeper.ts';
 import { checkAttempt } from './seal-plan.ts';
 
+/** What of a node its seal needs. */
+export type SealParts = Pick<
+  NodeParts,
+  'ha' | 'cluster' | 'seals' | 'entropy' | 'wrapsNothing' | 'random' | 'clock' | 'log' | 'meter'
+>;
+
 /** All that unseals a node: key shares, key services, and what is known of them. */
 export class NodeSeal implements SealServices {
   readonly manager: SealManager;
@@ -21,7 +27,7 @@ export class NodeSeal implements SealServices {
 
   /** @param backend below the barrier */
   constructor(
-    parts: NodeParts,
+    parts: SealParts,
     barrier: AesGcmBarrier,
     backend: Backend,
     node: Pick<KeptNode, 'leads' | 'unsealWith'>,
