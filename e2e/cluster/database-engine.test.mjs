@@ -68,6 +68,9 @@ describe('the database engine on three nodes', () => {
     const given = answers.map(({ body }) => body.data.username).sort();
     assert.deepEqual((await usersOf('many')).sort(), given);
     assert.equal((await leasesOf('many')).length, 12);
+    const headers = { 'X-Vault-Token': cluster.token };
+    const scrape = async ({ url }) => (await fetch(`${url}/v1/sys/metrics?format=prometheus`, { headers })).text();
+    assert.match((await Promise.all(cluster.nodes.map(scrape))).join(''), /^vault_database_NewUser_count [1-9]/m);
   });
 
   it('rotates a static role every few seconds, also when another node leads', async () => {

@@ -83,6 +83,16 @@ export function describeSharedStorage(name, start, { keeps = true } = {}) {
       assert.equal((await read(first, 'many/k1')).status, 404);
     });
 
+    it('times what the database takes, by the names that Vault has', async () => {
+      // Of all nodes: the lead may have moved.
+      const headers = { 'X-Vault-Token': cluster.token };
+      const scrape = async ({ url }) => (await fetch(`${url}/v1/sys/metrics?format=prometheus`, { headers })).text();
+      const text = (await Promise.all(cluster.nodes.map(scrape))).join('');
+      const storage = name.toLowerCase().replace('postgresql', 'postgres');
+      for (const step of ['get', 'put', 'delete', 'list'])
+        assert.match(text, new RegExp(`^vault_${storage}_${step}_count [1-9]`, 'm'));
+    });
+
     it('lets another node lead at once when the active one steps down, and fails no request', async () => {
       const before = await cluster.active();
       const statuses = [];

@@ -1,5 +1,6 @@
 export type { Figures, Labels } from './figures.ts';
 export type { Meter } from './meter.ts';
+export { meterByName } from './meter-by-name.ts';
 export { COUNTERS, GAUGES, SUMMARIES } from './metric-list.ts';
 export type { MetricDeclaration } from './metric-list.ts';
 export { DEFAULT_METRICS, Metrics } from './metrics.ts';

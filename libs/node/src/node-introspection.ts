@@ -9,7 +9,7 @@ import { processReadings } from './process-readings.ts';
 import type { NodeSeal } from './seals/node-seal.ts';
 import type { ServiceLifecycle } from './service-lifecycle.ts';
 import type { NodeSnapshots } from './snapshots/cluster-snapshots.ts';
-import { UsageSurvey } from './usage-survey.ts';
+import { HOLDINGS, USAGE, UsageSurvey } from './usage-survey.ts';
 
 /** What a node tells operators, and the services that gather metrics. */
 export class NodeIntrospection implements Introspection {
@@ -18,7 +18,7 @@ export class NodeIntrospection implements Introspection {
   readonly #snapshots: NodeSnapshots | undefined;
   readonly #barrier: { readonly cacheFigures: CacheFigures };
   readonly #seal: Pick<NodeSeal, 'readings'>;
-  readonly #usage: UsageSurvey;
+  readonly #surveys: readonly UsageSurvey[];
 
   constructor(
     parts: NodeParts,
@@ -33,7 +33,8 @@ export class NodeIntrospection implements Introspection {
     this.#barrier = barrier;
     this.#seal = seal;
     const leading = (): typeof life.current => (life.ha().role === 'active' ? life.current : undefined);
-    this.#usage = new UsageSurvey(leading, parts.clock, parts.log.named('core').named('usage'));
+    const log = parts.log.named('core').named('usage');
+    this.#surveys = [USAGE, HOLDINGS].map((kind) => new UsageSurvey(kind, leading, parts.clock, log));
   }
 
   sanitizedConfig(): Readonly<Record<string, unknown>> {
@@ -69,7 +70,7 @@ export class NodeIntrospection implements Introspection {
       ...processReadings(clock.nowMs()),
       ...(cluster?.readings?.() ?? []),
       ...(certificates?.() ?? []),
-      ...this.#usage.readings(),
+      ...this.#surveys.flatMap((survey) => survey.readings()),
     ];
     return meter.figures(readings, this.#life.info?.name ?? clusterName ?? '');
   }

@@ -1,3 +1,4 @@
+import { countKeys } from '@coffer/core-api';
 import { loopShare } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
 import { gauge, ttlBucket } from '@coffer/metrics';
@@ -8,17 +9,42 @@ import type { NodeServices } from './services.ts';
 
 /** The survey takes at most this share of the time, one part in so many. */
 const REST_SHARE = 100;
-const REST_MS_MIN = 5000;
 const HOUR_MS = 3_600_000;
 /** Vault's: a week of hours. */
 const HOURS_MAX = 168;
 
+/** What one survey counts. */
+export interface SurveyKind {
+  readonly restMsMin: number;
+  count(services: NodeServices, nowMs: number): Promise<readonly Reading[]>;
+}
+
+/** Mounts, tokens, leases and entities. */
+export const USAGE: SurveyKind = {
+  restMsMin: 5000,
+  async count(services, nowMs) {
+    const { byExpiration, namespaceIds } = await dueLeases(services, nowMs);
+    const namespaces = await namespacesInUse(services, namespaceIds);
+    return [
+      ...(await countLeases(services, namespaces)),
+      ...byExpiration,
+      ...(await countMounts(services, namespaces)),
+      ...(await countTokens(services, namespaces)),
+      ...(await others(services, namespaces)),
+    ];
+  },
+};
+
+/** What mounts hold. It has a pace of its own: a million secrets must not make the count of leases older. */
+export const HOLDINGS: SurveyKind = { restMsMin: 60_000, count: countHoldings };
+
 /**
- * Counts mounts, tokens, leases and entities on the active node. It looks at each of them, so it does that beside
+ * Counts things on the active node. It looks at each of them, so it does that beside
  * requests, only where somebody asks for the figures, and the more rarely the longer it takes. Who asks gets the last
  * count. A namespace that rests and has no lease, so no token either, is not looked at.
  */
 export class UsageSurvey {
+  readonly #kind: SurveyKind;
   readonly #services: () => NodeServices | undefined;
   readonly #clock: Clock;
   readonly #log: Log;
@@ -28,7 +54,8 @@ export class UsageSurvey {
   #isRunning = false;
 
   /** @param services undefined while this node does not lead */
-  constructor(services: () => NodeServices | undefined, clock: Clock, log: Log) {
+  constructor(kind: SurveyKind, services: () => NodeServices | undefined, clock: Clock, log: Log) {
+    this.#kind = kind;
     this.#services = services;
     this.#clock = clock;
     this.#log = log;
@@ -52,21 +79,13 @@ export class UsageSurvey {
     this.#isRunning = true;
     const begunMs = this.#clock.monotonicMs();
     try {
-      const { byExpiration, namespaceIds } = await dueLeases(services, this.#clock.nowMs());
-      const namespaces = await namespacesInUse(services, namespaceIds);
-      const counted = [
-        ...(await countLeases(services, namespaces)),
-        ...byExpiration,
-        ...(await countMounts(services, namespaces)),
-        ...(await countTokens(services, namespaces)),
-        ...(await others(services, namespaces)),
-      ];
+      const counted = await this.#kind.count(services, this.#clock.nowMs());
       if (this.#of === services) this.#counted = counted;
     } catch (error) {
-      this.#log.debug('tokens and leases could not be counted', { error });
+      this.#log.debug('a count for the metrics failed', { error });
     }
     const endMs = this.#clock.monotonicMs();
-    this.#nextMs = endMs + Math.max(REST_MS_MIN, (endMs - begunMs) * REST_SHARE);
+    this.#nextMs = endMs + Math.max(this.#kind.restMsMin, (endMs - begunMs) * REST_SHARE);
     this.#isRunning = false;
   }
 }
@@ -184,6 +203,26 @@ async function others(services: NodeServices, namespaces: readonly NamespaceRef[
     ...entities.map((namespace, _, count) => gauge('identity.entity.count', count, { namespace })),
     gauge('core.locked_users', locked),
   ];
+}
+
+/** Secrets and aliases by mount, of the namespaces whose mounts run. */
+async function countHoldings(services: NodeServices): Promise<readonly Reading[]> {
+  const { barrier, identity, mounts, router } = services;
+  const [secrets, aliases]: [Reading[], Reading[]] = [[], []];
+  for (const namespace of await namespacesInUse(services, new Set()))
+    for await (const { entry } of mounts.stored(namespace)) {
+      await loopShare();
+      const mount = router.byAccessor(entry.accessor);
+      if (!mount) continue;
+      const labels = { namespace: nameOf(namespace), mount_point: mount.prefix };
+      const tree = mount.type.secrets;
+      if (tree && secrets.length < SERIES_MAX)
+        secrets.push(gauge('secret.kv.count', await countKeys(barrier, mount.storagePrefix + tree.prefix), labels));
+      if (entry.table !== 'auth' || aliases.length >= SERIES_MAX) continue;
+      const count = await identity.countAliases(namespace, entry.accessor);
+      if (count > 0) aliases.push(gauge('identity.entity.alias.count', count, { ...labels, auth_method: entry.type }));
+    }
+  return [...secrets, ...aliases];
 }
 
 /** As Vault writes it in labels. */

@@ -82,6 +82,15 @@ export interface Tasks {
   cancel(view: StorageView, kind: string, name: string): MaybePromise<void>;
 }
 
+/**
+ * Adds to the node's metrics. A name is one without labels in `libs/metrics/src/metric-list.ts`; another one is a
+ * defect. A transaction may run several times, so call it outside.
+ */
+export interface MountMeter {
+  count(name: string, times?: number): void;
+  took(name: string, milliseconds: number): void;
+}
+
 /** The whole world of one mount. */
 export interface MountContext {
   readonly accessor: string;
@@ -101,6 +110,7 @@ export interface MountContext {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
+  readonly meter: MountMeter;
   readonly system: SystemView;
   /** Aborted when this instance ends: by sealing, unmounting, or a failure that has the mount made anew. */
   readonly signal: AbortSignal;

@@ -36,12 +36,16 @@ export function raftNode(storage: RaftSettings, place: RaftPlace, log: Log, mete
     log: log.named('transport'),
     ...(leafLifeMs === undefined ? {} : { leafLifeMs }),
   });
+  const committed = (tookMs: number): void => {
+    meter?.took('raft.commitTime', tookMs);
+    meter?.took('raft.boltdb.storeLogs', tookMs);
+  };
   return openRaftNode({
     ...means,
     config: { ...storage, apiAddress, clusterAddress, listenAddress },
     log,
     transport,
-    ...(meter ? { committed: (tookMs: number) => meter.took('raft.commitTime', tookMs) } : {}),
+    committed,
   });
 }
 

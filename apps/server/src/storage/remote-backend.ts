@@ -1,5 +1,6 @@
 import { assertNever, sleep } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
+import type { Meter } from '@coffer/metrics';
 import { StorageError } from '@coffer/storage';
 import {
   NotSent,
@@ -19,7 +20,11 @@ import {
 import type { BeforeLeading, LockStore, RemoteBackendParts, RemoteStore } from '@coffer/storage-remote';
 import type { DatabaseSettings, RemoteSettings } from '../settings/remote-settings.ts';
 import { programGuard } from './newest-program.ts';
+import { timedStore } from './timed-store.ts';
 import { PROGRAM } from './version-guard.ts';
+
+/** Without a meter nothing is timed. */
+type OpeningParts = Omit<RemoteBackendParts, 'store' | 'lock'> & { readonly meter?: Meter };
 
 /** A migration is refused newer data, too, and writes nothing but what it copies. */
 function guardOfMigration(log: Log): BeforeLeading {
@@ -36,7 +41,7 @@ const RETRY_MS = 1000;
  */
 export async function openRemoteBackend(
   settings: RemoteSettings,
-  parts: Omit<RemoteBackendParts, 'store' | 'lock'>,
+  parts: OpeningParts,
   retries = 0,
 ): Promise<RemoteBackend> {
   const { clock, log } = parts;
@@ -54,12 +59,10 @@ export async function openRemoteBackend(
   }
 }
 
-async function openOnce(
-  { data, lock }: RemoteSettings,
-  parts: Omit<RemoteBackendParts, 'store' | 'lock'>,
-): Promise<RemoteBackend> {
-  const { clock, log, beforeLeading = guardOfMigration(log) } = parts;
-  const store = storeOf(data, clock, log);
+async function openOnce({ data, lock }: RemoteSettings, parts: OpeningParts): Promise<RemoteBackend> {
+  const { clock, log, meter, beforeLeading = guardOfMigration(log) } = parts;
+  const plain = storeOf(data, clock, log);
+  const store = meter ? timedStore(plain, clock, meter) : plain;
   const heldBy = lock && lockOf(lock, clock, log);
   const backend = new RemoteBackend({ ...parts, store, lock: heldBy, beforeLeading });
   try {

@@ -2,6 +2,7 @@ import { hostname } from 'node:os';
 import { ClockWatch, ForwardPort, isNodeId } from '@coffer/cluster';
 import { systemClock, systemRandom } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
+import type { Meter } from '@coffer/metrics';
 import { ProofKey, RemoteMember, StandbyList } from '@coffer/node';
 import { VERSION } from '@coffer/node/version';
 import type { RemoteBackend } from '@coffer/storage-remote';
@@ -18,7 +19,12 @@ import { PROGRAM } from './version-guard.ts';
 const START_RETRIES = 10;
 
 /** @throws StorageError where the database cannot be used */
-export async function openRemoteStore(databases: RemoteSettings, settings: ServerSettings, log: Log): Promise<Store> {
+export async function openRemoteStore(
+  databases: RemoteSettings,
+  settings: ServerSettings,
+  log: Log,
+  meter: Meter,
+): Promise<Store> {
   const { apiAddress, clusterAddress, clusterListenAddress, authorityTimes } = settings;
   const storageLog = log.named('storage').named(databases.data.kind);
   for (const caution of connectionCautions(databases, process.env)) storageLog.warn(caution);
@@ -40,6 +46,7 @@ export async function openRemoteStore(databases: RemoteSettings, settings: Serve
     {
       ...means,
       self,
+      meter,
       beforeLeading: programGuard(PROGRAM, { proofOf: (text) => proofs.of(text), log: storageLog }),
       knowsTime: () => clocks.knowsTime,
       releaseOf: (epoch) => proofs.of(`release of epoch ${String(epoch)}`),

@@ -22,7 +22,7 @@ async function openStore(settings: ServerSettings, log: Log, metrics: Metrics): 
   }
   if (storage.kind === 'remote') {
     const { openRemoteStore } = await import('./remote-store.ts');
-    return openRemoteStore(storage, settings, log);
+    return openRemoteStore(storage, settings, log, metrics);
   }
   const self = { nodeId: 'inmem', apiAddress, clusterAddress };
   return { backend: new InmemBackend(), ha: alwaysActive(self, systemClock.nowMs()) };

@@ -1,4 +1,4 @@
-export { timed, ttlBucket } from '@coffer/metrics';
+export { meterByName, timed, ttlBucket } from '@coffer/metrics';
 export type { Meter } from '@coffer/metrics';
 export * from './cluster-record.ts';
 export * from './active-node.ts';

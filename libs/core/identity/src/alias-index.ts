@@ -1,8 +1,8 @@
 import { whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
-import { placeOf } from '@coffer/core-api';
+import { countKeys, placeOf } from '@coffer/core-api';
 import type { Page } from '@coffer/sdk';
-import type { Transaction } from '@coffer/storage';
+import type { Reader, Transaction } from '@coffer/storage';
 import { encodeId, encodeIds, parseId, parseIds, segment } from './records.ts';
 import type { IndexReader, ParsedReader } from './reader.ts';
 
@@ -61,6 +61,11 @@ export class AliasIndex {
   /** Ids of aliases in their order. */
   ids(reader: IndexReader, namespaceId: string, page: Page): MaybePromise<readonly string[]> {
     return reader.list(this.#ids(namespaceId), page);
+  }
+
+  /** How many names have aliases on a mount. Names that differ by case or composition only count once. */
+  countOfMount(reader: Pick<Reader, 'keys'>, namespaceId: string, mountAccessor: string): Promise<number> {
+    return countKeys(reader, this.#ofMount(namespaceId, mountAccessor));
   }
 
   /** Some owners of aliases on a mount; none once there are no more. */

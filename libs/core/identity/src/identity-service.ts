@@ -22,6 +22,7 @@ import type { IssuerProfile } from './agents/records.ts';
 import {
   deleteEntity,
   entitiesByAlias,
+  entityAliases,
   entityByName,
   entityOfToken,
   entityRegister,
@@ -230,6 +231,11 @@ export class IdentityService implements Identity {
   /** The number of entities in a namespace. */
   count(namespace: NamespaceRef): Promise<number> {
     return entityRegister.count(this.#deps.backend, namespace.id);
+  }
+
+  /** The number of names by which entities log in at an auth method. */
+  countAliases(namespace: NamespaceRef, mountAccessor: string): Promise<number> {
+    return entityAliases.countOfMount(this.#deps.backend, namespace.id, mountAccessor);
   }
 
   entity(entityId: string): MaybePromise<EntityView | undefined> {

@@ -200,6 +200,11 @@ export class LeaseService implements LeaseManager {
     return this.#deps.backend.getParsed(idKey(namespace.id, id), parseLease);
   }
 
+  /** `get`, for a client. */
+  lookUp(namespace: NamespaceRef, id: string): MaybePromise<LeaseEntry | undefined> {
+    return timed(this.#deps, 'expire.fetch-lease-times', () => this.get(namespace, id));
+  }
+
   list(namespace: NamespaceRef, prefix: string): MaybePromise<readonly string[]> {
     return this.#deps.backend.list(idKey(namespace.id, prefix === '' || prefix.endsWith('/') ? prefix : `${prefix}/`));
   }
@@ -246,7 +251,10 @@ export class LeaseService implements LeaseManager {
     options: { readonly sync: boolean; readonly force: boolean },
   ): Promise<void> {
     const spelled = this.#deps.router().route(namespace, prefix)?.spelledPath ?? prefix;
-    for (const each of new Set([prefix, spelled])) await this.#revokeBelow(namespace, each, options);
+    const revoke = async (): Promise<void> => {
+      for (const each of new Set([prefix, spelled])) await this.#revokeBelow(namespace, each, options);
+    };
+    await (options.force ? timed(this.#deps, 'expire.revoke-force', revoke) : revoke());
   }
 
   async #revokeBelow(

@@ -124,7 +124,7 @@ export const leasePaths: readonly PathDeclaration<LeaseService>[] = [
       summary: 'A lease',
       runs: 'any',
       handler: async (leases: LeaseService, fields, { request, nowMs }): Promise<Response> => {
-        const lease = await leases.get(request.namespace, idOf(fields));
+        const lease = await leases.lookUp(request.namespace, idOf(fields));
         if (!lease) throw badRequest('invalid lease');
         return { data: describe(lease, nowMs) };
       },

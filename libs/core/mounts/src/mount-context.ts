@@ -2,10 +2,10 @@ import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import type { EngineType, MountContext, StorageView, SystemView } from '@coffer/sdk';
 import type { Barrier } from '@coffer/barrier';
 import type { Transactor } from '@coffer/storage';
-import { MountView, ReadOnlyMountView, refuseUnlisted } from '@coffer/core-api';
+import { MountView, ReadOnlyMountView, meterByName, refuseUnlisted } from '@coffer/core-api';
 import type { MountDuties } from './duties/mount-duties.ts';
 import { storagePrefixOf } from './mount-record.ts';
-import type { EventSender, MountEntry, OffLoop } from '@coffer/core-api';
+import type { EventSender, Meter, MountEntry, OffLoop } from '@coffer/core-api';
 
 export interface MountContextDeps {
   readonly barrier: Barrier;
@@ -13,6 +13,7 @@ export interface MountContextDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
+  readonly meter?: Meter;
   readonly offLoop: OffLoop;
   /** The mount's entry as it is now. */
   readonly entry: () => MountEntry;
@@ -62,6 +63,7 @@ export function mountContext(deps: MountContextDeps): MountContext {
     clock: deps.clock,
     random: deps.random,
     log: deps.log,
+    meter: meterByName(deps.meter),
     system: deps.system,
     signal: deps.signal,
     offLoop: (work, ...args) => deps.offLoop.run(work, args),

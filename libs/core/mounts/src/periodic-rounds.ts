@@ -1,6 +1,6 @@
 import type { CancelTimer, Clock, Log } from '@coffer/kernel';
 import { callEngine, faultOf } from '@coffer/core-api';
-import type { LiveMount } from '@coffer/core-api';
+import type { LiveMount, Meter } from '@coffer/core-api';
 
 const ROUND_MS = 60_000;
 const PERIODIC_MS_MAX = 5 * 60_000;
@@ -12,6 +12,7 @@ const PERIODIC_MS_MAX = 5 * 60_000;
 export class PeriodicRounds {
   readonly #clock: Clock;
   readonly #log: Log;
+  readonly #meter: Meter | undefined;
   readonly #mounts: () => readonly LiveMount[];
   #cancel: CancelTimer | undefined;
   /** Ends with the lead. */
@@ -19,9 +20,13 @@ export class PeriodicRounds {
   /** Uuids of the mounts whose round is under way. */
   readonly #underWay = new Set<string>();
 
-  constructor(deps: { readonly clock: Clock; readonly log: Log }, mounts: () => readonly LiveMount[]) {
+  constructor(
+    deps: { readonly clock: Clock; readonly log: Log; readonly meter?: Meter },
+    mounts: () => readonly LiveMount[],
+  ) {
     this.#clock = deps.clock;
     this.#log = deps.log.named('rounds');
+    this.#meter = deps.meter;
     this.#mounts = mounts;
   }
 
@@ -46,7 +51,8 @@ export class PeriodicRounds {
   }
 
   async #visit(mount: LiveMount): Promise<void> {
-    const { uuid } = mount.entry;
+    const { uuid, namespace } = mount.entry;
+    const begunMs = this.#clock.monotonicMs();
     const { signal } = this.#lead;
     this.#underWay.add(uuid);
     try {
@@ -56,6 +62,8 @@ export class PeriodicRounds {
         this.#log.warn('a mount failed in its periodic round; it is tried again', faultOf(mount, 'periodic', error));
     } finally {
       this.#underWay.delete(uuid);
+      const tookMs = this.#clock.monotonicMs() - begunMs;
+      this.#meter?.took('rollback.attempt.{mount}', tookMs, { mount: namespace.path + mount.prefix });
     }
   }
 }

@@ -7,6 +7,7 @@ import type {
   BuiltInMount,
   EventSender,
   LiveMount,
+  Meter,
   MountEntry,
   OffLoop,
   PluginSource,
@@ -29,6 +30,7 @@ export interface RunningMountsDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
+  readonly meter?: Meter;
   readonly offLoop: OffLoop;
   readonly systemViewOf: (entry: () => MountEntry) => SystemView;
   readonly sendEvent: EventSender['send'];

@@ -5,6 +5,7 @@ import { driverTypeOf, settingsOf } from './connection.ts';
 import type { Connection } from './connection.ts';
 import { DatabaseFailure, LATEST_MS } from './driver/database-driver.ts';
 import type { ConnectionSettings, DatabaseDriver } from './driver/database-driver.ts';
+import { timedDriver } from './driver/timed-driver.ts';
 import { BegunUsers } from './begun-users.ts';
 
 /** Made once: its stack would tell nothing, and take its time for each user. */
@@ -110,7 +111,7 @@ export class Database {
   async #make(connection: Connection): Promise<DatabaseDriver> {
     const settings = this.#settingsOf(connection);
     const open = await driverTypeOf(connection).load();
-    return open(settings, this.mount);
+    return timedDriver(open(settings, this.mount), this.mount);
   }
 
   /** @throws RequestError */

@@ -61,13 +61,31 @@ export const tidying = defineTask('tidy', {
   async run({ mount }: Pki, name: string): Promise<void> {
     const task = name === 'auto' ? 'auto' : 'asked';
     if (task === 'auto') await mount.transact((view) => beginByItself(mount, view));
-    return pieceByPiece(
-      mount,
-      (view) => step(mount, view, task),
-      (view, atMs) => tidying.at(mount, view, task, atMs),
-    );
+    const before = await tidyStatus.get(mount.view);
+    try {
+      await pieceByPiece(
+        mount,
+        (view) => step(mount, view, task),
+        (view, atMs) => tidying.at(mount, view, task, atMs),
+      );
+    } catch (error) {
+      mount.meter.count('secrets.pki.tidy.failure');
+      throw error;
+    } finally {
+      if (before?.state === 'Running' && before.task === task) tell(mount, before, await tidyStatus.get(mount.view));
+    }
   },
 });
+
+/** Adds to the metrics what a run has stored between two moments. */
+function tell({ meter }: MountContext, before: TidyStatus, after: TidyStatus | undefined): void {
+  if (after?.startedMs !== before.startedMs) return;
+  meter.count('secrets.pki.tidy.cert_store_deleted_count', after.removedCertificates - before.removedCertificates);
+  meter.count('secrets.pki.tidy.revoked_cert_deleted_count', after.removedRevocations - before.removedRevocations);
+  if (after.state !== 'Finished') return;
+  meter.count('secrets.pki.tidy.success');
+  meter.took('secrets.pki.tidy.duration', (after.finishedMs ?? after.startedMs) - after.startedMs);
+}
 
 export async function scheduleTidy(mount: MountContext, view: StorageView, config: AutoTidy): Promise<void> {
   if (config.enabled && config.interval_duration > 0)
