@@ -36,7 +36,14 @@ export interface KeyChoice {
 /** What the server wants of the process that has the library. */
 export type Work =
   | { readonly kind: 'random'; readonly count: number }
-  | { readonly kind: 'decrypt'; readonly key: KeyChoice; readonly bytes: Uint8Array }
+  | {
+      readonly kind: 'decrypt';
+      /** As the ciphertext names it. */
+      readonly key: KeyChoice;
+      readonly bytes: Uint8Array;
+      /** As the configuration has it. */
+      readonly own: KeyChoice;
+    }
   | {
       readonly kind: 'encrypt';
       readonly key: KeyChoice;

@@ -15,6 +15,7 @@ const hsm = new SoftHsm();
 hsm.addKey('aes', '01', 'aes');
 hsm.addKey('nächster', '02', 'aes');
 hsm.addKey('rsa', '03', 2048);
+hsm.addKey('newer rsa', '08', 2048);
 hsm.addKey('short', '04', 1024);
 
 const token = { lib: hsm.library, token_label: hsm.label, pin: hsm.pin };
@@ -64,7 +65,7 @@ describeKeyService('pkcs11 with AES', () => ({
 }));
 describeKeyService('pkcs11 with RSA', () => ({
   open: () => openSeal(pkcs11, rsa),
-  openNewer: () => openSeal(pkcs11, aes),
+  openNewer: () => openSeal(pkcs11, { ...rsa, key_label: 'newer rsa' }),
 }));
 
 describe('seal "pkcs11"', () => {
@@ -103,6 +104,19 @@ describe('seal "pkcs11"', () => {
     const failure: unknown = await (await open(options)).encrypt(text, signal).catch((error: unknown) => error);
     expect(String(failure)).toContain(expected);
     expect(inspect(failure)).not.toContain(hsm.pin);
+  });
+
+  it.each([aes, { ...aes, mechanism: 'CKM_AES_GCM' }])(
+    'with an AES key opens nothing that anybody could encrypt, by the public half of another key: %#',
+    async (options) => {
+      const { ciphertext } = await (await open(rsa)).encrypt(text, signal);
+      await expect((await open(options)).decrypt(ciphertext, signal)).rejects.toThrow('encrypted by an RSA key');
+    },
+  );
+
+  it('with an RSA key opens what a former AES key encrypted', async () => {
+    const { ciphertext } = await (await open(aes)).encrypt(text, signal);
+    expect(Buffer.from(await (await open(rsa)).decrypt(ciphertext, signal))).toEqual(text);
   });
 
   it('refuses a ciphertext of another seal, and one that names no key', async () => {

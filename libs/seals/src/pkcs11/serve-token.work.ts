@@ -32,6 +32,6 @@ export async function serveToken(): Promise<void> {
 
 function done(session: TokenSession, work: Work): Done {
   if (work.kind === 'random') return { bytes: session.random(work.count) };
-  if (work.kind === 'decrypt') return decrypt(session, work.key, work.bytes);
+  if (work.kind === 'decrypt') return decrypt(session, work.key, work.bytes, work.own);
   return encrypt(session, work.key, work.bytes, work.inToken);
 }

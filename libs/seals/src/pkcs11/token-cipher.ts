@@ -24,9 +24,20 @@ export function encrypt(session: TokenSession, key: KeyChoice, plaintext: Uint8A
   return { mechanism, bytes: Buffer.concat([nonce, text]) };
 }
 
-/** Each key of the name is tried: a newer one may have been given the same label. @throws Error */
-export function decrypt(session: TokenSession, key: KeyChoice, bytes: Uint8Array): Done {
+/**
+ * Each key of the name is tried: a newer one may have been given the same label.
+ *
+ * @param own where it is an AES key, no RSA key is used: anybody can encrypt for those, so a writer of the storage
+ * could have the node unseal by a key that he chose
+ * @throws Error
+ */
+export function decrypt(session: TokenSession, key: KeyChoice, bytes: Uint8Array, own: KeyChoice): Done {
   const isAes = key.mechanism === 'AES_GCM';
+  if (!isAes && (own.mechanism ? own.mechanism === 'AES_GCM' : keysOf(session, own, 'AES key').length > 0))
+    throw new Error(
+      'that was encrypted by an RSA key, and the seal has an AES key. If the RSA key was the former one, ' +
+        'unseal with it, then name the AES key and send SIGHUP',
+    );
   const kind = isAes ? 'AES key' : 'private RSA key';
   const mechanism = isAes ? gcm(session, bytes.subarray(0, NONCE_BYTES)) : oaep(session, key.hash);
   let failure: unknown = missing(key, kind);

@@ -33,8 +33,8 @@ export class TokenKey implements KeyService {
     if ((mechanism !== 'AES_GCM' && mechanism !== 'RSA_PKCS_OAEP') || !isOaepHash(hash) || id + label === '')
       throw new Error('that was not encrypted by a key of a PKCS #11 token');
     const key = { mechanism, hash, id, label: Buffer.from(label, 'latin1').toString() } as const;
-    const { bytes } = await this.#line.ask({ kind: 'decrypt', key, bytes: ciphertext.subarray(head.length) }, signal);
-    return bytes;
+    const work = { kind: 'decrypt', key, bytes: ciphertext.subarray(head.length), own: this.#key } as const;
+    return (await this.#line.ask(work, signal)).bytes;
   }
 
   async random(count: number, signal: AbortSignal): Promise<Uint8Array> {
