@@ -1,5 +1,5 @@
 import { badRequest } from '@coffer/sdk';
-import { parseExclusions } from './exclusions.ts';
+import { checkExclusions } from './exclusions.ts';
 
 export const isTrue = (text: string | undefined): boolean => text === 'true' || text === '1' || text === 't';
 
@@ -24,7 +24,7 @@ export async function checkOptions(
     if (value !== undefined && !['true', 'false', '1', '0', 't', 'f'].includes(value))
       throw badRequest(`option "${name}" must be true or false`);
   }
-  await parseExclusions(options.exclude);
+  await checkExclusions(options.exclude);
   // What begins each line must not be a command or a line of cron (CVE-2025-6000). No command ends with a colon, and
   // collectors of logs want no more than "@cee: ".
   if (prefix !== undefined && (prefix.length > 64 || !/^(@?[\w.-]+: ?)?$/.test(prefix)))

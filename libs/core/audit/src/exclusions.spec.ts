@@ -1,5 +1,8 @@
 import { expect, it } from '@jest/globals';
+import { event, started } from './audit-world.fixture.ts';
+import { checkOptions } from './device-options.ts';
 import { parseExclusions } from './exclusions.ts';
+import { lineFormOf } from './line-form.ts';
 
 const LINE = JSON.stringify({
   type: 'response',
@@ -69,4 +72,45 @@ it.each([
   [under('type matches "\\."'), 'exclude: condition: expected "\\\\" for a backslash'],
 ])('refuses %s', async (text, told) => {
   await expect(parseExclusions(text)).rejects.toThrow(told);
+});
+
+it.each([
+  ['[{"fields":["/respons/data"]}]', 'no entry has "respons": expected time, type, error, auth, request, response'],
+  ['[{"fields":["/response/dta"]}]', 'no entry has "response/dta": expected auth, data,'],
+  ['[{"fields":["/request/data/"]}]', '"/request/data/" ends with a slash'],
+  [under('request.mount_typ != kv'), 'no entry has "request/mount_typ"'],
+  [under('request.mount_class == secret'), 'no entry has "request/mount_class"'],
+])('enables no device with %s, which would not do what it says, and opens one that has it', async (exclude, told) => {
+  await expect(checkOptions({ exclude }, [])).rejects.toThrow(told);
+  await expect(parseExclusions(exclude)).resolves.toBeDefined();
+});
+
+it('enables a device that names any member of a real entry, or leaves out one that only Vault has', async () => {
+  const { audit, enable, device } = await started();
+  await enable('a');
+  await audit.response(event({ response: { data: { a: 'b' } }, error: 'x' }));
+  const entry = JSON.parse(device('a').lines.at(-1) ?? '') as Record<string, object>;
+  const fields = ['auth', 'request', 'response'].flatMap((part) =>
+    Object.keys(entry[part] ?? {}).map((name) => `/${part}/${name}`),
+  );
+  expect(fields.length).toBeGreaterThan(12);
+  const rules = fields.map((field) => ({ condition: `"${field}" is empty`, fields: [field, '/request/client_id'] }));
+  await expect(checkOptions({ exclude: JSON.stringify(rules) }, [])).resolves.toBeUndefined();
+});
+
+it('takes items out of lists, and leaves no null in their place', async () => {
+  const form = await lineFormOf({ exclude: '[{"fields":["/request/data/l/0","/request/data/l/1"]}]' });
+  expect(form('{"request":{"data":{"l":["a","b",null,"d"]}}}')).toBe('{"request":{"data":{"l":[null,"d"]}}}');
+});
+
+it('changes no number of an entry, and compares them as they are written', async () => {
+  const numbers = '"n":12345678901234567890123,"f":1.10,"huge":1e999';
+  const line = `{"request":{"data":{${numbers}},"path":"a"}}`;
+  const condition = 'request.data.n == 12345678901234567890123 and request.data.f not contains rawJSON';
+  const exclude = JSON.stringify([{ condition, fields: ['/request/path', '/request/data/n/rawJSON'] }]);
+  expect((await lineFormOf({ exclude }))(line)).toBe(`{"request":{"data":{${numbers}}}}`);
+  expect((await lineFormOf({ format: 'jsonx' }))(line)).toContain(
+    '<json:number name="f">1.10</json:number><json:number name="huge">1e999</json:number>' +
+      '<json:number name="n">12345678901234567890123</json:number>',
+  );
 });

@@ -1,8 +1,10 @@
 import { namesOfPointer, parseCondition } from '@coffer/core-api';
 import type { Condition, ConditionTerms } from '@coffer/core-api';
+import { isRawJson } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
+import { ENTRY_MEMBERS, VAULTS_MEMBERS } from './entry-members.ts';
 
-/** Takes out of an entry what the lines of a device leave out. @param entry as `JSON.parse` gives it */
+/** Takes out of an entry what the lines of a device leave out. @param entry as `parseExactJson` gives it */
 export type Exclusions = (entry: object) => void;
 
 interface Rule {
@@ -10,8 +12,6 @@ interface Rule {
   readonly pointers: readonly (readonly string[])[];
 }
 
-/** What each entry must have, so that it says who did what. */
-const KEPT = new Set(['time', 'type', 'auth', 'request', 'response', 'error']);
 const EXPECTED = 'exclude: expected JSON such as [{"fields": ["/response/data", "/request/headers"]}]';
 const FIELD = 'exclude: condition';
 
@@ -26,12 +26,45 @@ export async function parseExclusions(text: string | undefined): Promise<Exclusi
   const terms = await termsOfEntries();
   const rules = rulesOf(text).map((rule) => ruleOf(rule, terms));
   return (entry) => {
+    const lists = new Set<unknown[]>();
     // All conditions see the whole entry, whatever a rule before them takes away.
     for (const pointer of rules.filter(({ applies }) => applies(entry)).flatMap(({ pointers }) => pointers)) {
       const [around, last = ''] = [valueAt(entry, pointer.slice(0, -1)), pointer.at(-1)];
-      if (memberOf(around, last) !== undefined) delete (around as Record<string, unknown>)[last];
+      if (memberOf(around, last) === undefined) continue;
+      delete (around as Record<string, unknown>)[last];
+      if (Array.isArray(around)) lists.add(around);
     }
+    // Only now: pointers count the items as they were. `filter` passes over gaps.
+    for (const list of lists) list.splice(0, list.length, ...list.filter(() => true));
   };
+}
+
+/**
+ * For a device that is to be enabled: also refuses names that no entry has. A misspelt one would leave secrets in the
+ * log, or take parts out of all entries. A device that is enabled already is opened with them.
+ *
+ * @throws RequestError
+ */
+export async function checkExclusions(text: string | undefined): Promise<void> {
+  if (text === undefined || text === '') return;
+  const terms = await termsOfEntries();
+  const select: typeof terms.select = (names) => {
+    const selector = terms.select(names);
+    if (selector) refuseUnwritten(names);
+    return selector;
+  };
+  for (const names of rulesOf(text).flatMap((rule) => ruleOf(rule, { ...terms, select }).pointers)) {
+    if (names.at(-1) === '') throw badRequest(`exclude: "/${names.join('/')}" ends with a slash: expected a name`);
+    const [part = '', member = ''] = names;
+    if (!VAULTS_MEMBERS.has(ENTRY_MEMBERS.has(part) ? member : part)) refuseUnwritten(names);
+  }
+}
+
+function refuseUnwritten([part = '', member]: readonly string[]): void {
+  const members = ENTRY_MEMBERS.get(part);
+  if (!members) throw badRequest(`exclude: no entry has "${part}": expected ${[...ENTRY_MEMBERS.keys()].join(', ')}`);
+  if (member === undefined || members.includes(member)) return;
+  throw badRequest(`exclude: no entry has "${part}/${member}": expected ${members.join(', ') || `"${part}" alone`}`);
 }
 
 /** Patterns are Go's, and take linear time: strangers choose the texts. Few servers load their code. */
@@ -40,7 +73,7 @@ async function termsOfEntries(): Promise<ConditionTerms<object>> {
   return {
     field: FIELD,
     selectors: 'a part of an entry, such as "/request/mount_type",',
-    select: (names) => (KEPT.has(names[0] ?? '') ? (entry) => valueAt(entry, names) : undefined),
+    select: (names) => (ENTRY_MEMBERS.has(names[0] ?? '') ? (entry) => asWritten(valueAt(entry, names)) : undefined),
     pattern(source) {
       try {
         const pattern = RE2JS.compile(source);
@@ -76,13 +109,20 @@ function ruleOf(rule: unknown, terms: ConditionTerms<object>): Rule {
 function pointerOf(field: unknown): readonly string[] {
   if (typeof field !== 'string' || !field.startsWith('/')) throw badRequest(EXPECTED);
   const names = namesOfPointer(field);
-  if (names.length < 2 && KEPT.has(names[0] ?? '')) throw badRequest(`exclude: "${field}" is in every entry`);
+  // Each entry must say who did what.
+  if (names.length < 2 && ENTRY_MEMBERS.has(names[0] ?? '')) throw badRequest(`exclude: "${field}" is in every entry`);
   return names;
 }
+
+/** Conditions compare numbers by their digits. */
+const asWritten = (value: unknown): unknown => (isRawJson(value) ? value.rawJSON : value);
 
 const valueAt = (entry: object, names: readonly string[]): unknown => names.reduce<unknown>(memberOf, entry);
 
 const memberOf = (value: unknown, name: string): unknown =>
-  typeof value === 'object' && value !== null && Object.prototype.propertyIsEnumerable.call(value, name)
+  typeof value === 'object' &&
+  value !== null &&
+  !isRawJson(value) &&
+  Object.prototype.propertyIsEnumerable.call(value, name)
     ? (value as Readonly<Record<string, unknown>>)[name]
     : undefined;

@@ -1,3 +1,5 @@
+import { isRawJson } from '@coffer/kernel';
+
 /** What XML 1.0 has no way to write: most control characters, halves of pairs, and two that are no characters. */
 const NOT_IN_XML = /[^\t\n\r\x20-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu;
 /** What XML gives a meaning, what ends a line, and what `inertJson` escapes. */
@@ -11,7 +13,7 @@ const escaped = (text: string): string =>
  * An entry in IBM's JSONx (draft-rsalz-jsonx-00), in one line. As in Vault, members stand in the order of their names,
  * and no element is around those of the entry itself.
  *
- * @param entry as `JSON.parse` gives it
+ * @param entry as `parseExactJson` gives it
  */
 export const jsonxOf = (entry: object): string =>
   Object.entries(entry)
@@ -22,6 +24,7 @@ export const jsonxOf = (entry: object): string =>
 function elementOf(value: unknown, name: string): string {
   const element = (kind: string, content: string): string => `<json:${kind}${name}>${content}</json:${kind}>`;
   if (value === null) return `<json:null${name} />`;
+  if (isRawJson(value)) return element('number', value.rawJSON);
   if (Array.isArray(value)) return element('array', value.map((item) => elementOf(item, '')).join(''));
   if (typeof value === 'object') return element('object', jsonxOf(value));
   return element(typeof value, typeof value === 'string' ? escaped(value) : JSON.stringify(value));

@@ -1,3 +1,4 @@
+import { parseExactJson } from '@coffer/kernel';
 import { inertJson } from './audit-line.ts';
 import { parseExclusions } from './exclusions.ts';
 import { jsonxOf } from './jsonx.ts';
@@ -15,7 +16,7 @@ export async function lineFormOf({
   if (!leaveOut && format !== 'jsonx') return (json) => prefix + json;
   const write = format === 'jsonx' ? jsonxOf : inertJson;
   return (json) => {
-    const entry = JSON.parse(json) as object;
+    const entry = parseExactJson(json) as object;
     leaveOut?.(entry);
     return prefix + write(entry);
   };

@@ -1,0 +1,33 @@
+const names = (text: string): readonly string[] => text.split(' ');
+
+/** The members of entries, and theirs, as `EntryFormatter` writes them. */
+export const ENTRY_MEMBERS: ReadonlyMap<string, readonly string[]> = new Map([
+  ['time', []],
+  ['type', []],
+  ['error', []],
+  [
+    'auth',
+    names(
+      'accessor client_token display_name entity_id metadata policies policy_results token_issue_time token_policies ' +
+        'token_ttl token_type',
+    ),
+  ],
+  [
+    'request',
+    names(
+      'client_token client_token_accessor data headers id mount_accessor mount_point mount_type namespace operation ' +
+        'path remote_address remote_port wrap_ttl',
+    ),
+  ],
+  ['response', names('auth data mount_accessor mount_type secret wrap_info')],
+]);
+
+/** Vault writes these besides. A rule that leaves them out comes over as it is, and holds. */
+export const VAULTS_MEMBERS: ReadonlySet<string> = new Set(
+  names(
+    'client_certificate_serial_number client_id entity_created external_namespace_policies forwarded forwarded_from ' +
+      'headers identity_policies mount_class mount_is_external_plugin mount_point mount_running_plugin_version ' +
+      'mount_running_sha256 mount_running_version no_default_policy num_uses policy_override redirect remaining_uses ' +
+      'replication_cluster request_uri warnings',
+  ),
+);
