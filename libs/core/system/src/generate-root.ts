@@ -31,6 +31,8 @@ export interface GenerateRootDeps {
   readonly createRootToken: (id: string) => Promise<void>;
   /** Left out: that of root tokens. */
   readonly form?: TokenForm;
+  /** Whether a share is known to be wrong by itself: it is refused, and those before it still count. */
+  readonly isWrong?: (share: Secret<Uint8Array>) => Promise<boolean>;
   /** @throws RequestError where no attempt may begin now */
   readonly refuseStart?: () => void;
 }
@@ -145,6 +147,7 @@ export class GenerateRoot {
       if (!attempt) throw badRequest('no root generation in progress');
       attempt.owner.check(nonce, by, 'this root generation operation');
       const unfit = (): Error => badRequest('root generation aborted: the key shares do not fit');
+      if (await this.#deps.isWrong?.(share)) throw unfit();
       const isAgreed = await givePresentShare(this.#deps.seal, attempt.collector, share, 'generation operation', unfit);
       // A caller that knows the nonce may read it.
       const status = { ...(await this.status(by)), beginning: attempt.owner.toBeginner() };

@@ -121,6 +121,15 @@ describe('a node in recovery mode', () => {
     expect(await isWrapped('logical/plain/secret')).toBe(false);
   });
 
+  it('asks the key service nothing for shares that somebody made up', async () => {
+    const service = new MemoryService();
+    const [backend, seals] = [new InmemBackend(), [sealOf('awskms', service)]];
+    await found(backend, seals);
+    const { asked } = service;
+    const answer = await new Recovering(backend, seals).give(['01'.repeat(33), '02'.repeat(33)]);
+    expect([answer.status, service.asked]).toEqual([400, asked]);
+  });
+
   it('says that a value does not decrypt, and deletes it', async () => {
     const backend = new InmemBackend();
     const node = new Recovering(backend);

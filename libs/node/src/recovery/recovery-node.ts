@@ -56,11 +56,14 @@ export class RecoveryNode implements NodeStatus {
 
   #attempts(): GenerateRoot {
     const { random, clock, log } = this.#parts;
+    const { manager } = this.#seal;
     return new GenerateRoot({
       seal: { status: () => this.#sealStatus(), verifyKey: (key) => this.#unseal(key) },
       random,
       clock,
       form: RECOVERY_TOKEN,
+      // Strangers would have the key service asked with each few shares that they make up.
+      isWrong: async (share) => (await manager.shareHashes()) !== undefined && !(await manager.knows(share)),
       refuseStart: () => {
         if (this.#token) throw badRequest('attempted to generate recovery operation token when already unsealed');
       },
