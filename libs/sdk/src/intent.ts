@@ -27,8 +27,12 @@ export interface IntentType<E> {
 export interface RecordedIntent {
   /** It is over: stored together with what the handler or `transact` writes. */
   settle(view: StorageView): void;
-  /** It failed, or nothing came of it: undone (or resumed) at once, in the background. */
-  abandon(): void;
+  /**
+   * It failed, or nothing came of it: undone (or resumed) at once, in the background.
+   *
+   * @param options `mayStillHappen`: the server did not answer, so it is undone once more after `latestMs`
+   */
+  abandon(options?: { readonly mayStillHappen: boolean }): void;
 }
 
 export interface DefinedIntent<E, D extends object> extends IntentType<E> {
@@ -74,7 +78,7 @@ export function defineIntent<E, D extends object>(
     kind,
     async record({ intents }: MountContext, data: D): Promise<RecordedIntent> {
       const id = await intents.record(kind, data as Readonly<Record<string, unknown>>);
-      return { settle: (view) => intents.settle(view, id), abandon: () => intents.abandon(id) };
+      return { settle: (view) => intents.settle(view, id), abandon: (options) => intents.abandon(id, options) };
     },
   });
 }

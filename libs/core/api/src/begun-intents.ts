@@ -21,6 +21,11 @@ export class BegunIntents {
   add(id: string): void {
     this.#ids.add(id);
   }
+
+  /** It was given up by the work itself, which has said how often it is to be undone. */
+  delete(id: string): void {
+    this.#ids.delete(id);
+  }
 }
 
 const scope = new AsyncLocalStorage<BegunIntents>();

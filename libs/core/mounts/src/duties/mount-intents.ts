@@ -99,6 +99,7 @@ export class MountIntents implements Intents {
 
   abandon(id: string, { mayStillHappen }: { readonly mayStillHappen: boolean } = { mayStillHappen: false }): void {
     this.#underWay.delete(id);
+    currentIntents()?.delete(id);
     // As the core: the request's token may be good for nothing any more.
     workForCore(() => void this.#hurry([`${mayStillHappen ? 'twice' : 'once'}/${id}`]));
   }

@@ -1,5 +1,5 @@
-import { badRequest, defineIntent, definePath } from '@coffer/sdk';
-import type { EngineType } from '@coffer/sdk';
+import { badRequest, defineIntent, definePath, defineTask } from '@coffer/sdk';
+import type { EngineType, MountContext } from '@coffer/sdk';
 import { openEngine } from './open-engine.ts';
 
 describe('an effect that may come to be late', () => {
@@ -40,6 +40,26 @@ describe('an effect that may come to be late', () => {
     expect([first, more]).toEqual([0, []]);
     expect(second).toBeGreaterThanOrEqual(20_000);
     expect(second).toBeLessThan(22_000);
+  });
+
+  it('is undone again where a task says that it may still happen', async () => {
+    let undone = 0;
+    const effect = defineIntent('effect', { undo: () => void undone++, latestMs: 20_000 });
+    const task = defineTask('work', {
+      run: async (mount: MountContext) => (await effect.record(mount, {})).abandon({ mayStillHappen: true }),
+    });
+    const engine = await openEngine<MountContext>({
+      help: { synopsis: 'Has effects.', description: 'All.' },
+      paths: [],
+      intentTypes: [effect],
+      taskTypes: [task],
+      create: (mount) => mount,
+    });
+    await engine.mount.transact((view) => task.at(engine.mount, view, 'one', 0));
+    await engine.clock.advance(10_000);
+    expect(undone).toBe(1);
+    await engine.clock.advance(20_000);
+    expect(undone).toBe(2);
   });
 
   it('is undone once where it was refused, and where its kind is never late', async () => {
