@@ -36,6 +36,9 @@ install_programs() {
   command -v systemd-analyze >/dev/null || missing+=(systemd)
   # clients of ACME
   for name in lego certbot; do command -v "$name" >/dev/null || missing+=("$name"); done
+  # an authority and a name server, for our own client
+  command -v pebble >/dev/null || missing+=(pebble)
+  [ -x /usr/sbin/knotd ] || missing+=(knot)
   # a hardware security module
   command -v softhsm2-util >/dev/null || missing+=(softhsm2)
   # an authenticator

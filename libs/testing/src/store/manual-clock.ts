@@ -36,6 +36,12 @@ export class ManualClock implements Clock {
     return () => cancel();
   }
 
+  /** Goes on at once, as after a sleep: each timer that was missed runs once. For weeks, which `advance` walks through. */
+  leap(byMs: number): Promise<void> {
+    this.#nowMs += byMs;
+    return this.advance(0);
+  }
+
   /** Goes on, running each timer at its time and what it set off to its end. */
   async advance(byMs: number): Promise<void> {
     const untilMs = this.#nowMs + byMs;
