@@ -1,3 +1,4 @@
+import type { LookupFunction } from 'node:net';
 import { PlainAgent, SecureAgent } from '@coffer/http-client';
 import { BoundedHandler } from './bounded-handler.ts';
 
@@ -21,11 +22,14 @@ export interface ClientAccess {
   readonly endpoint?: string;
   /** Negative or left out: as often as AWS's libraries do by themselves. */
   readonly maxRetries?: number;
+  /** Finds the addresses of hosts, where not all may be called. */
+  readonly lookup?: LookupFunction;
 }
 
 /** What each of AWS's clients is made with. */
 export function awsClientConfig(access: ClientAccess) {
   const { region, accessKey = '', secretKey = '', sessionToken = '', endpoint = '', maxRetries = -1 } = access;
+  const kept = { ...KEPT, ...(access.lookup ? { lookup: access.lookup } : {}) };
   return {
     region,
     requestHandler: new BoundedHandler({
@@ -33,8 +37,8 @@ export function awsClientConfig(access: ClientAccess) {
       requestTimeout: TIMEOUT_MS,
       throwOnRequestTimeout: true,
       // Clients may name the host, and the region within it.
-      httpAgent: new PlainAgent(KEPT),
-      httpsAgent: new SecureAgent(KEPT),
+      httpAgent: new PlainAgent(kept),
+      httpsAgent: new SecureAgent(kept),
     }),
     ...(maxRetries < 0 ? {} : { maxAttempts: maxRetries + 1 }),
     ...(endpoint === '' ? {} : { endpoint }),

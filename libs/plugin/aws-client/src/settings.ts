@@ -3,11 +3,12 @@ import type { STSClientConfig } from '@aws-sdk/client-sts';
 import { badRequest } from '@coffer/sdk';
 import type { NodeIdentity } from '@coffer/sdk';
 import { awsClientConfig } from './client-config.ts';
+import type { ClientAccess } from './client-config.ts';
 
 const REGION = 'us-east-1';
 
 /** Credentials for AWS, and the places that are asked. */
-export interface AwsAccess {
+export interface AwsAccess extends Pick<ClientAccess, 'lookup'> {
   /**
    * Empty: what AWS's libraries find in the server's environment, or the role of its machine, as far as `nodeIdentity`
    * allows it.
