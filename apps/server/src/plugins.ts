@@ -67,4 +67,5 @@ export const PLUGINS: ListedPlugin[] = [
   { kind: 'auth', names: ['spiffe'], load: async () => (await import('@coffer/auth-spiffe')).SpiffeAuthModule },
   { kind: 'auth', names: ['kerberos'], load: async () => (await import('@coffer/auth-kerberos')).KerberosAuthModule },
   { kind: 'secret', names: ['spiffe'], load: async () => (await import('@coffer/engine-spiffe')).SpiffeModule },
+  { kind: 'secret', names: ['acme'], load: async () => (await import('@coffer/engine-acme')).AcmeModule },
 ];

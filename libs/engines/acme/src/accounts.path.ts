@@ -1,0 +1,122 @@
+import { isLocalHost } from '@coffer/kernel';
+import { badRequest, defineIntent, definePath, field, listPath, parseUrl } from '@coffer/sdk';
+import type { MountContext } from '@coffer/sdk';
+import { makingPair, pemBlocks } from '@coffer/x509';
+import { FlattenedSign } from 'jose';
+import { Authority, objectIn, textIn } from './authority.ts';
+import { refuseClosedAddress } from './dns/names.ts';
+import { accounts, configOf } from './records.ts';
+import type { Account, Acme } from './records.ts';
+import { refuseUsed } from './uses.ts';
+
+const CONTACTS_MAX = 10;
+
+/** An account whose key was not stored is of use to nobody, and authorities forget it. */
+export const registering = defineIntent('account', { undo: () => undefined });
+
+export const accountsPath = listPath('accounts', accounts, 'Lists the accounts.', 'The names of the accounts');
+
+export const accountPath = definePath('accounts/:name', {
+  fields: {
+    name: field.name('Name of the account.', { word: true }),
+    directory_url: field.string('The directory of the authority. It cannot be changed.', { required: true }),
+    contact: field.commaStrings('Mail addresses that the authority may write to.', { itemsMax: CONTACTS_MAX }),
+    terms_of_service_agreed: field.bool('You agree to the terms of the authority.', { default: false }),
+    eab_key_id: field.string('Id of the key for external account binding, where the authority gave one.'),
+    eab_hmac_key: field.string('That key, in base64url. It is used once, and not kept.', { secret: true }),
+    ca_bundle: field.string('Authorities that the directory is judged by, as PEM; those of the system if empty.', {
+      display: { editType: 'textarea' },
+    }),
+  },
+  help: { synopsis: 'Registers an account at an authority. Its key never leaves the mount.' },
+  exists: (_: Acme, { name }, { view }) => accounts.has(view, name),
+  read: {
+    summary: 'The account, without its key',
+    handler: async (_: Acme, { name }, { view }) => {
+      const found = await accounts.get(view, name);
+      if (!found) return undefined;
+      const { directoryUrl, url, contact, eabKeyId, caBundle } = found;
+      return {
+        data: { directory_url: directoryUrl, account_url: url, contact, eab_key_id: eabKeyId, ca_bundle: caBundle },
+      };
+    },
+  },
+  update: {
+    summary: 'Register it, or change its contact or ca_bundle',
+    runs: 'active',
+    handler: async ({ mount }: Acme, sent, { view, outside, offLoop }): Promise<undefined> => {
+      const before = await accounts.get(view, sent.name);
+      const { directory_url: directoryUrl = before?.directoryUrl ?? '', ca_bundle: caBundle = before?.caBundle } = sent;
+      if (before && directoryUrl !== before.directoryUrl)
+        throw badRequest('directory_url: an account stays with its authority: write one of another name');
+      checkDirectory(directoryUrl, (await configOf(view)).allowedAddresses);
+      if (caBundle && pemBlocks(caBundle, 'CERTIFICATE').length === 0)
+        throw badRequest('ca_bundle: expected certificates in PEM');
+      const contact = sent.contact?.map(contactOf) ?? before?.contact ?? [];
+      const given = { directoryUrl, caBundle: caBundle ?? '', contact };
+      if (before) {
+        const account = { ...before, ...given };
+        if (contact.join() !== before.contact.join())
+          await outside(registering, (_begin, signal) => changeContact(mount, account, signal));
+        accounts.put(view, sent.name, account);
+        return;
+      }
+      const { eab_key_id: eabKeyId = '', eab_hmac_key: hmacKey = '', terms_of_service_agreed: isAgreed } = sent;
+      if ((eabKeyId === '') !== (hmacKey === '')) throw badRequest('eab_key_id and eab_hmac_key belong together');
+      if (!/^([\w+/-]{16,1024}={0,2})?$/.test(hmacKey)) throw badRequest('eab_hmac_key: expected a key in base64url');
+      const made = await outside(registering, async (_begin, signal) => {
+        const account = { ...given, eabKeyId, url: '', key: (await offLoop(makingPair, 'prime256v1')).secret };
+        const work = (authority: Authority) => register(authority, account, isAgreed, hmacKey);
+        return { ...account, url: await Authority.speak(mount, account, signal, work) };
+      });
+      accounts.put(view, sent.name, made);
+    },
+  },
+  delete: {
+    summary: 'Forget the account and its key',
+    handler: async (_: Acme, { name }, { view }): Promise<undefined> => {
+      await refuseUsed(view, 'account', name);
+      accounts.delete(view, name);
+    },
+  },
+});
+
+function checkDirectory(text: string, allowed: readonly string[]): void {
+  const url = parseUrl(text);
+  const isSafe = url?.protocol === 'https:' || (url?.protocol === 'http:' && isLocalHost(url.hostname));
+  if (!url || !isSafe || url.username !== '' || url.password !== '')
+    throw badRequest('directory_url: expected an https URL without a user, or an http URL of this machine');
+  refuseClosedAddress('directory_url', url.hostname, allowed);
+}
+
+function contactOf(text: string): string {
+  const address = text.replace(/^mailto:/, '');
+  if (!/^[^\s@]{1,64}@[^\s@]{1,253}$/.test(address))
+    throw badRequest(`contact: expected mail addresses, got "${text}"`);
+  return `mailto:${address}`;
+}
+
+async function changeContact(mount: MountContext, account: Account, signal: AbortSignal): Promise<void> {
+  const { url, contact } = account;
+  await Authority.speak(mount, account, signal, (authority) => authority.post('changing contact', url, { contact }));
+}
+
+/** RFC 8555, section 7.3. @returns the URL of the account */
+async function register(authority: Authority, account: Account, isAgreed: boolean, hmacKey: string): Promise<string> {
+  const url = await authority.urlOf('newAccount');
+  const meta = objectIn((await authority.directory()).meta);
+  const terms = parseUrl(textIn(meta.termsOfService));
+  if (terms && !isAgreed) throw badRequest(`terms_of_service_agreed: expected true, once you have read ${terms.href}`);
+  if (meta.externalAccountRequired === true && hmacKey === '')
+    throw badRequest('eab_key_id and eab_hmac_key: this authority expects them');
+  const binding = () =>
+    new FlattenedSign(new TextEncoder().encode(JSON.stringify(authority.publicKey)))
+      .setProtectedHeader({ alg: 'HS256', kid: account.eabKeyId, url })
+      .sign(Buffer.from(hmacKey, 'base64url'));
+  const { headers } = await authority.post('registering', url, {
+    contact: account.contact,
+    termsOfServiceAgreed: isAgreed,
+    ...(hmacKey === '' ? {} : { externalAccountBinding: await binding() }),
+  });
+  return authority.checkedUrl('the account', headers.location);
+}

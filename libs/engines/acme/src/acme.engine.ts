@@ -1,0 +1,45 @@
+import { TurnsByName } from '@coffer/sdk';
+import type { EngineType, MountContext } from '@coffer/sdk';
+import { SecretsEngine } from '@coffer/sdk-nest';
+import { accountPath, accountsPath, registering } from './accounts.path.ts';
+import { certificatePath, certificatesPath, renewPath } from './certificates.path.ts';
+import { configPath } from './config.path.ts';
+import { credsPath } from './creds.path.ts';
+import { providerPath, providersPath } from './providers.path.ts';
+import type { Acme } from './records.ts';
+import { revokePath, revoking } from './revoke.path.ts';
+import { tending } from './tending.ts';
+import { addingRecords, removeAll, removingRecords } from './txt-records.ts';
+
+/** A client of ACME: gets certificates from public authorities, and keeps them. */
+@SecretsEngine()
+export class AcmeEngine implements EngineType<Acme> {
+  readonly help = {
+    synopsis: 'Gets certificates from public authorities by ACME, and renews them.',
+    description:
+      'accounts/<name> is an account at an authority, dns-providers/<name> proves names by records in DNS, ' +
+      'certificates/<name> orders a certificate, and creds/<name> gives it with its key.',
+  };
+  readonly paths = [
+    configPath,
+    accountsPath,
+    accountPath,
+    providersPath,
+    providerPath,
+    certificatesPath,
+    certificatePath,
+    credsPath,
+    renewPath,
+    revokePath,
+  ];
+  readonly intentTypes = [registering, addingRecords, revoking];
+  readonly taskTypes = [tending, removingRecords];
+
+  create(mount: MountContext): Acme {
+    return { mount, zones: new TurnsByName() };
+  }
+
+  cleanUp(acme: Acme, signal: AbortSignal): Promise<void> {
+    return removeAll(acme, signal);
+  }
+}

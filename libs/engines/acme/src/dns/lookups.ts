@@ -1,0 +1,98 @@
+import { Resolver } from 'node:dns/promises';
+import { reasonOf } from '@coffer/kernel';
+import { RequestError, badRequest, isOpenAddress } from '@coffer/sdk';
+import type { Config } from '../records.ts';
+import type { ProviderSettings, TxtRecord } from './dns-provider.ts';
+import { ALLOWING, challengeName, isDnsName, isInZone, nameServerOf, plainName } from './names.ts';
+
+const PATIENCE = { timeout: 2500, tries: 2 };
+const ALIASES_MAX = 8;
+const NAME_SERVERS_MAX = 13;
+
+/**
+ * Asks one name server, or those of the system.
+ *
+ * @returns nothing where the name has no such record
+ * @throws RequestError `outside-failed`
+ */
+async function ask<T>(
+  server: string,
+  what: string,
+  signal: AbortSignal,
+  question: (resolver: Resolver) => Promise<T[]>,
+): Promise<T[]> {
+  signal.throwIfAborted();
+  const resolver = new Resolver(PATIENCE);
+  if (server !== '') resolver.setServers([server]);
+  const cancel = (): void => resolver.cancel();
+  signal.addEventListener('abort', cancel);
+  try {
+    return await question(resolver);
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'ENODATA' || code === 'ENOTFOUND') return [];
+    const who = server === '' ? 'the name servers of the node' : server;
+    throw new RequestError('outside-failed', `asking ${who} for ${what}: ${code ?? reasonOf(error)}`);
+  } finally {
+    signal.removeEventListener('abort', cancel);
+  }
+}
+
+/** Where the authority will look for the record of a domain. @throws RequestError where that is not in the zone */
+export async function placeOf(domain: string, zone: string, config: Config, signal: AbortSignal): Promise<string> {
+  let name = challengeName(domain);
+  for (let followed = 0; followed <= ALIASES_MAX; followed++) {
+    const asked = name;
+    const [alias] = await ask(config.resolver, `the CNAME of ${name}`, signal, (dns) => dns.resolveCname(asked));
+    if (alias === undefined) {
+      if (isDnsName(name) && isInZone(name, zone)) return name;
+      throw badRequest(`the record for ${domain} belongs at ${name}: expected a name in ${zone}, or a CNAME to one`);
+    }
+    name = plainName(alias);
+  }
+  throw badRequest(`${challengeName(domain)} leads through more than ${String(ALIASES_MAX)} CNAMEs`);
+}
+
+/** One address of each name server of the zone. The zone's owner chose them, so the mount's rules hold for them. */
+async function serversOf(settings: ProviderSettings, config: Config, signal: AbortSignal): Promise<readonly string[]> {
+  const { zone, checkServers } = settings;
+  const { resolver, allowedAddresses: allowed } = config;
+  if (checkServers.length > 0) return checkServers.map((server) => nameServerOf('check_servers', server, allowed));
+  const hosts = await ask(resolver, `the name servers of ${zone}`, signal, (dns) => dns.resolveNs(zone));
+  const found = await Promise.all(
+    hosts.slice(0, NAME_SERVERS_MAX).map(async (host) => {
+      const four = await ask(resolver, host, signal, (dns) => dns.resolve4(host));
+      const all = four.length > 0 ? four : await ask(resolver, host, signal, (dns) => dns.resolve6(host));
+      return all.filter((address) => isOpenAddress(address, allowed)).slice(0, 1);
+    }),
+  );
+  if (found.flat().length > 0) return found.flat();
+  throw badRequest(`no address was found for a name server of ${zone}: ${ALLOWING}; or set check_servers`);
+}
+
+/**
+ * Looks for records at the name servers of the zone themselves: a resolver would remember that they were missing. A
+ * server that does not answer is passed over, as the authority will do.
+ *
+ * @returns what is missing where, in words; undefined if all is there
+ * @throws RequestError where none answers
+ */
+export async function missingRecord(
+  records: readonly TxtRecord[],
+  settings: ProviderSettings,
+  config: Config,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const missingAt = async (server: string): Promise<string | undefined> => {
+    for (const { name, value } of records) {
+      const texts = await ask(server, `the TXT of ${name}`, signal, (dns) => dns.resolveTxt(name));
+      if (!texts.some((pieces) => pieces.join('') === value)) return `${server} does not show the record at ${name}`;
+    }
+    return undefined;
+  };
+  const answers = await Promise.allSettled((await serversOf(settings, config, signal)).map(missingAt));
+  signal.throwIfAborted();
+  const heard = answers.filter((answer) => answer.status === 'fulfilled');
+  if (heard.length === 0) throw (answers[0] as PromiseRejectedResult).reason;
+  return heard.find(({ value }) => value !== undefined)?.value;
+}

@@ -1,0 +1,2 @@
+export * from './acme.engine.ts';
+export * from './acme.module.ts';

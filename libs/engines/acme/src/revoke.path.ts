@@ -1,0 +1,100 @@
+import { badRequest, defineIntent, definePath, field } from '@coffer/sdk';
+import type { MountContext, StorageView } from '@coffer/sdk';
+import { Authority, Refusal } from './authority.ts';
+import { certificateNamed, nameField } from './certificates.path.ts';
+import { accounts, certificates } from './records.ts';
+import type { Account, Acme, Leaf } from './records.ts';
+import { statusOf } from './status.ts';
+import { keep, orderedAnew, tell } from './tending.ts';
+
+/** Those of RFC 5280, section 5.3.1, that a subscriber may give. */
+const REASONS = new Map([
+  ['unspecified', 0],
+  ['key_compromise', 1],
+  ['affiliation_changed', 3],
+  ['superseded', 4],
+  ['cessation_of_operation', 5],
+]);
+
+/** All that revoking needs: the certificate and its account may be deleted before it is done. */
+export interface Revocation {
+  readonly name: string;
+  readonly account: Account;
+  readonly der: string;
+  readonly reason: number;
+  readonly reissue: boolean;
+}
+
+/** What the authority may have done already cannot be undone: it is brought to its end. */
+export const revoking = defineIntent('revocation', {
+  resume: async ({ mount }: Acme, revocation: Revocation, signal) => {
+    const refusal = await revoke(mount, revocation, signal);
+    if (refusal) mount.log.warn('a certificate was not revoked', { certificate: revocation.name, error: refusal });
+    else await mount.transact((view) => noteRevoked(mount, view, revocation));
+  },
+});
+
+export const revokePath = definePath('revoke/:name', {
+  fields: {
+    name: nameField,
+    serial_number: field.lowerCaseString('One of former_serial_numbers; the present certificate if not given.'),
+    reason: field.string('Why.', { default: 'unspecified', allowedValues: [...REASONS.keys()] }),
+    reissue: field.bool('Order a new one in the place of the present one.', { default: true }),
+  },
+  help: { synopsis: 'Has the authority revoke a certificate.' },
+  update: {
+    summary: 'Revoke it',
+    runs: 'active',
+    handler: async ({ mount }: Acme, { name, serial_number: serial, reason: why, reissue }, context) => {
+      const { view, nowMs, outside } = context;
+      const reason = REASONS.get(why);
+      if (reason === undefined) throw badRequest(`reason: expected one of ${[...REASONS.keys()].join(', ')}`);
+      const { issued, former, wish } = await certificateNamed(view, name);
+      const leaf = serial ? [issued, ...former].find((each) => each?.serialNumber === serial) : issued;
+      const account = await accounts.get(view, wish.account);
+      if (!leaf || !account)
+        throw badRequest(
+          serial
+            ? `serial_number: expected one that certificates/${name} shows, got "${serial}"`
+            : `the certificate "${name}" has not come yet`,
+        );
+      // A later run may find a newer certificate: the one that the authority was told of counts.
+      const done = await outside(revoking, async (begin, signal) => {
+        const revocation = { name, account, der: leaf.der, reason, reissue };
+        await begin(revocation);
+        const refusal = await revoke(mount, revocation, signal);
+        if (refusal) throw refusal;
+        return revocation;
+      });
+      await noteRevoked(mount, view, done);
+      return { data: statusOf(await certificateNamed(view, name), nowMs) };
+    },
+  },
+});
+
+/** @returns the authority's last word against it. @throws RequestError where it may be asked again */
+function revoke(mount: MountContext, { account, der, reason }: Revocation, signal: AbortSignal) {
+  return Authority.speak(mount, account, signal, async (authority): Promise<Refusal | undefined> => {
+    const certificate = Buffer.from(der, 'base64').toString('base64url');
+    try {
+      await authority.post('revoking', await authority.urlOf('revokeCert'), { certificate, reason });
+      return undefined;
+    } catch (error) {
+      if (!(error instanceof Refusal) || error.code !== 'bad-request') throw error;
+      return error.kind === 'alreadyRevoked' ? undefined : error;
+    }
+  });
+}
+
+async function noteRevoked(mount: MountContext, view: StorageView, { name, der, reissue }: Revocation): Promise<void> {
+  const present = await certificates.get(view, name);
+  if (!present) return;
+  const marked = <L extends Leaf>(leaf: L): L =>
+    leaf.der === der && leaf.revokedMs === undefined ? { ...leaf, revokedMs: mount.clock.nowMs() } : leaf;
+  const next = { ...present, issued: present.issued && marked(present.issued), former: present.former.map(marked) };
+  if (next.issued === present.issued) return certificates.put(view, name, next);
+  // An order under way has a key of its own, and brings the replacement.
+  const replaced = next.order ? next : orderedAnew(mount, next);
+  await keep(mount, view, name, reissue ? replaced : { ...orderedAnew(mount, next), plan: undefined });
+  await tell(mount, view, name, 'revoked');
+}
