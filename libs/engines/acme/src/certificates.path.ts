@@ -88,7 +88,7 @@ export async function certificateNamed(view: ReadableView, name: string): Promis
 const isSame = (one: Wish, other: Wish): boolean =>
   isDeepStrictEqual({ ...one, domains: new Set(one.domains) }, { ...other, domains: new Set(other.domains) });
 
-/** What was not sent stays as it was. @throws RequestError */
+/** Fields that were not sent keep their values. @throws RequestError */
 async function wishOf(view: ReadableView, sent: FieldValues<typeof fields>, before: Wish | undefined): Promise<Wish> {
   const { account = before?.account ?? '', dns_provider: provider = before?.provider ?? '' } = sent;
   if (before && account !== before.account)

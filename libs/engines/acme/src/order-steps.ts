@@ -29,7 +29,7 @@ export type Progress = { readonly issued: Issued } | { readonly order: Order; re
 
 const CURVES: Readonly<Record<number, string>> = { 256: 'prime256v1', 384: 'secp384r1' };
 const COMMON_NAME_LENGTH_MAX = 64;
-/** So many questions are under way at once: a hundred, one after the other, take longer than a task may. */
+/** Questions under way at once. A hundred, one after the other, take longer than a task may. */
 const AT_ONCE = 5;
 
 async function inGroups<T, R>(items: readonly T[], work: (item: T) => Promise<R>): Promise<readonly R[]> {

@@ -78,7 +78,9 @@ function settingsOf(sent: Sent, allowed: readonly string[]): ProviderSettings {
 }
 
 function rfc2136Of(sent: Sent, allowed: readonly string[]) {
-  const { server, tsig_algorithm: algorithm, tsig_secret: secret } = sent;
+  const { server, tsig_algorithm: algorithm } = sent;
+  // It often comes from a file, with the end of its line.
+  const secret = sent.tsig_secret.trim();
   const place = hostAndPort(server);
   if (!place) throw badRequest('server: expected a host or host:port, such as ns1.example.com:53');
   refuseClosedAddress('server', place.host, allowed);

@@ -131,6 +131,21 @@ describe('the limits of the authority', () => {
     expect(orders()).toBe(5);
   });
 
+  it('count orders that were refused, and one that a change overtook', async () => {
+    let change: Promise<unknown> | undefined;
+    authority.replies.set('newOrder', () => {
+      if (change) return problem(400, 'rejectedIdentifier');
+      change = engine.update('certificates/plain', { key_bits: 384 });
+      return undefined;
+    });
+    for (let asked = 0; asked < 7; asked++) {
+      await pass(engine, 1000);
+      await change;
+      await engine.update('renew/plain');
+    }
+    expect(orders()).toBe(4);
+  });
+
   it('see no second order where the certificate could not be fetched for a while', async () => {
     authority.replies.set('chain', () => ({ status: 503, body: '<html>' }));
     await until(engine, (now) => now.last_error === 'fetching the certificate: the authority answered status 503');

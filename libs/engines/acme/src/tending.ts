@@ -34,8 +34,15 @@ export const tending = defineTask('tend', {
     const outcome = await takeStep(acme, name, certificate, signal);
     await mount.transact(async (view) => {
       const present = await certificates.get(view, name);
-      if (present?.course !== certificate.course) return;
+      if (!present) return;
       const { next, dueMs, event } = outcome(present);
+      // A request came between. The step is dropped, but the authority has counted it.
+      if (present.course !== certificate.course)
+        return certificates.put(view, name, {
+          ...present,
+          orderedMs: next.orderedMs,
+          barredUntilMs: next.barredUntilMs,
+        });
       await keep(mount, view, name, next, dueMs);
       if (event) await tell(mount, view, name, event);
     });
@@ -83,11 +90,11 @@ async function takeStep(acme: Acme, name: string, certificate: Certificate, ende
   const signal = AbortSignal.any([ended, AbortSignal.timeout(STEP_MS_MAX)]);
   const { order } = certificate;
   const isDue = (nextOrderMs(certificate) ?? Infinity) <= mount.clock.nowMs();
-  const endMs = order ? order.begunMs + settings.timeoutSeconds * 1000 + ORDER_MS_MAX : 0;
+  const endMs = order ? order.begunMs + settings.timeoutSeconds * 1000 + ORDER_MS_MAX : undefined;
   try {
     return await Authority.speak(mount, account, signal, (authority) => {
       const step = { acme, name, certificate, settings, authority, signal };
-      if (order) return goOn(step, order, endMs);
+      if (order && endMs !== undefined) return goOn(step, order, endMs);
       return isDue ? begin(step) : lookAhead(step);
     });
   } catch (error) {
@@ -105,10 +112,13 @@ function textOf(error: unknown, signal: AbortSignal): string {
   return signal.aborted ? `a step took longer than ${String(STEP_MS_MAX / 1000)} s` : 'internal error: see the log';
 }
 
+const counting = ({ orderedMs }: Certificate, atMs: number): readonly number[] =>
+  [...orderedMs, atMs].slice(-ORDERS_AN_HOUR);
+
 async function begin(step: Step): Promise<Outcome> {
   const order = await beginOrder(step);
   return (present) => ({
-    next: { ...present, order, orderedMs: [...present.orderedMs, order.begunMs].slice(-ORDERS_AN_HOUR) },
+    next: { ...present, order, orderedMs: counting(present, order.begunMs) },
   });
 }
 
@@ -137,15 +147,21 @@ function received({ random }: MountContext, issued: Issued): Outcome {
   };
 }
 
-/** An order outlasts a server that is away, until `endMs`: a new one would count against the limits. */
-function failed(error: unknown, text: string, nowMs: number, endMs: number): Outcome {
+/**
+ * An order outlasts a server that is away: a new one would count against the limits.
+ *
+ * @param endMs when the order is given up; undefined where none was made
+ */
+function failed(error: unknown, text: string, nowMs: number, endMs: number | undefined): Outcome {
   const isFinal = error instanceof RequestError && error.code === 'bad-request';
+  const isRefusedOrder = endMs === undefined && error instanceof Refusal;
   const barredUntilMs = nowMs + (error instanceof Refusal ? error.waitMs : 0);
   return (present) => {
     const noted = { ...present, lastError: { text, atMs: nowMs }, barredUntilMs };
-    if (present.order && !isFinal && barredUntilMs < endMs)
+    if (present.order && !isFinal && barredUntilMs < (endMs ?? 0))
       return { next: noted, dueMs: Math.max(barredUntilMs, nowMs + pollMs(nowMs - present.order.begunMs)) };
-    const over = { ...noted, order: undefined, failures: present.failures + 1 };
+    const orderedMs = isRefusedOrder ? counting(present, nowMs) : present.orderedMs;
+    const over = { ...noted, orderedMs, order: undefined, failures: present.failures + 1 };
     return { next: { ...over, plan: planAfterFailure(over, nowMs) }, event: 'failed' };
   };
 }

@@ -36,7 +36,7 @@ export class ManualClock implements Clock {
     return () => cancel();
   }
 
-  /** Goes on at once, as after a sleep: each timer that was missed runs once. For weeks, which `advance` walks through. */
+  /** Goes on at once, as after a sleep: each timer that was missed runs once. Weeks take `advance` too long. */
   leap(byMs: number): Promise<void> {
     this.#nowMs += byMs;
     return this.advance(0);

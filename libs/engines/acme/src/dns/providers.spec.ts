@@ -45,7 +45,7 @@ describe.each([
   ['rfc2136', providerAt(knot), (name: string) => knot.texts(name)],
   [
     'rfc2136 with SHA-512',
-    { ...providerAt(knot), tsig_key_name: 'SHA512.', tsig_algorithm: 'hmac-sha512' },
+    { ...providerAt(knot), tsig_secret: `${knot.secret}\n`, tsig_key_name: 'SHA512.', tsig_algorithm: 'hmac-sha512' },
     (name: string) => knot.texts(name),
   ],
   ['route53', ROUTE53, textsAtAws],
