@@ -1,5 +1,6 @@
 import { createCipheriv, createDecipheriv } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
+import { Sheets } from '@coffer/kernel';
 import type { Random } from '@coffer/kernel';
 import { BarrierError } from './barrier.ts';
 
@@ -22,24 +23,8 @@ export type CipherKey = Uint8Array | KeyObject;
 /** How many bytes longer than its plaintext an envelope is. */
 export const ENVELOPE_OVERHEAD_BYTES = TEXT_AT + TAG_BYTES;
 
-const SHEET_BYTES = 32_768;
-const SHARING_BYTES_MAX = 4096;
-let sheet = Buffer.alloc(0);
-let sheetAt = 0;
-
-/**
- * Room for an envelope. Short ones lie side by side: a buffer for each costs as much as its encryption. Node's own pool
- * will not do, since it holds plaintext, too.
- */
-function roomFor(length: number): Buffer {
-  if (length > SHARING_BYTES_MAX) return Buffer.allocUnsafeSlow(length);
-  if (sheetAt + length > sheet.length) {
-    sheet = Buffer.alloc(SHEET_BYTES);
-    sheetAt = 0;
-  }
-  sheetAt += length;
-  return sheet.subarray(sheetAt - length, sheetAt);
-}
+/** They never hold plaintext. */
+const sheets = new Sheets();
 
 /**
  * AES-256-GCM (NIST SP 800-38D) with a random 96-bit nonce; the storage path is the additional data, so that a value
@@ -54,7 +39,7 @@ export function sealEnvelope(
   random: Random,
   isWrapped = false,
 ): Uint8Array {
-  const envelope = roomFor(plaintext.length + ENVELOPE_OVERHEAD_BYTES);
+  const envelope = sheets.roomFor(plaintext.length + ENVELOPE_OVERHEAD_BYTES);
   envelope.writeUInt32BE(term, 0);
   envelope[TERM_BYTES] = isWrapped ? WRAPPED_VERSION : VERSION;
   envelope.set(random.bytes(NONCE_BYTES), NONCE_AT);

@@ -1,14 +1,17 @@
-import { parseExactJson } from '@coffer/kernel';
+import { Sheets, parseExactJson } from '@coffer/kernel';
 
 const decoder = new TextDecoder('utf-8', { fatal: true });
+const sheets = new Sheets();
 
 /**
- * A record as it is stored: JSON in UTF-8. Short ones share a buffer with other bytes, since one of their own would
- * cost more than all the rest: copy what is kept for long.
+ * A record as it is stored: JSON in UTF-8. Short ones share a buffer with other records, since one of their own
+ * would cost more than all the rest: copy what is kept for long.
  */
 export function encodeJson(value: unknown): Uint8Array {
-  const { buffer, byteOffset, length } = Buffer.from(JSON.stringify(value));
-  return new Uint8Array(buffer, byteOffset, length);
+  const text = JSON.stringify(value);
+  const room = sheets.roomFor(Buffer.byteLength(text));
+  room.write(text);
+  return new Uint8Array(room.buffer, room.byteOffset, room.length);
 }
 
 /** Parses stored JSON and freezes it deeply, since the result is shared. */

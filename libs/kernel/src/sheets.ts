@@ -1,0 +1,23 @@
+const SHEET_BYTES = 32_768;
+const SHARING_BYTES_MAX = 4096;
+
+/**
+ * Room for short byte strings of one kind, side by side: a buffer for each costs as much as its encryption. A sheet
+ * lives as long as any of its parts, and is copied whole when one is posted to a thread. So Node's own pool will not do
+ * for secrets, nor for what is kept from them: all kinds lie there together.
+ */
+export class Sheets {
+  #sheet = Buffer.alloc(0);
+  #at = 0;
+
+  /** No room is given out twice. The caller has to fill all of it. */
+  roomFor(length: number): Buffer {
+    if (length > SHARING_BYTES_MAX) return Buffer.allocUnsafeSlow(length);
+    if (this.#at + length > this.#sheet.length) {
+      this.#sheet = Buffer.alloc(SHEET_BYTES);
+      this.#at = 0;
+    }
+    this.#at += length;
+    return this.#sheet.subarray(this.#at - length, this.#at);
+  }
+}
