@@ -57,6 +57,8 @@ describe('recovery mode', () => {
     const read = await ask('GET', DAMAGED);
     assert.equal(read.body.data.value, 'no JSON');
     assert.match(read.body.warnings[0], /the others may have newer values/);
+    for (const method of ['GET', 'LIST']) assert.equal((await ask(method, 'sys/raw/nothing')).status, 404, method);
+    assert.match(first.process.log, /the log of this disk ends here.* term=[1-9]\d* index=[1-9]\d* disk=ok/);
     const refused = await ask('DELETE', DAMAGED);
     assert.equal(refused.status, 400);
     assert.match(refused.body.errors[0], /also has node-2: start it with a raft\/peers\.json/);

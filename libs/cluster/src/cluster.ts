@@ -313,6 +313,7 @@ export interface RaftNodeStatus {
   readonly appliedIndex: number;
   readonly logFirstIndex: number;
   readonly logLastIndex: number;
+  readonly logLastTerm: number;
   readonly logBytes: number;
   /** Of the state on disk, about; without what is in LevelDB's memory. Sizes are a few seconds old. */
   readonly stateBytes: number;

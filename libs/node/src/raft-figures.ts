@@ -62,6 +62,7 @@ export function statusReport(nodeId: string, status: RaftNodeStatus, health: Raf
     logBytes: status.logBytes,
     logFirstIndex: status.logFirstIndex,
     logLastIndex: status.logLastIndex,
+    logLastTerm: status.logLastTerm,
     commitIndex: status.raft?.commit ?? 0,
     appliedIndex: status.appliedIndex,
     term: status.raft?.term ?? 0,

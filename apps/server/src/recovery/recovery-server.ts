@@ -63,6 +63,7 @@ export class RecoveryServer implements OnModuleInit, OnApplicationShutdown {
       'recovery mode: nothing is served but sys/raw, and no audit device records it; ' +
         'begin with "operator generate-root -recovery-token -init"',
     );
+    this.#node.logDisk();
   }
 
   /** SIGHUP. Never throws. */

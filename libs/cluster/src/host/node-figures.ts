@@ -31,6 +31,7 @@ export function nodeStatus(parts: {
     appliedIndex: disk?.applied ?? 0,
     logFirstIndex: disk?.log.firstIndex() ?? 0,
     logLastIndex: disk?.log.lastIndex() ?? 0,
+    logLastTerm: disk?.log.term(disk.log.lastIndex()) ?? 0,
     logBytes: disk?.log.bytes ?? 0,
     ...sizes,
     commitGroups: figures.groups,

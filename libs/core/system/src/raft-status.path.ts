@@ -17,6 +17,7 @@ export interface RaftStatusReport {
   readonly logBytes: number;
   readonly logFirstIndex: number;
   readonly logLastIndex: number;
+  readonly logLastTerm: number;
   readonly commitIndex: number;
   readonly appliedIndex: number;
   readonly term: number;

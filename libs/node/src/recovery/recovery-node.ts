@@ -111,8 +111,29 @@ export class RecoveryNode implements NodeStatus {
   /** @throws RequestError `permission-denied` */
   #storeOf({ request, warn }: RequestContext): RawStore {
     if (!this.isToken(request.token)) throw new RequestError('permission-denied');
-    if (this.#hasOtherMembers()) warn('this is the disk of one member: the others may have newer values');
-    return this.#store;
+    const store = this.#store;
+    if (!this.#hasOtherMembers()) return store;
+    // Only beside what was found: a warning alone would make a 200 of a 404.
+    const warned = <T>(found: T, isThere: boolean): T => {
+      if (isThere) warn('this is the disk of one member: the others may have newer values');
+      return found;
+    };
+    return {
+      isRoot: store.isRoot,
+      get: (key) => store.get(key).then((value) => warned(value, value !== undefined)),
+      list: (prefix) => store.list(prefix).then((names) => warned(names, names.length > 0)),
+      set: (key, value) => store.set(key, value),
+    };
+  }
+
+  /** Logs what people need to choose the member that goes on alone: one that is behind loses acknowledged writes. */
+  logDisk(): void {
+    if (!this.#parts.raft || !this.#hasOtherMembers()) return;
+    const { logLastTerm: term, logLastIndex: index, disk } = this.#parts.raft.storageStatus();
+    this.#parts.log.warn(
+      'the log of this disk ends here; repair the member with the highest term, and among those the highest index',
+      { term, index, disk },
+    );
   }
 
   /** Whether it is the recovery token. */
