@@ -2,6 +2,7 @@ import { createSecretKey } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
 import { assert, wipe } from '@coffer/kernel';
 import { BarrierError } from './barrier.ts';
+import { keyFromText, keyToText } from './key-text.ts';
 
 /** One data key. Times in milliseconds since 1970. */
 export interface DataKey {
@@ -64,7 +65,7 @@ export class Keyring {
   serialize(): Uint8Array {
     const keys = [...this.#keys.values()].map(({ term, key, installedMs }) => ({
       term,
-      key: Buffer.from(key).toString('base64'),
+      key: keyToText(key),
       installedMs,
     }));
     const stored: StoredKeyring = { version: 1, keys };
@@ -101,7 +102,7 @@ export class Keyring {
 }
 
 function dataKey({ term, key, installedMs }: StoredKeyring['keys'][number]): DataKey {
-  const bytes = typeof key === 'string' ? new Uint8Array(Buffer.from(key, 'base64')) : new Uint8Array(0);
+  const bytes = typeof key === 'string' ? keyFromText(key) : new Uint8Array(0);
   if (!Number.isSafeInteger(term) || term < 1 || !Number.isFinite(installedMs) || bytes.length !== KEY_BYTES)
     throw new BarrierError('corrupt', 'a key of the keyring has an unknown form');
   return { term, installedMs, key: bytes };

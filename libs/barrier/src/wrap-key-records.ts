@@ -1,4 +1,5 @@
 import { BarrierError } from './barrier.ts';
+import { keyFromText, keyToText } from './key-text.ts';
 import { readWrapped, wrappedToJson } from './seal-config.ts';
 import type { WrappedKey } from './seal-config.ts';
 
@@ -17,7 +18,7 @@ export const encodeWrapKeys = (records: readonly WrapKeyRecord[]): Uint8Array =>
     JSON.stringify(
       records.map(({ id, wrapped, key }) => ({
         id,
-        ...(key ? { key: Buffer.from(key).toString('base64') } : { wrapped: wrappedToJson(wrapped) }),
+        ...(key ? { key: keyToText(key) } : { wrapped: wrappedToJson(wrapped) }),
       })),
     ),
   );
@@ -28,9 +29,7 @@ export function decodeWrapKeys(stored: Uint8Array): readonly WrapKeyRecord[] {
     const records = JSON.parse(new TextDecoder().decode(stored)) as readonly Readonly<Record<string, unknown>>[];
     return records.map(({ id, wrapped, key }) => ({
       id: String(id),
-      ...(typeof key === 'string'
-        ? { wrapped: [], key: new Uint8Array(Buffer.from(key, 'base64')) }
-        : { wrapped: readWrapped(wrapped) }),
+      ...(typeof key === 'string' ? { wrapped: [], key: keyFromText(key) } : { wrapped: readWrapped(wrapped) }),
     }));
   } catch {
     // The cause might quote a key.
