@@ -5,7 +5,7 @@ import type { DatabaseDriver } from './database-driver.ts';
 export function timedDriver(
   driver: DatabaseDriver,
   { clock, meter }: Pick<MountContext, 'clock' | 'meter'>,
-): DatabaseDriver {
+): Required<DatabaseDriver> {
   const timed = async (name: string, work: () => Promise<void>): Promise<void> => {
     const begunMs = clock.monotonicMs();
     try {
@@ -19,6 +19,7 @@ export function timedDriver(
   };
   return {
     verify: (signal) => timed('database.Initialize', () => driver.verify(signal)),
+    verifyRights: async (signal) => driver.verifyRights?.(signal),
     hasUser: (name, signal) => driver.hasUser(name, signal),
     createUser: (user, signal) => timed('database.NewUser', () => driver.createUser(user, signal)),
     changePassword: (change, signal) => timed('database.UpdateUser', () => driver.changePassword(change, signal)),
