@@ -55,6 +55,25 @@ describe('a server with an audit log', () => {
     assert.equal(entries().at(-1).auth.client_token, token.data.hash);
   });
 
+  it('names the policies that a caller has by its groups, and the uses that its token has left', async () => {
+    const user = { password: 'pw', token_policies: 'own', token_num_uses: 3 };
+    await ask('POST', 'auth/userpass/users/ann', { body: user });
+    const logIn = async () => (await ask('POST', 'auth/userpass/login/ann', { body: { password: 'pw' } })).body.auth;
+    const { entity_id: entity } = await logIn();
+    await ask('POST', 'identity/group', { body: { name: 'team', policies: 'of-team', member_entity_ids: entity } });
+    const { client_token: token } = await logIn();
+    const { auth: given, mount_point: place, mount_class: kind } = entries().at(-1).response;
+    assert.deepEqual(
+      [given.identity_policies, given.num_uses, place, kind],
+      [['of-team'], 3, 'auth/userpass/', 'auth'],
+    );
+    await ask('GET', 'secret/data/none', { token });
+    const { auth, request } = entries().at(-1);
+    assert.deepEqual(auth.policies, ['default', 'of-team', 'own']);
+    assert.deepEqual([auth.token_policies, auth.identity_policies], [['default', 'own'], ['of-team']]);
+    assert.deepEqual([auth.remaining_uses, request.client_id, request.mount_class], [3, entity, 'secret']);
+  });
+
   it('writes little of what a token carries along', async () => {
     const meta = Object.fromEntries(Array.from({ length: 2000 }, (_, index) => [`name-${index}`, 'v'.repeat(50)]));
     const { body } = await ask('POST', 'auth/token/create', { body: { meta, policies: ['default'] } });

@@ -32,7 +32,7 @@ export interface AuditEntry {
     readonly auth?: {
       readonly display_name?: string;
       readonly entity_id?: string;
-      readonly policies?: readonly string[];
+      readonly token_policies?: readonly string[];
       readonly policy_results?: { readonly allowed: boolean; readonly reason?: string };
     };
     readonly request: {

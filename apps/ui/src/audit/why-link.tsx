@@ -24,7 +24,7 @@ export function WhyLink({ found, className, children, instead }: WhyLinkProps): 
   const isHere = (request.namespace?.path ?? '') === (namespace() && `${namespace()}/`);
   if (outcome !== 'refused' || !auth || !isHere || !may(OTHERS, 'update')) return <>{instead}</>;
   const { path, operation } = request;
-  const search = { path, operation, policies: auth.policies?.join(','), entity: auth.entity_id };
+  const search = { path, operation, policies: auth.token_policies?.join(','), entity: auth.entity_id };
   return (
     <Link className={className} to="/why" search={search}>
       {children}

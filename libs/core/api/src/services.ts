@@ -160,6 +160,8 @@ export interface AuditEvent {
   readonly operation: string;
   readonly mount?: MountEntry;
   readonly token?: TokenEntry;
+  /** Those that the token has by its entity and the groups of that. */
+  readonly identityPolicies?: readonly string[] | undefined;
   readonly decision?: Decision;
   /** Names of request and response fields that are shown in clear. */
   readonly publicRequestKeys: readonly string[];

@@ -1,5 +1,5 @@
 import { prefixOf } from '@coffer/core-api';
-import type { AuditEvent, TokenEntry } from '@coffer/core-api';
+import type { AuditEvent, MountEntry, TokenEntry } from '@coffer/core-api';
 import { isStreamed } from '@coffer/sdk';
 import type { Request, Response, TokenAuth } from '@coffer/sdk';
 import { inertJson } from './audit-line.ts';
@@ -123,13 +123,19 @@ export class EntryFormatter {
   }
 
   #callerOf(event: AuditEvent, token: TokenEntry, data: ShownData): Record<string, unknown> {
-    const { decision } = event;
+    const { decision, identityPolicies = [] } = event;
     const shown = this.#tokenOf(event, data);
     const { names, rest } = this.#callers.get(token) ?? this.#describe(token, data);
     return {
       ...(shown.token === undefined ? {} : { client_token: shown.token }),
       accessor: shown.accessor ?? this.#accessor(token.accessor, data),
       ...names,
+      ...(identityPolicies.length > 0
+        ? {
+            policies: data.knownTexts([...new Set([...token.policies, ...identityPolicies])].sort()),
+            identity_policies: data.knownTexts(identityPolicies),
+          }
+        : {}),
       ...(decision
         ? {
             policy_results: {
@@ -152,6 +158,7 @@ export class EntryFormatter {
       rest: {
         ...(token.metadata ? { metadata: data.knownPairs(token.metadata) } : {}),
         ...(token.entityId === '' ? {} : { entity_id: token.entityId }),
+        ...(token.numUses > 0 ? { remaining_uses: token.numUses } : {}),
         token_type: token.type,
         ...(token.ttlSeconds > 0 ? { token_ttl: token.ttlSeconds } : {}),
         token_issue_time: new Date(token.createdMs).toISOString(),
@@ -170,13 +177,8 @@ export class EntryFormatter {
     const fields = data.fields(request.data, shown, event.requestNames);
     return {
       operation: event.operation,
-      ...(mount
-        ? {
-            mount_point: data.path(prefixOf(mount)),
-            mount_type: mount.type,
-            mount_accessor: mount.accessor,
-          }
-        : {}),
+      ...(event.token?.entityId ? { client_id: event.token.entityId } : {}),
+      ...(mount ? mountOf(mount, data) : {}),
       ...(token === undefined ? {} : { client_token: token }),
       ...(accessor === undefined ? {} : { client_token_accessor: accessor }),
       namespace: { id: namespace.id, ...(namespace.path === '' ? {} : { path: namespace.path }) },
@@ -194,7 +196,7 @@ export class EntryFormatter {
     const names = requestNames.arbitrary ? { declared: [], arbitrary: true } : undefined;
     const shown = { clear: new Set(event.publicResponseKeys), secret: event.secretNames };
     return {
-      ...(mount ? { mount_type: mount.type, mount_accessor: mount.accessor } : {}),
+      ...(mount ? mountOf(mount, data) : {}),
       ...(auth ? { auth: this.#authOf(auth, data) } : {}),
       ...(response?.lease && response.lease.id !== '' ? { secret: { lease_id: data.path(response.lease.id) } } : {}),
       ...(response?.data ? { data: data.fields(this.#elided(event, response.data), shown, names) } : {}),
@@ -241,6 +243,8 @@ export class EntryFormatter {
       accessor: this.#accessor(auth.accessor, data),
       policies: data.knownTexts(auth.policies),
       token_policies: data.knownTexts(auth.tokenPolicies),
+      ...(auth.identityPolicies?.length ? { identity_policies: data.knownTexts(auth.identityPolicies) } : {}),
+      ...(auth.numUses > 0 ? { num_uses: auth.numUses } : {}),
       ...(auth.metadata ? { metadata: data.fields(auth.metadata, NONE_SHOWN) } : {}),
       ...(auth.entityId === '' ? {} : { entity_id: auth.entityId }),
       token_type: auth.tokenType,
@@ -248,6 +252,13 @@ export class EntryFormatter {
     };
   }
 }
+
+const mountOf = (mount: MountEntry, data: ShownData): Record<string, string> => ({
+  mount_point: data.path(prefixOf(mount)),
+  mount_type: mount.type,
+  mount_accessor: mount.accessor,
+  mount_class: mount.table,
+});
 
 function headersOf(request: Request, headers: AuditedHeaders, data: ShownData): Record<string, unknown> {
   const sent: [string, readonly string[]][] = [];

@@ -79,7 +79,7 @@ it.each([
   ['[{"fields":["/response/dta"]}]', 'no entry has "response/dta": expected auth, data,'],
   ['[{"fields":["/request/data/"]}]', '"/request/data/" ends with a slash'],
   [under('request.mount_typ != kv'), 'no entry has "request/mount_typ"'],
-  [under('request.mount_class == secret'), 'no entry has "request/mount_class"'],
+  [under('request.request_uri == secret'), 'no entry has "request/request_uri"'],
 ])('enables no device with %s, which would not do what it says, and opens one that has it', async (exclude, told) => {
   await expect(checkOptions({ exclude }, [])).rejects.toThrow(told);
   await expect(parseExclusions(exclude)).resolves.toBeDefined();

@@ -44,6 +44,8 @@ export interface Run {
   readonly warnings: string[];
   token?: TokenEntry;
   acl?: Acl;
+  /** Those of the token's entity, where audit devices will ask for them. */
+  identityPolicies?: readonly string[];
   /** `create` told from `update`. */
   operation: Operation;
   decision?: Decision;

@@ -36,7 +36,15 @@ export function outcomeOf({ type, error, auth, request }: LogEntry): Outcome {
   return REFUSALS.has(error) || isSignIn ? 'refused' : 'failed';
 }
 
-const CALLER = ['display_name', 'policies', 'token_policies', 'policy_results', 'entity_id', 'token_type'];
+const CALLER = [
+  'display_name',
+  'policies',
+  'token_policies',
+  'identity_policies',
+  'policy_results',
+  'entity_id',
+  'token_type',
+];
 const REQUEST = ['id', 'operation', 'mount_point', 'mount_type', 'namespace', 'path', 'remote_address', 'remote_port'];
 
 /**

@@ -29,6 +29,7 @@ function eventOf(run: Run): AuditEvent {
     secretNames: run.route ? secretNamesOf(run.route.mount.type) : NO_NAMES,
     requestNames: { declared: fields ? Object.keys(fields) : [], arbitrary: run.path?.arbitraryFields ?? false },
     atMs: run.nowMs,
+    identityPolicies: run.identityPolicies,
     ...(mount ? { mount } : {}),
     ...(run.token ? { token: run.token } : {}),
     ...(run.decision ? { decision: run.decision } : {}),

@@ -39,9 +39,18 @@ export function identify(run: Run, services: CoreServices): MaybePromise<void> {
       return whenReady(goHome(run, services), () =>
         whenReady(services.policies.aclFor(entry, run.request.connection.remoteAddress), (acl) => {
           run.acl = acl;
+          return noteIdentityPolicies(run, entry, services);
         }),
       );
     });
+  });
+}
+
+/** An entry of the audit names all policies that counted. */
+function noteIdentityPolicies(run: Run, token: TokenEntry, { audit, identity }: CoreServices): MaybePromise<void> {
+  if (!audit.enabled || token.entityId === '' || token.noIdentityPolicies) return;
+  return whenReady(identity.policiesOf(token.entityId, token.namespace), (policies) => {
+    run.identityPolicies = policies;
   });
 }
 
