@@ -35,7 +35,7 @@ install_programs() {
   # what a release is installed with
   command -v systemd-analyze >/dev/null || missing+=(systemd)
   # clients of ACME
-  for name in lego certbot; do command -v "$name" >/dev/null || missing+=("$name"); done
+  for name in lego certbot dehydrated uacme; do command -v "$name" >/dev/null || missing+=("$name"); done
   # a hardware security module
   command -v softhsm2-util >/dev/null || missing+=(softhsm2)
   # an authenticator

@@ -1,17 +1,30 @@
 /**
- * Certificates by ACME, judged by strangers' clients: lego gets, renews and revokes them by each kind of challenge, and certbot
- * beside it, from a cluster of three, each by another node.
+ * Certificates by ACME, judged by strangers' clients: lego, dehydrated, uacme, acme-client and certbot get, renew and revoke
+ * them by each kind of challenge that they have, from a cluster of three, each kind by another node.
  */
 import assert from 'node:assert/strict';
-import { execFile, execFileSync } from 'node:child_process';
+import { execFile, execFileSync, spawn } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
-import { chmodSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import acme from 'acme-client';
 import { TestNameServer } from '../../libs/testing/dist/name-server.js';
 import { Cluster, cleanEnvironment } from '../cluster.mjs';
+import { showProofs } from './acme-proofs.mjs';
 
 /** Challenges come to ports 80 and 443: nobody else has them at this address. */
 const HOST = '127.80.43.1';
@@ -52,7 +65,7 @@ const revokedMs = async (certificate) => {
 before(async () => {
   names = await TestNameServer.open();
   names.hosts.set('*', HOST);
-  // What lego lays out is a file for each name.
+  // What clients lay out is a file for each name.
   names.texts.get = (name) => readdirSync(folder).includes(name) && [readFileSync(join(folder, name), 'utf8').trim()];
   writeFileSync(
     join(folder, 'dns.sh'),
@@ -127,6 +140,123 @@ describe('lego', () => {
     });
 });
 
+/** A program that a client calls to lay its proofs out. */
+function hook(name, lines) {
+  writeFileSync(join(folder, name), ['#!/bin/sh', ...lines, ''].join('\n'), { mode: 0o755 });
+  return join(folder, name);
+}
+
+/**
+ * One test for each kind of challenge.
+ *
+ * @param begin makes an account; returns `get`, which returns a new chain in PEM each time, and `revoke` for the last one
+ */
+function describeClient(name, begin) {
+  describe(name, () => {
+    for (const [at, kind] of ['http-01', 'tls-alpn-01', 'dns-01'].entries())
+      it(`gets, renews and revokes a certificate by ${kind}`, async (test) => {
+        const directory = `${await through(cluster.nodes[at])}/roles/web/acme/directory`;
+        const domain = `${kind}.${name}.example.com`;
+        const home = join(folder, domain);
+        mkdirSync(home);
+        const { get, revoke } = await begin({ kind, directory, domain, home, test });
+        const first = new X509Certificate(await get());
+        const second = new X509Certificate(await get());
+        const root = new X509Certificate(readFileSync(join(folder, 'root.pem')));
+        for (const one of [first, second])
+          assert.deepEqual([one.subjectAltName, one.verify(root.publicKey)], [`DNS:${domain}`, true]);
+        assert.notEqual(second.serialNumber, first.serialNumber);
+        assert.equal(await revokedMs(second), 0);
+        await revoke();
+        assert.ok((await revokedMs(second)) > 0);
+        assert.equal(await revokedMs(first), 0);
+      });
+  });
+}
+
+describeClient('dehydrated', async ({ kind, directory, domain, home, test }) => {
+  test.after(await showProofs(kind, HOST, home));
+  const settings = { CA: directory, BASEDIR: home, WELLKNOWN: home, ALPNCERTDIR: home, CHALLENGETYPE: kind };
+  const quick = { KEYSIZE: 2048, KEY_ALGO: 'prime256v1' };
+  const lines = Object.entries({ ...settings, ...quick }).map(([name, value]) => `${name}="${value}"\n`);
+  writeFileSync(join(home, 'config'), lines.join(''));
+  const record = `[ "$1" != deploy_challenge ] || echo "$4" > "${folder}/_acme-challenge.$2"`;
+  const flags = ['--config', join(home, 'config')];
+  if (kind === 'dns-01') flags.push('--hook', hook('dehydrated.sh', [record]));
+  const file = join(home, 'certs', domain, 'cert.pem');
+  await client('dehydrated', [...flags, '--register', '--accept-terms']);
+  return {
+    async get() {
+      await client('dehydrated', [...flags, '--cron', '--force', '--domain', domain]);
+      return readFileSync(file);
+    },
+    revoke: () => client('dehydrated', [...flags, '--revoke', file]),
+  };
+});
+
+/** uacme's own server for tls-alpn-01, which is told by a socket what to show. It passes other connections on. */
+async function startUalpn(socket, test) {
+  const child = spawn('ualpn', ['-n', '1', '-b', `${HOST}@443`, '-c', `${HOST}@444`, '-s', socket], {
+    stdio: 'ignore',
+  });
+  const ended = once(child, 'exit');
+  test.after(() => child.kill() && ended);
+  for (let tries = 0; !existsSync(socket); tries++) {
+    assert.ok(tries < 600 && child.exitCode === null, 'ualpn does not listen');
+    await sleep(50);
+  }
+}
+
+describeClient('uacme', async ({ kind, directory, domain, home, test }) => {
+  const socket = join(home, 'ualpn.sock');
+  if (kind === 'tls-alpn-01') await startUalpn(socket, test);
+  else test.after(await showProofs(kind, HOST, home));
+  const layOut = {
+    'http-01': `echo "$5" > "${home}/$4"`,
+    'dns-01': `echo "$5" > "${folder}/_acme-challenge.$3"`,
+    'tls-alpn-01': `[ "$(echo "auth $3 $5" | ualpn -s "${socket}")" = OK ]`,
+  };
+  const lines = [`[ "$2" = ${kind} ] || exit 1`, '[ "$1" = begin ] || exit 0', layOut[kind]];
+  const flags = ['--acme-url', directory, '--confdir', home, '--type', 'EC', '--yes', '--verbose'];
+  const uacme = (...args) => client('uacme', [...flags, ...args]);
+  const file = join(home, domain, 'cert.pem');
+  await uacme('new', 'ops@example.com');
+  return {
+    async get() {
+      await uacme('--force', '--no-ocsp', '--hook', hook('uacme.sh', lines), 'issue', domain);
+      return readFileSync(file);
+    },
+    async revoke() {
+      await uacme('newkey');
+      await uacme('revoke', file);
+    },
+  };
+});
+
+describeClient('acme-client', async ({ kind, directory, domain, home, test }) => {
+  test.after(await showProofs(kind, HOST, home));
+  const newKey = () => acme.crypto.createPrivateEcdsaKey();
+  const account = new acme.Client({ directoryUrl: directory, accountKey: await newKey(), backoffMin: 100 });
+  async function challengeCreateFn(authorization, { token }, proof) {
+    if (kind === 'http-01') return writeFileSync(join(home, token), proof);
+    if (kind === 'dns-01') return writeFileSync(join(folder, `_acme-challenge.${domain}`), proof);
+    const [key, certificate] = await acme.crypto.createAlpnCertificate(authorization, proof, await newKey());
+    writeFileSync(join(home, `${domain}.key.pem`), key);
+    writeFileSync(join(home, `${domain}.crt.pem`), certificate);
+  }
+  // It would look for its own proofs by the name servers of the system.
+  const how = { challengePriority: [kind], skipChallengeVerification: true, challengeRemoveFn: () => undefined };
+  let chain;
+  return {
+    async get() {
+      const [, csr] = await acme.crypto.createCsr({ commonName: domain }, await newKey());
+      chain = await account.auto({ ...how, csr, challengeCreateFn, termsOfServiceAgreed: true });
+      return chain;
+    },
+    revoke: () => account.revokeCertificate(chain),
+  };
+});
+
 describe('certbot', () => {
   it('gets, renews and revokes a certificate through a standby, once somebody vouches for it', async () => {
     const [standby] = await cluster.standbys();
@@ -144,7 +274,11 @@ describe('certbot', () => {
     const alone = ['--standalone', '--http-01-address', HOST];
     await certbot('certonly', ...alone, '--domain', 'bot.example.com');
     const first = present();
-    await certbot('renew', '--force-renewal', '--no-random-sleep-on-renew');
+    // Renewed by its other kind of challenge: it has no tls-alpn-01.
+    const record = hook('certbot.sh', [`echo "$CERTBOT_VALIDATION" > "${folder}/_acme-challenge.$CERTBOT_DOMAIN"`]);
+    const byRecord = ['--manual', '--preferred-challenges', 'dns', '--manual-auth-hook', record];
+    await certbot('renew', '--force-renewal', '--no-random-sleep-on-renew', ...byRecord);
+    assert.ok(names.asked.includes('_acme-challenge.bot.example.com'));
     const second = present();
     assert.notEqual(second.serialNumber, first.serialNumber);
     await certbot('revoke', '--cert-path', file, '--no-delete-after-revoke');
