@@ -1,6 +1,6 @@
 import { createPrivateKey, createPublicKey } from 'node:crypto';
 import { badRequest } from '@coffer/sdk';
-import { certificatesOf } from '@coffer/x509';
+import { certificatesOf, isSameKey } from '@coffer/x509';
 import { RSA_BITS, bitsIn, refuseOthers } from './credential-settings.ts';
 import type { CredentialSettings } from './credential-settings.ts';
 
@@ -68,7 +68,10 @@ function checkAuthority(caCert: string, caPrivateKey: string): void {
 
 function belongTogether(caCert: string, caPrivateKey: string): boolean {
   try {
-    return certificatesOf(caCert)[0]?.publicKey.equals(createPublicKey(createPrivateKey(caPrivateKey))) ?? false;
+    const [certificate] = certificatesOf(caCert);
+    return (
+      certificate !== undefined && isSameKey(certificate.publicKey, createPublicKey(createPrivateKey(caPrivateKey)))
+    );
   } catch {
     // The parsers quote what they read, which is a secret.
     return false;

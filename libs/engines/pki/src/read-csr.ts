@@ -4,6 +4,14 @@ import type { CertificateRequest } from '@coffer/x509';
 import { kindOf } from './keys.ts';
 import type { Role } from './role.ts';
 
+export const WEAK_KEY = 'RSA keys < 2048 bits are unsafe and not supported';
+
+/** @throws RequestError for a key of a kind that is not certified */
+export function hasWeakKey({ publicKey }: CertificateRequest): boolean {
+  const { type, bits } = kindOf(publicKey);
+  return type === 'rsa' && bits < 2048;
+}
+
 /** @throws RequestError */
 export function readCsr(pem: string | undefined): CertificateRequest {
   if (!pem) throw badRequest('"csr" is empty');
@@ -15,8 +23,7 @@ export function readCsr(pem: string | undefined): CertificateRequest {
   if (!der) throw badRequest('csr contains no data');
   try {
     const request = readRequest(der);
-    const { type, bits } = kindOf(request.publicKey);
-    if (type === 'rsa' && bits < 2048) throw badRequest('RSA keys < 2048 bits are unsafe and not supported');
+    if (hasWeakKey(request)) throw badRequest(WEAK_KEY);
     return request;
   } catch (error) {
     if (error instanceof X509Error) throw badRequest(`certificate request could not be parsed: ${error.message}`);

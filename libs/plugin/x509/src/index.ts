@@ -10,6 +10,7 @@ export type { OcspStatus } from './ocsp.ts';
 export { certificatesOf, pemBlocks, pemOf } from './pem.ts';
 export { readRevocationList } from './revocation-list.ts';
 export type { Revocation, RevocationList } from './revocation-list.ts';
+export { isSameKey } from './same-key.ts';
 export type { Subject } from './subject.ts';
 export { X509Error } from './x509-error.ts';
 export { derElements } from './der.ts';

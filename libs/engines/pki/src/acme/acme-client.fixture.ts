@@ -116,17 +116,8 @@ function read({ status, headers = {}, contentType, body }: RawResponse): AcmeRep
 /** A request for a certificate in base64url, by a new key. */
 export function csrFor(names: readonly string[], ...more: readonly string[]): string {
   const san = names.map((name) => `DNS:${name}`).join(',');
-  const args = [
-    '-newkey',
-    'ec',
-    '-pkeyopt',
-    'ec_paramgen_curve:P-256',
-    '-nodes',
-    '-keyout',
-    '/dev/null',
-    '-outform',
-    'DER',
-  ];
+  const key = more.includes('-newkey') ? [] : ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256'];
+  const args = [...key, '-nodes', '-keyout', '/dev/null', '-outform', 'DER'];
   const subject = ['-subj', '/', '-addext', `subjectAltName=${san}`];
   return execFileSync('openssl', ['req', '-new', ...args, ...subject, ...more], {
     stdio: ['ignore', 'pipe', 'ignore'],

@@ -197,6 +197,34 @@ describe('a certificate', () => {
     expect(errorOf(await ann.post('acme/revoke-cert', { certificate }))).toEqual([400, 'alreadyRevoked']);
   });
 
+  it('is not taken back by who holds its names where ACME did not give it out', async () => {
+    const { csr } = (await engine.update('intermediate/generate/internal', { key_type: 'ec' }))?.data ?? {};
+    const authority = await engine.update('root/sign-intermediate', { csr, common_name: 'example.com', format: 'der' });
+    const certificate = Buffer.from(String(authority?.data?.certificate), 'base64').toString('base64url');
+    const client = await registered();
+    await prove(client, await client.order('example.com'));
+    expect(errorOf(await client.post('acme/revoke-cert', { certificate }))).toEqual([401, 'unauthorized']);
+  });
+
+  it('is made for a key of another kind than that of the account', async () => {
+    const client = await registered();
+    const order = await client.order('example.com');
+    await prove(client, order);
+    const done = await client.post(String(order.body.finalize), { csr: csrFor(['example.com'], '-newkey', 'ed25519') });
+    expect(done.body).toMatchObject({ status: 'valid' });
+  });
+
+  it.each([
+    ['a short RSA key', ['-newkey', 'rsa:1024']],
+    ['constraints that are no DER', ['-addext', 'basicConstraints=DER:30ff']],
+  ])('is not made for a request with %s', async (_, more) => {
+    const client = await registered();
+    const order = await client.order('example.com');
+    await prove(client, order);
+    const done = await client.post(String(order.body.finalize), { csr: csrFor(['example.com'], ...more) });
+    expect(errorOf(done)).toEqual([400, 'badCSR']);
+  });
+
   it('is renewed in its last third, and at once if it was taken back', async () => {
     const client = await registered();
     const leaf = await certified(client, 'www.example.com');

@@ -1,10 +1,11 @@
 import { isIP } from 'node:net';
-import { X509Error, addressText, derElements, readRequest } from '@coffer/x509';
+import { X509Error, addressText, derElements, isSameKey, readRequest } from '@coffer/x509';
 import type { CertificateRequest } from '@coffer/x509';
 import type { AccountKey } from './account-key.ts';
 import { addressIdentifier, keyOf } from './identifiers.ts';
 import type { Identifier } from './identifiers.ts';
 import { AcmeProblem, malformed } from './problem.ts';
+import { WEAK_KEY, hasWeakKey } from '../read-csr.ts';
 
 const BASIC_CONSTRAINTS = '2.5.29.19';
 const BOOLEAN = 0x01;
@@ -33,14 +34,16 @@ export function requestFor(sent: unknown, identifiers: readonly Identifier[], ac
   const ordered = new Set(identifiers.map(keyOf));
   const odd = [...named].find((name) => !ordered.has(name)) ?? [...ordered].find((name) => !named.has(name));
   if (odd !== undefined) throw bad(`expected the names of the order, and ${odd} is not in both`);
-  if (isAuthority(request)) throw bad('refusing to accept CSR with Basic Constraints extension with CA set to true');
-  if (request.publicKey.equals(account.key)) throw bad('certificate public key must not match account key');
+  if (isSameKey(request.publicKey, account.key)) throw bad('certificate public key must not match account key');
   return request;
 }
 
 function parsed(der: Uint8Array): CertificateRequest {
   try {
-    return readRequest(der);
+    const request = readRequest(der);
+    if (isAuthority(request)) throw bad('refusing to accept CSR with Basic Constraints extension with CA set to true');
+    if (hasWeakKey(request)) throw bad(WEAK_KEY);
+    return request;
   } catch (error) {
     if (error instanceof X509Error) throw bad(error.message);
     throw error;

@@ -1,4 +1,4 @@
-import { X509Error, addressText, readCertificate } from '@coffer/x509';
+import { X509Error, addressText, isSameKey, readCertificate } from '@coffer/x509';
 import type { Certificate } from '@coffer/x509';
 import { certificates } from '../certificate-store.ts';
 import { serialTextOf, toSerialKey } from '../pki.ts';
@@ -60,9 +60,10 @@ export const revokeCertPaths = signedPaths('revoke-cert', {
       throw malformed('unable to revoke certificate: it is not kept here');
     if (signer) {
       const own = byAccount(exchange);
-      if (stored.acme?.accountId !== signer.id && !(await holdsNames(own, certificate)))
+      // Names say all of what ACME gave out. Others may be authorities, or for more than hosts.
+      if (!stored.acme || (stored.acme.accountId !== signer.id && !(await holdsNames(own, certificate))))
         throw new AcmeProblem('unauthorized', 'the account has neither ordered the certificate nor proven its names');
-    } else if (!certificate.publicKey.equals(key.key))
+    } else if (!isSameKey(certificate.publicKey, key.key))
       throw new AcmeProblem('unauthorized', 'the request is not signed by the key of the certificate');
     if (stored.revokedMs > 0)
       throw new AcmeProblem('alreadyRevoked', 'unable to revoke certificate: it has already been revoked');
