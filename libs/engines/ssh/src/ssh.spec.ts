@@ -133,9 +133,10 @@ describe('ssh certificates', () => {
     const role = { allow_host_certificates: true, allowed_domains: 'example.com', allow_subdomains: true };
     const engine = await world(role);
     const line = keygen('-t', 'ed25519').line;
-    const sign = (name: string): Promise<unknown> =>
+    const sign = (name: unknown): Promise<unknown> =>
       engine.update('sign/r', { public_key: line, cert_type: 'host', valid_principals: name });
     await sign('a.example.com');
+    await expect(sign(['evil.org,a.example.com'])).rejects.toThrow('evil.org is not a valid value');
     for (const name of ['example.com', 'badexample.com', 'a.example.com.evil.org', 'a.example.com,evil.org'])
       await expect(sign(name)).rejects.toThrow('is not a valid value for valid_principals');
   });

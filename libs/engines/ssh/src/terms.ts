@@ -86,7 +86,8 @@ function principalsFor(
     kind === 'user'
       ? [role.allowed_users, role.allowed_users_template]
       : [role.allowed_domains, role.allowed_domains_template];
-  const wanted = sent ?? (kind === 'user' ? defaultUsers(role, identity) : []);
+  // In a list, too, a comma parts names: some programs take it so in a certificate, where one name was judged.
+  const wanted = sent?.flatMap(namesIn) ?? (kind === 'user' ? defaultUsers(role, identity) : []);
   const principals = [...new Set(wanted.filter((name) => name !== ''))].sort();
   if (principals.length === 0 && !role.allow_empty_principals && allowed !== '*')
     throw badRequest(
