@@ -15,7 +15,7 @@ const { COFFER_REFERENCE: reference } = process.env;
 
 const ENGINES = ['kv', 'transit', 'pki', 'ssh', 'totp', 'database', 'rabbitmq', 'ldap', 'kubernetes'];
 const METHODS = ['userpass', 'approle', 'jwt', 'kubernetes', 'ldap', 'radius', 'cert', 'kerberos'];
-const CIPHERS = ['aes128-gcm96', 'aes256-gcm96', 'chacha20-poly1305', 'rsa-2048'];
+const CIPHERS = ['aes128-gcm96', 'aes256-gcm96', 'chacha20-poly1305', 'xchacha20-poly1305', 'rsa-2048'];
 const SIGNERS = ['ed25519', 'ecdsa-p256', 'ecdsa-p521', 'rsa-2048'];
 const PLAIN = btoa('an old secret');
 const SECRET = { text: 'a "b" <ü>\n', port: 5432, list: [1, 'two', null], deep: { is: true, part: 1.5 } };

@@ -130,9 +130,10 @@ const rsaSignatures = (optionsOf) => ({
  */
 export const KINDS = {
   AeadTest: {
-    fits: ({ ivSize, tagSize, keySize }) => ivSize === 96 && tagSize === 128 && keySize !== 192,
+    fits: ({ ivSize, tagSize, keySize }, algorithm) =>
+      ivSize === (algorithm.startsWith('XCHACHA') ? 192 : 96) && tagSize === 128 && keySize !== 192,
     accepted: async (engine, { keySize }, cases, algorithm) => {
-      const type = algorithm === 'AES-GCM' ? `aes${keySize}-gcm96` : 'chacha20-poly1305';
+      const type = algorithm === 'AES-GCM' ? `aes${keySize}-gcm96` : algorithm.toLowerCase();
       const accepted = [];
       for (const { key, iv, aad, ct, tag, msg } of cases) {
         const name = await restoreSecret(engine, type, { key: base64(key) });

@@ -15,7 +15,7 @@ import { KINDS } from './wycheproof-kinds.mjs';
 /** Those that are about what transit does. */
 const FITTING = [
   'aes_gcm',
-  'chacha20_poly1305',
+  'x?chacha20_poly1305',
   'hmac_sha(3_)?(224|256|384|512)',
   'ecdsa_secp(256|384|521)r1_sha(3_)?[0-9]+(_p1363)?',
   'ed25519',

@@ -6,11 +6,21 @@ import { derived } from './derive.ts';
 import type { Key, KeyVersion } from './key.ts';
 import { cipherKeyOf } from './key-material.ts';
 import type { Aead } from './key-types.ts';
+import { shortForm } from './xchacha.ts';
 
-const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 const HMAC_KEY_BYTES = 32;
 const NOT_AUTHENTIC = 'cipher: message authentication failed';
+
+const nonceBytes = (cipher: Aead['cipher']): number => (cipher === 'xchacha20-poly1305' ? 24 : 12);
+
+/** Cipher, key and nonce as OpenSSL takes them. Node's types have a name for one of the ciphers at a time. */
+const forOpenSsl = (cipher: Aead['cipher'], key: Uint8Array | KeyObject, nonce: Uint8Array) =>
+  (cipher === 'xchacha20-poly1305' ? ['chacha20-poly1305', ...shortForm(key, nonce)] : [cipher, key, nonce]) as [
+    'aes-256-gcm',
+    Uint8Array | KeyObject,
+    Uint8Array,
+  ];
 
 /** What a text is bound to: it decrypts with the same alone. */
 export interface Binding {
@@ -27,13 +37,16 @@ export function seal(
   { context, associatedData }: Binding,
   random: Random,
 ): Buffer {
-  if (!key.isDerived) return sealWith(cipher, cipherKeyOf(version), random.bytes(NONCE_BYTES), plain, associatedData);
+  const bytes = nonceBytes(cipher);
+  if (!key.isDerived) return sealWith(cipher, cipherKeyOf(version), random.bytes(bytes), plain, associatedData);
   const made = derived(key, version, context, keyBytes + HMAC_KEY_BYTES);
-  const nonce = key.isConvergent ? nonceOf(made.subarray(keyBytes), plain, associatedData) : random.bytes(NONCE_BYTES);
+  const nonce = key.isConvergent
+    ? nonceOf(made.subarray(keyBytes), plain, associatedData).subarray(0, bytes)
+    : random.bytes(bytes);
   return sealWith(cipher, made.subarray(0, keyBytes), nonce, plain, associatedData);
 }
 
-/** @param nonce 12 bytes, which no other text has had with this key. @returns the same */
+/** @param nonce one that no other text has had with this key. @returns the same */
 export function sealWith(
   cipher: Aead['cipher'],
   key: Uint8Array | KeyObject,
@@ -41,7 +54,7 @@ export function sealWith(
   plain: Uint8Array,
   associatedData: Uint8Array,
 ): Buffer {
-  const sealing = createCipheriv(cipher as 'aes-256-gcm', key, nonce, { authTagLength: TAG_BYTES });
+  const sealing = createCipheriv(...forOpenSsl(cipher, key, nonce), { authTagLength: TAG_BYTES });
   if (associatedData.length > 0) sealing.setAAD(associatedData, { plaintextLength: plain.length });
   const text = sealing.update(plain);
   // Nothing is left: these ciphers have no blocks.
@@ -56,7 +69,7 @@ export function sealWith(
 function nonceOf(hmacKey: Buffer, plain: Buffer, associatedData: Buffer): Buffer {
   const hmac = createHmac('sha256', hmacKey).update(plain);
   if (associatedData.length > 0) hmac.update(createHmac('sha256', hmacKey).update(associatedData).digest());
-  return hmac.digest().subarray(0, NONCE_BYTES);
+  return hmac.digest();
 }
 
 /** @throws RequestError for what this key did not make, or with another binding */
@@ -78,12 +91,13 @@ export function unsealWith(
   sealed: Uint8Array,
   associatedData: Uint8Array,
 ): Buffer {
-  if (sealed.length < NONCE_BYTES) throw badRequest('invalid ciphertext length');
-  if (sealed.length < NONCE_BYTES + TAG_BYTES) throw badRequest(NOT_AUTHENTIC);
-  const nonce = sealed.subarray(0, NONCE_BYTES);
-  const unsealing = createDecipheriv(cipher as 'aes-256-gcm', key, nonce, { authTagLength: TAG_BYTES });
+  const bytes = nonceBytes(cipher);
+  if (sealed.length < bytes) throw badRequest('invalid ciphertext length');
+  if (sealed.length < bytes + TAG_BYTES) throw badRequest(NOT_AUTHENTIC);
+  const nonce = sealed.subarray(0, bytes);
+  const unsealing = createDecipheriv(...forOpenSsl(cipher, key, nonce), { authTagLength: TAG_BYTES });
   unsealing.setAuthTag(sealed.subarray(-TAG_BYTES));
-  const secret = sealed.subarray(NONCE_BYTES, -TAG_BYTES);
+  const secret = sealed.subarray(bytes, -TAG_BYTES);
   if (associatedData.length > 0) unsealing.setAAD(associatedData, { plaintextLength: secret.length });
   const plain = unsealing.update(secret);
   try {

@@ -2,7 +2,7 @@ import type { WholeSigner } from '@coffer/x509';
 
 /** How a key encrypts with associated data, by OpenSSL's name. */
 export interface Aead {
-  readonly cipher: 'aes-128-gcm' | 'aes-256-gcm' | 'chacha20-poly1305';
+  readonly cipher: 'aes-128-gcm' | 'aes-256-gcm' | 'chacha20-poly1305' | 'xchacha20-poly1305';
   readonly keyBytes: 16 | 32;
 }
 
@@ -32,6 +32,8 @@ const TYPES: readonly KeyType[] = [
   { name: 'aes128-gcm96', vaultNumber: 8, aead: { cipher: 'aes-128-gcm', keyBytes: 16 } },
   { name: 'aes256-gcm96', vaultNumber: 0, aead: { cipher: 'aes-256-gcm', keyBytes: 32 } },
   { name: 'chacha20-poly1305', vaultNumber: 5, aead: { cipher: 'chacha20-poly1305', keyBytes: 32 } },
+  // OpenBao's number. Vault's HMAC keys have it, too: they alone have a size.
+  { name: 'xchacha20-poly1305', vaultNumber: 11, aead: { cipher: 'xchacha20-poly1305', keyBytes: 32 } },
   { name: 'ed25519', vaultNumber: 2, isEd25519: true },
   { name: 'ecdsa-p256', vaultNumber: 1, curve: { name: 'prime256v1', shownAs: 'P-256', bytes: 32 } },
   { name: 'ecdsa-p384', vaultNumber: 6, curve: { name: 'secp384r1', shownAs: 'P-384', bytes: 48 } },

@@ -179,8 +179,11 @@ describe('transit', () => {
       Buffer.from(from.replace('"type":11', `"type":${String(number)}`)).toString('base64');
     await engine.update('restore', { backup: numbered(10), force: true });
     expect(await hmac()).toBe(before);
-    const sizeless = numbered(11, text.replace('"key_size":32,', ''));
-    await expect(engine.update('restore', { backup: sizeless, force: true })).rejects.toThrow('type 11 are not known');
+    const sizeless = text.replace('"key_size":32,', '');
+    const restore = (type: number) => engine.update('restore/other', { backup: numbered(type, sizeless) });
+    await expect(restore(10)).rejects.toThrow('type 10 are not known');
+    await restore(11);
+    expect((await engine.read('keys/other'))?.data?.type).toBe('xchacha20-poly1305');
   });
 
   it.each([

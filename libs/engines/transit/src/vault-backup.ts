@@ -98,6 +98,7 @@ export function backupOf(name: string, key: Key): string {
     auto_rotate_period: key.autoRotateSeconds * NANOSECONDS,
     Imported: key.isImported,
     AllowImportedKeyRotation: key.allowsImportedRotation,
+    ...(key.isSoftDeleted ? { soft_deleted: true } : {}),
   };
   return Buffer.from(writeExact({ policy, archived_keys: { keys: archive } })).toString('base64');
 }
@@ -106,9 +107,8 @@ export function backupOf(name: string, key: Key): string {
 const OPENBAO_HMAC = 10;
 
 function typeIn({ type, key_size: size = 0, parameter_set: set }: VaultKey): KeyType | undefined {
-  const number = type === OPENBAO_HMAC && size > 0 ? (keyTypeNamed('hmac')?.vaultNumber ?? type) : type;
-  const known = keyTypeNumbered(number, set);
-  return known?.isHmac && size === 0 ? undefined : known;
+  const hmac = keyTypeNamed('hmac');
+  return size > 0 && (type === OPENBAO_HMAC || type === hmac?.vaultNumber) ? hmac : keyTypeNumbered(type, set);
 }
 
 /** @throws RequestError for what is no backup of a key that this engine has */

@@ -1,30 +1,14 @@
-import { numberOf } from '../go-values.ts';
 import { unlessSet } from './found.ts';
 import { apiPath } from './mount.ts';
 import type { MountTranslator } from './mount.ts';
-
-interface OldKey {
-  readonly type: unknown;
-  readonly key_size?: unknown;
-}
-
-/** OpenBao's number; in Vault, it is that of HMAC keys, which have a size. */
-const XCHACHA = 11;
 
 /** A key and its archive, side by side, are what a backup holds: they are restored, exportable or not. */
 export const transit: MountTranslator = {
   table: 'mounts',
   types: ['transit'],
   async *translate(entries, mount) {
-    for await (const [name, policy] of entries.each<OldKey>('policy/')) {
+    for await (const [name, policy] of entries.each<unknown>('policy/')) {
       const archived = (await entries.json(`archive/${name}`)) ?? { keys: [] };
-      if (numberOf(policy.type) === XCHACHA && !policy.key_size) {
-        yield {
-          left: 'keys of type xchacha20-poly1305',
-          why: 'there is no such type here: rewrap what they encrypted',
-        };
-        continue;
-      }
       const backup = JSON.stringify({ policy, archived_keys: archived });
       yield {
         what: 'keys with all versions',
