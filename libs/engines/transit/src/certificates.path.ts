@@ -11,7 +11,7 @@ import {
   writeSubject,
 } from '@coffer/x509';
 import type { Certificate, CertificateRequest, Signer } from '@coffer/x509';
-import { keys, typeOf, versionOf } from './key.ts';
+import { keys, typeOf, usableKey, versionOf } from './key.ts';
 import type { Key, KeyVersion } from './key.ts';
 import { privateKeyOf } from './key-material.ts';
 import { signs } from './key-types.ts';
@@ -24,8 +24,7 @@ const common = {
 
 /** @throws RequestError where there is no key of that name, or it does not sign */
 async function signingKey(name: string, { view }: Pick<RequestContext, 'view'>): Promise<Key> {
-  const key = await keys.get(view, name);
-  if (!key) throw badRequest(`key with provided name '${name}' not found`);
+  const key = await usableKey(view, name, `key with provided name '${name}' not found`);
   if (!signs(typeOf(key))) throw badRequest(`key type '${key.type}' does not support signing`);
   if (key.isDerived) throw badRequest('a derived key has no certificate: it is another one for each context');
   return key;

@@ -1,7 +1,7 @@
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import { publicText } from './describe-key.ts';
-import { keys, typeOf } from './key.ts';
+import { checkInUse, keys, typeOf } from './key.ts';
 import type { Key, KeyVersion } from './key.ts';
 import { privateKeyOf } from './key-material.ts';
 import { encrypts, signs } from './key-types.ts';
@@ -71,6 +71,7 @@ export const exportPath = definePath('export/:type/:name/:version?', {
       if (!kind) throw badRequest(`invalid export type: ${wanted}`);
       const key = await keys.get(view, name);
       if (!key) return undefined;
+      checkInUse(key);
       const isPublic = kind === 'public-key' || kind === 'certificate-chain';
       if (!key.isExportable && !isPublic) throw badRequest('private key material is not exportable');
       const shown = versionsOf(key, version).map(([number, each]) => [number, exported(kind, key, each)] as const);

@@ -24,5 +24,8 @@ export function checkHmacVersion(key: Key, version: number): void {
 /** @param version of the key; there is none of number 0. @returns base64. @throws RequestError */
 export function hmacOf(key: Key, version: number, hash: string, input: Buffer, offLoop: OffLoop): MaybePromise<string> {
   checkHmacVersion(key, version);
-  return doOrHandOver(offLoop, makingHmac, hash, hmacKeyOf(versionOf(key, version)), input);
+  const found = versionOf(key, version);
+  // Old backups have none, and anybody can make the HMACs of an empty key.
+  if (found.hmacKey === '') throw badRequest('no HMAC key exists for that key version');
+  return doOrHandOver(offLoop, makingHmac, hash, hmacKeyOf(found), input);
 }

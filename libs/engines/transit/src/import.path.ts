@@ -133,7 +133,9 @@ export const byokExportPath = definePath('byok-export/:destination/:source/:vers
         throw badRequest(`message signing not supported for key type ${to.type}: expected an RSA key`);
       if (!from.isExportable) throw badRequest('key is not exportable');
       const wanted = version === 'latest' ? String(from.latestVersion) : version;
-      const numbers = wanted ? [wanted] : Object.keys(from.versions);
+      const isRetired = (number: string): boolean => Number(number) < from.minDecryptionVersion;
+      if (wanted && isRetired(wanted)) throw badRequest('version for export is below minimum decryption version');
+      const numbers = wanted ? [wanted] : Object.keys(from.versions).filter((number) => !isRetired(number));
       const { publicKey } = versionOf(to, to.latestVersion);
       const wrap = (number: string): string => {
         const bytes = Buffer.from(versionOf(from, Number(number)).secret, 'base64');

@@ -10,13 +10,16 @@ const HMAC_KEY_BYTES = 32;
 
 /** A version of bytes that were made elsewhere. @param bytes PKCS #8 of a pair. @throws RequestError */
 export function importedSecret(mount: Pick<MountContext, 'random' | 'clock'>, key: Key, bytes: Buffer): KeyVersion {
-  const { aead, isHmac } = typeOf(key);
+  const { aead, isHmac, isEd25519 } = typeOf(key);
   const common = { createdMs: mount.clock.nowMs(), hmacKey: ownHmacKey(mount) };
   if (!aead && !isHmac) {
     if (bringsOwnCurve(bytes) || isDearSecret(bytes))
       throw badRequest(`error importing key: expected a key of type ${key.type}`);
     const privateKey = readKey(() => createPrivateKey({ key: bytes, format: 'der', type: 'pkcs8' }), key.type);
-    return { ...common, secret: bytes.toString('base64'), publicKey: checkedPublic(key, createPublicKey(privateKey)) };
+    const publicKey = checkedPublic(key, createPublicKey(privateKey));
+    // The seed is taken from the end of what is stored, and some programs put the public half there.
+    const stored = isEd25519 ? privateKey.export({ format: 'der', type: 'pkcs8' }) : bytes;
+    return { ...common, secret: stored.toString('base64'), publicKey };
   }
   const fits = isHmac ? bytes.length >= 32 && bytes.length <= 512 : bytes.length === aead?.keyBytes;
   if (!fits)

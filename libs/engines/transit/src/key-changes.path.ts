@@ -2,7 +2,7 @@ import { badRequest, definePath, field } from '@coffer/sdk';
 import type { Response, StorageView } from '@coffer/sdk';
 import { rotation } from './auto-rotation.ts';
 import { describeKey } from './describe-key.ts';
-import { keys } from './key.ts';
+import { checkInUse, keys } from './key.ts';
 import type { Key } from './key.ts';
 import { changedKey } from './key-settings.ts';
 import { newVersion, rotated } from './new-version.ts';
@@ -53,7 +53,7 @@ export const rotatePath = definePath('keys/:name/rotate', {
     handler: async ({ mount }: Transit, { name }, { view, offLoop, nowMs }): Promise<Response> => {
       const key = await keys.get(view, name);
       if (!key) throw badRequest('key not found');
-      if (key.isSoftDeleted) throw badRequest('refusing to use soft-deleted key');
+      checkInUse(key);
       if (key.isImported && !key.allowsImportedRotation)
         throw badRequest(`imported key ${name} does not allow rotation within Vault`);
       const next = rotated(key, await newVersion(mount, offLoop, key));

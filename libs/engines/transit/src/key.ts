@@ -64,11 +64,16 @@ export function typeOf(key: Pick<Key, 'type' | 'parameterSet'>): KeyType {
   return type;
 }
 
+/** @throws RequestError for a key that was deleted softly */
+export function checkInUse({ isSoftDeleted }: Key): void {
+  if (isSoftDeleted) throw badRequest('refusing to use soft-deleted key');
+}
+
 /** @param missing what to say where there is none. @throws RequestError; also for one that was deleted softly */
 export async function usableKey(view: ReadableView, name: string, missing: string): Promise<Key> {
   const key = await keys.get(view, name);
   if (!key) throw badRequest(missing);
-  if (key.isSoftDeleted) throw badRequest('refusing to use soft-deleted key');
+  checkInUse(key);
   return key;
 }
 

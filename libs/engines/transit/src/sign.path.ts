@@ -83,6 +83,8 @@ export const hmacPaths = both((end) =>
         const hash = hashNamed(sent.urlalgorithm || sent.algorithm);
         const version = sent.key_version || key.latestVersion;
         checkHmacVersion(key, version);
+        if (version < Math.max(key.minEncryptionVersion, key.minDecryptionVersion))
+          throw badRequest('cannot generate HMAC: version is too old (disallowed by policy)');
         const one = (item: BatchItem): MaybePromise<BatchResult> =>
           whenReady(hmacOf(key, version, hash, inputOf(item, 'missing input for HMAC'), offLoop), (hmac) => ({
             hmac: versionedText(version, hmac),

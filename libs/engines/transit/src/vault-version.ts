@@ -38,6 +38,9 @@ export function fromVault(type: KeyType, version: VaultVersion): KeyVersion {
     hmacKey: version.hmac_key ?? '',
     ...(version.certificate_chain ? { certificates: version.certificate_chain } : {}),
   };
+  if (Number.isNaN(common.createdMs)) throw new Error('expected a time');
+  if (type.aead && Buffer.from(version.key ?? '', 'base64').length !== type.aead.keyBytes)
+    throw new Error(`expected a key of ${String(type.aead.keyBytes)} bytes`);
   if (type.isEd25519 && version.key) {
     const { privateKey, publicKey } = ed25519From(Buffer.from(version.key, 'base64').subarray(0, 32));
     return { ...common, secret: der(privateKey, 'pkcs8'), publicKey: der(publicKey, 'spki') };
