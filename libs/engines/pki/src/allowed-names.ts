@@ -7,6 +7,9 @@ const LONGEST = 253;
 
 export const isHostName = (name: string): boolean => name.length <= LONGEST && HOST.test(name);
 
+/** A zero ends a name for programs in C, and a line break for others: before the domain that was judged. */
+export const hasControls = (name: string): boolean => /\p{Cc}/u.test(name);
+
 /** The domains that a role allows, to be compared with many names. */
 export class AllowedDomains {
   readonly #names: DomainSet;
@@ -19,12 +22,13 @@ export class AllowedDomains {
     this.#globs = names.filter((name) => name.includes('*'));
   }
 
-  /** @param host in lower case, without a dot at its end */
-  allow(role: Role, host: string): boolean {
+  /** @param name of a host, or a mail address; in lower case, without a dot at its end */
+  allow(role: Role, name: string): boolean {
+    const host = name.slice(name.indexOf('@') + 1);
     return (
-      (role.allow_bare_domains && this.#names.has(host)) ||
+      (role.allow_bare_domains && (this.#names.has(name) || this.#names.has(host))) ||
       (role.allow_subdomains && this.#names.hold(host)) ||
-      (role.allow_glob_domains && matchesAny(this.#globs, host))
+      (role.allow_glob_domains && matchesAny(this.#globs, name))
     );
   }
 }
@@ -35,8 +39,9 @@ export interface NameScope {
   readonly domains: AllowedDomains;
 }
 
-/** Whether a role allows a name of a host, or a mail address by its domain. */
+/** Whether a role allows a name of a host, or a mail address. */
 export function isAllowedName(role: Role, { displayName, domains }: NameScope, name: string): boolean {
+  if (hasControls(name)) return false;
   const at = name.lastIndexOf('@');
   const host = at === -1 ? name : name.slice(at + 1);
   const isMail = at > 0;
@@ -51,7 +56,7 @@ export function isAllowedName(role: Role, { displayName, domains }: NameScope, n
   if (role.allow_localhost && (plain === 'localhost' || plain === 'localdomain')) return true;
   if (role.allow_token_displayname && displayName !== '' && isBelow(role, plain, displayName.toLowerCase()))
     return true;
-  return domains.allow(role, plain);
+  return domains.allow(role, name.slice(0, at + 1).toLowerCase() + plain);
 }
 
 /** The same of a common name, which may have to be a host, or a mail address, or nothing of the kind. */

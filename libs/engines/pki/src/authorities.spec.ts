@@ -166,13 +166,8 @@ describe('authorities of one mount', () => {
   });
 
   it('say what will not work: authorities that outlive theirs or stand last, and roles without an issuer', async () => {
-    await ask('root/generate/internal', {
-      common_name: 'top',
-      issuer_name: 'top',
-      max_path_length: 0,
-      ttl: '1h',
-      ...EC,
-    });
+    await ask('root/generate/internal', { common_name: 'top', issuer_name: 'top', ttl: '1h', ...EC });
+    await ask('root/generate/internal', { common_name: 'last', max_path_length: 0, ...EC });
     expect(engine.warnings).toContainEqual(expect.stringContaining('maximum path length is zero'));
     const { csr } = await ask('intermediate/generate/internal', { common_name: 'Between', ...EC });
     await ask('root/sign-intermediate', { csr, ttl: '2h', max_path_length: 0 });

@@ -12,6 +12,7 @@ import { checkUsageIds, roleFields } from './role.ts';
 import { namesOf, partsOf } from './subject.ts';
 import type { FixedParts, SentSubject } from './subject.ts';
 import { usageExtensions } from './usages.ts';
+import { nameLimitFields, nameLimits } from './name-limits.ts';
 
 const { ou, organization, country, locality, province, street_address, postal_code } = roleFields;
 
@@ -31,7 +32,7 @@ export const authorityFields = {
   use_pss: roleFields.use_pss,
   not_before_duration: roleFields.not_before_duration,
   max_path_length: field.int('How many further authorities may stand below it; any if negative.', { default: -1 }),
-  permitted_dns_domains: field.commaStrings('Domains of all names that it may certify; any if empty.', { default: [] }),
+  ...nameLimitFields,
 };
 
 /** Of a certificate alone: requests do not say them. */
@@ -96,16 +97,13 @@ export function authorityNames(sent: Names): { readonly subject: Buffer; readonl
 
 /** What makes a certificate that of an authority. @throws RequestError */
 export function authorityExtensions(
-  sent: FieldValues<typeof usageFields> & {
-    readonly max_path_length: number;
-    readonly permitted_dns_domains: readonly string[];
-  },
+  sent: FieldValues<typeof usageFields & typeof nameLimitFields> & { readonly max_path_length: number },
 ): readonly Uint8Array[] {
   checkUsageIds(sent.ext_key_usage_oids);
   return [
     ...usageExtensions({ ...sent, key_usage: [...sent.key_usage, 'CertSign', 'CRLSign'] }),
     extensions.basicConstraints(true, sent.max_path_length < 0 ? undefined : sent.max_path_length),
-    ...(sent.permitted_dns_domains.length > 0 ? [extensions.permittedDomains(sent.permitted_dns_domains)] : []),
+    ...nameLimits(sent),
   ];
 }
 

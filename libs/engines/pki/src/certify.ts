@@ -15,6 +15,7 @@ import type { Subject } from './subject.ts';
 import { urlExtensions, urlsFor } from './urls.ts';
 import { usageExtensions } from './usages.ts';
 import type { Validity } from './validity.ts';
+import { checkReadable } from './requested-extensions.ts';
 
 /** What a certificate is to say, but for its times and its number. */
 export interface Wanted {
@@ -24,6 +25,8 @@ export interface Wanted {
   /** SubjectPublicKeyInfo. */
   readonly publicKey: Uint8Array;
   readonly extensions: readonly Uint8Array[];
+  /** They are those of a request. */
+  readonly isVerbatim?: boolean;
 }
 
 /** What a role says of a certificate besides its names. */
@@ -54,7 +57,7 @@ export function wantedFor(
 /** Signs a certificate, and keeps it unless the role says otherwise. */
 export async function signAndKeep(
   { mount }: Pki,
-  { role, issuer, subject, publicKey, extensions: own }: Wanted,
+  { role, issuer, subject, publicKey, extensions: own, isVerbatim }: Wanted,
   validity: Validity,
   { view, offLoop }: Pick<RequestContext, 'view' | 'offLoop'>,
   acme?: CertificateOrder,
@@ -72,6 +75,7 @@ export async function signAndKeep(
     },
     offLoop,
   );
+  if (isVerbatim) checkReadable(issued.certificate);
   if (!role.no_store)
     keepCertificate(view, toSerialKey(issued.serial), {
       certificate: issued.certificate,

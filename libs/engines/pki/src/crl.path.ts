@@ -1,11 +1,12 @@
 import { parseDurationSeconds } from '@coffer/kernel';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { ReadableView, Response } from '@coffer/sdk';
-import { USUAL_CRL_CONFIG, crlConfig, crlConfigOf, lists, rebuildLists } from './crl.ts';
+import { USUAL_CRL_CONFIG, crlConfig, crlConfigOf, rebuildLists } from './crl.ts';
 import type { CrlConfig } from './crl.ts';
 import { findIssuer, lookUpIssuer } from './issuers.ts';
 import type { Pki } from './pki.ts';
 import { pemOf } from '@coffer/x509';
+import { readList } from './list-store.ts';
 
 const configFields = {
   expiry: field.string('How long lists are good.'),
@@ -61,8 +62,7 @@ export const crlConfigPath = definePath('config/crl', {
 /** Of an issuer, as DER in base64; undefined where there is none. */
 async function listOf(view: ReadableView, reference: string, isDelta: boolean): Promise<string | undefined> {
   const issuer = await lookUpIssuer(view, reference);
-  const found = issuer && (await lists.get(view, issuer.id));
-  return isDelta ? found?.delta : found?.whole;
+  return issuer && readList(view, issuer.id, isDelta);
 }
 
 const asPem = (der: string | undefined): string | undefined => der && pemOf('X509 CRL', der);

@@ -1,13 +1,16 @@
-import { parseDurationSeconds } from '@coffer/kernel';
+import { loopShare, parseDurationSeconds } from '@coffer/kernel';
 import { collection, defineTask, singleton } from '@coffer/sdk';
 import type { MountContext, OffLoop, ReadableView, StorageView } from '@coffer/sdk';
 import { extensions, listContent, signed } from '@coffer/x509';
 import type { Certificate, ListMember, Signer } from '@coffer/x509';
+import { authorityOf, authorityWithId, idsOfAuthority } from './authority.ts';
 import { revocations } from './certificate-store.ts';
-import { allIssuers, keyIdOf, signerOf } from './issuers.ts';
+import { allIssuers, keyIdOf, lookUpIssuer, signerOf } from './issuers.ts';
 import type { FoundIssuer, Issuer } from './issuers.ts';
 import { keys } from './keys.ts';
 import type { Key } from './keys.ts';
+import { keepInPieces, keepLists, lists } from './list-store.ts';
+import type { Lists, StoredList } from './list-store.ts';
 import { serialBytes, serialTextOf, toSerialKey } from './pki.ts';
 import type { Pki } from './pki.ts';
 
@@ -41,19 +44,6 @@ export const USUAL_CRL_CONFIG: CrlConfig = {
 export const crlConfigOf = async (view: ReadableView): Promise<CrlConfig> =>
   (await crlConfig.get(view)) ?? USUAL_CRL_CONFIG;
 
-/** A signed list of what an issuer took back, and one of what came since. */
-interface Lists {
-  readonly number: number;
-  /** DER as base64. */
-  readonly whole: string;
-  readonly wholeNumber: number;
-  readonly builtMs: number;
-  readonly delta?: string;
-}
-
-/** By the ids of their issuers. */
-export const lists = collection<Lists>('crl/');
-
 const msOf = (text: string): number => (parseDurationSeconds(text) ?? 0) * 1000;
 
 /** How an issuer signs lists. */
@@ -66,11 +56,18 @@ export function listSigner(issuer: Issuer, key: Key): Signer {
 export const authorityKeyIdOf = (certificate: Certificate, key: Key): Uint8Array =>
   extensions.authorityKeyId(keyIdOf(certificate, key));
 
+/** `delta`: what was taken back since the whole list. */
+type Wanted = 'whole' | 'delta';
+
+/** Of an authority. A longer list holds no request up, and is signed in the background. */
+const AT_ONCE_MAX = 2000;
+/** Many revocations make one long list in this time, not one each. */
+const LONG_PAUSE_MS = 10_000;
+
 /**
  * Signs new lists, and sees that they are signed again before they end.
  *
- * @param only one issuer; all if left out
- * @param what `delta`: what was taken back since the whole list
+ * @param only the issuers that are the same authority as this one; all if left out
  */
 export async function rebuildLists(
   { mount }: Pki,
@@ -78,29 +75,60 @@ export async function rebuildLists(
   offLoop: OffLoop,
   nowMs: number,
   only?: string,
-  what: 'whole' | 'delta' = 'whole',
+  what: Wanted = 'whole',
 ): Promise<void> {
-  const config = await crlConfigOf(view);
-  for (const found of await allIssuers(view))
-    if (only === undefined || found.id === only) await rebuildOne(mount, view, offLoop, nowMs, config, found, what);
-  if (only === undefined) await scheduleDeltas(mount, view, config, nowMs);
+  const authority = only === undefined ? undefined : await authorityWithId(view, only);
+  for (const found of await allIssuers(view)) {
+    if (only !== undefined && authorityOf(found.issuer) !== authority) continue;
+    const plan = await planFor(view, found, what, nowMs);
+    if (!plan) continue;
+    if (await isLong(view, plan)) await askForLong(mount, view, plan);
+    else await keepSigned(mount, view, plan, await signLists(view, offLoop, plan));
+  }
+  if (only === undefined) await scheduleDeltas(mount, view, await crlConfigOf(view), nowMs);
 }
 
-async function rebuildOne(
-  mount: MountContext,
-  view: StorageView,
-  offLoop: OffLoop,
-  nowMs: number,
-  config: CrlConfig,
-  found: FoundIssuer,
-  what: 'whole' | 'delta',
-): Promise<void> {
-  const { id, issuer, certificate } = found;
-  const key = await keys.get(view, issuer.keyId);
-  if (!key || !issuer.usages.includes('crl-signing')) return;
-  const before = await lists.get(view, id);
-  const revoked = config.disable ? [] : await revokedBy(view, found);
-  const number = (before?.number ?? 0) + 1;
+/** The next lists of an issuer. */
+interface Plan extends FoundIssuer {
+  readonly key: Key;
+  readonly config: CrlConfig;
+  /** Of the issuers whose revocations they name. */
+  readonly ids: readonly string[];
+  readonly before: Lists | undefined;
+  readonly what: Wanted;
+  readonly number: number;
+  readonly nowMs: number;
+}
+
+/** @returns undefined for an issuer that signs no lists */
+async function planFor(view: ReadableView, found: FoundIssuer, what: Wanted, nowMs: number): Promise<Plan | undefined> {
+  const key = await keys.get(view, found.issuer.keyId);
+  if (!key || !found.issuer.usages.includes('crl-signing')) return undefined;
+  const [config, ids] = [await crlConfigOf(view), await idsOfAuthority(view, found.issuer)];
+  // Numbers of one authority rise, whichever of its issuers signs.
+  const numbers = await Promise.all(ids.map(async (id) => (await lists.get(view, id))?.number ?? 0));
+  const before = await lists.get(view, found.id);
+  return {
+    ...found,
+    key,
+    config,
+    ids: config.disable ? [] : ids,
+    before,
+    what,
+    number: Math.max(...numbers) + 1,
+    nowMs,
+  };
+}
+
+async function isLong(view: ReadableView, { ids }: Plan): Promise<boolean> {
+  let count = 0;
+  for (const id of ids) count += (await revocations.list(view, `${id}/`, { limit: AT_ONCE_MAX + 1 })).length;
+  return count > AT_ONCE_MAX;
+}
+
+async function signLists(view: ReadableView, offLoop: OffLoop, plan: Plan): Promise<Required<Lists>> {
+  const { issuer, certificate, key, before, number, nowMs } = plan;
+  const revoked = await revokedBy(view, plan);
   const signer = listSigner(issuer, key);
   /** @param base the whole list that it adds to */
   const list = async (own: number, base?: Pick<Lists, 'wholeNumber' | 'builtMs'>): Promise<string> => {
@@ -108,7 +136,7 @@ async function rebuildOne(
       {
         issuer: Buffer.from(certificate.subjectName, 'hex'),
         thisUpdateMs: nowMs,
-        nextUpdateMs: nowMs + msOf(config.expiry),
+        nextUpdateMs: nowMs + msOf(plan.config.expiry),
         number: own,
         ...(base ? { baseNumber: base.wholeNumber } : {}),
         revoked: base ? revoked.filter(({ revokedMs }) => revokedMs >= base.builtMs) : revoked,
@@ -118,29 +146,64 @@ async function rebuildOne(
     );
     return (await signed(signer, content, offLoop)).toString('base64');
   };
-  if (what === 'delta' && before) {
-    lists.put(view, id, { ...before, number, delta: await list(number, before) });
-    return;
-  }
+  if (plan.what === 'delta' && before) return { ...before, number, delta: await list(number, before) };
   const whole = { whole: await list(number), wholeNumber: number, builtMs: nowMs };
   // Clients that ask for what came since find an answer, though nothing did.
-  lists.put(view, id, { ...whole, number: number + 1, delta: await list(number + 1, whole) });
+  return { ...whole, number: number + 1, delta: await list(number + 1, whole) };
+}
+
+async function keepSigned(mount: MountContext, view: StorageView, plan: Plan, made: Lists): Promise<void> {
+  const { id, config, nowMs } = plan;
+  await keepLists(view, id, made);
+  if (made.wholeNumber !== plan.number) return;
   // Each list has its own time: what is signed of another issuer, or in between, must not put it off.
   const early = config.auto_rebuild ? msOf(config.auto_rebuild_grace_period) : msOf(config.expiry) / 4;
   await renewingLists.at(mount, view, id, nowMs + Math.max(60_000, msOf(config.expiry) - early));
 }
 
-async function revokedBy(view: ReadableView, { id, certificate }: FoundIssuer): Promise<readonly ListMember[]> {
+async function revokedBy(view: ReadableView, { ids, certificate }: Plan): Promise<readonly ListMember[]> {
   const found: ListMember[] = [];
   // A list that names its own signer says that it is not to be believed.
   const own = toSerialKey(serialTextOf(certificate));
-  for (const serial of await revocations.list(view, `${id}/`)) {
-    if (serial === own) continue;
-    const one = await revocations.get(view, `${id}/${serial}`);
-    if (one) found.push({ serialNumber: serialBytes(serial), revokedMs: one.revokedMs });
-  }
+  for (const id of ids)
+    for (const serial of await revocations.list(view, `${id}/`)) {
+      const one = serial === own ? undefined : await revocations.get(view, `${id}/${serial}`);
+      if (one) found.push({ serialNumber: serialBytes(serial), revokedMs: one.revokedMs });
+      const turn = loopShare();
+      if (turn) await turn;
+    }
   return found;
 }
+
+/** Long lists that are to be signed, by their issuers. The mark tells whether somebody has asked again meanwhile. */
+const askedFor = collection<{ readonly what: Wanted; readonly mark: string }>('asked-crl/');
+
+async function askForLong(mount: MountContext, view: StorageView, { id, what, before, nowMs }: Plan): Promise<void> {
+  const waiting = await askedFor.get(view, id);
+  askedFor.put(view, id, { what: waiting?.what === 'whole' ? 'whole' : what, mark: mount.random.uuid() });
+  const dueMs = Math.min(nowMs, before?.builtMs ?? 0) + LONG_PAUSE_MS;
+  if (!waiting) await signingLongLists.at(mount, view, id, Math.max(nowMs, dueMs));
+}
+
+/** Signs outside of any transaction, which each revocation would have begin again. */
+export const signingLongLists = defineTask('long-lists', {
+  async run({ mount }: Pki, id: string): Promise<void> {
+    const asked = await askedFor.get(mount.view, id);
+    const found = await lookUpIssuer(mount.view, id);
+    const plan = asked && found && (await planFor(mount.view, found, asked.what, mount.clock.nowMs()));
+    if (!plan) return mount.transact((view) => askedFor.delete(view, id));
+    const made = await signLists(mount.view, (work, ...args) => mount.offLoop(work, ...args), plan);
+    const kept = async (list: StoredList) => (typeof list === 'string' ? keepInPieces(mount, id, list) : list);
+    const stored = { ...made, whole: await kept(made.whole), delta: await kept(made.delta) };
+    return mount.transact(async (view) => {
+      // A short list may have been signed meanwhile.
+      const isNext = (await lists.get(view, id))?.number === plan.before?.number;
+      if (isNext) await keepSigned(mount, view, plan, stored);
+      if (isNext && (await askedFor.get(view, id))?.mark === asked.mark) askedFor.delete(view, id);
+      else await signingLongLists.at(mount, view, id, mount.clock.nowMs() + LONG_PAUSE_MS);
+    });
+  },
+});
 
 /** The task that signs what came since the whole lists; all others are named for their issuers. */
 const DELTAS = 'delta';

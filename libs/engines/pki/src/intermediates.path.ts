@@ -6,10 +6,11 @@ import { NO_URLS_WARNING, authorityFields, authorityNames, keyFields, keyFor } f
 import { rebuildLists } from './crl.ts';
 import { checkFormat } from './formats.ts';
 import { allIssuers, keepIssuer, readSentCertificate, signerOf } from './issuers.ts';
-import { idsByPublicKey, keepKey, readKey } from './keys.ts';
+import { idsByPublicKey, readKey } from './keys.ts';
 import type { Pki } from './pki.ts';
 import { secretPem } from './secret-form.ts';
-import { hasUrls, urlsFor } from './urls.ts';
+import { hasUrls, urlsOfMount } from './urls.ts';
+import { importKey } from './import-key.ts';
 
 const requestFields = {
   ...authorityFields,
@@ -28,7 +29,7 @@ async function newRequest(
   const asked = [...names, ...(sent.add_basic_constraints ? [extensions.basicConstraints(true)] : [])];
   const content = requestContent(subject, Buffer.from(key.publicKey, 'base64'), asked);
   const request = (await signed(signerOf(key, sent.signature_bits), content, context.offLoop)).toString('base64');
-  if (!hasUrls(await urlsFor(context.view, undefined))) context.warn(NO_URLS_WARNING);
+  if (!hasUrls(await urlsOfMount(context.view))) context.warn(NO_URLS_WARNING);
   const csr = sent.format === 'der' ? request : pemOf('CERTIFICATE REQUEST', request);
   const secret = sent.exported === 'exported' ? secretPem(key, sent.private_key_format === 'pkcs8' ? 'pkcs8' : '') : '';
   return {
@@ -91,7 +92,7 @@ async function importBundle(
   for (const secret of secrets) {
     const key = readKey(secret, '', sentIn);
     const known = keyIds.get(key.publicKey);
-    const id = known ?? (await keepKey(pki, view, key));
+    const id = known ?? (await importKey(pki, key, context));
     keyIds.set(key.publicKey, id);
     (known === undefined ? importedKeys : existingKeys).push(id);
   }
@@ -115,7 +116,7 @@ async function importBundle(
     mapping[id] = keyId;
     if (known === undefined && keyId !== '') await rebuildLists(pki, view, offLoop, nowMs, id);
   }
-  if (!hasUrls(await urlsFor(view, undefined))) warn(NO_URLS_WARNING);
+  if (!hasUrls(await urlsOfMount(view))) warn(NO_URLS_WARNING);
   const orNull = (ids: readonly string[]) => (ids.length === 0 ? null : ids);
   return {
     data: {

@@ -20,6 +20,7 @@ import { subjectFor } from './subject.ts';
 import { usageExtensions } from './usages.ts';
 import { validityFor, withinIssuer } from './validity.ts';
 import type { TimeWish } from './validity.ts';
+import { withRequested } from './requested-extensions.ts';
 
 /** Leases have whole seconds, and end up to so much before their certificates. */
 const ENDING_MS = 2000;
@@ -64,6 +65,7 @@ async function answerCertificate(
   const validity = withinIssuer(
     validityFor(pki, role, sent, nowMs, (text) => context.warn(text)),
     issuer,
+    nowMs,
   );
   const { certificate, serial } = await signAndKeep(pki, wanted, validity, context);
   const ttlSeconds = Math.max(1, Math.floor((validity.notAfterMs - nowMs) / 1000));
@@ -183,13 +185,13 @@ const verbatimPath = (place: Place, end: '' | '/:role') =>
           Object.keys(usageFields).map((each) => [each, sent[each as keyof typeof usageFields]]),
         ) as Pick<Role, keyof typeof usageFields>;
         checkUsageIds(own.ext_key_usage_oids);
-        const names = csr.extensions.get('2.5.29.17');
         const wanted = {
           role: { ...ANY_ROLE, ...timesOf(role), ...own },
           issuer,
           subject: csr.subjectDer,
           publicKey: csr.publicKeyDer,
-          extensions: [...usageExtensions(own), ...(names ? [names] : [])],
+          extensions: withRequested(usageExtensions(own), csr, 'request'),
+          isVerbatim: true,
         };
         return answerCertificate(pki, wanted, sent, context);
       },
@@ -212,5 +214,7 @@ const timesOf = (role: Role | undefined): Partial<Role> =>
         no_store: role.no_store,
         generate_lease: role.generate_lease,
         not_before_duration: role.not_before_duration,
+        not_before_bound: role.not_before_bound,
+        not_after_bound: role.not_after_bound,
       }
     : {};

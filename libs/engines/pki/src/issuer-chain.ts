@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { BoundedCache, loopShare } from '@coffer/kernel';
 import type { ReadableView } from '@coffer/sdk';
 import type { Certificate } from '@coffer/x509';
-import { allIssuers, findIssuer, isSelfSigned } from './issuers.ts';
+import { allIssuers, isSelfSigned, lookUpIssuer } from './issuers.ts';
 import type { FoundIssuer } from './issuers.ts';
 
 /** Anybody may read a chain: more authorities above each other, or of one name, only take time to go through. */
@@ -45,7 +45,9 @@ export const signerIn = async (view: ReadableView, certificate: Certificate): Pr
 /** A certificate and those above it, as far as they are here. */
 export async function chainOf(view: ReadableView, from: FoundIssuer): Promise<readonly FoundIssuer[]> {
   const { manualChain } = from.issuer;
-  if (manualChain) return Promise.all(manualChain.map((reference) => findIssuer(view, reference)));
+  // One that was removed must not keep this one from certifying.
+  if (manualChain)
+    return (await Promise.all(manualChain.map((id) => lookUpIssuer(view, id)))).filter((one) => one !== undefined);
   if (isSelfSigned(from.certificate)) return [from];
   const all = await allIssuers(view);
   const chain = [from];

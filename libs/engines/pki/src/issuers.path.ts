@@ -18,6 +18,8 @@ import type { Pki } from './pki.ts';
 import { roles } from './role.ts';
 import { NO_URLS, checkUrls } from './urls.ts';
 import { urlFields } from './urls.path.ts';
+import { removeIssuer } from './authority.ts';
+import { rebuildLists } from './crl.ts';
 
 const refField = { issuer_ref: field.name('The issuer: an id, a name, or "default".') };
 
@@ -111,17 +113,38 @@ async function changed(view: ReadableView, id: string, start: Issuer, sent: Sent
     throw badRequest(`Unable to parse specified usages: [${usages.join(' ')}] - valid values are ${USAGES.join(',')}`);
   if (start.revokedMs > 0 && usages.includes('issuing-certificates'))
     throw badRequest('the issuer was revoked: its usage cannot have issuing-certificates again');
-  for (const reference of sent.manual_chain ?? []) await findIssuer(view, reference);
+  const chain = sent.manual_chain && (await chainIds(view, id, sent.manual_chain));
   return {
     ...start,
     name,
     leafNotAfterBehavior: behavior,
     usages: [...new Set([...usages, 'read-only'])],
     // an empty one: found by itself again
-    manualChain: sent.manual_chain?.length === 0 ? null : (sent.manual_chain ?? start.manualChain),
+    manualChain: chain?.length === 0 ? null : (chain ?? start.manualChain),
     signatureAlgorithm: sent.revocation_signature_algorithm ?? start.signatureAlgorithm,
     urls: changedUrls(start, sent),
   };
+}
+
+/** Ids, since names may change. The first may be `self`. @throws RequestError */
+async function chainIds(view: ReadableView, ownId: string, references: readonly string[]): Promise<readonly string[]> {
+  const ids: string[] = [];
+  for (const [at, reference] of references.entries()) {
+    const id = at === 0 && reference === 'self' ? ownId : (await findIssuer(view, reference)).id;
+    if (at === 0 && id !== ownId)
+      throw badRequest(`expected first cert in chain to be a self-reference, but was: ${reference}/${id}`);
+    ids.push(id);
+  }
+  return ids;
+}
+
+/** Keeps other settings. An issuer that may sign lists again has an old one, and nothing would renew it. */
+async function keepChanged(pki: Pki, found: FoundIssuer, issuer: Issuer, context: RequestContext): Promise<Response> {
+  const { view, offLoop, nowMs } = context;
+  issuers.put(view, found.id, issuer);
+  if (issuer.usages.includes('crl-signing') && !found.issuer.usages.includes('crl-signing'))
+    await rebuildLists(pki, view, offLoop, nowMs, found.id);
+  return describeIssuer(view, { ...found, issuer });
 }
 
 function changedUrls({ urls }: Issuer, sent: Sent): Issuer['urls'] {
@@ -164,7 +187,8 @@ const issuerPath = definePath('issuer/:issuer_ref', {
   },
   update: {
     summary: 'Replace the settings of an issuer',
-    handler: async (_: Pki, { issuer_ref: reference, ...sent }, { view }): Promise<Response> => {
+    handler: async (pki: Pki, { issuer_ref: reference, ...sent }, context): Promise<Response> => {
+      const { view } = context;
       const found = await findIssuer(view, reference);
       const { certificate, keyId, revokedMs } = found.issuer;
       const plain: Issuer = {
@@ -179,17 +203,16 @@ const issuerPath = definePath('issuer/:issuer_ref', {
         urls: null,
       };
       const issuer = await changed(view, found.id, plain, sent);
-      issuers.put(view, found.id, issuer);
-      return describeIssuer(view, { ...found, issuer });
+      return keepChanged(pki, found, issuer, context);
     },
   },
   patch: {
     summary: 'Change some settings of an issuer',
-    handler: async (_: Pki, { issuer_ref: reference, ...sent }, { view }): Promise<Response> => {
+    handler: async (pki: Pki, { issuer_ref: reference, ...sent }, context): Promise<Response> => {
+      const { view } = context;
       const found = await findIssuer(view, reference);
       const issuer = await changed(view, found.id, found.issuer, sent);
-      issuers.put(view, found.id, issuer);
-      return describeIssuer(view, { ...found, issuer });
+      return keepChanged(pki, found, issuer, context);
     },
   },
   delete: {
@@ -197,7 +220,7 @@ const issuerPath = definePath('issuer/:issuer_ref', {
     handler: async (_: Pki, { issuer_ref: reference }, { view, warn }): Promise<Response> => {
       const found = await lookUpIssuer(view, reference);
       if (!found) return { status: 200 };
-      issuers.delete(view, found.id);
+      await removeIssuer(view, found.id);
       const config = await issuersConfig.get(view);
       const isDefault = config?.defaultId === found.id;
       const users = await rolesOf(view, found, isDefault);

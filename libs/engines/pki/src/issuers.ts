@@ -116,10 +116,15 @@ export async function keepIssuer(
     revokedMs: 0,
     ...parts,
   });
-  const config = await issuersConfig.get(view);
-  if (parts.keyId !== '' && (!config?.defaultId || config.followsLatest))
-    issuersConfig.put(view, { followsLatest: config?.followsLatest ?? false, defaultId: id });
+  if (parts.keyId !== '') await offerAsDefault(view, id);
   return id;
+}
+
+/** @param id of an issuer that can sign from now on */
+export async function offerAsDefault(view: StorageView, id: string): Promise<void> {
+  const config = await issuersConfig.get(view);
+  if (!config?.defaultId || config.followsLatest)
+    issuersConfig.put(view, { followsLatest: config?.followsLatest ?? false, defaultId: id });
 }
 
 export const isSelfSigned = (one: Certificate): boolean => one.issuerName === one.subjectName;

@@ -17,6 +17,7 @@ import { serialText } from './pki.ts';
 import type { Pki } from './pki.ts';
 import { roleFields } from './role.ts';
 import { secretPem } from './secret-form.ts';
+import { importKey } from './import-key.ts';
 
 const keysPath = definePath('keys', {
   fields: {},
@@ -70,7 +71,8 @@ const importPath = definePath('keys/import', {
   help: { synopsis: 'Takes a key that was made elsewhere.' },
   update: {
     summary: 'Import a key',
-    handler: async (pki: Pki, sent, { view, warn }): Promise<Response> => {
+    handler: async (pki: Pki, sent, context): Promise<Response> => {
+      const { view, warn } = context;
       const { pem_bundle: pem = '', key_name: name } = sent;
       if (!pem.includes('-----BEGIN'))
         throw badRequest(
@@ -80,7 +82,7 @@ const importPath = definePath('keys/import', {
       const key = readKey(pem, name);
       const known = (await idsByPublicKey(view)).get(key.publicKey);
       if (known === undefined)
-        return { data: { key_id: await keepKey(pki, view, key), key_name: name, key_type: key.type } };
+        return { data: { key_id: await importKey(pki, key, context), key_name: name, key_type: key.type } };
       warn('The key was here already and keeps its name: write key/… to change it.');
       const { key: kept } = await findKey(view, known);
       return { data: { key_id: known, key_name: kept.name, key_type: kept.type } };

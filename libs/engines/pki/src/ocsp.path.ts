@@ -3,6 +3,7 @@ import { parseDurationSeconds } from '@coffer/kernel';
 import { definePath, field } from '@coffer/sdk';
 import type { RequestContext, Response } from '@coffer/sdk';
 import { X509Error, algorithmOf, der, derElements, extensions, signatureOf } from '@coffer/x509';
+import { authorityOf, authorityWithId } from './authority.ts';
 import { certificates } from './certificate-store.ts';
 import { crlConfigOf } from './crl.ts';
 import { allIssuers, signerOf } from './issuers.ts';
@@ -51,7 +52,8 @@ function questionOf(bytes: Uint8Array): Question {
   const id = inside(inside(list?.content, 0).content, 0);
   const [algorithm, name, key, serial] = derElements(id.content);
   const hash = HASHES[Buffer.from(inside(algorithm?.content, 0).content).toString('hex')];
-  if (!name || !key || !serial || hash === undefined) throw new X509Error('a question with parts missing');
+  if (!name || !key || !serial?.content.length || hash === undefined)
+    throw new X509Error('a question with parts missing');
   return { id: id.whole, hash, nameHash: name.content, keyHash: key.content, serial: serial.content };
 }
 
@@ -75,17 +77,20 @@ async function respond(bytes: Uint8Array, { view, nowMs, offLoop }: RequestConte
     if (error instanceof X509Error) return refusal(MALFORMED);
     throw error;
   }
-  const issuer = (await allIssuers(view)).find((one) => isAbout(question, one));
+  const issuer = (await allIssuers(view)).find(
+    (one) => one.issuer.keyId !== '' && one.issuer.usages.includes('ocsp-signing') && isAbout(question, one),
+  );
   const key = issuer && (await keys.get(view, issuer.issuer.keyId));
-  if (!issuer || !key || !issuer.issuer.usages.includes('ocsp-signing')) return refusal(UNAUTHORIZED);
+  if (!issuer || !key) return refusal(UNAUTHORIZED);
   const hex = Buffer.from(question.serial)
     .toString('hex')
     .replace(/^(00)+(?=..)/, '');
   const stored = await certificates.get(view, toSerialKey(serialText(Buffer.from(hex, 'hex'))));
-  const isKnown = stored?.issuerId === issuer.id;
-  const status = !isKnown
+  // What is not kept was not revoked, as in Vault: roles with `no_store` keep nothing.
+  const isOfAnother = stored && (await authorityWithId(view, stored.issuerId)) !== authorityOf(issuer.issuer);
+  const status = isOfAnother
     ? der.implicit(2, new Uint8Array())
-    : stored.revokedMs > 0
+    : stored && stored.revokedMs > 0
       ? der.explicit(1, der.generalizedTime(stored.revokedMs))
       : der.implicit(0, new Uint8Array());
   const expiryMs = (parseDurationSeconds(config.ocsp_expiry) ?? 0) * 1000;

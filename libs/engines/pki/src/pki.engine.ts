@@ -6,7 +6,7 @@ import { Nonces } from './acme/nonces.ts';
 import { calendarConfigPath, calendarPath } from './calendar.path.ts';
 import { certPaths } from './certs.path.ts';
 import { crlConfigPath, crlPaths } from './crl.path.ts';
-import { renewingLists } from './crl.ts';
+import { renewingLists, signingLongLists } from './crl.ts';
 import { expiringPath } from './expiring.path.ts';
 import { importPath } from './import.path.ts';
 import { intermediatePaths } from './intermediates.path.ts';
@@ -62,7 +62,7 @@ export class PkiEngine implements EngineType<Pki> {
     ...acmePaths,
   ];
   readonly secretTypes = [certificateSecret];
-  readonly taskTypes = [renewingLists, tidying, orderingByEnd, ...acmeTasks];
+  readonly taskTypes = [renewingLists, signingLongLists, tidying, orderingByEnd, ...acmeTasks];
   protected readonly environment: Readonly<Record<string, string | undefined>> = process.env;
 
   create(mount: MountContext): Pki {

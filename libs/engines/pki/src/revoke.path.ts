@@ -1,7 +1,7 @@
 import { createPublicKey } from 'node:crypto';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { ReadableView, RequestContext, Response } from '@coffer/sdk';
-import { pemBlocks, readCertificate } from '@coffer/x509';
+import { isSameKey, pemBlocks, readCertificate } from '@coffer/x509';
 import { certificates, keepCertificate } from './certificate-store.ts';
 import { signerIn } from './issuer-chain.ts';
 import { readCertificates } from './issuers.ts';
@@ -63,7 +63,7 @@ async function checkIsKeyOf(view: ReadableView, serial: string, privateKey: stri
   const stored = key === undefined ? undefined : await certificates.get(view, key);
   if (!stored) throw badRequest(`certificate with serial ${serial} not found.`);
   const ofCertificate = readCertificate(Buffer.from(stored.certificate, 'base64')).publicKey;
-  if (!createPublicKey({ key: publicKey, format: 'der', type: 'spki' }).equals(ofCertificate))
+  if (!isSameKey(createPublicKey({ key: publicKey, format: 'der', type: 'spki' }), ofCertificate))
     throw badRequest('private_key: the certificate has another key');
 }
 
@@ -79,7 +79,13 @@ async function knownSerial(view: Parameters<typeof certificates.put>[0], pem: st
     );
   const serial = serialTextOf(certificate);
   const key = toSerialKey(serial);
-  if (!(await certificates.has(view, key)))
+  const kept = await certificates.get(view, key);
+  // What `sign-self-issued` signs has the number of the root that it was made of.
+  if (kept && !Buffer.from(kept.certificate, 'base64').equals(der))
+    throw badRequest(
+      "certificate with same serial but unequal value already present in this cluster's storage; refusing to revoke",
+    );
+  if (!kept)
     keepCertificate(view, key, {
       certificate: Buffer.from(der).toString('base64'),
       issuerId: issuer.id,

@@ -3,6 +3,7 @@ import type { OffLoop, StorageView } from '@coffer/sdk';
 import { certificates, markRevoked } from './certificate-store.ts';
 import type { StoredCertificate } from './certificate-store.ts';
 import { crlConfigOf, rebuildLists } from './crl.ts';
+import { allIssuers } from './issuers.ts';
 import { serialKey } from './pki.ts';
 import type { Pki } from './pki.ts';
 
@@ -23,6 +24,9 @@ export async function revoke(
   const stored = key === undefined ? undefined : await certificates.get(view, key);
   if (key === undefined || !stored) throw badRequest(`certificate with serial ${serial} not found.`);
   if (stored.revokedMs > 0) return stored;
+  const own = (await allIssuers(view)).find(({ issuer }) => issuer.certificate === stored.certificate);
+  if (own)
+    throw badRequest(`adding issuer (id: ${own.id}) to its own CRL is not allowed: write issuer/${own.id}/revoke`);
   const config = await crlConfigOf(view);
   if (stored.notAfterMs < nowMs && !config.allow_expired_cert_revocation)
     throw badRequest(`certificate with serial ${serial} already expired; refusing to add to CRL`);

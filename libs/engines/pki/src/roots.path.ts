@@ -1,7 +1,7 @@
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import { extensions } from '@coffer/x509';
-import type { Signer } from '@coffer/x509';
+import type { Certificate, Signer } from '@coffer/x509';
 import {
   NO_URLS_WARNING,
   authorityExtensions,
@@ -30,8 +30,10 @@ import { defaultKey, keys } from './keys.ts';
 import { toSerialKey } from './pki.ts';
 import type { Pki } from './pki.ts';
 import { readCsr } from './read-csr.ts';
-import { hasUrls, urlExtensions, urlsFor } from './urls.ts';
+import { hasUrls, urlExtensions, urlsFor, urlsForRoot, urlsOfMount } from './urls.ts';
 import { validityFor, withinIssuer } from './validity.ts';
+import { removeIssuer } from './authority.ts';
+import { checkReadable, withRequested } from './requested-extensions.ts';
 
 const TIME_RULES = {
   ttl: 0,
@@ -80,8 +82,8 @@ const generateAt = (pattern: 'root/generate/:exported' | 'issuers/generate/root/
         );
         const { id: keyId, key } = await keyFor(pki, sent, context);
         const { subject, names } = authorityNames(sent);
-        const urls = await urlsFor(view, undefined);
-        if (!hasUrls(urls)) warn(NO_URLS_WARNING);
+        const urls = await urlsForRoot(view, warn);
+        if (!hasUrls(await urlsOfMount(view))) warn(NO_URLS_WARNING);
         warnOfRoot(sent, warn);
         const publicKey = Buffer.from(key.publicKey, 'base64');
         const signer = signerOf(key, sent.signature_bits, sent.use_pss);
@@ -140,6 +142,13 @@ function keyIdIn(text: string): Uint8Array {
   return Buffer.from(hex, 'hex');
 }
 
+/** One less than the signer has, unless the caller says. @throws RequestError where no client would take it */
+function pathLengthBelow({ pathLength }: Certificate, wanted: number): number {
+  if (pathLength === 0)
+    throw badRequest('signing certificate has a max path length of zero, and cannot issue further CA certificates');
+  return wanted < 0 && pathLength !== undefined ? pathLength - 1 : wanted;
+}
+
 /** Signs the certificate of an authority below the issuer. */
 const signIntermediateAt = (pattern: 'root/sign-intermediate' | 'issuer/:issuer_ref/sign-intermediate') =>
   definePath(pattern, {
@@ -152,7 +161,7 @@ const signIntermediateAt = (pattern: 'root/sign-intermediate' | 'issuer/:issuer_
         "The issuer's leaf_not_after_behavior counts here, too; otherwise the other authority may outlive it.",
         { default: false },
       ),
-      use_csr_values: field.bool('Subject and names are those of the request.', { default: false }),
+      use_csr_values: field.bool('Subject, names and other extensions are those of the request.', { default: false }),
       issuer_ref: field.string('The issuer: an id, a name, or "default".', { default: 'default' }),
     },
     help: { synopsis: 'Signs the certificate of another authority.' },
@@ -165,12 +174,13 @@ const signIntermediateAt = (pattern: 'root/sign-intermediate' | 'issuer/:issuer_
         const issuer = await signingIssuer(view, sent.issuer_ref);
         const rules = { ...TIME_RULES, not_before_duration: sent.not_before_duration };
         const wanted = validityFor(pki, rules, sent, nowMs, warn);
-        const validity = sent.enforce_leaf_not_after_behavior ? withinIssuer(wanted, issuer) : wanted;
+        const validity = sent.enforce_leaf_not_after_behavior ? withinIssuer(wanted, issuer, nowMs) : wanted;
         if (validity.notAfterMs > issuer.certificate.notAfterMs)
           warn('The new authority outlives the one that signs it: its certificates are not trusted for longer.');
-        warnOfLastAuthority(sent, warn);
+        const terms = { ...sent, max_path_length: pathLengthBelow(issuer.certificate, sent.max_path_length) };
+        warnOfLastAuthority(terms, warn);
         const { subject, names } = authorityNames({ ...sent, common_name: sent.common_name || csr.subject.commonName });
-        const ofRequest = csr.extensions.get('2.5.29.17');
+        const own = authorityExtensions(terms);
         const urls = await urlsFor(view, issuer);
         if (!hasUrls(urls)) warn(NO_URLS_WARNING);
         const { certificate, serial } = await issueCertificate(
@@ -184,20 +194,15 @@ const signIntermediateAt = (pattern: 'root/sign-intermediate' | 'issuer/:issuer_
             ...(sent.skid ? { ownKeyId: keyIdIn(sent.skid) } : {}),
             validity,
             extensions: [
-              ...authorityExtensions(sent),
-              ...(sent.use_csr_values ? (ofRequest ? [ofRequest] : []) : names),
+              ...(sent.use_csr_values ? withRequested(own, csr, 'signer') : [...own, ...names]),
               ...urlExtensions(urls),
             ],
           },
           offLoop,
         );
+        if (sent.use_csr_values) checkReadable(certificate);
         const { notAfterMs } = validity;
-        keepCertificate(view, toSerialKey(serial), {
-          certificate,
-          issuerId: issuer.id,
-          notAfterMs,
-          revokedMs: 0,
-        });
+        keepCertificate(view, toSerialKey(serial), { certificate, issuerId: issuer.id, notAfterMs, revokedMs: 0 });
         const shown = formatted(sent, certificate, undefined, await chainOf(view, issuer));
         const chain = (shown.ca_chain as readonly string[] | undefined) ?? [];
         return {
@@ -219,7 +224,7 @@ const rootPath = definePath('root', {
   delete: {
     summary: 'Remove all issuers and keys',
     handler: async (_: Pki, _fields, { view }): Promise<Response> => {
-      for (const id of await issuers.list(view)) issuers.delete(view, id);
+      for (const id of await issuers.list(view)) await removeIssuer(view, id);
       for (const id of await keys.list(view)) keys.delete(view, id);
       issuersConfig.put(view, { defaultId: '', followsLatest: false });
       defaultKey.put(view, { id: '' });

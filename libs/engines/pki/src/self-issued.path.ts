@@ -7,9 +7,7 @@ import { kindOf } from './keys.ts';
 import { serialBytes, serialTextOf } from './pki.ts';
 import type { Pki } from './pki.ts';
 import { urlExtensions, urlsFor } from './urls.ts';
-
-/** What names the signer: the key that signed, addresses of the issuer, its lists, and lists of what came since. */
-const OF_SIGNER = ['2.5.29.35', '1.3.6.1.5.5.7.1.1', '2.5.29.31', '2.5.29.46'];
+import { OF_SIGNER } from './requested-extensions.ts';
 
 /** The certificate of another root. @throws RequestError */
 function rootIn(pem: string): Certificate {

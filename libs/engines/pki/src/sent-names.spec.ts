@@ -31,8 +31,8 @@ describe('the names in a certificate', () => {
     const issue = await issuing({});
     expect(await issue({ alt_names: 'ann@example.com' })).toBeDefined();
     await expect(issue({ alt_names: 'ceo@bank.com@example.com' })).rejects.toThrow('not allowed by this role');
-    for (const end of ['\0', '\u0100'])
-      await expect(issue({ alt_names: `ceo${end}@example.com` })).rejects.toThrow('expected ASCII');
+    await expect(issue({ alt_names: 'ceo\0@example.com' })).rejects.toThrow('not allowed by this role');
+    await expect(issue({ alt_names: 'ceo\u0100@example.com' })).rejects.toThrow('expected ASCII');
   });
 
   it('are written in ASCII where they limit an authority, too', async () => {

@@ -4,7 +4,7 @@ import { IdentityTexts, badRequest, inCidrs } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 import { addressText } from '@coffer/x509';
 import type { CertificateRequest, OtherNames, SubjectParts } from '@coffer/x509';
-import { AllowedDomains, isAllowedCommonName, isAllowedName, isHostName } from './allowed-names.ts';
+import { AllowedDomains, hasControls, isAllowedCommonName, isAllowedName, isHostName } from './allowed-names.ts';
 import { matchesAny, matchesGlob } from '@coffer/glob';
 import { otherName } from './other-name.ts';
 import type { Role } from './role.ts';
@@ -73,12 +73,14 @@ export async function subjectFor(
   const own = sent.exclude_cn_from_sans ? [] : [commonName];
   const dnsNames = unique([...own.filter((name) => !name.includes('@') && isHostName(name)), ...names.dnsNames]);
   const emails = unique([...own.filter((name) => name.includes('@')), ...names.emails]);
-  for (const [names, what] of [
-    [dnsNames, 'subject alternate name'],
-    [emails, 'email address'],
+  for (const [names, what, isMail] of [
+    [dnsNames, 'subject alternate name', false],
+    [emails, 'email address', true],
   ] as const)
     for (const name of names) {
-      if (!isAllowedName(role, scope, name)) throw badRequest(`${what} ${name} not allowed by this role`);
+      // A request says itself of which kind a name is.
+      if (name.includes('@') !== isMail || !isAllowedName(role, scope, name))
+        throw badRequest(`${what} ${name} not allowed by this role`);
       // There may be thousands of both names and patterns.
       const turn = loopShare();
       if (turn) await turn;
@@ -86,7 +88,11 @@ export async function subjectFor(
   const by = fromRequest ? 'CSR' : 'the API';
   checkAddresses(role, names.addresses, by);
   checkUris(filled(role.allowed_uri_sans, role.allowed_uri_sans_template), names.uris, by);
-  const others = (sent.other_sans ?? []).map(otherName);
+  const requested = (csr && role.use_csr_sans ? csr.otherNames : []).map(({ oid, text }) => {
+    if (text === '') throw badRequest(`other SAN of OID ${oid} in the CSR: expected a text`);
+    return `${oid};UTF8:${text}`;
+  });
+  const others = unique([...(sent.other_sans ?? []), ...requested]).map(otherName);
   for (const other of others) checkOther(role, other);
   checkOwnNumbers(role, sent);
   return {
@@ -155,7 +161,7 @@ function checkOther(role: Role, { oid, text }: { readonly oid: string; readonly 
   if (role.allowed_other_sans.includes('*')) return;
   const allowed = role.allowed_other_sans.map(otherName).filter((one) => one.oid === oid);
   if (allowed.length === 0) throw badRequest(`other SAN OID ${oid} not allowed by this role`);
-  if (!allowed.some((one) => matchesGlob(one.text, text)))
+  if (hasControls(text) || !allowed.some((one) => matchesGlob(one.text, text)))
     throw badRequest(`other SAN ${text} not allowed for OID ${oid} by this role`);
 }
 

@@ -7,6 +7,7 @@ import { certificates, forgetCertificate, revocations } from './certificate-stor
 import { certificateOf, issuers, issuersConfig } from './issuers.ts';
 import { pieceByPiece } from './piece-by-piece.ts';
 import type { Pki } from './pki.ts';
+import { removeIssuer } from './authority.ts';
 
 /** What is removed. Stored and shown under these names; times in seconds. */
 export interface TidyWish {
@@ -153,6 +154,6 @@ async function removeIssuers(view: StorageView, endedBeforeMs: number): Promise<
   const { defaultId } = (await issuersConfig.get(view)) ?? {};
   for (const id of await issuers.list(view)) {
     const issuer = await issuers.get(view, id);
-    if (issuer && id !== defaultId && certificateOf(issuer).notAfterMs < endedBeforeMs) issuers.delete(view, id);
+    if (issuer && id !== defaultId && certificateOf(issuer).notAfterMs < endedBeforeMs) await removeIssuer(view, id);
   }
 }

@@ -47,13 +47,24 @@ export function checkUrls(urls: Urls): void {
     }
 }
 
+/** As they were written: templates are not filled. */
+export const urlsOfMount = async (view: ReadableView): Promise<Urls> => (await urlsConfig.get(view)) ?? NO_URLS;
+
+/** The addresses for a root, which has no id before it is there. @throws RequestError as `urlsFor` */
+export async function urlsForRoot(view: ReadableView, warn: (text: string) => void): Promise<Urls> {
+  const urls = await urlsOfMount(view);
+  if (!LISTS.some((name) => urls[name].some((url) => url.includes('{{issuer_id}}')))) return urlsFor(view, undefined);
+  warn('the addresses of config/urls have an issuer_id template unsuitable for root generation: the root names none');
+  return NO_URLS;
+}
+
 /**
  * The addresses for a certificate by this issuer, with templates filled.
  *
  * @throws RequestError where the cluster's own are not set
  */
 export async function urlsFor(view: ReadableView, by: FoundIssuer | undefined): Promise<Urls> {
-  const urls = by?.issuer.urls ?? (await urlsConfig.get(view)) ?? NO_URLS;
+  const urls = by?.issuer.urls ?? (await urlsOfMount(view));
   if (!urls.enable_templating) return urls;
   const { path = '', aia_path: aiaPath = '' } = (await clusterConfig.get(view)) ?? {};
   const values: Readonly<Record<string, string>> = {

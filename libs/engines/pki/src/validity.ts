@@ -107,11 +107,14 @@ export function validityFor(
 }
 
 /** What the issuer does with certificates that would outlive it. @throws RequestError */
-export function withinIssuer(validity: Validity, { issuer, certificate }: FoundIssuer): Validity {
+export function withinIssuer(validity: Validity, { issuer, certificate }: FoundIssuer, nowMs: number): Validity {
   const { notAfterMs: end } = certificate;
   if (validity.notAfterMs <= end || issuer.leafNotAfterBehavior === 'permit') return validity;
-  if (issuer.leafNotAfterBehavior === 'truncate') return { ...validity, notAfterMs: end };
   const text = (ms: number): string => new Date(ms).toISOString();
+  if (issuer.leafNotAfterBehavior === 'truncate') {
+    if (end <= nowMs) throw badRequest(`cannot satisfy request, as the issuer's NotAfter ${text(end)} is in the past`);
+    return { ...validity, notAfterMs: end };
+  }
   throw badRequest(
     `cannot satisfy request, as TTL would result in notAfter of ${text(validity.notAfterMs)} that is beyond the expiration of the CA certificate at ${text(end)}`,
   );

@@ -9,12 +9,17 @@ import { isSignatureOf } from './signature-algorithms.ts';
 import { subjectOf } from './subject.ts';
 import type { Subject } from './subject.ts';
 import { X509Error } from './x509-error.ts';
+import { derText } from './der-text.ts';
+import { generalNames } from './general-names.ts';
 
 /** A request for a certificate (RFC 2986), signed by the key that it is about. */
 export interface CertificateRequest {
   /** `Name` as DER. */
   readonly subjectDer: Uint8Array;
+  /** Its mail addresses are those among the alternative names: one in the subject asks for no name. */
   readonly subject: Subject;
+  /** Alternative names of a kind of their own; the text is '' for what is none. */
+  readonly otherNames: readonly { readonly oid: string; readonly text: string }[];
   readonly publicKey: KeyObject;
   /** SubjectPublicKeyInfo. */
   readonly publicKeyDer: Uint8Array;
@@ -26,6 +31,7 @@ const EXTENSION_REQUEST = '2a864886f70d01090e';
 const ALTERNATIVE_NAMES = '2.5.29.17';
 const OBJECT_ID = 0x06;
 const SEQUENCE = 0x30;
+const OTHER_NAME = 0xa0;
 
 const hexOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
@@ -52,13 +58,26 @@ function parsed(der: Uint8Array): CertificateRequest {
   if (!isSignatureOf(content.whole, bytesOfBits(signature), identifier, publicKey))
     throw new X509Error('a certificate request that is not signed by its own key');
   const extensions = extensionsOf(attributes);
+  const alternatives = valueOf(extensions.get(ALTERNATIVE_NAMES));
+  const names = alternatives ? derElements(only(alternatives).content) : [];
+  const { emails, addresses } = generalNames(names);
+  if (addresses.some(({ length }) => length !== 4 && length !== 16))
+    throw new X509Error('a certificate request with a malformed address: expected 4 or 16 bytes');
   return {
     subjectDer: name.whole,
-    subject: subjectOf(AsnConvert.parse(name.whole, Name), valueOf(extensions.get(ALTERNATIVE_NAMES))),
+    subject: { ...subjectOf(AsnConvert.parse(name.whole, Name), alternatives), emails },
+    otherNames: names.filter(({ tag }) => tag === OTHER_NAME).map(otherNameOf),
     publicKey,
     publicKeyDer: key.whole,
     extensions,
   };
+}
+
+/** @throws X509Error */
+function otherNameOf({ content }: DerElement): CertificateRequest['otherNames'][number] {
+  const [id, value] = derElements(content);
+  if (id?.tag !== OBJECT_ID || !value) throw new X509Error('a certificate request with a malformed name');
+  return { oid: dotted(id.content), text: derText(value.content) };
 }
 
 /** The one element of some bytes. @throws X509Error */

@@ -1,6 +1,6 @@
 import { field } from '@coffer/sdk';
 import type { ReadableView } from '@coffer/sdk';
-import { pemOf } from '@coffer/x509';
+import { isSameKey, pemOf } from '@coffer/x509';
 import { certificates } from '../certificate-store.ts';
 import { signAndKeep, wantedFor } from '../certify.ts';
 import { chainOf } from '../issuer-chain.ts';
@@ -35,6 +35,7 @@ function validityIn(pki: Pki, { role, config }: Directory, issuer: FoundIssuer, 
   return withinIssuer(
     { notBeforeMs, notAfterMs: Math.min(notAfterMs, nowMs + config.max_ttl * 1000) },
     { ...issuer, issuer: { ...issuer.issuer, leafNotAfterBehavior } },
+    nowMs,
   );
 }
 
@@ -79,7 +80,7 @@ async function alternativesTo(view: ReadableView, from: FoundIssuer): Promise<re
   const { subjectName, publicKey } = from.certificate;
   return (await allIssuers(view)).filter(
     ({ id, certificate }) =>
-      id !== from.id && certificate.subjectName === subjectName && certificate.publicKey.equals(publicKey),
+      id !== from.id && certificate.subjectName === subjectName && isSameKey(certificate.publicKey, publicKey),
   );
 }
 

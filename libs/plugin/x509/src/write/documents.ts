@@ -76,7 +76,7 @@ export function listContent(parts: ListParts, signer: Signer): Buffer {
     parts.issuer,
     time(parts.thisUpdateMs),
     time(parts.nextUpdateMs),
-    ...(revoked.length === 0 ? [] : [sequence(...revoked)]),
+    ...(revoked.length === 0 ? [] : [sequence(Buffer.concat(revoked))]),
     explicit(
       0,
       sequence(

@@ -73,10 +73,24 @@ export const listAddresses = (addresses: readonly string[], isDelta = false): Bu
 export const policies = (oids: readonly string[]): Buffer =>
   extension('2.5.29.32', false, sequence(...oids.map((oid) => sequence(objectId(oid)))));
 
-/** Only names below these domains may be certified (section 4.2.1.10). */
-export const permittedDomains = (domains: readonly string[]): Buffer =>
-  extension(
-    '2.5.29.30',
-    true,
-    sequence(explicit(0, ...domains.map((domain) => sequence(implicit(2, asciiText(domain)))))),
-  );
+/** Domains, mail addresses, domains of URIs, and addresses with their masks behind them. */
+export interface Subtrees {
+  readonly dnsNames: readonly string[];
+  readonly emails: readonly string[];
+  readonly uris: readonly string[];
+  readonly addresses: readonly Uint8Array[];
+}
+
+/** Which names an authority may certify (section 4.2.1.10). @returns undefined where nothing limits them */
+export function nameConstraints(permitted: Subtrees, excluded: Subtrees): Buffer | undefined {
+  const lists = [permitted, excluded].flatMap(({ dnsNames, emails, uris, addresses }, kind) => {
+    const bases = [
+      ...dnsNames.map((name) => implicit(2, asciiText(name))),
+      ...addresses.map((range) => implicit(7, range)),
+      ...emails.map((name) => implicit(1, asciiText(name))),
+      ...uris.map(uri),
+    ];
+    return bases.length === 0 ? [] : [explicit(kind, ...bases.map((base) => sequence(base)))];
+  });
+  return lists.length === 0 ? undefined : extension('2.5.29.30', true, sequence(...lists));
+}

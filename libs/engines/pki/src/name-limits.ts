@@ -1,0 +1,41 @@
+import { isIP } from 'node:net';
+import { badRequest, field } from '@coffer/sdk';
+import type { FieldValues } from '@coffer/sdk';
+import { extensions } from '@coffer/x509';
+import { addressBytes } from './subject.ts';
+
+const names = (description: string) => field.commaStrings(description, { default: [] });
+
+/** Which names an authority may certify. Clients see to it. */
+export const nameLimitFields = {
+  permitted_dns_domains: names('Domains of all names that it may certify; any if empty.'),
+  excluded_dns_domains: names('Domains of names that it may not certify.'),
+  permitted_ip_ranges: names('Blocks of all addresses that it may certify; any if empty.'),
+  excluded_ip_ranges: names('Blocks of addresses that it may not certify.'),
+  permitted_email_addresses: names('Mail addresses, or their domains, that it may certify; any if empty.'),
+  excluded_email_addresses: names('Mail addresses, or their domains, that it may not certify.'),
+  permitted_uri_domains: names('Domains of all URIs that it may certify; any if empty.'),
+  excluded_uri_domains: names('Domains of URIs that it may not certify.'),
+};
+
+/** Address and mask. @throws RequestError */
+function rangeOf(text: string, sentIn: string): Uint8Array {
+  const [, host = '', bits] = /^([^/%]+)\/(\d{1,3})$/.exec(text) ?? [];
+  const address = isIP(host) === 0 ? undefined : addressBytes(host);
+  if (!address || Number(bits) > address.length * 8)
+    throw badRequest(`${sentIn}: expected blocks of addresses such as 10.0.0.0/8, got ${text}`);
+  const mask = address.map((_, at) => 0xff00 >> Math.min(8, Math.max(0, Number(bits) - at * 8)));
+  return Buffer.concat([address.map((byte, at) => byte & (mask[at] ?? 0)), mask]);
+}
+
+/** @returns no extension where nothing is limited. @throws RequestError */
+export function nameLimits(sent: FieldValues<typeof nameLimitFields>): readonly Uint8Array[] {
+  const subtrees = (kind: 'permitted' | 'excluded') => ({
+    dnsNames: sent[`${kind}_dns_domains`],
+    addresses: sent[`${kind}_ip_ranges`].map((text) => rangeOf(text, `${kind}_ip_ranges`)),
+    emails: sent[`${kind}_email_addresses`],
+    uris: sent[`${kind}_uri_domains`],
+  });
+  const written = extensions.nameConstraints(subtrees('permitted'), subtrees('excluded'));
+  return written ? [written] : [];
+}

@@ -1,0 +1,43 @@
+import { badRequest } from '@coffer/sdk';
+import { X509Error, derElements, readCertificate } from '@coffer/x509';
+import type { CertificateRequest } from '@coffer/x509';
+
+/** What names the signer: the key that signed, addresses of the issuer, its lists, and lists of what came since. */
+export const OF_SIGNER: readonly string[] = ['2.5.29.35', '1.3.6.1.5.5.7.1.1', '2.5.29.31', '2.5.29.46'];
+
+/** No request says these, nor whether it is an authority, nor the id of its key. */
+const NEVER_REQUESTED = [...OF_SIGNER, '2.5.29.19', '2.5.29.14'];
+
+const idOf = (extension: Uint8Array): string =>
+  Buffer.from(derElements(derElements(extension)[0]?.content ?? extension)[0]?.content ?? []).toString('hex');
+
+/**
+ * Extensions for a request that is signed as it is.
+ *
+ * @param first whose extension counts where both have one of a kind
+ */
+export function withRequested(
+  own: readonly Uint8Array[],
+  { extensions }: CertificateRequest,
+  first: 'signer' | 'request',
+): readonly Uint8Array[] {
+  const requested = [...extensions].filter(([oid]) => !NEVER_REQUESTED.includes(oid)).map(([, whole]) => whole);
+  const [counting, others] = first === 'signer' ? [own, requested] : [requested, own];
+  const taken = new Set(counting.map(idOf));
+  return [...counting, ...others.filter((one) => !taken.has(idOf(one)))];
+}
+
+/**
+ * Extensions of a request may hold anything, and lists of certificates read each one that is kept.
+ *
+ * @param certificate DER as base64
+ * @throws RequestError
+ */
+export function checkReadable(certificate: string): void {
+  try {
+    readCertificate(Buffer.from(certificate, 'base64'));
+  } catch (error) {
+    if (error instanceof X509Error) throw badRequest(`csr: expected extensions that can be read: ${error.message}`);
+    throw error;
+  }
+}
