@@ -50,7 +50,7 @@ export class MountTasks implements Tasks {
   readonly #records: string;
   readonly #planned: DueIndex;
   /** Those that run, by kind and name: one that is wanted again waits for its end. */
-  readonly #running = new Map<string, Promise<void>>();
+  readonly #running = new Map<string, { readonly dueMs: number; readonly over: Promise<void> }>();
 
   constructor(deps: DutyDeps, intents: MountIntents) {
     this.#deps = deps;
@@ -71,8 +71,8 @@ export class MountTasks implements Tasks {
     const store = MountView.storeOf(view);
     return whenReady(store.getParsed(this.#records + id, parseTask), (before) => {
       let dueMs = Math.max(0, Math.trunc(wantedMs));
-      // Another wish is told from the one that may be running by its time.
-      if (before?.dueMs === dueMs) dueMs++;
+      // Another wish is told from the one that may be running by its time: also where a third came between.
+      while (dueMs === before?.dueMs || dueMs === this.#running.get(id)?.dueMs) dueMs++;
       this.#replace(store, id, before, { dueMs, wantedMs, failures: 0, plannedMs: this.#deps.clock.nowMs() });
     });
   }
@@ -129,9 +129,9 @@ export class MountTasks implements Tasks {
    * @throws StorageError; the reason of a signal of `until`
    */
   async settleDue(mount: LiveMount, id: string, dueMs: number, until: readonly AbortSignal[]): Promise<void> {
-    for (let other = this.#running.get(id); other; other = this.#running.get(id)) await other;
+    for (let other = this.#running.get(id); other; other = this.#running.get(id)) await other.over;
     const over = Promise.withResolvers<void>();
-    this.#running.set(id, over.promise);
+    this.#running.set(id, { dueMs, over: over.promise });
     try {
       await this.#runStored(mount, id, dueMs, until);
     } finally {
