@@ -77,7 +77,7 @@ it('gets a certificate though the active node is killed while its records lie, a
 });
 
 it('revokes it, and gets another in its place', async () => {
-  const { serial_number: serial } = await ask('POST', 'acme/revoke/web', { reason: 'key_compromise' });
+  const { serial_number: serial } = await ask('POST', 'acme/revoke/web');
   assert.ok((await ask('GET', `pki/cert/${serial}`)).revocation_time > 0);
   const status = await until((now) => now.status === 'valid');
   assert.notEqual(status.serial_number, serial);
