@@ -35,7 +35,7 @@ install_programs() {
   # what a release is installed with
   command -v systemd-analyze >/dev/null || missing+=(systemd)
   # clients of ACME
-  for name in lego certbot; do command -v "$name" >/dev/null || missing+=("$name"); done
+  for name in lego certbot dehydrated uacme; do command -v "$name" >/dev/null || missing+=("$name"); done
   # an authority and a name server, for our own client
   command -v pebble >/dev/null || missing+=(pebble)
   [ -x /usr/sbin/knotd ] || missing+=(knot)
