@@ -7,17 +7,20 @@ const SHARING_BYTES_MAX = 4096;
  * for secrets, nor for what is kept from them: all kinds lie there together.
  */
 export class Sheets {
-  #sheet = Buffer.alloc(0);
+  /** Weak: the last records of a node must not outlast its sealing here. */
+  #sheet: WeakRef<Buffer> | undefined;
   #at = 0;
 
   /** No room is given out twice. The caller has to fill all of it. */
   roomFor(length: number): Buffer {
     if (length > SHARING_BYTES_MAX) return Buffer.allocUnsafeSlow(length);
-    if (this.#at + length > this.#sheet.length) {
-      this.#sheet = Buffer.alloc(SHEET_BYTES);
+    let sheet = this.#sheet?.deref();
+    if (!sheet || this.#at + length > SHEET_BYTES) {
+      sheet = Buffer.alloc(SHEET_BYTES);
+      this.#sheet = new WeakRef(sheet);
       this.#at = 0;
     }
     this.#at += length;
-    return this.#sheet.subarray(this.#at - length, this.#at);
+    return sheet.subarray(this.#at - length, this.#at);
   }
 }
