@@ -34,6 +34,13 @@ describe('how the server is reached', () => {
     expect(settings([], { VAULT_NAMESPACE: text }).namespace).toBe(expected);
   });
 
+  it('takes a file of authorities before those that the environment holds, as Vault does', () => {
+    const env = { VAULT_CACERT_BYTES: 'of all pods' };
+    expect(settings([], env).caCertPem).toBe('of all pods');
+    const file = process.execPath;
+    expect(settings([], { ...env, VAULT_CACERT: file })).toMatchObject({ caCertFile: file, caCertPem: undefined });
+  });
+
   it('tries once, unless the environment says otherwise', () => {
     expect(settings([], {}).retriesMax).toBe(0);
     expect(settings([], { VAULT_MAX_RETRIES: '3' }).retriesMax).toBe(3);

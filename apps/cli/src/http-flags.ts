@@ -73,9 +73,10 @@ export class SetupError extends Error {
 export function clientSettings(flags: FlagValues, env: Environment, token: string | undefined): ClientSettings {
   const text = (flag: string, name: string): string | undefined => flags.text(flag) || fromEnvironment(env, name);
   const fromEnv = environmentSettings(env);
+  const caCertFile = text('ca-cert', 'CACERT');
   const tls = {
-    caCertFile: text('ca-cert', 'CACERT'),
-    caCertPem: flags.has('ca-cert') ? undefined : fromEnvironment(env, 'CACERT_BYTES'),
+    caCertFile,
+    caCertPem: caCertFile === undefined ? fromEnvironment(env, 'CACERT_BYTES') : undefined,
     caPath: text('ca-path', 'CAPATH'),
     clientCertFile: text('client-cert', 'CLIENT_CERT'),
     clientKeyFile: text('client-key', 'CLIENT_KEY'),
