@@ -155,14 +155,6 @@ function copiedMounts({ spec }: V1Pod, from: string): readonly V1VolumeMount[] {
   return mounts.filter(({ mountPath }) => !/serviceaccount/i.test(mountPath));
 }
 
-function operationsIn(annotations: Annotations, name: string): readonly PatchOperation[] {
-  const text = annotations.text(name);
-  if (text === '') return [];
-  try {
-    const operations = JSON.parse(text) as unknown;
-    if (Array.isArray(operations)) return operations as readonly PatchOperation[];
-  } catch (error) {
-    if (!(error instanceof SyntaxError)) throw error;
-  }
-  throw annotations.refusal(name, 'a JSON patch, which is a list');
-}
+/** Of a value that `Annotations.check` has looked at. */
+const operationsIn = (annotations: Annotations, name: string): readonly PatchOperation[] =>
+  JSON.parse(annotations.text(name) || '[]') as readonly PatchOperation[];

@@ -18,6 +18,8 @@ const QUANTITY: Kind = {
   takes: (text) => /^[+-]?(\d+\.?\d*|\.\d+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?\d+)?$/.test(text),
 };
 const FRACTION: Kind = { expected: 'a number from 0 to 1', takes: (text) => /^(0?\.\d+|[01](\.0*)?)$/.test(text) };
+const TEMPLATE: Kind = { expected: 'map or json', takes: (text) => /^(map|json)$/i.test(text) };
+const PATCH: Kind = { expected: 'a JSON patch, which is a list', takes: isJsonList };
 
 /** What values have to be, by names of annotations. Others are any text. */
 export const KINDS: ReadonlyMap<string, Kind> = new Map([
@@ -36,7 +38,18 @@ export const KINDS: ReadonlyMap<string, Kind> = new Map([
     'agent-requests-cpu agent-requests-ephemeral agent-requests-mem',
   ),
   ...of(FRACTION, 'template-lease-renewal-threshold'),
+  ...of(TEMPLATE, 'agent-inject-default-template'),
+  ...of(PATCH, 'agent-init-json-patch agent-json-patch'),
 ]);
+
+function isJsonList(text: string): boolean {
+  try {
+    return Array.isArray(JSON.parse(text));
+  } catch (error) {
+    if (error instanceof SyntaxError) return false;
+    throw error;
+  }
+}
 
 function of(kind: Kind, ...names: readonly string[]): readonly (readonly [string, Kind])[] {
   return names.flatMap((some) => some.split(' ')).map((name) => [name, kind]);

@@ -159,7 +159,10 @@ it.each([
   [{ 'agent-image': '' }, 'agent-image: expected the image'],
   [{ 'auth-path': '' }, 'auth-path: expected where the auth method is enabled'],
   [{ 'agent-inject-default-template': 'xml' }, 'expected map or json'],
+  [{ 'agent-inject-default-template': 'xml', 'agent-inject-template-db.txt': 'own' }, 'expected map or json'],
   [{ 'agent-json-patch': '{' }, 'agent-json-patch: expected a JSON patch'],
+  [{ 'agent-json-patch': '{}', 'agent-pre-populate-only': 'true' }, 'agent-json-patch: expected a JSON patch'],
+  [{ 'agent-init-json-patch': '{', 'agent-pre-populate': 'false' }, 'agent-init-json-patch: expected a JSON patch'],
   [{ 'agent-service-account-token-volume-name': 'none' }, 'a projected volume with a token'],
 ])('refuses %j, and says what was expected', (own, expected) => {
   const pod = podWith({ ...ASKS, ...own });
