@@ -4,15 +4,21 @@ import { closeSync, openSync, readFileSync } from 'node:fs';
 import { request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { connect } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
 import { pause } from '../program.mjs';
 import { expand } from './pod-files.mjs';
 
 /** What images of containers run where the pod names no command. */
 const ENTRYPOINT = ['/usr/local/bin/docker-entrypoint.sh'];
 const BACKOFF_SECONDS = 1;
+const GRACE_SECONDS = 30;
+/** Probes that kill count these. Programs start no faster in a test, and on a busy machine much more slowly. */
+const REAL_SECOND_MS = 1000;
 
 export class Container {
   restarts = 0;
+  /** Names of the probes that have ended it, one for each time. @type {string[]} */
+  killedBy = [];
   isStarted = false;
   isReady = false;
   /** Of the last run. @type {number | string | undefined} */
@@ -72,17 +78,19 @@ export class Container {
 
   /** Runs it again and again, as the pod's policy says, until `end`. @returns when it is not to run any more */
   async keepRunning(policy, changed) {
-    const probing = this.#probe(changed);
     for (;;) {
-      const exit = await this.start();
+      const run = new AbortController();
+      const ended = this.start().finally(() => run.abort());
+      const probing = this.#probe(run.signal, changed);
+      const exit = await ended;
       changed();
+      await probing;
       if (!this.#isWanted || policy === 'Never' || (policy === 'OnFailure' && exit === 0)) break;
       await pause(BACKOFF_SECONDS * this.secondMs);
       if (!this.#isWanted) break;
       this.restarts++;
     }
     this.#isWanted = false;
-    await probing;
   }
 
   /** The process itself: `nsenter` waits for it and passes no signal on. */
@@ -123,66 +131,65 @@ export class Container {
 
   // ---------------------------------------------------------------- probes
 
-  async #probe(changed) {
+  /** Probes one run. Nothing of it is left to the next one. @param {AbortSignal} run */
+  async #probe(run, changed) {
     const { startupProbe, livenessProbe, readinessProbe } = this.spec;
-    while (this.#isWanted) {
-      if (!this.#child) {
-        await pause(20);
-        continue;
-      }
-      const run = this.#child;
-      const isSame = () => this.#isWanted && this.#child === run;
-      if (startupProbe && !(await this.#until(startupProbe, isSame))) {
-        if (isSame()) this.signal('SIGTERM');
-        while (isSame()) await pause(20);
-        continue;
-      }
-      this.isStarted = true;
-      changed();
-      await Promise.all([
-        this.#watchLife(livenessProbe, isSame),
-        this.#watchReadiness(readinessProbe, isSame, changed),
-      ]);
+    if (startupProbe && !(await this.#hasStarted(startupProbe, run))) return;
+    this.isStarted = true;
+    changed();
+    await Promise.all([this.#watchLife(livenessProbe, run), this.#watchReadiness(readinessProbe, run, changed)]);
+  }
+
+  /** What a probe finds, until the run is over or the container is told to end. */
+  async *#findings(probe, run, secondMs) {
+    const { initialDelaySeconds = 0, periodSeconds = 10, timeoutSeconds } = probe;
+    const goesOn = () => this.#isWanted && !run.aborted;
+    for (let seconds = initialDelaySeconds; ; seconds = periodSeconds) {
+      await rest(seconds * secondMs, run);
+      const isWell = goesOn() && (await this.#handles(probe, timeoutSeconds));
+      if (!goesOn()) return;
+      yield isWell;
     }
   }
 
-  /** Whether it succeeds before it has failed too often. */
-  async #until(probe, isSame) {
-    await pause((probe.initialDelaySeconds ?? 0) * this.secondMs);
-    for (let failures = 0; isSame() && failures < (probe.failureThreshold ?? 3); failures++) {
-      if (await this.#handles(probe, probe.timeoutSeconds)) return true;
-      await pause((probe.periodSeconds ?? 10) * this.secondMs);
+  /** It is asked in short seconds, and has all the real ones that its probe allows. */
+  async #hasStarted(probe, run) {
+    const { initialDelaySeconds = 0, periodSeconds = 10, failureThreshold = 3 } = probe;
+    const endMs = performance.now() + (initialDelaySeconds + (failureThreshold - 1) * periodSeconds) * REAL_SECOND_MS;
+    for await (const isWell of this.#findings(probe, run, this.secondMs)) {
+      if (isWell) return true;
+      if (performance.now() >= endMs) return this.#killFor('startupProbe', run);
     }
     return false;
   }
 
-  async #watchLife(probe, isSame) {
+  async #watchLife(probe, run) {
     if (!probe) return;
-    await pause((probe.initialDelaySeconds ?? 0) * this.secondMs);
-    for (let failures = 0; isSame(); await pause((probe.periodSeconds ?? 10) * this.secondMs)) {
-      failures = (await this.#handles(probe, probe.timeoutSeconds)) ? 0 : failures + 1;
-      if (failures < (probe.failureThreshold ?? 3) || !isSame()) continue;
-      this.signal('SIGTERM');
-      failures = 0;
+    let failures = 0;
+    for await (const isWell of this.#findings(probe, run, REAL_SECOND_MS)) {
+      failures = isWell ? 0 : failures + 1;
+      if (failures >= (probe.failureThreshold ?? 3)) return this.#killFor('livenessProbe', run);
     }
   }
 
-  async #watchReadiness(probe, isSame, changed) {
+  async #killFor(probe, run) {
+    this.killedBy.push(probe);
+    this.signal('SIGTERM');
+    await rest(GRACE_SECONDS * REAL_SECOND_MS, run);
+    if (!run.aborted) this.signal('SIGKILL');
+  }
+
+  async #watchReadiness(probe, run, changed) {
     const set = (isReady) => {
-      if (this.isReady === isReady || !isSame()) return;
+      if (this.isReady === isReady) return;
       this.isReady = isReady;
       changed();
     };
-    if (!probe) {
-      set(true);
-      while (isSame()) await pause(20);
-      return;
-    }
-    await pause((probe.initialDelaySeconds ?? 0) * this.secondMs);
-    for (let failures = 0; isSame(); await pause((probe.periodSeconds ?? 10) * this.secondMs)) {
-      failures = (await this.#handles(probe, probe.timeoutSeconds)) ? 0 : failures + 1;
-      if (failures === 0) set(true);
-      else if (failures >= (probe.failureThreshold ?? 3)) set(false);
+    if (!probe) return set(true);
+    let failures = 0;
+    for await (const isWell of this.#findings(probe, run, this.secondMs)) {
+      failures = isWell ? 0 : failures + 1;
+      if (isWell || failures >= (probe.failureThreshold ?? 3)) set(isWell);
     }
   }
 
@@ -210,6 +217,15 @@ export class Container {
         resolve(code === 0);
       });
     });
+  }
+}
+
+/** A pause that a signal cuts short. */
+async function rest(ms, signal) {
+  try {
+    await delay(ms, undefined, { signal });
+  } catch (error) {
+    if (!signal.aborted) throw error;
   }
 }
 

@@ -21,7 +21,7 @@ export class Kubelet {
    * @param {string[]} parts.machines their names
    * @param {object} parts.volumes makers of volumes that the kubelet does not know:
    *   `{ csi: { publish: async (source, pod, folder) => folder, unpublish: async (folder) => {} } }`; the latter may be left out
-   * @param {number} parts.secondMs how long a second of probes and pauses takes
+   * @param {number} parts.secondMs how long a second of pauses and of readiness probes takes; probes that kill have real ones
    */
   constructor({
     kubernetes,

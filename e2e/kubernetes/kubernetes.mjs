@@ -80,7 +80,8 @@ export class Kubernetes {
     return [...this.kubelet.pods.values()]
       .map(({ manifest, phase, trouble, containers }) => {
         const logs = containers.map(
-          ({ name, restarts, log }) => `\n--- ${name}, ${restarts} restarts\n${log.slice(-1500)}`,
+          ({ name, restarts, killedBy, log }) =>
+            `\n--- ${name}, ${restarts} restarts, killed by [${killedBy}]\n${log.slice(-1500)}`,
         );
         return `\n=== ${manifest.metadata.name}: ${phase} ${trouble?.message ?? ''}${logs.join('')}`;
       })

@@ -71,12 +71,19 @@ async function unseal(pod, key) {
   hold(body.sealed === false, `unsealing answers ${JSON.stringify(body)}`);
 }
 
+/**
+ * The document's liveness probe kills a node that is not unsealed two minutes after its start, as it does Vault. A reader
+ * unseals it again then. A node that is sealed for another reason fails the check.
+ */
 const untilReady = (t, but) =>
   until(
     'a ready pod',
     async () => {
       const pod = await runningPod(t, but);
-      return isReady(pod) && pod;
+      if (isReady(pod)) return pod;
+      const { restarts, killedBy } = t.services.cluster.kubelet.pod(NAMESPACE, pod.metadata.name).container();
+      if (killedBy.length > 0) await unseal(pod, t.kept.key);
+      throw new Error(`${restarts} restarts, killed by [${killedBy}]`);
     },
     SECONDS,
   );
@@ -101,7 +108,8 @@ export const deploymentParts = [
     check: async (t) => {
       const pod = await runningPod(t);
       const init = { secret_shares: 1, secret_threshold: 1 };
-      const { body } = await taken(() => call(urlOf(pod), 'PUT', 'sys/init', { body: init }));
+      // The keys are given once: a client that hangs up and asks again may find them gone.
+      const { body } = await taken(() => call(urlOf(pod), 'PUT', 'sys/init', { body: init, seconds: SECONDS }));
       Object.assign(t.kept, { key: body.keys_base64[0], token: body.root_token });
       await unseal(pod, t.kept.key);
       await untilReady(t);
