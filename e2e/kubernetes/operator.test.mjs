@@ -69,6 +69,15 @@ describe('the operator', { skip: whyNoKubernetes() }, () => {
     return stdout === '' ? {} : JSON.parse(stdout);
   }
 
+  /** All members, of which each has to have a vote. */
+  async function voters() {
+    const token = (await secret('coffer-initial-keys'))['root-token'].toString();
+    return eventually('all members vote', async () => {
+      const { servers } = (await ask('GET', 'sys/storage/raft/configuration', { token })).data.config;
+      return servers.every(({ voter }) => voter) && servers.map(({ node_id: id }) => id).sort();
+    });
+  }
+
   before(async () => {
     cluster = await Kubernetes.start({ secondMs: 200 });
     await cluster.apply(manifest('crds.yaml'));
@@ -129,6 +138,11 @@ spec:
     await eventually('it is refused', async () => (await condition('Accepted')).reason === 'KubernetesRefused');
     assert.deepEqual((await config()).data, data, 'a pod that restarts has its storage');
     await change({ backend: null });
+    await eventually('it is followed', async () => (await condition('Accepted')).reason === 'Followed');
+    await change({ nodes: 2, storage: { size: '20Gi' } });
+    await eventually('it is refused', async () => (await condition('Accepted')).reason === 'KubernetesRefused');
+    await change({ nodes: 3, storage: null });
+    assert.deepEqual(await voters(), ['coffer-0', 'coffer-1', 'coffer-2']);
     const now = await cluster.must('GET', '/apis/apps/v1/namespaces/vault/statefulsets/coffer');
     assert.equal(now.metadata.generation, before.metadata.generation);
     const unknown = await cluster.run(
@@ -194,15 +208,10 @@ spec: { node: 3, pod: { resources: { limit: { cpu: 1 } }, securityContext: { run
     assert.equal(data.data.password, 'first');
   });
 
-  it('has a member leave before its pod ends', async () => {
-    const token = (await secret('coffer-initial-keys'))['root-token'].toString();
+  it('has members leave whose pods are to end', async () => {
     await cluster.run('kubectl', ['scale', 'vaultservice', 'coffer', '-n', 'vault', '--replicas=1']);
     await eventually('one node is left', () => isSettled(1), 280_000);
-    const { data } = await ask('GET', 'sys/storage/raft/configuration', { token });
-    assert.deepEqual(
-      data.config.servers.map(({ node_id: id }) => id),
-      ['coffer-0'],
-    );
+    assert.deepEqual(await voters(), ['coffer-0']);
   });
 
   it('keeps a Secret in step with a secret, and writes no other', async () => {

@@ -84,11 +84,12 @@ export class Cluster {
     });
   }
 
-  /** Makes the object, or puts these fields of it in place; others stay as they are. */
-  apply<T extends KubernetesObject>(object: T): Promise<Stored<T>> {
+  /** Makes the object, or puts these fields of it in place; others stay as they are. A trial is only judged. */
+  apply<T extends KubernetesObject>(object: T, { isTrial = false } = {}): Promise<Stored<T>> {
     return this.#ask(async () => {
       const some = undefined;
-      const applied = this.#objects.patch(object, some, some, MANAGER, true, PatchStrategy.ServerSideApply);
+      const dryRun = isTrial ? 'All' : some;
+      const applied = this.#objects.patch(object, some, dryRun, MANAGER, true, PatchStrategy.ServerSideApply);
       return (await applied) as Stored<T>;
     });
   }

@@ -13,6 +13,7 @@ const POLICY_TEXT = `
 path "auth/token/lookup-self" { capabilities = ["read"] }
 path "auth/token/renew-self" { capabilities = ["update"] }
 path "sys/step-down" { capabilities = ["update", "sudo"] }
+path "sys/storage/raft/demote" { capabilities = ["update", "sudo"] }
 path "sys/storage/raft/remove-peer" { capabilities = ["update", "sudo"] }
 path "sys/storage/raft/configuration" { capabilities = ["read", "sudo"] }
 path "sys/storage/raft/autopilot/state" { capabilities = ["read", "sudo"] }

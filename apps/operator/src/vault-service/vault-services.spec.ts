@@ -21,6 +21,14 @@ class World {
   status: Partial<VaultServiceStatus> = {};
   /** The schedule of backups that the nodes have. */
   schedule: Record<string, unknown> | undefined;
+  /** Whether each member of Raft votes. */
+  readonly votes = new Map<string, boolean>();
+  /** What Kubernetes takes. */
+  takes: (object: KubernetesObject) => boolean = () => true;
+
+  get replicas(): number | undefined {
+    return (this.objects.get('StatefulSet/app') as V1StatefulSet).spec?.replicas;
+  }
 
   constructor() {
     spyOn(ApiClient.prototype, 'sendRaw').mockImplementation(function (this: ApiClient) {
@@ -36,6 +44,7 @@ class World {
   async look(spec: VaultServiceSpec): Promise<Record<string, string>> {
     this.objects.set('VaultService/app', { metadata: { ...PLACE, uid: '1' }, spec, status: this.status });
     const keep = (object: KubernetesObject) => {
+      if (!this.takes(object)) return Promise.reject(new Error('not taken'));
       const kept = { ...object, status: { updateRevision: 'new' } };
       this.objects.set(`${object.kind ?? ''}/${object.metadata?.name ?? ''}`, kept);
       return Promise.resolve(kept);
@@ -59,6 +68,10 @@ class World {
     const refuse = (status: number) => new ApiError({ method, url: path, status }, ['no'], undefined);
     const sent = body as Record<string, unknown> | undefined;
     if (path.endsWith('status/operator') && !this.schedule) throw refuse(404);
+    if (path.endsWith('raft/demote')) this.votes.set(String(sent?.server_id), false);
+    if (path.endsWith('raft/remove-peer')) this.votes.delete(String(sent?.server_id));
+    if (path.endsWith('raft/configuration'))
+      return { data: { config: { servers: [...this.votes].map(([id, voter]) => ({ node_id: id, voter })) } } };
     if (!path.endsWith('config/operator')) return undefined;
     if (sent?.interval === 'often') throw refuse(400);
     this.schedule = sent && { ...this.schedule, ...sent };
@@ -135,6 +148,53 @@ it.each([
   world.pods = ['app-0', 'app-1', 'app-2'].map((name) => pod(name, state, { revision: 'old' }));
   await world.look({ nodes: 3 });
   expect(world.removed).toEqual(removed);
+});
+
+describe('fewer nodes', () => {
+  const ALL = { 'app-0': true, 'app-1': true, 'app-2': true };
+  async function three(): Promise<World> {
+    const world = new World();
+    world.pods = Object.keys(ALL).map((name) => pod(name, 'serves'));
+    for (const name of Object.keys(ALL)) world.votes.set(name, true);
+    await world.look({ nodes: 3 });
+    return world;
+  }
+  const after = async (world: World, nodes: number) => {
+    await world.look({ nodes });
+    return [world.replicas, Object.fromEntries(world.votes)];
+  };
+
+  it('cost no member where Kubernetes refuses what else was changed', async () => {
+    const world = await three();
+    world.takes = (object) => !JSON.stringify(object).includes('20Gi');
+    await expect(world.look({ nodes: 2, storage: { size: '20Gi' } })).rejects.toThrow('not taken');
+    expect(await after(world, 3)).toEqual([3, ALL]);
+  });
+
+  it('leave one by one, each a member until its pod has ended', async () => {
+    const world = await three();
+    expect(await after(world, 1)).toEqual([2, { ...ALL, 'app-2': false }]);
+    expect(await after(world, 1)).toEqual([2, { ...ALL, 'app-2': false }]);
+    world.pods.pop();
+    expect(await after(world, 1)).toEqual([1, { 'app-0': true, 'app-1': false }]);
+    world.pods.pop();
+    expect(await after(world, 1)).toEqual([1, { 'app-0': true }]);
+  });
+
+  it('become more again only when the one that leaves is gone, and its volume with it', async () => {
+    const world = await three();
+    await world.look({ nodes: 2 });
+    expect(await after(world, 3)).toEqual([2, { ...ALL, 'app-2': false }]);
+    world.pods.pop();
+    expect(await after(world, 3)).toEqual([3, { 'app-0': true, 'app-1': true }]);
+  });
+
+  it('leave members alone that somebody else has joined', async () => {
+    const world = await three();
+    const others = { 'elsewhere-3': false, 'app-3': true };
+    for (const [name, votes] of Object.entries(others)) world.votes.set(name, votes);
+    expect(await after(world, 3)).toEqual([3, { ...ALL, ...others }]);
+  });
 });
 
 describe("the user's configuration", () => {

@@ -102,7 +102,7 @@ export class VaultServices {
     if (roll) await this.#replaceOne(look, roll, status.initialized);
     const backupSchedule = await this.#backUp(look, findings);
     await this.#tell(service, { ...status, version, backupSchedule }, findings);
-    const isSettled = !isNew && ready.status === 'True' && roll?.outdated.length === 0;
+    const isSettled = !isNew && ready.status === 'True' && roll?.outdated.length === 0 && members.length === plan.nodes;
     return isSettled ? REST_MS : BUSY_MS;
   }
 
@@ -113,7 +113,8 @@ export class VaultServices {
     const config = serverConfig(place, plan, tls, userText);
     const isSealedByUser = hasOwnSeal(userText);
     const hasData = service.status?.initialized ?? false;
-    const wanted = { owner: service, plan, tls, config, userText, hasOwnSeal: isSealedByUser, replicas: plan.nodes };
+    const replicas = current?.spec?.replicas ?? plan.nodes;
+    const wanted = { owner: service, plan, tls, config, userText, hasOwnSeal: isSealedByUser, replicas };
     await checkNamesFree(this.#world.cluster, place, [statefulSetOf(wanted), ...objectsBeside(wanted)]);
     if (hasData && current && usesSealKey(current) === isSealedByUser)
       throw new PlanError(
@@ -121,7 +122,9 @@ export class VaultServices {
         `spec.configMapName: expected ${isSealedByUser ? 'no' : 'a'} seal in vault.hcl, as before: another one does not open the data`,
       );
     if (!isSealedByUser) await this.#keys.ensureSealKey(place, hasData);
-    const blueprint = { ...wanted, replicas: await this.#replicas(look, current?.spec?.replicas ?? 0) };
+    // No member leaves for a resource that Kubernetes refuses.
+    if (plan.nodes < replicas) await this.#world.cluster.apply(statefulSetOf(wanted), { isTrial: true });
+    const blueprint = { ...wanted, replicas: await this.#replicas(look, replicas) };
     // Where Kubernetes refuses it, a pod that restarts has to find the configuration that it had.
     const applied = await this.#world.cluster.apply(statefulSetOf(blueprint));
     for (const object of objectsBeside(blueprint)) await this.#world.cluster.apply(object);
@@ -137,11 +140,12 @@ export class VaultServices {
     return text;
   }
 
-  async #replicas({ service, plan, active, token }: Look, current: number): Promise<number> {
-    if (current <= plan.nodes || plan.storage.kind !== 'raft') return plan.nodes;
-    if (!active || !token)
-      throw new PlanError('CannotShrink', 'spec.nodes: members leave one by one, for which the cluster has to serve');
-    return letLeave(service.metadata.name, current, plan.nodes, active.client, token);
+  async #replicas({ service, plan, members, active, token }: Look, current: number): Promise<number> {
+    const pods = { name: service.metadata.name, current, wanted: plan.nodes, members };
+    if (plan.storage.kind !== 'raft') return plan.nodes;
+    if (active && token) return letLeave(pods, active.client, token);
+    if (current <= plan.nodes) return plan.nodes;
+    throw new PlanError('CannotShrink', 'spec.nodes: members leave one by one, for which the cluster has to serve');
   }
 
   /** Initialises a cluster once all of its nodes are there: each joins the one that is first. */
