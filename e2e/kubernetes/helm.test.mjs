@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { parse } from 'yaml';
 import { call } from '../cluster.mjs';
 import { eventually } from '../program.mjs';
 import { Kubernetes, whyNoKubernetes } from './kubernetes.mjs';
@@ -81,6 +82,33 @@ describe('the chart', { skip: whyNoKubernetes() }, () => {
     );
     assert.doesNotMatch(rights, /secrets|pods/);
     assert.match(rights, /resourceNames: \[vault-agent-injector-cfg\]/);
+  });
+
+  const podOf = async (template, values) =>
+    parse(await release.succeeds('template', 'vault', CHART, '-s', `templates/${template}.yaml`, '--set', values)).spec
+      .template.spec;
+  const variable = ({ env }, wanted) => env.find(({ name }) => name === wanted);
+
+  it('has agents and the CSI provider trust the authority of its nodes, and gives them no key', async () => {
+    const tls = 'global.tlsDisable=false,server.tls.secretName=own,csi.enabled=true';
+    const authorityOf = async (values) =>
+      variable((await podOf('injector-deployment', values)).containers[0], 'AGENT_INJECT_VAULT_CACERT_BYTES');
+    assert.partialDeepStrictEqual(await authorityOf(tls), {
+      valueFrom: { secretKeyRef: { name: 'own', key: 'ca.crt' } },
+    });
+    assert.equal(await authorityOf(`${tls},injector.externalVaultAddr=https://elsewhere:8200`), undefined);
+    const { containers, volumes } = await podOf('csi-daemonset', tls);
+    const { name, secret } = volumes.find((volume) => volume.secret?.secretName === 'own');
+    assert.deepEqual(secret.items, [{ key: 'ca.crt', path: 'ca.crt' }]);
+    for (const container of containers) {
+      const { mountPath } = container.volumeMounts.find((mount) => mount.name === name);
+      assert.equal(variable(container, 'VAULT_CACERT').value, `${mountPath}/ca.crt`);
+    }
+  });
+
+  it('lets an injector review pods until the API server has heard of its end', async () => {
+    const { containers } = await podOf('injector-deployment', 'injector.enabled=true');
+    assert.equal(containers[0].lifecycle.preStop.exec.command[0], 'sleep');
   });
 
   it("takes Vault's images for Coffer's, and others as they are", async () => {
@@ -178,6 +206,8 @@ describe('the chart', { skip: whyNoKubernetes() }, () => {
       (await upgradeWith('--set', 'server.logLevel=debug')).stderr,
       /3 nodes, of which 1 would stay: no majority/,
     );
+    const fewer = await upgradeWith('--reuse-values', '--set', 'server.ha.replicas=2');
+    assert.match(fewer.stderr, /3 nodes, of which 2 would stay: the others would count as lost/);
     assert.match((await upgradeWith('--set', 'server.ha.enabled=true')).stderr, /keep their data in volumes/);
     const noCertificate = await upgradeWith('--reuse-values', '--set', 'global.tlsDisable=false');
     assert.match(noCertificate.stderr, /server.tls.secretName: expected a Secret/);

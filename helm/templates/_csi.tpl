@@ -6,3 +6,11 @@
 {{- define "vault.csiHasAgent" -}}
 {{- if eq (.Values.csi.agent.enabled | toString) "true" -}}true{{- end -}}
 {{- end -}}
+
+{{- define "vault.csiAuthorityMount" -}}
+{{- if include "vault.authoritySecret" . -}}
+- name: authority
+  mountPath: /vault/authority
+  readOnly: true
+{{- end -}}
+{{- end -}}

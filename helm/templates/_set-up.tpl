@@ -105,3 +105,8 @@ retry_join {
 }
 {{- end }}
 {{- end -}}
+
+{{/* The Secret whose ca.crt the clients of this release trust: agents and the CSI provider. */}}
+{{- define "vault.authoritySecret" -}}
+{{- if not (or .Values.global.tlsDisable .Values.global.externalVaultAddr) }}{{ .Values.server.tls.secretName }}{{ end -}}
+{{- end -}}

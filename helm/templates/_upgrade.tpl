@@ -17,8 +17,10 @@ begin a cluster of its own, empty, and clients would get to it.
 {{- end -}}
 {{- with include "vault.certificateMissing" $ }}{{ fail . }}{{ end -}}
 {{- $wanted := int (include "vault.replicas" $) -}}
-{{- if and $has $wanted (le (mul 2 $wanted) (int .replicas)) -}}
-{{- fail (printf "%s has %d nodes, of which %d would stay: no majority, so that nothing is served. %s. To have fewer, first take out one after the other: `operator raft remove-peer`, then `kubectl scale`" $name (int .replicas) $wanted $hint) -}}
+{{- if and $has $wanted (lt $wanted (int .replicas)) -}}
+{{- /* Nodes whose pods end stay members, and count as lost. */ -}}
+{{- $harm := le (mul 2 $wanted) (int .replicas) | ternary "no majority, so that nothing is served" "the others would count as lost, so that upgrades wait and a drain may cost the majority" -}}
+{{- fail (printf "%s has %d nodes, of which %d would stay: %s. %s. To have fewer, first take out one after the other: `operator raft demote`, `kubectl scale`, `operator raft remove-peer`" $name (int .replicas) $wanted $harm $hint) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

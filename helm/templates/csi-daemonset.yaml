@@ -1,6 +1,7 @@
 {{- if include "vault.isOn" (list . .Values.csi.enabled) }}
 {{- $csi := .Values.csi }}
 {{- $hasAgent := eq (include "vault.csiHasAgent" .) "true" }}
+{{- $authority := include "vault.authoritySecret" . }}
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
@@ -59,6 +60,10 @@ spec:
           env:
             - name: VAULT_ADDR
               value: {{ $hasAgent | ternary "unix:///var/run/vault/agent.sock" (.Values.global.externalVaultAddr | default (include "vault.url" .)) | quote }}
+            {{- if $authority }}
+            - name: VAULT_CACERT
+              value: /vault/authority/ca.crt
+            {{- end }}
           volumeMounts:
             - name: providervol
               mountPath: /provider
@@ -66,6 +71,7 @@ spec:
             - name: agent-unix-socket
               mountPath: /var/run/vault
             {{- end }}
+            {{- include "vault.csiAuthorityMount" . | nindent 12 }}
             {{- with $csi.volumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -93,6 +99,10 @@ spec:
             - containerPort: 8200
           env:
             {{- include "vault.variables" (dict "VAULT_LOG_LEVEL" $csi.agent.logLevel "VAULT_LOG_FORMAT" $csi.agent.logFormat) | nindent 12 }}
+            {{- if $authority }}
+            - name: VAULT_CACERT
+              value: /vault/authority/ca.crt
+            {{- end }}
           volumeMounts:
             - name: agent-config
               mountPath: /etc/vault/config.hcl
@@ -100,6 +110,7 @@ spec:
               readOnly: true
             - name: agent-unix-socket
               mountPath: /var/run/vault
+            {{- include "vault.csiAuthorityMount" . | nindent 12 }}
             {{- with $csi.volumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -115,6 +126,12 @@ spec:
         - name: agent-unix-socket
           emptyDir:
             medium: Memory
+        {{- end }}
+        {{- if $authority }}
+        - name: authority
+          secret:
+            secretName: {{ $authority }}
+            items: [{ key: ca.crt, path: ca.crt }] # and not the key of the server
         {{- end }}
         {{- with $csi.volumes }}
         {{- toYaml . | nindent 8 }}

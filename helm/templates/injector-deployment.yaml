@@ -47,6 +47,15 @@ spec:
             - name: AGENT_INJECT_LISTEN
               value: {{ printf ":%v" $injector.port | quote }}
             {{- include "vault.variables" (include "vault.injectorSettings" . | fromYaml) | nindent 12 }}
+            {{- $hasOwn := or $injector.externalVaultAddr (hasKey ($injector.extraEnvironmentVars | default dict) "AGENT_INJECT_VAULT_CACERT_BYTES") }}
+            {{- if and (include "vault.authoritySecret" .) (not $hasOwn) }}
+            - name: AGENT_INJECT_VAULT_CACERT_BYTES
+              valueFrom:
+                secretKeyRef:
+                  name: {{ include "vault.authoritySecret" . }}
+                  key: ca.crt
+                  optional: true
+            {{- end }}
             {{- include "vault.variables" $injector.extraEnvironmentVars | nindent 12 }}
             {{- $fields := dict "POD_NAME" "metadata.name" }}
             {{- if include "vault.injectorsElect" . }}{{ $_ := set $fields "NAMESPACE" "metadata.namespace" }}{{ end }}
@@ -58,6 +67,13 @@ spec:
               port: {{ $injector.port }}
               scheme: HTTPS
             {{- include "vault.probeTimes" (get $injector $name) | nindent 12 }}
+          {{- end }}
+          {{- if not (include "vault.injectorIsOther" .) }}
+          lifecycle:
+            preStop:
+              exec:
+                # The API server hears late that it ends. A pod whose review fails starts without its secrets.
+                command: [sleep, "5"]
           {{- end }}
           {{- if $injector.certs.secretName }}
           volumeMounts:
