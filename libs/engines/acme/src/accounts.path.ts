@@ -10,6 +10,8 @@ import type { Account, Acme } from './records.ts';
 import { refuseUsed } from './uses.ts';
 
 const CONTACTS_MAX = 10;
+/** Each connection reads all of it on the main thread, and the authority decides how many there are. */
+const CA_BUNDLE_KIB_MAX = 64;
 
 /** An account whose key was not stored is of use to nobody, and authorities forget it. */
 export const registering = defineIntent('account', { undo: () => undefined });
@@ -50,21 +52,31 @@ export const accountPath = definePath('accounts/:name', {
       if (before && directoryUrl !== before.directoryUrl)
         throw badRequest('directory_url: an account stays with its authority: write one of another name');
       checkDirectory(directoryUrl, (await configOf(view)).allowedAddresses);
+      if (caBundle && caBundle.length > CA_BUNDLE_KIB_MAX * 1024)
+        throw badRequest(`ca_bundle: expected ${String(CA_BUNDLE_KIB_MAX)} KiB at most: the root of this authority`);
       if (caBundle && pemBlocks(caBundle, 'CERTIFICATE').length === 0)
         throw badRequest('ca_bundle: expected certificates in PEM');
       const contact = sent.contact?.map(contactOf) ?? before?.contact ?? [];
       const given = { directoryUrl, caBundle: caBundle ?? '', contact };
+      // A handler that runs again gets the first run's result, which may be about another account.
+      const once = async <T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> => {
+        const done = await outside(registering, async (_begin, signal) => ({
+          key: before?.key,
+          result: await work(signal),
+        }));
+        if (done.key === before?.key) return done.result;
+        throw badRequest(`another request has made or deleted the account "${sent.name}" meanwhile: write it again`);
+      };
       if (before) {
         const account = { ...before, ...given };
-        if (contact.join() !== before.contact.join())
-          await outside(registering, (_begin, signal) => changeContact(mount, account, signal));
+        if (contact.join() !== before.contact.join()) await once((signal) => changeContact(mount, account, signal));
         accounts.put(view, sent.name, account);
         return;
       }
       const { eab_key_id: eabKeyId = '', eab_hmac_key: hmacKey = '', terms_of_service_agreed: isAgreed } = sent;
       if ((eabKeyId === '') !== (hmacKey === '')) throw badRequest('eab_key_id and eab_hmac_key belong together');
       if (!/^([\w+/-]{16,1024}={0,2})?$/.test(hmacKey)) throw badRequest('eab_hmac_key: expected a key in base64url');
-      const made = await outside(registering, async (_begin, signal) => {
+      const made = await once(async (signal) => {
         const account = { ...given, eabKeyId, url: '', key: (await offLoop(makingPair, 'prime256v1')).secret };
         const work = (authority: Authority) => register(authority, account, isAgreed, hmacKey);
         return { ...account, url: await Authority.speak(mount, account, signal, work) };

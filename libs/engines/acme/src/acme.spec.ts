@@ -5,11 +5,21 @@ import { describeEngine, openEngine } from '@coffer/testing';
 import type { OpenEngine } from '@coffer/testing';
 import { runKnot, runPebble } from '@coffer/testing/databases';
 import { AcmeEngine } from './acme.engine.ts';
+import { serversOf } from './dns/lookups.ts';
 import { ZONE, accountAt, connect, openAcme, order, providerAt, settled, status, until } from './world.fixture.ts';
 
 const knot = await runKnot({
-  [ZONE]: ['_acme-challenge.shop TXT "theirs"', '_acme-challenge.alias CNAME proofs'],
-  'other.test': ['_acme-challenge.www CNAME other.example.test.', '_acme-challenge.loop CNAME _acme-challenge.loop'],
+  [ZONE]: [
+    '_acme-challenge.shop TXT "theirs"',
+    '_acme-challenge.alias CNAME proofs',
+    '*.wild CNAME balancer.other.test.',
+    '_acme-challenge.away.wild CNAME away.other.test.',
+  ],
+  'other.test': [
+    '@ NS lame.invalid.',
+    '_acme-challenge.www CNAME other.example.test.',
+    '_acme-challenge.loop CNAME _acme-challenge.loop',
+  ],
 });
 const pebble = await runPebble(knot.address);
 afterAll(() => Promise.all([knot.program.remove(), pebble.program.remove()]));
@@ -86,7 +96,7 @@ describe('a certificate', () => {
     await engine.update('renew/plain');
     const { serial_number: third } = await settled(engine);
     expect(await atPebble(second)).toMatchObject({ Status: 'Valid' });
-    await engine.update('revoke/plain', { serial_number: second });
+    await engine.update('revoke/plain', { serial_number: second.replaceAll(':', '').toUpperCase() });
     expect(await atPebble(second)).toMatchObject({ Status: 'Revoked' });
     expect(await status(engine)).toMatchObject({ status: 'valid', serial_number: third, former_serial_numbers: [] });
     await engine.update('revoke/plain', { reissue: false });
@@ -141,6 +151,12 @@ describe('a CNAME', () => {
     expect(await knot.texts('proofs.example.test')).toEqual([]);
   });
 
+  it('of a wildcard that leads out of the zone gives way to the record', async () => {
+    const engine = await open();
+    await order(engine, 'wild.example.test,*.wild.example.test');
+    expect(await settled(engine)).toMatchObject({ status: 'valid', last_error: '' });
+  });
+
   it('lets a name of another zone be proven', async () => {
     const engine = await open();
     await order(engine, 'www.other.test');
@@ -150,11 +166,21 @@ describe('a CNAME', () => {
 
   it.each([
     ['mail.other.test', 'expected a name in example.test, or a CNAME to one'],
+    ['away.wild.example.test', 'belongs at away.other.test'],
+    ['covered.wild.example.test', 'belongs at balancer.other.test'],
     ['loop.other.test', 'more than 8 CNAMEs'],
   ])('is missed for %s', async (domain, text) => {
     const engine = await open();
     await order(engine, domain);
     expect((await settled(engine)).last_error).toContain(text);
+  });
+});
+
+describe('a name server of the zone', () => {
+  it('is passed over where its address cannot be found', async () => {
+    const config = { resolver: knot.address, allowedAddresses: ['10.0.0.0/8'] };
+    const found = await serversOf({ zone: 'other.test', checkServers: [] }, config, new AbortController().signal);
+    expect(found).toEqual(['10.53.53.53']);
   });
 });
 
@@ -175,6 +201,7 @@ describe('an account', () => {
     [{ eab_key_id: '', eab_hmac_key: '' }, 'this authority expects them'],
     [{ eab_hmac_key: 'A'.repeat(43) }, 'registering: the authority answered unauthorized'],
     [{ ca_bundle: '' }, 'unable to verify'],
+    [{ ca_bundle: pebble.caPem.repeat(200) }, 'ca_bundle: expected 64 KiB at most'],
     [{ ca_bundle: 'text' }, 'ca_bundle: expected certificates'],
     [{ directory_url: 'http://ca.example.test/dir' }, 'directory_url: expected an https URL'],
   ])('is not made with %j', async (sent, text) => {

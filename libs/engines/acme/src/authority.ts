@@ -31,11 +31,14 @@ const AGENT = { 'user-agent': 'coffer-acme' };
 
 const kindOf = (problem: Json): string => textIn(problem.type).replace('urn:ietf:params:acme:error:', '');
 
+/** What a stranger's server had a say in, as one short line. */
+export const shortLine = (text: string): string => visibleLine(text.slice(0, SAID_LENGTH_MAX));
+
 /** A problem document (RFC 8555, section 6.7) in one line. */
 export function problemText(problem: unknown): string {
   const each = [problem, ...listIn(objectIn(problem).subproblems)].map(objectIn);
   const lines = each.map((one) => [kindOf(one), textIn(one.detail)].filter(Boolean).join(': '));
-  return visibleLine(lines.join('; ').slice(0, SAID_LENGTH_MAX));
+  return shortLine(lines.join('; '));
 }
 
 /** How long `Retry-After` says to wait; 0 where it says nothing. */

@@ -7,11 +7,12 @@ import { extensions, makingPair, requestContent, signed, writeOtherNames, writeS
 import { Refusal, listIn, objectIn, problemText, textIn, waitMsOf } from './authority.ts';
 import type { Authority, Json } from './authority.ts';
 import type { ProviderSettings } from './dns/dns-provider.ts';
-import { missingRecord, placeOf } from './dns/lookups.ts';
+import { missingRecord, placeOf, serversOf } from './dns/lookups.ts';
 import { plainName, withoutWildcard } from './dns/names.ts';
 import { readingChain } from './read-chain.work.ts';
 import { certificates, configOf } from './records.ts';
 import type { Acme, Certificate, Issued, Order } from './records.ts';
+import { timeText } from './status.ts';
 import { laid, lay, providerOf } from './txt-records.ts';
 
 /** What a step works with. */
@@ -31,6 +32,8 @@ const CURVES: Readonly<Record<number, string>> = { 256: 'prime256v1', 384: 'secp
 const COMMON_NAME_LENGTH_MAX = 64;
 /** Questions under way at once. A hundred, one after the other, take longer than a task may. */
 const AT_ONCE = 5;
+/** By so much the authority's clock may be ahead of the node's. */
+const AHEAD_MS_MAX = 15 * 60_000;
 
 async function inGroups<T, R>(items: readonly T[], work: (item: T) => Promise<R>): Promise<readonly R[]> {
   const results: R[] = [];
@@ -39,8 +42,13 @@ async function inGroups<T, R>(items: readonly T[], work: (item: T) => Promise<R>
   return results;
 }
 
-/** Tries DNS first: a mistake there costs nothing of the authority's limits. */
-export async function beginOrder({ acme, certificate, settings, authority, signal }: Step): Promise<Order> {
+/**
+ * Tries DNS first: a mistake there costs nothing of the authority's limits.
+ *
+ * @param onOrdering is called before the authority hears of the order: it may count it, whatever it answers
+ */
+export async function beginOrder(step: Step, onOrdering: () => void): Promise<Order> {
+  const { acme, certificate, settings, authority, signal } = step;
   const { mount } = acme;
   const { domains, keyType, keyBits } = certificate.wish;
   const config = await configOf(mount.view);
@@ -49,11 +57,13 @@ export async function beginOrder({ acme, certificate, settings, authority, signa
     [...new Set(domains.map(withoutWildcard))],
     async (domain) => [domain, await placeOf(domain, settings.zone, config, signal)] as const,
   );
-  const pair = await mount.offLoop(makingPair, keyType === 'rsa' ? keyBits : (CURVES[keyBits] ?? ''));
+  await serversOf(settings, config, signal);
   const url = await authority.urlOf('newOrder');
+  const pair = await mount.offLoop(makingPair, keyType === 'rsa' ? keyBits : (CURVES[keyBits] ?? ''));
   const identifiers = domains.map((value) => ({ type: 'dns', value }));
   const replaces = (await authority.directory()).renewalInfo ? (certificate.issued?.renewalId ?? '') : '';
   const ask = (more: object) => authority.post('ordering', url, { identifiers, ...more });
+  onOrdering();
   const { headers } = await ask(replaces === '' ? {} : { replaces }).catch((error: unknown) => {
     // An order that was given up may count as its replacement, or its domains are others (RFC 9773, section 5).
     if (replaces !== '' && error instanceof Refusal && error.code === 'bad-request') return ask({});
@@ -169,5 +179,6 @@ async function download({ acme: { mount }, certificate, authority }: Step, order
   if (typeof chain === 'string') throw refused(chain);
   const receivedMs = mount.clock.nowMs();
   if (chain.notAfterMs <= receivedMs) throw refused('it has ended');
+  if (chain.notBeforeMs > receivedMs + AHEAD_MS_MAX) throw refused(`it begins only at ${timeText(chain.notBeforeMs)}`);
   return { ...chain, key: order.pair.secret, keyType, domains, receivedMs };
 }

@@ -4,6 +4,10 @@ import { X509Error, pemBlocks, readCertificate } from '@coffer/x509';
 import type { Issued } from './records.ts';
 
 const CHAIN_MAX = 10;
+/** A hundred of the longest names fit. Eleven certificates are stored in one entry. */
+const LEAF_BYTES_MAX = 32 * 1024;
+/** RFC 5280, section 4.1.2.2. */
+const SERIAL_NUMBER = /^[0-9A-F]{1,40}$/;
 
 export type Chain = Pick<Issued, 'der' | 'chain' | 'serialNumber' | 'notBeforeMs' | 'notAfterMs' | 'renewalId'>;
 
@@ -12,12 +16,14 @@ export function readChain(pem: string, publicKey: string, domains: readonly stri
   const blocks = pemBlocks(pem, 'CERTIFICATE');
   const [first] = blocks;
   if (!first || blocks.length > CHAIN_MAX) return `expected 1 to ${String(CHAIN_MAX)} certificates in PEM`;
+  if (first.length > LEAF_BYTES_MAX) return `expected ${String(LEAF_BYTES_MAX)} bytes at most`;
   try {
     const leaf = readCertificate(first);
     const all = [leaf, ...blocks.slice(1).map(readCertificate)];
     if (leaf.publicKey.export({ format: 'der', type: 'spki' }).toString('base64') !== publicKey)
       return 'it is for another key: another order for the same domains may have come first';
     const { subjectAltName = '', serialNumber } = new X509Certificate(first);
+    if (!SERIAL_NUMBER.test(serialNumber)) return 'expected a serial number of up to 20 bytes that is not negative';
     const names = subjectAltName.toLowerCase().split(', ');
     const missing = domains.find((domain) => !names.includes(`dns:${domain}`));
     if (missing !== undefined) return `it is not for ${missing}`;

@@ -16,11 +16,15 @@ const REASONS = new Map([
   ['cessation_of_operation', 5],
 ]);
 
+/** OpenSSL prints serial numbers without colons, and paths of Vault have hyphens. */
+const digitsOf = (serial: string): string => serial.replace(/[:-]/g, '');
+
 /** All that revoking needs: the certificate and its account may be deleted before it is done. */
 export interface Revocation {
   readonly name: string;
   readonly account: Account;
   readonly der: string;
+  readonly notAfterMs: number;
   readonly reason: number;
   readonly reissue: boolean;
 }
@@ -28,6 +32,9 @@ export interface Revocation {
 /** What the authority may have done already cannot be undone: it is brought to its end. */
 export const revoking = defineIntent('revocation', {
   resume: async ({ mount }: Acme, revocation: Revocation, signal) => {
+    // An authority that is gone for good would be asked for ever, and clients refuse what has ended.
+    if (revocation.notAfterMs <= mount.clock.nowMs())
+      return mount.log.warn('a certificate ended before it could be revoked', { certificate: revocation.name });
     const refusal = await revoke(mount, revocation, signal);
     if (refusal) mount.log.warn('a certificate was not revoked', { certificate: revocation.name, error: refusal });
     else await mount.transact((view) => noteRevoked(mount, view, revocation));
@@ -50,7 +57,9 @@ export const revokePath = definePath('revoke/:name', {
       const reason = REASONS.get(why);
       if (reason === undefined) throw badRequest(`reason: expected one of ${[...REASONS.keys()].join(', ')}`);
       const { issued, former, wish } = await certificateNamed(view, name);
-      const leaf = serial ? [issued, ...former].find((each) => each?.serialNumber === serial) : issued;
+      const leaf = serial
+        ? [issued, ...former].find((each) => each && digitsOf(each.serialNumber) === digitsOf(serial))
+        : issued;
       const account = await accounts.get(view, wish.account);
       if (!leaf || !account)
         throw badRequest(
@@ -60,7 +69,7 @@ export const revokePath = definePath('revoke/:name', {
         );
       // A later run may find a newer certificate: the one that the authority was told of counts.
       const done = await outside(revoking, async (begin, signal) => {
-        const revocation = { name, account, der: leaf.der, reason, reissue };
+        const revocation = { name, account, der: leaf.der, notAfterMs: leaf.notAfterMs, reason, reissue };
         await begin(revocation);
         const refusal = await revoke(mount, revocation, signal);
         if (refusal) throw refusal;

@@ -9,7 +9,9 @@ export const ORDERS_AN_HOUR = 4;
 const PAUSE_MS = { first: 5 * MINUTE_MS, urgent: 15 * MINUTE_MS, most: 6 * HOUR_MS };
 const DRAWS = 1_000_000;
 
-const lifeOf = ({ notBeforeMs, notAfterMs }: Issued): number => notAfterMs - notBeforeMs;
+/** Authorities date certificates back. That time is not part of their life: it could be most of it. */
+const birthOf = ({ notBeforeMs, receivedMs }: Issued): number => Math.max(notBeforeMs, receivedMs);
+const lifeOf = (issued: Issued): number => issued.notAfterMs - birthOf(issued);
 
 /**
  * A moment of a window, by chance: certificates that came together are not renewed together. No window makes one
@@ -23,7 +25,7 @@ function momentIn([startMs, endMs]: readonly [number, number], issued: Issued, r
 
 /** Shortly before two thirds of its life are over. */
 export function planByLifetime(issued: Issued, random: Random): Plan {
-  const at = (share: number): number => issued.notBeforeMs + lifeOf(issued) * share;
+  const at = (share: number): number => birthOf(issued) + lifeOf(issued) * share;
   return { by: 'lifetime', orderMs: momentIn([at(0.64), at(2 / 3)], issued, random) };
 }
 

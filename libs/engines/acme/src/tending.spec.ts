@@ -2,6 +2,7 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { TestNameServer, openEngine } from '@coffer/testing';
 import type { OpenEngine } from '@coffer/testing';
+import { writeSubject } from '@coffer/x509';
 import { AcmeEngine } from './acme.engine.ts';
 import { DAY_MS, FalseAuthority, problem } from './false-authority.fixture.ts';
 import type { Reply } from './false-authority.fixture.ts';
@@ -13,13 +14,17 @@ afterAll(() => names.close());
 let engine: OpenEngine;
 let authority: FalseAuthority;
 
+function writeProvider(more: object) {
+  const access = { access_key: 'a', secret_key: 's', endpoint: authority.url, ...more };
+  return engine.update('dns-providers/plain', { type: 'route53', zone: ZONE, hosted_zone_id: 'Z1', ...access });
+}
+
 beforeEach(async () => {
   engine = await openEngine(new AcmeEngine(), { conflicts: true });
   authority = await FalseAuthority.open(engine.clock);
   await engine.update('config', { allowed_internal_addresses: '127.0.0.1', dns_resolver: names.address });
   await engine.update('accounts/plain', { directory_url: `${authority.url}/directory` });
-  const access = { access_key: 'a', secret_key: 's', endpoint: authority.url };
-  await engine.update('dns-providers/plain', { type: 'route53', zone: ZONE, hosted_zone_id: 'Z1', ...access });
+  await writeProvider({ check_servers: names.address });
   await order(engine, 'www.example.test');
 });
 afterEach(() => authority.close());
@@ -71,6 +76,12 @@ describe('renewal', () => {
     suggest(100 * DAY_MS, 101 * DAY_MS);
     const { not_after: end, next_order_time: planned } = await settled(engine);
     expect(inMs(end) - inMs(planned)).toBe(9 * DAY_MS);
+  });
+
+  it('does not come each hour for a certificate that is dated back', async () => {
+    authority.forged = { notBeforeMs: engine.clock.nowMs() - 365 * DAY_MS };
+    await settled(engine);
+    expect(await untilNextOrder()).toBeGreaterThan(57 * DAY_MS);
   });
 
   it('goes by the lifetime where the window is none, and says so', async () => {
@@ -146,6 +157,23 @@ describe('the limits of the authority', () => {
     expect(orders()).toBe(4);
   });
 
+  it('count orders whose answer was of no use', async () => {
+    authority.replies.set('newOrder', () => ({ status: 201 }));
+    for (let asked = 0; asked < 7; asked++) {
+      await engine.update('renew/plain');
+      await pass(engine, 1000);
+    }
+    expect(orders()).toBe(4);
+  });
+
+  it('see no order whose records could be looked for nowhere', async () => {
+    await settled(engine);
+    await writeProvider({});
+    await engine.update('renew/plain');
+    expect((await settled(engine)).last_error).toContain('no address was found for a name server');
+    expect(orders()).toBe(1);
+  });
+
   it('see no second order where the certificate could not be fetched for a while', async () => {
     authority.replies.set('chain', () => ({ status: 503, body: '<html>' }));
     await until(engine, (now) => now.last_error === 'fetching the certificate: the authority answered status 503');
@@ -163,6 +191,9 @@ describe('an authority that lies', () => {
     [{ publicKey: otherKey }, 'it is for another key'],
     [{ extensions: [] }, 'it is not for www.example.test'],
     [{ notAfterMs: 1000 }, 'it has ended'],
+    [{ notBeforeMs: Date.UTC(2200, 0), notAfterMs: Date.UTC(2201, 0) }, 'it begins only at 2200-01-01'],
+    [{ serialNumber: new Uint8Array(22).fill(1) }, 'expected a serial number'],
+    [{ issuer: writeSubject({ commonName: ['x'.repeat(40_000)] }) }, 'bytes at most'],
   ])('has its certificate refused (%#)', async (forged, text) => {
     authority.forged = forged;
     expect(await settled(engine)).toMatchObject({ status: 'failed', last_error: expect.stringContaining(text) });
@@ -197,7 +228,52 @@ describe('an authority that lies', () => {
   });
 });
 
+describe('a provider that floods', () => {
+  it.each<Reply>([
+    {
+      body: `<GetHostedZoneResponse><HostedZone><Name>\u009b${'x'.repeat(50_000)}</Name></HostedZone></GetHostedZoneResponse>`,
+    },
+    {
+      status: 400,
+      body: `<ErrorResponse><Error><Code>No</Code><Message>\u009b${'x'.repeat(50_000)}</Message></Error></ErrorResponse>`,
+    },
+  ])('gets one short line into the status (%#)', async (reply) => {
+    await settled(engine);
+    authority.replies.set('2013-04-01', () => reply);
+    await engine.update('renew/plain');
+    const { last_error: text } = await settled(engine);
+    expect([text.length < 2000, text.includes('\u009b'), text.includes('xxx')]).toEqual([true, false, true]);
+  });
+});
+
+describe('an account', () => {
+  it('that is deleted while its contact changes stays deleted', async () => {
+    const sent = { directory_url: `${authority.url}/directory` };
+    await engine.update('accounts/second', sent);
+    let deletion: Promise<unknown> | undefined;
+    authority.replies.set('account', () => void (deletion ??= engine.delete('accounts/second')));
+    const change = engine.update('accounts/second', { ...sent, contact: 'new@example.test' });
+    await expect(change).rejects.toMatchObject({
+      status: 400,
+      message: expect.stringContaining('meanwhile') as unknown,
+    });
+    await deletion;
+    expect(await engine.list('accounts')).toEqual(['plain']);
+  });
+});
+
 describe('a revocation', () => {
+  it('that fails and fails is given up when the certificate has ended', async () => {
+    await settled(engine);
+    authority.replies.set('revokeCert', () => ({ status: 502 }));
+    await expect(engine.update('revoke/plain')).rejects.toMatchObject({ status: 500 });
+    await engine.delete('certificates/plain');
+    await pass(engine, 91 * DAY_MS);
+    const tries = authority.sentTo('/revokeCert').length;
+    await pass(engine, HOUR_MS);
+    expect(authority.sentTo('/revokeCert')).toHaveLength(tries);
+  });
+
   it('whose answer was lost is brought to its end by the next node', async () => {
     await settled(engine);
     authority.replies.set('revokeCert', () => ({ status: 502 }));

@@ -1,7 +1,7 @@
 /** One task for each certificate. A run takes one step, stores what came of it, and plans the next. */
 import { RequestError, badRequest, defineTask } from '@coffer/sdk';
 import type { MountContext, StorageView } from '@coffer/sdk';
-import { Authority, Refusal } from './authority.ts';
+import { Authority, Refusal, shortLine } from './authority.ts';
 import { beginOrder, continueOrder } from './order-steps.ts';
 import type { Step } from './order-steps.ts';
 import { accounts, certificates, providers } from './records.ts';
@@ -91,32 +91,34 @@ async function takeStep(acme: Acme, name: string, certificate: Certificate, ende
   const { order } = certificate;
   const isDue = (nextOrderMs(certificate) ?? Infinity) <= mount.clock.nowMs();
   const endMs = order ? order.begunMs + settings.timeoutSeconds * 1000 + ORDER_MS_MAX : undefined;
+  let hasOrdered = false;
   try {
     return await Authority.speak(mount, account, signal, (authority) => {
       const step = { acme, name, certificate, settings, authority, signal };
       if (order && endMs !== undefined) return goOn(step, order, endMs);
-      return isDue ? begin(step) : lookAhead(step);
+      return isDue ? begin(step, () => (hasOrdered = true)) : lookAhead(step);
     });
   } catch (error) {
     ended.throwIfAborted();
     const text = textOf(error, signal);
-    mount.log.warn('a step towards a certificate failed', { certificate: name, reason: text, error });
-    if (order || isDue) return failed(error, text, mount.clock.nowMs(), endMs);
+    const fault = error instanceof RequestError ? {} : { error };
+    mount.log.warn('a step towards a certificate failed', { certificate: name, reason: text, ...fault });
+    if (order || isDue) return failed({ error, text, hasOrdered }, mount.clock.nowMs(), endMs);
     const askMs = mount.clock.nowMs() + Math.max(ASK_MS.afterFailure, error instanceof Refusal ? error.waitMs : 0);
     return (present) => asking({ ...present, plan: present.plan && { ...present.plan, windowError: text } }, askMs);
   }
 }
 
 function textOf(error: unknown, signal: AbortSignal): string {
-  if (error instanceof RequestError) return error.message;
+  if (error instanceof RequestError) return shortLine(error.message);
   return signal.aborted ? `a step took longer than ${String(STEP_MS_MAX / 1000)} s` : 'internal error: see the log';
 }
 
 const counting = ({ orderedMs }: Certificate, atMs: number): readonly number[] =>
   [...orderedMs, atMs].slice(-ORDERS_AN_HOUR);
 
-async function begin(step: Step): Promise<Outcome> {
-  const order = await beginOrder(step);
+async function begin(step: Step, onOrdering: () => void): Promise<Outcome> {
+  const order = await beginOrder(step, onOrdering);
   return (present) => ({
     next: { ...present, order, orderedMs: counting(present, order.begunMs) },
   });
@@ -147,20 +149,26 @@ function received({ random }: MountContext, issued: Issued): Outcome {
   };
 }
 
+interface Failure {
+  readonly error: unknown;
+  readonly text: string;
+  /** The step asked for a new order. */
+  readonly hasOrdered: boolean;
+}
+
 /**
  * An order outlasts a server that is away: a new one would count against the limits.
  *
  * @param endMs when the order is given up; undefined where none was made
  */
-function failed(error: unknown, text: string, nowMs: number, endMs: number | undefined): Outcome {
+function failed({ error, text, hasOrdered }: Failure, nowMs: number, endMs: number | undefined): Outcome {
   const isFinal = error instanceof RequestError && error.code === 'bad-request';
-  const isRefusedOrder = endMs === undefined && error instanceof Refusal;
   const barredUntilMs = nowMs + (error instanceof Refusal ? error.waitMs : 0);
   return (present) => {
     const noted = { ...present, lastError: { text, atMs: nowMs }, barredUntilMs };
     if (present.order && !isFinal && barredUntilMs < (endMs ?? 0))
       return { next: noted, dueMs: Math.max(barredUntilMs, nowMs + pollMs(nowMs - present.order.begunMs)) };
-    const orderedMs = isRefusedOrder ? counting(present, nowMs) : present.orderedMs;
+    const orderedMs = hasOrdered ? counting(present, nowMs) : present.orderedMs;
     const over = { ...noted, orderedMs, order: undefined, failures: present.failures + 1 };
     return { next: { ...over, plan: planAfterFailure(over, nowMs) }, event: 'failed' };
   };

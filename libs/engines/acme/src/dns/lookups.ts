@@ -38,35 +38,60 @@ async function ask<T>(
   }
 }
 
-/** Where the authority will look for the record of a domain. @throws RequestError where that is not in the zone */
-export async function placeOf(domain: string, zone: string, config: Config, signal: AbortSignal): Promise<string> {
-  let name = challengeName(domain);
-  for (let followed = 0; followed <= ALIASES_MAX; followed++) {
-    const asked = name;
-    const [alias] = await ask(config.resolver, `the CNAME of ${name}`, signal, (dns) => dns.resolveCname(asked));
-    if (alias === undefined) {
-      if (isDnsName(name) && isInZone(name, zone)) return name;
-      throw badRequest(`the record for ${domain} belongs at ${name}: expected a name in ${zone}, or a CNAME to one`);
-    }
-    name = plainName(alias);
-  }
-  throw badRequest(`${challengeName(domain)} leads through more than ${String(ALIASES_MAX)} CNAMEs`);
+async function aliasOf(name: string, { resolver }: Config, signal: AbortSignal): Promise<string | undefined> {
+  const [alias] = await ask(resolver, `the CNAME of ${name}`, signal, (dns) => dns.resolveCname(name));
+  return alias === undefined ? undefined : plainName(alias);
 }
 
-/** One address of each name server of the zone. The zone's owner chose them, so the mount's rules hold for them. */
-async function serversOf(settings: ProviderSettings, config: Config, signal: AbortSignal): Promise<readonly string[]> {
-  const { zone, checkServers } = settings;
-  const { resolver, allowedAddresses: allowed } = config;
+/**
+ * Whether the CNAME at the place of a domain's record is only that of `*.domain`, which gives way to a record. A
+ * wildcard further up does not count: a record below the domain would hide the domain itself from it (RFC 4592).
+ */
+async function isOwnWildcard(domain: string, config: Config, signal: AbortSignal): Promise<boolean> {
+  const names = [challengeName(domain), `_no-such-name.${domain}`, domain];
+  const [ours, beside, above] = await Promise.all(names.map((name) => aliasOf(name, config, signal)));
+  return ours === beside && ours !== above;
+}
+
+/** Where the authority will look for the record of a domain. @throws RequestError where that is not in the zone */
+export async function placeOf(domain: string, zone: string, config: Config, signal: AbortSignal): Promise<string> {
+  const first = challengeName(domain);
+  let name = first;
+  for (let followed = 0; followed <= ALIASES_MAX; followed++) {
+    const alias = await aliasOf(name, config, signal);
+    if (alias === undefined) {
+      if (isDnsName(name) && isInZone(name, zone)) return name;
+      if (isInZone(first, zone) && (await isOwnWildcard(domain, config, signal))) return first;
+      throw badRequest(`the record for ${domain} belongs at ${name}: expected a name in ${zone}, or a CNAME to one`);
+    }
+    name = alias;
+  }
+  throw badRequest(`${first} leads through more than ${String(ALIASES_MAX)} CNAMEs`);
+}
+
+/**
+ * One address of each name server of the zone. The zone's owner chose them, so the mount's rules hold for them.
+ *
+ * @throws RequestError where there is none
+ */
+export async function serversOf(
+  { zone, checkServers }: Pick<ProviderSettings, 'zone' | 'checkServers'>,
+  { resolver, allowedAddresses: allowed }: Config,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
   if (checkServers.length > 0) return checkServers.map((server) => nameServerOf('check_servers', server, allowed));
   const hosts = await ask(resolver, `the name servers of ${zone}`, signal, (dns) => dns.resolveNs(zone));
-  const found = await Promise.all(
+  const answers = await Promise.allSettled(
     hosts.slice(0, NAME_SERVERS_MAX).map(async (host) => {
       const four = await ask(resolver, host, signal, (dns) => dns.resolve4(host));
       const all = four.length > 0 ? four : await ask(resolver, host, signal, (dns) => dns.resolve6(host));
       return all.filter((address) => isOpenAddress(address, allowed)).slice(0, 1);
     }),
   );
-  if (found.flat().length > 0) return found.flat();
+  const found = answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []));
+  if (found.length > 0) return found;
+  const failure = answers.find((answer) => answer.status === 'rejected');
+  if (failure) throw failure.reason;
   throw badRequest(`no address was found for a name server of ${zone}: ${ALLOWING}; or set check_servers`);
 }
 
