@@ -36,7 +36,7 @@ export class AcmeEngine implements EngineType<Acme> {
   readonly taskTypes = [tending, removingRecords];
 
   create(mount: MountContext): Acme {
-    return { mount, zones: new TurnsByName() };
+    return { mount, zones: new TurnsByName(), adding: new Set() };
   }
 
   cleanUp(acme: Acme, signal: AbortSignal): Promise<void> {

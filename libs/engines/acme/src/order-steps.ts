@@ -140,10 +140,10 @@ async function prove(step: Step, order: Order, state: Json): Promise<Progress> {
     settings,
     records: (await proofsOf(step, order, state)).map(({ record }) => record),
   };
-  const add = (): Promise<void> =>
+  const add = (): Promise<boolean> =>
     lay(acme, wanted, signal, async (now) => (await certificates.get(now, name))?.order?.id === order.id);
   if (!noted || order.laidMs === undefined) {
-    await add();
+    if (!(await add())) return { order, waitMs: 0 };
     return { order: { ...order, laidMs: clock.nowMs() }, waitMs: settings.delaySeconds * 1000 };
   }
   const missing = await missingRecord(wanted.records, settings, await configOf(view), signal);

@@ -8,6 +8,8 @@ export interface Acme {
   readonly mount: MountContext;
   /** Changes of a zone take turns. */
   readonly zones: TurnsByName;
+  /** The zones to which a step adds records, or waits to. */
+  readonly adding: Set<string>;
 }
 
 /** Where the mount may call. */

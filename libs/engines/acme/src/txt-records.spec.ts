@@ -6,6 +6,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { TestNameServer } from '@coffer/testing';
 import type { OpenEngine } from '@coffer/testing';
 import { runKnot, runPebble } from '@coffer/testing/databases';
+import { providers } from './records.ts';
+import type { Acme } from './records.ts';
+import { lay } from './txt-records.ts';
 import { ZONE, accountAt, openAcme, order, pass, providerAt, settled, until } from './world.fixture.ts';
 
 const knot = await runKnot({ [ZONE]: [] });
@@ -93,6 +96,28 @@ describe('a record', () => {
     await next.idle();
     between.close();
     expect(await textsOf('lost')).toEqual([]);
+  });
+
+  it('does not wait behind another one for a server that hangs', async () => {
+    const silent = createServer();
+    await once(silent.listen(0, '127.0.0.1').unref(), 'listening');
+    const engine = await openAcme(knot, accountAt(pebble));
+    const server = `127.0.0.1:${String((silent.address() as AddressInfo).port)}`;
+    await engine.update('dns-providers/silent', { ...providerAt(knot), server });
+    const add = async (provider: string): Promise<boolean> => {
+      const settings = await providers.get(engine.mount.view, provider);
+      if (!settings) throw new Error('the provider was not stored');
+      const wanted = { orderId: provider, provider, settings, records: [] };
+      const { signal } = new AbortController();
+      return engine.withType((_, own) => lay(own as Acme, wanted, signal, () => Promise.resolve(true)));
+    };
+    const first = expect(add('silent')).rejects.toMatchObject({ status: 500 });
+    const [socket] = (await once(silent, 'connection')) as [Socket];
+    silent.close();
+    expect([await add('silent'), await add('plain')]).toEqual([false, true]);
+    socket.destroy();
+    await first;
+    await expect(add('silent')).rejects.toThrow('ECONNREFUSED');
   });
 
   it('is not looked for at a name server of the zone whose address is not allowed', async () => {

@@ -64,17 +64,23 @@ export const removingRecords = defineTask('remove-records', {
   },
 });
 
+/** Whether the order still goes on; if not, its records are removed when the task ends. */
+type IsWanted = (view: StorageView) => Promise<boolean>;
+
 /**
- * Adds records, in a task.
+ * Adds records, in a task. Only one step waits for a zone: a server that hangs would else hold all steps of the mount.
  *
- * @param isWanted whether the order still goes on; if not, they are removed when the task ends
+ * @returns false where another step came first, and nothing was done
  */
-export function lay(
-  { mount, zones }: Acme,
-  wanted: Laid,
-  signal: AbortSignal,
-  isWanted: (view: StorageView) => Promise<boolean>,
-): Promise<void> {
+export async function lay(acme: Acme, wanted: Laid, signal: AbortSignal, isWanted: IsWanted): Promise<boolean> {
+  const place = placeOf(wanted.settings);
+  if (acme.adding.has(place)) return false;
+  acme.adding.add(place);
+  await layInTurn(acme, wanted, signal, isWanted).finally(() => acme.adding.delete(place));
+  return true;
+}
+
+function layInTurn({ mount, zones }: Acme, wanted: Laid, signal: AbortSignal, isWanted: IsWanted): Promise<void> {
   return zones.take(placeOf(wanted.settings), async () => {
     signal.throwIfAborted();
     const provider = await providerOf(mount, wanted.settings);
