@@ -37,6 +37,8 @@ export class FalseAuthority {
   readonly heard: { readonly path: string; readonly payload: Json }[] = [];
   /** In the place of what was asked for. */
   forged: Partial<CertificateParts> = {};
+  /** PEM that follows the certificate. */
+  issuers = '';
   hasRenewalInfo = false;
   readonly url: string;
   readonly #server: Server;
@@ -93,7 +95,7 @@ export class FalseAuthority {
       newOrder: { status: 201, headers: { location: at('order') } },
       order: { body: state },
       finalize: { body: state },
-      chain: { body: this.#certificate },
+      chain: { body: this.#certificate + this.issuers },
       '2013-04-01': {
         body: '<GetHostedZoneResponse><HostedZone><Name>example.test.</Name></HostedZone></GetHostedZoneResponse>',
       },

@@ -1,5 +1,6 @@
 /** Weeks of renewals, and authorities that limit, fail and lie. */
 import { generateKeyPairSync } from 'node:crypto';
+import { rootCertificates } from 'node:tls';
 import { TestNameServer, openEngine } from '@coffer/testing';
 import type { OpenEngine } from '@coffer/testing';
 import { writeSubject } from '@coffer/x509';
@@ -199,6 +200,16 @@ describe('an authority that lies', () => {
     expect(await settled(engine)).toMatchObject({ status: 'failed', last_error: expect.stringContaining(text) });
   });
 
+  it('has a chain refused that did not sign the certificate', async () => {
+    authority.issuers = rootCertificates.slice(0, 1).join();
+    expect((await settled(engine)).last_error).toContain('each certificate has signed the one before it');
+  });
+
+  it('is not heard to its end', async () => {
+    authority.replies.set('order', () => ({ body: ' '.repeat(200_000) }));
+    expect((await until(engine, (now) => now.last_error !== '')).last_error).toContain('more than 131072 bytes');
+  });
+
   const pending = (identifier: string, challenge: object): Readonly<Record<string, Reply>> => ({
     order: { body: { status: 'pending', authorizations: ['SELF/proof'] } },
     proof: { body: { status: 'pending', identifier: { value: identifier }, challenges: [challenge] } },
@@ -212,6 +223,7 @@ describe('an authority that lies', () => {
     [{ directory: { body: '[]' } }, 'something else than a JSON object'],
     [{ order: { body: { status: 7 } } }, 'it gave no reason'],
     [{ chain: { body: '-----BEGIN CERTIFICATE-----AAAA-----END CERTIFICATE-----' } }, 'is of no use'],
+    [{ order: { body: { status: 'pending', authorizations: ['a', 'b'] } } }, 'more proofs than the order has domains'],
     [pending('mail.example.test', { type: 'dns-01', token: 't' }), 'a domain that was not ordered'],
     [pending('www.example.test', { type: 'http-01', token: 't' }), 'no challenge dns-01 for www.example.test'],
   ])('is found out by %j', async (replies, text) => {
