@@ -9,8 +9,8 @@ export const ORDERS_AN_HOUR = 4;
 const PAUSE_MS = { first: 5 * MINUTE_MS, urgent: 15 * MINUTE_MS, most: 6 * HOUR_MS };
 const DRAWS = 1_000_000;
 
-/** Authorities date certificates back. That time is not part of their life: it could be most of it. */
-const birthOf = ({ notBeforeMs, receivedMs }: Issued): number => Math.max(notBeforeMs, receivedMs);
+/** Authorities date certificates back, some by most of their life. A minute of that counts: fetching takes time. */
+const birthOf = ({ notBeforeMs, receivedMs }: Issued): number => Math.max(notBeforeMs, receivedMs - MINUTE_MS);
 const lifeOf = (issued: Issued): number => issued.notAfterMs - birthOf(issued);
 
 /**
