@@ -2,7 +2,8 @@
  * A value of Go's, within templates. `undefined` is no value at all (Go prints `<no value>`), `null` is `nil`. Whole
  * numbers are `bigint`, others `number`. Texts are bytes (`toBytesText`).
  */
-export type Value = undefined | null | boolean | bigint | number | string | NamedText | GoList | GoMap | GoStruct;
+export type Value =
+  undefined | null | boolean | bigint | number | string | NamedText | Complex | GoList | GoMap | GoStruct;
 
 export type GoList = readonly Value[];
 export type GoMap = ReadonlyMap<Value, Value>;
@@ -15,6 +16,35 @@ export class NamedText {
   constructor(type: string, text: string) {
     this.type = type;
     this.text = text;
+  }
+}
+
+/** What a constant such as `1+2i` stands for. */
+export class Complex {
+  readonly real: number;
+  readonly imaginary: number;
+
+  constructor(real: number, imaginary: number) {
+    this.real = real;
+    this.imaginary = imaginary;
+  }
+}
+
+const ZEROS = { string: '', int: 0n } as const;
+
+/** A map whose members have one type, such as `map[string]string`. `index` finds the zero of that type for a missing key. */
+export class TypedMap extends Map<Value, Value> {
+  readonly keyType: keyof typeof ZEROS;
+  readonly memberType: keyof typeof ZEROS;
+
+  constructor(keyType: keyof typeof ZEROS, memberType: keyof typeof ZEROS, entries: Iterable<readonly [Value, Value]>) {
+    super(entries);
+    this.keyType = keyType;
+    this.memberType = memberType;
+  }
+
+  get zero(): Value {
+    return ZEROS[this.memberType];
   }
 }
 
@@ -50,6 +80,7 @@ export class GoStruct {
 
 export const isList = (value: Value): value is GoList => Array.isArray(value);
 export const isMap = (value: Value): value is GoMap => value instanceof Map;
+export const keyTypeOf = (map: GoMap): string => (map instanceof TypedMap ? map.keyType : 'string');
 
 /** The type as Go names it. */
 export function typeOf(value: Value): string {
@@ -59,6 +90,8 @@ export function typeOf(value: Value): string {
   if (typeof value === 'number') return 'float64';
   if (typeof value === 'boolean') return 'bool';
   if (value instanceof NamedText || value instanceof GoStruct) return value.type;
+  if (value instanceof Complex) return 'complex128';
+  if (value instanceof TypedMap) return `map[${value.keyType}]${value.memberType}`;
   return isList(value) ? '[]interface {}' : 'map[string]interface {}';
 }
 
@@ -66,6 +99,7 @@ export function typeOf(value: Value): string {
 export function isTrue(value: Value): boolean {
   if (value === undefined || value === null) return false;
   if (value instanceof NamedText) return value.text !== '';
+  if (value instanceof Complex) return value.real !== 0 || value.imaginary !== 0;
   if (isList(value)) return value.length > 0;
   if (isMap(value)) return value.size > 0;
   // NaN is not zero.

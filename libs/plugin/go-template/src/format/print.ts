@@ -1,5 +1,5 @@
 import { runesOf } from '../bytes-text.ts';
-import { NamedText, isList, isMap, sortedEntries, typeOf } from '../value.ts';
+import { Complex, NamedText, isList, isMap, sortedEntries, typeOf } from '../value.ts';
 import type { GoList, GoMap, GoStruct, Value } from '../value.ts';
 import { floatText } from './float.ts';
 import type { FloatVerb } from './float.ts';
@@ -33,7 +33,13 @@ export function shown(value: Value, verb: string, flags: Flags): string {
     return verb === 't' || verb === 'v' ? padded(String(value), flags) : unfit(value, verb, flags);
   if (typeof value === 'bigint') return integerText(value, verb, flags) ?? unfit(value, verb, flags);
   if (typeof value === 'number') return floatShown(value, verb, flags) ?? unfit(value, verb, flags);
+  if (value instanceof Complex) return complexShown(value, verb, flags) ?? unfit(value, verb, flags);
   return membersShown(value, verb, flags);
+}
+
+function complexShown({ real, imaginary }: Complex, verb: string, flags: Flags): string | undefined {
+  const parts = [floatShown(real, verb, flags), floatShown(imaginary, verb, { ...flags, plus: true })];
+  return parts.includes(undefined) ? undefined : `(${parts.join('')}i)`;
 }
 
 function membersShown(value: GoList | GoMap | GoStruct, verb: string, flags: Flags): string {

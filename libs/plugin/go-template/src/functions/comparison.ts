@@ -1,5 +1,5 @@
 import { TemplateError } from '../template-error.ts';
-import { NamedText, isList, isMap, typeOf } from '../value.ts';
+import { Complex, NamedText, isList, isMap, typeOf } from '../value.ts';
 import type { TemplateFunction, Value } from '../value.ts';
 
 type Basic = boolean | bigint | number | string;
@@ -13,8 +13,9 @@ function basic(value: Value): Basic | undefined {
 const isNil = (value: Value): boolean => value === undefined || value === null;
 
 function isEqual(a: Value, b: Value): boolean {
+  if (a instanceof Complex && b instanceof Complex) return a.real === b.real && a.imaginary === b.imaginary;
   const [left, right] = [basic(a), basic(b)];
-  if (typeof left !== typeof right) {
+  if (typeof left !== typeof right || a instanceof Complex || b instanceof Complex) {
     if (isNil(a) || isNil(b)) return false;
     throw new TemplateError(`incompatible types for comparison: ${typeOf(a)} and ${typeOf(b)}`);
   }

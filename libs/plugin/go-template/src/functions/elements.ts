@@ -1,5 +1,5 @@
 import { TemplateError } from '../template-error.ts';
-import { NamedText, isList, isMap, typeOf } from '../value.ts';
+import { NamedText, TypedMap, isList, isMap, keyTypeOf, typeOf } from '../value.ts';
 import type { TemplateFunction, Value } from '../value.ts';
 
 /** @param last the largest that is accepted */
@@ -13,8 +13,9 @@ function indexOf(value: Value, last: number): number {
 function elementOf(item: Value, index: Value): Value {
   if (item === null || item === undefined) throw new TemplateError('index of nil pointer');
   if (isMap(item)) {
-    if (typeof index !== 'string') throw new TemplateError(`value has type ${typeOf(index)}; should be string`);
-    return item.get(index) ?? null;
+    const keyType = keyTypeOf(item);
+    if (typeOf(index) !== keyType) throw new TemplateError(`value has type ${typeOf(index)}; should be ${keyType}`);
+    return item.get(index) ?? (item instanceof TypedMap ? item.zero : null);
   }
   const text = item instanceof NamedText ? item.text : item;
   if (typeof text !== 'string' && !isList(text)) throw new TemplateError(`can't index item of type ${typeOf(item)}`);

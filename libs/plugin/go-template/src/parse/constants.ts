@@ -1,4 +1,5 @@
 import { toBytesText } from '../bytes-text.ts';
+import { Complex } from '../value.ts';
 import type { NumberConstant } from './tree.ts';
 
 const ESCAPES: Readonly<Record<string, string>> = {
@@ -55,9 +56,11 @@ function escaped(
   return letter === quote ? quote : ESCAPES[letter ?? ''];
 }
 
-const UNDERSCORES =
-  /^[+-]?(?:0[xXoObB]_?)?[\da-fA-F]+(?:_[\da-fA-F]+)*(?:\.(?:\d+(?:_\d+)*)?)?(?:[eEpP][+-]?\d+(?:_\d+)*)?$/;
+/** An underscore stands between two digits, or behind the mark of a base. */
+const hasStrayUnderscore = (text: string): boolean =>
+  (/^[+-]?0[xX]/.test(text) ? /(?<![\da-fA-FxX])_|_(?![\da-fA-F])/ : /(?<![\doObB])_|_(?!\d)/).test(text);
 const INT_MAX = 2n ** 63n - 1n;
+const UNSIGNED_MAX = 2n ** 64n - 1n;
 
 /**
  * The number that a constant stands for.
@@ -67,24 +70,39 @@ const INT_MAX = 2n ** 63n - 1n;
  */
 export function numberOf(text: string): NumberConstant | string {
   const wrong = `illegal number syntax: ${JSON.stringify(text)}`;
-  if (text.includes('_') && !UNDERSCORES.test(text)) return wrong;
+  if (text.endsWith('i')) return complexOf(text.slice(0, -1)) ?? wrong;
+  if (hasStrayUnderscore(text)) return wrong;
   const [, sign = '', digits = ''] = /^([+-]?)(.*)$/.exec(text.replaceAll('_', '')) ?? [];
   const whole = wholeNumber(digits);
   if (whole !== undefined) {
     const int = sign === '-' ? -whole : whole;
-    if (int > INT_MAX || int < -INT_MAX - 1n) return `integer overflow: ${JSON.stringify(text)}`;
-    return { int, float: Number(int), ideal: 'int' };
+    if (int > (sign === '' ? UNSIGNED_MAX : INT_MAX) || int < -INT_MAX - 1n)
+      return `integer overflow: ${JSON.stringify(text)}`;
+    const signed = int > INT_MAX ? undefined : int;
+    return { int: signed, float: Number(int), ideal: signed };
   }
-  if (!/[.eEpP]/.test(digits)) return wrong;
-  const size = /^0[xX]/.test(digits)
-    ? hexFloat(digits)
-    : /^(\d+\.?\d*|\.\d+)([eE][+-]?\d+)?$/.test(digits)
-      ? Number(digits)
-      : Number.NaN;
-  if (!Number.isFinite(size)) return wrong;
-  const float = sign === '-' ? -size : size;
-  const isInt = Number.isInteger(float) && Math.abs(float) < 2 ** 63;
-  return { int: isInt ? BigInt(float) : undefined, float, ideal: 'float64' };
+  const float = /[.eEpP]/.test(digits) ? floatOf(text) : undefined;
+  return float === undefined ? wrong : { int: intOf(float), float, ideal: float };
+}
+
+function floatOf(text: string): number | undefined {
+  if (hasStrayUnderscore(text)) return undefined;
+  const digits = text.replace(/^[+-]|_/g, '');
+  const size = /^(\d+\.?\d*|\.\d+)([eE][+-]?\d+)?$/.test(digits) ? Number(digits) : hexFloat(digits);
+  if (!Number.isFinite(size)) return undefined;
+  return text.startsWith('-') ? -size : size;
+}
+
+const intOf = (float: number): bigint | undefined =>
+  Number.isInteger(float) && Math.abs(float) < 2 ** 63 ? BigInt(float) : undefined;
+
+/** @param text without its `i`: `1+2`, or `2` */
+function complexOf(text: string): NumberConstant | undefined {
+  const [, first = '0', second = text] = /^(.*[^eEpP])([+-].*)$/.exec(text) ?? [];
+  const [real, imaginary] = [floatOf(first), floatOf(second)];
+  if (real === undefined || imaginary === undefined) return undefined;
+  const ideal = new Complex(real, imaginary);
+  return imaginary === 0 ? { int: intOf(real), float: real, ideal } : { int: undefined, float: undefined, ideal };
 }
 
 /** The code point of a constant such as `'a'`. */
@@ -95,7 +113,7 @@ export function characterOf(quoted: string): NumberConstant | undefined {
   const isByte = /^'\\(?:x|[0-7])/.test(quoted);
   const characters = isByte ? [bytes] : [...Buffer.from(bytes, 'latin1').toString('utf8')];
   const code = characters.length === 1 ? characters[0]?.codePointAt(0) : undefined;
-  return code === undefined ? undefined : { int: BigInt(code), float: code, ideal: 'int' };
+  return code === undefined ? undefined : { int: BigInt(code), float: code, ideal: BigInt(code) };
 }
 
 function wholeNumber(digits: string): bigint | undefined {

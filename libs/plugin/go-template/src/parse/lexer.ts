@@ -31,6 +31,10 @@ export interface Token {
 const KEYWORDS = new Set(['block', 'break', 'continue', 'define', 'else', 'end', 'if', 'range', 'template', 'with']);
 const BLANK = ' \t\r\n';
 
+const UNSIGNED =
+  /(?:0[xX][\da-fA-F_]*(?:\.[\da-fA-F_]*)?(?:[pP][+-]?[\d_]*)?|0[oO][0-7_]*(?:\.[0-7_]*)?|0[bB][01_]*(?:\.[01_]*)?|(?:\d[\d_]*(?:\.[\d_]*)?|\.\d[\d_]*)(?:[eE][+-]?[\d_]*)?)/
+    .source;
+
 /** What may stand in an action, in the order in which it is looked for. */
 const PATTERNS: readonly (readonly [TokenKind, RegExp])[] = [
   ['sign', /:=|[=|(),]/y],
@@ -39,10 +43,7 @@ const PATTERNS: readonly (readonly [TokenKind, RegExp])[] = [
   ['character', /'(?:\\[^\n]|[^'\\\n])*'/y],
   ['variable', /\$[\w\x80-\xff]*/y],
   ['field', /\.[A-Za-z_\x80-\xff][\w\x80-\xff]*/y],
-  [
-    'number',
-    /[+-]?(?:0[xX][\da-fA-F_]*(?:\.[\da-fA-F_]*)?(?:[pP][+-]?[\d_]*)?|0[oO][0-7_]*(?:\.[0-7_]*)?|0[bB][01_]*(?:\.[01_]*)?|(?:\d[\d_]*(?:\.[\d_]*)?|\.\d[\d_]*)(?:[eE][+-]?[\d_]*)?)/y,
-  ],
+  ['number', new RegExp(`[+-]?${UNSIGNED}(?:(?:[+-]${UNSIGNED})?i)?`, 'y')],
   ['dot', /\./y],
   ['name', /[\w\x80-\xff]+/y],
 ];

@@ -1,3 +1,5 @@
+import type { Complex } from '../value.ts';
+
 /** Where a part of the tree begins, in bytes from the start of the template. */
 interface Placed {
   readonly at: number;
@@ -9,9 +11,10 @@ interface Placed {
 export interface NumberConstant {
   /** Undefined where it is no whole number of 64 bits. */
   readonly int: bigint | undefined;
-  readonly float: number;
-  /** Where nothing is asked for. */
-  readonly ideal: 'int' | 'float64';
+  /** Undefined where it has an imaginary part. */
+  readonly float: number | undefined;
+  /** Where nothing is asked for. Undefined for a whole number that only an unsigned type holds. */
+  readonly ideal: bigint | number | Complex | undefined;
 }
 
 export type Operand = Placed &

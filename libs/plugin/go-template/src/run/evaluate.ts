@@ -1,6 +1,6 @@
 import type { Command, Operand, Pipeline } from '../parse/tree.ts';
 import { TemplateError } from '../template-error.ts';
-import { GoStruct, isList, isMap, isTrue, typeOf } from '../value.ts';
+import { GoStruct, isMap, isTrue, keyTypeOf, typeOf } from '../value.ts';
 import type { ParameterType, TemplateFunction, Value } from '../value.ts';
 import type { Run, Scope } from './run.ts';
 
@@ -47,7 +47,7 @@ function operandValue(operand: Operand, dot: Value, scope: Scope, run: Run, give
     case 'bool':
       return operand.value;
     case 'number':
-      return operand.value.ideal === 'int' ? operand.value.int : operand.value.float;
+      return operand.value.ideal ?? run.fail('the number overflows int', operand);
     case 'nil':
       return null;
     case 'dot':
@@ -100,7 +100,7 @@ function fieldOf(receiver: Value, name: string, operand: Operand, site: Site): V
       if (hasArguments) run.fail(`${name} has arguments but cannot be invoked as function`, operand);
       return receiver.fields.get(name);
     }
-  } else if (isMap(receiver)) {
+  } else if (isMap(receiver) && keyTypeOf(receiver) === 'string') {
     if (hasArguments) run.fail(`${name} is not a method but has arguments`, operand);
     if (!receiver.has(name) && run.missingKey === 'error')
       run.fail(`map has no entry for key ${JSON.stringify(name)}`, operand);
@@ -171,7 +171,7 @@ function argumentValue(operand: Operand, type: ParameterType, site: Site): Value
   if (operand.kind === 'number' && !isAny) {
     const { int, float } = operand.value;
     if (type === 'int' && int !== undefined) return int;
-    if (type === 'float64') return float;
+    if (type === 'float64' && float !== undefined) return float;
     return run.fail(`expected ${type}; found a number`, operand);
   }
   if (operand.kind === 'nil') {
@@ -185,8 +185,7 @@ function fitting(value: Value, type: ParameterType, operand: Operand, run: Run):
   if (type === 'any') return value;
   if (value === undefined)
     return type.includes('interface') ? null : run.fail(`invalid value; expected ${type}`, operand);
-  const fits = type === '[]interface {}' ? isList(value) : typeOf(value) === type;
-  if (fits) return value;
+  if (typeOf(value) === type || (type === 'map[string]interface {}' && isMap(value))) return value;
   const found = value === null ? 'interface {}' : typeOf(value);
   return run.fail(`wrong type for value; expected ${type}; got ${found}`, operand);
 }
