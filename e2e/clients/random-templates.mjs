@@ -2,7 +2,8 @@
 
 const FIELDS =
   '. $ .s .e .u .n .z .neg .f .big .small .t .no .nil .l .el .m .m.a .m.c.d .m.c.k .em .ll .lm .bin .missing $.s $.n $.l $.m $x $x.a';
-const CONSTANTS = '0 1 2 3 -1 0x10 0o7 1_0 1.0 2.5 1e3 -0.0 \'a\' true false nil "" "a" "b" "é\\n" "\\xff<" `r\\n`';
+const CONSTANTS =
+  '0 1 2 3 -1 0x10 0o7 1_0 1.0 2.5 1e3 -0.0 2i 1-0.5i 0x_1.8p1 \'a\' true false nil "" "a" "b" "é\\n" "\\xff<" `r\\n`';
 const OPERANDS = `${FIELDS} ${CONSTANTS}`.split(' ');
 /** With the usual number of arguments. */
 const FUNCTIONS = Object.entries({

@@ -78,7 +78,7 @@ export class TestServer {
       log: silentLog,
       clock,
       random: systemRandom,
-      env: { FOO: 'bar' },
+      env: { FOO: 'bar', PATH: process.env.PATH },
     };
   }
 }

@@ -94,7 +94,7 @@ export function listQuery(text: string): Query {
     place: known,
     ask: async (client) => {
       const place = await find(client);
-      const answer = await foundAt(place, client.send({ method: 'LIST', path: place }));
+      const answer = await foundAt(place, client.send({ method: 'GET', path: place, query: { list: 'true' } }));
       const keys = answer?.data?.keys;
       if (!Array.isArray(keys)) throw new MissingSecret(`there is nothing below ${place}`);
       return { value: keys.map((key) => toBytesText(String(key))), answer: answer ?? {}, isStored: true };

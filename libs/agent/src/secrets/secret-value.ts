@@ -1,5 +1,5 @@
 import type { ApiResponse } from '@coffer/api-client';
-import { GoStruct, NamedText, toBytesText } from '@coffer/go-template';
+import { GoStruct, NamedText, TypedMap, toBytesText } from '@coffer/go-template';
 import type { Value } from '@coffer/go-template';
 import { isRawJson } from '@coffer/kernel';
 
@@ -13,6 +13,13 @@ export function jsonValue(value: unknown): Value {
   if (Array.isArray(value)) return value.map(jsonValue);
   return new Map(Object.entries(value).map(([key, member]) => [toBytesText(key), jsonValue(member)]));
 }
+
+const textMap = (texts: object): TypedMap =>
+  new TypedMap(
+    'string',
+    'string',
+    Object.entries(texts).map(([key, text]) => [toBytesText(key), jsonValue(text)]),
+  );
 
 const int = (value: unknown): bigint => BigInt(Math.trunc(Number(value ?? 0)));
 
@@ -36,8 +43,8 @@ export function secretValue(answer: ApiResponse): GoStruct {
               new Map<string, Value>([
                 ['ClientToken', jsonValue(auth.client_token)],
                 ['Accessor', jsonValue(auth.accessor)],
-                ['Policies', jsonValue(auth.policies)],
-                ['Metadata', jsonValue(auth.metadata)],
+                ['Policies', jsonValue(auth.policies ?? [])],
+                ['Metadata', textMap(auth.metadata ?? {})],
                 ['LeaseDuration', int(auth.lease_duration)],
                 ['Renewable', auth.renewable],
               ]),

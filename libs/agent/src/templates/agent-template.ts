@@ -77,7 +77,7 @@ export class AgentTemplate {
     };
     const world = {
       functions: [] as (readonly [string, TemplateFunction])[],
-      missingKey: this.#source.failsOnMissingKey ? ('error' as const) : ('default' as const),
+      missingKey: this.#source.failsOnMissingKey ? ('error' as const) : ('zero' as const),
     };
     const execute = (name: string, dot: Value): Value => this.#template.run(dot, world, name);
     world.functions = Object.entries(this.#functions(look, execute));

@@ -32,7 +32,7 @@ export class Complex {
 
 const ZEROS = { string: '', int: 0n } as const;
 
-/** A map whose members have one type, such as `map[string]string`. `index` finds the zero of that type for a missing key. */
+/** A map whose members have one type, such as `map[string]string`. A missing key has the zero of that type. */
 export class TypedMap extends Map<Value, Value> {
   readonly keyType: keyof typeof ZEROS;
   readonly memberType: keyof typeof ZEROS;
@@ -41,10 +41,6 @@ export class TypedMap extends Map<Value, Value> {
     super(entries);
     this.keyType = keyType;
     this.memberType = memberType;
-  }
-
-  get zero(): Value {
-    return ZEROS[this.memberType];
   }
 }
 
@@ -80,6 +76,7 @@ export class GoStruct {
 
 export const isList = (value: Value): value is GoList => Array.isArray(value);
 export const isMap = (value: Value): value is GoMap => value instanceof Map;
+export const zeroOf = (map: GoMap): Value => (map instanceof TypedMap ? ZEROS[map.memberType] : null);
 export const keyTypeOf = (map: GoMap): string => (map instanceof TypedMap ? map.keyType : 'string');
 
 /** The type as Go names it. */

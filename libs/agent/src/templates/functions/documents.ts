@@ -1,6 +1,7 @@
 import { prettyJson, shortJson } from '@coffer/go-encodings';
 import { toYaml } from '@coffer/go-encodings/yaml';
 import {
+  Complex,
   GoStruct,
   NamedText,
   TemplateError,
@@ -39,6 +40,7 @@ function plain(value: Value, floatText: (value: number) => string): unknown {
     if (!Number.isFinite(value)) throw new TemplateError(`unsupported value: ${printed([value])}`);
     return parseExactJson(floatText(value));
   }
+  if (value instanceof Complex) throw new TemplateError('unsupported type: complex128');
   if (typeof value !== 'object') return value;
   if (isList(value)) return value.map((item) => plain(item, floatText));
   return new Map(membersOf(value).map(([key, member]) => [key, plain(member, floatText)]));

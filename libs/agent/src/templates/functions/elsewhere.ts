@@ -14,6 +14,7 @@ const ELSEWHERE: Readonly<Record<string, readonly string[]>> = {
     'datacenters',
     'explode',
     'exportedServices',
+    'importedServices',
     'key',
     'keyExists',
     'keyOrDefault',

@@ -20,6 +20,7 @@ import { MissingSecret } from '../../secrets/query.ts';
 import type { AgentWorld } from '../../world.ts';
 import { ofText } from './define.ts';
 import type { Functions } from './define.ts';
+import { pluginFunction } from './plugin.ts';
 
 /** How often a file that a template reads is looked at, in milliseconds. */
 const FILE_MS = 2000;
@@ -43,7 +44,7 @@ export function fileQuery(path: string, sandbox: string | undefined): Query {
   };
 }
 
-/** Functions that know the environment, the time and the disk. */
+/** Functions that know the environment, the time, the disk and programs. */
 export const machineFunctions = ({ env, clock }: AgentWorld): Functions => ({
   env: ofText(1, (name) => env[name] ?? ''),
   envOrDefault: ofText(2, (name, usual) => env[name] ?? usual),
@@ -51,6 +52,7 @@ export const machineFunctions = ({ env, clock }: AgentWorld): Functions => ({
     if (!env[name]) throw new TemplateError(`required environment variable ${name} is empty`);
     return env[name];
   }),
+  plugin: pluginFunction(env),
   timestamp: {
     parameters: [],
     rest: 'string',

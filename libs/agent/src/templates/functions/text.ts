@@ -1,4 +1,4 @@
-import { TemplateError, fromBytesText, isList, runesOf, toBytesText, typeOf } from '@coffer/go-template';
+import { TemplateError, TypedMap, fromBytesText, isList, runesOf, toBytesText, typeOf } from '@coffer/go-template';
 import type { Value } from '@coffer/go-template';
 import { of, ofText } from './define.ts';
 import type { Functions } from './define.ts';
@@ -8,7 +8,7 @@ import { goPattern, replacedAll, replacement } from './pattern.ts';
 const BLANKS = '\\t\\n\\v\\f\\r \\u0085\\u00a0\\u1680\\u2000-\\u200a\\u2028\\u2029\\u202f\\u205f\\u3000';
 const AROUND = new RegExp(`^[${BLANKS}]+|[${BLANKS}]+$`, 'g');
 
-const trimSpace = (text: string): string => text.replace(AROUND, '');
+export const trimSpace = (text: string): string => text.replace(AROUND, '');
 export const withoutBlanks = (text: string): string => text.replace(new RegExp(`[${BLANKS}]`, 'g'), '');
 
 /** Character by character, as Go does it: there is no capital of `ß`. */
@@ -47,7 +47,9 @@ function splitToMap(outer: string, inner: string, text: string): Value {
   const clean = trimSpace(fromBytesText(text));
   const pairs = clean === '' ? [] : parts(fromBytesText(outer), clean);
   const between = fromBytesText(inner);
-  return new Map(
+  return new TypedMap(
+    'string',
+    'string',
     pairs.flatMap((pair) => {
       const at = pair.indexOf(between);
       return at === -1 ? [] : [[toBytesText(pair.slice(0, at)), toBytesText(pair.slice(at + between.length))]];
@@ -56,8 +58,7 @@ function splitToMap(outer: string, inner: string, text: string): Value {
 }
 
 function join(separator: string, list: Value): Value {
-  if (list === null || list === undefined) return '';
-  if (!isList(list)) throw new TemplateError(`expected a list of texts, got ${typeOf(list)}`);
+  if (!isList(list)) return '';
   const stranger = list.find((item) => typeof item !== 'string');
   if (stranger !== undefined) throw new TemplateError(`expected a list of texts, which has a ${typeOf(stranger)}`);
   return list.join(separator);
@@ -70,7 +71,7 @@ function indent(spaces: bigint, text: string): Value {
 
 export const TEXT_FUNCTIONS: Functions = {
   indent: of(['int', 'string'], indent),
-  join: of(['string', 'any'], join),
+  join: { parameters: ['string', '[]interface {}'], run: (separator, list) => join(String(separator), list) },
   regexMatch: of(['string', 'string'], (pattern, text) => goPattern(fromBytesText(pattern)).test(fromBytesText(text))),
   regexReplaceAll: ofText(3, (pattern, by, text) => replacedAll(pattern, text, replacement(by))),
   // Nothing at all stands between characters, not between their bytes.

@@ -1,5 +1,5 @@
 import { TemplateError } from '../template-error.ts';
-import { NamedText, TypedMap, isList, isMap, keyTypeOf, typeOf } from '../value.ts';
+import { NamedText, isList, isMap, keyTypeOf, typeOf, zeroOf } from '../value.ts';
 import type { TemplateFunction, Value } from '../value.ts';
 
 /** @param last the largest that is accepted */
@@ -15,7 +15,7 @@ function elementOf(item: Value, index: Value): Value {
   if (isMap(item)) {
     const keyType = keyTypeOf(item);
     if (typeOf(index) !== keyType) throw new TemplateError(`value has type ${typeOf(index)}; should be ${keyType}`);
-    return item.get(index) ?? (item instanceof TypedMap ? item.zero : null);
+    return item.get(index) ?? zeroOf(item);
   }
   const text = item instanceof NamedText ? item.text : item;
   if (typeof text !== 'string' && !isList(text)) throw new TemplateError(`can't index item of type ${typeOf(item)}`);

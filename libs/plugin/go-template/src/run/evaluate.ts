@@ -1,7 +1,7 @@
 import type { Command, Operand, Pipeline } from '../parse/tree.ts';
 import { TemplateError } from '../template-error.ts';
-import { GoStruct, isMap, isTrue, keyTypeOf, typeOf } from '../value.ts';
-import type { ParameterType, TemplateFunction, Value } from '../value.ts';
+import { GoStruct, isMap, isTrue, keyTypeOf, typeOf, zeroOf } from '../value.ts';
+import type { GoMap, ParameterType, TemplateFunction, Value } from '../value.ts';
 import type { Run, Scope } from './run.ts';
 
 /** The arguments of a call: those that stand behind it, and the value that comes through the pipeline. */
@@ -102,9 +102,7 @@ function fieldOf(receiver: Value, name: string, operand: Operand, site: Site): V
     }
   } else if (isMap(receiver) && keyTypeOf(receiver) === 'string') {
     if (hasArguments) run.fail(`${name} is not a method but has arguments`, operand);
-    if (!receiver.has(name) && run.missingKey === 'error')
-      run.fail(`map has no entry for key ${JSON.stringify(name)}`, operand);
-    return receiver.get(name);
+    return receiver.has(name) ? receiver.get(name) : missing(receiver, name, operand, run);
   }
   return run.fail(
     receiver instanceof GoStruct
@@ -112,6 +110,11 @@ function fieldOf(receiver: Value, name: string, operand: Operand, site: Site): V
       : `can't evaluate field ${name} in type ${typeOf(receiver)}`,
     operand,
   );
+}
+
+function missing(map: GoMap, name: string, operand: Operand, run: Run): Value {
+  if (run.missingKey === 'error') run.fail(`map has no entry for key ${JSON.stringify(name)}`, operand);
+  return run.missingKey === 'zero' ? zeroOf(map) : undefined;
 }
 
 const membersOf = ({ fields, methods }: GoStruct): string =>

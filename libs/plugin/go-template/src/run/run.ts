@@ -3,8 +3,8 @@ import type { Templates } from '../parse/parser.ts';
 import type { Operand } from '../parse/tree.ts';
 import type { TemplateFunction, Value } from '../value.ts';
 
-/** What happens at a key that a map does not have: `<no value>`, or an error. */
-export type MissingKey = 'default' | 'error';
+/** What a key gives that a map does not have: no value, the zero of its members (which has no fields), or an error. */
+export type MissingKey = 'default' | 'zero' | 'error';
 
 /** One execution of a template. */
 export interface Run {
