@@ -63,6 +63,33 @@ describe('templates of an agent', () => {
   });
 
   it.each([
+    'range $secret }}{{ end',
+    'range $i, $x := parseInt $pin }}{{ end',
+    'parseInt $secret',
+    'parseBool $secret',
+    'loop $secret',
+    'parseJSON $secret',
+    'parseYAML (print "a: [" $secret)',
+    'regexMatch (print "(" $secret) ""',
+    'secret "transit/encrypt/a" $secret',
+    'plugin "sh" "-c" (print "echo " $secret "; echo " $secret " >&2; exit 3")',
+  ])('show no secret where they fail: %s', (action) => {
+    const own = template(
+      `{{ with secret "kv/a" }}{{ $secret := .Data.a }}{{ $pin := .Data.pin }}{{ ${action} }}{{ end }}`,
+    );
+    const value = secretValue({ data: { a: 'canary', pin: '4711' } });
+    const told: string[] = [];
+    try {
+      own.render(() => ({ value }));
+    } catch (error) {
+      // The log shows causes, too.
+      for (let one: unknown = error; one instanceof Error; one = one.cause) told.push(one.message);
+    }
+    expect(told[0]).toMatch(/^contents of \/a.conf:1:\d+: (error calling|range can't|can't use)/);
+    expect(told.join()).not.toMatch(/canary|4711/);
+  });
+
+  it.each([
     ['a\n{{ .x | nope }}', {}, 'contents of /a.conf:2:9: function "nope" not defined'],
     ['{{ key "a" }}', {}, 'contents of /a.conf:1:4: error calling key: this function asks Consul'],
     ['{{ env "FOO" }}', { denied: ['env*'] }, 'function is disabled'],

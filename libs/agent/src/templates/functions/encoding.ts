@@ -19,8 +19,8 @@ function parsed(name: string, text: string, parse: (text: string) => unknown) {
   try {
     return parsedValue(parse(fromBytesText(text)));
   } catch (error) {
-    // The message of the parser may hold a piece of a secret.
-    throw new TemplateError(`${name}: the text cannot be parsed`, '', undefined, { cause: error });
+    // The message of the parser may hold a piece of a secret, and the log shows causes.
+    throw new TemplateError(`${name}: the text cannot be parsed (${(error as Error).name})`);
   }
 }
 

@@ -36,10 +36,14 @@ const choose = (name: string, isBetter: (a: Numeral, b: Numeral) => boolean): Te
     return isBetter(a, b) ? a : b;
   });
 
-/** @param pattern of the texts that are numbers; none at all is 0 */
+/**
+ * Errors do not show the text, which may be a secret.
+ *
+ * @param pattern of the texts that are numbers; none at all is 0
+ */
 const parsedBy = (name: string, pattern: RegExp, parse: (text: string) => Value): TemplateFunction =>
   of(['string'], (text) => {
-    if (!pattern.test(text)) throw new TemplateError(`${name}: ${JSON.stringify(text)} is none`);
+    if (!pattern.test(text)) throw new TemplateError(`${name}: invalid syntax`);
     return parse(text);
   });
 

@@ -34,7 +34,9 @@ export function goPattern(text: string, flags = ''): RegExp {
   try {
     return new RegExp(translated(text), `${flags}u`);
   } catch (error) {
-    if (error instanceof SyntaxError) throw new TemplateError(`error parsing regexp: ${error.message}`);
+    // The message begins with the pattern, which may be made of a secret.
+    if (error instanceof SyntaxError)
+      throw new TemplateError(`error parsing regexp: ${error.message.replace(/^[^]*: /, '')}`);
     throw error;
   }
 }

@@ -1,5 +1,5 @@
 import type { Branches, Node, Pipeline } from '../parse/tree.ts';
-import { isList, isMap, isTrue, sortedEntries } from '../value.ts';
+import { isList, isMap, isTrue, sortedEntries, typeOf } from '../value.ts';
 import type { Value } from '../value.ts';
 import { printed } from '../format/print.ts';
 import { pipelineValue } from './evaluate.ts';
@@ -79,15 +79,16 @@ function range(node: Branches, dot: Value, scope: Scope, run: Run): Left {
   return left;
 }
 
+/** Errors name types, where Go shows the value: it may be a secret. */
 function* turns(value: Value, node: Branches, run: Run): Iterable<readonly [Value, Value]> {
   if (value === undefined || value === null) return;
   if (isList(value)) for (const [index, element] of value.entries()) yield [BigInt(index), element];
   else if (isMap(value)) yield* sortedEntries(value);
   else if (typeof value === 'bigint') {
     if (node.pipeline.variables.length > 1)
-      run.fail(`can't use ${String(value)} to iterate over more than one variable`, node.pipeline);
+      run.fail("can't use a number to iterate over more than one variable", node.pipeline);
     for (let at = 0n; at < value; at++) yield [undefined, at];
-  } else run.fail(`range can't iterate over ${printed([value])}`, node.pipeline);
+  } else run.fail(`range can't iterate over a value of type ${typeOf(value)}`, node.pipeline);
 }
 
 /** One variable is the element; of two, the first is the index. */
