@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { FairRoom } from '@coffer/kernel';
 import { ApiError, ConnectionError } from './api-error.ts';
 import type { ApiResponse, DeniedOperation } from './api-error.ts';
-import { parseExactJson } from './exact-json.ts';
+import { jsonObjectIn } from './json-object.ts';
 import type { Receiver } from './receive-messages.ts';
 import { isRetriable, transmit } from './transmit.ts';
 
@@ -146,7 +146,7 @@ export class ApiClient {
     const answer = await this.sendRaw(request);
     if (refused(request, answer.status)) throw this.#failure(request, answer);
     const text = answer.body.toString('utf8');
-    return text.trim() === '' ? undefined : parseBody(text);
+    return jsonObjectIn(text);
   }
 
   /** As `send`, for bodies that are no JSON. @throws ApiError, ConnectionError */
@@ -192,7 +192,7 @@ export class ApiClient {
 
   #failure(request: ApiRequest, answer: RawAnswer): ApiError {
     const text = answer.body.toString('utf8');
-    const parsed = text.trim() === '' ? undefined : parseBody(text);
+    const parsed: ApiResponse | undefined = jsonObjectIn(text);
     return new ApiError(
       {
         method: request.method,
@@ -264,14 +264,4 @@ const inBytes = (text: string): string => Buffer.from(text, 'utf8').toString('la
 /** Escapes what Go's clients escape in a path; the rest stays readable. */
 function encodeSegment(segment: string): string {
   return encodeURIComponent(segment).replaceAll(/%(?:24|26|2B|2C|3A|3B|3D|40)/g, decodeURIComponent);
-}
-
-function parseBody(text: string): ApiResponse | undefined {
-  try {
-    const value = parseExactJson(text);
-    return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as ApiResponse) : undefined;
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
-  }
 }

@@ -107,6 +107,13 @@ describe('requests through an agent', () => {
     expect(await ask('GET /agent/v1/metrics HTTP/1.1')).toContain('200 OK');
   });
 
+  it.each(['{"type":"request_path","value":5}', '{"type":"lease","value":[""]}', '[]', 'all'])(
+    'clear no cache by %s',
+    async (body) => {
+      expect(await ask('POST /agent/v1/cache-clear HTTP/1.1', body)).toMatch(/^HTTP\S+ 400 [^]*texts type and value/);
+    },
+  );
+
   it('end the agent only where its listener says so, and with the header that it asks for', async () => {
     const end = (header = 'x-a: b'): Promise<string> => ask(`POST /agent/v1/quit HTTP/1.1\r\n${header}`);
     expect(await end()).toContain('404 Not Found');

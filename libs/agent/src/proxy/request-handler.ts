@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
-import { ConnectionError } from '@coffer/api-client';
+import { ConnectionError, jsonObjectIn } from '@coffer/api-client';
 import type { AgentConfig, AgentListenerConfig } from '../config/agent-config.ts';
 import type { AgentWorld } from '../world.ts';
 import { forward, withoutConnection } from './forward.ts';
@@ -102,21 +102,19 @@ function ownPath(
 
 function clearCache(method: string, body: Buffer, response: ServerResponse, site: ProxySite): void {
   if (method !== 'POST' && method !== 'PUT') throw new Refusal(405, 'expected POST');
-  const { type = '', value = '' } = clearRequest(body);
+  const { type, value } = clearRequest(body);
   if (!EVICTIONS.includes(type)) throw new Refusal(400, `type: expected one of ${EVICTIONS.join(', ')}`);
   if (value === '' && type !== 'all') throw new Refusal(400, 'value: expected what is to be forgotten');
   site.cache?.evict(type as Eviction, value);
   response.writeHead(200).end();
 }
 
-function clearRequest(body: Buffer): Readonly<Record<string, string>> {
-  try {
-    const value = JSON.parse(body.toString('utf8')) as unknown;
-    if (typeof value === 'object' && value !== null) return value as Readonly<Record<string, string>>;
-  } catch (error) {
-    if (!(error instanceof SyntaxError)) throw error;
-  }
-  throw new Refusal(400, 'expected JSON with type and value');
+function clearRequest(body: Buffer): { readonly type: string; readonly value: string } {
+  const sent: { readonly type?: unknown; readonly value?: unknown } | undefined = jsonObjectIn(body.toString('utf8'));
+  const [type, value] = [sent?.type ?? '', sent?.value ?? ''];
+  if (!sent || typeof type !== 'string' || typeof value !== 'string')
+    throw new Refusal(400, 'expected JSON with the texts type and value');
+  return { type, value };
 }
 
 const bearerOf = ({ authorization = '' }: Forwarded['headers']): string | undefined =>

@@ -1,4 +1,4 @@
-import { ApiClient, ApiError } from '@coffer/api-client';
+import { ApiClient, ApiError, jsonObjectIn } from '@coffer/api-client';
 import { Backoff } from '../backoff.ts';
 import { isExpected } from '../expected-failure.ts';
 import { pause } from '../pause.ts';
@@ -64,20 +64,11 @@ interface KvEvent {
 
 /** Undefined for `events/missed`, and for all that is not understood. */
 function pathsOf(message: Buffer): readonly string[] | undefined {
-  const data = eventOf(message)?.data;
+  const { data }: KvEvent = jsonObjectIn(message.toString('utf8')) ?? {};
   const [type, path, mount] = [data?.event_type, data?.event?.metadata?.path, data?.plugin_info?.mount_path];
   if (typeof type !== 'string' || typeof path !== 'string' || typeof mount !== 'string') return undefined;
   if (type.startsWith('kv-v1/')) return [path];
   if (!type.startsWith('kv-v2/')) return undefined;
   const key = path.slice(mount.length).replace(/^[^/]*/, '');
   return READ_PARTS.map((part) => mount + part + key);
-}
-
-function eventOf(message: Buffer): KvEvent | null {
-  try {
-    return JSON.parse(message.toString('utf8')) as KvEvent | null;
-  } catch (error) {
-    if (error instanceof SyntaxError) return null;
-    throw error;
-  }
 }
