@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { Browser, CLIENT, OpenIdProvider } from '../../libs/testing/dist/issuer/index.js';
-import { Cluster, call, cleanEnvironment } from '../cluster.mjs';
+import { Cluster, ServerProcess, call, cleanEnvironment } from '../cluster.mjs';
 import { coffer, eventually, freePort } from '../program.mjs';
 
 const CALLBACK = 'http://localhost:8250/oidc/callback';
@@ -174,6 +174,30 @@ describe('coffer login', () => {
     const words = ['-method=oidc', 'role=direct', 'callbackmode=direct', 'skip_browser=true'];
     const direct = await run(words, (url) => new Browser('ann').visit(url));
     assert.equal(direct.auth?.metadata.role, 'direct', direct.told);
+  });
+
+  it('lets an agent log in by a code for a device, which stands in its log', async () => {
+    const node = await cluster.active();
+    const [config, sink] = [join(folder, 'agent.hcl'), join(folder, 'agent.token')];
+    writeFileSync(
+      config,
+      `vault { address = "${node.url}" }
+       log_level = "warn"
+       auto_auth {
+         method "oidc" { wrap_ttl = "5m" config = { role = "device" } }
+         sink "file" { config = { path = "${sink}" } }
+       }`,
+    );
+    const agent = new ServerProcess([coffer, 'agent', `-config=${config}`], join(folder, 'agent.log'));
+    try {
+      const [, url] = await eventually('the address', () => /browser: (http\S+user_code=\S+)/.exec(agent.log));
+      await new Browser('ann').visit(url);
+      const { token } = await eventually('the token', () => JSON.parse(readFileSync(sink, 'utf8')));
+      const { body } = await call(node.url, 'POST', 'sys/wrapping/unwrap', { token });
+      assert.equal(body.auth.metadata.role, 'device');
+    } finally {
+      await agent.end();
+    }
   });
 
   it('takes a token for machines', async () => {

@@ -140,8 +140,11 @@ export class AutoAuth {
       mayAsk: false,
       signal,
       askHidden: () => Promise.reject(new LoginError('an agent cannot be asked')),
-      tell: (line) => this.#log.info(line),
-      send: (request) => this.#client.send({ ...request, token: '', wrapTtl }),
+      // A person has to act on it, so it shows at the level that most agents run with.
+      tell: (text) => this.#log.warn(text.trim().replace(/\s+/g, ' ')),
+      // The address for that person is ours to read: only the token is wrapped.
+      send: (request) =>
+        this.#client.send({ ...request, token: '', wrapTtl: request.path.endsWith('/oidc/auth_url') ? '' : wrapTtl }),
     });
   }
 

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { readFile, realpath, rm } from 'node:fs/promises';
 import type { ApiClient, ClientSettings } from '@coffer/api-client';
 import type { Log } from '@coffer/kernel';
@@ -12,6 +13,8 @@ import { ACCOUNT_TOKEN_FILE } from '../files/account-token.ts';
 export class CredentialFiles {
   readonly #method: MethodConfig;
   readonly #log: Log;
+  /** An instance of EC2 must send the nonce of its first login with all others. */
+  readonly #nonce = randomUUID();
   readonly #remembered = new Map<string, string>();
 
   constructor(method: MethodConfig, log: Log) {
@@ -30,7 +33,7 @@ export class CredentialFiles {
       case 'approle':
         return this.#appRole(client);
       case 'aws':
-        return awsConfig(config);
+        return { nonce: this.#nonce, ...awsConfig(config) };
       case 'cert':
         return config.name === undefined ? {} : { name: config.name };
       case 'jwt':
@@ -39,6 +42,8 @@ export class CredentialFiles {
         return config;
       case 'kubernetes':
         return { role: config.role ?? '', jwt: await contentsOf(config.token_path ?? ACCOUNT_TOKEN_FILE) };
+      case 'oidc':
+        return { ...config, skip_browser: 'true' };
       case 'token_file':
         return { token: await contentsOf(config.token_file_path ?? '') };
       default: {
@@ -106,9 +111,9 @@ export const certificatesOf = ({ type, config }: MethodConfig): Partial<ClientSe
 
 /** By the names of `coffer login`. Keys that are left out are those of the environment or of the machine. */
 function awsConfig(config: MethodConfig['config']): Readonly<Record<string, string>> {
-  if (config.type !== undefined && config.type !== 'iam')
-    throw new LoginError(`aws: type "${config.type}" is not available: expected "iam"`);
   const names = {
+    type: 'type',
+    nonce: 'nonce',
     role: 'role',
     access_key: 'aws_access_key_id',
     secret_key: 'aws_secret_access_key',

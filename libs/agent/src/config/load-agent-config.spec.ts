@@ -17,6 +17,10 @@ describe('the configuration of an agent', () => {
   };
   const APPROLE = 'method "approle" { config = { role_id_file_path = "r" } }';
 
+  it('names a type of AWS that there is not', () => {
+    expect(() => loaded('auto_auth { method "aws" { config = { type = "lambda" } } }')).toThrow(/a.hcl:1:.*iam.*ec2/);
+  });
+
   it('is read as it is written for Vault', () => {
     const config = loaded(`
       vault { address = "http://vault:8200" retry { num_retries = -1 } }

@@ -15,7 +15,7 @@ const METHOD_MEMBERS: Readonly<Record<string, readonly string[]>> = {
     'remove_secret_id_file_after_reading',
     'secret_id_response_wrapping_path',
   ],
-  aws: ['type', 'role', 'access_key', 'secret_key', 'session_token', 'region', 'header_value'],
+  aws: ['type', 'role', 'access_key', 'secret_key', 'session_token', 'region', 'header_value', 'nonce'],
   // Certificates are read for each connection, whatever `reload` says.
   cert: ['name', 'ca_cert', 'client_cert', 'client_key', 'reload'],
   jwt: ['path', 'role', 'remove_jwt_after_reading', 'remove_jwt_follows_symlinks'],
@@ -23,6 +23,7 @@ const METHOD_MEMBERS: Readonly<Record<string, readonly string[]>> = {
   kerberos: ['username', 'service', 'realm', 'keytab_path', 'krb5conf_path', 'disable_fast_negotiation'],
   kubernetes: ['role', 'token_path'],
   ldap: ['username', 'password_file_path', 'remove_password_after_reading'],
+  oidc: ['role', 'callbackmode'],
   radius: ['username', 'password_file_path', 'remove_password_after_reading'],
   token_file: ['token_file_path'],
   userpass: ['username', 'password_file_path', 'remove_password_after_reading'],
@@ -101,6 +102,7 @@ function readMembers(
   const config = Object.fromEntries(entries);
   for (const name of NEEDED[type] ?? [])
     if (config[name] === undefined) throw reader.error(reader.at, `method "${type}": ${name} is missing in its config`);
+  if (type === 'aws') reader.word('type', ['iam', 'ec2']);
   return config;
 }
 

@@ -4,6 +4,7 @@ import { defaultProvider } from '@aws-sdk/credential-provider-node';
 import { LoginError } from '@coffer/login-method';
 import type { LoginMethod, LoginSession } from '@coffer/login-method';
 import { SignatureV4 } from '@smithy/signature-v4';
+import { instanceProof } from './instance-proof.ts';
 
 const REGION = 'us-east-1';
 const BODY = 'Action=GetCallerIdentity&Version=2011-06-15';
@@ -33,17 +34,26 @@ Configuration:
   header_value=<string>
       What the server wants in the header X-Vault-AWS-IAM-Server-ID.
 
+  nonce=<string>
+      With type=ec2: what all logins of this instance must send, after its
+      first one. If it is left out there, the server makes one.
+
   region=<string>
       Region whose STS the request is for: us-east-1 if left out, that of the
       environment for "auto".
 
   role=<string>
       The role to log in by. If it is left out, the one that is named as the
-      user or role of AWS.`,
+      user or role of AWS.
+
+  type=<string>
+      "iam" (the default), or "ec2" for the identity document of this instance.`,
   async login(session) {
     const { path, config, send } = session;
-    const { role = '' } = config;
-    return send({ method: 'PUT', path: `auth/${path}/login`, body: { role, ...(await signedRequest(session)) } });
+    const { role = '', type = 'iam', nonce } = config;
+    if (type !== 'iam' && type !== 'ec2') throw new LoginError('type: expected "iam" or "ec2"');
+    const proof = type === 'ec2' ? { ...(await instanceProof()), nonce } : await signedRequest(session);
+    return send({ method: 'PUT', path: `auth/${path}/login`, body: { role, ...proof } });
   },
 };
 
