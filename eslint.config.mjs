@@ -52,7 +52,7 @@ const boundaries = [
   { sourceTag: 'scope:config', onlyDependOnLibsWithTags: ['scope:kernel'] },
   {
     sourceTag: 'scope:agent',
-    onlyDependOnLibsWithTags: ['scope:kernel', 'scope:client', 'scope:config', 'scope:plugin-lib'],
+    onlyDependOnLibsWithTags: ['scope:kernel', 'scope:client', 'scope:config', 'scope:metrics', 'scope:plugin-lib'],
   },
   { sourceTag: 'scope:snapshot', onlyDependOnLibsWithTags: [] },
   {

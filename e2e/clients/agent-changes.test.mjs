@@ -1,10 +1,12 @@
-/** What makes the agent ask anew, and what does not: events, SIGHUP, namespaces, programs below a shell. */
+/** What makes the agent ask anew, and what does not: events, SIGHUP, namespaces, programs below a shell. What it counts meanwhile. */
 import assert from 'node:assert/strict';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, afterEach, before, describe, it } from 'node:test';
 import { ServerProcess, call, startDevServer } from '../cluster.mjs';
-import { Hopeless, coffer, eventually } from '../program.mjs';
+import { Hopeless, coffer, eventually, freePort } from '../program.mjs';
 import { openWay } from '../storage/way.mjs';
 
 const READS = 'path "secret/*" { capabilities = ["read", "list"] }';
@@ -65,6 +67,40 @@ describe('the agent, while things change', () => {
   after(async () => {
     way?.close();
     await server?.stop();
+  });
+
+  it('tells Prometheus and StatsD what it does, and that it is logged out', async (test) => {
+    const statsd = createSocket('udp4').bind(0, '127.0.0.1');
+    test.after(() => statsd.close());
+    await once(statsd, 'listening');
+    let datagrams = '';
+    statsd.on('message', (message) => (datagrams += message));
+    const url = `http://127.0.0.1:${await freePort()}`;
+    await start(
+      'measured',
+      'path "auth/token/create" { capabilities = ["update"] }',
+      `cache { use_auto_auth_token = true }
+      listener "tcp" { address = "${new URL(url).host}" tls_disable = true require_request_header = true }
+      telemetry { statsd_address = "127.0.0.1:${statsd.address().port}" disable_hostname = true metrics_prefix = "side" }`,
+    );
+    const scrape = (query, headers) => fetch(`${url}/agent/v1/metrics${query}`, { headers });
+    const text = async () => (await scrape('', { accept: 'application/openmetrics-text;version=1.0.0' })).text();
+    const shows = (line) => eventually(line, async () => (await text()).includes(`\nside_agent_${line}\n`));
+    const through = (method, path) => fetch(`${url}/v1/${path}`, { method, headers: { 'x-vault-request': 'true' } });
+    await shows('authenticated 1');
+    for (const path of ['auth/token/create', 'auth/token/create', 'sys/seal']) await through('POST', path);
+    for (const line of ['auth_success 1', 'cache_miss 1', 'cache_hit 1', 'proxy_success 2', 'proxy_client_error 1'])
+      await shows(line);
+    assert.match(await (await scrape('?format=prometheus')).text(), /^side_agent_proxy_error 0$/m);
+    assert.equal((await (await scrape('')).json()).Gauges[0].Name, 'side.agent.authenticated');
+    assert.equal((await scrape('?format=xml')).status, 400);
+    await eventually('a datagram', () => /^side\.agent\.authenticated:[01]\|g$/m.test(datagrams));
+
+    await through('POST', 'auth/token/revoke-self');
+    await through('GET', 'secret/data/app');
+    await shows('authenticated 0');
+    assert.match(await text(), /^side_agent_auth_failure [1-9]/m);
+    assert.doesNotMatch(agent.log, /the configuration has a member/);
   });
 
   it('is told of changes where its token may hear of them, and misses none while its link is cut', async () => {

@@ -5,6 +5,7 @@ import type { ClientSettings } from '@coffer/api-client';
 import { silentLog, systemRandom } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import { systemClock } from '@coffer/kernel';
+import { AgentMetrics } from './telemetry/agent-metrics.ts';
 import type { AgentWorld } from './world.ts';
 
 export interface Seen {
@@ -76,6 +77,7 @@ export class TestServer {
           login: ({ path, config, send }) => send({ method: 'PUT', path: `auth/${path}/login`, body: config }),
         }),
       log: silentLog,
+      metrics: new AgentMetrics('agent', undefined, clock),
       clock,
       random: systemRandom,
       env: { FOO: 'bar', PATH: process.env.PATH },

@@ -1,6 +1,7 @@
 import type { ApiResponse, ClientSettings } from '@coffer/api-client';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import type { LoginMethod, LoginSession } from '@coffer/login-method';
+import type { AgentMetrics } from './telemetry/agent-metrics.ts';
 
 /** A method as `coffer login` has it, whose answer is that of the server. */
 export type AgentLogin = Pick<LoginMethod, 'defaultPath'> & {
@@ -14,6 +15,7 @@ export interface AgentWorld {
   /** Loads the code of a method when it is needed. */
   readonly loginMethod: (type: string) => Promise<AgentLogin | undefined>;
   readonly log: Log;
+  readonly metrics: AgentMetrics;
   readonly clock: Clock;
   readonly random: Random;
   readonly env: Readonly<Record<string, string | undefined>>;

@@ -1,4 +1,4 @@
-import { Agent, loadAgentConfig } from '@coffer/agent';
+import { Agent, AgentMetrics, loadAgentConfig } from '@coffer/agent';
 import type { AgentConfig, AgentKind, AgentWorld } from '@coffer/agent';
 import { ConfigError } from '@coffer/config';
 import type { ConfigNote } from '@coffer/config';
@@ -24,7 +24,8 @@ export async function runAgent(kind: AgentKind, context: CommandContext): Promis
   const config = load();
   const agentLog = await told(kind, () => new AgentLog(context, config));
   const { log } = agentLog;
-  const agent = await told(kind, () => new Agent(config, worldOf(context, config, log)));
+  const metrics = new AgentMetrics(kind, config.telemetry, systemClock);
+  const agent = await told(kind, () => new Agent(config, worldOf(context, config, { log, metrics })));
   if (config.pidFile !== undefined) keepPidFile(config.pidFile);
   const name = context.program === 'vault' ? 'Vault' : 'Coffer';
   print.line(`==> ${name} ${kind} started! Log data will stream in below:\n`);
@@ -35,6 +36,7 @@ export async function runAgent(kind: AgentKind, context: CommandContext): Promis
       agent.stop(0);
     });
   process.on('SIGHUP', () => reload(agent, load, agentLog));
+  await sendMetrics(kind, config, { log, metrics });
   let code = 1;
   try {
     code = await stayAlive(() => told(kind, () => agent.run()));
@@ -69,14 +71,23 @@ function readConfig(kind: AgentKind, { flags }: CommandContext): AgentConfig {
   }
 }
 
+type Watchers = Pick<AgentWorld, 'log' | 'metrics'>;
+
+async function sendMetrics(kind: AgentKind, { telemetry }: AgentConfig, { log, metrics }: Watchers): Promise<void> {
+  if (!telemetry || !(telemetry.statsdAddress ?? telemetry.dogstatsdAddress ?? telemetry.otlpEndpoint)) return;
+  // Few agents have a collector, and the others need not hold its client.
+  const { sendFigures } = await import('@coffer/server/send-figures');
+  sendFigures(telemetry, `coffer-${kind}`, () => metrics.figures(), log.named('telemetry'));
+}
+
 /** Flags come before the environment, and that before the files. */
-function worldOf(context: CommandContext, config: AgentConfig, log: Log): AgentWorld {
+function worldOf(context: CommandContext, config: AgentConfig, watchers: Watchers): AgentWorld {
   const given = Object.entries(context.env).filter(([name, value]) => value && !name.endsWith('_AGENT_ADDR'));
   const env = { ...config.server, ...Object.fromEntries(given) };
   return {
     settings: { ...clientSettings(context.flags, env, undefined), wrapTtl: undefined },
     loginMethod: (type) => loginMethod(type, context),
-    log,
+    ...watchers,
     clock: systemClock,
     random: systemRandom,
     env: context.env,

@@ -1,3 +1,4 @@
+import { allowsMetric } from '@coffer/config';
 import type { TelemetryConfig } from '@coffer/config';
 import type { MetricsOptions } from '@coffer/metrics';
 import type { StatsdReceiver } from '../telemetry/statsd-sender.ts';
@@ -31,10 +32,9 @@ function statsdReceivers(config: TelemetryConfig): readonly StatsdReceiver[] {
   return [...receiver('statsd', statsdAddress), ...receiver('dogstatsd', dogstatsdAddress)];
 }
 
-function metricsOptions({ prefix, seriesMax, filters, allowsOthers }: TelemetryConfig): Partial<MetricsOptions> {
-  const longestFirst = [...filters].sort((a, b) => b.prefix.length - a.prefix.length || Number(a.allows) - 1);
-  const allows = (name: string): boolean =>
-    longestFirst.find((rule) => name.startsWith(rule.prefix))?.allows ?? allowsOthers;
+function metricsOptions(config: TelemetryConfig): Partial<MetricsOptions> {
+  const { prefix, seriesMax, filters, allowsOthers } = config;
+  const allows = (name: string): boolean => allowsMetric(config, name);
   return {
     ...(prefix === undefined ? {} : { prefix }),
     ...(seriesMax === undefined ? {} : { seriesMax }),

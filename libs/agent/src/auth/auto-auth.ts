@@ -75,20 +75,26 @@ export class AutoAuth {
     while (!signal.aborted) {
       const lease = known ?? (await this.#login(signal));
       known = undefined;
-      if (lease) await this.#keep(lease, signal);
+      if (!lease) continue;
+      this.#world.metrics.isAuthenticated = true;
+      await this.#keep(lease, signal);
     }
   }
 
   async #login(signal: AbortSignal): Promise<Lease | undefined> {
     const { type, exitOnError } = this.#method;
+    const { metrics } = this.#world;
     try {
       this.#log.info('logging in', { method: type });
       const lease = await this.#tryLogin(signal);
       this.#backoff.succeeded();
+      metrics.count('{kind}.auth.success');
       return lease;
     } catch (error) {
       if (signal.aborted) return undefined;
       if (!isExpected(error)) throw error;
+      metrics.count('{kind}.auth.failure');
+      metrics.isAuthenticated = false;
       if (exitOnError) throw error;
       const pauseMs = this.#backoff.next();
       this.#log.error('the login failed, and is tried again', { error, pauseSeconds: pauseMs / 1000 });

@@ -1,4 +1,4 @@
-import type { ConfigNote, ListenerTls } from '@coffer/config';
+import type { ConfigNote, ListenerTls, TelemetryConfig } from '@coffer/config';
 
 /** `auto_auth { method "…" { … } }`. Durations in seconds. */
 export interface MethodConfig {
@@ -150,5 +150,6 @@ export interface AgentConfig {
   readonly envTemplates: readonly EnvTemplateConfig[];
   readonly exec?: ExecConfig;
   readonly templateSettings: TemplateSettings;
+  readonly telemetry?: TelemetryConfig;
   readonly notes: readonly ConfigNote[];
 }

@@ -14,7 +14,6 @@ export type AgentKind = 'agent' | 'proxy';
 const NOT_IN_EFFECT = {
   disable_idle_connections: 'any',
   disable_keep_alives: 'any',
-  telemetry: 'block',
 } as const;
 
 const LOG_LEVELS = ['trace', 'debug', 'info', 'notice', 'warn', 'warning', 'error', 'err', 'off'] as const;
@@ -84,6 +83,7 @@ function readFile(file: FileReader, kind: AgentKind): Part {
     templates: blocks('template').map((block) => readTemplate(file, block)),
     envTemplates: blocks('env_template').map((block) => readEnvTemplate(file, block)),
     ...optional('exec', exec && readExec(file, exec)),
+    ...optional('telemetry', file.telemetry()),
     templateSettings: {
       ...(settings && readTemplateSettings(file, settings)),
       ...optional('retriesMax', retriesMax),

@@ -1,5 +1,5 @@
-import { BlockReader } from '@coffer/config';
-import type { Block, ConfigNote } from '@coffer/config';
+import { BlockReader, readTelemetry } from '@coffer/config';
+import type { Block, ConfigNote, TelemetryConfig } from '@coffer/config';
 
 const OCTAL = /^0?[0-7]{3,4}$/;
 
@@ -20,6 +20,13 @@ export class FileReader {
     const result = read(reader);
     this.notes.push(...reader.rest());
     return result;
+  }
+
+  /** `telemetry`, as a server has it. */
+  telemetry(): TelemetryConfig | undefined {
+    const { telemetry, notes } = readTelemetry(this.#file, this.top);
+    this.notes.push(...notes);
+    return telemetry;
   }
 
   /** The one block of a name. */

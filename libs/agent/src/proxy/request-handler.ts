@@ -2,6 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import { ConnectionError, jsonObjectIn } from '@coffer/api-client';
 import type { AgentConfig, AgentListenerConfig } from '../config/agent-config.ts';
+import { answerMetrics } from '../telemetry/answer-metrics.ts';
 import type { AgentWorld } from '../world.ts';
 import { forward, withoutConnection } from './forward.ts';
 import type { Forwarded, ServerAnswer } from './forward.ts';
@@ -40,6 +41,7 @@ export function requestHandler(
         return;
       }
       const status = error instanceof Refusal ? error.status : error instanceof ConnectionError ? 502 : 500;
+      if (status >= 500) site.world.metrics.count('agent.proxy.error');
       if (status === 500) site.world.log.error('a request failed', { error });
       const text = status === 500 ? 'internal error' : (error as Error).message;
       sendJson(response, status, { errors: [text] });
@@ -62,13 +64,14 @@ async function answer(
   const method = methodOf(request);
   if (!url.startsWith('/'))
     throw new Refusal(400, 'expected the path of a request: this is no proxy for other servers');
-  if (listener.asksForHeader && headers['x-vault-request'] !== 'true')
-    throw new Refusal(412, "missing 'X-Vault-Request' header");
   refuseForeignHost(request, listener.address);
   const own = /^\/(?:agent|proxy)\/v1\/([\w-]+)$/.exec(url.split('?')[0] ?? '')?.[1];
+  // Collectors send no header of Vault's, and the figures hold no secret.
+  if (own === 'metrics') return answerMetrics(request, response, site.world);
+  if (listener.asksForHeader && headers['x-vault-request'] !== 'true')
+    throw new Refusal(412, "missing 'X-Vault-Request' header");
   // Nothing is read, or done, for what the listener does not serve.
-  if (listener.servesMetricsOnly && own !== 'metrics')
-    throw new Refusal(404, 'this listener serves /agent/v1/metrics alone');
+  if (listener.servesMetricsOnly) throw new Refusal(404, 'this listener serves /agent/v1/metrics alone');
   if (own === 'cache-clear')
     return site.bodies.use(async (read) => clearCache(method, await read(request), response, site));
   if (own !== undefined) return ownPath(own, method, response, listener, site);
@@ -84,15 +87,6 @@ function ownPath(
   listener: AgentListenerConfig,
   site: ProxySite,
 ): void {
-  if (name === 'metrics' && method === 'GET') {
-    const { rss, heapUsed } = process.memoryUsage();
-    const gauges = [
-      { Name: 'agent.authenticated', Value: site.ownToken() === '' ? 0 : 1 },
-      { Name: 'runtime.alloc_bytes', Value: heapUsed },
-      { Name: 'runtime.sys_bytes', Value: rss },
-    ];
-    return sendJson(response, 200, { Gauges: gauges.map((gauge) => ({ ...gauge, Labels: {} })) });
-  }
   if (name === 'quit' && method === 'POST' && listener.mayQuit) {
     response.writeHead(200).end();
     return site.quit();
@@ -110,7 +104,7 @@ function clearCache(method: string, body: Buffer, response: ServerResponse, site
 }
 
 function clearRequest(body: Buffer): { readonly type: string; readonly value: string } {
-  const sent: { readonly type?: unknown; readonly value?: unknown } | undefined = jsonObjectIn(body.toString('utf8'));
+  const sent = jsonObjectIn(body.toString('utf8'));
   const [type, value] = [sent?.type ?? '', sent?.value ?? ''];
   if (!sent || typeof type !== 'string' || typeof value !== 'string')
     throw new Refusal(400, 'expected JSON with the texts type and value');
@@ -133,6 +127,9 @@ async function proxied(request: Forwarded, response: ServerResponse, site: Proxy
   const sent = withToken(request, token);
   const ask = (): Promise<CachedAnswer | ServerAnswer> => answerTo(sent, token, site, read);
   const { status, headers, body } = await (site.cache ? site.cache.afterEqual(sent, token, ask) : ask());
+  const { metrics } = site.world;
+  metrics.count(status < 400 ? 'agent.proxy.success' : 'agent.proxy.client_error');
+  if (site.cache && status < 400) metrics.count(headers['x-cache'] === 'HIT' ? 'agent.cache.hit' : 'agent.cache.miss');
   response.writeHead(status, { ...(site.cache ? { 'x-cache': 'MISS' } : {}), ...withoutConnection(headers) });
   if (Buffer.isBuffer(body)) {
     response.end(body);

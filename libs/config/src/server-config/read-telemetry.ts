@@ -33,6 +33,14 @@ export function readTelemetry(
   return { telemetry, notes: [...block.notInEffect(TELEMETRY_NOT_IN_EFFECT), ...block.rest()] };
 }
 
+/** Whether a metric is told, by its whole name. The longest prefix decides; of two, the one that hides. */
+export function allowsMetric({ filters, allowsOthers }: TelemetryConfig, name: string): boolean {
+  const [rule] = filters
+    .filter(({ prefix }) => name.startsWith(prefix))
+    .sort((a, b) => b.prefix.length - a.prefix.length || Number(a.allows) - Number(b.allows));
+  return rule?.allows ?? allowsOthers;
+}
+
 function readReceiver(block: BlockReader, name: string): string | undefined {
   return block.text(name) === '' ? undefined : readAddress(block, name);
 }
