@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parseExactJson } from '@coffer/kernel';
 import type { TemplateSource } from '../config/agent-config.ts';
 import { secretValue } from '../secrets/secret-value.ts';
 import { TestServer } from '../test-server.fixture.ts';
@@ -53,6 +54,12 @@ describe('templates of an agent', () => {
     expect(own.render(() => undefined).text).toBe('true 16 1.5 {"a":8080,"b":16,"c":1.5}');
   });
 
+  it('write fractions of a secret in YAML and TOML as Go does, and in JSON as they came', () => {
+    const own = template('{{ with secret "a" }}{{ toYAML .Data }} {{ toTOML .Data }} {{ toJSON .Data }}{{ end }}');
+    const value = secretValue({ data: parseExactJson('{"f":1.50}') as Record<string, unknown> });
+    expect(own.render(() => ({ value })).text).toBe('f: 1.5 f = 1.5 {"f":1.50}');
+  });
+
   it('read no file outside of their sandbox that another template has read', () => {
     const read = (sandboxPath?: string): ReadonlySet<string> =>
       template('{{ file "/etc/hostname" }}', sandboxPath === undefined ? {} : { sandboxPath }).render(() => undefined)
@@ -94,6 +101,9 @@ describe('templates of an agent', () => {
     ['{{ key "a" }}', {}, 'contents of /a.conf:1:4: error calling key: this function asks Consul'],
     ['{{ env "FOO" }}', { denied: ['env*'] }, 'function is disabled'],
     ['{{ (sprig_dict).x }}', { failsOnMissingKey: true }, 'map has no entry for key "x"'],
+    ['{{ indent 9999999999 "a" }}', {}, 'contents of /a.conf: the template calls itself without end, or its text'],
+    ['{{ define "t" }}{{ executeTemplate "t" }}{{ end }}{{ template "t" }}', {}, 'calls itself without end'],
+    ['{{ $m := sprig_dict }}{{ sprig_set $m "m" $m }}', {}, 'calls itself without end'],
     ['{{ "x=" | parseJSON }}', {}, 'parseJSON: the text cannot be parsed'],
   ])('name the place of a mistake: %j', (contents, more, message) => {
     expect(() => template(contents, more).render(() => undefined)).toThrow(message);

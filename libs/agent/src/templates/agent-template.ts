@@ -44,6 +44,7 @@ export class AgentTemplate {
   readonly #source: TemplateSource;
   readonly #place: AgentTemplatePlace;
   readonly #world: AgentWorld;
+  readonly #name: string;
   readonly #template: GoTemplate;
 
   /** @throws TemplateError for a mistake, with file, line and column; for a file that cannot be read */
@@ -52,8 +53,9 @@ export class AgentTemplate {
     this.#place = place;
     this.#world = world;
     const { source: file, contents, left, right } = source;
+    this.#name = file ?? `contents of ${place.destination}`;
     this.#template = new GoTemplate(contents ?? textOf(file ?? ''), {
-      name: file ?? `contents of ${place.destination}`,
+      name: this.#name,
       functions: Object.keys(
         this.#functions(
           () => undefined,
@@ -87,7 +89,9 @@ export class AgentTemplate {
     } catch (error) {
       // Without all its secrets a template may fail, as at a field of one that is not there yet.
       if (error instanceof TemplateError && !isWhole) return { text: undefined, used };
-      throw error;
+      // The stack is full, or a text too long for JavaScript: that fails this template, not the agent.
+      if (!(error instanceof RangeError)) throw error;
+      throw new TemplateError('the template calls itself without end, or its text is too long', this.#name);
     }
   }
 

@@ -30,20 +30,22 @@ function membersOf(value: Value): readonly (readonly [string, Value])[] {
   return isMap(value) ? sortedEntries(value).map(([key, member]) => [fromBytesText(String(key)), member]) : [];
 }
 
-/** @param floatText how a number with a point is written: JSON and YAML differ */
-function plain(value: Value, floatText: (value: number) => string): unknown {
+/** JSON alone keeps the digits that the server wrote: `1.50`. */
+const numberIn = ({ text }: NamedText): Value => (/^-?\d+$/.test(text) ? BigInt(text) : Number(text));
+
+function plain(value: Value, form: 'json' | 'yaml'): unknown {
   if (value === undefined || value === null) return null;
   if (typeof value === 'string') return fromBytesText(value);
   if (typeof value === 'bigint') return parseExactJson(String(value));
-  if (value instanceof NamedText) return parseExactJson(value.text);
+  if (value instanceof NamedText) return form === 'json' ? parseExactJson(value.text) : plain(numberIn(value), form);
   if (typeof value === 'number') {
     if (!Number.isFinite(value)) throw new TemplateError(`unsupported value: ${printed([value])}`);
-    return parseExactJson(floatText(value));
+    return parseExactJson(form === 'json' ? String(value) : printed([value]));
   }
   if (value instanceof Complex) throw new TemplateError('unsupported type: complex128');
   if (typeof value !== 'object') return value;
-  if (isList(value)) return value.map((item) => plain(item, floatText));
-  return new Map(membersOf(value).map(([key, member]) => [key, plain(member, floatText)]));
+  if (isList(value)) return value.map((item) => plain(item, form));
+  return new Map(membersOf(value).map(([key, member]) => [key, plain(member, form)]));
 }
 
 export interface JsonForm {
@@ -53,13 +55,14 @@ export interface JsonForm {
 }
 
 export const jsonOf = (value: Value, { isPretty, safeFor }: JsonForm): string =>
-  toBytesText((isPretty ? prettyJson : shortJson)(plain(value, String), safeFor));
+  toBytesText((isPretty ? prettyJson : shortJson)(plain(value, 'json'), safeFor));
 
-export const yamlOf = (value: Value): string => toBytesText(toYaml(plain(value, (float) => printed([float]))).trim());
+export const yamlOf = (value: Value): string => toBytesText(toYaml(plain(value, 'yaml')).trim());
 
-/** Lines of TOML: plain members first, then tables and lists of tables. @throws TemplateError for what is no map */
+/** Lines of TOML: plain members first, then tables and lists of tables. @throws TemplateError for nil */
 export function tomlOf(value: Value): string {
-  if (!isTable(value)) throw new TemplateError('toTOML: expected a map');
+  if (value === null || value === undefined) throw new TemplateError('toTOML: expected a value');
+  if (!isTable(value)) return toBytesText(tomlText(value));
   return toBytesText(tomlMembers(value, []).join('\n').trim());
 }
 
@@ -90,7 +93,7 @@ function tomlText(value: Value): string {
     return `{${membersOf(value)
       .map(([key, member]) => `${tomlKey(key)} = ${tomlText(member)}`)
       .join(', ')}}`;
-  if (value instanceof NamedText) return value.text;
+  if (value instanceof NamedText) return tomlText(numberIn(value));
   if (typeof value === 'number' && Number.isInteger(value)) return `${String(value)}.0`;
   return typeof value === 'string' ? shortJson(fromBytesText(value), 'plain') : String(value);
 }

@@ -1,5 +1,5 @@
-import { TemplateError, TypedMap, fromBytesText, isList, runesOf, toBytesText, typeOf } from '@coffer/go-template';
-import type { Value } from '@coffer/go-template';
+import { TemplateError, TypedMap, fromBytesText, runesOf, toBytesText, typeOf } from '@coffer/go-template';
+import type { GoList, Value } from '@coffer/go-template';
 import { of, ofText } from './define.ts';
 import type { Functions } from './define.ts';
 import { goPattern, replacedAll, replacement } from './pattern.ts';
@@ -57,8 +57,7 @@ function splitToMap(outer: string, inner: string, text: string): Value {
   );
 }
 
-function join(separator: string, list: Value): Value {
-  if (!isList(list)) return '';
+function join(separator: string, list: GoList): Value {
   const stranger = list.find((item) => typeof item !== 'string');
   if (stranger !== undefined) throw new TemplateError(`expected a list of texts, which has a ${typeOf(stranger)}`);
   return list.join(separator);
@@ -71,7 +70,7 @@ function indent(spaces: bigint, text: string): Value {
 
 export const TEXT_FUNCTIONS: Functions = {
   indent: of(['int', 'string'], indent),
-  join: { parameters: ['string', '[]interface {}'], run: (separator, list) => join(String(separator), list) },
+  join: { parameters: ['string', '[]interface {}'], run: (separator, list) => join(String(separator), list as GoList) },
   regexMatch: of(['string', 'string'], (pattern, text) => goPattern(fromBytesText(pattern)).test(fromBytesText(text))),
   regexReplaceAll: ofText(3, (pattern, by, text) => replacedAll(pattern, text, replacement(by))),
   // Nothing at all stands between characters, not between their bytes.

@@ -178,16 +178,18 @@ function argumentValue(operand: Operand, type: ParameterType, site: Site): Value
     return run.fail(`expected ${type}; found a number`, operand);
   }
   if (operand.kind === 'nil') {
-    if (isAny || type.includes('interface')) return null;
-    return run.fail(`cannot assign nil to ${type}`, operand);
+    return isAny ? null : (emptyOf(type) ?? run.fail(`cannot assign nil to ${type}`, operand));
   }
   return fitting(operandValue(operand, dot, scope, run), type, operand, run);
 }
 
+/** To a function, a list or a map that is nil is an empty one. */
+const emptyOf = (type: ParameterType): Value =>
+  type === '[]interface {}' ? [] : type === 'map[string]interface {}' ? new Map() : undefined;
+
 function fitting(value: Value, type: ParameterType, operand: Operand, run: Run): Value {
   if (type === 'any') return value;
-  if (value === undefined)
-    return type.includes('interface') ? null : run.fail(`invalid value; expected ${type}`, operand);
+  if (value === undefined) return emptyOf(type) ?? run.fail(`invalid value; expected ${type}`, operand);
   if (typeOf(value) === type || (type === 'map[string]interface {}' && isMap(value))) return value;
   const found = value === null ? 'interface {}' : typeOf(value);
   return run.fail(`wrong type for value; expected ${type}; got ${found}`, operand);

@@ -84,6 +84,16 @@ const LISTS: Functions = {
 const json = (isPretty: boolean, safeFor: 'html' | 'plain'): TemplateFunction =>
   of(['any'], (value) => jsonOf(value, { isPretty, safeFor }));
 
+/** Sprig gives nil for what is no JSON; `mustFromJson` fails. */
+function jsonOrNil(text: string): Value {
+  try {
+    return text === '' ? null : ENCODING_FUNCTIONS.parseJSON?.run(text);
+  } catch (error) {
+    if (error instanceof TemplateError) return null;
+    throw error;
+  }
+}
+
 export const SPRIG_VALUES: Functions = {
   ...LISTS,
   ...byMustNames(LISTS),
@@ -110,7 +120,7 @@ export const SPRIG_VALUES: Functions = {
   fail: of(['string'], (text) => {
     throw new TemplateError(text);
   }),
-  fromJson: ENCODING_FUNCTIONS.parseJSON as TemplateFunction,
+  fromJson: of(['string'], jsonOrNil),
   get: ofMap((map, [name = '']) => map.get(name) ?? ''),
   hasKey: ofMap((map, [name = '']) => map.has(name)),
   keys: {
@@ -122,6 +132,7 @@ export const SPRIG_VALUES: Functions = {
   list: { parameters: [], rest: 'any', run: (...values) => values },
   merge: merged('mergeMap'),
   mergeOverwrite: merged('mergeMapWithOverride'),
+  mustFromJson: ENCODING_FUNCTIONS.parseJSON as TemplateFunction,
   omit: ofMap((map, names) => new Map([...map].filter(([key]) => !names.includes(String(key))))),
   pick: ofMap((map, names) => new Map([...map].filter(([key]) => names.includes(String(key))))),
   pluck: {
