@@ -41,7 +41,7 @@ describe('the agent, while things change', () => {
   const becomes = (name, text) => until(`${name} is ${text}`, () => read(name) === text);
   const template = (name, contents) =>
     `template { contents = ${JSON.stringify(contents)} destination = "${at(name)}" }\n`;
-  const valueOf = (path) => `{{ with secret "${path}" }}{{ or .Data.data.key .Data.key }}{{ end }}`;
+  const valueOf = (path) => `{{ with secret "${path}" }}{{ (or .Data.data .Data).key }}{{ end }}`;
 
   /** Starts an agent whose token has these rules. */
   async function start(name, rules, config, namespace = '') {
