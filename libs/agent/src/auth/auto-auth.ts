@@ -75,20 +75,26 @@ export class AutoAuth {
     while (!signal.aborted) {
       const lease = known ?? (await this.#login(signal));
       known = undefined;
-      if (lease) await this.#keep(lease, signal);
+      if (!lease) continue;
+      this.#world.metrics.isAuthenticated = true;
+      await this.#keep(lease, signal);
     }
   }
 
   async #login(signal: AbortSignal): Promise<Lease | undefined> {
     const { type, exitOnError } = this.#method;
+    const { metrics } = this.#world;
     try {
       this.#log.info('logging in', { method: type });
       const lease = await this.#tryLogin(signal);
       this.#backoff.succeeded();
+      metrics.count('{kind}.auth.success');
       return lease;
     } catch (error) {
       if (signal.aborted) return undefined;
       if (!isExpected(error)) throw error;
+      metrics.count('{kind}.auth.failure');
+      metrics.isAuthenticated = false;
       if (exitOnError) throw error;
       const pauseMs = this.#backoff.next();
       this.#log.error('the login failed, and is tried again', { error, pauseSeconds: pauseMs / 1000 });
@@ -140,8 +146,11 @@ export class AutoAuth {
       mayAsk: false,
       signal,
       askHidden: () => Promise.reject(new LoginError('an agent cannot be asked')),
-      tell: (line) => this.#log.info(line),
-      send: (request) => this.#client.send({ ...request, token: '', wrapTtl }),
+      // A person has to act on it, so it shows at the level that most agents run with.
+      tell: (text) => this.#log.warn(text.trim().replace(/\s+/g, ' ')),
+      // The address for that person is ours to read: only the token is wrapped.
+      send: (request) =>
+        this.#client.send({ ...request, token: '', wrapTtl: request.path.endsWith('/oidc/auth_url') ? '' : wrapTtl }),
     });
   }
 

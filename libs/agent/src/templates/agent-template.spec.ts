@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parseExactJson } from '@coffer/kernel';
 import type { TemplateSource } from '../config/agent-config.ts';
 import { secretValue } from '../secrets/secret-value.ts';
 import { TestServer } from '../test-server.fixture.ts';
@@ -53,6 +54,12 @@ describe('templates of an agent', () => {
     expect(own.render(() => undefined).text).toBe('true 16 1.5 {"a":8080,"b":16,"c":1.5}');
   });
 
+  it('write fractions of a secret in YAML and TOML as Go does, and in JSON as they came', () => {
+    const own = template('{{ with secret "a" }}{{ toYAML .Data }} {{ toTOML .Data }} {{ toJSON .Data }}{{ end }}');
+    const value = secretValue({ data: parseExactJson('{"f":1.50}') as Record<string, unknown> });
+    expect(own.render(() => ({ value })).text).toBe('f: 1.5 f = 1.5 {"f":1.50}');
+  });
+
   it('read no file outside of their sandbox that another template has read', () => {
     const read = (sandboxPath?: string): ReadonlySet<string> =>
       template('{{ file "/etc/hostname" }}', sandboxPath === undefined ? {} : { sandboxPath }).render(() => undefined)
@@ -63,10 +70,40 @@ describe('templates of an agent', () => {
   });
 
   it.each([
+    'range $secret }}{{ end',
+    'range $i, $x := parseInt $pin }}{{ end',
+    'parseInt $secret',
+    'parseBool $secret',
+    'loop $secret',
+    'parseJSON $secret',
+    'parseYAML (print "a: [" $secret)',
+    'regexMatch (print "(" $secret) ""',
+    'secret "transit/encrypt/a" $secret',
+    'plugin "sh" "-c" (print "echo " $secret "; echo " $secret " >&2; exit 3")',
+  ])('show no secret where they fail: %s', (action) => {
+    const own = template(
+      `{{ with secret "kv/a" }}{{ $secret := .Data.a }}{{ $pin := .Data.pin }}{{ ${action} }}{{ end }}`,
+    );
+    const value = secretValue({ data: { a: 'canary', pin: '4711' } });
+    const told: string[] = [];
+    try {
+      own.render(() => ({ value }));
+    } catch (error) {
+      // The log shows causes, too.
+      for (let one: unknown = error; one instanceof Error; one = one.cause) told.push(one.message);
+    }
+    expect(told[0]).toMatch(/^contents of \/a.conf:1:\d+: (error calling|range can't|can't use)/);
+    expect(told.join()).not.toMatch(/canary|4711/);
+  });
+
+  it.each([
     ['a\n{{ .x | nope }}', {}, 'contents of /a.conf:2:9: function "nope" not defined'],
     ['{{ key "a" }}', {}, 'contents of /a.conf:1:4: error calling key: this function asks Consul'],
     ['{{ env "FOO" }}', { denied: ['env*'] }, 'function is disabled'],
     ['{{ (sprig_dict).x }}', { failsOnMissingKey: true }, 'map has no entry for key "x"'],
+    ['{{ indent 9999999999 "a" }}', {}, 'contents of /a.conf: the template calls itself without end, or its text'],
+    ['{{ define "t" }}{{ executeTemplate "t" }}{{ end }}{{ template "t" }}', {}, 'calls itself without end'],
+    ['{{ $m := sprig_dict }}{{ sprig_set $m "m" $m }}', {}, 'calls itself without end'],
     ['{{ "x=" | parseJSON }}', {}, 'parseJSON: the text cannot be parsed'],
   ])('name the place of a mistake: %j', (contents, more, message) => {
     expect(() => template(contents, more).render(() => undefined)).toThrow(message);
