@@ -50,5 +50,14 @@ export const tidy = [
     ignores: [...tests, 'apps/server/src/{plugins,dev/*}.ts'],
     rules: { 'tidy/engine-name': 'error' },
   },
+  {
+    files: tests,
+    rules: {
+      'no-restricted-imports': [
+        'error',
+        { name: 'jest-mock', message: 'Its spies outlive the file, and break later ones: take jest of @jest/globals.' },
+      ],
+    },
+  },
   { files: ['libs/{sdk,core/api}/src/**/*.ts'], ignores: tests, rules: { 'tidy/unread-member': 'error' } },
 ];

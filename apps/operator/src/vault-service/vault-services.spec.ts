@@ -1,7 +1,7 @@
+import { jest } from '@jest/globals';
 import { ApiClient, ApiError, ConnectionError } from '@coffer/api-client';
 import type { ApiRequest, ApiResponse } from '@coffer/api-client';
 import type { KubernetesObject, V1ConfigMap, V1StatefulSet } from '@kubernetes/client-node';
-import { spyOn } from 'jest-mock';
 import { silentLog, systemRandom } from '@coffer/kernel';
 import { ManualClock } from '@coffer/testing';
 import type { Cluster, Kind, Place } from '../cluster/cluster.ts';
@@ -31,13 +31,13 @@ class World {
   }
 
   constructor() {
-    spyOn(ApiClient.prototype, 'sendRaw').mockImplementation(function (this: ApiClient) {
+    jest.spyOn(ApiClient.prototype, 'sendRaw').mockImplementation(function (this: ApiClient) {
       if (!this.settings.address.includes('192.0.2.')) return Promise.reject(new ConnectionError('nobody is there'));
       return Promise.resolve({ status: 200, headers: {}, body: Buffer.alloc(0) });
     });
-    spyOn(ApiClient.prototype, 'send').mockImplementation((request) =>
-      Promise.resolve(request).then((one) => this.#answer(one)),
-    );
+    jest
+      .spyOn(ApiClient.prototype, 'send')
+      .mockImplementation((request) => Promise.resolve(request).then((one) => this.#answer(one)));
   }
 
   /** @returns the reasons of the conditions, by their types */
