@@ -1,4 +1,4 @@
-import { parseUrl } from '@coffer/kernel';
+import { onceForEach, parseUrl } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import { itemsOf } from './claims.ts';
 import type { Config } from './config.ts';
@@ -53,9 +53,12 @@ const PUBLIC_ISSUERS: readonly PublicIssuer[] = [
 /** Claims that are the same for all people who log in to a client, or that each of them can make true. */
 const OF_EVERYBODY: ReadonlySet<string> = new Set(['iss', 'aud', 'azp', 'email_verified']);
 
+/** Each login asks, and URLs are dear to parse. */
+const publicIssuersOf = onceForEach((config: Config) => PUBLIC_ISSUERS.filter(({ url }) => isFrom(config, url)));
+
 /** @throws RequestError for a role that would let in anybody who has an account at the issuer */
 export function refuseStrangers(config: Config, role: Role): void {
-  const issuer = PUBLIC_ISSUERS.find(({ url }) => isFrom(config, url));
+  const [issuer] = publicIssuersOf(config);
   // `bound_subject` is one project's, or one person's.
   if (!issuer || role.boundSubject !== '') return;
   const { type, values } = role.boundClaims;
