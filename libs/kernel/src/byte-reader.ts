@@ -40,9 +40,9 @@ export class ByteReader {
   /** A safe integer of at least 0, in its shortest form. */
   varint(): number {
     let value = 0;
-    for (let bits = 0; bits < SAFE_BITS; bits += BITS_A_BYTE) {
+    for (let bits = 0, scale = 1; bits < SAFE_BITS; bits += BITS_A_BYTE, scale *= 0x80) {
       const byte = this.byte();
-      value += (byte & 0x7f) * 2 ** bits;
+      value += (byte & 0x7f) * scale;
       if (byte >= 0x80) continue;
       if (byte === 0 && bits > 0) throw this.#errorOf('a number is written in its shortest form');
       if (!Number.isSafeInteger(value)) throw this.#errorOf('a number is a safe integer');
