@@ -21,8 +21,9 @@ const LEVEL_OPTIONS = {
   valueEncoding: 'view',
   // Values are ciphertext, which does not get smaller.
   compression: false,
-  // Two of them are in memory while one is written.
-  writeBufferSize: 2 << 20,
+  // Two of them are in memory while one is written. With half of it tables are merged twice as often, and each sync of
+  // a table holds up that of the log for some 20 ms.
+  writeBufferSize: 4 << 20,
   cacheSize: blockCacheBytes(Math.min(totalmem(), process.constrainedMemory() || Infinity)),
   maxFileSize: 8 << 20,
 } as const;
