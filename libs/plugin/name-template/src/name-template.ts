@@ -1,4 +1,5 @@
 import { GoStruct, GoTemplate, TemplateError, fromBytesText, templateBudget, toBytesText } from '@coffer/go-template';
+import { BoundedCache } from '@coffer/kernel';
 import type { Clock, Random } from '@coffer/kernel';
 import { FUNCTION_NAMES, functionsIn } from './functions.ts';
 
@@ -8,6 +9,10 @@ const TEMPLATE_MAX = 2000;
 const ACTIONS_MAX = 2000;
 /** Of all texts together that a template has to do with while it makes one name. Names have a hundred characters. */
 const CHARACTERS_MAX = 10_000;
+/** To read a template takes longer than to make a name by it. Of the texts of those that are kept, in characters. */
+const KEPT_MAX = 20_000;
+
+const kept = new BoundedCache<string, GoTemplate>(KEPT_MAX, (_, text) => text.length + 1);
 
 /** A template that makes names of users in other systems. */
 export interface NameTemplate {
@@ -37,7 +42,8 @@ export function parseNameTemplate(text: string, lengthMax = TEMPLATE_MAX): NameT
     throw new TemplateError(`expected at most ${String(lengthMax)} characters, got ${String(text.length)}`);
   if (text.length > ACTIONS_MAX && actionsLength(text) > ACTIONS_MAX)
     throw new TemplateError(`expected at most ${String(ACTIONS_MAX)} characters in all actions together`);
-  const template = new GoTemplate(text, { functions: FUNCTION_NAMES });
+  const template = kept.get(text) ?? new GoTemplate(text, { functions: FUNCTION_NAMES });
+  kept.set(text, template);
   return {
     make: (values, world) => {
       const budget = templateBudget(CHARACTERS_MAX);
