@@ -16,6 +16,9 @@ describe('entries of an audit device', () => {
   let tlsPort;
   const ask = (method, path, options) => cluster.request(cluster.nodes[0], method, path, options);
   const entries = () => readFileSync(join(cluster.folder, 'audit.log'), 'utf8').trim().split('\n').map(JSON.parse);
+  const hashOf = async (input) => (await ask('POST', 'sys/audit-hash/file', { body: { input } })).body.data.hash;
+  const logIn = async () =>
+    (await ask('POST', 'auth/userpass/login/bo', { token: null, body: { password: 'pw' } })).body.auth;
   /** Both entries of a request, and the body of its answer. */
   const told = async (...asked) => {
     const { body } = await ask(...asked);
@@ -40,6 +43,8 @@ describe('entries of an audit device', () => {
     for (const [path, body] of [
       ['sys/auth/userpass', { type: 'userpass' }],
       ['auth/userpass/users/ann', { password: 'pw', token_policies: 'own', token_no_default_policy: true }],
+      ['auth/userpass/users/bo', { password: 'pw' }],
+      ['sys/mounts/kv/tune', { audit_non_hmac_response_keys: 'error' }],
       ['kv/a', { a: 'b' }],
       ['sys/audit/file', { type: 'file', options: { file_path: join(cluster.folder, 'audit.log') } }],
     ])
@@ -69,8 +74,52 @@ describe('entries of an audit device', () => {
 
   it('have the warnings of an answer, as hashes', async () => {
     const { response, body } = await told('POST', 'auth/token/create', { body: { policies: ['none'] } });
-    const { hash } = (await ask('POST', 'sys/audit-hash/file', { body: { input: body.warnings[0] } })).body.data;
-    assert.deepEqual(response.response.warnings, [hash]);
+    assert.deepEqual(response.response.warnings, [await hashOf(body.warnings[0])]);
+  });
+
+  it('are two for a refusal, whose reason is the data of the answer, hashed though tuned; searches find one', async () => {
+    for (const token of [null, 's.madeup', (await logIn()).client_token]) {
+      const { request, response, body } = await told('GET', 'kv/a?x=canary', { token });
+      assert.deepEqual([request.type, response.type, request.error], ['request', 'response', body.errors[0]]);
+      for (const member of ['auth', 'request', 'error']) assert.deepEqual(response[member], request[member]);
+      assert.deepEqual(response.response.data, { error: await hashOf(body.errors[0]) });
+      assert.doesNotMatch(JSON.stringify(response), /canary/);
+      const found = await ask('POST', 'sys/internal/audit/search', { body: { request_id: request.request.id } });
+      assert.equal(found.body.data.entries.length, 1);
+    }
+    const failed = await told('POST', 'auth/userpass/login/bo', { token: null, body: { password: 'no' } });
+    assert.deepEqual(failed.response.response.data, { error: await hashOf(failed.body.errors[0]) });
+    assert.equal((await told('GET', 'sys/no-such-path')).response.response.data, undefined);
+  });
+
+  it('name who unwraps: the wrapping token, or a caller who brings one', async () => {
+    const wrap = async () => (await ask('GET', 'kv/a', { headers: { 'X-Vault-Wrap-TTL': '60' } })).body.wrap_info;
+    const { token, accessor } = await wrap();
+    const own = await told('POST', 'sys/wrapping/unwrap', { token });
+    const { auth } = own.response;
+    assert.deepEqual(
+      [auth.accessor, auth.policies, auth.remaining_uses, auth.policy_results, own.request.auth],
+      [await hashOf(accessor), ['response-wrapping'], 1, { allowed: true }, auth],
+    );
+    const spent = await told('POST', 'sys/wrapping/unwrap', { token });
+    assert.deepEqual(spent.response.auth, { token_type: 'default' });
+    const brought = { token: (await logIn()).client_token, body: { token: (await wrap()).token } };
+    const refused = (await told('POST', 'sys/wrapping/rewrap', brought)).response;
+    assert.deepEqual(
+      [refused.error, refused.auth.display_name, refused.auth.policy_results],
+      ['permission denied', 'userpass-bo', undefined],
+    );
+    assert.equal((await told('POST', 'sys/wrapping/unwrap', brought)).response.auth.display_name, 'userpass-bo');
+  });
+
+  it('tell when a token that is renewed was made', async () => {
+    const { client_token: token, accessor } = await logIn();
+    const own = (await told('POST', 'auth/token/renew-self', { token })).response;
+    const made = own.auth.token_issue_time;
+    assert.match(made, /^\d{4}-.*:\d\dZ$/);
+    assert.equal(own.response.auth.token_issue_time, made);
+    const { auth } = (await told('POST', 'auth/token/renew-accessor', { body: { accessor } })).response.response;
+    assert.deepEqual([auth.token_issue_time, auth.client_token], [made, undefined]);
   });
 
   it('name the mount with its namespace and version, also where the answer is empty; searches find it', async () => {

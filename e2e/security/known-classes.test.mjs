@@ -317,7 +317,9 @@ describe('what is told', () => {
       lines.map(({ type, request, error }) => [type, request.path, error !== undefined]),
       [
         ['request', 'kv/app', true],
+        ['response', 'kv/app', true],
         ['request', 'kv/app', true],
+        ['response', 'kv/app', true],
       ],
     );
   });

@@ -60,12 +60,14 @@ export interface TokenAuth {
   readonly tokenType: 'service' | 'batch';
   readonly orphan: boolean;
   readonly numUses: number;
-  /** Audit devices are told this and the two next, and clients are not. */
+  /** Audit devices are told this and the three next, and clients are not. */
   readonly displayName?: string;
   /** Its login has made the entity. */
   readonly entityCreated?: true;
   /** The role of its login keeps the policy `default` from it. */
   readonly noDefaultPolicy?: true;
+  /** When a token that is renewed was made, in milliseconds since 1970. */
+  readonly issuedMs?: number;
 }
 
 /** What an auth method is told of a login that it has answered before. */

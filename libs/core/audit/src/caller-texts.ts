@@ -10,7 +10,8 @@ const GRANTING_MAX = 64;
 const NO_POLICIES: readonly string[] = [];
 /** `auth` without a good token, and the same where the path needs none. */
 const NOBODY = '{"token_type":"default"}';
-const ANYBODY = '{"policy_results":{"allowed":true},"token_type":"default"}';
+const OPEN = '"policy_results":{"allowed":true}';
+const ANYBODY = `{${OPEN},"token_type":"default"}`;
 
 /** What entries tell of a token whatever it is used for: members of JSON, each with a comma before it. */
 interface TokenTexts {
@@ -47,7 +48,7 @@ export class CallerTexts {
     const { token, decision } = event;
     if (!token) return strangerOf(event, data);
     const { inAuth, inRequest } = this.#textsOf(event, token, data);
-    const results = decision ? this.#resultsOf(decision, data) : '';
+    const results = decision ? this.#resultsOf(decision, data) : isLetIn(event) ? `,${OPEN}` : '';
     return { auth: `{"token_type":"${token.type}"${inAuth}${results}}`, inRequest };
   }
 
@@ -56,8 +57,9 @@ export class CallerTexts {
   }
 
   /** `auth` in the entry of an answer: a login has made somebody of a stranger. @param before that of its request */
-  atEnd({ login, token, error }: AuditEvent, before: string, data: ShownData): string {
-    if (!login) return token || error === undefined ? before : NOBODY;
+  atEnd(event: AuditEvent, before: string, data: ShownData): string {
+    const { login, token, error, decision } = event;
+    if (!login) return error === undefined || (token && decision) ? before : token ? this.of(event, data).auth : NOBODY;
     return inertJson({ ...this.given(login, true, data), num_uses: undefined, entity_created: login.entityCreated });
   }
 
@@ -69,7 +71,7 @@ export class CallerTexts {
   given(auth: TokenAuth, isCallers: boolean, data: ShownData): Record<string, unknown> {
     const { metadata, identityPolicies } = auth;
     return {
-      client_token: data.text(auth.clientToken),
+      client_token: auth.clientToken ? data.text(auth.clientToken) : undefined,
       accessor: this.accessor(auth.accessor, data),
       display_name: auth.displayName ? data.clear(auth.displayName) : undefined,
       policies: data.knownTexts(auth.policies),
@@ -81,6 +83,7 @@ export class CallerTexts {
       entity_id: auth.entityId || undefined,
       token_type: auth.tokenType,
       token_ttl: auth.ttlSeconds || undefined,
+      token_issue_time: auth.issuedMs === undefined ? undefined : issueTime(auth.issuedMs),
     };
   }
 
@@ -95,7 +98,7 @@ export class CallerTexts {
       inAuth: inertMembers({
         client_token: clientToken,
         accessor,
-        display_name: data.clear(token.displayName),
+        display_name: token.displayName ? data.clear(token.displayName) : undefined,
         policies: data.knownTexts(
           hasMore ? [...new Set([...token.policies, ...identityPolicies])].sort() : token.policies,
         ),
@@ -105,7 +108,7 @@ export class CallerTexts {
         entity_id: token.entityId || undefined,
         remaining_uses: token.numUses > 0 ? token.numUses : undefined,
         token_ttl: token.ttlSeconds || undefined,
-        token_issue_time: `${new Date(token.createdMs).toISOString().slice(0, -5)}Z`,
+        token_issue_time: issueTime(token.createdMs),
       }),
       inRequest: inertMembers({
         client_id: clientIdOf(token),
@@ -138,6 +141,11 @@ export class CallerTexts {
     return results;
   }
 }
+
+/** On a path that is open to all, unless its handler refuses: that may have asked the caller's rules. */
+const isLetIn = ({ needsNoToken, error }: AuditEvent): boolean => needsNoToken === true && error === undefined;
+
+const issueTime = (atMs: number): string => `${new Date(atMs).toISOString().slice(0, -5)}Z`;
 
 /** Without a good token. */
 function strangerOf({ request, needsNoToken }: AuditEvent, data: ShownData): Caller {

@@ -28,15 +28,16 @@ describe('the pipeline audits', () => {
   it('who was not let in: unknown tokens, other addresses, fields that do not fit', async () => {
     const { pipeline, request, ask, events, state, order } = world();
     const errors = (): readonly unknown[] => events.splice(0).map(({ type, event }) => [type, event.error]);
+    const both = (error: unknown) => ['request', 'response'].map((type) => [type, error]);
     await pipeline.handle(withoutToken(request()));
-    expect(errors()).toEqual([['request', 'permission denied']]);
+    expect(errors()).toEqual(both('permission denied'));
     await ask({ token: new Secret('bad') });
-    expect(errors()).toEqual([['request', 'permission denied']]);
+    expect(errors()).toEqual(both('permission denied'));
     await ask({ operation: 'update', data: { count: 'many' } });
-    expect(errors()).toEqual([['request', expect.stringContaining('"count"')]]);
+    expect(errors()).toEqual(both(expect.stringContaining('"count"')));
     state.cidrs = ['10.0.1.0/24'];
     await ask();
-    expect(errors()).toEqual([['request', 'permission denied']]);
+    expect(errors()).toEqual(both('permission denied'));
     // What cannot be recorded is not told either.
     state.auditFails.add('request');
     expect((await ask({ token: new Secret('bad') })).status).toBe(500);

@@ -154,7 +154,7 @@ describe('Pipeline', () => {
       state.allowed = false;
       const { status, text } = await ask({ operation: 'update', data: { count: 'many' } });
       expect([status, errorsOf(text)]).toEqual([403, PERMISSION_DENIED]);
-      expect(events).toMatchObject([{ type: 'request' }]);
+      expect(events).toMatchObject([{ type: 'request' }, { type: 'response' }]);
     });
 
     it('to write to a folder, before it is known who asks', async () => {

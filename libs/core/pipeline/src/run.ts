@@ -43,6 +43,8 @@ export interface Run {
   fieldError?: RequestError;
   readonly warnings: string[];
   token?: TokenEntry;
+  /** For audit devices alone: the good token that came to a path which needs none, and may act on it. */
+  shownToken?: TokenEntry;
   acl?: Acl;
   /** Those of the token's entity, where audit devices will ask for them. */
   identityPolicies?: readonly string[];

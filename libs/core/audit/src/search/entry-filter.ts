@@ -6,8 +6,8 @@ export interface EntryFilter {
   /** Entries of a namespace and of those below it; '' for all. */
   readonly namespacePath: string;
   /**
-   * `response`: how requests ended. That is the entry of the answer, which repeats the request; one that is refused at
-   * the door has no other than its own.
+   * `response`: how requests ended. That is the entry of the answer, which repeats the request; of one that is refused
+   * at the door, it is its own.
    */
   readonly type: 'request' | 'response';
   /** Both in milliseconds since 1970. */

@@ -7,6 +7,16 @@ export interface LogLine {
   readonly text: string;
 }
 
+/** Each of them with the text of the next, which stands before it in the file. */
+export function* withEarlier(lines: Iterable<LogLine>): Generator<readonly [line: LogLine, earlier: string]> {
+  let later: LogLine | undefined;
+  for (const line of lines) {
+    if (later) yield [later, line.text];
+    later = line;
+  }
+  if (later) yield [later, ''];
+}
+
 const BLOCK_BYTES = 512 * 1024;
 
 /**

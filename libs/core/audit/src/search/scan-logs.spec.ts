@@ -58,6 +58,25 @@ it('counts what is damaged, and says what the device missed', async () => {
   expect(scan).toMatchObject({ damaged: 2, missed: 7 });
 });
 
+it('finds a refusal once, whether or not its answer has an entry, and wherever a page ends', async () => {
+  const error = 'permission denied';
+  const [asked, refused] = [{ type: 'request' }, { type: 'request', error }];
+  await logs.append('audit.log', entryAt(1, refused), entryAt(1, { error }), entryAt(2, refused));
+  // A handler has refused the third.
+  await logs.append('audit.log', entryAt(3, { error }), entryAt(4, asked), entryAt(4, { error }));
+  await logs.append('audit.log', entryAt(5, refused), entryAt(5, { error }));
+  const all = ['r-5', 'r-4', 'r-3', 'r-2', 'r-1'];
+  expect(idsOf(scanLogs([logs.path('audit.log')], order))).toEqual(all);
+  const found: unknown[] = [];
+  let from: LogPlace | undefined;
+  do {
+    const scan = scanLogs([logs.path('audit.log')], { ...order, workMs: 0, ...(from && { from }) });
+    found.push(...idsOf(scan));
+    from = scan.next;
+  } while (from);
+  expect(found).toEqual(all);
+});
+
 it('gives lines that lie across blocks, in any language', async () => {
   const path = `secret/data/${'ü€😀'.repeat(20_000)}`;
   await logs.append('audit.log', ...[1, 2, 3, 4, 5, 6, 7, 8].map((second) => entryAt(second, { request: { path } })));

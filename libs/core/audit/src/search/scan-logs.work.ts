@@ -2,7 +2,7 @@ import { closeSync } from 'node:fs';
 import { offLoopWork } from '@coffer/sdk';
 import { LinePreview, fits } from './entry-filter.ts';
 import type { EntryFilter } from './entry-filter.ts';
-import { linesBefore } from './lines-before.ts';
+import { linesBefore, withEarlier } from './lines-before.ts';
 import type { LogLine } from './lines-before.ts';
 import { outcomeOf, shownOf } from './log-entry.ts';
 import type { LogEntry, Outcome } from './log-entry.ts';
@@ -89,10 +89,10 @@ class Scanner {
       const { untilMs } = this.#order.filter;
       const whole = endOfLine(file, end, log.size);
       const from = untilMs === undefined ? whole : endOfTime(file, whole, untilMs + REQUEST_MS_MAX);
-      for (const line of linesBefore(file, from)) {
+      for (const [line, earlier] of withEarlier(linesBefore(file, from))) {
         const isBeingWritten = isNewest && line.at + line.text.length === log.size;
         this.#next = { ...place, end: line.at };
-        if (!isBeingWritten && !this.#look(line)) return false;
+        if (!isBeingWritten && !this.#look(line, earlier)) return false;
       }
     } finally {
       closeSync(file);
@@ -102,7 +102,7 @@ class Scanner {
   }
 
   /** @returns whether to go on */
-  #look({ at, text }: LogLine): boolean {
+  #look({ at, text }: LogLine, earlier: string): boolean {
     const begin = text.indexOf(ENTRY_BEGIN);
     if (begin === -1 || begin > PREFIX_LENGTH_MAX || !text.endsWith('}')) this.#damaged++;
     else {
@@ -114,20 +114,20 @@ class Scanner {
       }
       if (text.startsWith('"type":"gap"', text.indexOf(',', begin) + 1))
         this.#missed += missingLines(text.slice(begin));
-      else if (this.#preview.mayFit(text)) this.#judge(text.slice(begin), at + text.length);
+      else if (this.#preview.mayFit(text)) this.#judge(text.slice(begin), at + text.length, earlier);
     }
     const isFull = this.#found.length >= this.#order.limit || this.#bytes >= BYTES_MAX;
     return !isFull && performance.now() < this.#giveUpMs;
   }
 
   /** @param end offset of the end of the line */
-  #judge(line: string, end: number): void {
+  #judge(line: string, end: number, earlier: string): void {
     const text = Buffer.from(line, 'latin1').toString('utf8');
     const entry = parsed(text);
     if (!entry) {
       // Only lines with the wanted texts come here: to a namespace the number would tell what lines of others say.
       if (this.#order.filter.namespacePath === '') this.#damaged++;
-    } else if (this.#next && fits(entry, this.#order.filter)) {
+    } else if (this.#next && fits(entry, this.#order.filter) && !repeatsRefusal(entry, earlier)) {
       const shown = JSON.stringify(shownOf(entry));
       const timeMs = Date.parse(entry.time ?? '');
       this.#found.push({ timeMs, outcome: outcomeOf(entry), text: shown, here: { ...this.#next, end } });
@@ -154,6 +154,16 @@ function parsed(text: string): LogEntry | undefined {
     if (error instanceof SyntaxError) return undefined;
     throw error;
   }
+}
+
+/**
+ * A request that is refused at the door is found by its own entry: behind a limit of requests, and in lines of older
+ * programs, it has no other. That of its answer follows it at once, and would count it twice.
+ */
+function repeatsRefusal({ type, error, request }: LogEntry, earlier: string): boolean {
+  if (type !== 'response' || error === undefined || request?.id === undefined) return false;
+  const first = earlier.includes(request.id) ? parsed(earlier.slice(earlier.indexOf(ENTRY_BEGIN))) : undefined;
+  return first?.type === 'request' && first.error !== undefined && first.request?.id === request.id;
 }
 
 function missingLines(text: string): number {

@@ -1,7 +1,7 @@
 import { isPromise, onceForEach } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
-import type { EngineType, PathDeclaration } from '@coffer/sdk';
+import type { EngineType, ErrorCode, PathDeclaration } from '@coffer/sdk';
 import type { Asking, AuditEvent, AuditedNames } from '@coffer/core-api';
 import type { KeptAnswer } from '../kept-answers.ts';
 import type { CoreServices } from '../node-status.ts';
@@ -37,7 +37,7 @@ function eventOf(run: Run, atMs: number, answered?: Answered, error?: RequestErr
     mount: route?.mount.entry,
     isBuiltIn: route?.mount.builtIn !== undefined,
     needsNoToken: path?.unauthenticated === true,
-    token: run.token,
+    token: run.token ?? run.shownToken,
     identityPolicies: run.identityPolicies,
     decision: run.decision,
     publicRequestKeys: (path?.auditPublicFields ?? NO_KEYS).concat(tuning?.auditNonHmacRequestKeys ?? NO_KEYS),
@@ -52,6 +52,16 @@ function eventOf(run: Run, atMs: number, answered?: Answered, error?: RequestErr
     error: error && textOf(error),
     atMs,
   };
+}
+
+/** Vault's handlers have no answer for these, nor for failures of the server. */
+const UNANSWERED: ReadonlySet<ErrorCode> = new Set(['unsupported-path', 'unsupported-operation', 'not-found']);
+
+/** As in Vault, the reason is the data of the answer, too. No tuning shows it: it may repeat what a client sent. */
+function eventOfFailure(run: Run, atMs: number, error: RequestError): AuditEvent {
+  const event = eventOf(run, atMs, undefined, error);
+  if (error.status >= 500 || UNANSWERED.has(error.code)) return event;
+  return { ...event, publicResponseKeys: NO_KEYS, response: { data: { error: event.error } } };
 }
 
 /**
@@ -76,7 +86,7 @@ export function auditResponse(
   atMs: number,
 ): MaybePromise<void> {
   if (!isRecorded(run, services) || outcome.kind === 'relayed') return;
-  const event = outcome.kind === 'failed' ? eventOf(run, atMs, undefined, outcome.error) : eventOf(run, atMs, outcome);
+  const event = outcome.kind === 'failed' ? eventOfFailure(run, atMs, outcome.error) : eventOf(run, atMs, outcome);
   return guarded(services.audit.response(event));
 }
 

@@ -7,6 +7,7 @@ import type { CoreServices } from '../node-status.ts';
 import type { StageContext } from '../stage.ts';
 import { forward } from '../step.ts';
 import type { Step } from '../step.ts';
+import { isRecorded } from './audit.stage.ts';
 import { goHome } from './home.ts';
 import { unlessOpened } from './opened-path.stage.ts';
 import { usesAreCountedElsewhere } from './use.stage.ts';
@@ -26,7 +27,7 @@ export function identifyCaller(run: Run, services: CoreServices, { node }: Stage
 /** Finds the caller: one look-up by the token's salted id, then the compiled rules. @throws RequestError 403 */
 export function identify(run: Run, services: CoreServices): MaybePromise<void> {
   const { token } = run.request;
-  if (run.path?.unauthenticated && !(run.path.optionalToken && token)) return;
+  if (run.path?.unauthenticated && !(run.path.optionalToken && token)) return noteShownToken(run, services);
   if (!token) throw new RequestError('missing-token');
   return whenReady(services.tokens.lookup(token, run.request), (entry) => {
     if (!entry) throw new RequestError('invalid-token');
@@ -43,6 +44,17 @@ export function identify(run: Run, services: CoreServices): MaybePromise<void> {
         }),
       );
     });
+  });
+}
+
+/** The handler that unwraps judges its caller itself, by the token that it sees. The audit must name the caller. */
+function noteShownToken(run: Run, services: CoreServices): MaybePromise<void> {
+  const { token, connection } = run.request;
+  if (!token || !run.route?.mount.builtIn?.seesToken || !isRecorded(run, services)) return;
+  return whenReady(services.tokens.lookup(token), (entry) => {
+    if (!entry || !isAllowedFrom(connection.remoteAddress, entry.boundCidrs)) return;
+    run.shownToken = entry;
+    return noteIdentityPolicies(run, entry, services);
   });
 }
 

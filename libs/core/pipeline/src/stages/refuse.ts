@@ -2,7 +2,7 @@ import { RequestError } from '@coffer/sdk';
 import { timeUnknown } from '../classify-error.ts';
 import type { Run } from '../run.ts';
 import type { StageContext } from '../stage.ts';
-import { auditRequest } from './audit.stage.ts';
+import { auditRequest, auditResponse } from './audit.stage.ts';
 import { spendUseOfRefused } from './use.stage.ts';
 
 /**
@@ -11,12 +11,16 @@ import { spendUseOfRefused } from './use.stage.ts';
  * @returns what the client is told
  * @throws RequestError `audit-failed`
  */
-export async function refuse(run: Run, reason: unknown, { node }: StageContext): Promise<unknown> {
+export async function refuse(run: Run, reason: unknown, { node, clock }: StageContext): Promise<unknown> {
   const { services } = run;
   const hasEnded = reason instanceof RequestError && reason.code === 'invalid-token';
   const error = hasEnded && node.knowsTime?.() === false ? timeUnknown() : reason;
   if (services && error instanceof RequestError) {
-    await auditRequest(run, services, error);
+    // In one turn: devices take both by one write, and searches know them as one by their standing together.
+    await Promise.all([
+      auditRequest(run, services, error),
+      auditResponse(run, services, { kind: 'failed', error }, clock.nowMs()),
+    ]);
     await spendUseOfRefused(run, services);
   }
   return error;

@@ -100,7 +100,7 @@ async function renew(
   const renewed = deps.tokens().extend(transaction, entry, decided.ttlSeconds);
   const identityPolicies =
     entry.entityId === '' ? [] : await deps.identity().policiesOf(entry.entityId, entry.namespace, transaction);
-  return { auth: authOf(renewed, text, decided.ttlSeconds, identityPolicies) };
+  return { auth: { ...authOf(renewed, text, decided.ttlSeconds, identityPolicies), issuedMs: entry.createdMs } };
 }
 
 const increment = field.duration('For how long from now.', { default: 0 });
