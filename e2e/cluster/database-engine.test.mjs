@@ -70,7 +70,13 @@ describe('the database engine on three nodes', () => {
     assert.equal((await leasesOf('many')).length, 12);
     const headers = { 'X-Vault-Token': cluster.token };
     const scrape = async ({ url }) => (await fetch(`${url}/v1/sys/metrics?format=prometheus`, { headers })).text();
-    assert.match((await Promise.all(cluster.nodes.map(scrape))).join(''), /^vault_database_NewUser_count [1-9]/m);
+    const figures = await Promise.all(cluster.nodes.map(scrape));
+    // The connection that checked the settings was closed.
+    for (const name of ['NewUser', 'Close'])
+      assert.match(figures.join(''), new RegExp(`^vault_database_${name}_count [1-9]`, 'm'));
+    // Dashboards sum these over all nodes: one that never led has none.
+    const neverLed = figures.filter((text) => /^vault_raft_state_leader 0$/m.test(text));
+    for (const text of neverLed) assert.match(text, /^vault_raft_apply 0$.*^vault_raft_commitTime_count 0$/ms);
   });
 
   it('rotates a static role every few seconds, also when another node leads', async () => {

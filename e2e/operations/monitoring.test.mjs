@@ -95,6 +95,12 @@ describe('a cluster that Prometheus watches', { skip: !isInstalled && 'needs pro
       await eventually(text, async () => (await prometheus.query(text)).length === 1);
   });
 
+  it('tells what Raft does', async () => {
+    const timed = ['leader_dispatchLog', 'commitTime', 'fsm_apply'].map((name) => `vault_raft_${name}_count > 0`);
+    for (const text of [...timed, 'vault_raft_state_leader > 0'])
+      await eventually(text, async () => (await prometheus.query(text)).length === 1);
+  });
+
   it('has data for each query of our own dashboard', async () => {
     const { panels } = JSON.parse(readFileSync(join(root, 'deploy/monitoring/dashboard.json'), 'utf8'));
     const queries = panels

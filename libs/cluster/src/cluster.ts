@@ -322,6 +322,7 @@ export interface RaftNodeStatus {
   /** Left on its file system. */
   readonly diskFreeBytes: number;
   readonly commitGroups: number;
+  /** Those that this node wrote as the leader. */
   readonly commitEntries: number;
   readonly commitMsTotal: number;
   readonly commitMsMax: number;

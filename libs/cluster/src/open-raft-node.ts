@@ -3,6 +3,7 @@ import { createRaft } from 'raft-ts';
 import type { ClusterConfig, RaftNode, Transport } from './cluster.ts';
 import type { AskMembers } from './host/member-survey.ts';
 import { RaftBackend } from './host/raft-backend.ts';
+import type { RaftWatch } from './host/raft-times.ts';
 
 /** A node on the project's own raft core. Nothing is read or written before `open`. */
 export function openRaftNode(parts: {
@@ -11,8 +12,7 @@ export function openRaftNode(parts: {
   readonly random: Random;
   readonly log: Log;
   readonly transport: Transport;
-  /** Told how long each group of entries took to be synced, in milliseconds. */
-  readonly committed?: (tookMs: number) => void;
+  readonly watch?: RaftWatch;
   /** Before `raft/peers.json` is followed; nobody is asked if left out. */
   readonly askMembers?: AskMembers;
 }): RaftNode {

@@ -30,7 +30,8 @@ const WANTED = {
     secrets_pki_tidy_cert_store_deleted_count secrets_pki_tidy_revoked_cert_deleted_count database_Initialize_error
     database_NewUser_error database_UpdateUser_error database_DeleteUser_error
     database_<type>_Initialize_error database_<type>_NewUser_error database_<type>_UpdateUser_error
-    database_<type>_DeleteUser_error seal_encrypt seal_decrypt process_cpu_seconds_total`,
+    database_<type>_DeleteUser_error seal_encrypt seal_decrypt process_cpu_seconds_total
+    raft_state_leader raft_state_candidate raft_state_follower`,
   summary: `core_leadership_lost core_leadership_setup_failed core_step_down core_unseal core_seal core_handle_request
     core_handle_login_request core_check_token core_fetch_acl_and_token route_<operation>_<mount>
     rollback_attempt_<mount> raft_commitTime raft_leader_lastContact raft_boltdb_storeLogs expire_register expire_renew
@@ -39,7 +40,7 @@ const WANTED = {
     barrier_delete <storage>_get <storage>_put <storage>_list <storage>_delete secrets_pki_tidy_duration
     database_Initialize database_NewUser database_UpdateUser database_DeleteUser
     database_<type>_Initialize database_<type>_NewUser database_<type>_UpdateUser database_<type>_DeleteUser
-    seal_encrypt_time seal_decrypt_time`,
+    database_Close database_<type>_Close raft_leader_dispatchLog raft_fsm_apply seal_encrypt_time seal_decrypt_time`,
 };
 
 const LISTS: Readonly<Record<keyof typeof WANTED, Readonly<Record<string, MetricDeclaration>>>> = {

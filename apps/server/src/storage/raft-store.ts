@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { JoinTargets, TlsTransport, askMembers, openRaftNode } from '@coffer/cluster';
-import type { RaftNode } from '@coffer/cluster';
+import type { RaftNode, RaftWatch } from '@coffer/cluster';
 import { systemClock, systemRandom } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import type { Meter } from '@coffer/metrics';
@@ -26,6 +26,18 @@ export interface RaftPlace {
   readonly leafLifeMs?: number;
 }
 
+const STEP_METRICS = {
+  sync: 'raft.boltdb.storeLogs',
+  dispatch: 'raft.leader.dispatchLog',
+  commit: 'raft.commitTime',
+  apply: 'raft.fsm.apply',
+} as const;
+
+const watchBy = (meter: Meter): RaftWatch => ({
+  took: (step, tookMs) => meter.took(STEP_METRICS[step], tookMs),
+  became: (state) => meter.count(`raft.state.${state}`),
+});
+
 /** A node of Raft's, with its folder and its port. Neither is open yet. */
 export function raftNode(storage: RaftSettings, place: RaftPlace, log: Log, meter?: Meter): RaftNode {
   const { apiAddress, clusterAddress, clusterListenAddress: listenAddress, leafLifeMs } = place;
@@ -38,16 +50,12 @@ export function raftNode(storage: RaftSettings, place: RaftPlace, log: Log, mete
     log: log.named('transport'),
     ...(leafLifeMs === undefined ? {} : { leafLifeMs }),
   });
-  const committed = (tookMs: number): void => {
-    meter?.took('raft.commitTime', tookMs);
-    meter?.took('raft.boltdb.storeLogs', tookMs);
-  };
   return openRaftNode({
     ...means,
     config: { ...storage, apiAddress, clusterAddress, listenAddress },
     log,
     transport,
-    committed,
+    ...(meter && { watch: watchBy(meter) }),
     askMembers: async (members) =>
       askMembers(members, await new JoinTargets(storage.retryJoin, systemDirectories, log).now(), systemClock),
   });

@@ -4,7 +4,7 @@ import type { Entry, Raft } from 'raft-ts';
 import type { LevelDisk } from '../disk/level-disk.ts';
 import { decodeMemberContext, withMember, type Members } from '../disk/members.ts';
 import { decodePayload } from '../disk/payload.codec.ts';
-import type { DriverHooks } from './raft-driver.ts';
+import type { DriverHooks } from './driver-hooks.ts';
 
 const NO_OPS: readonly WriteOp[] = [];
 

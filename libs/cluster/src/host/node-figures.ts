@@ -10,11 +10,21 @@ import type { RaftSession } from './raft-session.ts';
 /** Counts since the start of the process; the driver adds to them. */
 export interface CommitFigures {
   groups: number;
+  /** Those that this node wrote as the leader: summed over all nodes, each entry counts once. */
   entries: number;
   msTotal: number;
   msMax: number;
   msLast: number;
   snapshotsInstalled: number;
+}
+
+/** One synced write more. */
+export function countGroup(figures: CommitFigures, entries: number, tookMs: number): void {
+  figures.groups++;
+  figures.entries += entries;
+  figures.msTotal += tookMs;
+  figures.msLast = tookMs;
+  figures.msMax = Math.max(figures.msMax, tookMs);
 }
 
 /** What operators see of a node; see `RaftNode.status`. */

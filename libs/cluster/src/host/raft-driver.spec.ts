@@ -3,7 +3,7 @@ import type { Message, Raft, Ready } from 'raft-ts';
 import type { LevelDisk } from '../disk/level-disk.ts';
 import { heartbeat } from '../transport/test-transport.fixture.ts';
 import { RaftDriver } from './raft-driver.ts';
-import type { DriverHooks } from './raft-driver.ts';
+import type { DriverHooks } from './driver-hooks.ts';
 
 const READY: Ready = {
   entries: [],

@@ -1,57 +1,14 @@
 import { AssertionFailure, type CancelTimer, type Clock, type Log } from '@coffer/kernel';
-import { StorageError, type WriteOp } from '@coffer/storage';
-import type {
-  Entry,
-  HardState,
-  LogIndex,
-  Message,
-  PeerId,
-  Raft,
-  ReadState,
-  Ready,
-  Role,
-  SnapshotMeta,
-  Term,
-} from 'raft-ts';
+import { StorageError } from '@coffer/storage';
+import type { Entry, HardState, LogIndex, Message, PeerId, Raft, Ready, SnapshotMeta } from 'raft-ts';
 import type { LevelDisk } from '../disk/level-disk.ts';
 import type { Members } from '../disk/members.ts';
 import type { OpenRestore } from '../disk/restore.codec.ts';
+import type { DriverHooks, Standing } from './driver-hooks.ts';
 import { EntryApplier } from './entry-applier.ts';
 import { cutUpTo, type LogLimits } from './log-limits.ts';
-import type { CommitFigures } from './node-figures.ts';
-
-/** What raft says about this node. */
-export interface Standing {
-  readonly role: Role;
-  readonly leader: PeerId;
-  readonly term: Term;
-}
-
-/** What the driver tells, always synchronously and in the order in which it happens. */
-export interface DriverHooks {
-  /** Before each look at raft: the place to propose. */
-  propose(): void;
-  standing(standing: Standing): void;
-  /** An entry took effect; `ops` are those of a batch. */
-  applied(entry: Entry, ops: readonly WriteOp[]): void;
-  /** A group of entries was synced to the disk, in so many milliseconds. */
-  synced?(tookMs: number): void;
-  members(members: Members): void;
-  /** A snapshot replaced the state. */
-  replaced(index: LogIndex): void;
-  /** A restore replaced the state; what came before it in the log took effect, each in its turn. */
-  restored(index: LogIndex): void;
-  readState(state: ReadState): void;
-  send(messages: readonly Message[]): void;
-  /** As the leader of this term. */
-  sendSnapshot(to: PeerId, term: Term): void;
-  /** The disk went back: see `Ready.outdated`. */
-  outdated(): void;
-  /** The others went back: see `Ready.diverged`. */
-  diverged(): void;
-  /** Nothing works any more: the disk failed. */
-  failed(error: StorageError): void;
-}
+import { countGroup, type CommitFigures } from './node-figures.ts';
+import { RaftTimes, type RaftWatch } from './raft-times.ts';
 
 /** A snapshot that was received and lies beside the state. */
 export interface StagedSnapshot {
@@ -85,6 +42,7 @@ export class RaftDriver {
   readonly #limits: LogLimits;
   readonly #figures: CommitFigures;
   readonly #applier: EntryApplier;
+  readonly #times: RaftTimes | undefined;
   #ticking: CancelTimer | undefined;
   #scheduled = false;
   #pumping = false;
@@ -111,6 +69,7 @@ export class RaftDriver {
     readonly hooks: DriverHooks;
     readonly limits: LogLimits;
     readonly figures: CommitFigures;
+    readonly watch?: RaftWatch | undefined;
   }) {
     this.#raft = parts.raft;
     this.#disk = parts.disk;
@@ -120,6 +79,7 @@ export class RaftDriver {
     this.#limits = parts.limits;
     this.#figures = parts.figures;
     this.#applier = new EntryApplier(parts);
+    this.#times = parts.watch && new RaftTimes(parts.watch, parts.clock);
     const { role, leader, term } = parts.raft.status();
     this.#standing = { role, leader, term };
   }
@@ -258,6 +218,7 @@ export class RaftDriver {
     this.#heard = 0;
     if (ready.status !== undefined) {
       this.#standing = ready.status;
+      this.#times?.stands(ready.status.role);
       this.#hooks.standing(ready.status);
     }
     if (ready.rival !== undefined) {
@@ -283,11 +244,17 @@ export class RaftDriver {
 
   #finish(ready: Ready): void {
     this.#send(ready.messages);
-    if (ready.committed.length > 0) this.#quietTicks = 0;
-    for (const entry of ready.committed) this.#applier.apply(entry);
+    if (ready.committed.length > 0) this.#apply(ready.committed);
     this.#raft.advance();
     if (ready.committed.length > 0) this.#raft.appliedTo(this.#disk.applied);
     for (const state of ready.readStates) this.#hooks.readState(state);
+  }
+
+  #apply(committed: readonly Entry[]): void {
+    const knownMs = this.#clock.monotonicMs();
+    this.#quietTicks = 0;
+    for (const entry of committed) this.#applier.apply(entry);
+    this.#times?.applied(this.#disk.applied, knownMs);
   }
 
   #send(messages: readonly Message[]): void {
@@ -310,12 +277,8 @@ export class RaftDriver {
     });
     this.#writingSinceMs = undefined;
     const tookMs = this.#clock.monotonicMs() - startMs;
-    this.#figures.groups++;
-    this.#figures.entries += entries.length;
-    this.#figures.msTotal += tookMs;
-    this.#figures.msLast = tookMs;
-    this.#hooks.synced?.(tookMs);
-    this.#figures.msMax = Math.max(this.#figures.msMax, tookMs);
+    countGroup(this.#figures, this.#standing.role === 'leader' ? entries.length : 0, tookMs);
+    this.#times?.synced(entries, startMs, tookMs);
   }
 
   #cut(): LogIndex | undefined {

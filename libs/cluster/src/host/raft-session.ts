@@ -11,7 +11,9 @@ import type { CommitFigures } from './node-figures.ts';
 import { notActive, noLeader } from './node-errors.ts';
 import type { RecoveryParts } from './peers-file.ts';
 import type { PendingWrites } from './pending-writes.ts';
-import { RaftDriver, type DriverHooks, type Standing } from './raft-driver.ts';
+import type { DriverHooks, Standing } from './driver-hooks.ts';
+import { RaftDriver } from './raft-driver.ts';
+import type { RaftWatch } from './raft-times.ts';
 import type { ReadRounds } from './read-rounds.ts';
 import { SnapshotExchange } from './snapshot-exchange.ts';
 import { ELECTION_TICKS, HEARTBEAT_TICKS, type Timing } from './timing.ts';
@@ -29,8 +31,7 @@ export interface RaftNodeParts extends RecoveryParts {
   readonly random: Random;
   readonly transport: Transport;
   readonly createRaft: CreateRaft;
-  /** Told how long each group of entries took to be synced, in milliseconds. */
-  readonly committed?: (tookMs: number) => void;
+  readonly watch?: RaftWatch;
 }
 
 /** What outlives a session: the node's own, shared with whoever asks the node. */
@@ -80,7 +81,7 @@ export class RaftSession {
   /** Creates the core from what is on disk and lets it run. */
   constructor(host: SessionHost) {
     const { parts, disk, timing, figures, links } = host;
-    const { config, clock, random, log, transport, createRaft } = parts;
+    const { config, clock, random, log, transport, createRaft, watch } = parts;
     const { identity } = disk;
     assert(identity !== undefined, 'a node that runs has a number');
     const { recovery } = identity;
@@ -115,7 +116,7 @@ export class RaftSession {
       bytesMax: config.logBytesMax,
       stateBytes: () => host.stateBytes(),
     };
-    const driver = new RaftDriver({ raft, disk, clock, log, hooks: this.#hooks(), limits, figures });
+    const driver = new RaftDriver({ raft, disk, clock, log, hooks: this.#hooks(), limits, figures, watch });
     this.driver = driver;
     const { peer: self, clusterId } = identity;
     this.snapshots = new SnapshotExchange({ disk, driver, transport, log, self, clusterId });
@@ -244,12 +245,11 @@ export class RaftSession {
   // ---- what the core says ----
 
   #hooks(): DriverHooks {
-    const { reads, links, parts } = this.#host;
+    const { reads, links } = this.#host;
     return {
       propose: () => this.#propose(),
       standing: (standing) => this.#stand(standing),
       applied: (entry, ops) => this.#applied(entry, ops),
-      ...(parts.committed ? { synced: parts.committed } : {}),
       members: () => this.#membersChanged(),
       replaced: (index) => this.#replaced(index),
       restored: (index) => this.#tellEverything(index),

@@ -11,6 +11,11 @@ export function timedDriver(
   { clock, meter }: Pick<MountContext, 'clock' | 'meter'>,
 ): Required<DatabaseDriver> {
   const labels = { type: typeOf(pluginName) };
+  const took = (name: string, begunMs: number): void => {
+    const tookMs = clock.monotonicMs() - begunMs;
+    meter.took(`database.${name}`, tookMs);
+    meter.took(`database.{type}.${name}`, tookMs, labels);
+  };
   const timed = async (name: string, work: () => Promise<void>): Promise<void> => {
     const begunMs = clock.monotonicMs();
     try {
@@ -20,9 +25,7 @@ export function timedDriver(
       meter.count(`database.{type}.${name}.error`, 1, labels);
       throw error;
     } finally {
-      const tookMs = clock.monotonicMs() - begunMs;
-      meter.took(`database.${name}`, tookMs);
-      meter.took(`database.{type}.${name}`, tookMs, labels);
+      took(name, begunMs);
     }
   };
   return {
@@ -33,6 +36,10 @@ export function timedDriver(
     changePassword: (change, signal) => timed('UpdateUser', () => driver.changePassword(change, signal)),
     changeExpiry: (change, signal) => timed('UpdateUser', () => driver.changeExpiry(change, signal)),
     deleteUser: (user, signal) => timed('DeleteUser', () => driver.deleteUser(user, signal)),
-    close: () => driver.close(),
+    close() {
+      const begunMs = clock.monotonicMs();
+      driver.close();
+      took('Close', begunMs);
+    },
   };
 }
