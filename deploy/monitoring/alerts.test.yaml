@@ -20,9 +20,11 @@ tests:
       - { series: 'vault_core_certificate_expiration_time_epoch{listener="a"}', values: 2000000x70 }
       - { series: 'vault_identity_scim_token_expiration_time_epoch{client="okta"}', values: 2000000x70 }
       - { series: 'vault_seal_unreachable_time{instance="a",seal_wrapper_name="awskms"}', values: 0x29 60000 0x40 }
+      - { series: 'vault_seal_recovery_keys_missing{job="vault",instance="a"}', values: 1x10 0x60 }
     alert_rule_test:
       - { eval_time: 30m, alertname: CofferDown }
       - { eval_time: 30m, alertname: CofferKeyServiceAway }
+      - { eval_time: 30m, alertname: CofferWithoutRecoveryKeys }
       - { eval_time: 30m, alertname: CofferSealed }
       - { eval_time: 30m, alertname: CofferWithoutActiveNode }
       - { eval_time: 30m, alertname: CofferCannotLoseANode }
@@ -51,7 +53,13 @@ tests:
       - { series: 'vault_events_webhooks_failing{instance="b"}', values: 2x10 }
       - { series: 'vault_mounts_tasks_failing{instance="b"}', values: 2x10 }
       - { series: 'vault_seal_unreachable_time{instance="b",seal_wrapper_name="awskms"}', values: 0+60000x10 }
+      - { series: 'vault_seal_recovery_keys_missing{job="vault",instance="b"}', values: 1x10 }
     alert_rule_test:
+      - eval_time: 10m
+        alertname: CofferWithoutRecoveryKeys
+        exp_alerts:
+          - exp_labels: { severity: warning, job: vault }
+            exp_annotations: { summary: The cluster vault has no recovery keys, runbook: docs/initialize.md }
       - eval_time: 10m
         alertname: CofferKeyServiceAway
         exp_alerts:

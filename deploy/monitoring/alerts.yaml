@@ -25,6 +25,14 @@ groups:
           summary: '{{ $labels.instance }} cannot use its seal {{ $labels.seal_wrapper_name }}. Restart no node'
           runbook: docs/seals.md#a-key-service-is-away
 
+      - alert: CofferWithoutRecoveryKeys
+        expr: max by (job) (vault_seal_recovery_keys_missing) == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The cluster {{ $labels.job }} has no recovery keys
+          runbook: docs/initialize.md
+
       - alert: CofferWithoutActiveNode
         expr: sum by (job) (vault_core_active) < 1
         for: 1m

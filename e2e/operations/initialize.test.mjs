@@ -139,14 +139,25 @@ initialize "keys" {
   request "policy" {
     operation = "update"
     path      = "sys/policies/acl/dev"
-    data      = { policy = "path \\"sys/rotate/recovery/*\\" { capabilities = [\\"read\\", \\"update\\", \\"sudo\\"] }" }
+    data      = { policy = "path \\"sys/rotate/recovery/*\\" { capabilities = [\\"read\\", \\"update\\", \\"sudo\\"] } path \\"sys/metrics\\" { capabilities = [\\"read\\"] }" }
   }
 }`;
 
+const tokenOfAnn = async (url) =>
+  (await call(url, 'PUT', 'auth/userpass/login/ann', { body: { password: PASSWORD } })).body.auth.client_token;
+
+/** The status, and the metrics behind it. */
+async function toldBy({ url }) {
+  const { stdout } = spawnSync(coffer, ['status'], {
+    env: { PATH: process.env.PATH, VAULT_ADDR: url },
+    encoding: 'utf8',
+  });
+  return stdout + (await call(url, 'GET', 'sys/metrics?format=prometheus', { token: await tokenOfAnn(url) })).body;
+}
+
 /** The first recovery keys need a token alone, and the next ones need the first. */
 async function makesRecoveryKeys({ url }) {
-  const login = await call(url, 'PUT', 'auth/userpass/login/ann', { body: { password: PASSWORD } });
-  const token = login.body.auth.client_token;
+  const token = await tokenOfAnn(url);
   const body = { secret_shares: 1, secret_threshold: 1 };
   assert.equal((await call(url, 'PUT', 'sys/rotate/recovery/init', { body })).status, 403);
   const args = ['operator', 'rotate-keys', '-init', '-target=recovery', '-key-shares=2', '-key-threshold=2'];
@@ -186,7 +197,16 @@ seal "static" {
       60_000,
     );
     await eventually('all is done', async () => node.process.log.includes('the cluster is set up'), 60_000);
+    await eventually('the log misses the keys', async () => node.process.log.includes('has no recovery keys'));
+    assert.match(
+      await toldBy(node),
+      /Recovery Shares +0\n.*^Warning +this cluster has no recovery keys.*_missing 1$/ms,
+    );
     await makesRecoveryKeys(node);
+    const told = await toldBy(node);
+    assert.match(told, /Recovery Shares +1\n.*_missing 0$/ms);
+    assert.doesNotMatch(told, /Warning/);
+    assert.equal(node.process.log.match(/has no recovery keys/g).length, 1);
   } catch (error) {
     error.message += cluster.logs(1500);
     throw error;

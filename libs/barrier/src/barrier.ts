@@ -98,6 +98,8 @@ export interface SealStatus {
   readonly nonce: string;
   /** It unseals by itself, and the shares are of the recovery key. */
   readonly recoverySeal: boolean;
+  /** Those shares were never handed out. A sealed node cannot tell. */
+  readonly lacksRecoveryKey?: true;
   /** Its configuration has another seal than the cluster: it wants the shares to change that. */
   readonly migration: boolean;
 }

@@ -50,6 +50,8 @@ export class SealChanges {
   readonly #deps: SealChangesDeps;
   /** What is read before a change has to be so while it is written. */
   readonly #turns = new SerialQueue();
+  /** A new recovery key comes with a new key of the seal: what was found holds while that is the same. */
+  #found: { readonly under: Secret<Uint8Array>; readonly lacksRecoveryKey: boolean } | undefined;
 
   constructor(deps: SealChangesDeps) {
     this.#deps = deps;
@@ -73,6 +75,19 @@ export class SealChanges {
    */
   async lacksRecoveryKey(): Promise<boolean> {
     return Buffer.from(await this.#recovery()).equals(NO_RECOVERY_KEY);
+  }
+
+  /** As `lookForRecoveryKey` found it, to tell operators of it. It asks no storage, and decides nothing. */
+  get isKnownToLackRecoveryKey(): boolean {
+    return this.#found?.lacksRecoveryKey === true && this.#found.under === this.#deps.key.current;
+  }
+
+  /** Reads the storage once for each key of the seal. @throws StorageError, BarrierError */
+  async lookForRecoveryKey(): Promise<void> {
+    const under = this.#deps.key.current;
+    if (!under || under === this.#found?.under) return;
+    const isGuarded = (await this.#deps.config())?.wrapped !== undefined;
+    this.#found = { under, lacksRecoveryKey: isGuarded && (await this.lacksRecoveryKey()) };
   }
 
   /** New shares of the recovery key. @throws BarrierError `invalid-config`, `guard-away` */

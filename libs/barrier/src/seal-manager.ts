@@ -105,6 +105,7 @@ export class SealManager {
         progress: this.#collector.progress,
         nonce: this.#collector.nonce,
         recoverySeal: isAsStored ? config.wrapped !== undefined : guard?.type !== undefined,
+        ...(this.changes.isKnownToLackRecoveryKey && { lacksRecoveryKey: true }),
         migration,
       };
     });

@@ -41,6 +41,7 @@ export const GAUGES = {
     help: 'For how long a key service has not done what the seal needs, in milliseconds; 0 while it does.',
     labels: ['seal_wrapper_name'],
   },
+  'seal.recovery_keys_missing': { help: '1 while an unsealed cluster that initialised itself has no recovery keys.' },
   'audit.devices': { help: 'Audit devices that are enabled.' },
   'audit.devices_failing': { help: 'Audit devices that do not work.' },
   'audit.disk_free_bytes': { help: 'Room left on the fullest disk of an audit device, in bytes.' },

@@ -25,7 +25,8 @@ function sealRows(seal: ApiResponse, leader: ApiResponse): readonly (readonly st
   if (seal.removed_from_cluster === true) rows.push(['Removed From Cluster', 'true']);
   if (seal.cluster_name && seal.cluster_id)
     rows.push(['Cluster Name', text('cluster_name')], ['Cluster ID', text('cluster_id')]);
-  return [...rows, ...leaderRows(leader, sealed)];
+  const warnings = Array.isArray(seal.warnings) ? seal.warnings.map((warning) => ['Warning', String(warning)]) : [];
+  return [...rows, ...leaderRows(leader, sealed), ...warnings];
 }
 
 function leaderRows(leader: ApiResponse, sealed: boolean): readonly (readonly string[])[] {

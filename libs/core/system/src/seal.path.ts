@@ -16,6 +16,11 @@ function explain(node: NodeOperations, error: unknown): never {
   throw new RequestError('internal', trouble.text, { cause: error });
 }
 
+/** Told by the status and the log of a cluster that initialised itself. */
+export const WITHOUT_RECOVERY_KEYS =
+  'this cluster has no recovery keys, which recovery mode, a new root token and a change of the seal need: ' +
+  'make them with "coffer operator rotate-keys -init -verify -target=recovery"';
+
 /** As `sys/seal-status` and `sys/unseal` show it. */
 export function sealStatusData(node: NodeOperations, status: SealStatus): Record<string, unknown> {
   const identity = status.sealed ? undefined : node.clusterIdentity();
@@ -24,8 +29,8 @@ export function sealStatusData(node: NodeOperations, status: SealStatus): Record
     type: status.type,
     initialized: status.initialized,
     sealed: status.sealed,
-    t: status.threshold,
-    n: status.shares,
+    t: status.lacksRecoveryKey ? 0 : status.threshold,
+    n: status.lacksRecoveryKey ? 0 : status.shares,
     progress: status.progress,
     nonce: status.nonce,
     version: node.version,
@@ -37,6 +42,7 @@ export function sealStatusData(node: NodeOperations, status: SealStatus): Record
     recovery_seal: status.recoverySeal,
     ...(status.recoverySeal ? { recovery_seal_type: 'shamir' } : {}),
     storage_type: node.storageType,
+    ...(status.lacksRecoveryKey && { warnings: [WITHOUT_RECOVERY_KEYS] }),
   };
 }
 

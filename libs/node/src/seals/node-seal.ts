@@ -2,6 +2,7 @@ import { SealManager } from '@coffer/barrier';
 import type { AesGcmBarrier } from '@coffer/barrier';
 import type { SealBackends, SealServices } from '@coffer/core-system';
 import type { Secret } from '@coffer/kernel';
+import { gauge } from '@coffer/metrics';
 import type { Reading } from '@coffer/metrics';
 import type { Backend } from '@coffer/storage';
 import { KnownSeal } from '../known-seal.ts';
@@ -87,7 +88,8 @@ export class NodeSeal implements SealServices {
   }
 
   readings(): readonly Reading[] {
-    return this.#services.readings();
+    const lacks = this.manager.changes.isKnownToLackRecoveryKey;
+    return [...this.#services.readings(), gauge('seal.recovery_keys_missing', Number(lacks))];
   }
 
   get awaySinceMs(): number | undefined {

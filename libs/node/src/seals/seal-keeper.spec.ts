@@ -27,6 +27,7 @@ async function world(state: { sealed?: boolean; leads?: boolean } = {}) {
       seal.stored = { ...seal.stored, wrapped: await services.wrap(key) };
     },
     changes: {
+      lookForRecoveryKey: () => Promise.resolve(),
       rewrap: async (change: (own: typeof key, now: NonNullable<SealConfig['wrapped']>) => Promise<never>) => {
         const wrapped = await change(key, seal.stored.wrapped ?? []);
         if (wrapped) seal.stored = { ...seal.stored, wrapped };

@@ -1,5 +1,6 @@
 import { BarrierError } from '@coffer/barrier';
 import type { SealManager, WrappedKey } from '@coffer/barrier';
+import { WITHOUT_RECOVERY_KEYS } from '@coffer/core-system';
 import { sleep } from '@coffer/kernel';
 import type { Clock, Log, Random, Secret } from '@coffer/kernel';
 import type { ConfiguredSeal } from './configured-seal.ts';
@@ -47,6 +48,7 @@ export class SealKeeper {
   #checkedMs = Number.NEGATIVE_INFINITY;
   #led = false;
   #toldMisfit = false;
+  #lackedRecoveryKey = false;
   #complaint = '';
   /** Why no service gave random bytes the last time; '' where one did. */
   #unstirred = '';
@@ -135,6 +137,7 @@ export class SealKeeper {
     for (let pauseMs = LOOK_MS; ;) {
       try {
         await this.#look();
+        await this.#tellOfRecoveryKeys();
         pauseMs = LOOK_MS;
       } catch (error) {
         this.#complain(error);
@@ -170,6 +173,15 @@ export class SealKeeper {
     await this.#stir();
     this.#led = leads;
     this.#checkedMs = this.#clock.monotonicMs();
+  }
+
+  /** Nothing else misses them until the day when they are needed. */
+  async #tellOfRecoveryKeys(): Promise<void> {
+    const { changes } = this.#node.seal;
+    if (!this.#node.sealed()) await changes.lookForRecoveryKey();
+    const lacks = changes.isKnownToLackRecoveryKey;
+    if (lacks && !this.#lackedRecoveryKey) this.#log.warn(WITHOUT_RECOVERY_KEYS);
+    this.#lackedRecoveryKey = lacks;
   }
 
   /** Where no service gives random bytes, this node goes on with what it had of them. */

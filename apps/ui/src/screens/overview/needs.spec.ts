@@ -1,5 +1,5 @@
 import type { RaftServer, RaftState } from '../../session/cluster.ts';
-import { needsOf, verdictOf } from './needs.ts';
+import { needsOf, needsOfSeal, verdictOf } from './needs.ts';
 
 const server = (name: string, healthy = true): RaftServer => ({
   id: name,
@@ -35,6 +35,11 @@ it('says that all is well', () => {
     title: 'Serving. Nothing needs you.',
     evidence: 'All three nodes agree. One may fail without anyone noticing.',
   });
+});
+
+it('says that a cluster has no recovery keys, until it has some', () => {
+  expect(needsOfSeal({ recovery_seal: true, n: 0 })).toMatchObject([{ subject: 'No recovery keys' }]);
+  expect(needsOfSeal({ recovery_seal: true, n: 5 })).toEqual([]);
 });
 
 it('names a node that is away, snapshots that fail, and that there are none', () => {

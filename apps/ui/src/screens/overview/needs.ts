@@ -1,4 +1,4 @@
-import type { RaftState } from '../../session/cluster.ts';
+import type { RaftState, SealStatus } from '../../session/cluster.ts';
 import type { SnapshotStatus } from '../../snapshots/schedules.ts';
 import { count } from '../../words/time.ts';
 
@@ -42,6 +42,18 @@ export function needsOf(
         ]
       : [];
   return [...away, ...failed, ...none];
+}
+
+/** A cluster that initialised itself has given nobody a share. */
+export function needsOfSeal(seal: Pick<SealStatus, 'recovery_seal' | 'n'> | undefined): readonly Need[] {
+  if (!seal?.recovery_seal || seal.n > 0) return [];
+  return [
+    {
+      subject: 'No recovery keys',
+      text: 'were made. Without them nobody gets in again once the logins fail.',
+      command: 'coffer operator rotate-keys -init -verify -target=recovery',
+    },
+  ];
 }
 
 const HIDDEN = 'This node answers. Your policies do not let you see the others.';

@@ -12,7 +12,7 @@ import type { RaftState } from '../../session/cluster.ts';
 import { useSnapshots } from '../../snapshots/schedules.ts';
 import type { SnapshotStatus } from '../../snapshots/schedules.ts';
 import { ago, moment } from '../../words/time.ts';
-import { needsOf, verdictOf } from './needs.ts';
+import { needsOf, needsOfSeal, verdictOf } from './needs.ts';
 import type { Need } from './needs.ts';
 import { RefusedSignIns } from './refused-sign-ins.tsx';
 import './overview.css';
@@ -24,7 +24,7 @@ export function Overview(): ReactElement {
   const { data: snapshots, isPending: isAsking } = useSnapshots();
   if (isPending || isAsking) return <Wait />;
   const storage = seal?.storage_type ?? 'raft';
-  const needs = needsOf(raft ?? null, storage === 'raft' ? (snapshots ?? null) : null);
+  const needs = [...needsOf(raft ?? null, storage === 'raft' ? (snapshots ?? null) : null), ...needsOfSeal(seal)];
   const { title, evidence } = verdictOf(raft ?? null, needs, storage);
   return (
     <>
