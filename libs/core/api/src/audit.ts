@@ -42,6 +42,8 @@ export interface AuditEvent {
   readonly error?: string | undefined;
   /** Milliseconds since 1970. */
   readonly atMs: number;
+  /** The same list for both entries of a request. The broker notes in it what they have in common. */
+  readonly notes?: unknown[];
 }
 
 /** All that differs between the requests that get the same answer. */

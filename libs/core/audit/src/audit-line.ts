@@ -12,6 +12,16 @@ export function inertJson(value: unknown): string {
   return JSON.stringify(value).replace(ACTIVE, jsonEscape);
 }
 
+/** Paths, names and addresses are mostly of these alone. */
+const PLAIN = /^[\w ./:@+=,*#-]*$/;
+
+/** As `inertJson`, in a fraction of its time for most texts. */
+export const inertText = (text: string): string => (PLAIN.test(text) ? `"${text}"` : inertJson(text));
+
+/** A member with a comma before it. @param json left out: so is the member */
+export const member = (name: string, json: string | undefined): string =>
+  json === undefined ? '' : `,"${name}":${json}`;
+
 /** The members of an object as `inertJson` has them, each with a comma before it. Undefined ones are left out. */
 export function inertMembers(members: Readonly<Record<string, unknown>>): string {
   const json = inertJson(members);

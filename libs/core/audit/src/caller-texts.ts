@@ -1,7 +1,7 @@
 import { clientIdOf } from '@coffer/core-api';
 import type { AuditEvent, Decision, TokenEntry } from '@coffer/core-api';
 import type { TokenAuth } from '@coffer/sdk';
-import { inertJson, inertMembers } from './audit-line.ts';
+import { inertMembers, member } from './audit-line.ts';
 import { NONE_SHOWN } from './shown-data.ts';
 import type { ShownData } from './shown-data.ts';
 
@@ -59,18 +59,19 @@ export class CallerTexts {
   /** `auth` in the entry of an answer: a login has made somebody of a stranger. @param before that of its request */
   atEnd(event: AuditEvent, before: string, data: ShownData): string {
     const { login, token, error, decision } = event;
-    if (!login) return error === undefined || (token && decision) ? before : token ? this.of(event, data).auth : NOBODY;
-    return inertJson({ ...this.given(login, true, data), num_uses: undefined, entity_created: login.entityCreated });
+    if (login) return this.given({ ...login, numUses: 0 }, true, data, login.entityCreated);
+    if (error === undefined || (token && decision)) return before;
+    return token ? this.of(event, data).auth : NOBODY;
   }
 
   /**
-   * A token in an answer.
+   * A token in an answer, as JSON.
    *
    * @param isCallers then the entry shows its metadata anyway; that of another token is what a client just sent
    */
-  given(auth: TokenAuth, isCallers: boolean, data: ShownData): Record<string, unknown> {
+  given(auth: TokenAuth, isCallers: boolean, data: ShownData, entityCreated?: boolean): string {
     const { metadata, identityPolicies } = auth;
-    return {
+    const members = inertMembers({
       client_token: auth.clientToken ? data.text(auth.clientToken) : undefined,
       accessor: this.accessor(auth.accessor, data),
       display_name: auth.displayName ? data.clear(auth.displayName) : undefined,
@@ -78,13 +79,16 @@ export class CallerTexts {
       token_policies: data.knownTexts(auth.tokenPolicies),
       identity_policies: identityPolicies?.length ? data.knownTexts(identityPolicies) : undefined,
       no_default_policy: auth.noDefaultPolicy,
-      metadata: !metadata ? undefined : isCallers ? data.knownPairs(metadata) : data.fields(metadata, NONE_SHOWN),
+      metadata: metadata && isCallers ? data.knownPairs(metadata) : undefined,
+      entity_created: entityCreated,
       num_uses: auth.numUses || undefined,
       entity_id: auth.entityId || undefined,
       token_type: auth.tokenType,
       token_ttl: auth.ttlSeconds || undefined,
       token_issue_time: auth.issuedMs === undefined ? undefined : issueTime(auth.issuedMs),
-    };
+    });
+    const sent = metadata && !isCallers ? data.fields(metadata, NONE_SHOWN) : undefined;
+    return `{${members.slice(1)}${member('metadata', sent)}}`;
   }
 
   #textsOf({ request, identityPolicies = NO_POLICIES }: AuditEvent, token: TokenEntry, data: ShownData): TokenTexts {

@@ -1,8 +1,8 @@
 import { prefixOf, runningVersion, shownType } from '@coffer/core-api';
 import type { Asking, AuditEvent, MountEntry } from '@coffer/core-api';
 import { isStreamed } from '@coffer/sdk';
-import type { Request, Response } from '@coffer/sdk';
-import { inertJson, inertMembers } from './audit-line.ts';
+import type { NamespaceRef, Request, Response } from '@coffer/sdk';
+import { inertJson, inertMembers, inertText, member } from './audit-line.ts';
 import type { AuditedHeaders } from './audit-records.ts';
 import { CallerTexts } from './caller-texts.ts';
 import type { EntryType } from './entry-group.ts';
@@ -33,6 +33,10 @@ const NOTES_MAX = 16;
 
 /** The JSON that both entries of a request have in common. */
 interface Asked {
+  readonly by: EntryFormatter;
+  /** What it was made of. */
+  readonly of: Request;
+  readonly headers: AuditedHeaders;
   readonly auth: string;
   /** The members of `request` that follow those of its `Asking`. */
   readonly request: string;
@@ -59,9 +63,8 @@ export class EntryFormatter {
   readonly #options: FormatterOptions;
   readonly #callers: CallerTexts;
   readonly #mounts = new WeakMap<MountEntry, MountTexts>();
-  #asked = new WeakMap<Request, Asked>();
   #repeated = new WeakMap<AuditEvent, Readonly<Record<EntryType, Form>>>();
-  /** Those that the two before were made with. */
+  /** Those that `#repeated` was made with. */
   #headers: AuditedHeaders = {};
 
   constructor(options: FormatterOptions) {
@@ -74,8 +77,8 @@ export class EntryFormatter {
     const { request } = event;
     this.#follow(headers);
     const data = this.#dataFor(event, digests);
-    const asked = (type === 'response' ? this.#asked.get(request) : undefined) ?? this.#askedOf(event, data);
-    if (type === 'request') this.#asked.set(request, asked);
+    const asked = (type === 'response' ? this.#askedBefore(event) : undefined) ?? this.#askedOf(event, data);
+    if (type === 'request') event.notes?.push(asked);
     const auth = type === 'response' ? this.#callers.atEnd(event, asked.auth, data) : asked.auth;
     const form = { middle: middleOf(type, auth), end: asked.request + this.#endOf(type, event, data) };
     return lineOf(form, { id: request.id, connection: request.connection, atMs: event.atMs });
@@ -100,7 +103,6 @@ export class EntryFormatter {
   #follow(headers: AuditedHeaders): void {
     if (headers === this.#headers) return;
     this.#headers = headers;
-    this.#asked = new WeakMap();
     this.#repeated = new WeakMap();
   }
 
@@ -109,21 +111,24 @@ export class EntryFormatter {
     return new ShownData(hasher, digests, raw, token ? MEMBERS_MAX : MEMBERS_MAX_OF_STRANGERS);
   }
 
+  #askedBefore({ notes, request }: AuditEvent): Asked | undefined {
+    return (notes as readonly Asked[] | undefined)?.findLast(
+      ({ by, of, headers }) => by === this && of === request && headers === this.#headers,
+    );
+  }
+
   #askedOf(event: AuditEvent, data: ShownData): Asked {
     const { request } = event;
-    const { namespace } = request;
     const { auth, inRequest } = this.#callers.of(event, data);
     const fields = data.fields(request.data, shownNames(event.publicRequestKeys, event), event.requestNames);
-    const own = inertMembers({
-      operation: event.operation,
-      namespace: { id: namespace.id, path: namespace.path || undefined },
-      path: data.path(request.path),
-      data: Object.keys(fields).length > 0 ? fields : undefined,
-      remote_address: request.connection.remoteAddress,
-      wrap_ttl: request.wrapTtlSeconds,
-      headers: headersOf(request, this.#headers, data),
-    });
-    return { auth, request: this.#mountOf(event, data).request + inRequest + own };
+    const own =
+      `,"operation":"${event.operation}"${namespaceOf(request.namespace)},"path":${inertText(data.path(request.path))}` +
+      member('data', fields === '{}' ? undefined : fields) +
+      `,"remote_address":${inertText(request.connection.remoteAddress)}` +
+      member('wrap_ttl', request.wrapTtlSeconds?.toString()) +
+      member('headers', headersOf(request, this.#headers, data));
+    const members = this.#mountOf(event, data).request + inRequest + own;
+    return { by: this, of: request, headers: this.#headers, auth, request: members };
   }
 
   /** All that follows the members of the request. */
@@ -131,7 +136,7 @@ export class EntryFormatter {
     const { error, request } = event;
     let end = '}';
     if (type === 'response') {
-      const [mount, own] = [this.#mountOf(event, data).response, inertMembers(this.#responseOf(event, data))];
+      const [mount, own] = [this.#mountOf(event, data).response, this.#responseOf(event, data)];
       end += mount === '' ? `,"response":{${own.slice(1)}}` : `,"response":{${mount}${own}}`;
     }
     if (error !== undefined) end += `,"error":${inertJson(OWN_REASONS.has(error) ? error : data.text(error))}`;
@@ -159,27 +164,32 @@ export class EntryFormatter {
     return texts;
   }
 
-  #responseOf(event: AuditEvent, data: ShownData): Record<string, unknown> {
+  /** Members, each with a comma before it. */
+  #responseOf(event: AuditEvent, data: ShownData): string {
     const { response, auth, login, token, warnings } = event;
     const { lease, wrapInfo, headers } = response ?? {};
-    return {
-      auth: auth && this.#callers.given(auth, login !== undefined || auth.accessor === token?.accessor, data),
-      secret: lease && secretOf(lease, data),
-      data: response && this.#dataOf(event, response, data),
-      // As errors, they may repeat what a client sent.
-      warnings: warnings?.length ? warnings.slice(0, NOTES_MAX).map((text) => data.text(text)) : undefined,
-      wrap_info: wrapInfo && this.#wrapOf(wrapInfo, data),
-      headers: headers && data.fields(asLists(headers), NONE_SHOWN),
-    };
+    // As errors, they may repeat what a client sent.
+    const notes = warnings?.length ? warnings.slice(0, NOTES_MAX).map((text) => data.text(text)) : undefined;
+    return (
+      member(
+        'auth',
+        auth && this.#callers.given(auth, login !== undefined || auth.accessor === token?.accessor, data),
+      ) +
+      member('secret', lease && secretOf(lease, data)) +
+      member('data', response && this.#dataOf(event, response, data)) +
+      member('warnings', notes && inertJson(notes)) +
+      member('wrap_info', wrapInfo && inertJson(this.#wrapOf(wrapInfo, data))) +
+      member('headers', headers && data.fields(asLists(headers), NONE_SHOWN))
+    );
   }
 
-  #dataOf(event: AuditEvent, { raw, data: given }: Response, data: ShownData): Record<string, unknown> | undefined {
+  #dataOf(event: AuditEvent, { raw, data: given }: Response, data: ShownData): string | undefined {
     if (raw) {
-      return {
+      return inertJson({
         http_raw_body: isStreamed(raw.body) ? undefined : data.hash(raw.body),
         http_content_type: data.clear(raw.contentType),
         http_status_code: raw.status,
-      };
+      });
     }
     // What a path without fields of its own answers with is what somebody sent to it.
     const names = event.requestNames.arbitrary ? { declared: [], arbitrary: true } : undefined;
@@ -223,15 +233,18 @@ function lineOf({ middle, end }: Form, { id, connection, atMs }: Asking): string
 /** V8 keeps a text as the pieces that it was put together from, and would collect them for each write. */
 const inOnePiece = (text: string): string => Buffer.from(text).toString();
 
+const namespaceOf = ({ id, path }: NamespaceRef): string =>
+  `,"namespace":{"id":${inertText(id)}${member('path', path === '' ? undefined : inertText(path))}}`;
+
 const shownNames = (clear: readonly string[], { secretNames }: AuditEvent): ShownNames => ({
   clear: clear.length === 0 ? NONE_SHOWN.clear : new Set(clear),
   secret: secretNames,
 });
 
 /** Version 1 of KV gives a duration without a lease. */
-function secretOf({ id, durationSeconds }: NonNullable<Response['lease']>, data: ShownData): object | undefined {
-  if (id !== '') return { lease_id: data.path(id) };
-  return durationSeconds > 0 ? {} : undefined;
+function secretOf({ id, durationSeconds }: NonNullable<Response['lease']>, data: ShownData): string | undefined {
+  if (id !== '') return `{"lease_id":${inertText(data.path(id))}}`;
+  return durationSeconds > 0 ? '{}' : undefined;
 }
 
 const asLists = (headers: Readonly<Record<string, string>>): Record<string, unknown> =>
@@ -241,7 +254,7 @@ const asLists = (headers: Readonly<Record<string, string>>): Record<string, unkn
       .map(([name, value]) => [name, [value]]),
   );
 
-function headersOf(request: Request, headers: AuditedHeaders, data: ShownData): Record<string, unknown> | undefined {
+function headersOf(request: Request, headers: AuditedHeaders, data: ShownData): string | undefined {
   const sent: [string, readonly string[]][] = [];
   for (const [name, { hmac }] of Object.entries(headers)) {
     // Names are what an operator wrote: `constructor` is no header, and no reason to serve nobody.

@@ -1,7 +1,7 @@
 import type { AuditedNames } from '@coffer/core-api';
 import { Secret } from '@coffer/kernel';
 import { isRawJson } from '@coffer/sdk';
-import { bytesInLine } from './audit-line.ts';
+import { bytesInLine, inertJson, inertText } from './audit-line.ts';
 import type { Digests, Hasher } from './hasher.ts';
 
 /**
@@ -31,6 +31,9 @@ const NUMBER_LENGTH_MAX = 64;
 const WORDS = /^[\p{L}\p{N}_][\p{L}\p{N}_ .:@/+-]{0,63}$/u;
 /** What tokens and keys look like, and no name does: long, without a gap, with digits. */
 const RANDOM = /(?=[A-Za-z]*\d)[A-Za-z\d]{20}/;
+
+/** Most names: too short to be a token or to need room, and without anything to escape. */
+const SHORT_WORD = /^\w{1,19}$/;
 
 /** What stands around a text: two quotes, and a comma or a colon. */
 const AROUND_BYTES = 3;
@@ -111,85 +114,111 @@ export class ShownData {
     return Object.fromEntries([...shown, [WHOLE, this.hash(this.#digests.json(pairs))]]);
   }
 
-  /** The fields of a request or an answer. */
-  fields(data: Readonly<Record<string, unknown>>, names: ShownNames, rules?: AuditedNames): Record<string, unknown> {
+  /**
+   * The fields of a request or an answer, as `inertJson` would have them. Written as text at once: to make a second
+   * object and serialise that took a tenth of an audited write.
+   */
+  fields(data: Readonly<Record<string, unknown>>, names: ShownNames, rules?: AuditedNames): string {
     this.#membersLeft = this.#membersMax;
     this.#bytesLeft = this.#raw ? RAW_BYTES_MAX : CLEAR_BYTES_MAX;
-    const declared = (rules?.declared ?? []).filter((name) => Object.hasOwn(data, name));
-    // These first, so that nobody can hide them behind others.
-    const shown = declared.map((name): [string, unknown] => [name, this.#member(name, data[name], names)]);
     const sent = Object.keys(data);
-    if (sent.length > declared.length) {
-      if (sent.length - declared.length > this.#membersLeft) shown.push([WHOLE, this.hash(this.#digests.json(data))]);
-      else {
-        // What the path does not declare may be a secret that was put in the wrong place.
-        const others = rules?.arbitrary === false ? NONE_SHOWN : names;
-        for (const name of sent) {
-          if (declared.includes(name)) continue;
-          shown.push([this.#fieldName(name, data[name], rules), this.#member(name, data[name], others)]);
-        }
-      }
+    let json = '';
+    let undeclared = sent.length;
+    // These first, so that nobody can hide them behind others.
+    for (const name of rules?.declared ?? []) {
+      if (!Object.hasOwn(data, name)) continue;
+      undeclared--;
+      json = withMember(json, inertText(name), this.#member(name, data[name], names));
     }
-    return Object.fromEntries(shown);
+    if (undeclared === 0) return `{${json}}`;
+    if (undeclared > this.#membersLeft) return `{${withMember(json, `"${WHOLE}"`, this.#whole(data))}}`;
+    // What the path does not declare may be a secret that was put in the wrong place.
+    const others = rules?.arbitrary === false ? NONE_SHOWN : names;
+    for (const name of sent) {
+      if (rules?.declared.includes(name)) continue;
+      json = withMember(json, this.#fieldName(name, data[name], rules), this.#member(name, data[name], others));
+    }
+    return `{${json}}`;
+  }
+
+  // From here on each method gives JSON; undefined for a member that is left out.
+
+  #hashed(text: string | Uint8Array): string {
+    return `"${this.hash(text)}"`;
+  }
+
+  #whole(value: object): string {
+    return this.#hashed(this.#digests.json(value));
   }
 
   /** A body that is no JSON but was read as a form is a name without a value. */
   #fieldName(name: string, value: unknown, rules: AuditedNames | undefined): string {
-    if (rules && !this.#raw && (!rules.arbitrary || value === '')) return this.hash(name);
+    if (rules && !this.#raw && (!rules.arbitrary || value === '')) return this.#hashed(name);
     return this.#name(name);
   }
 
   #name(name: string): string {
-    return this.#raw || isPlainName(name) ? this.#shown(name) : this.hash(name);
+    if (SHORT_WORD.test(name)) return `"${name}"`;
+    return this.#raw || isPlainName(name) ? this.#shown(name) : this.#hashed(name);
   }
 
   /** As long as the data has room for it. */
   #shown(text: string): string {
     const bytes = bytesInLine(text, Math.max(this.#bytesLeft, HMAC_BYTES));
-    if (bytes <= HMAC_BYTES) return text;
-    if (bytes > this.#bytesLeft) return this.hash(text);
+    if (bytes <= HMAC_BYTES) return inertText(text);
+    if (bytes > this.#bytesLeft) return this.#hashed(text);
     this.#bytesLeft -= bytes;
-    return text;
+    return inertText(text);
   }
 
-  #member(name: string, value: unknown, names: ShownNames): unknown {
+  #member(name: string, value: unknown, names: ShownNames): string | undefined {
     if (typeof value === 'object' && value !== null && !isLeaf(value)) {
       const members = countMembers(value, this.#membersLeft);
-      if (members > this.#membersLeft) {
-        const hash = this.hash(this.#digests.json(value));
-        return Array.isArray(value) ? [WHOLE, hash] : { [WHOLE]: hash };
-      }
+      if (members > this.#membersLeft)
+        return Array.isArray(value) ? `["${WHOLE}",${this.#whole(value)}]` : `{"${WHOLE}":${this.#whole(value)}}`;
       this.#membersLeft -= members;
     }
     return this.#below(name, value, names);
   }
 
-  #below(name: string, value: unknown, names: ShownNames): unknown {
+  #below(name: string, value: unknown, names: ShownNames): string | undefined {
     return names.secret.has(name)
       ? this.#value(value, ALL_HASHED, false)
       : this.#value(value, names, names.clear.has(name));
   }
 
-  #value(value: unknown, names: ShownNames, clear: boolean): unknown {
-    if (typeof value === 'string') return clear || this.#raw ? this.#shown(value) : this.text(value);
+  #value(value: unknown, names: ShownNames, clear: boolean): string | undefined {
+    if (typeof value === 'string') return clear || this.#raw || value === '' ? this.#shown(value) : this.#hashed(value);
+    if (value === undefined) return undefined;
+    if (value === null) return 'null';
+    const isHashed = names === ALL_HASHED && !this.#raw;
+    if (typeof value !== 'object') return isHashed ? this.#hashed(String(value as number | boolean)) : scalar(value);
     if (value instanceof Uint8Array) return this.#bytes(value);
     if (value instanceof Secret) return this.#value(value.reveal(), NONE_SHOWN, false);
-    if (Array.isArray(value)) return value.map((item) => this.#value(item, names, clear));
-    if (value === null || value === undefined) return value;
-    const isHashed = names === ALL_HASHED && !this.#raw;
-    if (typeof value !== 'object') return isHashed ? this.hash(String(value as number | boolean)) : value;
+    if (Array.isArray(value))
+      return `[${Array.from(value, (item) => this.#value(item, names, clear) ?? 'null').join()}]`;
     if (isRawJson(value))
-      return isHashed || value.rawJSON.length > NUMBER_LENGTH_MAX ? this.hash(value.rawJSON) : value;
-    return Object.fromEntries(
-      Object.entries(value).map(([key, inner]) => [this.#name(key), this.#below(key, inner, names)]),
-    );
+      return isHashed || value.rawJSON.length > NUMBER_LENGTH_MAX ? this.#hashed(value.rawJSON) : inertJson(value);
+    let json = '';
+    for (const name of Object.keys(value))
+      json = withMember(json, this.#name(name), this.#below(name, (value as Record<string, unknown>)[name], names));
+    return `{${json}}`;
   }
 
   #bytes(bytes: Uint8Array): string {
-    if (!this.#raw || bytes.length > this.#bytesLeft) return this.hash(bytes);
+    if (!this.#raw || bytes.length > this.#bytesLeft) return this.#hashed(bytes);
     return this.#shown(Buffer.from(bytes).toString('base64'));
   }
 }
+
+/** @param members those so far, without braces @param name in quotes */
+function withMember(members: string, name: string, value: string | undefined): string {
+  if (value === undefined) return members;
+  return members === '' ? `${name}:${value}` : `${members},${name}:${value}`;
+}
+
+const scalar = (value: unknown): string | undefined =>
+  typeof value === 'boolean' || Number.isFinite(value) ? String(value) : JSON.stringify(value);
 
 /** Those that fit into what a line shows of a list or map. */
 function fitting<T>(items: readonly T[], textsOf: (item: T) => readonly string[]): readonly T[] {

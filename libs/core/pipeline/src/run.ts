@@ -73,6 +73,8 @@ export interface Run {
   isCounted?: boolean;
   /** Of a login, by the limit of the role that it has found: it counts once, however often its transaction runs. */
   roleJudged?: Promise<void>;
+  /** See `AuditEvent.notes`. */
+  auditNotes?: unknown[];
   /** What the client gets, once the audit devices know. */
   outcome?: Outcome;
   workDone?: WorkDone;

@@ -27,6 +27,8 @@ const requestNamesOf = onceForEach(({ fields, arbitraryFields = false }: PathDec
   arbitrary: arbitraryFields,
 }));
 
+const joined = (some = NO_KEYS, more = NO_KEYS): readonly string[] => (more.length === 0 ? some : [...some, ...more]);
+
 /** Every member is named, so that all events have one form: V8 makes and reads those many times faster. */
 function eventOf(run: Run, atMs: number, answered?: Answered, error?: RequestError): AuditEvent {
   const { path, route } = run;
@@ -40,7 +42,7 @@ function eventOf(run: Run, atMs: number, answered?: Answered, error?: RequestErr
     token: run.token ?? run.shownToken,
     identityPolicies: run.identityPolicies,
     decision: run.decision,
-    publicRequestKeys: (path?.auditPublicFields ?? NO_KEYS).concat(tuning?.auditNonHmacRequestKeys ?? NO_KEYS),
+    publicRequestKeys: joined(path?.auditPublicFields, tuning?.auditNonHmacRequestKeys),
     publicResponseKeys: path?.secretAnswer ? NO_KEYS : (tuning?.auditNonHmacResponseKeys ?? NO_KEYS),
     secretNames: route ? secretNamesOf(route.mount.type) : NO_NAMES,
     requestNames: path ? requestNamesOf(path) : NO_FIELDS,
@@ -51,6 +53,7 @@ function eventOf(run: Run, atMs: number, answered?: Answered, error?: RequestErr
     login: answered && run.auth,
     error: error && textOf(error),
     atMs,
+    notes: (run.auditNotes ??= []),
   };
 }
 
@@ -106,9 +109,12 @@ function textOf(error: RequestError): string {
   return error.clientTexts.join('; ') || error.code;
 }
 
-function guarded(written: MaybePromise<void>): MaybePromise<void> {
-  if (!isPromise(written)) return;
-  return written.catch((cause: unknown) => {
+/** Entries that are written together have one promise, and share this one, too. */
+const failingAsRequest = onceForEach((written: Promise<void>) =>
+  written.catch((cause: unknown) => {
     throw new RequestError('audit-failed', undefined, { cause });
-  });
-}
+  }),
+);
+
+const guarded = (written: MaybePromise<void>): MaybePromise<void> =>
+  isPromise(written) ? failingAsRequest(written) : undefined;
