@@ -4,23 +4,35 @@ import type { BodyStream, Request } from '@coffer/sdk';
 import type { Rendered } from '@coffer/core-pipeline';
 import { NO_JSON_LIMITS, parseJsonBody } from './json-body.ts';
 import { isForm } from './request-data.ts';
+import type { WholeRequest } from './whole-request.ts';
 
 /*
  * Requests and answers between nodes: header length (u32, big endian) ‖ header (JSON) ‖ body. The body of a request is
  * its own body where it is JSON, so that it is parsed once, over there; that of an answer is what the client gets.
  */
 
+/** Members of a request that go in another form, or not at all. */
+const SENT_APART = {
+  token: undefined,
+  data: undefined,
+  signal: undefined,
+  deadlineMs: undefined,
+  rawBody: undefined,
+  bodyStream: undefined,
+  connection: undefined,
+};
+
 interface RequestHeader {
-  readonly request: Omit<Request, 'token' | 'data' | 'signal' | 'deadlineMs' | 'rawBody' | 'bodyStream' | 'connection'>;
-  readonly token?: string;
+  readonly request: Omit<Request, keyof typeof SENT_APART>;
+  readonly token?: string | undefined;
   readonly connection: Request['connection'];
   /** Milliseconds that are left. */
   readonly remainingMs: number;
   /** Whether the body is the data in JSON; else it is the raw body, and `data` is here. */
   readonly dataInBody: boolean;
-  readonly data?: Request['data'];
+  readonly data?: Request['data'] | undefined;
   /** Where the body is to be fetched that was not sent along. */
-  readonly stream?: StreamPlace;
+  readonly stream?: StreamPlace | undefined;
 }
 
 interface AnswerHeader {
@@ -40,13 +52,14 @@ export interface StreamExchange {
   fetch(place: StreamPlace): BodyStream;
 }
 
-function frame(header: unknown, body: Uint8Array | string | undefined): Uint8Array {
-  const head = Buffer.from(JSON.stringify(header));
-  const tail = body === undefined ? Buffer.alloc(0) : Buffer.from(body as Uint8Array);
-  const whole = Buffer.allocUnsafe(4 + head.length + tail.length);
-  whole.writeUInt32BE(head.length, 0);
-  head.copy(whole, 4);
-  tail.copy(whole, 4 + head.length);
+function frame(header: unknown, body: Uint8Array | string = ''): Uint8Array {
+  const head = JSON.stringify(header);
+  const headBytes = Buffer.byteLength(head);
+  const whole = Buffer.allocUnsafe(4 + headBytes + Buffer.byteLength(body));
+  whole.writeUInt32BE(headBytes, 0);
+  whole.write(head, 4);
+  if (typeof body === 'string') whole.write(body, 4 + headBytes);
+  else whole.set(body, 4 + headBytes);
   return whole;
 }
 
@@ -72,8 +85,7 @@ function parseHeader(text: string): object {
 
 /** @param nowMs monotonic milliseconds */
 export function encodeRequest(request: Request, nowMs: number, streams?: StreamExchange): Uint8Array {
-  const { token, data, signal, deadlineMs, rawBody, bodyStream, connection, ...rest } = request;
-  void signal;
+  const { token, data, deadlineMs, rawBody, bodyStream, connection } = request;
   const type = request.headers['content-type'];
   // Where nothing was read from the body, it may be anything: a path wants it as it is, or it is an empty object.
   const dataInBody =
@@ -81,13 +93,14 @@ export function encodeRequest(request: Request, nowMs: number, streams?: StreamE
     Object.keys(data).length > 0 &&
     !isForm(typeof type === 'string' ? type : undefined, rawBody);
   const header: RequestHeader = {
-    request: rest,
+    // To leave members out of a copy takes V8 many times as long as to overwrite them; JSON leaves them out.
+    request: Object.assign({ ...request }, SENT_APART),
     connection,
     remainingMs: Math.max(0, deadlineMs - nowMs),
     dataInBody,
-    ...(token ? { token: token.reveal() } : {}),
-    ...(dataInBody ? {} : { data }),
-    ...(bodyStream && streams ? { stream: streams.offer(bodyStream) } : {}),
+    token: token?.reveal(),
+    data: dataInBody ? undefined : data,
+    stream: bodyStream && streams?.offer(bodyStream),
   };
   return frame(header, rawBody);
 }
@@ -115,21 +128,36 @@ function readRequest(
   streams?: StreamExchange,
   from?: string,
 ): Request {
-  return {
-    ...request,
+  const bodyStream = stream && streams?.fetch(stream);
+  const whole: WholeRequest = {
+    id: request.id,
+    operation: request.operation,
+    namespace: request.namespace,
+    path: request.path,
     // The limits are the listener's that took it in, and were checked there.
     data: dataInBody
       ? parseJsonBody(body, NO_JSON_LIMITS)
       : Object.assign(Object.create(null) as Record<string, unknown>, data),
+    token: token === undefined ? undefined : new Secret(token),
+    wrapTtlSeconds: request.wrapTtlSeconds,
+    wrapFormat: request.wrapFormat,
+    headers: request.headers,
     connection,
+    rawBody: bodyStream ? undefined : body,
+    bodyStream,
     deadlineMs: nowMs + remainingMs,
     signal,
-    ...(stream && streams ? { bodyStream: streams.fetch(stream) } : { rawBody: body }),
     // It has come to the right place: it is answered here or refused.
     noForwarding: true,
+    allowStale: request.allowStale,
+    requiredState: request.requiredState,
+    whenBehind: request.whenBehind,
+    toActive: request.toActive,
     forwardedFrom: from,
-    ...(token === undefined ? {} : { token: new Secret(token) }),
+    isTrial: request.isTrial,
+    slot: request.slot,
   };
+  return whole;
 }
 
 export function encodeAnswer(rendered: Rendered, streams?: StreamExchange): Uint8Array {

@@ -29,6 +29,7 @@ import type { ResponseHeaders } from './response-headers.ts';
 import { statusLabels } from './status-labels.ts';
 import type { ParsedTarget } from './request-path.ts';
 import type { Client } from './turnstile.ts';
+import type { WholeRequest } from './whole-request.ts';
 
 /** Limits and habits of one listener. */
 export interface HandlerOptions {
@@ -248,8 +249,7 @@ export class RequestHandler {
     const token = tokenOf(headers);
     const wrapTtl = headerText(headers['x-vault-wrap-ttl']);
     const where = saysWhere(headers) ? whereOf(headers) : undefined;
-    // Every member is named, so that all requests have one form: V8 reads and copies those many times faster.
-    const request: Request = {
+    const request: WholeRequest = {
       id: random.uuid(),
       operation,
       namespace: target.namespace,
@@ -273,6 +273,9 @@ export class RequestHandler {
       requiredState: where?.requiredState,
       whenBehind: where?.whenBehind,
       toActive: where?.toActive,
+      forwardedFrom: undefined,
+      isTrial: undefined,
+      slot: undefined,
     };
     const holdsKeys = pipeline.sealed;
     const done = pipeline.handle(request, this.repeats.questionOf(exchange));
