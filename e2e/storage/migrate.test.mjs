@@ -1,7 +1,7 @@
 /** Data moves from storage to storage, and nothing is lost on the way. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
@@ -122,6 +122,9 @@ describe('operator migrate', () => {
     const { code, output } = await migrate('first', 'postgresql').done;
     assert.equal(code, 0, output);
     assert.match(output, /Success! All of the keys have been migrated\./);
+    // Before any server ran there, the database keeps older programs out.
+    const guard = "SELECT FROM coffer_kv_store WHERE head = convert_to('core/newest-program', 'UTF8')";
+    postgresql.run(`DO $$ BEGIN ASSERT EXISTS (${guard}); END $$`);
     const moved = await serve('postgresql');
     await checkAll(moved);
     const again = await migrate('postgresql', 'etcd').done;
@@ -199,6 +202,11 @@ describe('operator migrate', () => {
       const { code, output } = await done;
       assert.equal(code, 0, output);
     }
+    assert.match(
+      readFileSync(join(folder, 'last', 'version.json'), 'utf8'),
+      /"format":/,
+      'it keeps older programs out',
+    );
     const back = await serve('last');
     await checkAll(back);
     assert.equal((await back.cluster.request(back.node, 'PUT', 'kv/last', { body: { a: 'b' } })).status, 204);

@@ -3,6 +3,7 @@ import type { MigrateConfig, StorageConfig } from '@coffer/config';
 import { LOG_LEVELS, systemClock, systemRandom } from '@coffer/kernel';
 import type { Log, LogLevel } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
+import type { WriteOp } from '@coffer/storage';
 import { stayAlive } from '../process/stay-alive.ts';
 import { LineLog } from '../logging/line-log.ts';
 import { LogLevels } from '../logging/log-levels.ts';
@@ -165,7 +166,7 @@ async function verify(
 async function end(source: MigrationEnd, destination: MigrationEnd): Promise<void> {
   // The destination last: as long as it is marked, all this can be done again.
   if (source.write) await unmark(source);
-  await unmark(destination);
+  await unmark(destination, await destination.guard?.());
 }
 
 async function reset(source: MigrationEnd, destination: MigrationEnd): Promise<void> {
@@ -186,7 +187,8 @@ async function reset(source: MigrationEnd, destination: MigrationEnd): Promise<v
 const mark = (end: MigrationEnd, marker: MigrationMarker): Promise<void> =>
   writeTo(end, [{ kind: 'put', key: MIGRATION_KEY, value: encodeMarker(marker) }]);
 
-const unmark = (end: MigrationEnd): Promise<void> => writeTo(end, [{ kind: 'delete', key: MIGRATION_KEY }]);
+const unmark = (end: MigrationEnd, more: readonly WriteOp[] = []): Promise<void> =>
+  writeTo(end, [...more, { kind: 'delete', key: MIGRATION_KEY }]);
 
 function samePlace(left: StorageConfig, right: StorageConfig): boolean {
   if (left.kind === 'raft' && right.kind === 'raft') return left.path === right.path;

@@ -10,9 +10,11 @@ import { HeldDatabase } from './held-database.ts';
 import { prepareFolder } from '../process/private-files.ts';
 import { storageSettings } from '../settings/load-settings.ts';
 import { refuseDataOfVault } from '../storage/data-of-vault.ts';
+import { programGuard } from '../storage/newest-program.ts';
 import { keepNodeId } from '../storage/node-id-file.ts';
 import { raftNode } from '../storage/raft-store.ts';
 import { openRemoteBackend } from '../storage/remote-backend.ts';
+import { PROGRAM, checkVersion, guardVersion } from '../storage/version-guard.ts';
 import type { RemoteSettings } from '../settings/remote-settings.ts';
 import type { RaftSettings } from '../settings/settings.ts';
 
@@ -21,6 +23,8 @@ export interface MigrationEnd {
   readonly backend: Reader & Pick<Backend, 'appliedIndex'>;
   /** Undefined where it can only be read: the folder of one node of several is not written to. */
   readonly write: ((ops: readonly WriteOp[]) => Promise<void>) | undefined;
+  /** Of a destination: keeps older programs from the data that was copied. @returns what is to be written for that */
+  readonly guard?: () => Promise<readonly WriteOp[]>;
   /** Of a folder: when a server last wrote to it. Of a database there is only one state, the present one. */
   readonly lastWrite?: Date | undefined;
   /** Of a folder: its cluster. */
@@ -64,7 +68,13 @@ async function openDatabase(settings: RemoteSettings, log: Log): Promise<Migrati
     await backend.close();
     throw error;
   }
-  return { backend: held, write: (ops) => held.write(ops), close: () => backend.close() };
+  const { firstWrite } = programGuard(PROGRAM, { proofOf: () => undefined, log });
+  return {
+    backend: held,
+    write: (ops) => held.write(ops),
+    guard: () => firstWrite(held),
+    close: () => backend.close(),
+  };
 }
 
 async function openFolder(
@@ -80,6 +90,7 @@ async function openFolder(
   try {
     refuseDataOfVault(storage.path);
     prepareFolder(storage.path, log);
+    await checkVersion(storage.path, PROGRAM);
     if (role === 'source') return await openSource(raft, storage.path);
     await raft.open();
     await keepNodeId(storage);
@@ -89,7 +100,8 @@ async function openFolder(
       const signal = AbortSignal.timeout(HOLD_MS_MAX);
       await raft.connect(await createClusterTls(systemRandom), signal);
     }
-    return { backend: raft, write: (ops) => writeToFolder(raft, ops), close: () => raft.close() };
+    const guard = (): Promise<readonly WriteOp[]> => guardVersion(storage.path, PROGRAM).then(() => []);
+    return { backend: raft, write: (ops) => writeToFolder(raft, ops), guard, close: () => raft.close() };
   } catch (error) {
     await raft.close();
     throw error;

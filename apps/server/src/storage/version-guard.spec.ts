@@ -36,6 +36,12 @@ describe('the version of what uses a folder', () => {
     await guardVersion(folder, { version: '0.1.9', format: 2 });
   });
 
+  it('goes up with the format alone, too', async () => {
+    await guardVersion(folder, { version: '0.1.0', format: 1 });
+    await guardVersion(folder, { version: '0.1.0', format: 2 });
+    await expect(guardVersion(folder, { version: '0.1.0', format: 1 })).rejects.toMatchObject({ code: 'disk' });
+  });
+
   it.each(['', '{', '[]', 'null', '{"version":1,"format":1}', '{"version":"1.0"}'])(
     'is told damaged (%j), and left as it is',
     async (text) => {

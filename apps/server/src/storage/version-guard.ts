@@ -83,9 +83,9 @@ export function parseProgramVersion(text: string, where: string): ProgramVersion
   );
 }
 
-/** Whether the first of two programs is the newer one, by version. */
+/** Whether the first of two programs is the newer one: by format, and within one by version. */
 export function isNewer(program: ProgramVersion, other: ProgramVersion): boolean {
-  return compareVersions(program.version, other.version) > 0;
+  return (program.format - other.format || compareVersions(program.version, other.version)) > 0;
 }
 
 /** Whole or not at all: to a file of its own first. @throws StorageError `disk` */
