@@ -23,4 +23,11 @@ export class Sheets {
     this.#at += length;
     return sheet.subarray(this.#at - length, this.#at);
   }
+
+  /** A text in UTF-8. */
+  encode(text: string): Uint8Array {
+    const room = this.roomFor(Buffer.byteLength(text));
+    room.write(text);
+    return new Uint8Array(room.buffer, room.byteOffset, room.length);
+  }
 }

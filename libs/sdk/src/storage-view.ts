@@ -17,6 +17,12 @@ export interface ReadableView {
    *   reads of a key
    */
   getJson<T>(key: string, numbers?: 'exact'): MaybePromise<T | undefined>;
+  /**
+   * For records that are no JSON: what `parse` makes of the bytes, shared with other readers (it is cached).
+   *
+   * @param parse the same for all reads of a key
+   */
+  getParsed<T>(key: string, parse: (bytes: Uint8Array) => T): MaybePromise<T | undefined>;
   /** Names directly below `prefix` ('' or ending with `/`); folders end with `/`. Sorted by bytes. */
   list(prefix: string, page?: Page): MaybePromise<string[]>;
   /** Whole keys from `from` (inclusive) to `to` (exclusive). */

@@ -8,10 +8,7 @@ const sheets = new Sheets();
  * would cost more than all the rest: copy what is kept for long.
  */
 export function encodeJson(value: unknown): Uint8Array {
-  const text = JSON.stringify(value);
-  const room = sheets.roomFor(Buffer.byteLength(text));
-  room.write(text);
-  return new Uint8Array(room.buffer, room.byteOffset, room.length);
+  return sheets.encode(JSON.stringify(value));
 }
 
 /** Parses stored JSON and freezes it deeply, since the result is shared. */

@@ -30,6 +30,10 @@ export class ReadOnlyMountView implements ReadableView {
     return this.#reader.getParsed(this.prefix + key, parse) as MaybePromise<T | undefined>;
   }
 
+  getParsed<T>(key: string, parse: (bytes: Uint8Array) => T): MaybePromise<T | undefined> {
+    return this.#reader.getParsed(this.prefix + key, parse) as MaybePromise<T | undefined>;
+  }
+
   list(prefix: string, page?: Page): MaybePromise<string[]> {
     return this.#reader.list(this.prefix + prefix, page);
   }

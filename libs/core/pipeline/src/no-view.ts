@@ -4,6 +4,7 @@ import { RequestError } from '@coffer/sdk';
 export const NO_VIEW = {
   get: refuse,
   getJson: refuse,
+  getParsed: refuse,
   list: refuse,
   keys: refuse,
   put: refuse,

@@ -11,6 +11,11 @@ export class MemoryView implements StorageView {
     const text = this.entries.get(key);
     return text === undefined ? undefined : new TextEncoder().encode(text);
   }
+  getParsed<T>(key: string, parse: (bytes: Uint8Array) => T): T | undefined {
+    const bytes = this.get(key);
+    return bytes && parse(bytes);
+  }
+
   getJson<T>(key: string): T | undefined {
     const text = this.entries.get(key);
     return text === undefined ? undefined : (JSON.parse(text) as T);
