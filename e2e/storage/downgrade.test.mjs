@@ -54,7 +54,7 @@ for (const [name, start] of Object.entries(databases))
       await database?.server.program.remove();
     });
 
-    it('knows the newest program', () => database.holds('{"version":"%","format":1%'));
+    it('knows the newest program', () => database.holds('{"version":"%","format":2%'));
 
     it('is not opened by an older one', async () => {
       const [node] = await cluster.standbys();
@@ -64,7 +64,7 @@ for (const [name, start] of Object.entries(databases))
       await eventually('it ends', () => !refused.alive);
       assert.match(
         refused.log,
-        /the data in this database was last written by Coffer 99\.1\.0 \(format 99\), and this is Coffer .* reads formats up to 1/,
+        /the data in this database was last written by Coffer 99\.1\.0 \(format 99\), and this is Coffer .* reads formats up to 2/,
       );
       await database.holds('{"version":"99.1.0","format":99}');
     });
@@ -74,6 +74,6 @@ for (const [name, start] of Object.entries(databases))
       assert.equal((await cluster.request(active, 'PUT', 'sys/step-down')).status, 204);
       await eventually('it leads again', async () => (await call(active.url, 'GET', 'sys/health')).status === 200);
       assert.match(active.process.log, /is of no program that had the keys of this cluster.*core\/newest-program/);
-      await database.holds('{"version":"%","format":1%');
+      await database.holds('{"version":"%","format":2%');
     });
   });

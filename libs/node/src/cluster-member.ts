@@ -31,6 +31,7 @@ import { watchFollowers } from './follower-contact.ts';
 import { ClusterSeeker } from './cluster-seeker.ts';
 import { TLS_RECORD } from './cluster-tls.ts';
 import type { AuthorityTimes } from './cluster-tls.ts';
+import type { FormatKeeper } from './format-keeper.ts';
 import { LogAge } from './log-age.ts';
 import { JoinRequests } from './join-requests.ts';
 import { autopilotReadings, diskFault, raftReadings, statusReport, storageTrouble } from './raft-figures.ts';
@@ -70,6 +71,7 @@ export class ClusterMember implements RaftOperations, RaftStatusOperations, Auto
   readonly #requests: JoinRequests;
   readonly #logAge = new LogAge();
   #seal: SealManager | undefined;
+  #formats: FormatKeeper | undefined;
   #endWatch: (() => void) | undefined;
   /** The other members, for a sealed one. */
   #known: { readonly addresses: string; readonly targets: JoinTargets } | undefined;
@@ -101,8 +103,9 @@ export class ClusterMember implements RaftOperations, RaftStatusOperations, Auto
     return this.#deps.traits;
   }
 
-  serveJoins(seal: SealManager): void {
+  serveJoins(seal: SealManager, formats: FormatKeeper): void {
     this.#seal = seal;
+    this.#formats = formats;
   }
 
   async bootstrap(clusterId: string): Promise<string | undefined> {
@@ -327,8 +330,9 @@ export class ClusterMember implements RaftOperations, RaftStatusOperations, Auto
       const grant = await this.#server.answer(
         { serverId, answer: fromBase64(answer) },
         sealer,
-        async (joiner, { nonVoter, returns }) => {
+        async (joiner, { nonVoter, returns, format }) => {
           const { raft } = this.#deps;
+          await this.#formats?.admit(format);
           // Both may have new addresses, as pods have: this node is the one that calls.
           if (returns) raft.hint(joiner.nodeId, joiner.clusterAddress);
           const { peerId, peers } = returns ? raft.readmit(joiner.nodeId) : await raft.admit(joiner, { nonVoter });

@@ -2,18 +2,19 @@ import type { AesGcmBarrier, SealManager, StoredKeys } from '@coffer/barrier';
 import type { Echo, MemberTraits, PeerInfo } from '@coffer/cluster';
 import type { StorageTrouble } from '@coffer/core-system';
 import type { Reading } from '@coffer/metrics';
+import type { FormatKeeper } from './format-keeper.ts';
 import type { Restore } from './restoring.ts';
 
 /** Another node of the cluster, with its last word. */
 export interface Standby {
   readonly peer: Pick<PeerInfo, 'nodeId' | 'apiAddress' | 'address'>;
-  readonly echo: (Pick<Echo, 'hostname' | 'atMs'> & MemberTraits) | undefined;
+  readonly echo: (Pick<Echo, 'hostname' | 'atMs' | 'format'> & MemberTraits) | undefined;
 }
 
 /** How a node takes part in its cluster, whatever the storage; called in the order of the node's life. */
 export interface ClusterPart {
   /** Lets others join by this node's seal, where joining is a thing. */
-  serveJoins?(seal: SealManager): void;
+  serveJoins?(seal: SealManager, formats: FormatKeeper): void;
   /**
    * On a sealed member, or a node that waits to join: asks the others how the cluster's seal is now, and tells the seal
    * manager. The shares may have been changed since it last heard of them. Where nobody answers, nothing is known.

@@ -9,6 +9,7 @@ import type { AuthorityDeps } from './cluster-authority.ts';
 import type { AuthorityTimes } from './cluster-tls.ts';
 import { watchRecord } from './watched-record.ts';
 import { writeRecord } from './write-record.ts';
+import { DATA_FORMAT } from './version.ts';
 
 export interface ClusterRecordsDeps {
   readonly raft: RaftNode;
@@ -65,7 +66,7 @@ export class ClusterRecords {
       key: AUTOPILOT_RECORD,
       read: (value) => raft.membership.configure(settingsOf(decodeAutopilot(value))),
     });
-    raft.membership.echoing(() => ({ hostname: hostname(), ...this.#authority.trust }));
+    raft.membership.echoing(() => ({ hostname: hostname(), format: DATA_FORMAT, ...this.#authority.trust }));
     this.#authority.tend();
   }
 

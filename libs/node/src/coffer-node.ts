@@ -114,7 +114,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
       unfollowHa();
       unfollowState();
     };
-    parts.cluster?.serveJoins?.(this.#seal);
+    parts.cluster?.serveJoins?.(this.#seal, this.#life.formats);
     parts.cluster?.onRemoved?.(() => this.#wasRemoved());
     ha.unfitWhile?.(() => this.auditFault());
   }
@@ -139,6 +139,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
     return {
       sealKey: () => this.#seal.snapshotKey(),
       restoring: (state, restore) => this.#restore(state, restore),
+      formats: this.#life.formats,
       stateCluster: () => this.#life.info?.id,
       decrypt: async (key, envelope) => this.#barrier.openElsewhere(key, envelope),
     };

@@ -7,6 +7,7 @@ import { builtInMounts } from './built-in-mounts.ts';
 import type { NodeSnapshots } from './snapshots/cluster-snapshots.ts';
 import { readClusterInfo } from './cluster-info.ts';
 import type { ClusterInfo } from './cluster-info.ts';
+import { FormatKeeper } from './format-keeper.ts';
 import type { NodeParts } from './node-parts.ts';
 import type { OffLoopPools } from './off-loop-pools.ts';
 import { PartCalls } from './part-calls.ts';
@@ -29,6 +30,7 @@ export interface ServiceLifecycleDeps {
  * caller makes one change after the other.
  */
 export class ServiceLifecycle {
+  readonly formats: FormatKeeper;
   readonly #deps: ServiceLifecycleDeps;
   readonly #haWaiters = new Set<() => void>();
   readonly #calls: PartCalls;
@@ -40,6 +42,7 @@ export class ServiceLifecycle {
     this.#deps = deps;
     const { ha, forward, cluster, clock } = deps.parts;
     this.#calls = new PartCalls(ha, forward, cluster, clock);
+    this.formats = new FormatKeeper({ ...deps.parts, barrier: deps.barrier });
   }
 
   /** Undefined while sealed. */
@@ -96,6 +99,7 @@ export class ServiceLifecycle {
       resigned();
       services.sequence.deactivate();
       snapshots()?.schedules.stop();
+      this.formats.stop();
     } else if (this.#activeEpoch !== state.epoch) {
       await this.#activate(services);
       this.#activeEpoch = state.epoch;
@@ -110,6 +114,7 @@ export class ServiceLifecycle {
     try {
       await rotateRestored(this.#deps.barrier, log);
       await services.sequence.activate();
+      await this.formats.start();
     } catch (error) {
       meter.took('core.leadership_setup_failed', clock.monotonicMs() - begunMs);
       throw error;
@@ -161,6 +166,7 @@ export class ServiceLifecycle {
     this.#deps.parts.serving?.(undefined);
     this.#deps.resigned();
     this.#deps.snapshots()?.schedules.stop();
+    this.formats.stop();
     await services?.sequence.stop();
     services?.transactor.close();
   }

@@ -27,7 +27,7 @@ class Nodes {
         this.handlers.get(to.nodeId)?.(payload, name, signal) ?? Promise.reject(new Error('nobody is there')),
     } as unknown as ForwardChannel;
     const { apiAddress, clusterAddress } = address(at);
-    const own = { apiAddress, clusterAddress, hostname: at, version: '1' };
+    const own = { apiAddress, clusterAddress, hostname: at, version: '1', format: 7 };
     return new StandbyList({ state } as HaCoordinator, forward, own, this.clock, silentLog);
   }
 }
@@ -40,6 +40,7 @@ describe('the standbys of nodes that share a database', () => {
     const [a, b, c] = ['a', 'b', 'c'].map((name) => nodes.open(name)) as [StandbyList, StandbyList, StandbyList];
     for (const node of [a, b, c]) node.tend();
     expect([names(a), names(b)]).toEqual([['b', 'c'], []]);
+    expect(a.list().map(({ format }) => format)).toEqual([7, 7]);
     await nodes.clock.advance(9000);
     b.tend();
     await nodes.clock.advance(2000);

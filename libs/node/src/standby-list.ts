@@ -9,6 +9,8 @@ export interface StandbyWord {
   readonly clusterAddress: string;
   readonly hostname: string;
   readonly version: string;
+  /** The newest form of data that it reads; programs of the first one do not say. */
+  readonly format?: number;
 }
 
 export interface KnownStandby extends StandbyWord {
@@ -76,9 +78,9 @@ export class StandbyList {
 function readWord(payload: Uint8Array): StandbyWord | undefined {
   try {
     const raw = JSON.parse(Buffer.from(payload).toString('utf8')) as Partial<Record<keyof StandbyWord, unknown>> | null;
-    const { apiAddress, clusterAddress, hostname, version } = raw ?? {};
+    const { apiAddress, clusterAddress, hostname, version, format } = raw ?? {};
     if (!isShort(apiAddress) || !isShort(clusterAddress) || !isShort(hostname) || !isShort(version)) return undefined;
-    return { apiAddress, clusterAddress, hostname, version };
+    return { apiAddress, clusterAddress, hostname, version, ...(typeof format === 'number' ? { format } : {}) };
   } catch (error) {
     if (error instanceof SyntaxError) return undefined;
     throw error;

@@ -21,6 +21,11 @@ export interface SystemView {
   readonly defaultLeaseTtlSeconds: () => number;
   readonly maxLeaseTtlSeconds: () => number;
   readonly clusterId: () => string;
+  /**
+   * The newest form of data that all nodes of the cluster read (`DATA_FORMAT`). Ask in the transaction that would write
+   * a record of a later form than the first.
+   */
+  dataFormat(view: StorageView): MaybePromise<number>;
   /** Where clients reach this node: each has an address of its own, so what tells it runs on the active one. */
   readonly apiAddress: () => string;
   /** Whether this node writes (active) or serves reads as a replica. */

@@ -24,13 +24,14 @@ export interface ArchiveMeta {
   readonly ConfigurationIndex: number;
   /** Bytes of `state.bin`. */
   readonly Size: number;
-  /** The form of `state.bin`. */
+  /** The form of `state.bin`: see `stateFormat`. */
   readonly Format: string;
   /** Of the raft cluster that it was taken from. */
   readonly ClusterID: string;
 }
 
-export const STATE_FORMAT = 'coffer-snapshot/1';
+/** `Format` of a state whose data has this format. A program refuses those of later formats than its own. */
+export const stateFormat = (dataFormat: number): string => `coffer-snapshot/${String(dataFormat)}`;
 
 /** @throws ArchiveError `damaged` */
 export function parseMeta(bytes: Uint8Array): ArchiveMeta {

@@ -60,7 +60,7 @@ export async function openRemoteStore(
     await backend.close();
     throw error;
   }
-  const own = { apiAddress, clusterAddress, hostname: hostname(), version: VERSION };
+  const own = { apiAddress, clusterAddress, hostname: hostname(), version: VERSION, format: PROGRAM.format };
   const standbys = port && new StandbyList(backend.ha, port.forward, own, systemClock, storageLog);
   const member = new RemoteMember({ ...means, backend, port, standbys, clocks, proofs, authorityTimes });
   return { backend, ha: backend.ha, cluster: member, othersWrite: true, ...(port ? { forward: port.forward } : {}) };

@@ -11,6 +11,8 @@ export interface EchoFacts {
   readonly trusts: readonly string[];
   /** The fingerprint of the authority that signed its own certificate. */
   readonly signedBy: string;
+  /** The newest form of data that it reads; programs of the first one do not say. */
+  readonly format?: number;
 }
 
 export interface Echo extends EchoFacts, MemberTraits {
@@ -127,7 +129,7 @@ function readEcho(payload: Uint8Array, atMs: number): Echo | undefined {
   } catch {
     return undefined;
   }
-  const { version, hostname, signedBy, trusts, appliedIndex, upgradeVersion, zone, unfit } = raw ?? {};
+  const { version, hostname, signedBy, trusts, appliedIndex, upgradeVersion, zone, unfit, format } = raw ?? {};
   if (!isShort(version) || !isShort(hostname) || !isShort(signedBy) || !Number.isSafeInteger(appliedIndex)) {
     return undefined;
   }
@@ -142,6 +144,7 @@ function readEcho(payload: Uint8Array, atMs: number): Echo | undefined {
     ...(isShort(upgradeVersion) ? { upgradeVersion } : {}),
     ...(isShort(zone) ? { zone } : {}),
     ...(unfit === true ? { unfit } : {}),
+    ...(typeof format === 'number' ? { format } : {}),
   };
 }
 

@@ -186,13 +186,13 @@ describe('echoes', () => {
     const nodes = await cluster.of('a', 'b', 'c');
     for (const node of nodes) {
       node.membership.introduce({ version: '1' });
-      node.membership.echoing(() => ({ hostname: node.self.nodeId, trusts: ['x'], signedBy: 'x' }));
+      node.membership.echoing(() => ({ hostname: node.self.nodeId, trusts: ['x'], signedBy: 'x', format: 7 }));
     }
     const leader = cluster.leader();
     await until(() => leader.membership.echoes().size === 2);
     for (const node of others(nodes, leader)) {
       const echo = leader.membership.echoes().get(node.self.nodeId);
-      expect(echo).toMatchObject({ version: '1', hostname: node.self.nodeId, trusts: ['x'], signedBy: 'x' });
+      expect(echo).toMatchObject({ version: '1', hostname: node.self.nodeId, trusts: ['x'], signedBy: 'x', format: 7 });
       expect(node.membership.echoes().size).toBe(0);
     }
     expect(leader.membership.autopilot()?.servers.filter(({ version }) => version === '1')).toHaveLength(3);

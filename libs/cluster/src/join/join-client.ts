@@ -22,6 +22,8 @@ import { postToLeader } from './leader-http.ts';
 export interface Joiner {
   readonly address: NodeAddress;
   readonly nonVoter: boolean;
+  /** The newest form of data that it reads. */
+  readonly format: number;
   /** Whether it is one already, holds its disk, and asks only for the cluster's present authority. */
   readonly returns?: boolean;
 }
@@ -49,7 +51,12 @@ export class JoinClient {
     const { nodeId } = joiner.address;
     const { sealed, clusterId } = await this.challenge(target, nodeId, signal);
     const challenge = openFor('challenge', sealer, sealed);
-    const answer = encodeAnswer({ challenge, joiner: joiner.address, nonVoter: joiner.nonVoter });
+    const answer = encodeAnswer({
+      challenge,
+      joiner: joiner.address,
+      nonVoter: joiner.nonVoter,
+      format: joiner.format,
+    });
     const body = {
       server_id: nodeId,
       answer: toBase64(sealFor(joiner.returns === true ? 'return' : 'answer', sealer, answer)),

@@ -65,17 +65,17 @@ export class JoinServer {
     sealer: JoinSealer,
     admit: (
       joiner: NodeAddress,
-      options: { readonly nonVoter: boolean; readonly returns: boolean },
+      options: { readonly nonVoter: boolean; readonly returns: boolean; readonly format: number | undefined },
     ) => Promise<JoinGrant>,
   ): Promise<Uint8Array> {
     checkNodeId(asked.serverId);
     if (asked.answer.length > ANSWER_BYTES_MAX) throw new JoinError('malformed', 'the answer is too long');
     const [purpose, opened] = openForOne(['answer', 'return'], sealer, asked.answer);
-    const { challenge, joiner, nonVoter } = decodeAnswer(opened);
+    const { challenge, joiner, nonVoter, format } = decodeAnswer(opened);
     if (joiner.nodeId !== asked.serverId) throw new JoinError('malformed', 'the answer is of another node');
     checkAddress(joiner.clusterAddress);
     this.#spend(challenge, asked.serverId);
-    const plain = encodeGrant(await admit(joiner, { nonVoter, returns: purpose === 'return' }), challenge);
+    const plain = encodeGrant(await admit(joiner, { nonVoter, returns: purpose === 'return', format }), challenge);
     try {
       return sealFor('grant', sealer, plain);
     } finally {

@@ -30,6 +30,8 @@ export interface JoinAnswer {
   readonly challenge: Uint8Array;
   readonly joiner: NodeAddress;
   readonly nonVoter: boolean;
+  /** The newest form of data that it reads; programs of the first one do not say. */
+  readonly format?: number | undefined;
 }
 
 export function sealFor(purpose: Purpose, sealer: JoinSealer, contents: Uint8Array): Uint8Array {
@@ -90,6 +92,7 @@ export function encodeAnswer(answer: JoinAnswer): Uint8Array {
       challenge: toBase64(answer.challenge),
       ...addressToJson(answer.joiner),
       non_voter: answer.nonVoter,
+      format: answer.format,
     }),
   );
 }
@@ -97,10 +100,12 @@ export function encodeAnswer(answer: JoinAnswer): Uint8Array {
 /** @throws JoinError `malformed` */
 export function decodeAnswer(bytes: Buffer): JoinAnswer {
   const fields = fieldsOf(parseJson(bytes, 'answer'), 'answer');
+  const format = fields.get('format');
   return {
     challenge: fromBase64(text(fields, 'challenge')),
     joiner: addressFrom(fields),
     nonVoter: fields.get('non_voter') === true,
+    format: typeof format === 'number' ? format : undefined,
   };
 }
 

@@ -194,7 +194,7 @@ describe('JoinServer', () => {
 describe('JoinClient', () => {
   const never = new AbortController().signal;
   const client = new JoinClient(systemClock);
-  const me = { address: joiner, nonVoter: true };
+  const me = { address: joiner, nonVoter: true, format: 7 };
   const servers: Server[] = [];
   let bodies: string[] = [];
   let admitted: unknown[] = [];
@@ -260,7 +260,7 @@ describe('JoinClient', () => {
     const granted = await client.join(target, me, sealer, never);
     expect(granted).toMatchObject({ clusterId: 'cluster-one', peerId: 2, peers: grant.peers });
     expect(granted.tls.caKey.reveal()).toBe('canary-key');
-    expect(admitted).toEqual([{ node: joiner, how: { nonVoter: true, returns: false } }]);
+    expect(admitted).toEqual([{ node: joiner, how: { nonVoter: true, returns: false, format: 7 } }]);
     expect(bodies).toHaveLength(2);
     expect(bodies.join()).not.toContain(joiner.clusterAddress);
   });

@@ -1,6 +1,13 @@
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { SystemView } from '@coffer/sdk';
-import { OPENED_ADDRESSES_PREFIX, ReadOnlyMountView, definePart, openedAddresses } from '@coffer/core-api';
+import {
+  MountView,
+  OPENED_ADDRESSES_PREFIX,
+  ReadOnlyMountView,
+  definePart,
+  openedAddresses,
+  readDataFormat,
+} from '@coffer/core-api';
 import type { MountEntry, PartContext, Passwords, Router } from '@coffer/core-api';
 import { MountService } from './mount-service.ts';
 import { claimWellKnown } from './well-known.ts';
@@ -43,6 +50,7 @@ function systemView(
     defaultLeaseTtlSeconds: () => entry().tuning.defaultLeaseTtlSeconds || systemTtl.defaultSeconds,
     maxLeaseTtlSeconds: () => entry().tuning.maxLeaseTtlSeconds || systemTtl.maxSeconds,
     clusterId,
+    dataFormat: (view) => readDataFormat(MountView.storeOf(view)),
     apiAddress: () => apiAddress,
     isActive,
     nodeIdentity: () => {

@@ -5,13 +5,16 @@ import { BarrierError, KEYRING_KEY, REQUIRED_BARRIER_KEYS, RESTORED_KEY, ROOT_KE
 import type { SealKey, StoredKeys } from '@coffer/barrier';
 import { decodeSnapshot } from '@coffer/cluster';
 import type { RaftNode } from '@coffer/cluster';
+import { FIRST_DATA_FORMAT } from '@coffer/core-api';
 import type { SnapshotOperations, SnapshotSchedules } from '@coffer/core-system';
 import type { SnapshotReader } from '@coffer/core-secrets';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
-import { ArchiveError, STATE_FORMAT, readArchive, writeArchive } from '@coffer/snapshot';
+import { ArchiveError, readArchive, stateFormat, writeArchive } from '@coffer/snapshot';
 import { StorageError } from '@coffer/storage';
+import type { FormatKeeper } from '../format-keeper.ts';
 import type { Restore } from '../restoring.ts';
+import { DATA_FORMAT } from '../version.ts';
 import { LocalStore } from './local-store.ts';
 import { withFirstChunk } from './with-first-chunk.ts';
 import { SnapshotScheduler } from './snapshot-scheduler.ts';
@@ -25,6 +28,7 @@ export interface RestorableNode {
   readonly restoring: (state: StoredKeys | undefined, restore: Restore) => Promise<void>;
   /** The id of the cluster whose state is served: another one than the node's after a restore of its snapshot. */
   readonly stateCluster: () => string | undefined;
+  readonly formats: Pick<FormatKeeper, 'current' | 'allowRestore'>;
   /** A value as it was stored under a key. @throws BarrierError */
   readonly decrypt: (key: string, envelope: Uint8Array) => Promise<Uint8Array>;
 }
@@ -88,10 +92,13 @@ export class ClusterSnapshots implements NodeSnapshots {
   }
 
   async *#archive(): AsyncGenerator<Uint8Array> {
-    const { raft, clock } = this.#deps;
+    const { raft, clock, formats } = this.#deps;
     const sealKey = this.#sealKey();
+    const formatBefore = await formats.current();
     const snapshot = await raft.snapshot();
     try {
+      // It may have risen meanwhile, or fallen by a restore.
+      const format = Math.max(formatBefore, await formats.current());
       const { index, term, clusterId, peers } = snapshot;
       const servers = peers.map(({ nodeId, address, voter }) => {
         return { Suffrage: voter ? ('Voter' as const) : ('Nonvoter' as const), ID: nodeId, Address: address };
@@ -102,7 +109,7 @@ export class ClusterSnapshots implements NodeSnapshots {
           Index: index,
           Term: term,
           Configuration: { Servers: servers },
-          Format: STATE_FORMAT,
+          Format: stateFormat(format),
           ClusterID: clusterId,
         },
         contents: () => snapshot.contents(),
@@ -138,7 +145,7 @@ export class ClusterSnapshots implements NodeSnapshots {
       await readArchive(archive, {
         stateBytesMax: Number.POSITIVE_INFINITY,
         state: async (contents, { Format: format }) => {
-          if (format !== STATE_FORMAT) throw badRequest(otherFormat(format));
+          knownFormat(format);
           for await (const part of decodeSnapshot(contents)) {
             if (part.kind !== 'records') continue;
             for (const [key, value] of part.records) {
@@ -196,7 +203,7 @@ export class ClusterSnapshots implements NodeSnapshots {
       const meta = await readArchive(archive, {
         stateBytesMax: Math.floor(bavail * bsize * PART_OF_FREE_SPACE),
         state: async (contents, { Format: format }) => {
-          if (format !== STATE_FORMAT) throw badRequest(otherFormat(format));
+          await this.#deps.formats.allowRestore(knownFormat(format));
           for await (const piece of contents) await handle.write(piece);
         },
         ...(force ? {} : { unseal: (sealed: Uint8Array) => sealKey.decrypt(sealed) }),
@@ -232,10 +239,12 @@ async function keysIn(contents: AsyncIterable<Uint8Array>): Promise<StoredKeys |
   return keyring && { keyring, rootKeyCopy };
 }
 
-function otherFormat(format: string): string {
+/** The data format that an archive's `Format` names. @throws RequestError for one that this program does not read */
+function knownFormat(format: string): number {
+  for (let known = FIRST_DATA_FORMAT; known <= DATA_FORMAT; known++) if (format === stateFormat(known)) return known;
   const ours = format.startsWith('coffer-snapshot/');
   const made = ours ? `has the form ${JSON.stringify(format.slice(0, 40))}` : 'was made by another program';
-  return `the snapshot ${made}; expected ${STATE_FORMAT}`;
+  throw badRequest(`the snapshot ${made}; expected ${stateFormat(DATA_FORMAT)} or an earlier one`);
 }
 
 /** What is wrong with an archive is the client's to know; all else goes on as it is. */

@@ -152,6 +152,8 @@ export class EngineNode {
         defaultLeaseTtlSeconds: () => LEASE_TTL_SECONDS,
         maxLeaseTtlSeconds: () => LEASE_TTL_SECONDS,
         clusterId: () => 'cluster-1',
+        // It has no older node.
+        dataFormat: () => Number.MAX_SAFE_INTEGER,
         apiAddress: () => 'http://here:8200',
         isActive: () => this.#state().role === 'active',
         nodeIdentity: () => 'anywhere',

@@ -1,0 +1,117 @@
+import type { AesGcmBarrier } from '@coffer/barrier';
+import { silentLog } from '@coffer/kernel';
+import type { HaState, WriteBatch } from '@coffer/storage';
+import { ManualClock } from '@coffer/testing';
+import type { Standby } from './cluster-part.ts';
+import { FormatKeeper } from './format-keeper.ts';
+import { DATA_FORMAT } from './version.ts';
+
+/** @param said in its echo, which is never too old unless it has a time; undefined: it has told nothing */
+const standby = (nodeId: string, said: { readonly format?: number; readonly atMs?: number } | undefined): Standby => ({
+  peer: { nodeId, apiAddress: '', address: '' },
+  echo: said && { hostname: '', atMs: Infinity, version: '', ...said },
+});
+const NEW = standby('new', { format: DATA_FORMAT });
+
+/** The active node of a cluster that an older program founded. */
+class World {
+  readonly clock = new ManualClock();
+  standbys: readonly Standby[] = [NEW];
+  state: HaState = { role: 'active', epoch: 1, sinceMs: 0 };
+  /** What a write waits for. */
+  written: () => Promise<void> = () => Promise.resolve();
+  writes = 0;
+  #stored: Uint8Array | undefined;
+  readonly keeper = new FormatKeeper({
+    ha: { state: () => this.state },
+    cluster: { standbys: () => this.standbys },
+    barrier: {
+      getParsed: (_key: string, parse: (bytes: Uint8Array) => unknown) => this.#stored && parse(this.#stored),
+      write: async ({ ops: [op] }: WriteBatch) => {
+        this.writes++;
+        await this.written();
+        if (op?.kind === 'put') this.#stored = op.value;
+      },
+    } as unknown as AesGcmBarrier,
+    clock: this.clock,
+    log: silentLog,
+  });
+
+  async formatAfter(seconds: number): Promise<number> {
+    await this.clock.advance(seconds * 1000);
+    return this.keeper.current();
+  }
+}
+
+describe('the data format of a cluster', () => {
+  let world: World;
+  beforeEach(async () => {
+    world = new World();
+    await world.keeper.start();
+  });
+
+  it('rises once, when all nodes have read the next one for 30 s', async () => {
+    expect(await world.formatAfter(29)).toBe(1);
+    expect(await world.formatAfter(1)).toBe(DATA_FORMAT);
+    await world.formatAfter(35);
+    await world.keeper.start();
+    await world.formatAfter(35);
+    expect(world.writes).toBe(1);
+  });
+
+  it.each([
+    ['is older', {}],
+    ['tells nothing', undefined],
+    ['has told nothing lately', { format: DATA_FORMAT, atMs: 0 }],
+  ])('waits for a node that %s', async (_, said) => {
+    await world.formatAfter(29);
+    world.standbys = [NEW, standby('other', said)];
+    expect(await world.formatAfter(40)).toBe(1);
+    world.standbys = [NEW];
+    expect(await world.formatAfter(29)).toBe(1);
+    expect(await world.formatAfter(1)).toBe(DATA_FORMAT);
+  });
+
+  it('does not count the time in which the node stood still or did not lead', async () => {
+    await world.clock.leap(60_000);
+    expect(await world.formatAfter(20)).toBe(1);
+    const active = world.state;
+    world.state = { role: 'standby' };
+    await world.formatAfter(20);
+    world.state = active;
+    expect(await world.formatAfter(29)).toBe(1);
+  });
+
+  it('is raised again after a write that failed', async () => {
+    world.written = () => (world.writes === 1 ? Promise.reject(new Error('no quorum')) : Promise.resolve());
+    expect(await world.formatAfter(30)).toBe(1);
+    expect(await world.formatAfter(1)).toBe(DATA_FORMAT);
+  });
+
+  it('waits for an older node that was just let in', async () => {
+    await world.formatAfter(29);
+    await world.keeper.admit(undefined);
+    expect(await world.formatAfter(29)).toBe(1);
+  });
+
+  it('keeps older nodes out from the moment in which it is written', async () => {
+    const write = Promise.withResolvers<void>();
+    world.written = () => write.promise;
+    const refusal = { status: 400, message: expect.stringContaining('reads formats up to 1: upgrade it') as unknown };
+    expect(await world.formatAfter(30)).toBe(1);
+    await expect(world.keeper.admit(undefined)).rejects.toMatchObject(refusal);
+    write.resolve();
+    expect(await world.formatAfter(0)).toBe(DATA_FORMAT);
+    await expect(world.keeper.admit(1)).rejects.toMatchObject(refusal);
+    await world.keeper.admit(DATA_FORMAT);
+  });
+
+  it('rises by a restore only where all nodes read it; a node that is away hinders no other restore', async () => {
+    await world.keeper.allowRestore(DATA_FORMAT);
+    world.standbys = [NEW, standby('away', undefined)];
+    await expect(world.keeper.allowRestore(DATA_FORMAT)).rejects.toThrow(/upgrade or remove away$/);
+    await world.keeper.allowRestore(1);
+    await world.keeper.raise();
+    await world.keeper.allowRestore(DATA_FORMAT);
+  });
+});
