@@ -182,7 +182,7 @@ describe('KV version 2', () => {
     expect(await engine.read('data/app', { version: 1 })).toBeUndefined();
     expect(await valueOf(engine, 'app', 2)).toEqual({ a: 2 });
     expect((await engine.read('metadata/app'))?.data).toMatchObject({ oldest_version: 2, current_version: 3 });
-    expect([...(await engine.stored()).keys()]).not.toContain('versions/app/1');
+    expect([...(await engine.stored()).values()].join()).not.toContain('"a":1');
   });
 
   it('deletes versions by age', async () => {

@@ -6,10 +6,11 @@ import { authorOf, deletedNow } from './author.ts';
 import { checkAndSet } from './check-and-set.ts';
 import type { Kv2 } from './kv2.ts';
 import { mergePatch } from './merge-patch.ts';
-import { NO_CONFIG, configRecord, isGone, keyRecords, versionData, versionName, versionRecords } from './records.ts';
+import { NO_CONFIG, configRecord, isGone, keyRecords, newKey, versionData, versionOf } from './records.ts';
 import type { KeyRecord, Kv2Config, VersionData } from './records.ts';
 import { tellNewest } from './tell.ts';
-import { writeVersion } from './write-version.ts';
+import { getData } from './version-store.ts';
+import { inNewestForm, writeVersion } from './write-version.ts';
 
 export const configOf = ({ mount }: Kv2, view: ReadableView): MaybePromise<Kv2Config> =>
   whenReady(configRecord.get(view), (config) => config ?? firstConfig(mount.options()));
@@ -39,12 +40,12 @@ export function readVersion(
   return whenReady(keyRecords.get(view, path), (key) => {
     if (!key) return undefined;
     const wanted = version <= 0 ? key.currentVersion : version;
-    const record = key.versions[wanted];
+    const record = versionOf(key, wanted);
     if (!record) return undefined;
     if (isGone(record, nowMs)) return { key, version: wanted, data: undefined };
-    return whenReady(versionRecords.get(view, versionName(path, wanted)), (stored) => {
-      if (!stored) throw new RequestError('internal', 'the data of a version is missing');
-      return { key, version: wanted, data: stored.data };
+    return whenReady(getData(view, path, record), (data) => {
+      if (data === undefined) throw new RequestError('internal', 'the data of a version is missing');
+      return { key, version: wanted, data };
     });
   });
 }
@@ -85,7 +86,7 @@ export const dataPath = definePath('data/:path*', {
         if (!found) return undefined;
         const metadata = versionData(found.key, found.version);
         if (found.data === undefined) return { status: 404, data: { data: null, metadata } };
-        context.validUntil(found.key.versions[found.version]?.deletedMs || Number.POSITIVE_INFINITY);
+        context.validUntil(versionOf(found.key, found.version)?.deletedMs || Number.POSITIVE_INFINITY);
         return { data: { data: found.data, metadata } };
       }),
   },
@@ -99,9 +100,11 @@ export const dataPath = definePath('data/:path*', {
         whenReady(keyRecords.get(view, path), (key): MaybePromise<Response> => {
           checkAndSet(options, config, key);
           const author = authorOf(context, key ? 'update' : 'create');
-          const after = writeVersion(view, path, key, config, data, nowMs, author);
-          const answer = { data: versionData(after, after.currentVersion) };
-          return whenReady(tellNewest(engine, view, 'data-write', path, after), () => answer);
+          return whenReady(inNewestForm(engine.mount, view, key ?? newKey(nowMs)), (before) => {
+            const after = writeVersion(view, path, before, config, data, nowMs, author);
+            const answer = { data: versionData(after, after.currentVersion) };
+            return whenReady(tellNewest(engine, view, 'data-write', path, after), () => answer);
+          });
         }),
       );
     },
@@ -120,7 +123,8 @@ export const dataPath = definePath('data/:path*', {
       if (!found) throw new RequestError('not-found');
       if (found.data === undefined) return { status: 404, data: versionData(found.key, found.version) };
       const merged = mergePatch(found.data, patch) as VersionData;
-      const after = writeVersion(view, path, found.key, config, merged, nowMs, authorOf(context, 'patch'));
+      const before = await inNewestForm(engine.mount, view, key);
+      const after = writeVersion(view, path, before, config, merged, nowMs, authorOf(context, 'patch'));
       await tellNewest(engine, view, 'data-patch', path, after);
       return { data: versionData(after, after.currentVersion) };
     },
@@ -130,9 +134,9 @@ export const dataPath = definePath('data/:path*', {
     handler: async (engine: Kv2, { path }, context): Promise<undefined> => {
       const { view, nowMs } = context;
       const key = await keyRecords.get(view, path);
-      const record = key?.versions[key.currentVersion];
+      const record = key && versionOf(key, key.currentVersion);
       if (!key || !record || isGone(record, nowMs)) return;
-      const versions = { ...key.versions, [key.currentVersion]: deletedNow(record, context) };
+      const versions = key.versions.map((each) => (each === record ? deletedNow(record, context) : each));
       keyRecords.put(view, path, { ...key, versions });
       await tellNewest(engine, view, 'data-delete', path, key);
     },

@@ -2,11 +2,11 @@ import { badRequest, definePath, field } from '@coffer/sdk';
 import { checkCustomMetadata } from './custom-metadata.ts';
 import { refuseFolder } from './data.path.ts';
 import type { Kv2 } from './kv2.ts';
-import { keyRecords, versionName, versionRecords } from './records.ts';
+import { keyRecords } from './records.ts';
 import type { VersionData, VersionRecord } from './records.ts';
+import { putData } from './version-store.ts';
 
 interface SentVersion extends VersionRecord {
-  readonly number: number;
   readonly data: VersionData | undefined;
 }
 
@@ -29,7 +29,7 @@ function versionOf(name: string, value: unknown): SentVersion {
   if (destroyed ? data !== undefined : data !== null && !isMap(data))
     throw badRequest(`versions: expected data of version ${name}, unless it is destroyed`);
   return {
-    number,
+    version: number,
     createdMs: timeMs(value.created_time, `versions: created_time of ${name}`),
     deletedMs: timeMs(value.deletion_time, `versions: deletion_time of ${name}`),
     destroyed,
@@ -65,12 +65,15 @@ export const importPath = definePath('import/:path*', {
     handler: async (_: Kv2, sent, { view }): Promise<undefined> => {
       refuseFolder(sent.path);
       if (await keyRecords.has(view, sent.path)) throw badRequest(`there is a secret at ${sent.path} already`);
-      const versions = Object.entries(sent.versions ?? {}).map(([name, value]) => versionOf(name, value));
-      const newest = Math.max(0, ...versions.map(({ number }) => number));
+      const named = Object.entries(sent.versions ?? {}).map(([name, value]) => versionOf(name, value));
+      // "1" and "01" are one version: the last counts.
+      const once = new Map(named.map((each) => [each.version, each]));
+      const versions = [...once.values()].sort((left, right) => left.version - right.version);
+      const newest = versions.at(-1)?.version ?? 0;
       if (newest !== sent.current_version)
         throw badRequest(`current_version: expected ${String(newest)}, the newest of the versions`);
-      for (const { number, data, destroyed } of versions)
-        if (!destroyed) versionRecords.put(view, versionName(sent.path, number), { data: data ?? null });
+      for (const { version, data, destroyed } of versions)
+        if (!destroyed) putData(view, sent.path, version, JSON.stringify(data ?? null));
       const custom = sent.custom_metadata ? checkCustomMetadata(sent.custom_metadata) : {};
       keyRecords.put(view, sent.path, {
         createdMs: sent.created_time,
@@ -83,9 +86,13 @@ export const importPath = definePath('import/:path*', {
         deleteVersionAfterSeconds: sent.delete_version_after,
         customMetadata: Object.keys(custom).length === 0 ? null : custom,
         metadataVersion: sent.current_metadata_version,
-        versions: Object.fromEntries(
-          versions.map(({ number, createdMs, deletedMs, destroyed }) => [number, { createdMs, deletedMs, destroyed }]),
-        ),
+        isPacked: false,
+        versions: versions.map(({ version, createdMs, deletedMs, destroyed }) => ({
+          version,
+          createdMs,
+          deletedMs,
+          destroyed,
+        })),
       });
     },
   },

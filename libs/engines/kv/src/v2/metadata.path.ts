@@ -22,8 +22,8 @@ const authorsOf = ({ createdBy, deletedBy }: VersionRecord): Record<string, unkn
 });
 
 function keyData(key: KeyRecord, withAuthors = false): Record<string, unknown> {
-  const versions = Object.entries(key.versions).map(([version, record]) => [
-    version,
+  const versions = key.versions.map((record) => [
+    record.version,
     {
       ...(withAuthors ? authorsOf(record) : {}),
       created_time: timeText(record.createdMs),

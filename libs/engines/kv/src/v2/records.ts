@@ -1,4 +1,7 @@
+import { Sheets } from '@coffer/kernel';
 import { collection, singleton } from '@coffer/sdk';
+import type { Collection } from '@coffer/sdk';
+import { keyText, parseKey } from './key-record.codec.ts';
 
 /** Without a limit of its own, a key keeps so many versions. */
 export const DEFAULT_VERSIONS_MAX = 10;
@@ -29,15 +32,18 @@ export interface Author {
 
 /** Times in milliseconds since 1970; `deletedMs` may lie ahead (delete_version_after), 0 is none. */
 export interface VersionRecord {
+  readonly version: number;
   readonly createdMs: number;
   readonly deletedMs: number;
   readonly destroyed: boolean;
   /** Absent in versions of older programs. */
-  readonly createdBy?: Author;
-  readonly deletedBy?: Author;
+  readonly createdBy?: Author | undefined;
+  readonly deletedBy?: Author | undefined;
+  /** The JSON of its data, where that lies in the key's record: see `version-store.ts`. */
+  readonly inside?: string | undefined;
 }
 
-/** All about a key but the data of its versions. */
+/** All about a key. It may hold secrets (`VersionRecord.inside`): never hand it out as it is. */
 export interface KeyRecord {
   readonly createdMs: number;
   readonly updatedMs: number;
@@ -50,18 +56,35 @@ export interface KeyRecord {
   readonly deleteVersionAfterSeconds: number;
   readonly customMetadata: Readonly<Record<string, string>> | null;
   readonly metadataVersion: number;
-  /** By version number. */
-  readonly versions: Readonly<Record<string, VersionRecord>>;
+  /** The form in which it is stored: see `key-record.codec.ts`. Only a packed record has data inside. */
+  readonly isPacked: boolean;
+  /** The oldest first. */
+  readonly versions: readonly VersionRecord[];
 }
 
 export type VersionData = Readonly<Record<string, unknown>> | null;
 
 export const configRecord = singleton<Kv2Config>('config');
-export const keyRecords = collection<KeyRecord>('metadata/');
-/** Named `<path>/<version>`: the last segment is always the version. */
-export const versionRecords = collection<{ readonly data: VersionData }>('versions/', 'exact');
 
-export const versionName = (path: string, version: number): string => `${path}/${String(version)}`;
+const sheets = new Sheets();
+const decoder = new TextDecoder('utf-8', { fatal: true });
+
+/** A record as it is stored. */
+export const recordBytes = (text: string): Uint8Array => sheets.encode(text);
+
+const KEYS = 'metadata/';
+const parseKeyBytes = (bytes: Uint8Array): KeyRecord => parseKey(decoder.decode(bytes));
+
+/** What `get` gives is shared with other readers, and not frozen: that would cost as much as to parse it. */
+export const keyRecords: Collection<KeyRecord> = {
+  ...collection<KeyRecord>(KEYS),
+  get: (view, name) => view.getParsed(KEYS + name, parseKeyBytes),
+  put: (view, name, key) => view.put(KEYS + name, recordBytes(keyText(key))),
+};
+
+/** From the end, since most requests want the newest. */
+export const versionOf = (key: KeyRecord, version: number): VersionRecord | undefined =>
+  key.versions.findLast((record) => record.version === version);
 
 export function newKey(nowMs: number): KeyRecord {
   return {
@@ -75,7 +98,8 @@ export function newKey(nowMs: number): KeyRecord {
     deleteVersionAfterSeconds: 0,
     customMetadata: null,
     metadataVersion: 0,
-    versions: {},
+    isPacked: false,
+    versions: [],
   };
 }
 
@@ -85,7 +109,7 @@ export const timeText = (milliseconds: number): string =>
 
 /** A version's metadata, as reads and writes of data show it. */
 export function versionData(key: KeyRecord, version: number): Record<string, unknown> {
-  const record = key.versions[version];
+  const record = versionOf(key, version);
   return {
     created_time: timeText(record?.createdMs ?? 0),
     custom_metadata: key.customMetadata,

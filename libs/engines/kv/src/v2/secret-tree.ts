@@ -1,33 +1,37 @@
 import { whenReady } from '@coffer/kernel';
 import type { AskedRead, ReadableView, SecretTree, SecretVersion, WholeSecret } from '@coffer/sdk';
-import { keyRecords, newKey, versionName, versionRecords } from './records.ts';
+import { keyRecords, newKey } from './records.ts';
 import type { Author, KeyRecord, VersionRecord } from './records.ts';
+import { deleteData, getData, putData } from './version-store.ts';
 
 async function take(view: ReadableView, name: string): Promise<WholeSecret | undefined> {
   const key = await keyRecords.get(view, name);
   if (!key) return undefined;
-  const { versions: records, customMetadata, ...settings } = key;
+  const { versions: records, customMetadata, isPacked: _, ...settings } = key;
+  void _;
   const versions: SecretVersion[] = [];
-  for (const [number, record] of Object.entries(records)) {
-    const version = Number(number);
-    const stored = record.destroyed ? undefined : await versionRecords.get(view, versionName(name, version));
-    const { createdBy, deletedBy, ...times } = record;
+  for (const record of records) {
+    const { version, createdMs, deletedMs, destroyed, createdBy, deletedBy } = record;
+    const data = destroyed ? undefined : await getData(view, name, record);
     versions.push({
-      ...times,
+      createdMs,
+      deletedMs,
+      destroyed,
       version,
       ...(createdBy ? { createdBy: { ...createdBy } } : {}),
       ...(deletedBy ? { deletedBy: { ...deletedBy } } : {}),
-      ...(stored ? { data: stored.data } : {}),
+      ...(data === undefined ? {} : { data }),
     });
   }
   return { versions, customMetadata, settings };
 }
 
 function recordOf(
-  { createdMs, deletedMs, destroyed, createdBy, deletedBy }: SecretVersion,
+  { version, createdMs, deletedMs, destroyed, createdBy, deletedBy }: SecretVersion,
   nowMs: number,
 ): VersionRecord {
   return {
+    version,
     createdMs: createdMs || nowMs,
     deletedMs,
     destroyed,
@@ -56,7 +60,7 @@ function reads(name: string, { versions }: WholeSecret, nowMs: number): readonly
   ];
 }
 
-/** Version 2: each name has a record of its own, and one for each version. */
+/** Version 2: each name has a record of its own, and one for each version that does not lie in it. */
 export const kv2Secrets: SecretTree = {
   prefix: keyRecords.prefix,
   listPath: (folder) => `metadata/${folder}`,
@@ -73,21 +77,21 @@ export const kv2Secrets: SecretTree = {
   put: (view, name, { versions, customMetadata, settings }, nowMs) => {
     const currentVersion = versions.at(-1)?.version ?? 0;
     // What `take` gave: other types have none.
-    const own = settings as Omit<KeyRecord, 'versions' | 'customMetadata'> | undefined;
+    const own = settings as Omit<KeyRecord, 'versions' | 'customMetadata' | 'isPacked'> | undefined;
     keyRecords.put(view, name, {
       ...newKey(nowMs),
       currentVersion,
       ...own,
       customMetadata,
-      versions: Object.fromEntries(versions.map((version) => [version.version, recordOf(version, nowMs)])),
+      versions: versions.map((version) => recordOf(version, nowMs)),
     });
     for (const { version, data } of versions)
-      if (data !== undefined) versionRecords.put(view, versionName(name, version), { data });
+      if (data !== undefined) putData(view, name, version, JSON.stringify(data));
   },
   remove: async (view, name) => {
     const key = await keyRecords.get(view, name);
     if (!key) return;
-    for (const version of Object.keys(key.versions)) versionRecords.delete(view, versionName(name, Number(version)));
+    for (const record of key.versions) deleteData(view, name, record);
     keyRecords.delete(view, name);
   },
 };

@@ -1,6 +1,6 @@
 import type { MountContext } from '@coffer/sdk';
 import { entryRecords } from '../v1/entry-records.ts';
-import { NO_CONFIG, keyRecords } from './records.ts';
+import { NO_CONFIG, keyRecords, newKey } from './records.ts';
 import { writeVersion } from './write-version.ts';
 
 const KEYS_PER_BATCH = 100;
@@ -17,7 +17,8 @@ export async function upgradeToVersion2(mount: MountContext, signal: AbortSignal
         const path = key.slice(entryRecords.prefix.length);
         const entry = await entryRecords.get(view, path);
         if (entry && !(await keyRecords.has(view, path))) {
-          const key = writeVersion(view, path, undefined, NO_CONFIG, entry, mount.clock.nowMs());
+          const nowMs = mount.clock.nowMs();
+          const key = writeVersion(view, path, newKey(nowMs), NO_CONFIG, entry, nowMs);
           // there was room for one version only
           keyRecords.put(view, path, { ...key, oldestVersion: key.currentVersion });
         }

@@ -3,11 +3,12 @@ import type { StorageView } from '@coffer/sdk';
 import type { Kv2 } from './kv2.ts';
 import { deletedNow } from './author.ts';
 import { configOf } from './data.path.ts';
-import { deletionMs, isGone, keyRecords, versionName, versionRecords } from './records.ts';
+import { deletionMs, isGone, keyRecords } from './records.ts';
 import type { KeyRecord, VersionRecord } from './records.ts';
 import { tellVersions } from './tell.ts';
+import { deleteData } from './version-store.ts';
 
-type Change = (record: VersionRecord, version: number, key: KeyRecord) => VersionRecord;
+type Change = (record: VersionRecord, key: KeyRecord) => VersionRecord;
 
 const fields = {
   path: field.name('Location of the secret.'),
@@ -26,11 +27,10 @@ async function changeVersions(
   if (!versions || versions.length === 0) throw badRequest('No version number provided');
   const key = await keyRecords.get(view, path);
   if (!key) return;
-  const changed: Record<string, VersionRecord> = { ...key.versions };
-  for (const version of versions) {
-    const record = changed[version];
-    if (record && !record.destroyed) changed[version] = change(record, version, key);
-  }
+  const named = new Set(versions);
+  const changed = key.versions.map((record) =>
+    named.has(record.version) && !record.destroyed ? change(record, key) : record,
+  );
   keyRecords.put(view, path, { ...key, versions: changed });
   await tellVersions(engine, view, operation, path, key, versions);
 }
@@ -55,10 +55,11 @@ export const undeletePath = definePath('undelete/:path*', {
     handler: async (engine: Kv2, { path, versions }, { view, nowMs }) => {
       // what deletes new versions by their age deletes one that was brought back, too
       const config = await configOf(engine, view);
-      return changeVersions(engine, 'undelete', view, path, versions, ({ deletedBy: _, ...record }, _version, key) => {
-        void _;
-        return { ...record, deletedMs: deletionMs(nowMs, config, key) };
-      });
+      return changeVersions(engine, 'undelete', view, path, versions, (record, key) => ({
+        ...record,
+        deletedMs: deletionMs(nowMs, config, key),
+        deletedBy: undefined,
+      }));
     },
   },
 });
@@ -69,9 +70,9 @@ export const destroyPath = definePath('destroy/:path*', {
   update: {
     summary: 'Destroy versions',
     handler: (engine: Kv2, { path, versions }, { view }) =>
-      changeVersions(engine, 'destroy', view, path, versions, (record, version) => {
-        versionRecords.delete(view, versionName(path, version));
-        return { ...record, destroyed: true };
+      changeVersions(engine, 'destroy', view, path, versions, (record) => {
+        deleteData(view, path, record);
+        return { ...record, destroyed: true, inside: undefined };
       }),
   },
 });

@@ -1,40 +1,44 @@
-import type { StorageView } from '@coffer/sdk';
-import { DEFAULT_VERSIONS_MAX, deletionMs, keyRecords, newKey, versionName, versionRecords } from './records.ts';
-import type { Author, KeyRecord, Kv2Config, VersionData, VersionRecord } from './records.ts';
+import { whenReady } from '@coffer/kernel';
+import type { MaybePromise } from '@coffer/kernel';
+import type { MountContext, StorageView } from '@coffer/sdk';
+import { PACKED_FROM_FORMAT } from './key-record.codec.ts';
+import { DEFAULT_VERSIONS_MAX, deletionMs, keyRecords } from './records.ts';
+import type { Author, KeyRecord, Kv2Config, VersionData } from './records.ts';
+import { deleteData, fitsInside, putData } from './version-store.ts';
+
+/** A key in the form in which it is to be written: packed, once all nodes read that. */
+export function inNewestForm({ system }: MountContext, view: StorageView, key: KeyRecord): MaybePromise<KeyRecord> {
+  if (key.isPacked) return key;
+  return whenReady(system.dataFormat(view), (format) =>
+    format < PACKED_FROM_FORMAT ? key : { ...key, isPacked: true },
+  );
+}
 
 /** Adds a version to a key and lets the oldest fall off; data and metadata of those that do are deleted. */
 export function writeVersion(
   view: StorageView,
   path: string,
-  before: KeyRecord | undefined,
+  key: KeyRecord,
   config: Kv2Config,
   data: VersionData,
   nowMs: number,
   createdBy?: Author,
 ): KeyRecord {
-  const key = before ?? newKey(nowMs);
-  const currentVersion = key.currentVersion + 1;
+  const version = key.currentVersion + 1;
   const kept = Math.max(key.maxVersions, config.maxVersions) || DEFAULT_VERSIONS_MAX;
-  const added: VersionRecord = {
-    createdMs: nowMs,
-    deletedMs: deletionMs(nowMs, config, key),
-    destroyed: false,
-    ...(createdBy ? { createdBy } : {}),
-  };
-  const versions: Record<string, VersionRecord> = { ...key.versions, [currentVersion]: added };
-  let { oldestVersion } = key;
-  if (currentVersion - oldestVersion >= kept) {
-    const first = currentVersion - kept + 1;
-    for (const name of Object.keys(versions)) {
-      const version = Number(name);
-      if (version >= first) continue;
-      delete versions[name];
-      versionRecords.delete(view, versionName(path, version));
-    }
-    oldestVersion = first;
+  const isFull = version - key.oldestVersion >= kept;
+  const oldestVersion = isFull ? version - kept + 1 : key.oldestVersion;
+  const versions = [];
+  for (const record of key.versions) {
+    if (isFull && record.version < oldestVersion) deleteData(view, path, record);
+    else versions.push(record);
   }
-  const after: KeyRecord = { ...key, currentVersion, oldestVersion, versions, updatedMs: nowMs };
+  const json = JSON.stringify(data);
+  const inside = key.isPacked && fitsInside(json, versions) ? json : undefined;
+  if (inside === undefined) putData(view, path, version, json);
+  const deletedMs = deletionMs(nowMs, config, key);
+  versions.push({ version, createdMs: nowMs, deletedMs, destroyed: false, createdBy, deletedBy: undefined, inside });
+  const after: KeyRecord = { ...key, currentVersion: version, oldestVersion, versions, updatedMs: nowMs };
   keyRecords.put(view, path, after);
-  versionRecords.put(view, versionName(path, currentVersion), { data });
   return after;
 }

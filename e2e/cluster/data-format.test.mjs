@@ -1,0 +1,48 @@
+/** The format of a cluster's data: what nodes tell each other of it, and what follows for records and snapshots. */
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { gunzipSync } from 'node:zlib';
+import { Cluster } from '../cluster.mjs';
+import { eventually } from '../program.mjs';
+import { restore, save } from './snapshots.mjs';
+
+const FORMAT = 'sys/raw/core/cluster/data-format';
+
+/** @type {Cluster} */
+let cluster;
+let records;
+before(async () => {
+  cluster = await Cluster.start({ nodes: 2, settings: 'raw_storage_endpoint = true\n' });
+  await cluster.must('POST', 'sys/mounts/kv', { type: 'kv-v2' });
+  records = `sys/raw/logical/${(await cluster.must('GET', 'sys/mounts/kv')).data.uuid}`;
+});
+after(() => cluster?.stop());
+
+/** Writes a secret. @returns whether its data lies in the record of its key */
+async function isPacked(name) {
+  await cluster.must('POST', `kv/data/${name}`, { data: { a: `secret-${name}` } });
+  return (await cluster.must('GET', `${records}/metadata/${name}`)).data.value.includes(`secret-${name}`);
+}
+
+const formatOf = (archive) => /"Format":\s*"([^"]*)"/.exec(gunzipSync(archive).toString('latin1'))?.[1];
+
+test('is the newest in a new cluster, and rises after the restore of an older state', async () => {
+  const active = await cluster.active();
+  assert.equal(await isPacked('first'), true);
+  // As in a cluster that an older program founded. This node has looked already, and does not look again.
+  await cluster.must('DELETE', FORMAT);
+  assert.equal(await isPacked('old'), false);
+  const older = await save(cluster, active);
+  assert.equal(formatOf(older), 'coffer-snapshot/1');
+
+  assert.deepEqual(await restore(cluster, active, older), { status: 204, text: '' });
+  await eventually('records are packed', () => isPacked('new'), undefined, 1000);
+  const newer = await save(cluster, await cluster.active());
+  assert.equal(formatOf(newer), 'coffer-snapshot/2');
+
+  assert.deepEqual(await restore(cluster, await cluster.active(), newer), { status: 204, text: '' });
+  await cluster.ready();
+  for (const node of cluster.nodes)
+    for (const name of ['first', 'old', 'new'])
+      assert.deepEqual((await cluster.request(node, 'GET', `kv/data/${name}`)).body.data.data, { a: `secret-${name}` });
+});

@@ -1,0 +1,48 @@
+import { parseExactJson, whenReady } from '@coffer/kernel';
+import type { MaybePromise } from '@coffer/kernel';
+import { collection } from '@coffer/sdk';
+import type { ReadableView, StorageView } from '@coffer/sdk';
+import { recordBytes } from './records.ts';
+import type { VersionData, VersionRecord } from './records.ts';
+
+/**
+ * The data of a version lies in its key's packed record up to so many bytes of JSON. Each write of the key encrypts and
+ * replicates it again. Ten such versions make a record about as large as a plain one without data. At 400 bytes each,
+ * three nodes spent as much as they saved, and at 1,000 twice as much as without.
+ */
+const INSIDE_BYTES_MAX = 160;
+/** For keys that keep more than ten versions. */
+const ALL_INSIDE_BYTES_MAX = 10 * INSIDE_BYTES_MAX;
+
+/** Data that does not lie in its key's record. Named `<path>/<version>`: the last segment is always the version. */
+const versionRecords = collection<{ readonly data: VersionData }>('versions/', 'exact');
+
+const versionName = (path: string, version: number): string => `${path}/${String(version)}`;
+
+/** Whether the JSON of a new version may lie in a packed record, beside the versions that stay. */
+export function fitsInside(json: string, others: readonly VersionRecord[]): boolean {
+  let bytes = Buffer.byteLength(json);
+  if (bytes > INSIDE_BYTES_MAX) return false;
+  for (const { inside } of others) if (inside !== undefined) bytes += Buffer.byteLength(inside);
+  return bytes <= ALL_INSIDE_BYTES_MAX;
+}
+
+/** Gives the data of a version a record of its own. */
+export function putData(view: StorageView, path: string, version: number, json: string): void {
+  view.put(versionRecords.key(versionName(path, version)), recordBytes(`{"data":${json}}`));
+}
+
+/** The data of a version, wherever it lies; undefined where there is none. */
+export function getData(
+  view: ReadableView,
+  path: string,
+  { version, inside }: VersionRecord,
+): MaybePromise<VersionData | undefined> {
+  if (inside !== undefined) return parseExactJson(inside) as VersionData;
+  return whenReady(versionRecords.get(view, versionName(path, version)), (stored) => stored?.data);
+}
+
+/** Deletes the data's own record, if it has one. Data inside goes when the key's record is written without it. */
+export function deleteData(view: StorageView, path: string, { version, inside }: VersionRecord): void {
+  if (inside === undefined) versionRecords.delete(view, versionName(path, version));
+}
