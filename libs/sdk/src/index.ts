@@ -50,3 +50,4 @@ export * from './turns-by-name.ts';
 export * from './statements.ts';
 export * from './identity-values.ts';
 export * from './older-token-fields.ts';
+export * from './written-data.ts';

@@ -1,4 +1,4 @@
-import { RequestError } from '@coffer/sdk';
+import { RequestError, withJson } from '@coffer/sdk';
 import type { Request, Response, TokenAuth } from '@coffer/sdk';
 import { render } from './render.ts';
 
@@ -27,6 +27,12 @@ describe('an answer that has its data at the top level, too', () => {
 });
 
 describe('an answer', () => {
+  it('has the JSON that its handler wrote, but not once the data was copied', () => {
+    const data = withJson({ by: 'data' }, '{"by":"handler"}');
+    expect(rendered({ data }).data).toEqual({ by: 'handler' });
+    expect(rendered({ data: { ...data, more: 1 } }).data).toEqual({ by: 'data', more: 1 });
+  });
+
   it('says that it gives a token, and only where it does', () => {
     const answered = { kind: 'answered', response: { data: { auth: 'x' } }, warnings: [], mountType: 'kv' } as const;
     expect(render(request, { ...answered, auth: { clientToken: 't' } as TokenAuth }).givesToken).toBe(true);

@@ -1,5 +1,6 @@
 import { describeDemand } from './describe-demand.ts';
 import type { Outcome, Rendered } from './outcome.ts';
+import { dataJson } from '@coffer/sdk';
 import type { ErrorCode, RawResponse, Request, Response, TokenAuth } from '@coffer/sdk';
 
 /** HTTP forbids a body with these. */
@@ -101,7 +102,7 @@ function envelope(request: Request, outcome: Outcome & { readonly kind: 'answere
   const { response, warnings } = outcome;
   const wrap = response?.wrapInfo;
   const lease = response?.lease;
-  const data = response?.data === undefined ? 'null' : JSON.stringify(response.data);
+  const data = response?.data === undefined ? 'null' : dataJson(response.data);
   const top = response?.alsoAtTopLevel && response.data ? atTopLevel(response.data) : '';
   return (
     `{"request_id":"${request.id}"` +
