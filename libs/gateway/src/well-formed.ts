@@ -3,8 +3,8 @@ import { isRawJson } from '@coffer/sdk';
 /** An escape of half a surrogate pair, of which the other half may be missing. */
 const HALF = /\\u[dD][89a-fA-F]/;
 
-/** Whether JSON may hold halves of surrogate pairs. */
-export const mayHoldHalves = (json: string): boolean => HALF.test(json);
+/** Whether JSON may hold halves of surrogate pairs. Most has no backslash, which is found many times faster. */
+export const mayHoldHalves = (json: string): boolean => json.includes('\\') && HALF.test(json);
 
 /**
  * A value with U+FFFD in place of halves of surrogate pairs, in texts and names, as Go's decoder has it. They have no
