@@ -59,7 +59,7 @@ export const encryptPath = definePath('encrypt/:name', {
       };
       if (!batch) return { data: one(sent, sent.key_version) };
       const atOnce = encryptPlainBatch(key, batch, mount.random);
-      if (atOnce) return { data: { batch_results: atOnce } };
+      if (atOnce) return { data: atOnce };
       return batchAnswer(
         await eachOf(batch, (item, index) => one(item, keyVersionOf(item), index)),
         sent.partial_failure_response_code,

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { systemRandom } from '@coffer/kernel';
+import { dataJson } from '@coffer/sdk';
 import { openEngine } from '@coffer/testing';
 import type { Key } from './key.ts';
 import { encryptPlainBatch } from './plain-batch.ts';
@@ -32,6 +33,10 @@ describe('a batch that is encrypted at once', () => {
 
   it.each([
     [{ plaintext: 'QU-D' }, { error: 'illegal base64 data at input byte 2' }],
+    [{ plaintext: 'Q===' }, { error: 'illegal base64 data at input byte 1' }],
+    [{ plaintext: 'QQ=Q' }, { error: 'illegal base64 data at input byte 2' }],
+    [{ plaintext: 'QQ==QQ==' }, { error: 'illegal base64 data at input byte 4' }],
+    [{ plaintext: 'QU!=' }, { error: 'illegal base64 data at input byte 2' }],
     [{ plaintext: 'QUJ' }, { error: 'illegal base64 data at input byte 0' }],
     [{ plaintext: 'QUJD', context: '!' }, { error: 'illegal base64 data at input byte 0' }],
     [{ plaintext: 'QUJD', key_version: 1 }, { key_version: 1 }],
@@ -41,6 +46,21 @@ describe('a batch that is encrypted at once', () => {
     const batch = await withKey('aes256-gcm96');
     const first = 'context' in item ? item : { plaintext: 'QUJD' };
     expect((await batch('encrypt', [first, item]))[1]).toMatchObject(expected);
+  });
+
+  it('passes over bits that the last letter of a text has to spare, as Go does', async () => {
+    const batch = await withKey('aes256-gcm96');
+    const results = await batch('encrypt', [{ plaintext: 'Qf==' }, { plaintext: 'QUL=' }]);
+    expect(await batch('decrypt', results)).toMatchObject([{ plaintext: 'QQ==' }, { plaintext: 'QUI=' }]);
+  });
+
+  it('gives each item a nonce of its own, and writes the JSON that JSON.stringify would', async () => {
+    const engine = await openEngine(new TransitEngine());
+    const batch_input = ['', 'a"b\\', '\n\u2028ä\ud800'].map((reference) => ({ plaintext: 'QUJD', reference }));
+    const data = (await engine.update('encrypt/k', { batch_input }))?.data ?? {};
+    expect(new Set((data.batch_results as Items).map(({ ciphertext }) => ciphertext)).size).toBe(3);
+    expect(Object.getOwnPropertySymbols(data)).toHaveLength(1);
+    expect(dataJson(data)).toBe(JSON.stringify(data));
   });
 
   it('takes null for a member that is left out, and passes over those of other names', async () => {

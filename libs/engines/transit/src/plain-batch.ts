@@ -1,6 +1,8 @@
 import { base64Bytes, writeBase64 } from '@coffer/byte-tools';
 import type { Random } from '@coffer/kernel';
-import type { BatchItem, BatchResult } from './batch.ts';
+import { withJson } from '@coffer/sdk';
+import type { Response } from '@coffer/sdk';
+import type { BatchItem } from './batch.ts';
 import { typeOf } from './key.ts';
 import type { Key } from './key.ts';
 import { secretOf } from './key-material.ts';
@@ -14,19 +16,27 @@ const BYTES_MAX = 1024 * 1024;
 
 /** Base64 writes three bytes as four letters. */
 const [GROUP_BYTES, GROUP_LETTERS] = [3, 4];
+/** Without padding. */
+const lettersFor = (bytes: number): number => Math.ceil((bytes * GROUP_LETTERS) / GROUP_BYTES);
+const wholeGroups = (bytes: number): number => Math.ceil(bytes / GROUP_BYTES) * GROUP_BYTES;
 
 interface PlainItem extends Place {
   readonly plaintext: string;
   readonly reference: string;
 }
 
+interface PlainResult {
+  readonly ciphertext: string;
+  readonly reference: string;
+}
+
 /**
- * Encrypts the usual batch at once: texts alone, for the latest version of one key. All lie on one sheet, and one call
- * writes it in base64. Item by item the same takes twice as long.
+ * Encrypts the usual batch at once: texts alone, for the latest version of one key. All lie on one sheet: one call
+ * reads it from base64, and one writes it. Item by item the same takes more than twice as long.
  *
- * @returns undefined for any other batch, and for one with an item that has to be refused
+ * @returns the data of the answer; undefined for any other batch, and for one with an item that has to be refused
  */
-export function encryptPlainBatch(key: Key, batch: readonly BatchItem[], random: Random): BatchResult[] | undefined {
+export function encryptPlainBatch(key: Key, batch: readonly BatchItem[], random: Random): Response['data'] {
   const { aead } = typeOf(key);
   const version = key.latestVersion;
   // A restored key may lack it.
@@ -35,20 +45,16 @@ export function encryptPlainBatch(key: Key, batch: readonly BatchItem[], random:
   const laidOut = layOut(batch);
   if (!laidOut) return undefined;
   const { items, bytes } = laidOut;
-  const sheet = Buffer.allocUnsafe(bytes).fill(0);
-  const nonces = random.bytes(items.length * NONCE_BYTES);
-  let taken = 0;
-  for (const { at, plaintext } of items) {
-    for (let index = 0; index < NONCE_BYTES; index++) sheet[at + index] = nonces[taken++] as number;
-    if (!writeBase64(plaintext, sheet, at + NONCE_BYTES)) return undefined;
-  }
+  const sheet = Buffer.allocUnsafe(bytes);
+  if (!writeBase64(sheetLetters(items, random), sheet, 0)) return undefined;
   encryptInPlace(aead.cipher, secretOf(latest), sheet, items);
   const letters = sheet.toString('base64');
-  return items.map((item) => ({
+  const results = items.map((item) => ({
     ciphertext: versionedText(version, base64At(letters, item)),
     key_version: version,
     reference: item.reference,
   }));
+  return withJson({ batch_results: results }, answerJson(results, version));
 }
 
 /** Each place begins a group of base64, so that its letters stand for it alone. */
@@ -64,16 +70,41 @@ function layOut(batch: readonly BatchItem[]): { readonly items: PlainItem[]; rea
     if (textBytes === undefined) return undefined;
     const length = NONCE_BYTES + textBytes + TAG_BYTES;
     items.push({ at: bytes, length, plaintext, reference: typeof item.reference === 'string' ? item.reference : '' });
-    bytes += Math.ceil(length / GROUP_BYTES) * GROUP_BYTES;
+    bytes += wholeGroups(length);
   }
   return bytes > BYTES_MAX ? undefined : { items, bytes };
+}
+
+/** In base64. They fill the room for a tag, and the groups around it. */
+const ZEROS = 'A'.repeat(lettersFor(TAG_BYTES) + 2 * GROUP_LETTERS);
+
+/** A whole sheet in base64: for each item a new nonce, its text without the padding, and zeros. */
+function sheetLetters(items: readonly PlainItem[], random: Random): string {
+  const nonces = Buffer.from(random.bytes(items.length * NONCE_BYTES)).toString('base64');
+  const nonceLetters = lettersFor(NONCE_BYTES);
+  let letters = '';
+  for (const [index, { length, plaintext }] of items.entries()) {
+    const nonce = nonces.slice(index * nonceLetters, (index + 1) * nonceLetters);
+    const text = plaintext.slice(0, lettersFor(length - NONCE_BYTES - TAG_BYTES));
+    letters += nonce + text + ZEROS.slice(0, lettersFor(wholeGroups(length)) - nonceLetters - text.length);
+  }
+  return letters;
 }
 
 const PADDING = ['', '==', '='] as const;
 
 /** Zeros fill the last group of a place: so its letters are those of the place alone, but for the padding. */
 function base64At(letters: string, { at, length }: Place): string {
-  const from = (at / GROUP_BYTES) * GROUP_LETTERS;
-  const count = Math.ceil((length * GROUP_LETTERS) / GROUP_BYTES);
-  return letters.slice(from, from + count) + (PADDING[length % GROUP_BYTES] ?? '');
+  return letters.slice(lettersFor(at), lettersFor(at + length)) + (PADDING[length % GROUP_BYTES] ?? '');
+}
+
+/** `JSON.stringify` would look at each letter of the ciphertexts, though base64 has none to escape. */
+function answerJson(results: readonly PlainResult[], version: number): string {
+  const between = `","key_version":${String(version)},"reference":`;
+  let json = '';
+  for (const { ciphertext, reference } of results) {
+    const referenceJson = reference === '' ? '""' : JSON.stringify(reference);
+    json += `${json === '' ? '' : ','}{"ciphertext":"${ciphertext}${between}${referenceJson}}`;
+  }
+  return `{"batch_results":[${json}]}`;
 }

@@ -29,52 +29,49 @@ const [DECRYPT, ENCRYPT] = [0, 1];
 /** `EVP_CTRL_AEAD_GET_TAG` and `EVP_CTRL_AEAD_SET_TAG` of `evp.h`. */
 const [GET_TAG, SET_TAG] = [0x10, 0x11];
 
-/** Something that OpenSSL has made. */
-type Handle = bigint | null;
-/** Bytes, or their address. */
-type Bytes = Uint8Array | number | null;
+/**
+ * Of something that OpenSSL has made, or of bytes that are certain to outlive the call. `koffi` passes a number on much
+ * faster than a pointer, whose kind it has to find out.
+ */
+type Address = number | bigint;
+const NONE = 0;
 
 const openSsl = koffi.load(null);
-const newContext = openSsl.func('void *EVP_CIPHER_CTX_new()') as () => Handle;
-const resetContext = openSsl.func('int EVP_CIPHER_CTX_reset(void *)') as (context: Handle) => number;
+const newContext = openSsl.func('uintptr_t EVP_CIPHER_CTX_new()') as () => Address;
+const resetContext = openSsl.func('int EVP_CIPHER_CTX_reset(uintptr_t)') as (context: Address) => number;
 const clearErrors = openSsl.func('void ERR_clear_error()') as () => void;
-const fetchCipher = openSsl.func('void *EVP_CIPHER_fetch(void *, const char *, void *)') as (
+const fetchCipher = openSsl.func('uintptr_t EVP_CIPHER_fetch(void *, const char *, void *)') as (
   library: null,
   name: string,
   properties: null,
-) => Handle;
-/** What is null stays as it was. */
-const init = openSsl.func('int EVP_CipherInit_ex(void *, void *, void *, uint8_t *, uint8_t *, int)') as (
-  context: Handle,
-  cipher: Handle,
-  engine: null,
-  key: Bytes,
-  nonce: Bytes,
-  direction: number,
-) => number;
+) => Address;
+/** What is `NONE` or null stays as it was. */
+type Init<Bytes> = (context: Address, cipher: Address, engine: 0, key: Bytes, nonce: Address, way: number) => number;
+const initBy = (bytes: string): unknown =>
+  openSsl.func(`int EVP_CipherInit_ex(uintptr_t, uintptr_t, uintptr_t, ${bytes}, uintptr_t, int)`);
+const init = initBy('uint8_t *') as Init<Uint8Array | null>;
+const initAt = initBy('uintptr_t') as Init<Address>;
 /** Takes associated data without `into`. Not `EVP_Cipher`: that returns 0 for a good tag and for some failures. */
-const update = openSsl.func('int EVP_CipherUpdate(void *, uint8_t *, int *, uint8_t *, int)') as (
-  context: Handle,
-  into: Bytes,
-  written: number,
-  from: Bytes,
-  length: number,
-) => number;
+type Update<Bytes> = (context: Address, into: Bytes, written: Address, from: Bytes, length: number) => number;
+const updateBy = (bytes: string): unknown =>
+  openSsl.func(`int EVP_CipherUpdate(uintptr_t, ${bytes}, uintptr_t, ${bytes}, int)`);
+const update = updateBy('uint8_t *') as Update<Uint8Array | null>;
+const updateAt = updateBy('uintptr_t') as Update<Address>;
 /** Makes the tag, or judges it. It writes nothing: these ciphers have no blocks. */
-const finish = openSsl.func('int EVP_CipherFinal_ex(void *, uint8_t *, int *)') as (
-  context: Handle,
-  into: null,
-  written: number,
+const finish = openSsl.func('int EVP_CipherFinal_ex(uintptr_t, uintptr_t, uintptr_t)') as (
+  context: Address,
+  into: 0,
+  written: Address,
 ) => number;
-const control = openSsl.func('int EVP_CIPHER_CTX_ctrl(void *, int, int, uint8_t *)') as (
-  context: Handle,
+const control = openSsl.func('int EVP_CIPHER_CTX_ctrl(uintptr_t, int, int, uintptr_t)') as (
+  context: Address,
   command: number,
   length: number,
-  bytes: Bytes,
+  bytes: Address,
 ) => number;
 
 const context = newContext();
-const fetched = new Map<CipherName, Handle>();
+const fetched = new Map<CipherName, Address>();
 /** What the context is set up for; undefined while it is empty. */
 let present: CipherName | undefined;
 
@@ -82,9 +79,9 @@ let present: CipherName | undefined;
 const nonceOutside = new Uint8Array(new ArrayBuffer(NONCE_BYTES));
 const tag = new Uint8Array(new ArrayBuffer(TAG_BYTES));
 const written = new Int32Array(new ArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
-const writtenAt = addressOf(written);
+const [nonceAt, tagAt, writtenAt] = [addressOf(nonceOutside), addressOf(tag), addressOf(written)];
 
-/** To ask for it takes a buffer out of V8's heap: it moves no more. A number is passed on faster than a buffer. */
+/** To ask for it takes a buffer out of V8's heap: it moves no more. */
 function addressOf(buffer: ArrayBufferView): number {
   const address = Number(koffi.address(buffer));
   assert(Number.isSafeInteger(address + buffer.byteLength), 'a buffer has exact addresses');
@@ -113,11 +110,11 @@ function setUp(cipher: CipherName, key: Uint8Array): void {
   assert(key.length === KEY_BYTES[cipher], 'a key fits its cipher');
   if (present === cipher) return;
   const found = fetched.get(cipher) ?? fetchCipher(null, cipher, null);
-  check(found !== null && context !== null, `make the cipher ${cipher}`);
+  check(found !== NONE && context !== NONE, `make the cipher ${cipher}`);
   fetched.set(cipher, found);
   if (present === undefined) queueMicrotask(forgetKey);
   present = undefined;
-  check(init(context, found, null, null, null, ENCRYPT) === 1, `set up ${cipher}`);
+  check(init(context, found, NONE, null, NONE, ENCRYPT) === 1, `set up ${cipher}`);
   present = cipher;
 }
 
@@ -127,25 +124,25 @@ function pass({ cipher, key, nonce, associatedData }: Keying, direction: number,
   assert(from.length <= BYTES_MAX && associatedData.length <= BYTES_MAX, 'a text for a cipher is below 2 GiB');
   setUp(cipher, key);
   nonceOutside.set(nonce);
-  check(init(context, null, null, key, nonceOutside, direction) === 1, 'take a key');
+  check(init(context, NONE, NONE, key, nonceAt, direction) === 1, 'take a key');
   // An empty buffer may have no address, which would end the text.
   if (associatedData.length > 0)
     check(update(context, null, writtenAt, associatedData, associatedData.length) === 1, 'take data');
-  if (from.length > 0) passText(into, from, from.length);
+  if (from.length > 0) checkText(update(context, into, writtenAt, from, from.length), from.length);
 }
 
-function passText(into: Bytes, from: Bytes, length: number): void {
-  check(update(context, into, writtenAt, from, length) === 1 && written[0] === length, 'take a text');
+function checkText(result: number, length: number): void {
+  check(result === 1 && written[0] === length, 'take a text');
 }
 
-function writeTag(into: Bytes): void {
-  check(finish(context, null, writtenAt) === 1 && control(context, GET_TAG, TAG_BYTES, into) === 1, 'make a tag');
+function writeTag(into: Address): void {
+  check(finish(context, NONE, writtenAt) === 1 && control(context, GET_TAG, TAG_BYTES, into) === 1, 'make a tag');
 }
 
 /** Writes the ciphertext, and behind it the tag. @param into `TAG_BYTES` longer than the text */
 export function encryptInto(keying: Keying, plain: Uint8Array, into: Uint8Array): void {
   pass(keying, ENCRYPT, plain, into);
-  writeTag(tag);
+  writeTag(tagAt);
   into.set(tag, plain.length);
 }
 
@@ -159,14 +156,14 @@ export interface Place {
 /** Encrypts texts without associated data where they lie, in half the time of `encryptInto`. */
 export function encryptInPlace(cipher: CipherName, key: Uint8Array, sheet: Uint8Array, places: readonly Place[]): void {
   setUp(cipher, key);
-  check(init(context, null, null, key, null, ENCRYPT) === 1, 'take a key');
+  check(init(context, NONE, NONE, key, NONE, ENCRYPT) === 1, 'take a key');
   const start = addressOf(sheet);
   assert(sheet.length <= BYTES_MAX, 'a sheet is below 2 GiB');
   for (const { at, length } of places) {
     const [text, textBytes] = [start + at + NONCE_BYTES, length - NONCE_BYTES - TAG_BYTES];
     assert(at >= 0 && textBytes >= 0 && at + length <= sheet.length, 'a text lies on its sheet');
-    check(init(context, null, null, null, start + at, ENCRYPT) === 1, 'take a nonce');
-    if (textBytes > 0) passText(text, text, textBytes);
+    check(initAt(context, NONE, NONE, NONE, start + at, ENCRYPT) === 1, 'take a nonce');
+    if (textBytes > 0) checkText(updateAt(context, text, writtenAt, text, textBytes), textBytes);
     writeTag(text + textBytes);
   }
 }
@@ -179,8 +176,9 @@ export function decrypted(keying: Keying, sealed: Uint8Array): Buffer | undefine
   if (sealed.length < TAG_BYTES) return undefined;
   const plain = Buffer.allocUnsafe(sealed.length - TAG_BYTES);
   pass(keying, DECRYPT, sealed.subarray(0, plain.length), plain);
-  check(control(context, SET_TAG, TAG_BYTES, sealed.subarray(plain.length)) === 1, 'take a tag');
-  if (finish(context, null, writtenAt) === 1) return plain;
+  tag.set(sealed.subarray(plain.length));
+  check(control(context, SET_TAG, TAG_BYTES, tagAt) === 1, 'take a tag');
+  if (finish(context, NONE, writtenAt) === 1) return plain;
   clearErrors();
   plain.fill(0);
   return undefined;
