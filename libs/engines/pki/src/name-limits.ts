@@ -1,8 +1,6 @@
-import { isIP } from 'node:net';
 import { badRequest, field } from '@coffer/sdk';
 import type { FieldValues } from '@coffer/sdk';
-import { extensions } from '@coffer/x509';
-import { addressBytes } from './subject.ts';
+import { addressBytes, extensions } from '@coffer/x509';
 
 const names = (description: string) => field.commaStrings(description, { default: [] });
 
@@ -21,7 +19,7 @@ export const nameLimitFields = {
 /** Address and mask. @throws RequestError */
 function rangeOf(text: string, sentIn: string): Uint8Array {
   const [, host = '', bits] = /^([^/%]+)\/(\d{1,3})$/.exec(text) ?? [];
-  const address = isIP(host) === 0 ? undefined : addressBytes(host);
+  const address = addressBytes(host);
   if (!address || Number(bits) > address.length * 8)
     throw badRequest(`${sentIn}: expected blocks of addresses such as 10.0.0.0/8, got ${text}`);
   const mask = address.map((_, at) => 0xff00 >> Math.min(8, Math.max(0, Number(bits) - at * 8)));

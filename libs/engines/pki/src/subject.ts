@@ -1,8 +1,7 @@
-import { isIP } from 'node:net';
 import { isUrl, loopShare } from '@coffer/kernel';
 import { IdentityTexts, badRequest, inCidrs } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
-import { addressText } from '@coffer/x509';
+import { addressBytes, addressText } from '@coffer/x509';
 import type { CertificateRequest, OtherNames, SubjectParts } from '@coffer/x509';
 import { AllowedDomains, hasControls, isAllowedCommonName, isAllowedName, isHostName } from './allowed-names.ts';
 import { matchesAny, matchesGlob } from '@coffer/glob';
@@ -29,16 +28,10 @@ export interface Subject {
 const unique = (names: readonly string[]): readonly string[] => [...new Set(names)];
 
 /** 4 or 16 bytes. @throws RequestError */
-export function addressBytes(text: string): Buffer {
-  const kind = isIP(text);
-  if (kind === 4) return Buffer.from(text.split('.').map(Number));
-  if (kind === 0 || text.includes('%')) throw badRequest(`the value "${text}" is not a valid IP address`);
-  // A URL writes an address without its short forms of IPv4.
-  const [head = '', tail] = new URL(`http://[${text}]`).hostname.slice(1, -1).split('::');
-  const groups = (part: string): string[] => (part === '' ? [] : part.split(':'));
-  const [before, after] = [groups(head), groups(tail ?? '')];
-  const zeros = Array.from({ length: tail === undefined ? 0 : 8 - before.length - after.length }, () => '0');
-  return Buffer.from([...before, ...zeros, ...after].map((group) => group.padStart(4, '0')).join(''), 'hex');
+function sentAddress(text: string): Buffer {
+  const bytes = addressBytes(text);
+  if (bytes) return bytes;
+  throw badRequest(`the value "${text}" is not a valid IP address`);
 }
 
 /**
@@ -118,7 +111,7 @@ export function namesOf(sent: SentSubject): Omit<OtherNames, 'others'> {
   return {
     dnsNames: names.filter((name) => !name.includes('@')),
     emails: names.filter((name) => name.includes('@')),
-    addresses: (sent.ip_sans ?? []).map(addressBytes),
+    addresses: (sent.ip_sans ?? []).map(sentAddress),
     uris: sent.uri_sans ?? [],
   };
 }

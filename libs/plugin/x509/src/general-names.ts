@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import { AsnConvert } from '@peculiar/asn1-schema';
 import { Name } from '@peculiar/asn1-x509';
 import type { DerElement } from './der.ts';
@@ -18,6 +19,19 @@ export interface GeneralNames {
 /** An address of 4 or 16 bytes as people write it. */
 export const addressText = (bytes: Uint8Array): string =>
   bytes.length === 4 ? bytes.join('.') : (Buffer.from(bytes).toString('hex').match(/.{4}/g) ?? []).join(':');
+
+/** The 4 or 16 bytes of an address. @returns undefined for a text that is none, or has a zone */
+export function addressBytes(text: string): Buffer | undefined {
+  const kind = isIP(text);
+  if (kind === 4) return Buffer.from(text.split('.').map(Number));
+  if (kind === 0 || text.includes('%')) return undefined;
+  // A URL spells it in groups of hex alone.
+  const [head = '', tail = ''] = new URL(`http://[${text}]`).hostname
+    .slice(1, -1)
+    .split('::')
+    .map((half) => half.replace(/(\w+):?/g, (_, group: string) => group.padStart(4, '0')));
+  return Buffer.from(head + tail.padStart(32 - head.length, '0'), 'hex');
+}
 
 /** The parts of a directory name as `type=value`, in a form to compare: case and white space do not count. */
 export type DirectoryName = readonly string[];

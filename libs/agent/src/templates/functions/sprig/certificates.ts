@@ -1,9 +1,17 @@
 import { X509Certificate, createPrivateKey, createPublicKey, generateKeyPairSync, sign } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
-import { isIP } from 'node:net';
 import { GoStruct, TemplateError, fromBytesText } from '@coffer/go-template';
 import type { GoList, Value } from '@coffer/go-template';
-import { algorithmOf, certificateContent, der, extensions, namesIn, writeOtherNames, writeSubject } from '@coffer/x509';
+import {
+  addressBytes,
+  algorithmOf,
+  certificateContent,
+  der,
+  extensions,
+  namesIn,
+  writeOtherNames,
+  writeSubject,
+} from '@coffer/x509';
 import type { AgentWorld } from '../../../world.ts';
 
 const TYPE = 'sprig.certificate';
@@ -22,16 +30,10 @@ export interface Wanted {
   readonly signer: 'authority' | 'self' | { readonly issuer: Value };
 }
 
-function addressBytes(address: Value): Buffer {
-  if (typeof address !== 'string' || !isIP(address) || address.includes('%'))
-    throw new TemplateError('expected IP addresses in the first list');
-  if (isIP(address) === 4) return Buffer.from(address.split('.').map(Number));
-  // A URL spells it in groups of hex alone.
-  const [head = '', tail = ''] = new URL(`http://[${address}]`).hostname
-    .slice(1, -1)
-    .split('::')
-    .map((half) => half.replace(/(\w+):?/g, (_, group: string) => group.padStart(4, '0')));
-  return Buffer.from(head + tail.padStart(32 - head.length, '0'), 'hex');
+function addressOf(address: Value): Buffer {
+  const bytes = typeof address === 'string' ? addressBytes(address) : undefined;
+  if (bytes) return bytes;
+  throw new TemplateError('expected IP addresses in the first list');
 }
 
 function hostOf(host: Value): string {
@@ -51,7 +53,7 @@ const publicOf = (secret: KeyObject): Buffer => createPublicKey(secret).export({
 export function certificateOf(wanted: Wanted, { clock, random }: AgentWorld): GoStruct {
   const { name, days, signer } = wanted;
   if (days < 0n || days > DAYS_MAX) throw new TemplateError(`expected 0 to ${String(DAYS_MAX)} days`);
-  const [addresses, dnsNames] = [wanted.addresses.map(addressBytes), wanted.hosts.map(hostOf)];
+  const [addresses, dnsNames] = [wanted.addresses.map(addressOf), wanted.hosts.map(hostOf)];
   const names = writeOtherNames({ dnsNames, addresses, emails: [], uris: [], others: [] });
   const subject = writeSubject({ commonName: [fromBytesText(name)] });
   const above = typeof signer === 'object' ? issuerOf(signer.issuer) : undefined;
