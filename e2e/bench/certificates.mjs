@@ -61,20 +61,20 @@ async function issuing(cluster, node) {
   return ((node.process.processorMs - beforeMs) / ISSUED) * 1000;
 }
 
-/** One client issues, before and while all certificates are looked at. */
+/** One client issues, before, during and after tidy. */
 async function tidying(cluster, node, count) {
   const paced = (goesOn) => timesOf(goesOn, () => issue(cluster, node), 1);
-  console.log(`  one client before tidy: ${spread(await paced((done) => done < 1000))}`);
-  const beforeMs = node.process.processorMs;
+  console.log(`  one client before tidy: ${spread(await paced((done) => done < ISSUED))}`);
+  const [beforeMs, begunMs] = [node.process.processorMs, performance.now()];
   await cluster.must('POST', 'pki/tidy', { tidy_cert_store: true });
   let status;
   const statusOf = async () => (status = (await cluster.must('GET', 'pki/tidy-status')).data).state === 'Finished';
   const ended = eventually('tidy ends', statusOf, HOUR_MS, 500);
-  const [times] = await Promise.all([paced((done) => done < 1000 && status?.state !== 'Finished'), ended]);
+  const [times] = await Promise.all([paced(() => status?.state !== 'Finished'), ended]);
   console.log(`  one client during tidy: ${spread(times)}`);
-  console.log(
-    `  tidy: ${node.process.processorMs - beforeMs} ms of processor time, then ${Math.round(ownMiB(node))} MiB`,
-  );
+  const [spentMs, seconds] = [node.process.processorMs - beforeMs, Math.round((performance.now() - begunMs) / 1000)];
+  console.log(`  tidy and that client: ${seconds} s, ${spentMs} ms of processor time, ${Math.round(ownMiB(node))} MiB`);
+  console.log(`  one client after tidy: ${spread(await paced((done) => done < ISSUED))}`);
   check(`tidy removed ${status.cert_store_deleted_count}`, status.cert_store_deleted_count === Math.ceil(count / 10));
 }
 

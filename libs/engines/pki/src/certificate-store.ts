@@ -27,12 +27,14 @@ export const certificates = collection<StoredCertificate>('cert/');
 export const revocations = collection<{ readonly revokedMs: number; readonly notAfterMs: number }>('revoked/');
 
 /** Those that are good, in the order in which they end. */
-const ends = collection<Readonly<Record<string, never>>>('end/');
+export const ends = collection<Readonly<Record<string, never>>>('end/');
 
 /** In seconds since 1970, with as many digits as the year 9999 has. */
-const endText = (ms: number): string => String(Math.max(0, Math.floor(ms / 1000))).padStart(12, '0');
+export const endText = (ms: number): string => String(Math.max(0, Math.floor(ms / 1000))).padStart(12, '0');
 const endName = (key: string, { notAfterMs }: Pick<StoredCertificate, 'notAfterMs'>): string =>
   `${endText(notAfterMs)}.${key}`;
+/** The key of the certificate that a name of `ends` stands for. */
+export const keyOfEnd = (name: string): string => name.slice(name.indexOf('.') + 1);
 
 /** Keeps a certificate that is good. @param key of its number, as `toSerialKey` makes it */
 export function keepCertificate(view: StorageView, key: string, stored: StoredCertificate): void {
@@ -72,5 +74,5 @@ export async function keysByEnd(
   const begin = after ? endName(after.key, after.stored) : endText(fromMs);
   const names = await ends.list(view, '', { after: begin, limit });
   const end = endText(untilMs);
-  return names.filter((name) => name < end).map((name) => name.slice(name.indexOf('.') + 1));
+  return names.filter((name) => name < end).map(keyOfEnd);
 }

@@ -1,5 +1,7 @@
+import { base64Fault } from '@coffer/byte-tools';
 import { badRequest, collection, field } from '@coffer/sdk';
 import type { StorageView } from '@coffer/sdk';
+import type { NameWalk } from './name-walk.ts';
 import type { Role } from './role.ts';
 
 /** What a caller has noted about a certificate. By its number as `0a-1b`; it is kept with `no_store`, too. */
@@ -19,7 +21,7 @@ export const metadataField = {
   cert_metadata: field.string('A note of yours about the certificate, in base64: cert-metadata/SERIAL shows it.'),
 };
 
-/** A page of tidying reads a thousand. In characters of base64: 48 KiB. */
+/** In characters of base64: 48 KiB. */
 const NOTE_MAX = 65_536;
 
 /** Without the line breaks that the program base64 writes. @throws RequestError for a note that is not kept */
@@ -27,7 +29,7 @@ export function checkedNote(role: Role, sent: string): string {
   const note = sent.replace(/[\r\n]+/g, '');
   if (role.no_store_metadata) throw badRequest('cert_metadata: expected none, since the role has no_store_metadata');
   if (note.length > NOTE_MAX) throw badRequest(`cert_metadata: expected at most ${String(NOTE_MAX)} characters`);
-  if (note.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(note)) throw badRequest('cert_metadata: expected base64');
+  if (base64Fault(note) !== undefined) throw badRequest('cert_metadata: expected base64');
   return note;
 }
 
@@ -40,11 +42,12 @@ export interface MetadataProgress {
 /** Removes the notes of certificates that have ended, from one page. @returns undefined behind the last one */
 export async function tidyMetadataPage(
   view: StorageView,
+  walk: NameWalk,
   { after, removed }: MetadataProgress,
   endedByMs: number,
   limit: number,
 ): Promise<MetadataProgress | undefined> {
-  const page = await metadata.list(view, '', { limit, ...(after === undefined ? {} : { after }) });
+  const page = await walk.few(metadata, after ?? '', limit);
   const last = page.at(-1);
   if (last === undefined) return undefined;
   let gone = 0;

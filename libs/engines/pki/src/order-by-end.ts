@@ -1,13 +1,12 @@
 import { defineTask, singleton } from '@coffer/sdk';
 import type { ReadableView, StorageView } from '@coffer/sdk';
 import { certificates, noteEnd } from './certificate-store.ts';
-import { pieceByPiece } from './piece-by-piece.ts';
+import type { NameWalk } from './name-walk.ts';
+import { RECORDS_AT_ONCE, pieceByPiece } from './piece-by-piece.ts';
 import type { Pki } from './pki.ts';
 
 /** How far certificates from before there was an order by their ends have been put into it. */
 const progress = singleton<{ readonly after: string; readonly isWhole: boolean }>('config/ends');
-
-const PAGE = 500;
 
 /** Puts older certificates into the order by their ends, page by page. */
 export const orderingByEnd = defineTask('order-by-end', {
@@ -15,14 +14,14 @@ export const orderingByEnd = defineTask('order-by-end', {
     pieceByPiece(mount, orderPage, (view, atMs) => orderingByEnd.at(mount, view, name, atMs)),
 });
 
-async function orderPage(view: StorageView): Promise<number | undefined> {
+async function orderPage(view: StorageView, walk: NameWalk): Promise<number | undefined> {
   const { after = '' } = (await progress.get(view)) ?? {};
-  const page = await certificates.list(view, '', { limit: PAGE, ...(after === '' ? {} : { after }) });
+  const page = await walk.few(certificates, after, RECORDS_AT_ONCE);
   for (const key of page) {
     const stored = await certificates.get(view, key);
     if (stored) noteEnd(view, key, stored);
   }
-  const isWhole = page.length < PAGE;
+  const isWhole = page.length < RECORDS_AT_ONCE;
   progress.put(view, { after: page.at(-1) ?? after, isWhole });
   return isWhole ? undefined : 0;
 }

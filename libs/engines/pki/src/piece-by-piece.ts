@@ -1,6 +1,10 @@
 import { sleep } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { MountContext, StorageView } from '@coffer/sdk';
+import { NameWalk } from './name-walk.ts';
+
+/** Requests wait behind a piece, so it reads and writes no more records than this. */
+export const RECORDS_AT_ONCE = 16;
 
 /** A task has a minute. */
 const AT_A_TIME_MS = 30_000;
@@ -16,13 +20,14 @@ const REST_MS_MAX = 1000;
  */
 export async function pieceByPiece(
   mount: MountContext,
-  piece: (view: StorageView) => Promise<number | undefined>,
+  piece: (view: StorageView, walk: NameWalk) => Promise<number | undefined>,
   goOn: (view: StorageView, atMs: number) => MaybePromise<void>,
 ): Promise<void> {
   const endMs = mount.clock.monotonicMs() + AT_A_TIME_MS;
+  const walk = new NameWalk(mount.view);
   for (;;) {
     const beganMs = mount.clock.monotonicMs();
-    const pauseMs = await mount.transact(piece);
+    const pauseMs = await mount.transact((view) => piece(view, walk));
     if (pauseMs === undefined) return;
     const restMs = Math.min(RESTS * (mount.clock.monotonicMs() - beganMs), REST_MS_MAX);
     if (pauseMs === 0 && restMs >= 1) await sleep(mount.clock, restMs);

@@ -1,6 +1,6 @@
 import { definePath, field } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
-import { markRevoked } from './certificate-store.ts';
+import { certificates, forgetCertificate, markRevoked } from './certificate-store.ts';
 import { rebuildLists } from './crl.ts';
 import { describeIssuer } from './issuers.path.ts';
 import { findSigner } from './issuer-chain.ts';
@@ -27,7 +27,11 @@ export const revokeIssuerPath = definePath('issuer/:issuer_ref/revoke', {
       const { certificate } = issuer;
       const { notAfterMs } = found.certificate;
       const stored = { certificate, notAfterMs, issuerId: (above ?? found).id, revokedMs: 0 };
-      markRevoked(view, toSerialKey(serialTextOf(found.certificate)), stored, nowMs);
+      const key = toSerialKey(serialTextOf(found.certificate));
+      // Another certificate may have its number. Tidy would remove the record at the end of that one.
+      const kept = await certificates.get(view, key);
+      if (kept) forgetCertificate(view, key, kept);
+      markRevoked(view, key, stored, nowMs);
       if (above) await rebuildLists(pki, view, offLoop, nowMs, above.id);
       if (isSelfSigned(found.certificate))
         warn('The issuer signed itself: its own list does not name it. Who trusts it has to remove it.');

@@ -16,7 +16,7 @@ const wishFields = {
   revoked_safety_buffer: field.duration('The same for what was taken back.'),
   issuer_safety_buffer: field.duration('The same for issuers.'),
   acme_account_safety_buffer: field.duration('The same for accounts of ACME, and their keys.'),
-  page_size: field.int('How many certificates are looked at in one go.'),
+  page_size: field.int('How many records are looked at between two pauses.'),
   pause_duration: field.string('How long to wait between pages.'),
 };
 

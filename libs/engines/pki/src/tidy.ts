@@ -3,12 +3,15 @@ import { defineTask, singleton } from '@coffer/sdk';
 import type { MountContext, StorageView } from '@coffer/sdk';
 import { NO_COUNTS, tidyAcmePage } from './acme/tidy-acme.ts';
 import type { AcmeProgress } from './acme/tidy-acme.ts';
-import { certificates, forgetCertificate, revocations } from './certificate-store.ts';
 import { certificateOf, issuers, issuersConfig } from './issuers.ts';
 import { tidyMetadataPage } from './metadata.ts';
 import type { MetadataProgress } from './metadata.ts';
-import { pieceByPiece } from './piece-by-piece.ts';
+import type { NameWalk } from './name-walk.ts';
+import { isOrderedByEnd } from './order-by-end.ts';
+import { RECORDS_AT_ONCE, pieceByPiece } from './piece-by-piece.ts';
 import type { Pki } from './pki.ts';
+import { NOT_BEGUN, tidyCertificates } from './tidy-certificates.ts';
+import type { CertificateProgress } from './tidy-certificates.ts';
 import { removeIssuer } from './authority.ts';
 
 /** What is removed. Stored and shown under these names; times in seconds. */
@@ -40,13 +43,12 @@ export interface TidyStatus {
   readonly wish: TidyWish;
   readonly startedMs: number;
   readonly finishedMs?: number;
-  /** The last certificate that was looked at. */
-  readonly after?: string;
+  /** Records that were read since the last page ended. */
+  readonly readOfPage?: number;
   readonly removedCertificates: number;
   readonly removedRevocations: number;
-  /** How many certificates it has looked at, and how many of them were revoked; left out before the first. */
-  readonly seen?: readonly [all: number, revoked: number];
   /** Left out before it has begun with them. */
+  readonly certificates?: CertificateProgress;
   readonly acme?: AcmeProgress;
   readonly metadata?: MetadataProgress;
 }
@@ -63,7 +65,7 @@ export const begun = (task: TidyStatus['task'], wish: TidyWish, startedMs: numbe
   removedRevocations: 0,
 });
 
-/** Removes what has ended, page by page. How far it is, is stored with each page. */
+/** Removes what has ended, a few records at a time. Each transaction stores how far it is. */
 export const tidying = defineTask('tidy', {
   async run({ mount }: Pki, name: string): Promise<void> {
     const task = name === 'auto' ? 'auto' : 'asked';
@@ -73,7 +75,7 @@ export const tidying = defineTask('tidy', {
       if (before?.task === task) tellProgress(mount, before);
       await pieceByPiece(
         mount,
-        (view) => step(mount, view, task),
+        (view, walk) => step(mount, view, walk, task),
         (view, atMs) => tidying.at(mount, view, task, atMs),
       );
     } catch (error) {
@@ -99,13 +101,15 @@ function tell(mount: MountContext, before: TidyStatus, after: TidyStatus | undef
 
 /** As in Vault, the gauges are of the mount that tidied last. */
 function tellProgress({ meter }: MountContext, status: TidyStatus): void {
-  const { state, startedMs, seen, removedCertificates, removedRevocations } = status;
-  const [all, revoked] = seen ?? [0, 0];
+  const { state, startedMs, certificates, removedCertificates, removedRevocations } = status;
+  const { left } = certificates ?? NOT_BEGUN;
+  const revoked = left.revoked + removedRevocations;
+  const all = left.good + removedCertificates + revoked;
   const set = (name: string, value: number): void => meter.set(`secrets.pki.tidy.${name}`, value);
   set('start_time_epoch', state === 'Running' ? Math.floor(startedMs / 1000) : 0);
   set('cert_store_current_entry', all);
   set('revoked_cert_current_entry', revoked);
-  if (state !== 'Finished' || !seen) return;
+  if (state !== 'Finished' || !certificates) return;
   set('cert_store_total_entries', all);
   set('cert_store_total_entries_remaining', all - removedCertificates - removedRevocations);
   set('revoked_cert_total_entries', revoked);
@@ -127,46 +131,30 @@ async function beginByItself(mount: MountContext, view: StorageView): Promise<vo
   else if (task !== 'auto') await scheduleTidy(mount, view, config);
 }
 
-/** Requests wait behind a page: so many certificates take some milliseconds. */
-const PAGE_WITHOUT_PAUSE_MAX = 64;
+/** Tidy looks again after this time whether older certificates are in the order by their ends. */
+const ORDER_WAIT_MS = 5000;
 
-/** One page. @returns how long to wait for the next one; undefined where the run has ended */
-async function step(mount: MountContext, view: StorageView, task: TidyStatus['task']): Promise<number | undefined> {
+/** One transaction. @returns how long to wait for the next one; undefined where the run has ended */
+async function step(
+  mount: MountContext,
+  view: StorageView,
+  walk: NameWalk,
+  task: TidyStatus['task'],
+): Promise<number | undefined> {
   const status = await tidyStatus.get(view);
   if (status?.state !== 'Running' || status.task !== task) return undefined;
-  const { wish, after } = status;
+  const { wish, readOfPage = 0 } = status;
+  if (wish.tidy_cert_store && !(await isOrderedByEnd(mount.view))) return ORDER_WAIT_MS;
   const nowMs = mount.clock.nowMs();
-  const pauseMs = (parseDurationSeconds(wish.pause_duration) ?? 0) * 1000;
-  const limit = pauseMs > 0 ? wish.page_size : Math.min(wish.page_size, PAGE_WITHOUT_PAUSE_MAX);
-  const page =
-    wish.tidy_cert_store || wish.tidy_revoked_certs
-      ? await certificates.list(view, '', { limit, ...(after === undefined ? {} : { after }) })
-      : [];
-  const last = page.at(-1);
-  if (last !== undefined) {
-    const [gone, revoked, seenRevoked] = await removePage(view, page, wish, nowMs);
-    const [all, allRevoked] = status.seen ?? [0, 0];
-    const removedCertificates = status.removedCertificates + gone;
-    tidyStatus.put(view, {
-      ...status,
-      after: last,
-      seen: [all + page.length, allRevoked + seenRevoked],
-      removedCertificates,
-      removedRevocations: status.removedRevocations + revoked,
-    });
-    return pauseMs;
-  }
-  const endedByMs = nowMs - wish.safety_buffer * 1000;
-  const metadata =
-    wish.tidy_cert_metadata && (await tidyMetadataPage(view, status.metadata ?? { removed: 0 }, endedByMs, limit));
-  if (metadata) {
-    tidyStatus.put(view, { ...status, metadata });
-    return pauseMs;
-  }
-  const acme = wish.tidy_acme ? await tidyAcme(view, status, nowMs) : undefined;
-  if (acme?.pass !== undefined) {
-    tidyStatus.put(view, { ...status, acme: { ...acme, pass: acme.pass } });
-    return pauseMs;
+  const limit = Math.min(wish.page_size - readOfPage, RECORDS_AT_ONCE);
+  const piece =
+    (await certificatesPiece(view, walk, status, limit)) ??
+    (await metadataPiece(view, walk, status, limit, nowMs)) ??
+    (await acmePiece(view, walk, status, limit, nowMs));
+  if (piece) {
+    const isPageFull = readOfPage + piece.read >= wish.page_size;
+    tidyStatus.put(view, { ...status, ...piece.changes, readOfPage: isPageFull ? 0 : readOfPage + piece.read });
+    return isPageFull ? (parseDurationSeconds(wish.pause_duration) ?? 0) * 1000 : 0;
   }
   if (wish.tidy_expired_issuers) await removeIssuers(view, nowMs - wish.issuer_safety_buffer * 1000);
   tidyStatus.put(view, { ...status, state: 'Finished', finishedMs: nowMs });
@@ -175,35 +163,45 @@ async function step(mount: MountContext, view: StorageView, task: TidyStatus['ta
   return undefined;
 }
 
-/** The next page of what ACME has left behind. */
-function tidyAcme(view: StorageView, { wish, acme }: TidyStatus, nowMs: number): ReturnType<typeof tidyAcmePage> {
-  const buffers = { certificateMs: wish.safety_buffer * 1000, accountMs: wish.acme_account_safety_buffer * 1000 };
-  return tidyAcmePage(view, acme ?? { pass: 0, after: '', counts: NO_COUNTS }, buffers, nowMs, wish.page_size);
+/** What a transaction did with one kind of records; undefined where nothing of that kind is left to do. */
+type Piece = Promise<{ readonly changes: Partial<TidyStatus>; readonly read: number } | undefined>;
+
+async function certificatesPiece(view: StorageView, walk: NameWalk, status: TidyStatus, limit: number): Piece {
+  const { wish, startedMs, certificates = NOT_BEGUN } = status;
+  if (!(wish.tidy_cert_store || wish.tidy_revoked_certs) || certificates.pass === 'done') return undefined;
+  // From the start of the run: it has an end, however fast others come to theirs.
+  const endedBy = {
+    goodMs: wish.tidy_cert_store ? startedMs - wish.safety_buffer * 1000 : undefined,
+    revokedMs: wish.tidy_revoked_certs ? startedMs - wish.revoked_safety_buffer * 1000 : undefined,
+  };
+  const { progress, removed, read } = await tidyCertificates(view, walk, certificates, endedBy, limit);
+  const changes = {
+    certificates: progress,
+    removedCertificates: status.removedCertificates + removed.good,
+    removedRevocations: status.removedRevocations + removed.revoked,
+  };
+  return { changes, read };
 }
 
-async function removePage(
+async function metadataPiece(
   view: StorageView,
-  page: readonly string[],
-  wish: TidyWish,
+  walk: NameWalk,
+  status: TidyStatus,
+  limit: number,
   nowMs: number,
-): Promise<readonly [gone: number, revoked: number, seenRevoked: number]> {
-  let [gone, revoked, seenRevoked] = [0, 0, 0];
-  for (const serial of page) {
-    const stored = await certificates.get(view, serial);
-    if (!stored) continue;
-    if (stored.revokedMs > 0) seenRevoked++;
-    const buffer = stored.revokedMs > 0 ? wish.revoked_safety_buffer : wish.safety_buffer;
-    if (stored.notAfterMs + buffer * 1000 > nowMs) continue;
-    if (stored.revokedMs > 0 && wish.tidy_revoked_certs) {
-      revocations.delete(view, `${stored.issuerId}/${serial}`);
-      forgetCertificate(view, serial, stored);
-      revoked++;
-    } else if (stored.revokedMs === 0 && wish.tidy_cert_store) {
-      forgetCertificate(view, serial, stored);
-      gone++;
-    }
-  }
-  return [gone, revoked, seenRevoked];
+): Piece {
+  const { wish, metadata: before = { removed: 0 } } = status;
+  if (!wish.tidy_cert_metadata) return undefined;
+  const metadata = await tidyMetadataPage(view, walk, before, nowMs - wish.safety_buffer * 1000, limit);
+  return metadata && { changes: { metadata }, read: limit };
+}
+
+async function acmePiece(view: StorageView, walk: NameWalk, status: TidyStatus, limit: number, nowMs: number): Piece {
+  const { wish, acme: before = { pass: 0, after: '', counts: NO_COUNTS } } = status;
+  if (!wish.tidy_acme) return undefined;
+  const buffers = { certificateMs: wish.safety_buffer * 1000, accountMs: wish.acme_account_safety_buffer * 1000 };
+  const { pass, ...rest } = await tidyAcmePage(view, walk, before, buffers, nowMs, limit);
+  return pass === undefined ? undefined : { changes: { acme: { pass, ...rest } }, read: limit };
 }
 
 /** Not the default: it would leave the mount without one. */

@@ -1,4 +1,5 @@
 import type { StorageView } from '@coffer/sdk';
+import type { NameWalk } from '../name-walk.ts';
 import { accounts, forgetAccount } from './accounts.ts';
 import { bindings } from './bindings.ts';
 import { forgetOrder, orders } from './orders.ts';
@@ -73,6 +74,7 @@ const PASSES = [
 /** Looks at a page of records. @returns how far it is then; `pass` is undefined where all was looked at */
 export async function tidyAcmePage(
   view: StorageView,
+  walk: NameWalk,
   { pass, after, counts }: AcmeProgress,
   buffers: AcmeBuffers,
   nowMs: number,
@@ -81,13 +83,11 @@ export async function tidyAcmePage(
   const present = PASSES[pass];
   if (!present) return { pass: undefined, after: '', counts };
   const [prefix, tidy] = present;
-  const from = after === '' ? prefix : `${after}\0`;
-  // The next character ends the range.
-  const keys = await view.keys({ from, to: `${prefix.slice(0, -1)}0`, limit });
+  const names = await walk.few({ prefix }, after.slice(prefix.length), limit);
   const sum = { ...counts };
-  for (const key of keys)
-    for (const [name, count] of Object.entries(await tidy(view, key.slice(prefix.length), buffers, nowMs)))
+  for (const one of names)
+    for (const [name, count] of Object.entries(await tidy(view, one, buffers, nowMs)))
       sum[name as keyof AcmeCounts] += count;
-  const last = keys.at(-1);
-  return last === undefined ? { pass: pass + 1, after: '', counts: sum } : { pass, after: last, counts: sum };
+  const last = names.at(-1);
+  return last === undefined ? { pass: pass + 1, after: '', counts: sum } : { pass, after: prefix + last, counts: sum };
 }
