@@ -1,4 +1,5 @@
 import { createHash, createHmac } from 'node:crypto';
+import { base64Fault } from '@coffer/byte-tools';
 import { TemplateError, fromBytesText } from '@coffer/go-template';
 import { parse as parseYaml } from 'yaml';
 import type { ScalarTag, Tags } from 'yaml';
@@ -8,10 +9,12 @@ import { jsonOf, parsedValue, tomlOf, yamlOf } from './documents.ts';
 
 const bytesOf = (text: string): Buffer => Buffer.from(text, 'latin1');
 
-function decoded(name: string, text: string, pattern: RegExp): string {
-  const clean = text.replace(/[\r\n]/g, '');
-  if (!pattern.test(clean) || clean.length % 4 !== 0) throw new TemplateError(`${name}: illegal base64 data`);
-  return Buffer.from(clean, 'base64').toString('latin1');
+/** The alphabet for URLs has `-` and `_` in the place of `+` and `/`, which are faults there. */
+const fromUrlLetters = (text: string): string => text.replace(/[+/]/g, '!').replaceAll('-', '+').replaceAll('_', '/');
+
+function decoded(name: string, text: string): string {
+  if (base64Fault(text) !== undefined) throw new TemplateError(`${name}: illegal base64 data`);
+  return Buffer.from(text, 'base64').toString('latin1');
 }
 
 function parsed(name: string, text: string, parse: (text: string) => unknown) {
@@ -45,9 +48,9 @@ const yamlOptions = {
 } as const;
 
 export const ENCODING_FUNCTIONS: Functions = {
-  base64Decode: of(['string'], (text) => decoded('base64Decode', text, /^[A-Za-z0-9+/]*={0,2}$/)),
+  base64Decode: of(['string'], (text) => decoded('base64Decode', text)),
   base64Encode: of(['string'], (text) => bytesOf(text).toString('base64')),
-  base64URLDecode: of(['string'], (text) => decoded('base64URLDecode', text, /^[\w-]*={0,2}$/)),
+  base64URLDecode: of(['string'], (text) => decoded('base64URLDecode', fromUrlLetters(text))),
   base64URLEncode: of(['string'], (text) => bytesOf(text).toString('base64').replaceAll('+', '-').replaceAll('/', '_')),
   hmacSHA256Hex: of(['string', 'string'], (message, key) =>
     createHmac('sha256', bytesOf(key)).update(bytesOf(message)).digest('hex'),

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
+import { base64Fault } from '@coffer/byte-tools';
 import { TemplateError, fromBytesText, isList, printed, quoted, runesOf, toBytesText } from '@coffer/go-template';
 import type { TemplateFunction, Value } from '@coffer/go-template';
 import { of, ofText } from '../define.ts';
@@ -94,12 +95,9 @@ export const SPRIG_TEXTS: Functions = {
   ...PATTERNS,
   ...byMustNames(PATTERNS),
   b32enc: of(['string'], base32),
-  b64dec: of(['string'], (lines) => {
-    const text = lines.replace(/[\r\n]/g, '');
-    return /^[A-Za-z0-9+/]*={0,2}$/.test(text) && text.length % 4 === 0
-      ? Buffer.from(text, 'base64').toString('latin1')
-      : 'illegal base64 data';
-  }),
+  b64dec: of(['string'], (text) =>
+    base64Fault(text) === undefined ? Buffer.from(text, 'base64').toString('latin1') : 'illegal base64 data',
+  ),
   b64enc: of(['string'], (text) => Buffer.from(text, 'latin1').toString('base64')),
   base: ofText(1, (path) => (path === '' ? '.' : posix.basename(path) || '/')),
   cat: ofAll((values) => values.map(textOf).join(' ')),
