@@ -1,5 +1,5 @@
 /** Our own version. */
-export const COFFER_VERSION = '0.1.0';
+export const COFFER_VERSION = '0.2.0';
 /**
  * The form of what nodes keep and send each other. A program refuses data of a later one (`guardVersion`), and writes
  * its own only when all nodes read it (`FormatKeeper`). 2: packed records of KV version 2.
@@ -10,4 +10,4 @@ export const API_VERSION = '1.21.0';
 /** As `sys/health` and `sys/seal-status` tell it: semantic versioning with our own as build metadata. */
 export const VERSION = `${API_VERSION}+coffer.${COFFER_VERSION}`;
 /** When this version was made; RFC 3339. */
-export const BUILD_DATE = '2026-11-24T00:00:00Z';
+export const BUILD_DATE = '2026-12-26T00:00:00Z';

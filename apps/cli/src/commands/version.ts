@@ -1,7 +1,7 @@
 import type { Command } from '../command.ts';
 
 /** Of this program. */
-export const OWN_VERSION = '0.1.0';
+export const OWN_VERSION = '0.2.0';
 
 const version: Command = {
   name: 'version',
@@ -17,7 +17,7 @@ const version: Command = {
     if (!asked || !print.value({ version: OWN_VERSION, api_version: api })) {
       print.line(
         program === 'vault'
-          ? `Vault v${api}+coffer.${OWN_VERSION} (coffer), built 2026-11-24T00:00:00Z`
+          ? `Vault v${api}+coffer.${OWN_VERSION} (coffer), built 2026-12-26T00:00:00Z`
           : `Coffer v${OWN_VERSION} (Vault API ${api})`,
       );
     }
