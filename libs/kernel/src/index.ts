@@ -44,3 +44,4 @@ export * from './uuid.ts';
 export * from './versions.ts';
 export * from './visible-text.ts';
 export * from './waves.ts';
+export * from './iso-time.ts';

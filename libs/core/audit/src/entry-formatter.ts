@@ -1,12 +1,12 @@
 import { prefixOf, runningVersion, shownType } from '@coffer/core-api';
 import type { Asking, AuditEvent, MountEntry } from '@coffer/core-api';
+import { isoTime } from '@coffer/kernel';
 import { isStreamed } from '@coffer/sdk';
 import type { NamespaceRef, Request, Response } from '@coffer/sdk';
 import { inertJson, inertMembers, inertText, member } from './audit-line.ts';
 import type { AuditedHeaders } from './audit-records.ts';
 import { CallerTexts } from './caller-texts.ts';
 import type { EntryType } from './entry-group.ts';
-import { entryTime } from './entry-time.ts';
 import type { Digests, Hasher } from './hasher.ts';
 import { OWN_REASONS } from './own-reasons.ts';
 import { NONE_SHOWN, ShownData } from './shown-data.ts';
@@ -227,7 +227,7 @@ const middleOf = (type: EntryType, auth: string): string => `","type":"${type}",
 function lineOf({ middle, end }: Form, { id, connection, atMs }: Asking): string {
   const { remotePort, certificateSerial: serial } = connection;
   const rest = serial === undefined ? end : `,"client_certificate_serial_number":"${serial}"${end}`;
-  return `{"time":"${entryTime(atMs)}${middle}${id}","remote_port":${String(remotePort)}${rest}`;
+  return `{"time":"${isoTime(atMs)}${middle}${id}","remote_port":${String(remotePort)}${rest}`;
 }
 
 /** V8 keeps a text as the pieces that it was put together from, and would collect them for each write. */

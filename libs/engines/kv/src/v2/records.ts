@@ -1,4 +1,4 @@
-import { Sheets } from '@coffer/kernel';
+import { Sheets, isoTime } from '@coffer/kernel';
 import { collection, singleton } from '@coffer/sdk';
 import type { Collection } from '@coffer/sdk';
 import { keyText, parseKey } from './key-record.codec.ts';
@@ -104,8 +104,7 @@ export function newKey(nowMs: number): KeyRecord {
 }
 
 /** RFC 3339, or '' for none. */
-export const timeText = (milliseconds: number): string =>
-  milliseconds === 0 ? '' : new Date(milliseconds).toISOString();
+export const timeText = (milliseconds: number): string => (milliseconds === 0 ? '' : isoTime(milliseconds));
 
 /** A version's metadata, as reads and writes of data show it. */
 export function versionData(key: KeyRecord, version: number): Record<string, unknown> {
