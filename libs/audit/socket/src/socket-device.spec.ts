@@ -163,9 +163,10 @@ describe('SocketDevice', () => {
     await next.stop();
   });
 
-  it('gives up all lines behind a receiver that hangs, and keeps none of them', async () => {
+  it('gives up all lines behind a receiver that hangs, and keeps none of them, also after a rest', async () => {
     const receiver = await new Receiver(true).listen(0);
     const device = await open({ address: `127.0.0.1:${String(receiver.port)}`, write_timeout: '1s' });
+    await new Promise((resolve) => setTimeout(resolve, 1_100));
     const begun = performance.now();
     const line = 'x'.repeat(2 ** 20);
     const results = await Promise.allSettled(Array.from({ length: 32 }, () => device.write(line)));

@@ -27,7 +27,8 @@ export class StreamConnection implements Connection {
       keepAliveInitialDelay: KEEP_ALIVE_MS,
     });
     // Ends the connection with all that waits in it: nothing may pile up behind a receiver that hangs.
-    socket.setTimeout(timeoutMs, () => {
+    // A function that is given to `setTimeout` would be used up by the first rest.
+    socket.setTimeout(timeoutMs).on('timeout', () => {
       if (socket.connecting || socket.writableLength > 0) socket.destroy(new ReceiverHangs(timeoutMs));
     });
     socket.once('connect', () => {
