@@ -31,6 +31,18 @@ describe('two key services', () => {
     await expect(services.unwrap(wrapped)).rejects.toMatchObject({ code: 'guard-away' });
   });
 
+  it('are asked last while they are known to be away: each question may take ten seconds', async () => {
+    const { first, second, services } = world();
+    const wrapped = await services.wrap(key);
+    first.failure = away;
+    await services.unwrap(wrapped);
+    const asked = first.asked;
+    await services.unwrap(wrapped);
+    expect(first.asked).toBe(asked);
+    [first.failure, second.failure] = [undefined, away];
+    expect((await services.unwrap(wrapped)).reveal()).toEqual(key.reveal());
+  });
+
   it('must both be there for a new key', async () => {
     const { second, services } = world();
     second.failure = away;

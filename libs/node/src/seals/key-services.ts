@@ -68,11 +68,12 @@ export class KeyServices implements KeyGuard {
     );
   }
 
-  /** Seals that the cluster is to leave are asked last. */
+  /** Seals that the cluster is to leave are asked last, and before them those that were away: they may hang again. */
   async unwrap(wrapped: readonly WrappedKey[]): Promise<Secret<Uint8Array>> {
     const leaving = this.#services.filter(({ seal }) => seal.disabled);
+    const answering = this.enabled.filter(({ unhealthySinceMs }) => unhealthySinceMs === undefined);
     let failure: BarrierError | undefined;
-    for (const service of [...this.enabled, ...leaving]) {
+    for (const service of new Set([...answering, ...this.enabled, ...leaving])) {
       const own = wrapped.find((key) => service.owns(key));
       if (!own) continue;
       try {
