@@ -1,4 +1,14 @@
-import { mkdtempSync, readFileSync, readdirSync, renameSync, rmSync, statSync, symlinkSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
@@ -19,6 +29,41 @@ it('takes lines in their order, for its owner alone, also where somebody moved i
   await file.reopen();
   expect([read('away'), read('vault.log')]).toEqual(['a\nb\n', 'c\n']);
   expect(statSync(join(folder, 'vault.log')).mode & 0o777).toBe(0o600);
+});
+
+it('is made anew without a signal where somebody removed it', async () => {
+  const path = join(folder, 'removed.log');
+  const file = new LogFile({ path, rotation: never, archivesMax: 0 }, Date.now);
+  file.write('a\n');
+  while (read('removed.log') === '') await new Promise((resolve) => setTimeout(resolve, 5));
+  rmSync(path);
+  file.write('b\n');
+  await file.reopen();
+  expect(read('removed.log')).toBe('b\n');
+});
+
+it('says how many lines it lacks as soon as it takes some again, behind the end of half a line', async () => {
+  const path = join(folder, 'gap.log');
+  const file = new LogFile({ path, rotation: never, archivesMax: 0 }, Date.now);
+  file.onLost = (lines) => file.write(`lost ${String(lines)}\n`);
+  rmSync(path);
+  mkdirSync(path);
+  for (const line of ['a\n', 'b\n']) file.write(line);
+  await file.reopen();
+  rmSync(path, { recursive: true });
+  writeFileSync(path, 'hal');
+  file.write('c\n');
+  await file.reopen();
+  expect(read('gap.log')).toBe('hal\nc\nlost 2\n');
+});
+
+it('counts the lines that find no room while the disk is slow', async () => {
+  const file = new LogFile({ path: '/dev/null', rotation: never, archivesMax: 0 }, Date.now);
+  const told: number[] = [];
+  file.onLost = (lines) => void told.push(lines);
+  for (const line of ['x'.repeat(5 << 20), 'a\n', 'b\n']) file.write(line);
+  await file.reopen();
+  expect(told).toEqual([2]);
 });
 
 it('makes room by size, and keeps as many older files as it may', async () => {

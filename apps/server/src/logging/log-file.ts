@@ -1,5 +1,5 @@
 import { accessSync, closeSync, constants, openSync, statSync } from 'node:fs';
-import { lstat, open, rm } from 'node:fs/promises';
+import { lstat, open, rm, stat } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { Rotation, archivesOf, moveAside } from '@coffer/log-rotation';
@@ -46,9 +46,13 @@ export class LogFile {
   #length = 0;
   #flushing: Promise<void> | undefined;
   #isFailing = false;
+  /** Lines that nobody was told of yet. */
+  #lost = 0;
 
   /** Told once when lines are lost, until the file takes some again. */
   onFailure: (error: unknown) => void = () => undefined;
+  /** Told how many lines the file lacks, as soon as it takes some again. */
+  onLost: (lines: number) => void = () => undefined;
   /** Told when the file could not make room; it takes lines all the same. */
   onRotationFailure: (error: unknown) => void = () => undefined;
 
@@ -65,7 +69,7 @@ export class LogFile {
   }
 
   readonly write = (line: string): void => {
-    if (this.#length > WAITING_MAX) return;
+    if (this.#length > WAITING_MAX) return void this.#lost++;
     this.#waiting.push(line);
     this.#length += line.length;
     this.#flushing ??= this.#flush().finally(() => {
@@ -83,13 +87,15 @@ export class LogFile {
     // Lines of the same moment are one write.
     await Promise.resolve();
     while (this.#waiting.length > 0) {
-      const text = this.#waiting.join('');
+      const lines = this.#waiting;
       this.#waiting = [];
       this.#length = 0;
       try {
-        await this.#append(text);
+        await this.#append(lines.join(''));
         this.#isFailing = false;
+        this.#tellLost();
       } catch (error) {
+        this.#lost += lines.length;
         if (!this.#isFailing) this.onFailure(error);
         this.#isFailing = true;
         await this.#close();
@@ -97,11 +103,21 @@ export class LogFile {
     }
   }
 
+  #tellLost(): void {
+    const lost = this.#lost;
+    this.#lost = 0;
+    if (lost > 0) this.onLost(lost);
+  }
+
   async #append(text: string): Promise<void> {
+    if (this.#file && !(await isAt(this.#file, this.#path))) await this.#close();
     if (this.#rotation.isDue) await this.#rotate();
     if (!this.#file) {
       this.#file = await open(this.#path, 'a', MODE);
-      this.#rotation.opened(await this.#file.stat());
+      const found = await this.#file.stat();
+      this.#rotation.opened(found);
+      // A full disk may have taken half a line.
+      if (this.#isFailing && found.size > 0) await this.#file.appendFile('\n');
     }
     await this.#file.appendFile(text);
     this.#rotation.wrote(text.length);
@@ -133,6 +149,12 @@ export class LogFile {
     this.#file = undefined;
     await file?.close().catch(() => undefined);
   }
+}
+
+/** False for a file that was removed or moved: nobody would find its lines, and its room would not be given back. */
+async function isAt(file: FileHandle, path: string): Promise<boolean> {
+  const [held, named] = await Promise.all([file.stat(), stat(path).catch(() => undefined)]);
+  return held.ino === named?.ino && held.dev === named.dev;
 }
 
 /** Makes nothing. @throws NodeJS.ErrnoException where a `LogFile` could not be written */

@@ -28,6 +28,7 @@ export function openLog(levels: LogLevels, format: LogFormat, { file, ...readers
   const log = new LineLog('', { levels, clock: systemClock, format, sink, ...readers });
   if (file) {
     file.onFailure = (error) => log.error('lines of the log file are lost', { error });
+    file.onLost = (lines) => log.warn('the log file lacks lines: they could not be written', { lines });
     file.onRotationFailure = (error) => log.warn('the log file could not be rotated; it is written on', { error });
   }
   standard.onLost = (lines) => log.warn('lines of this log are lost: they could not be written', { lines });
