@@ -143,3 +143,9 @@ function text(value: unknown, what: string): string {
 function damaged(what: string): StorageError {
   return new StorageError('corrupt', `damaged ${what}`);
 }
+
+/** Whether a node decides alone. */
+export function isOnly(members: Members, self: PeerId): boolean {
+  const { voters, votersOutgoing } = members.membership;
+  return voters.length === 1 && voters[0] === self && votersOutgoing.length === 0;
+}

@@ -3,6 +3,18 @@ import { ProvenLeader, sameAddress } from '@coffer/storage';
 import type { HaState, MeetNode, NodeAddress } from '@coffer/storage';
 import type { Term } from 'raft-ts';
 
+/** Why a node is no longer active, as the log says it. */
+const ENDS = {
+  stopped: ['info', 'it is sealed, or ends'],
+  'handed-over': ['info', 'it handed the lead over'],
+  unheard: ['warn', 'most voters did not answer in time'],
+  outvoted: ['warn', 'others did not hear it in time, and began an election'],
+  disk: ['warn', 'its disk failed or is stuck'],
+  time: ['warn', 'its clock has to be compared with others first'],
+} as const;
+
+export type LeadEnd = keyof typeof ENDS;
+
 /** Whether this node is the active one, and who wants to know. */
 export class HaRole {
   readonly #clock: Clock;
@@ -59,11 +71,15 @@ export class HaRole {
     this.#set({ role: 'active', epoch: term, sinceMs: this.#clock.nowMs() });
   }
 
-  /** @param leader as the list of members on the disk says; others hear of it once it has proved who it is */
-  becomeStandby(leader: NodeAddress | undefined): void {
+  /**
+   * @param leader as the list of members on the disk says; others hear of it once it has proved who it is
+   * @param end counts where this node was active
+   */
+  becomeStandby(leader: NodeAddress | undefined, end: LeadEnd = 'outvoted'): void {
     this.#leader.claim(leader);
     if (this.#state.role === 'active') {
-      this.#log.info('this node is no longer active');
+      const [level, why] = ENDS[end];
+      this.#log[level]('this node is no longer active', { why });
       this.#activeTerm = 0;
       this.#set({ role: 'standby' });
     }

@@ -8,7 +8,7 @@ import { MembershipManager } from './membership-manager.ts';
 import { notActive } from './node-errors.ts';
 import type { Proposals } from './proposals.ts';
 import { QuorumWatch } from './quorum-watch.ts';
-import { isOnly } from './raft-session.ts';
+import { isOnly } from '../disk/members.ts';
 import type { RaftNodeParts, RaftSession } from './raft-session.ts';
 import { Renumbering } from './renumbering.ts';
 import { RestoreRunner } from './restore-runner.ts';

@@ -3,12 +3,13 @@ import { StorageError, type AppliedListener, type NodeAddress, type WriteOp } fr
 import type { CreateRaft, Entry, LogIndex, MembershipStep, PeerId, Raft } from 'raft-ts';
 import type { Transport } from '../cluster.ts';
 import type { LevelDisk } from '../disk/level-disk.ts';
-import type { Members } from '../disk/members.ts';
+import { isOnly } from '../disk/members.ts';
 import type { ClusterLinks } from './cluster-links.ts';
 import type { Conditions } from './conditions.ts';
-import type { HaRole } from './ha-role.ts';
+import type { HaRole, LeadEnd } from './ha-role.ts';
 import type { CommitFigures } from './node-figures.ts';
 import { notActive, noLeader } from './node-errors.ts';
+import { watchPauses } from './pauses.ts';
 import type { RecoveryParts } from './peers-file.ts';
 import type { PendingWrites } from './pending-writes.ts';
 import { RaftDriver, type DriverHooks, type Standing } from './raft-driver.ts';
@@ -74,6 +75,8 @@ export class RaftSession {
   #alone = false;
   #stuck = false;
   #failed = false;
+  /** The term whose lead it is handing over. */
+  #givesUpTerm = 0;
   #leaderAtMs: number;
   #servedAtMs: number;
 
@@ -120,7 +123,7 @@ export class RaftSession {
     const { peer: self, clusterId } = identity;
     this.snapshots = new SnapshotExchange({ disk, driver, transport, log, self, clusterId });
     links.tell(self, disk.members);
-    driver.start(timing.tickMs, () => this.#tick());
+    driver.start(timing.tickMs, watchPauses(clock, log, timing, this.#tick.bind(this)));
     if (isOnly(disk.members, self)) driver.act(() => raft.campaign());
   }
 
@@ -190,6 +193,7 @@ export class RaftSession {
       if (best === undefined) return;
       tried.add(best.peer);
       this.#log.info('handing over the lead', { to: best.peer });
+      this.#givesUpTerm = this.driver.standing.term;
       this.act((raft) => raft.transferLeadership(best.peer));
       // Raft may have lost the lead already, which counts here once it has told so.
       const gaveUp = (): boolean => {
@@ -197,13 +201,14 @@ export class RaftSession {
         return role === 'leader' && transferee === 0;
       };
       await this.#host.conditions.until(() => !this.leads || gaveUp());
+      this.#givesUpTerm = 0;
     }
   }
 
   /** Ends it, when what was applied is on disk. Who waits for something is told that it is not to be had here. */
   async stop(): Promise<void> {
     await this.driver.stop();
-    this.#becomeStandby(undefined);
+    this.#becomeStandby(undefined, 'stopped');
     this.#host.writes.abandon(notActive);
     this.#host.reads.abandon(noLeader);
   }
@@ -214,7 +219,7 @@ export class RaftSession {
     if (this.#failed) return;
     this.#failed = true;
     this.driver.halt();
-    this.#becomeStandby(undefined);
+    this.#becomeStandby(undefined, 'disk');
     writes.abandon(() => new StorageError('disk', 'the disk of the active node failed', { cause: error }));
     reads.abandon(noLeader);
     conditions.notice();
@@ -315,7 +320,8 @@ export class RaftSession {
       if (standing.term !== role.activeTerm) this.#becomeStandby(undefined);
     } else {
       const led = role.activeTerm !== 0;
-      this.#becomeStandby(this.leaderAddress());
+      const moved = this.#givesUpTerm === role.activeTerm ? 'handed-over' : 'outvoted';
+      this.#becomeStandby(this.leaderAddress(), standing.term === role.activeTerm ? 'unheard' : moved);
       if (led || writes.queued > 0 || writes.waiting > 0) writes.leadLost(this.#clock.monotonicMs());
     }
     conditions.notice();
@@ -323,7 +329,7 @@ export class RaftSession {
 
   /** This node's clock is not known to be right any more: it is active again once it agrees with others. */
   doubtTime(): void {
-    this.#becomeStandby(undefined);
+    this.#becomeStandby(undefined, 'time');
   }
 
   /** Leads the log, has applied all of it, and its disk works: it is active as soon as it knows the time. */
@@ -340,9 +346,9 @@ export class RaftSession {
     this.#host.role.becomeActive(term);
   }
 
-  #becomeStandby(leader: NodeAddress | undefined): void {
+  #becomeStandby(leader: NodeAddress | undefined, end?: LeadEnd): void {
     this.#decides(false);
-    this.#host.role.becomeStandby(leader);
+    this.#host.role.becomeStandby(leader, end);
   }
 
   /** Finds out whether the active node asks nobody. */
@@ -383,15 +389,9 @@ export class RaftSession {
     if (stuck) {
       this.#log.error('the disk is stuck: a write does not come to an end');
       // A standby keeps the leader that it knows: nobody tells it again where that stays the same.
-      if (this.leads && !this.#alone) this.#becomeStandby(undefined);
+      if (this.leads && !this.#alone) this.#becomeStandby(undefined, 'disk');
     } else {
       this.#log.warn('the disk works again');
     }
   }
-}
-
-/** Whether a node decides alone. */
-export function isOnly(members: Members, self: PeerId): boolean {
-  const { voters, votersOutgoing } = members.membership;
-  return voters.length === 1 && voters[0] === self && votersOutgoing.length === 0;
 }

@@ -27,6 +27,7 @@ export class TestCluster {
   readonly network = new FakeNetwork();
   /** For nodes that are opened from now on. */
   clock: Clock = systemClock;
+  log = silentLog;
   readonly nodes = new Map<string, TestNode>();
   readonly #folder: string;
   readonly #overrides: Partial<ClusterConfig>;
@@ -66,7 +67,7 @@ export class TestCluster {
       config: { ...this.config(name), ...overrides },
       clock: this.clock,
       random: systemRandom,
-      log: silentLog,
+      log: this.log,
       transport,
     });
     await node.open();
