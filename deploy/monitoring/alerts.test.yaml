@@ -40,6 +40,7 @@ tests:
       - { series: 'vault_core_unsealed{job="vault",instance="c"}', values: 1x10 }
       - { series: 'vault_core_active{job="vault",instance="a"}', values: 0x10 }
       - { series: 'vault_autopilot_failure_tolerance{job="vault",instance="b"}', values: 0x10 }
+      - { series: 'vault_raft_peers{job="vault",instance="b"}', values: 3x10 }
       - { series: 'vault_core_leadership_lost_count{instance="a"}', values: 0 0 3x10 }
       - { series: 'vault_core_response_status_code{instance="a",type="2xx"}', values: 0+60x10 }
       - { series: 'vault_core_response_status_code{instance="a",type="5xx"}', values: 0+60x10 }
@@ -82,28 +83,37 @@ tests:
         alertname: CofferFails
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
-            exp_annotations: { summary: 50% of the answers of a are failures }
+            exp_annotations:
+              summary: 50% of the answers of a are failures
+              runbook: docs/runbooks.md#first-look
       - eval_time: 10m
         alertname: CofferSlow
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
-            exp_annotations: { summary: One request of a hundred takes 4.975s on a }
+            exp_annotations:
+              summary: One request of a hundred takes 4.975s on a
+              runbook: docs/runbooks.md#the-lead-changes-often
       - eval_time: 10m
         alertname: CofferCertificateExpires
         exp_alerts:
           - exp_labels: { severity: warning, listener: a }
-            exp_annotations: { summary: The certificate of a ends in 1d 0h 0m 0s }
+            exp_annotations:
+              summary: The certificate of a ends in 1d 0h 0m 0s
+              runbook: docs/runbooks.md#a-certificate-has-expired
       - eval_time: 10m
         alertname: CofferScimTokenExpires
         exp_alerts:
           - exp_labels: { severity: warning, client: okta }
             exp_annotations:
               summary: 'Who leaves is soon not barred any more: renew the token of the directory okta'
+              runbook: docs/scim.md
       - eval_time: 10m
         alertname: CofferWebhookFails
         exp_alerts:
           - exp_labels: { severity: warning, instance: b }
-            exp_annotations: { summary: 2 webhooks take no events. The log of b names them }
+            exp_annotations:
+              summary: 2 webhooks take no events. The log of b names them
+              runbook: docs/events.md#webhooks
       - eval_time: 10m
         alertname: CofferRotationFails
         exp_alerts:
@@ -115,7 +125,9 @@ tests:
         alertname: CofferLeadershipLost
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
-            exp_annotations: { summary: a has lost the lead 3 times within an hour }
+            exp_annotations:
+              summary: a has lost the lead 3 times within an hour
+              runbook: docs/runbooks.md#the-lead-changes-often
 
   - name: one node is in trouble, and the other is well
     interval: 1m
@@ -166,18 +178,21 @@ tests:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
               summary: An audit device of a has room for 1MiB
+              runbook: docs/runbooks.md#all-requests-get-500
       - eval_time: 10m
         alertname: CofferDiskFails
         exp_alerts:
           - exp_labels: { severity: critical, instance: a }
             exp_annotations:
               summary: 'The disk of a does not work, or is full'
+              runbook: docs/runbooks.md#health-says-474
       - eval_time: 10m
         alertname: CofferDiskNearlyFull
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
               summary: The disk of a has room for 1MiB
+              runbook: docs/runbooks.md#the-disk-is-full
       - eval_time: 10m
         alertname: CofferDatabaseRefusesWrites
         exp_alerts:
@@ -191,6 +206,7 @@ tests:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
               summary: The last snapshot of 2 schedules failed
+              runbook: docs/backups.md#on-a-schedule
       - eval_time: 10m
         alertname: CofferLeaseCannotBeRevoked
         exp_alerts:
@@ -198,3 +214,53 @@ tests:
             exp_annotations:
               summary: 2 secrets could not be revoked and may still be good. See `sys/leases?type=irrevocable`
               runbook: docs/runbooks.md#a-service-of-an-engine-is-away
+
+  - name: one of three nodes is down, and has no series; a lone node is no alarm
+    interval: 1m
+    input_series:
+      - { series: 'vault_core_unsealed{job="vault",instance="a"}', values: 1x10 }
+      - { series: 'vault_core_unsealed{job="vault",instance="b"}', values: 1x10 }
+      - { series: 'vault_autopilot_failure_tolerance{job="vault",instance="a"}', values: 0x10 }
+      - { series: 'vault_raft_peers{job="vault",instance="a"}', values: 3x10 }
+      - { series: 'vault_autopilot_failure_tolerance{job="lone",instance="z"}', values: 0x10 }
+      - { series: 'vault_raft_peers{job="lone",instance="z"}', values: 1x10 }
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: CofferCannotLoseANode
+        exp_alerts:
+          - exp_labels: { severity: warning, job: vault, instance: a }
+            exp_annotations:
+              summary: The cluster stops if one more node is lost
+              runbook: docs/runbooks.md#a-node-is-lost
+
+  - name: trouble that fails no request
+    interval: 1m
+    input_series:
+      - { series: 'vault_raft_storage_clock_skew_ms{instance="a"}', values: -60000x10 }
+      - { series: 'vault_raft_storage_clock_skew_ms{instance="b"}', values: 20x10 }
+      - { series: 'vault_audit_entries_missed{instance="a"}', values: 0x5 40x5 }
+      - { series: 'vault_audit_entries_missed{instance="b"}', values: 7x10 }
+      - { series: 'vault_autosnapshots_resting{instance="a"}', values: 2x10 }
+      - { series: 'vault_autosnapshots_resting{instance="b"}', values: 0x10 }
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: CofferClockWrong
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: a }
+            exp_annotations:
+              summary: The clock of a is wrong, so it cannot lead
+              runbook: docs/runbooks.md#health-says-474
+      - eval_time: 10m
+        alertname: CofferAuditEntriesMissed
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations:
+              summary: An audit device of a lacks entries. The log names it
+              runbook: docs/operating.md#audit
+      - eval_time: 10m
+        alertname: CofferSnapshotsRest
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations:
+              summary: 2 schedules take no snapshots since a restore
+              runbook: docs/runbooks.md#the-cluster-is-lost

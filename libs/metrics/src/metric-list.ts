@@ -176,6 +176,7 @@ export const COUNTERS = {
   'audit.log_request_failure': { help: 'Requests that no audit device recorded.' },
   'audit.log_response_failure': { help: 'Answers that no audit device recorded.' },
   'audit.log_failure': { help: 'Entries that no audit device took.' },
+  'audit.entries_missed': { help: 'Entries that a device lacks, of all devices together.' },
   'audit.{device}.log_request_failure': { help: 'Requests that the device did not record.', labels: ['device'] },
   'audit.{device}.log_response_failure': { help: 'Answers that the device did not record.', labels: ['device'] },
   'cache.hit': { help: 'Reads that were answered from the cache of decrypted records.' },

@@ -26,15 +26,22 @@ describe.each(['alerts.yaml', 'dashboard.json'])('deploy/monitoring/%s', (file) 
   });
 });
 
-describe('the runbooks that alerts name', () => {
-  it('are there', () => {
-    const alerts = readFileSync(join(import.meta.dirname, '../../../deploy/monitoring/alerts.yaml'), 'utf8');
-    const headings = readFileSync(join(import.meta.dirname, '../../../docs/runbooks.md'), 'utf8')
+describe('each alert', () => {
+  const read = (path: string): string => readFileSync(join(import.meta.dirname, '../../..', path), 'utf8');
+  const anchorsOf = (page: string): readonly string[] =>
+    read(page)
       .split('\n')
       .filter((line) => line.startsWith('#'))
       .map((line) => line.replace(/^#+ /, '').toLowerCase().replaceAll(' ', '-'));
-    const named = [...alerts.matchAll(/docs\/runbooks\.md#(\S+)/g)].map(([, anchor = '']) => anchor);
-    expect(named.length).toBeGreaterThan(5);
-    expect(named.filter((anchor) => !headings.includes(anchor))).toEqual([]);
+
+  it('names a runbook that is there', () => {
+    const alerts = read('deploy/monitoring/alerts.yaml').split('- alert: ').slice(1);
+    expect(alerts.length).toBeGreaterThan(5);
+    const without = alerts.filter((alert) => {
+      const [, page, anchor] = /runbook: ([^#\s]+)(?:#(\S+))?/.exec(alert) ?? [];
+      const anchors = page === undefined ? [] : anchorsOf(page);
+      return anchor === undefined ? anchors.length === 0 : !anchors.includes(anchor);
+    });
+    expect(without).toEqual([]);
   });
 });

@@ -159,7 +159,7 @@ describe('AuditService', () => {
   });
 
   it('goes on while one device works, and refuses when none does', async () => {
-    const { audit, device, enable } = await started();
+    const { audit, device, enable, measured } = await started();
     await enable('one');
     await enable('two');
     device('one').mode = 'fails';
@@ -174,6 +174,7 @@ describe('AuditService', () => {
       { time: expect.any(String), type: 'gap', since: expect.any(String), missing_lines: 2 },
       expect.objectContaining({ type: 'request' }),
     ]);
+    expect(measured['audit.entries_missed']).toBe(4);
   });
 
   it('answers when all devices that keep up have the entry', async () => {

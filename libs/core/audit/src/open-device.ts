@@ -193,6 +193,7 @@ export class OpenDevice {
 
   #miss(entries: EntryGroup, error: unknown): void {
     entries.failed(this.#deps.meter, this.record.path);
+    this.#deps.meter?.times(entries.size).count('audit.entries_missed');
     if (this.#missed === 0) this.#missedSinceMs = this.#deps.clock.nowMs();
     this.#missed += entries.size;
     this.#failed(error);
