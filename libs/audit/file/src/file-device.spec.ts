@@ -266,6 +266,18 @@ describe('FileDevice', () => {
     await device.close();
   });
 
+  it('notices that with the first line after a quiet second', async () => {
+    let nowMs = 0;
+    const clock = { ...systemClock, monotonicMs: () => nowMs };
+    const device = await FileDevice.open({ path: at('a.log'), mode: 0o600 }, { ...context(), clock });
+    await device.write('before');
+    await rm(at('a.log'));
+    nowMs += 1000;
+    await device.write('after');
+    await device.close();
+    expect(await linesOf('a.log')).toEqual(['after']);
+  });
+
   it.each([
     ['a folder', 'folder.log', 'EISDIR'],
     ['a file as a folder', 'file/a.log', 'ENOTDIR'],

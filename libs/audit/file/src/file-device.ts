@@ -13,6 +13,8 @@ import { parseRotation } from './rotation-options.ts';
 
 /** How often a file is looked for that was moved or deleted under us, in writes. */
 const WRITES_PER_CHECK = 64;
+/** The same in milliseconds: on a quiet node so many writes take hours, and all of them would be lost. */
+const CHECK_MS = 1000;
 /**
  * The longest wait for a write, in milliseconds: a network disk may be away, or a pipe behind standard output may have
  * no reader.
@@ -152,6 +154,7 @@ export class FileDevice implements AuditDevice {
   /** The write under way has taken too long. */
   #hangs = false;
   #writes = 0;
+  #checkedMs: number;
   /** A write failed: half a line may be in the file, and the next begins on a line of its own. */
   #torn = false;
   #reopening: Promise<void> | undefined;
@@ -160,6 +163,7 @@ export class FileDevice implements AuditDevice {
   private constructor(options: FileDeviceOptions, context: AuditDeviceContext) {
     this.#options = options;
     this.#context = context;
+    this.#checkedMs = context.clock.monotonicMs();
     this.#rotation = options.rotation && new Rotation(options.rotation, () => context.clock.nowMs());
   }
 
@@ -262,7 +266,7 @@ export class FileDevice implements AuditDevice {
       );
       return;
     }
-    if (!this.#file || (++this.#writes % WRITES_PER_CHECK === 0 && (await this.#wasMoved()))) await this.reopen();
+    if (!this.#file || (this.#isCheckDue() && (await this.#wasMoved()))) await this.reopen();
     if (this.#rotation?.isDue && this.#fills) await this.#rotate();
     if (!this.#file) throw new Error('the audit file is not open');
     try {
@@ -291,6 +295,13 @@ export class FileDevice implements AuditDevice {
       this.#context.log.warn('the audit file could not be rotated; it is written on', { path: this.#place, error });
     }
     await this.reopen();
+  }
+
+  #isCheckDue(): boolean {
+    const nowMs = this.#context.clock.monotonicMs();
+    if (++this.#writes % WRITES_PER_CHECK !== 0 && nowMs - this.#checkedMs < CHECK_MS) return false;
+    this.#checkedMs = nowMs;
+    return true;
   }
 
   async #wasMoved(): Promise<boolean> {
