@@ -163,20 +163,27 @@ async function makesRecoveryKeys({ url }) {
   assert.equal((await give(keys[1])).data.complete, true);
 }
 
-it('a cluster that key services unseal is there without anybody, and gets recovery keys later', async () => {
+it('a cluster that key services unseal is there without anybody once they answer, and gets recovery keys later', async () => {
   const cluster = await Cluster.start({ nodes: 1, initialise: false });
   const [node] = cluster.nodes;
+  let service;
   try {
+    service = await startDevServer();
     await node.process.end();
     writeFileSync(join(cluster.folder, 'password'), PASSWORD);
     cluster.settings = `${seeds(cluster.folder)}${ANN_MAKES_KEYS}
-seal "static" {
-  current_key_id = "a"
-  current_key    = "${'0123456789abcdef'.repeat(4)}"
+seal "transit" {
+  address    = "${service.url}"
+  token      = "root"
+  key_name   = "unseal"
+  mount_path = "transit/"
 }
 `;
     cluster.configure(node);
     await cluster.launch(node);
+    await eventually('it is refused', async () => node.process.log.includes('a key service does not do'), 60_000);
+    await call(service.url, 'PUT', 'sys/mounts/transit', { token: 'root', body: { type: 'transit' } });
+    await call(service.url, 'PUT', 'transit/keys/unseal', { token: 'root', body: {} });
     await eventually(
       'ann can log in',
       async () => {
@@ -192,5 +199,6 @@ seal "static" {
     throw error;
   } finally {
     await cluster.stop();
+    await service?.stop();
   }
 });

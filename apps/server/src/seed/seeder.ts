@@ -1,5 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { OnApplicationBootstrap, OnModuleDestroy } from '@nestjs/common';
+import { BarrierError } from '@coffer/barrier';
 import { ConfigError } from '@coffer/config';
 import type { SeedRequest } from '@coffer/config';
 import { Pipeline } from '@coffer/core-pipeline';
@@ -20,6 +21,8 @@ import type { MadeRequest } from './seed-values.ts';
 
 /** How often is looked whether this node leads a cluster that has work left, or is to begin one, in milliseconds. */
 const LOOK_MS = 500;
+/** Until key services that were away are asked again, in milliseconds. */
+const AWAY_MS = 3000;
 const REQUEST_MS_MAX = 90_000;
 
 /**
@@ -61,7 +64,21 @@ export class Seeder implements OnApplicationBootstrap, OnModuleDestroy {
       this.#stop?.();
       this.#stop = systemClock.every(LOOK_MS, () => void this.look());
     });
-    this.#found().catch((error: unknown) => this.#log.error('the cluster could not be initialised', { error }));
+    void this.#foundInTheEnd();
+  }
+
+  /** A key service may start later than this node. Nothing is written before all have answered. Never rejects. */
+  async #foundInTheEnd(): Promise<void> {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await this.#found();
+      } catch (error) {
+        if (!(error instanceof BarrierError && error.code === 'guard-away'))
+          return this.#log.error('the cluster could not be initialised', { error });
+        if (attempt === 1) this.#log.warn('the cluster is initialised as soon as all key services answer', { error });
+      }
+      await sleep(systemClock, AWAY_MS);
+    }
   }
 
   /**
