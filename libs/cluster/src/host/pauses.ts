@@ -2,8 +2,8 @@ import type { Clock, Log } from '@coffer/kernel';
 import type { Timing } from './timing.ts';
 
 /**
- * A process that is paused, or gets no processor, finds its disk stuck and its clock wrong afterwards. The log names the
- * pause, so that nobody looks at disk and clock first.
+ * A process that is paused, or gets no processor, finds its disk stuck and its clock wrong afterwards. The log names
+ * the pause, so that nobody looks at disk and clock first.
  *
  * @returns `tick`, which first tells of a pause that is long enough for that
  */
