@@ -1,5 +1,7 @@
 import { cp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { jest } from '@jest/globals';
+import { StorageError } from '@coffer/storage';
 import type { AppliedBatch } from '@coffer/storage';
 import type { RaftNode } from '../cluster.ts';
 import { LevelDisk } from '../disk/level-disk.ts';
@@ -82,6 +84,20 @@ describe('a node alone whose disk fails', () => {
     expect(node.health().running).toBe(false);
     await node.connect(tls);
     expect(node.state().role).toBe('active');
+  });
+
+  it('goes on telling how much room is left, which its operator is making', async () => {
+    const node = await cluster.bootstrap('a');
+    await until(() => node.status().diskFreeBytes > 0);
+    const reopen = jest.spyOn(LevelDisk, 'open').mockRejectedValue(new StorageError('disk', 'it is full'));
+    await unplug('a');
+    await writeUntilFailed(node, node);
+    await plugIn('a');
+    const before = node.status().diskFreeBytes;
+    await writeFile(`${cluster.path('a')}-ballast`, Buffer.alloc(1 << 20, 1), { flush: true });
+    await until(() => node.status().diskFreeBytes !== before);
+    expect(node.health().disk).toBe('failed');
+    reopen.mockRestore();
   });
 
   it('can be closed while the disk is away', async () => {

@@ -226,10 +226,11 @@ export class DiskKeeper {
 
   async #measure(): Promise<void> {
     const disk = this.#disk;
-    if (disk === undefined || this.#failure !== undefined) return;
     try {
-      this.#sizes = await measureDisk(this.#path, disk);
+      if (disk !== undefined && this.#failure === undefined) this.#sizes = await measureDisk(this.#path, disk);
       const { freeBytes, totalBytes } = await freeRoom(this.#path);
+      // Also of a disk that failed: its operator is making room.
+      this.#sizes &&= { ...this.#sizes, diskFreeBytes: freeBytes };
       const scarce = freeBytes < SCARCE_FACTOR * Math.min(FREE_BYTES_MIN, totalBytes * FREE_SHARE);
       if (scarce && !this.#scarce) this.#log.warn('the disk is nearly full', { freeBytes, totalBytes });
       this.#scarce = scarce;
