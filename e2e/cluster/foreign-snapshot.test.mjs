@@ -1,7 +1,7 @@
 /** A backup of one cluster, put into another. */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { Cluster, call } from '../cluster.mjs';
@@ -26,6 +26,20 @@ describe('a snapshot of another cluster', () => {
     const folder = join(old.folder, 'kept');
     return existsSync(folder) ? readdirSync(folder).filter((name) => name.endsWith('.snap')) : [];
   };
+
+  it('is not taken by a node that is not initialised, and the command says so of a large file, too', async () => {
+    const cluster = await Cluster.start({ nodes: 1, initialise: false });
+    try {
+      const file = join(cluster.folder, 'large.snap');
+      writeFileSync(file, Buffer.alloc(64 << 20));
+      const args = ['operator', 'raft', 'snapshot', 'restore', '-force', file];
+      const { code, stderr } = await cluster.cli(cluster.nodes[0], args, 'any');
+      assert.equal(code, 2);
+      assert.match(stderr, /not initiali[sz]ed|is sealed/);
+    } finally {
+      await cluster.stop();
+    }
+  });
 
   for (const nodes of [1, 3]) {
     it(`is taken by a new one of ${nodes} by force only, and then wants the old shares`, async () => {

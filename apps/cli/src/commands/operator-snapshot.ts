@@ -1,6 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { accessSync, closeSync, constants, fsyncSync, openSync, renameSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { ConnectionError } from '@coffer/api-client';
+import type { ApiClient } from '@coffer/api-client';
 import type * as files from '@coffer/server/snapshot-files';
 import type { Command } from '../command.ts';
 import { CommandError, withErrorPrefix } from '../command-error.ts';
@@ -94,11 +96,23 @@ const restore: Command = {
     openable(bodyFile, constants.R_OK, 'Error opening the snapshot file');
     await withErrorPrefix(
       'Error installing the snapshot',
-      client.transfer({ method: 'POST', path, bodyFile, timeoutMsMin: SILENCE_MS_MAX }),
+      client
+        .transfer({ method: 'POST', path, bodyFile, timeoutMsMin: SILENCE_MS_MAX })
+        .catch((error: unknown) => withSealState(client, error)),
     );
     return 0;
   },
 };
+
+/** A sealed node closes the connection while a large file is still being sent, and its answer is lost. @throws always */
+async function withSealState(client: ApiClient, error: unknown): Promise<never> {
+  if (!(error instanceof ConnectionError)) throw error;
+  // Where this fails, too, the first failure has told all.
+  const seal = await client.send({ method: 'GET', path: 'sys/seal-status', wrapTtl: '' }).catch(() => undefined);
+  if (seal?.sealed !== true) throw error;
+  const state = seal.initialized === true ? 'is sealed' : 'is not initialised';
+  throw new ConnectionError(`${error.message}\n\nThe node ${state} now. Only an unsealed node takes a snapshot.`);
+}
 
 const inspect: Command = {
   name: 'operator raft snapshot inspect',
