@@ -36,6 +36,16 @@ describe('ShownData', () => {
     expect(data(256, true).fields({ inner: sent }, NONE_SHOWN)).toBe(inertJson({ inner: sent }));
   });
 
+  it('never writes a name twice, though two names have one HMAC', () => {
+    const long = 'x'.repeat(70_000);
+    const both = { [long]: 1, [new Digests().of(long)]: 2 };
+    const shown = { [hash(long)]: 1, [`${hash(long)}#`]: 2 };
+    expect(fields(data(), both, NONE_SHOWN)).toEqual(shown);
+    expect(fields(data(), { inner: both }, NONE_SHOWN)).toEqual({ inner: shown });
+    const spelledOut = { [long]: 1, [`${hash(long)}#`]: 2, [hash(long)]: 3 };
+    expect(fields(data(10, true), spelledOut, NONE_SHOWN)).toEqual({ ...shown, [`${hash(long)}##`]: 3 });
+  });
+
   it('hashes numbers and booleans below secret names, too: a PIN may be one', () => {
     const names = { clear: new Set(['pin']), secret: new Set(['data', 'password']) };
     const sent = { password: 70707, ttl: 5, data: { pin: 1234, on: true, none: null } };

@@ -122,23 +122,23 @@ export class ShownData {
     this.#membersLeft = this.#membersMax;
     this.#bytesLeft = this.#raw ? RAW_BYTES_MAX : CLEAR_BYTES_MAX;
     const sent = Object.keys(data);
-    let json = '';
+    const object = new ObjectText();
     let undeclared = sent.length;
     // These first, so that nobody can hide them behind others.
     for (const name of rules?.declared ?? []) {
       if (!Object.hasOwn(data, name)) continue;
       undeclared--;
-      json = withMember(json, inertText(name), this.#member(name, data[name], names));
+      object.add(inertText(name), this.#member(name, data[name], names));
     }
-    if (undeclared === 0) return `{${json}}`;
-    if (undeclared > this.#membersLeft) return `{${withMember(json, `"${WHOLE}"`, this.#whole(data))}}`;
+    if (undeclared === 0) return object.json;
+    if (undeclared > this.#membersLeft) return object.add(`"${WHOLE}"`, this.#whole(data)).json;
     // What the path does not declare may be a secret that was put in the wrong place.
     const others = rules?.arbitrary === false ? NONE_SHOWN : names;
     for (const name of sent) {
       if (rules?.declared.includes(name)) continue;
-      json = withMember(json, this.#fieldName(name, data[name], rules), this.#member(name, data[name], others));
+      object.add(this.#fieldName(name, data[name], rules), this.#member(name, data[name], others));
     }
-    return `{${json}}`;
+    return object.json;
   }
 
   // From here on each method gives JSON; undefined for a member that is left out.
@@ -199,10 +199,10 @@ export class ShownData {
       return `[${Array.from(value, (item) => this.#value(item, names, clear) ?? 'null').join()}]`;
     if (isRawJson(value))
       return isHashed || value.rawJSON.length > NUMBER_LENGTH_MAX ? this.#hashed(value.rawJSON) : inertJson(value);
-    let json = '';
+    const object = new ObjectText();
     for (const name of Object.keys(value))
-      json = withMember(json, this.#name(name), this.#below(name, (value as Record<string, unknown>)[name], names));
-    return `{${json}}`;
+      object.add(this.#name(name), this.#below(name, (value as Record<string, unknown>)[name], names));
+    return object.json;
   }
 
   #bytes(bytes: Uint8Array): string {
@@ -211,10 +211,34 @@ export class ShownData {
   }
 }
 
-/** @param members those so far, without braces @param name in quotes */
-function withMember(members: string, name: string, value: string | undefined): string {
-  if (value === undefined) return members;
-  return members === '' ? `${name}:${value}` : `${members},${name}:${value}`;
+/** An object in JSON, member by member. */
+class ObjectText {
+  #members = '';
+  #hashedNames: Set<string> | undefined;
+
+  get json(): string {
+    return `{${this.#members}}`;
+  }
+
+  /** @param name in quotes @param value left out: so is the member */
+  add(name: string, value: string | undefined): this {
+    if (value === undefined) return this;
+    const own = name.startsWith('"hmac-') ? this.#unused(name) : name;
+    this.#members += this.#members === '' ? `${own}:${value}` : `,${own}:${value}`;
+    return this;
+  }
+
+  /**
+   * A long name and its SHA-256 have one HMAC. Strict parsers refuse a line with a name twice, and others drop a
+   * member: so the later one gets a `#`.
+   */
+  #unused(name: string): string {
+    this.#hashedNames ??= new Set();
+    let own = name;
+    while (this.#hashedNames.has(own)) own = `${own.slice(0, -1)}#"`;
+    this.#hashedNames.add(own);
+    return own;
+  }
 }
 
 const scalar = (value: unknown): string | undefined =>
