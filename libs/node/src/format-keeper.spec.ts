@@ -88,6 +88,12 @@ describe('the data format of a cluster', () => {
     expect(await world.formatAfter(1)).toBe(DATA_FORMAT);
   });
 
+  it('keeps older nodes out after a write that failed: it may still take effect', async () => {
+    world.written = () => Promise.reject(new Error('in doubt'));
+    expect(await world.formatAfter(30)).toBe(1);
+    await expect(world.keeper.admit(1)).rejects.toMatchObject({ status: 400 });
+  });
+
   it('waits for an older node that was just let in', async () => {
     await world.formatAfter(29);
     await world.keeper.admit(undefined);

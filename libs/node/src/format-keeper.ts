@@ -33,6 +33,8 @@ export class FormatKeeper {
   #stopLooking: CancelTimer | undefined;
   #clearLooks = 0;
   #raising = false;
+  /** A write that has failed may still take effect, until the lead moves. */
+  #mayHaveRisen = false;
   /** The nodes that the log named last. */
   #awaited = '';
 
@@ -61,6 +63,7 @@ export class FormatKeeper {
     this.#stopLooking?.();
     this.#stopLooking = undefined;
     this.#clearLooks = 0;
+    this.#mayHaveRisen = false;
     this.#awaited = '';
   }
 
@@ -68,7 +71,7 @@ export class FormatKeeper {
   async admit(format = FIRST_DATA_FORMAT): Promise<void> {
     // First, since it is in no list yet.
     if (format < DATA_FORMAT) this.#clearLooks = 0;
-    const needed = this.#raising ? DATA_FORMAT : await this.current();
+    const needed = this.#mayHaveRisen ? DATA_FORMAT : await this.current();
     if (format >= needed) return;
     throw badRequest(
       `the data of this cluster has format ${String(needed)}, and the program of the node that joins reads formats up to ${String(format)}: upgrade it`,
@@ -106,7 +109,7 @@ export class FormatKeeper {
     this.#awaited = nodes;
     this.#clearLooks = nodes === '' ? this.#clearLooks + 1 : 0;
     if (this.#clearLooks < CLEAR_LOOKS_MIN || this.#raising) return;
-    this.#raising = true;
+    this.#raising = this.#mayHaveRisen = true;
     try {
       await this.raise();
       this.stop();
