@@ -6,9 +6,10 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writ
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { COFFER_VERSION } from '../../libs/node/dist/version.js';
 import { release } from '../containers/built.mjs';
 import { isPossible } from '../document/sandboxes.mjs';
-import { node, root } from '../program.mjs';
+import { coffer, node, root } from '../program.mjs';
 
 /** A folder with one that was made already. */
 const { COFFER_RELEASE } = process.env;
@@ -67,6 +68,16 @@ describe('a release', { skip: isPossible() ? false : 'needs root, unshare and ov
       assert.ok(names.includes(name), `${name} is not listed`);
     for (const { purl } of components) assert.match(purl, /^pkg:(npm|generic)\/\S+@\d/);
   });
+
+  it(
+    'has the version that its program and its server tell',
+    { skip: COFFER_RELEASE !== undefined && 'it was made elsewhere' },
+    () => {
+      const archive = readdirSync(folder).find((name) => name.endsWith('.tar.gz'));
+      const { version } = JSON.parse(spawnSync(coffer, ['version', '-format=json'], { encoding: 'utf8' }).stdout);
+      assert.deepEqual([archive.split('-')[1], version], [COFFER_VERSION, COFFER_VERSION]);
+    },
+  );
 
   it('is signed, as openssl finds', { skip: COFFER_RELEASE !== undefined && 'it was made elsewhere' }, () => {
     const output = away(`
