@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { readCertificate } from '@coffer/x509';
 import { EC, TestAuthority, csrOf, derOf } from './authority.fixture.ts';
@@ -33,6 +34,14 @@ describe('a role', () => {
   it('refuses a common name that ends early for programs in C', async () => {
     const sent = { common_name: 'bank.com\0@a.example.com', exclude_cn_from_sans: true };
     await expect(namesBy('issue', sent)).rejects.toThrow('not allowed by this role');
+  });
+
+  it('for time stamps alone gives certificates that OpenSSL takes for that purpose', async () => {
+    const usages = { server_flag: false, client_flag: false, key_usage: 'DigitalSignature' };
+    await ask('roles/stamps', { allow_any_name: true, ttl: '1h', ext_key_usage: 'TimeStamping', ...usages, ...EC });
+    const { certificate: input } = await ask('issue/stamps', { common_name: 'time.example.com' });
+    const purposes = execFileSync('openssl', ['x509', '-noout', '-purpose'], { input, encoding: 'utf8' });
+    expect(purposes).toContain('Time Stamp signing : Yes');
   });
 
   it('takes over names of other kinds that it allows', async () => {

@@ -2,6 +2,8 @@ import { extensions } from '@coffer/x509';
 import type { KeyKind } from './keys.ts';
 import type { Role } from './role.ts';
 
+const TIME_STAMPING = '1.3.6.1.5.5.7.3.8';
+
 /** Of extended usages, in the order of Go's names. */
 const EXTENDED: readonly (readonly [string, string])[] = [
   ['any', '2.5.29.37.0'],
@@ -12,7 +14,7 @@ const EXTENDED: readonly (readonly [string, string])[] = [
   ['ipsecendsystem', '1.3.6.1.5.5.7.3.5'],
   ['ipsectunnel', '1.3.6.1.5.5.7.3.6'],
   ['ipsecuser', '1.3.6.1.5.5.7.3.7'],
-  ['timestamping', '1.3.6.1.5.5.7.3.8'],
+  ['timestamping', TIME_STAMPING],
   ['ocspsigning', '1.3.6.1.5.5.7.3.9'],
   ['microsoftservergatedcrypto', '1.3.6.1.4.1.311.10.3.3'],
   ['netscapeservergatedcrypto', '2.16.840.1.113730.4.1'],
@@ -49,8 +51,10 @@ export function usageExtensions(role: Usages): readonly Uint8Array[] {
     ...role.ext_key_usage.map((text) => text.toLowerCase().replace(/^(x509\.)?extkeyusage/, '')),
   ];
   const oids = [...EXTENDED.filter(([name]) => flags.includes(name)).map(([, oid]) => oid), ...role.ext_key_usage_oids];
+  // RFC 3161, section 2.3: clients refuse time stamps of any other certificate.
+  const isCritical = oids.every((oid) => oid === TIME_STAMPING) && !named.includes('CertSign');
   return [
     ...(named.length > 0 ? [extensions.keyUsage(named)] : []),
-    ...(oids.length > 0 ? [extensions.extendedKeyUsage([...new Set(oids)])] : []),
+    ...(oids.length > 0 ? [extensions.extendedKeyUsage([...new Set(oids)], isCritical)] : []),
   ];
 }

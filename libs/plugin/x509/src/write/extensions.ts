@@ -25,8 +25,8 @@ export const extension = (oid: string, isCritical: boolean, value: Uint8Array): 
 export const keyUsage = (names: readonly string[]): Buffer =>
   extension('2.5.29.15', true, namedBits(KEY_USAGES.flatMap((name, bit) => (names.includes(name) ? [bit] : []))));
 
-export const extendedKeyUsage = (oids: readonly string[]): Buffer =>
-  extension('2.5.29.37', false, sequence(...oids.map(objectId)));
+export const extendedKeyUsage = (oids: readonly string[], isCritical = false): Buffer =>
+  extension('2.5.29.37', isCritical, sequence(...oids.map(objectId)));
 
 /** @param pathLength undefined for any */
 export const basicConstraints = (isCa: boolean, pathLength?: number): Buffer =>
