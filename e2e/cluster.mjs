@@ -33,7 +33,8 @@ export class ServerProcess {
     this.logFile = logFile;
     this.#child = spawn(command[0], command.slice(1), {
       stdio: ['ignore', log, log],
-      env: { ...cleanEnvironment(), ...env },
+      // `clients/all-signed.mjs` has servers load a module first. Options of a person's own shell stay out.
+      env: { ...cleanEnvironment(), COFFER_NODE_OPTIONS: process.env.COFFER_TESTED_NODE_OPTIONS, ...env },
     });
     closeSync(log);
     running.add(this.#child);

@@ -5,10 +5,9 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, it } from 'node:test';
-import { call, cleanEnvironment, startDevServer } from '../cluster.mjs';
-import { pythonPrograms } from '../python-venv.mjs';
+import { call, startDevServer } from '../cluster.mjs';
+import { pkilint, zlint } from './linters.mjs';
 
-const here = import.meta.dirname;
 const folder = mkdtempSync(join(tmpdir(), 'coffer-pkilint-'));
 const judged = join(folder, 'judged');
 let server;
@@ -111,39 +110,12 @@ async function signAll(type, options) {
 }
 
 it('leaves pkilint nothing to find', () => {
-  const python = join(pythonPrograms('e2e-pkilint', join(here, 'python/pkilint-requirements.txt')), 'python');
-  const said = execFileSync(python, [join(here, 'python/lint.py'), judged], { encoding: 'utf8' });
-  const lines = said.split('\n').filter((line) => line.trim() !== '');
-  assert.equal(lines.filter((line) => /^(cert|crl|ocsp)-/.test(line)).length, 28);
-  assert.deepEqual(
-    lines.filter((line) => !/^(cert|crl|ocsp)-/.test(line)),
-    [],
-    said,
-  );
+  assert.equal(readdirSync(judged).length, 28);
+  assert.deepEqual(pkilint(judged), []);
 });
 
-/** Rules for authorities that the public trusts, such as which kinds of names there are. */
-const PUBLIC_RULES = 'CABF_BR,CABF_EV,CABF_CS_BR,CABF_SMIME_BR,Apple,Mozilla,ETSI_ESI';
 const hasGo = spawnSync('go', ['version']).status === 0;
 
 it('leaves zlint nothing to find', { skip: hasGo ? false : 'zlint is built by "go", which is not installed' }, () => {
-  const files = readdirSync(judged).filter((name) => name.endsWith('.pem'));
-  const said = execFileSync(
-    'go',
-    ['tool', 'zlint', `-excludeSources=${PUBLIC_RULES}`, ...files.map((name) => join(judged, name))],
-    {
-      cwd: join(here, 'go-zlint'),
-      env: { ...cleanEnvironment(), GOFLAGS: '-mod=readonly' },
-      encoding: 'utf8',
-      stdio: ['ignore', 'pipe', 'pipe'],
-    },
-  );
-  const reports = said.split('\n').filter((line) => line.startsWith('{'));
-  assert.equal(reports.length, 24);
-  for (const [index, report] of reports.entries()) {
-    const rules = Object.entries(JSON.parse(report));
-    const found = rules.filter(([, { result }]) => !['pass', 'NA', 'NE'].includes(result));
-    assert.deepEqual(found, [], files[index]);
-    assert.ok(rules.some(([, { result }]) => result === 'pass'));
-  }
+  assert.deepEqual(zlint(judged), []);
 });

@@ -1,5 +1,8 @@
-"""Judges all files of a folder by pkilint, in one process: KIND-name.pem, KIND is cert, crl or ocsp."""
+"""Judges all files of a folder by pkilint, in one process: KIND-name.pem, KIND is cert, crl or ocsp. Prints a line of JSON for each."""
 
+import contextlib
+import io
+import json
 import os
 import sys
 
@@ -14,5 +17,7 @@ LINTERS = {
 folder = sys.argv[1]
 for name in sorted(os.listdir(folder)):
     lint, options = LINTERS[name.split("-")[0]]
-    sys.stdout.write(f"{name}\n")
-    lint(["lint", *options, "-s", "WARNING", os.path.join(folder, name)])
+    with contextlib.redirect_stdout(io.StringIO()) as said:
+        lint(["lint", *options, "-s", "WARNING", "-f", "JSON", os.path.join(folder, name)])
+    # Of a file that it cannot read it prints no report: that ends this program.
+    print(json.dumps({"file": name, **json.loads(said.getvalue())}))
