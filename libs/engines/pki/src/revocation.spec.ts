@@ -123,7 +123,9 @@ describe('a list that is longer than one write', () => {
     expect(list.isSignedBy(readCertificate(derOf(authority.root.certificate)))).toBe(true);
     const first = await lengths();
     expect(Math.max(...first)).toBeLessThan(300_000);
-    await authority.wait(60 * HOUR_MS);
+    // A clock that ran on for hours while the list is signed would end that task's minute, and start it a second time.
+    await authority.engine.clock.leap(60 * HOUR_MS);
+    await authority.engine.idle();
     await authority.wait(SECONDS_MS);
     expect((await authority.list()).thisUpdateMs).toBeGreaterThan(list.thisUpdateMs);
     expect(await lengths()).toHaveLength(first.length);
