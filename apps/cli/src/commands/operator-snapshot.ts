@@ -104,7 +104,7 @@ const restore: Command = {
   },
 };
 
-/** A sealed node closes the connection while a large file is still being sent, and its answer is lost. @throws always */
+/** A sealed node closes the connection while a large file is being sent, and its answer is lost. @throws always */
 async function withSealState(client: ApiClient, error: unknown): Promise<never> {
   if (!(error instanceof ConnectionError)) throw error;
   // Where this fails, too, the first failure has told all.
