@@ -84,7 +84,8 @@ it('silent name servers hold up nothing but their own names', async () => {
   const end = new AbortController();
   const slow = names.map((name) => systemAddresses(name, end.signal, files));
   const outcomes = Promise.allSettled(slow);
-  expect(await find('db.test', 1000)).toEqual(['10.0.0.7']);
+  const firstGivenUp = Promise.race(slow).catch(() => 'a silent name came first');
+  expect(await Promise.race([find('db.test', 60_000), firstGivenUp])).toEqual(['10.0.0.7']);
   end.abort();
   for (const outcome of await outcomes)
     expect(outcome).toMatchObject({ status: 'rejected', reason: { code: 'EAI_AGAIN' } });

@@ -35,6 +35,8 @@ describe('pki expiring', () => {
       const [status, body] = ANSWERS[path] ?? [404, { errors: [] }];
       response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
     });
+    // On a busy machine it would close a resting connection just as the next request is sent.
+    server.keepAliveTimeout = 0;
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   });
   afterAll(() => void server.close().closeAllConnections());

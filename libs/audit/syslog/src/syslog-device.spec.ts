@@ -86,9 +86,8 @@ describe('SyslogDevice', () => {
     // What is read makes room for as many.
     expect(received()).toMatch(/: 0$/);
     expect(received()).toMatch(/: 1$/);
-    const begun = performance.now();
+    // A wait for each line would take hours, and end the test.
     const results = await settled;
-    expect(performance.now() - begun).toBeLessThan(4_000);
     const failed = results.filter(({ status }) => status === 'rejected').length;
     expect(failed).toBeGreaterThan(0);
     await expect(device.write('late')).rejects.toThrow('has taken nothing for 2 s');

@@ -222,9 +222,10 @@ describe('forwarded requests', () => {
       signalled = true;
       return bytes('');
     });
+    // With a connection the first one is sent at once, however slow the machine is.
+    expect(await call('before')).toBe('before');
     const soon = systemClock.monotonicMs() + 50;
     const sent = failure(a.transport.forward.call(b.address, 'hang', bytes('1'), never, soon));
-    await until(() => running === 1);
     const waiting = failure(a.transport.forward.call(b.address, 'hang', bytes('2'), never, soon));
     expect(await Promise.all([sent, waiting])).toEqual(['interrupted', 'unreachable']);
     await until(() => signalled);
