@@ -169,7 +169,7 @@ export class EntryFormatter {
     const { response, auth, login, token, warnings } = event;
     const { lease, wrapInfo, headers } = response ?? {};
     // As errors, they may repeat what a client sent.
-    const notes = warnings?.length ? warnings.slice(0, NOTES_MAX).map((text) => data.text(text)) : undefined;
+    const shown = warnings?.length ? warnings.slice(0, NOTES_MAX).map((text) => data.text(text)) : undefined;
     return (
       member(
         'auth',
@@ -177,7 +177,7 @@ export class EntryFormatter {
       ) +
       member('secret', lease && secretOf(lease, data)) +
       member('data', response && this.#dataOf(event, response, data)) +
-      member('warnings', notes && inertJson(notes)) +
+      member('warnings', shown && inertJson(shown)) +
       member('wrap_info', wrapInfo && inertJson(this.#wrapOf(wrapInfo, data))) +
       member('headers', headers && data.fields(asLists(headers), NONE_SHOWN))
     );

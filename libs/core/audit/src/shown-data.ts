@@ -116,7 +116,7 @@ export class ShownData {
 
   /**
    * The fields of a request or an answer, as `inertJson` would have them. Written as text at once: to make a second
-   * object and serialise that took a tenth of an audited write.
+   * object and serialise that makes an entry half as dear again.
    */
   fields(data: Readonly<Record<string, unknown>>, names: ShownNames, rules?: AuditedNames): string {
     this.#membersLeft = this.#membersMax;
