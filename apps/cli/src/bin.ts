@@ -1,4 +1,13 @@
-import { main } from './main.ts';
+import { isPlainServerStart, startServer } from './commands/server.ts';
 
-// How the program was called is told by the script that starts it.
-process.exitCode = await main(process.argv.slice(2), process.env.COFFER_CALLED_AS ?? 'coffer');
+const argv = process.argv.slice(2);
+
+/** A server would keep all other commands in its memory for as long as it runs. */
+async function run(): Promise<number> {
+  if (isPlainServerStart(argv)) return startServer(argv.slice(1));
+  const { main } = await import('./main.ts');
+  // How the program was called is told by the script that starts it.
+  return main(argv, process.env.COFFER_CALLED_AS ?? 'coffer');
+}
+
+process.exitCode = await run();

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { createGunzip, type Gunzip } from 'node:zlib';
-import { extract, type Extract } from 'tar-stream';
+import type { Extract } from 'tar-stream';
 import { ArchiveError } from './archive-error.ts';
 import { META_FILE, SEALED_SUMS_FILE, STATE_FILE, SUMS_FILE, parseMeta } from './archive-meta.ts';
 import type { ArchiveMeta } from './archive-meta.ts';
@@ -44,7 +44,7 @@ export async function readArchive(
   archive: AsyncIterable<Uint8Array>,
   options: ReadArchiveOptions,
 ): Promise<ArchiveMeta> {
-  const tar = extract();
+  const tar = (await import('tar-stream')).default.extract();
   const reading = new Reading(options);
   const source = Readable.from(archive, { objectMode: false });
   const gunzip = createGunzip({ chunkSize: PIECE_BYTES });

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
-import { pack, type Pack } from 'tar-stream';
+import type { Pack } from 'tar-stream';
 import { META_FILE, SEALED_SUMS_FILE, STATE_FILE, SUMS_FILE } from './archive-meta.ts';
 import type { ArchiveMeta } from './archive-meta.ts';
 import { encodeSums } from './sums.ts';
@@ -27,7 +27,7 @@ const PIECE_BYTES = 256 << 10;
 /** Streams the archive of a snapshot: a tar file, compressed by gzip. */
 export async function* writeArchive(source: ArchiveSource): AsyncGenerator<Uint8Array> {
   const { size, sum } = await measure(source.contents());
-  const tar = pack();
+  const tar = (await import('tar-stream')).default.pack();
   const gzip = createGzip({ level: COMPRESSION_LEVEL, chunkSize: PIECE_BYTES });
   const piped = pipeline(tar as unknown as NodeJS.ReadableStream, gzip);
   const written = fill(tar, source, size, sum).catch((error: unknown) => {

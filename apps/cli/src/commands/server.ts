@@ -24,6 +24,21 @@ const FLAGS: readonly FlagSpec[] = [
   },
 ];
 
+/** Whether a command line starts a server, and has no flags but the server's: none asks for help, or for a format. */
+export function isPlainServerStart([command, ...words]: readonly string[]): boolean {
+  const isOwn = (word: string): boolean => FLAGS.some(({ name }) => name === /^--?([^=]*)/.exec(word)?.[1]);
+  return command === 'server' && words.every((word) => !word.startsWith('-') || isOwn(word));
+}
+
+/** @param args what follows `server`. @returns the exit code */
+export async function startServer(args: readonly string[]): Promise<number> {
+  // first, since loading the server takes a while
+  const { surviveSignals } = await import('@coffer/server/signals');
+  surviveSignals();
+  const { runServer } = await import('@coffer/server');
+  return runServer(args);
+}
+
 const server: Command = {
   name: 'server',
   synopsis: 'Start a Coffer server',
@@ -32,13 +47,7 @@ const server: Command = {
   flags: 'own',
   describedFlags: FLAGS,
   arguments: { min: 0, max: Number.POSITIVE_INFINITY },
-  async run({ args }) {
-    // first, since loading the server takes a while
-    const { surviveSignals } = await import('@coffer/server/signals');
-    surviveSignals();
-    const { runServer } = await import('@coffer/server');
-    return runServer(args);
-  },
+  run: ({ args }) => startServer(args),
 };
 
 export const serverCommands: readonly Command[] = [server];

@@ -1,7 +1,7 @@
 import { matchesAny } from '@coffer/glob';
 import { InvalidJwt, fixedKeys, publicKeyOf, verifyJwt } from '@coffer/jwt-keys';
 import type { KeySource } from '@coffer/jwt-keys';
-import { parseSelector, selects } from '@coffer/kubernetes-api';
+import { parseSelector, selects } from '@coffer/kubernetes-api/objects';
 import { RequestError } from '@coffer/sdk';
 import type { Asker } from '@coffer/sdk';
 import type { JWTPayload } from 'jose';

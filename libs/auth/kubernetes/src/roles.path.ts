@@ -1,4 +1,4 @@
-import { parseSelector } from '@coffer/kubernetes-api';
+import { parseSelector } from '@coffer/kubernetes-api/objects';
 import {
   OLDER_TOKEN_NAMES,
   applyTokenFields,

@@ -1,4 +1,5 @@
-import { apiPath, parseSelector, selects } from '@coffer/kubernetes-api';
+import { apiPath } from '@coffer/kubernetes-api';
+import { parseSelector, selects } from '@coffer/kubernetes-api/objects';
 import { badRequest } from '@coffer/sdk';
 import type { Cluster } from './cluster.ts';
 import type { Role } from './role.ts';

@@ -1,4 +1,4 @@
-import { parseObject } from '@coffer/kubernetes-api';
+import { parseObject } from '@coffer/kubernetes-api/objects';
 
 /** One of Kubernetes' `PolicyRule`s. The API server judges the rest. */
 export interface PolicyRule {

@@ -1,4 +1,4 @@
-import { parseSelector } from '@coffer/kubernetes-api';
+import { parseSelector } from '@coffer/kubernetes-api/objects';
 import { badRequest, definePath, field, listPath } from '@coffer/sdk';
 import type { FieldValues, Response } from '@coffer/sdk';
 import type { Cluster } from './cluster.ts';

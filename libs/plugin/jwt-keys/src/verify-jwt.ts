@@ -1,4 +1,4 @@
-import { compactVerify, decodeProtectedHeader, errors } from 'jose';
+import type * as Jose from 'jose';
 import { parseExactJson } from '@coffer/kernel';
 import { signatureTurns } from '@coffer/sdk';
 import type { Asker, FairTurns } from '@coffer/sdk';
@@ -15,6 +15,11 @@ export type Claims = Readonly<Record<string, unknown>>;
 
 /** Longer ones are nobody's: strangers would have them hashed. In characters. */
 const TOKEN_LENGTH_MAX = 64 * 1024;
+
+let library: Promise<typeof Jose> | undefined;
+
+/** Loaded with the first token: it has fifty files, and most nodes see no JWT. */
+const jose = (): Promise<typeof Jose> => (library ??= import('jose'));
 
 /**
  * Checks who signed a token (JWS in the compact form, RFC 7515), and reads it. Nothing else of it is checked:
@@ -56,7 +61,7 @@ async function verifiedBy(
   source: KeySource,
   asker: Asker | undefined,
 ): Promise<VerifiedToken> {
-  const header = headerOf(token);
+  const header = await headerOf(token);
   const { algorithm } = header;
   if (!isSigningAlgorithm(algorithm)) throw new InvalidJwt(UNKNOWN_KEY);
   let keys: readonly VerificationKey[] | undefined = known;
@@ -79,17 +84,18 @@ interface Header {
 }
 
 /** @throws InvalidJwt */
-function headerOf(token: string): Header {
+async function headerOf(token: string): Promise<Header> {
   if (token.split('.').length !== 3)
     throw new InvalidJwt('error verifying token signature: compact JWS format must have three parts');
-  const { alg, kid, crit } = decodedHeader(token);
+  const { alg, kid, crit } = await decodedHeader(token);
   // An extension changes what the token means, and a JWT may have none that jose knows (RFC 7797, section 7).
   if (crit !== undefined)
     throw new InvalidJwt('error verifying token signature: the header of the token has unknown extensions (crit)');
   return { algorithm: alg, keyId: kid };
 }
 
-function decodedHeader(token: string): ReturnType<typeof decodeProtectedHeader> {
+async function decodedHeader(token: string): Promise<Jose.ProtectedHeaderParameters> {
+  const { decodeProtectedHeader } = await jose();
   try {
     return decodeProtectedHeader(token);
   } catch (error) {
@@ -124,6 +130,7 @@ async function payloadBy(
 }
 
 async function signedPayload(token: string, keys: readonly VerificationKey[]): Promise<Uint8Array | undefined> {
+  const { compactVerify, errors } = await jose();
   for (const { key } of keys) {
     try {
       return (await compactVerify(token, key, { algorithms: [...SIGNING_ALGORITHMS] })).payload;

@@ -2,7 +2,4 @@ export { ApiServer, ApiServers, apiPath } from './api-server.ts';
 export type { ApiRequest } from './api-server.ts';
 export { mayHavePodToken, missingVariables, ownClusterUrl } from './own-cluster.ts';
 export type { Environment } from './own-cluster.ts';
-export { parseObject } from './parse-object.ts';
 export { PodFiles } from './pod-files.ts';
-export { parseSelector, selects } from './label-selector.ts';
-export type { LabelSelector } from './label-selector.ts';
