@@ -120,6 +120,8 @@ async function requests() {
 }
 
 const LOAD = 40_000;
+/** A node gives back what its start took 20 s after it is unsealed. */
+const IDLE_MS = 25_000;
 
 async function memory() {
   // All at once: what is measured does not depend on how fast it goes.
@@ -132,7 +134,7 @@ async function memory() {
 
 needWrk();
 if (parts.includes('start')) for (const _ of rounds) for (const subject of subjects) await start(subject);
-if (parts.includes('memory')) await eachOnItsNode(memory, 8000);
+if (parts.includes('memory')) await eachOnItsNode(memory, IDLE_MS);
 if (parts.includes('requests')) await eachOnItsNode(requests);
 
 /** Each round's figure by that of the first subject. */

@@ -68,7 +68,7 @@ async function serve(flags: ServerFlags, logStrayErrors: (log: Log) => void): Pr
   const heedAsUsual = flags.dev ? exitWhenTold() : undefined;
   const server = flags.dev ? await startDev(flags) : await startConfigured(flags);
   logStrayErrors(server.get<Log>(LOG));
-  collectStart();
+  collectStart(server.get<Log>(LOG));
   setLaterOptions(systemClock);
   const settings = flags.dev ? undefined : await reloadableSettings(flags);
   const supervisor = await Supervisor.find(process.env, complain);

@@ -31,7 +31,7 @@ const FOLDER_NAME_LENGTH = 16;
   imports: [StorageModule, PluginRegistryModule.forRoot(PLUGINS)],
   providers: [
     RequestsInFlight,
-    { provide: Unsealings, useFactory: makeUnsealings },
+    { provide: Unsealings, inject: [LOG], useFactory: makeUnsealings },
     { provide: WatchedImports, inject: [SETTINGS, LOG], useFactory: makeWatchedImports },
     { provide: ReaderThreads, inject: [SETTINGS, LOG], useFactory: makeReaderThreads },
     {
@@ -57,9 +57,9 @@ const FOLDER_NAME_LENGTH = 16;
 })
 export class NodeModule {}
 
-function makeUnsealings(): Unsealings {
+function makeUnsealings(log: Log): Unsealings {
   const unsealings = new Unsealings();
-  unsealings.listen(collectStart);
+  unsealings.listen(() => collectStart(log));
   return unsealings;
 }
 

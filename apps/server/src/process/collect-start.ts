@@ -1,5 +1,8 @@
+import { flushCompileCache } from 'node:module';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import type { Log } from '@coffer/kernel';
+import { trimHeap } from './trim-heap.ts';
 
 /** How long after the start memory is collected, in milliseconds: a node that ends before has no use for it. */
 const AFTER_MS = 20_000;
@@ -19,16 +22,19 @@ let timer: NodeJS.Timeout | undefined;
 
 /**
  * Collects, a little later, what starting and unsealing left behind, and gives the pages back. V8 would keep them until
- * the heap has grown by as much again, which an idle node never does: 25 of some 140 MB. Takes a tenth of a second.
+ * the heap has grown by as much again, which an idle node never does: 15 of some 110 MB. Takes a tenth of a second.
  */
-export function collectStart(): void {
+export function collectStart(log: Log): void {
   clearTimeout(timer);
   timer = setTimeout(() => {
+    // Node keeps a copy of all compiled code that it has read, until it has written what is new.
+    flushCompileCache();
     if (process.memoryUsage().heapUsed > USED_BYTES_MAX) return;
     setFlagsFromString('--expose-gc');
     // A context made after that has the function; ours was made before.
     const collect = runInNewContext('gc') as Collect;
     setFlagsFromString('--no-expose-gc');
     collect({ type: 'major', execution: 'sync', flavor: 'last-resort' });
+    trimHeap().catch((error: unknown) => log.debug('the C library keeps the pages that were freed', { error }));
   }, AFTER_MS).unref();
 }
