@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Cluster } from '../cluster.mjs';
 import { KINDS, prepare } from './kinds.mjs';
+import { undisturbed } from './stolen.mjs';
 import { threadsMs } from './threads.mjs';
 import { load, needWrk } from './wrk.mjs';
 
@@ -40,9 +41,9 @@ try {
     const requests = KINDS[kind](place);
     const rounds = [];
     for (let round = -FIRST_ROUNDS; round < Number(values.rounds); round++) {
-      const plain = await measure(requests);
+      const plain = await undisturbed(() => measure(requests));
       await device('PUT', { type: 'file', options: { file_path: join(cluster.folder, 'audit.log') } });
-      const audited = await measure(requests);
+      const audited = await undisturbed(() => measure(requests));
       await device('DELETE');
       const lost = 100 * (1 - audited.perSecond / plain.perSecond);
       if (round >= 0) rounds.push([plain.perSecond, audited.perSecond, plain.us, audited.us, lost]);

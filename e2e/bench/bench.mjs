@@ -23,6 +23,7 @@ import { failOver } from './fail-over.mjs';
 import { KINDS, prepare } from './kinds.mjs';
 import { USERS, revokeMany } from './revocations.mjs';
 import { startServices } from './services.mjs';
+import { undisturbed, watchStolen } from './stolen.mjs';
 import { figuresTable, requestsTable } from './tables.mjs';
 import { threadsMs } from './threads.mjs';
 import { CONNECTIONS, load, needWrk } from './wrk.mjs';
@@ -34,7 +35,7 @@ const ONLY = process.env.BENCH_ONLY?.split(',');
 const HAS_THREE = process.env.BENCH_NODES !== '1';
 const PEER = process.env.PEER_BIN;
 /** Until what starting and unsealing left behind is collected. */
-const REST_MS = 6000;
+const REST_MS = 25_000;
 
 /** These are measured by TLS, and with an audit device, too. */
 const USUAL = ['KV 2 read', 'KV 2 write', 'lookup-self'];
@@ -57,6 +58,10 @@ async function ofEach(measure) {
 async function measure({ cluster, node, tls = false }, requests) {
   const job = { port: tls ? node.tlsPort : node.apiPort, tls, requests };
   if (WARM_UP > 0) await load({ ...job, seconds: WARM_UP });
+  return undisturbed(() => measureOnce(cluster, job));
+}
+
+async function measureOnce(cluster, job) {
   const used = () => cluster.nodes.map(({ process }) => threadsMs(process.pid));
   const before = used();
   const figures = await load({ ...job, seconds: SECONDS });
@@ -207,7 +212,7 @@ async function withThree(kinds, services, requests, figures) {
 async function main(services) {
   const kinds = Object.keys(KINDS).filter(isWanted);
   const usual = USUAL.filter(isWanted);
-  const busyBefore = loadavg()[0];
+  const [busyBefore, stolenSince] = [loadavg()[0], watchStolen()];
   const beginMs = performance.now();
   const figures = ONLY ? [] : await starts();
   const requests = [];
@@ -227,7 +232,8 @@ async function main(services) {
   const commit = execFileSync('git', ['describe', '--always', '--dirty'], { cwd: root, encoding: 'utf8' }).trim();
   const minutes = ((performance.now() - beginMs) / 60_000).toFixed(0);
   console.log(
-    `\n${new Date().toISOString().slice(0, 10)}, commit ${commit}, ${cpus().length} cores; load average before it ${busyBefore.toFixed(1)}. ` +
+    `\n${new Date().toISOString().slice(0, 10)}, commit ${commit}, ${cpus().length} cores; load average before it ${busyBefore.toFixed(1)}; ` +
+      `the host took ${(stolenSince() * 100).toFixed(0)} % of the processors. ` +
       `${CONNECTIONS} connections, medians of ${ROUNDS} rounds of ${SECONDS} s after ${WARM_UP} s of the same load; ${minutes} minutes in all.\n`,
   );
   console.log(requestsTable(requests, Boolean(PEER)));
