@@ -34,9 +34,11 @@ export class FairQueue<T> {
       const at = items.findIndex(fits);
       if (at === -1) continue;
       const [item] = items.splice(at, 1);
+      this.#length--;
+      // Each deletion brings V8 nearer to a new table for the map, and only a collection of the whole heap frees these.
+      if (items.length > 0 && this.#waiting.size === 1) return item;
       this.#waiting.delete(client);
       if (items.length > 0) this.#waiting.set(client, items);
-      this.#length--;
       return item;
     }
     return undefined;
