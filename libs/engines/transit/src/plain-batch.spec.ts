@@ -63,6 +63,13 @@ describe('a batch that is encrypted at once', () => {
     expect(dataJson(data)).toBe(JSON.stringify(data));
   });
 
+  it.each([1, 2, 7])('writes that JSON for %d items of all lengths without references', async (length) => {
+    const engine = await openEngine(new TransitEngine());
+    const batch_input = Array.from({ length }, (_, bytes) => ({ plaintext: randomBytes(bytes).toString('base64') }));
+    const data = (await engine.update('encrypt/k', { batch_input }))?.data ?? {};
+    expect(dataJson(data)).toBe(JSON.stringify(data));
+  });
+
   it('takes null for a member that is left out, and passes over those of other names', async () => {
     const batch = await withKey('aes256-gcm96');
     const unset = { context: null, associated_data: null, key_version: null, reference: null, nonce: null, row: 5 };

@@ -25,11 +25,6 @@ interface PlainItem extends Place {
   readonly reference: string;
 }
 
-interface PlainResult {
-  readonly ciphertext: string;
-  readonly reference: string;
-}
-
 /**
  * Encrypts the usual batch at once: texts alone, for the latest version of one key. All lie on one sheet: one call
  * reads it from base64, and one writes it. Item by item the same takes more than twice as long.
@@ -48,18 +43,12 @@ export function encryptPlainBatch(key: Key, batch: readonly BatchItem[], random:
   const sheet = Buffer.allocUnsafe(bytes);
   if (!writeBase64(sheetLetters(items, random), sheet, 0)) return undefined;
   encryptInPlace(aead.cipher, secretOf(latest), sheet, items);
-  const letters = sheet.toString('base64');
-  const results = items.map((item) => ({
-    ciphertext: versionedText(version, base64At(letters, item)),
-    key_version: version,
-    reference: item.reference,
-  }));
-  return withJson({ batch_results: results }, answerJson(results, version));
+  return answerOf(items, sheet.toString('base64'), version);
 }
 
 /** Each place begins a group of base64, so that its letters stand for it alone. */
 function layOut(batch: readonly BatchItem[]): { readonly items: PlainItem[]; readonly bytes: number } | undefined {
-  if (batch.length > ITEMS_MAX) return undefined;
+  if (batch.length === 0 || batch.length > ITEMS_MAX) return undefined;
   const items: PlainItem[] = [];
   let bytes = 0;
   for (const item of batch) {
@@ -93,18 +82,24 @@ function sheetLetters(items: readonly PlainItem[], random: Random): string {
 
 const PADDING = ['', '==', '='] as const;
 
-/** Zeros fill the last group of a place: so its letters are those of the place alone, but for the padding. */
-function base64At(letters: string, { at, length }: Place): string {
-  return letters.slice(lettersFor(at), lettersFor(at + length)) + (PADDING[length % GROUP_BYTES] ?? '');
-}
-
-/** `JSON.stringify` would look at each letter of the ciphertexts, though base64 has none to escape. */
-function answerJson(results: readonly PlainResult[], version: number): string {
-  const between = `","key_version":${String(version)},"reference":`;
-  let json = '';
-  for (const { ciphertext, reference } of results) {
-    const referenceJson = reference === '' ? '""' : JSON.stringify(reference);
-    json += `${json === '' ? '' : ','}{"ciphertext":"${ciphertext}${between}${referenceJson}}`;
-  }
-  return `{"batch_results":[${json}]}`;
+/**
+ * With its JSON: `JSON.stringify` would look at each letter of the ciphertexts, though base64 has none to escape.
+ *
+ * @param letters of the whole sheet. Zeros fill the last group of a place: so its letters stand for it alone.
+ */
+function answerOf(items: readonly PlainItem[], letters: string, version: number): Response['data'] {
+  const prefix = versionedText(version, '');
+  const begin = `{"ciphertext":"${prefix}`;
+  const middles = PADDING.map((padding) => `${padding}","key_version":${String(version)},"reference":`);
+  // One piece leads from a ciphertext to the next: to join a piece costs more than to copy its letters.
+  const usualEnds = middles.map((middle) => [middle, '""},', begin].join(''));
+  const pieces = [`{"batch_results":[${begin}`];
+  const results = items.map(({ at, length, reference }, index) => {
+    const [rest, isLast] = [length % GROUP_BYTES, index === items.length - 1];
+    const own = letters.slice(lettersFor(at), lettersFor(at + length));
+    const usualEnd = reference === '' && !isLast ? usualEnds[rest] : undefined;
+    pieces.push(own, usualEnd ?? `${middles[rest] ?? ''}${JSON.stringify(reference)}}${isLast ? ']}' : `,${begin}`}`);
+    return { ciphertext: prefix + own + (PADDING[rest] ?? ''), key_version: version, reference };
+  });
+  return withJson({ batch_results: results }, pieces.join(''));
 }
