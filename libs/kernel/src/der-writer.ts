@@ -87,14 +87,25 @@ function writtenObjectId(text: string): Buffer {
 
 /** Years up to 2049 have two digits (RFC 5280, section 4.1.2.5). */
 export function time(ms: number): Buffer {
-  const text = new Date(ms).toISOString().replace(/\D/g, '').slice(0, 14);
-  return Number(text.slice(0, 4)) < 2050
-    ? element(0x17, Buffer.from(`${text.slice(2)}Z`))
-    : element(0x18, Buffer.from(`${text}Z`));
+  const digits = timeDigits(ms);
+  return digits < '2050' ? element(0x17, Buffer.from(digits.slice(2))) : element(0x18, Buffer.from(digits));
 }
 
-export const generalizedTime = (ms: number): Buffer =>
-  element(0x18, Buffer.from(`${new Date(ms).toISOString().replace(/\D/g, '').slice(0, 14)}Z`));
+export const generalizedTime = (ms: number): Buffer => element(0x18, Buffer.from(timeDigits(ms)));
+
+const TIMES_MAX = 16;
+/** By the second: certificates that are issued together begin and end together. */
+const times = new BoundedCache<number, string>(TIMES_MAX);
+
+/** `YYYYMMDDHHMMSSZ` */
+function timeDigits(ms: number): string {
+  const second = Math.floor(ms / 1000);
+  const known = times.get(second);
+  if (known !== undefined) return known;
+  const digits = `${new Date(ms).toISOString().replace(/\D/g, '').slice(0, 14)}Z`;
+  times.set(second, digits);
+  return digits;
+}
 
 /** `GeneralString`, as Kerberos has all its texts (RFC 4120, 5.2.1). */
 export const generalText = (text: string): Buffer => element(0x1b, Buffer.from(text, 'utf8'));

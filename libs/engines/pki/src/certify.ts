@@ -45,7 +45,7 @@ export function wantedFor(
   publicKey: Uint8Array,
 ): Wanted {
   const others = writeOtherNames(names);
-  const isEmpty = Object.values(parts).flat().filter(Boolean).length === 0;
+  const isEmpty = !Object.values(parts).some((values) => values.some(Boolean));
   return {
     role,
     issuer,

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { derElements } from '../der.ts';
 import { der } from '@coffer/kernel';
 import { asciiText } from './ascii-text.ts';
@@ -39,9 +39,7 @@ export const basicConstraints = (isCa: boolean, pathLength?: number): Buffer =>
 /** The usual name of a key: the hash of its bits (section 4.2.1.2, method 1). @param publicKey SubjectPublicKeyInfo */
 export function keyIdOf(publicKey: Uint8Array): Buffer {
   const [, keyBits] = derElements(derElements(publicKey)[0]?.content ?? publicKey);
-  return createHash('sha1')
-    .update(keyBits?.content.subarray(1) ?? '')
-    .digest();
+  return Buffer.from(hash('sha1', keyBits?.content.subarray(1) ?? '', 'hex'), 'hex');
 }
 
 export const subjectKeyId = (id: Uint8Array): Buffer => extension('2.5.29.14', false, octets(id));

@@ -17,6 +17,8 @@ const ATTRIBUTES = {
   userId: '0.9.2342.19200300.100.1.1',
 } as const;
 
+const NAMES = Object.keys(ATTRIBUTES) as readonly (keyof typeof ATTRIBUTES)[];
+
 /** As X.520 has them. Clients compare names by their bytes, so all others stay UTF-8. */
 const PRINTABLE: readonly string[] = ['country', 'serialNumber'];
 
@@ -28,12 +30,12 @@ export type SubjectParts = Readonly<Partial<Record<keyof typeof ATTRIBUTES, read
 
 /** @returns a `Name` as DER */
 export function writeSubject(parts: SubjectParts): Buffer {
-  const written = (Object.keys(ATTRIBUTES) as (keyof typeof ATTRIBUTES)[]).flatMap((name) => {
+  const given = NAMES.filter((name) => parts[name]?.some((value) => value !== ''));
+  const written = given.flatMap((name) => {
     const values = (parts[name] ?? []).filter((value) => value !== '');
     const text = PRINTABLE.includes(name) ? printableText : utf8Text;
     const pairs = values.map((value) => sequence(objectId(ATTRIBUTES[name]), text(value)));
-    if (APART.includes(name)) return pairs.map((pair) => set(pair));
-    return pairs.length === 0 ? [] : [set(...pairs)];
+    return APART.includes(name) ? pairs.map((pair) => set(pair)) : [set(...pairs)];
   });
   return sequence(...written);
 }
