@@ -17,6 +17,8 @@ import type {
 import { KEY_USAGE_KEY, RESTORED_KEY, isBarrierKey } from './barrier-keys.ts';
 import { BarrierError } from './barrier.ts';
 import type { Barrier, KeyStatus, ValueWrap } from './barrier.ts';
+import { ABSENT, bytesOf, letGo } from './cached-value.ts';
+import type { CachedValue } from './cached-value.ts';
 import { isWrappedEnvelope } from './envelope.ts';
 import { KeyHolder } from './key-holder.ts';
 import type { StoredKeys } from './key-holder.ts';
@@ -54,21 +56,12 @@ export interface CacheFigures {
   writes: number;
 }
 
-interface Entry {
-  readonly plaintext: Uint8Array;
-  parsed?: unknown;
-}
-
-const ABSENT: Entry = { plaintext: new Uint8Array(0) };
-/** What a cached entry costs beside its bytes. */
-const ENTRY_OVERHEAD_BYTES = 160;
-
 /** Encrypts all that goes down and decrypts all that comes up; see `Barrier`. */
 export class AesGcmBarrier implements Barrier {
   readonly kind: string;
   readonly #deps: BarrierDeps;
   readonly #keys: KeyHolder;
-  readonly #cache: BoundedCache<string, Entry>;
+  readonly #cache: BoundedCache<string, CachedValue>;
   readonly #cached: CacheFigures = { hits: 0, misses: 0, writes: 0 };
   readonly #listeners = new Set<AppliedListener>();
   readonly #own = new OwnWrites();
@@ -81,10 +74,7 @@ export class AesGcmBarrier implements Barrier {
     this.#deps = deps;
     this.kind = deps.backend.kind;
     this.#keys = new KeyHolder({ ...deps, seal: () => this.seal() });
-    this.#cache = new BoundedCache(
-      deps.cacheBytesMax,
-      (entry, key) => entry.plaintext.length * (entry.parsed === undefined ? 1 : 3) + key.length + ENTRY_OVERHEAD_BYTES,
-    );
+    this.#cache = new BoundedCache(deps.cacheBytesMax, bytesOf);
     this.#unsubscribe = deps.backend.subscribe((batch) => this.#applied(batch));
   }
 
@@ -223,13 +213,13 @@ export class AesGcmBarrier implements Barrier {
     return this.#wrap.unwrap(key, wrapped);
   }
 
-  #found(key: string): Entry | undefined {
+  #found(key: string): CachedValue | undefined {
     const cached = this.#cache.get(key);
     if (cached) this.#cached.hits++;
     return cached;
   }
 
-  #entry(key: string): MaybePromise<Entry> {
+  #entry(key: string): MaybePromise<CachedValue> {
     this.#keys.open();
     this.#cached.misses++;
     const generation = this.#generation;
@@ -238,7 +228,7 @@ export class AesGcmBarrier implements Barrier {
     );
   }
 
-  #decrypted(key: string, envelope: Uint8Array | undefined, generation: number): MaybePromise<Entry> {
+  #decrypted(key: string, envelope: Uint8Array | undefined, generation: number): MaybePromise<CachedValue> {
     const { keyring } = this.#keys.open();
     const { reloading } = this.#keys;
     if (reloading) return reloading.then(() => this.#decrypted(key, envelope, generation));
@@ -253,12 +243,12 @@ export class AesGcmBarrier implements Barrier {
     );
   }
 
-  #kept(key: string, entry: Entry, generation: number): Entry {
+  #kept(key: string, entry: CachedValue, generation: number): CachedValue {
     if (generation === this.#generation) this.#remember(key, entry);
     return entry;
   }
 
-  #remember(key: string, entry: Entry): void {
+  #remember(key: string, entry: CachedValue): void {
     this.#cache.set(key, entry);
     this.#cached.writes++;
   }
@@ -390,7 +380,7 @@ export class AesGcmBarrier implements Barrier {
     this.#generation++;
     this.#own.applied(batch);
     if (batch.everything) this.#cache.clear();
-    else for (const key of batch.keys) this.#cache.delete(key);
+    else for (const key of batch.keys) letGo(this.#cache.take(key));
     this.#keys.applied(batch);
     for (const listener of this.#listeners) listener(batch);
   }
