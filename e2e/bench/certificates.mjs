@@ -17,6 +17,8 @@ const HOUR_MS = 3_600_000;
 const ISSUED = 3000;
 /** Processor time is told in ticks of 10 ms, and a collection may fall into it. */
 const NOISE_MS = 200;
+/** Of processor time in 5 s. Heartbeats alone take 100 on a slow machine, and ordering files takes thousands. */
+const RESTING_MS = 250;
 
 const issue = ({ token }, { url }) => must({ url, token }, 'POST', 'pki/issue/web', { common_name: 'a.example.com' });
 
@@ -43,7 +45,7 @@ const rested = ({ process }) =>
     async () => {
       const beforeMs = process.processorMs;
       await pause(5000);
-      return process.processorMs - beforeMs < 50;
+      return process.processorMs - beforeMs < RESTING_MS;
     },
     HOUR_MS,
   );
