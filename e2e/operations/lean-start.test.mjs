@@ -1,11 +1,13 @@
 /** A server keeps all code that it has loaded: what most nodes never use is loaded when it is needed. */
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { Cluster } from '../cluster.mjs';
-import { serverCommand } from '../program.mjs';
+import { Cluster, call, cleanEnvironment } from '../cluster.mjs';
+import { Hopeless, coffer, eventually, freePort, serverCommand } from '../program.mjs';
 
 /** By a text that their code has. */
 const LATE = {
@@ -51,4 +53,22 @@ describe('a node that has only been unsealed', () => {
     await answer.arrayBuffer();
     assert.deepEqual([answer.status, hasLoaded(LATE['the library for archives'])], [200, true]);
   });
+});
+
+it('a server outlives the reader of its output', async () => {
+  const address = `127.0.0.1:${await freePort()}`;
+  const flags = ['-dev', '-dev-no-store-token', '-dev-root-token-id=root', `-dev-listen-address=${address}`];
+  const server = spawn(coffer, ['server', ...flags], { env: cleanEnvironment() });
+  const ended = once(server, 'exit');
+  for (const stream of [server.stdout, server.stderr]) stream.destroy();
+  try {
+    // The banner follows this mount.
+    await eventually('the server has its store', async () => {
+      if (server.exitCode !== null) throw new Hopeless(`it ended with ${server.exitCode}`);
+      return (await call(`http://${address}`, 'GET', 'secret/config', { token: 'root' })).status === 200;
+    });
+  } finally {
+    server.kill();
+  }
+  assert.deepEqual(await ended, [0, null]);
 });

@@ -38,6 +38,8 @@ const LINGER_MS_MAX = 500;
  */
 export async function runServer(argv: readonly string[]): Promise<number> {
   keepFilesPrivate();
+  // A node serves on where the reader of its output has gone. Without a listener the next line would end it.
+  for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
   const logStrayErrors = watchStrayErrors(complain);
   let flags: ServerFlags;
   try {
