@@ -88,7 +88,8 @@ function writtenObjectId(text: string): Buffer {
 /** Years up to 2049 have two digits (RFC 5280, section 4.1.2.5). */
 export function time(ms: number): Buffer {
   const digits = timeDigits(ms);
-  return digits < '2050' ? element(0x17, Buffer.from(digits.slice(2))) : element(0x18, Buffer.from(digits));
+  const year = Number(digits.slice(0, 4));
+  return year < 2050 ? element(0x17, Buffer.from(digits.slice(2))) : element(0x18, Buffer.from(digits));
 }
 
 export const generalizedTime = (ms: number): Buffer => element(0x18, Buffer.from(timeDigits(ms)));

@@ -37,6 +37,9 @@ const ofRole = onceForEach((role: Role) => [
   ...(role.policy_identifiers.length > 0 ? [extensions.policies(role.policy_identifiers)] : []),
 ]);
 
+/** A tag and a length. */
+const EMPTY_NAME_BYTES = 2;
+
 /** A certificate for names that the role allows: `subjectFor` has judged them. */
 export function wantedFor(
   role: Role,
@@ -45,11 +48,12 @@ export function wantedFor(
   publicKey: Uint8Array,
 ): Wanted {
   const others = writeOtherNames(names);
-  const isEmpty = !Object.values(parts).some((values) => values.some(Boolean));
+  const subject = writeSubject(parts);
+  const isEmpty = subject.length === EMPTY_NAME_BYTES;
   return {
     role,
     issuer,
-    subject: writeSubject(parts),
+    subject,
     publicKey,
     extensions: [...ofRole(role), ...(others ? [extensions.otherNames(others, isEmpty)] : [])],
   };
