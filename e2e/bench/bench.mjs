@@ -20,6 +20,7 @@ import { Cluster, startDevServer } from '../cluster.mjs';
 import { coffer, pause, root, serverCommand } from '../program.mjs';
 import { tlsListeners } from '../tls-listeners.mjs';
 import { failOver } from './fail-over.mjs';
+import { IDLE_MS } from './figures.mjs';
 import { KINDS, prepare } from './kinds.mjs';
 import { USERS, revokeMany } from './revocations.mjs';
 import { startServices } from './services.mjs';
@@ -34,8 +35,6 @@ const WARM_UP = Number(process.env.BENCH_WARM_UP ?? 2);
 const ONLY = process.env.BENCH_ONLY?.split(',');
 const HAS_THREE = process.env.BENCH_NODES !== '1';
 const PEER = process.env.PEER_BIN;
-/** Until what starting and unsealing left behind is collected. */
-const REST_MS = 25_000;
 
 /** These are measured by TLS, and with an audit device, too. */
 const USUAL = ['KV 2 read', 'KV 2 write', 'lookup-self'];
@@ -148,7 +147,7 @@ async function withClusters(nodes, services, work) {
       targets[name].place = await prepare(cluster, services);
       targets[name].node = await cluster.active();
     }
-    await pause(REST_MS);
+    await pause(IDLE_MS);
     return await work(targets);
   } finally {
     for (const { cluster } of Object.values(targets)) await cluster.stop();

@@ -10,6 +10,7 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Cluster, cleanEnvironment } from '../cluster.mjs';
 import { freePort, pause } from '../program.mjs';
+import { IDLE_MS } from './figures.mjs';
 import { threadsMs } from './threads.mjs';
 import { load, needWrk, requestText } from './wrk.mjs';
 
@@ -120,8 +121,6 @@ async function requests() {
 }
 
 const LOAD = 40_000;
-/** A node gives back what its start took 20 s after it is unsealed. */
-const IDLE_MS = 25_000;
 
 async function memory() {
   // All at once: what is measured does not depend on how fast it goes.
