@@ -1,6 +1,6 @@
 /** A server keeps all code that it has loaded: what most nodes never use is loaded when it is needed. */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -71,4 +71,10 @@ it('a server outlives the reader of its output', async () => {
     server.kill();
   }
   assert.deepEqual(await ended, [0, null]);
+});
+
+it('a shell that asks how a line goes on starts no server', () => {
+  const env = { ...cleanEnvironment(), COMP_LINE: 'coffer serv' };
+  const { status, stdout } = spawnSync(coffer, ['server'], { env, encoding: 'utf8' });
+  assert.deepEqual([status, stdout], [0, 'server\n']);
 });
