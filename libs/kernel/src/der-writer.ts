@@ -85,11 +85,12 @@ function writtenObjectId(text: string): Buffer {
   return element(0x06, ...groups);
 }
 
-/** Years up to 2049 have two digits (RFC 5280, section 4.1.2.5). */
+/** Years from 1950 to 2049 have two digits (RFC 5280, section 4.1.2.5). */
 export function time(ms: number): Buffer {
   const digits = timeDigits(ms);
   const year = Number(digits.slice(0, 4));
-  return year < 2050 ? element(0x17, Buffer.from(digits.slice(2))) : element(0x18, Buffer.from(digits));
+  const isShort = year >= 1950 && year < 2050;
+  return isShort ? element(0x17, Buffer.from(digits.slice(2))) : element(0x18, Buffer.from(digits));
 }
 
 export const generalizedTime = (ms: number): Buffer => element(0x18, Buffer.from(timeDigits(ms)));
