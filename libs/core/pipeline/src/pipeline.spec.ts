@@ -215,13 +215,13 @@ describe('Pipeline', () => {
     expect(JSON.parse(text)).toMatchObject({ data: null, wrap_info: { token: 'wrap-token', ttl: 60 } });
   });
 
-  it('wraps what is told of a deleted version, but no refusal', async () => {
+  // A deleted version is a 404, a batch with one bad item a 400 or what the client names.
+  it.each([400, 404, 503])('wraps data that come with the status %d', async (status) => {
     const { ask, order, state } = world();
-    state.handler = () => ({ status: 404, data: { data: null } });
-    expect(await ask({ wrapTtlSeconds: 60 })).toMatchObject({ status: 200 });
-    expect(order).toContain('wrapped {"data":null}');
-    state.handler = () => ({ status: 400, data: { data: null } });
-    expect(await ask({ wrapTtlSeconds: 60 })).toMatchObject({ status: 400 });
+    state.handler = () => ({ status, data: { plaintext: 'canary' } });
+    const answer = await ask({ wrapTtlSeconds: 60 });
+    expect([answer.status, answer.text.includes('canary')]).toEqual([200, false]);
+    expect(order).toContain('wrapped {"plaintext":"canary"}');
   });
 
   it('waits for a mount that is starting, as long as the request may', async () => {

@@ -60,11 +60,10 @@ const NOT_WRAPPED = 'This answer could not be wrapped. It must not be lost, and 
 
 /**
  * Only for who is known by a token or a login: what others get is public, and a stranger could have tokens stored
- * without end. A wrapping token is proof of nothing.
+ * without end. A wrapping token is proof of nothing. The status does not count: a batch with one bad item is a 400
+ * that holds the results of the others. Refusals are thrown, and never come here.
  */
-function isWrappable({ path, token }: Run, { data, auth, status }: Response): boolean {
-  // What is told of a deleted version (404 with data) is an answer like others; a refusal is none.
-  const isRefusal = status !== undefined && status >= 400 && status !== 404;
-  if (path?.neverWrapped || isRefusal) return false;
+function isWrappable({ path, token }: Run, { data, auth }: Response): boolean {
+  if (path?.neverWrapped) return false;
   return auth !== undefined || (data !== undefined && token !== undefined && !token.wrapping);
 }
