@@ -4,8 +4,10 @@ import type { Field, Fields } from './field.ts';
 import type { JsonObject } from './request.ts';
 import {
   DURATION_SECONDS_MAX,
+  WRITABLE_TIME_MS,
   isRawJson,
   parseDurationSeconds,
+  parseIsoTime,
   parseTruth,
   holdsPem,
   pemBringsOwnCurve,
@@ -43,8 +45,6 @@ const SPELLED_LENGTH_MAX = 500_000;
 const UNKNOWN_SHOWN_MAX = 100;
 /** And so much of each. In characters. */
 const UNKNOWN_LENGTH_MAX = 256;
-/** The end of the year 9999: later times have no form in RFC 3339. */
-const TIME_MS_MAX = 253_402_300_799_999;
 
 export interface Coerced {
   /** By field name, own properties of a null-prototype object; undefined where not sent and without default. */
@@ -362,9 +362,7 @@ function asTime(name: string, value: unknown): number {
         ? Number.NaN
         : /^\d+$/.test(value)
           ? Number(value) * 1000
-          : /^\d{4}-\d\d-\d\dT/.test(value)
-            ? Date.parse(value)
-            : Number.NaN;
-  if (!(milliseconds >= 0 && milliseconds <= TIME_MS_MAX)) throw failed(name, 'time', value);
+          : (parseIsoTime(value) ?? Number.NaN);
+  if (!(milliseconds >= 0 && milliseconds <= WRITABLE_TIME_MS.most)) throw failed(name, 'time', value);
   return milliseconds;
 }

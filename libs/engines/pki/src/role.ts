@@ -1,9 +1,10 @@
+import { parseIsoTime } from '@coffer/kernel';
 import { badRequest, collection, field, parseCidr } from '@coffer/sdk';
 import type { FieldValues } from '@coffer/sdk';
 import { der } from '@coffer/x509';
 import { checkHashBits, checkedBits } from './keys.ts';
 import { otherName } from './other-name.ts';
-import { AFTER_BOUNDS, BEFORE_BOUNDS, isTime } from './validity.ts';
+import { AFTER_BOUNDS, BEFORE_BOUNDS, timeOf } from './validity.ts';
 
 const none: readonly string[] = [];
 const CN_VALIDATIONS: readonly string[] = ['email', 'hostname'];
@@ -93,7 +94,7 @@ export function checkUsageIds(oids: readonly string[]): void {
 function checkBounds({ not_before_bound: begin, not_after_bound: end }: Role): void {
   if (!BEFORE_BOUNDS.includes(begin))
     throw badRequest(`not_before_bound: expected ${BEFORE_BOUNDS.join(', ')}, got "${begin}"`);
-  if (!AFTER_BOUNDS.includes(end) && !isTime(end))
+  if (!AFTER_BOUNDS.includes(end) && parseIsoTime(end) === undefined)
     throw badRequest(`not_after_bound: expected ${AFTER_BOUNDS.join(', ')} or a time, got "${end}"`);
 }
 
@@ -105,6 +106,7 @@ export function checkedRole(role: Role): Role {
   if (role.max_ttl > 0 && role.ttl > role.max_ttl) throw badRequest('"ttl" value must be less than "max_ttl" value');
   checkHashBits(hashBits);
   checkBounds(role);
+  for (const name of ['not_before', 'not_after'] as const) if (role[name] !== '') timeOf(name, role[name]);
   const foreign = role.allowed_ip_sans_cidr.find((block) => !block.includes('/') || !parseCidr(block));
   if (foreign !== undefined) throw badRequest(`error parsing allowed_ip_sans_cidr: invalid CIDR address: ${foreign}`);
   const odd = role.cn_validations.find((name) => !['email', 'hostname', 'disabled'].includes(name));

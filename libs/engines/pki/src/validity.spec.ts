@@ -51,6 +51,18 @@ describe('the times of certificates', () => {
   });
 
   it.each([
+    ['not_after', '2030-02-30T00:00:00Z'],
+    ['not_after', '9999-12-31T23:59:59-01:00'],
+    ['not_before', '0000-01-01T00:00:00+01:00'],
+    ['not_before', '2020-01-01T00:00:00'],
+  ])('are times of the calendar that a certificate can hold: no %s %s', async (field, text) => {
+    await engine.update('issuer/default', { leaf_not_after_behavior: 'permit' });
+    await expect(issue({}, { [field]: text })).rejects.toThrow(`${field}: parsing time`);
+  });
+
+  it.each([
+    [{ not_after: '2030-02-30T00:00:00Z' }, 'not_after'],
+    [{ not_before: '2030-01-01' }, 'not_before'],
     [{ not_after_bound: 'words' }, 'not_after_bound'],
     [{ not_before_bound: '' }, 'not_before_bound'],
     [{ allowed_ip_sans_cidr: '10.0.0.1' }, 'allowed_ip_sans_cidr'],

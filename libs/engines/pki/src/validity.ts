@@ -1,3 +1,4 @@
+import { parseIsoTime } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { Pki } from './pki.ts';
 import type { FoundIssuer } from './issuers.ts';
@@ -24,17 +25,14 @@ export interface TimeRules {
   readonly not_after_bound: string;
 }
 
-const parsed = (text: string): number => (/^\d{4}-\d\d-\d\dT/.test(text) ? Date.parse(text) : Number.NaN);
-
-/** Whether a text is a time as RFC 3339 writes it. */
-export const isTime = (text: string): boolean => !Number.isNaN(parsed(text));
-
-/** @throws RequestError */
-export function timeOf(text: string): number {
-  const ms = parsed(text);
-  if (Number.isNaN(ms))
-    throw badRequest(`parsing time "${text}" as "2006-01-02T15:04:05Z07:00": cannot parse "${text}" as "2006"`);
-  return ms;
+/** @param field that the text came in. @returns wall-clock milliseconds. @throws RequestError */
+export function timeOf(field: string, text: string): number {
+  const ms = parseIsoTime(text);
+  if (ms !== undefined) return ms;
+  const doing = `parsing time "${text}" as "2006-01-02T15:04:05Z07:00"`;
+  // In Vault's words, which scripts look for.
+  if (!/^\d{4}/.test(text)) throw badRequest(`${doing}: cannot parse "${text}" as "2006"`);
+  throw badRequest(`${field}: ${doing}: expected a time of the calendar with its zone, in the years 0000 to 9999`);
 }
 
 /** So that clocks may differ a little, also where a role says 0. */
@@ -43,10 +41,10 @@ const EARLIER_SECONDS = 30;
 /** Where the role says nothing, the caller may, as far as the role lets it. @throws RequestError */
 function beginOf(rules: TimeRules, sent: TimeWish, nowMs: number): number {
   const usualMs = nowMs - (rules.not_before_duration || EARLIER_SECONDS) * 1000;
-  if (rules.not_before) return timeOf(rules.not_before);
+  if (rules.not_before) return timeOf('not_before', rules.not_before);
   if (!sent.not_before) return usualMs;
   if (rules.not_before_bound === 'forbid') throw badRequest('not_before is not allowed by this role');
-  const wantedMs = timeOf(sent.not_before);
+  const wantedMs = timeOf('not_before', sent.not_before);
   if (rules.not_before_bound === 'duration' && wantedMs < usualMs)
     throw badRequest(`not_before: this role allows no time before ${new Date(usualMs).toISOString()}`);
   return wantedMs;
@@ -62,7 +60,7 @@ function namedEnd(rules: TimeRules, sent: TimeWish, latestMs: number): number | 
   if (!end) return undefined;
   if (sent.ttl)
     throw badRequest('Either ttl or not_after should be provided. Both should not be provided in the same request.');
-  const endMs = timeOf(end);
+  const endMs = timeOf('not_after', end);
   if (rules.not_after) return endMs;
   if (rules.not_after_bound === 'forbid') throw badRequest('not_after is not allowed by this role');
   if (rules.not_after_bound === 'ttl-limited' && endMs > latestMs)
@@ -99,7 +97,7 @@ export function validityFor(
     throw badRequest(
       `not_after: the certificate would end at ${text(notAfterMs)}, before it begins at ${text(notBeforeMs)}`,
     );
-  if (!AFTER_BOUNDS.includes(rules.not_after_bound) && notAfterMs > timeOf(rules.not_after_bound))
+  if (!AFTER_BOUNDS.includes(rules.not_after_bound) && notAfterMs > timeOf('not_after_bound', rules.not_after_bound))
     throw badRequest(`the certificate would end at ${text(notAfterMs)}: this role allows ${rules.not_after_bound}`);
   if (named === undefined && wanted > maxSeconds)
     warn(`TTL "${String(wanted)}s" is longer than permitted maxTTL "${String(maxSeconds)}s", so maxTTL is being used`);

@@ -1,7 +1,7 @@
 import { createPrivateKey, createPublicKey } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
 import type { JWK } from 'jose';
-import { isSoundKey } from '@coffer/kernel';
+import { isSoundKey, parseIsoTime } from '@coffer/kernel';
 import { needRootToken } from '@coffer/core-api';
 import { badRequest, definePath, field, refuseDearKey } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
@@ -48,8 +48,8 @@ function pairOf(name: string, sent: SentKey, algorithm: string): KeyPair {
 /** @throws RequestError */
 function formerOf(sent: unknown, algorithm: string): NamedKey['former'][number] {
   const { key, expire_time: until } = sent as { readonly key?: SentKey; readonly expire_time?: unknown };
-  const untilMs = Date.parse(String(until));
-  if (typeof key !== 'object' || Number.isNaN(untilMs)) throw badRequest('former_keys: expected key and expire_time');
+  const untilMs = parseIsoTime(String(until));
+  if (typeof key !== 'object' || untilMs === undefined) throw badRequest('former_keys: expected key and expire_time');
   const [kid, publicKey] = read('former_keys', key, publicOf);
   refuseDearKey('former_keys', publicKey);
   return { publicKey: { ...asJwk(publicKey), kid, alg: algorithm, use: 'sig' }, untilMs };

@@ -1,3 +1,4 @@
+import { parseIsoTime } from '@coffer/kernel';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import { checkCustomMetadata } from './custom-metadata.ts';
 import { refuseFolder } from './data.path.ts';
@@ -12,8 +13,8 @@ interface SentVersion extends VersionRecord {
 
 /** RFC 3339, or '' for none. @throws RequestError */
 function timeMs(value: unknown, name: string): number {
-  const time = value === '' || value === undefined || value === null ? 0 : Date.parse(String(value));
-  if (Number.isNaN(time)) throw badRequest(`${name}: expected a time as in RFC 3339`);
+  const time = value === '' || value === undefined || value === null ? 0 : parseIsoTime(String(value));
+  if (time === undefined) throw badRequest(`${name}: expected a time as in RFC 3339`);
   return time;
 }
 
