@@ -28,6 +28,8 @@ export interface Wanted {
   readonly extensions: readonly Uint8Array[];
   /** They are those of a request. */
   readonly isVerbatim?: boolean;
+  /** It has neither a subject nor other names, which RFC 5280 forbids (section 4.1.2.6). */
+  readonly isNameless: boolean;
 }
 
 /** What a role says of a certificate besides its names. */
@@ -39,6 +41,8 @@ const ofRole = onceForEach((role: Role) => [
 
 /** A tag and a length. */
 const EMPTY_NAME_BYTES = 2;
+/** `subjectAltName` */
+const OTHER_NAMES_ID = '2.5.29.17';
 
 /** A certificate for names that the role allows: `subjectFor` has judged them. */
 export function wantedFor(
@@ -56,6 +60,7 @@ export function wantedFor(
     subject,
     publicKey,
     extensions: [...ofRole(role), ...(others ? [extensions.otherNames(others, isEmpty)] : [])],
+    isNameless: isEmpty && !others,
   };
 }
 
@@ -74,6 +79,7 @@ export function wantedVerbatim(
     publicKey: csr.publicKeyDer,
     extensions: requested,
     isVerbatim: true,
+    isNameless: csr.subjectDer.length === EMPTY_NAME_BYTES && !csr.extensions.has(OTHER_NAMES_ID),
   };
 }
 

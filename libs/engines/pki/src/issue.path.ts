@@ -68,6 +68,9 @@ async function answerCertificate(
     issuer,
     nowMs,
   );
+  // Vault issues it, and so callers may rely on that.
+  if (wanted.isNameless)
+    context.warn('this certificate names nobody, and strict clients refuse it: send common_name or another name');
   const note = sent.cert_metadata && checkedNote(role, sent.cert_metadata);
   const { certificate, serial } = await signAndKeep(pki, wanted, validity, context);
   if (note) {

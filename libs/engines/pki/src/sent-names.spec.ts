@@ -1,4 +1,5 @@
 import { openEngine } from '@coffer/testing';
+import { TestAuthority, csrOf } from './authority.fixture.ts';
 import { PkiEngine } from './pki.engine.ts';
 
 const EC = { key_type: 'ec' };
@@ -19,6 +20,18 @@ async function issuing(role: Readonly<Record<string, unknown>>) {
 }
 
 describe('the names in a certificate', () => {
+  it('may be none where the role needs none, and the answer warns of it', async () => {
+    const { engine } = await TestAuthority.open();
+    await engine.update('roles/any', { require_cn: false, ttl: '1h', ...EC });
+    const warningsOf = (path: string, sent: Record<string, unknown>) =>
+      engine.update(path, { ttl: '1h', ...sent }).then(() => String(engine.warnings));
+    expect(await warningsOf('issue/any', {})).toContain('names nobody');
+    expect(await warningsOf('sign-verbatim', { csr: csrOf('/') })).toContain('names nobody');
+    expect(await warningsOf('issue/any', { ip_sans: '10.0.0.1' })).toBe('');
+    expect(await warningsOf('sign-verbatim', { csr: csrOf('/', 'subjectAltName=DNS:a.example') })).toBe('');
+    await engine.close();
+  });
+
   it('are those that the role judged, and no others whose letters have the same last byte', async () => {
     const issue = await issuing({ enforce_hostnames: false, allow_wildcard_certificates: false });
     await expect(issue({ alt_names: '*.example.com' })).rejects.toThrow('not allowed by this role');
