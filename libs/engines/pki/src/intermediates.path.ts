@@ -1,13 +1,14 @@
 import { loopShare } from '@coffer/kernel';
 import { badRequest, definePath, field, refuseDearKey } from '@coffer/sdk';
 import type { FieldValues, RequestContext, Response } from '@coffer/sdk';
-import { extensions, pemBlocks, pemOf, requestContent, signed } from '@coffer/x509';
+import { extensions, pemOf, requestContent, signed } from '@coffer/x509';
 import { NO_URLS_WARNING, authorityFields, authorityNames, keyFields, keyFor } from './authority-fields.ts';
 import { rebuildLists } from './crl.ts';
 import { checkFormat } from './formats.ts';
-import { allIssuers, keepIssuer, readSentCertificate, signerOf } from './issuers.ts';
+import { allIssuers, isSelfSigned, keepIssuer, readSentCertificate, signerOf } from './issuers.ts';
 import { idsByPublicKey, readKey } from './keys.ts';
 import type { Pki } from './pki.ts';
+import { readBundle } from './read-bundle.ts';
 import { secretPem } from './secret-form.ts';
 import { hasUrls, urlsOfMount } from './urls.ts';
 import { importKey } from './import-key.ts';
@@ -61,12 +62,6 @@ const crossSignPath = definePath('intermediate/cross-sign', {
   },
 });
 
-/** The shortest that could be a certificate. */
-const PEM_LENGTH_MIN = 75;
-
-/** Keys, or certificates, of one bundle. */
-const BUNDLED_MAX = 100;
-
 /** Takes certificates, and keys where they are wanted; what is here already stays. @throws RequestError */
 async function importBundle(
   pki: Pki,
@@ -76,21 +71,14 @@ async function importBundle(
 ): Promise<Response> {
   const { field: sentIn, pem } = sent;
   const { view, offLoop, nowMs, warn } = context;
-  if (pem.length < PEM_LENGTH_MIN)
-    throw badRequest(
-      'provided data for import was too short; perhaps a path was passed to the API rather than the contents of a PEM file',
-    );
-  const secrets = pem.match(/-----BEGIN [A-Z ]*PRIVATE KEY-----[^-]*-----END [A-Z ]*PRIVATE KEY-----/g) ?? [];
-  if (secrets.length > 0 && !takesKeys)
+  const { keys, certificates } = readBundle(sentIn, pem);
+  if (keys.length > 0 && !takesKeys)
     throw badRequest('private keys found in the PEM but not allowed by the path; use /issuers/import/bundle');
-  const blocks = pemBlocks(pem, 'CERTIFICATE');
-  if (Math.max(secrets.length, blocks.length) > BUNDLED_MAX)
-    throw badRequest(`${sentIn}: expected at most ${String(BUNDLED_MAX)} certificates, and as many keys`);
   const importedKeys: string[] = [];
   const existingKeys: string[] = [];
   const keyIds = await idsByPublicKey(view);
-  for (const secret of secrets) {
-    const key = readKey(secret, '', sentIn);
+  for (const { label, der } of keys) {
+    const key = readKey(pemOf(label, Buffer.from(der).toString('base64')), '', sentIn);
     const known = keyIds.get(key.publicKey);
     const id = known ?? (await importKey(pki, key, context));
     keyIds.set(key.publicKey, id);
@@ -100,7 +88,7 @@ async function importBundle(
   const existingIssuers: string[] = [];
   const mapping: Record<string, string> = {};
   const issuerIds = new Map((await allIssuers(view)).map(({ id, issuer }) => [issuer.certificate, id]));
-  for (const block of blocks) {
+  for (const { der: block } of certificates) {
     // To read one takes a millisecond.
     await loopShare();
     const certificate = readSentCertificate(block);
@@ -114,6 +102,8 @@ async function importBundle(
     issuerIds.set(der, id);
     (known === undefined ? importedIssuers : existingIssuers).push(id);
     mapping[id] = keyId;
+    if (isSelfSigned(certificate) && !certificate.isSignedBy(certificate.publicKey))
+      warn(`issuer ${id} names itself as its signer, but its own key does not fit its signature: it may be damaged`);
     if (known === undefined && keyId !== '') await rebuildLists(pki, view, offLoop, nowMs, id);
   }
   if (!hasUrls(await urlsOfMount(view))) warn(NO_URLS_WARNING);

@@ -2,9 +2,10 @@ import { badRequest, definePath, failedWith, field } from '@coffer/sdk';
 import type { RequestContext, Response } from '@coffer/sdk';
 import {
   X509Error,
-  certificatesOf,
+  allPemBlocks,
   pemBlocks,
   pemOf,
+  readCertificate,
   readRequest,
   requestContent,
   signed,
@@ -83,7 +84,9 @@ function chainFrom(pem: string): readonly Certificate[] {
   if (pemBlocks(pem, 'CERTIFICATE').length === 0)
     throw badRequest('provided certificate chain did not contain any valid PEM encoded certificate');
   try {
-    return certificatesOf(pem);
+    return allPemBlocks(pem)
+      .filter(({ label }) => label === 'CERTIFICATE')
+      .map(({ der }) => readCertificate(der));
   } catch (error) {
     if (!(error instanceof X509Error)) throw error;
     throw badRequest(`certificate_chain: ${error.message}`);

@@ -11,6 +11,36 @@ export function pemBlocks(text: string, label: string): readonly Uint8Array[] {
     .map(([, , content = '']) => new Uint8Array(Buffer.from(content, 'base64')));
 }
 
+export interface PemBlock {
+  readonly label: string;
+  readonly der: Uint8Array;
+}
+
+const BOUNDARY = /-----(?:BEGIN|END)|(?:BEGIN|END) [A-Z0-9 ]{1,40}-----/;
+
+/**
+ * All blocks of PEM in a text, for callers that must not lose one unnoticed.
+ *
+ * @throws X509Error for a block that is cut, has foreign characters, or has headers, as keys with a password do
+ */
+export function allPemBlocks(text: string): readonly PemBlock[] {
+  const blocks: PemBlock[] = [];
+  let end = 0;
+  const checkUpTo = (at: number): void => {
+    if (BOUNDARY.test(text.slice(end, at)))
+      throw new X509Error(
+        `error when parsing block ${String(blocks.length + 1)}: invalid PEM data: expected only base64 between its BEGIN and END lines`,
+      );
+  };
+  for (const { 0: whole, 1: label = '', 2: content = '', index } of text.matchAll(BLOCK)) {
+    checkUpTo(index);
+    blocks.push({ label, der: new Uint8Array(Buffer.from(content, 'base64')) });
+    end = index + whole.length;
+  }
+  checkUpTo(text.length);
+  return blocks;
+}
+
 /** @throws X509Error for a certificate that is malformed, and for a text without any */
 export function certificatesOf(pem: string): readonly Certificate[] {
   const blocks = pemBlocks(pem, 'CERTIFICATE');
