@@ -1,14 +1,6 @@
 import { DomainSet, matchesAny } from '@coffer/glob';
+import { asciiHost, asciiLowerCase, hasControls, isHostName } from './name-forms.ts';
 import type { Role } from './role.ts';
-
-/** A host name, also with * as its first part or a dot at its end. */
-const HOST = /^(\*\.)?(([a-z0-9]|[a-z0-9][a-z0-9_-]*[a-z0-9])\.)*([a-z0-9]|[a-z0-9][a-z0-9_-]*[a-z0-9])\.?$/i;
-const LONGEST = 253;
-
-export const isHostName = (name: string): boolean => name.length <= LONGEST && HOST.test(name);
-
-/** A zero ends a name for programs in C, and a line break for others: before the domain that was judged. */
-export const hasControls = (name: string): boolean => /\p{Cc}/u.test(name);
 
 /** The domains that a role allows, to be compared with many names. */
 export class AllowedDomains {
@@ -17,12 +9,12 @@ export class AllowedDomains {
 
   /** @param domains with templates filled */
   constructor(domains: readonly string[]) {
-    const names = domains.map((domain) => domain.toLowerCase()).filter((domain) => domain !== '');
+    const names = domains.map(asciiLowerCase).filter((domain) => domain !== '');
     this.#names = new DomainSet(names);
     this.#globs = names.filter((name) => name.includes('*'));
   }
 
-  /** @param name of a host, or a mail address; in lower case, without a dot at its end */
+  /** @param name of a host, or a mail address; in lower case */
   allow(role: Role, name: string): boolean {
     const host = name.slice(name.indexOf('@') + 1);
     return (
@@ -48,15 +40,16 @@ export function isAllowedName(role: Role, { displayName, domains }: NameScope, n
   // Programs differ in which of several signs the domain follows.
   if (name.indexOf('@') !== at || at === 0 || (isMail && (host === '' || host.includes('*')))) return false;
   // A * stands for one part, the first.
-  const isWildcard = host.includes('*');
-  if (isWildcard && (!role.allow_wildcard_certificates || !/^\*\.[^*]+$/.test(host))) return false;
-  if (role.enforce_hostnames && !isHostName(host)) return false;
+  const written = asciiHost(host);
+  const isWildcard = written.includes('*');
+  if (isWildcard && (!role.allow_wildcard_certificates || !/^\*\.[^*]+$/.test(written))) return false;
+  if (role.enforce_hostnames && !isHostName(written)) return false;
   if (role.allow_any_name) return true;
-  const plain = host.toLowerCase().replace(/\.$/, '');
-  if (role.allow_localhost && (plain === 'localhost' || plain === 'localdomain')) return true;
-  if (role.allow_token_displayname && displayName !== '' && isBelow(role, plain, displayName.toLowerCase()))
+  const plain = asciiLowerCase(host);
+  if (role.allow_localhost && isLocal(role, plain)) return true;
+  if (role.allow_token_displayname && displayName !== '' && isBelow(role, plain, asciiLowerCase(displayName)))
     return true;
-  return domains.allow(role, name.slice(0, at + 1).toLowerCase() + plain);
+  return domains.allow(role, asciiLowerCase(name));
 }
 
 /** The same of a common name, which may have to be a host, or a mail address, or nothing of the kind. */
@@ -65,6 +58,9 @@ export function isAllowedCommonName(role: Role, scope: NameScope, name: string):
   if (kinds.includes('disabled')) return true;
   return kinds.includes(name.includes('@') ? 'email' : 'hostname') && isAllowedName(role, scope, name);
 }
+
+const isLocal = ({ allow_subdomains: mayBeBelow }: Role, host: string): boolean =>
+  ['localhost', 'localdomain'].some((local) => host === local || (mayBeBelow && host.endsWith(`.${local}`)));
 
 function isBelow(role: Role, host: string, domain: string): boolean {
   return (role.allow_bare_domains && host === domain) || (role.allow_subdomains && host.endsWith(`.${domain}`));

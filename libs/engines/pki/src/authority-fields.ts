@@ -1,11 +1,11 @@
 import { badRequest, field } from '@coffer/sdk';
 import type { FieldValues, RequestContext } from '@coffer/sdk';
 import { extensions, writeOtherNames, writeSubject } from '@coffer/x509';
-import { isHostName } from './allowed-names.ts';
 import { findKey, keepKey, makeKey, checkKeyName } from './keys.ts';
 import type { Key, KindWish } from './keys.ts';
 import { formatFields } from './formats.ts';
 import { subjectFields, timeFields } from './issue.path.ts';
+import { isHostName, isUri, withoutEndDots } from './name-forms.ts';
 import { otherName } from './other-name.ts';
 import type { Pki } from './pki.ts';
 import { checkUsageIds, roleFields } from './role.ts';
@@ -88,9 +88,12 @@ type Names = SentSubject & FixedParts;
 export function authorityNames(sent: Names): { readonly subject: Buffer; readonly names: readonly Uint8Array[] } {
   const commonName = sent.common_name ?? '';
   const names = namesOf(sent);
+  const odd = names.uris.find((uri) => !isUri(uri));
+  if (odd !== undefined) throw badRequest(`uri_sans: expected URIs, got ${odd}`);
   const own = sent.exclude_cn_from_sans || !isHostName(commonName) ? [] : [commonName];
   const others = (sent.other_sans ?? []).map(otherName);
-  const written = writeOtherNames({ ...names, dnsNames: [...new Set([...own, ...names.dnsNames])], others });
+  const dnsNames = [...new Set([...own, ...names.dnsNames].map(withoutEndDots))];
+  const written = writeOtherNames({ ...names, dnsNames, others });
   const parts = { ...partsOf(sent), commonName: [commonName], serialNumber: [sent.serial_number ?? ''] };
   return { subject: writeSubject(parts), names: written ? [extensions.otherNames(written, false)] : [] };
 }

@@ -1,6 +1,7 @@
 import { badRequest, field } from '@coffer/sdk';
 import type { FieldValues } from '@coffer/sdk';
 import { addressBytes, extensions } from '@coffer/x509';
+import { isHostName } from './name-forms.ts';
 
 const names = (description: string) => field.commaStrings(description, { default: [] });
 
@@ -26,13 +27,42 @@ function rangeOf(text: string, sentIn: string): Uint8Array {
   return Buffer.concat([address.map((byte, at) => byte & (mask[at] ?? 0)), mask]);
 }
 
+/** A domain, or with a dot in front all below it (RFC 5280, section 4.2.1.10). */
+const isDomain = (text: string): boolean => isHostName(text.replace(/^\./, '')) && !/\*|\.$/.test(text);
+
+/**
+ * Clients compare limits letter by letter: `*.example.com` or `example.com.` would exclude nothing. A permitted
+ * wildcard permits that very name, and so does no harm.
+ */
+const FORMS = {
+  dns_domains: {
+    fits: (text: string, kind: Kind) => isDomain(kind === 'permitted' ? text.replace(/^\*\./, '') : text),
+    words: 'domains such as example.com or .example.com',
+  },
+  email_addresses: {
+    fits: (text: string) => isDomain(text.replace(/^[\w.!#$%&'+/=?^`{|}~-]+@(?!\.)/, '')),
+    words: 'mail addresses, or domains such as example.com or .example.com',
+  },
+  uri_domains: { fits: isDomain, words: 'domains such as example.com or .example.com' },
+};
+
+type Kind = 'permitted' | 'excluded';
+
+/** @throws RequestError */
+function checked(sent: FieldValues<typeof nameLimitFields>, kind: Kind, what: keyof typeof FORMS): readonly string[] {
+  const texts = sent[`${kind}_${what}`];
+  const odd = texts.find((text) => !FORMS[what].fits(text, kind));
+  if (odd !== undefined) throw badRequest(`${kind}_${what}: expected ASCII ${FORMS[what].words}, got ${odd}`);
+  return texts;
+}
+
 /** @returns no extension where nothing is limited. @throws RequestError */
 export function nameLimits(sent: FieldValues<typeof nameLimitFields>): readonly Uint8Array[] {
-  const subtrees = (kind: 'permitted' | 'excluded') => ({
-    dnsNames: sent[`${kind}_dns_domains`],
+  const subtrees = (kind: Kind) => ({
+    dnsNames: checked(sent, kind, 'dns_domains'),
     addresses: sent[`${kind}_ip_ranges`].map((text) => rangeOf(text, `${kind}_ip_ranges`)),
-    emails: sent[`${kind}_email_addresses`],
-    uris: sent[`${kind}_uri_domains`],
+    emails: checked(sent, kind, 'email_addresses'),
+    uris: checked(sent, kind, 'uri_domains'),
   });
   const written = extensions.nameConstraints(subtrees('permitted'), subtrees('excluded'));
   return written ? [written] : [];

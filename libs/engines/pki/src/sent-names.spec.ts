@@ -1,5 +1,7 @@
+import type { Response } from '@coffer/sdk';
 import { openEngine } from '@coffer/testing';
-import { TestAuthority, csrOf } from './authority.fixture.ts';
+import { readCertificate } from '@coffer/x509';
+import { TestAuthority, csrOf, derOf } from './authority.fixture.ts';
 import { PkiEngine } from './pki.engine.ts';
 
 const EC = { key_type: 'ec' };
@@ -19,6 +21,8 @@ async function issuing(role: Readonly<Record<string, unknown>>) {
   return (sent: Readonly<Record<string, unknown>>) => engine.update('issue/r', sent);
 }
 
+const subjectIn = (answer: Response | undefined) => readCertificate(derOf(String(answer?.data?.certificate))).subject;
+
 describe('the names in a certificate', () => {
   it('may be none where the role needs none, and the answer warns of it', async () => {
     const { engine } = await TestAuthority.open();
@@ -36,8 +40,51 @@ describe('the names in a certificate', () => {
     const issue = await issuing({ enforce_hostnames: false, allow_wildcard_certificates: false });
     await expect(issue({ alt_names: '*.example.com' })).rejects.toThrow('not allowed by this role');
     // The last byte of U+012A is that of a star.
-    await expect(issue({ alt_names: '\u012a.example.com' })).rejects.toThrow('expected ASCII');
+    await expect(issue({ alt_names: '\u012a .example.com' })).rejects.toThrow('expected ASCII');
+    await expect(issue({ common_name: '\uff0a.example.com', exclude_cn_from_sans: true })).rejects.toThrow(
+      'not allowed',
+    );
     expect(await issue({ alt_names: 'a b.example.com' })).toBeDefined();
+  });
+
+  it('have no dot at their end, which would get past the limits of an authority', async () => {
+    await expect((await issuing({}))({ common_name: 'a.example.com.' })).rejects.toThrow('not allowed by this role');
+    for (const role of [{ allowed_domains: 'example.com.' }, { allow_any_name: true }]) {
+      const sent = { common_name: 'a.example.com.', alt_names: 'b.example.com.,ann@example.com.' };
+      expect(subjectIn(await (await issuing(role))(sent))).toMatchObject({
+        commonName: 'a.example.com',
+        dnsNames: ['a.example.com', 'b.example.com'],
+        emails: ['ann@example.com'],
+      });
+    }
+  });
+
+  it('may have other letters, or lie below localhost', async () => {
+    const sent = { common_name: 'bücher.example.com', alt_names: 'ü.example.com,a.localhost' };
+    expect(subjectIn(await (await issuing({}))(sent))).toMatchObject({
+      commonName: 'bücher.example.com',
+      dnsNames: ['xn--bcher-kva.example.com', 'xn--tda.example.com', 'a.localhost'],
+    });
+  });
+
+  it.each([
+    [{}, { common_name: `${'a'.repeat(64)}.example.com` }],
+    [{}, { common_name: 'ü.evil.org/.example.com', exclude_cn_from_sans: true }],
+    [{ allowed_domains: 'bank.com', enforce_hostnames: false }, { common_name: 'ban\u212a.com' }],
+    [{ allowed_uri_sans: 'spiffe://td/*' }, { uri_sans: 'spiffe://td/%zz' }],
+    [{ allowed_uri_sans: 'https://*.example.com/*' }, { uri_sans: 'https://evil.org\\.example.com/' }],
+  ])('are not malformed, whatever the role %j allows: %j', async (role, sent) => {
+    await expect((await issuing(role))(sent)).rejects.toThrow('this role');
+  });
+
+  it('are the number and the user of a request, too, where the role allows them', async () => {
+    const authority = await TestAuthority.open();
+    const csr = csrOf('/CN=a.example/serialNumber=dev-1/UID=ann');
+    await expect(authority.ask('sign/any', { csr })).rejects.toThrow('serial_number dev-1 not allowed');
+    await authority.engine.patch('roles/any', { allowed_serial_numbers: 'dev-*', allowed_user_ids: 'ann' });
+    const signed = await authority.engine.update('sign/any', { csr });
+    expect(subjectIn(signed)).toMatchObject({ serialNumber: 'dev-1', userIds: ['ann'] });
+    await authority.engine.close();
   });
 
   it('end nowhere before the domain that the role allows', async () => {

@@ -1,10 +1,11 @@
-import { isUrl, loopShare } from '@coffer/kernel';
+import { loopShare } from '@coffer/kernel';
 import { IdentityTexts, badRequest, inCidrs } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 import { addressBytes, addressText } from '@coffer/x509';
 import type { CertificateRequest, OtherNames, SubjectParts } from '@coffer/x509';
-import { AllowedDomains, hasControls, isAllowedCommonName, isAllowedName, isHostName } from './allowed-names.ts';
 import { matchesAny, matchesGlob } from '@coffer/glob';
+import { AllowedDomains, isAllowedCommonName, isAllowedName } from './allowed-names.ts';
+import { asciiHost, hasControls, isHostName, isUri, withoutEndDots } from './name-forms.ts';
 import { otherName } from './other-name.ts';
 import type { Role } from './role.ts';
 
@@ -64,7 +65,7 @@ export async function subjectFor(
     throw badRequest(`common name ${commonName} not allowed by this role`);
   // With those that the common name adds: however little is asked of it, a client trusts these.
   const own = sent.exclude_cn_from_sans ? [] : [commonName];
-  const dnsNames = unique([...own.filter((name) => !name.includes('@') && isHostName(name)), ...names.dnsNames]);
+  const dnsNames = unique([...own.map(asciiHost).filter(isHostName), ...names.dnsNames]);
   const emails = unique([...own.filter((name) => name.includes('@')), ...names.emails]);
   for (const [names, what, isMail] of [
     [dnsNames, 'subject alternate name', false],
@@ -87,17 +88,14 @@ export async function subjectFor(
   });
   const others = unique([...(sent.other_sans ?? []), ...requested]).map(otherName);
   for (const other of others) checkOther(role, other);
-  checkOwnNumbers(role, sent);
+  const serial = sent.serial_number || (csr?.subject.serialNumber ?? '');
+  const userIds = sent.user_ids?.length ? sent.user_ids : (csr?.subject.userIds ?? []);
+  checkOwnNumbers(role, serial, userIds);
   return {
-    parts: {
-      ...partsOf(role),
-      commonName: [commonName],
-      serialNumber: [sent.serial_number ?? ''],
-      userId: sent.user_ids ?? [],
-    },
+    parts: { ...partsOf(role), commonName: [writtenCommonName(commonName)], serialNumber: [serial], userId: userIds },
     names: {
-      dnsNames,
-      emails,
+      dnsNames: unique(dnsNames.map(withoutEndDots)),
+      emails: unique(emails.map(withoutEndDots)),
       addresses: names.addresses,
       uris: names.uris,
       others,
@@ -105,11 +103,17 @@ export async function subjectFor(
   };
 }
 
+/** Clients fall back on the common name. `Example Inc.` keeps its dot. */
+function writtenCommonName(name: string): string {
+  const bare = withoutEndDots(name);
+  return bare.includes('.') && isHostName(bare) ? bare : name;
+}
+
 /** @throws RequestError */
 export function namesOf(sent: SentSubject): Omit<OtherNames, 'others'> {
   const names = sent.alt_names ?? [];
   return {
-    dnsNames: names.filter((name) => !name.includes('@')),
+    dnsNames: names.filter((name) => !name.includes('@')).map(asciiHost),
     emails: names.filter((name) => name.includes('@')),
     addresses: (sent.ip_sans ?? []).map(sentAddress),
     uris: sent.uri_sans ?? [],
@@ -145,7 +149,7 @@ function checkUris(allowed: readonly string[], uris: readonly string[], by: stri
   if (uris.length === 0) return;
   if (allowed.length === 0)
     throw badRequest(`URI Subject Alternative Names are not allowed in this role, but were provided via ${by}`);
-  const fits = (uri: string): boolean => isUrl(uri) && matchesAny(allowed, uri);
+  const fits = (uri: string): boolean => isUri(uri) && matchesAny(allowed, uri);
   if (!uris.every(fits))
     throw badRequest(`URI Subject Alternative Names were provided via ${by} which are not valid for this role`);
 }
@@ -158,7 +162,7 @@ function checkOther(role: Role, { oid, text }: { readonly oid: string; readonly 
     throw badRequest(`other SAN ${text} not allowed for OID ${oid} by this role`);
 }
 
-function checkOwnNumbers(role: Role, { serial_number: serial = '', user_ids: userIds = [] }: SentSubject): void {
+function checkOwnNumbers(role: Role, serial: string, userIds: readonly string[]): void {
   if (serial !== '' && !matchesAny(role.allowed_serial_numbers, serial))
     throw badRequest(`serial_number ${serial} not allowed by this role`);
   for (const id of userIds)

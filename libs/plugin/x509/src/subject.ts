@@ -7,11 +7,16 @@ import type { DirectoryName, GeneralNames } from './general-names.ts';
 export interface Subject extends GeneralNames {
   /** The last one, which is the most specific; '' if there is none. */
   readonly commonName: string;
+  /** Of the subject, not of the certificate: the last one; '' if there is none. */
+  readonly serialNumber: string;
+  readonly userIds: readonly string[];
   readonly organizationalUnits: readonly string[];
   readonly directoryName: DirectoryName;
 }
 
 const COMMON_NAME = '2.5.4.3';
+const SERIAL_NUMBER = '2.5.4.5';
+const USER_ID = '0.9.2342.19200300.100.1.1';
 const ORGANIZATIONAL_UNIT = '2.5.4.11';
 /** Where mail addresses stood before there were alternative names. */
 const EMAIL = '1.2.840.113549.1.9.1';
@@ -29,6 +34,8 @@ export function subjectOf(name: Name, alternatives: Uint8Array | undefined): Sub
     ...names,
     emails: names.emails.length > 0 ? names.emails : valuesOf(EMAIL),
     commonName: valuesOf(COMMON_NAME).at(-1) ?? '',
+    serialNumber: valuesOf(SERIAL_NUMBER).at(-1) ?? '',
+    userIds: valuesOf(USER_ID),
     organizationalUnits: valuesOf(ORGANIZATIONAL_UNIT),
     directoryName: directoryName(name),
   };

@@ -1,0 +1,39 @@
+import { domainToASCII } from 'node:url';
+import { isUrl } from '@coffer/kernel';
+
+const LABEL = '[a-z0-9](?:[a-z0-9_-]{0,61}[a-z0-9])?';
+const HOST = new RegExp(`^(?:\\*\\.)?(?:${LABEL}\\.)*${LABEL}\\.?$`, 'i');
+/** RFC 1035, section 2.3.4. In characters. */
+const LONGEST = 253;
+
+/** Whether it is the name of a host in ASCII, also with * as its first part or a dot at its end. */
+export const isHostName = (name: string): boolean => name.length <= LONGEST && HOST.test(name);
+
+/** A zero ends a name for programs in C, and a line break for others: before the domain that was judged. */
+export const hasControls = (name: string): boolean => /\p{Cc}/u.test(name);
+
+/** `toLowerCase` makes a `k` of the sign for Kelvin, and so another name. */
+export const asciiLowerCase = (name: string): string => name.replace(/[A-Z]+/g, (letters) => letters.toLowerCase());
+
+/** The name of a host as certificates have it (RFC 5280, section 7.2). What has no such form stays as it is. */
+export function asciiHost(name: string): string {
+  // `domainToASCII` would end a name at a slash, and read percent signs.
+  const isForeign = name.length <= LONGEST && /[^ -~]/.test(name) && /^[\w.*\u00a1-\uffff-]+$/.test(name);
+  return (isForeign && domainToASCII(name)) || name;
+}
+
+/**
+ * Clients take `pay.example.com.` for the host `pay.example.com`, but OpenSSL does not hold that form against the
+ * limits of an authority. So no certificate gets it.
+ */
+export function withoutEndDots(name: string): string {
+  let end = name.length;
+  while (end > 1 && name[end - 1] === '.') end--;
+  return name.slice(0, end);
+}
+
+/** The characters of RFC 3986, section 2. `URL` takes more, and reads a backslash as a slash where others do not. */
+const FOREIGN_TO_URIS = /[^\w.~:/?#[\]@!$&'()*+,;=%-]|%(?![0-9a-f]{2})/i;
+
+/** Whether all clients read it as the same URI. */
+export const isUri = (text: string): boolean => !FOREIGN_TO_URIS.test(text) && isUrl(text);
