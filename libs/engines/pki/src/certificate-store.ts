@@ -24,7 +24,26 @@ export interface CertificateOrder {
 
 export const certificates = collection<StoredCertificate>('cert/');
 /** Those that were taken back, by issuer and number: lists are made of them. */
-export const revocations = collection<{ readonly revokedMs: number; readonly notAfterMs: number }>('revoked/');
+export const revocations = collection<Revocation>('revoked/');
+
+/** Times in wall-clock milliseconds. */
+interface Revocation {
+  readonly revokedMs: number;
+  readonly notAfterMs: number;
+}
+
+/** @param ids of the issuers of one authority */
+export async function findRevocation(
+  view: ReadableView,
+  ids: readonly string[],
+  key: string,
+): Promise<Revocation | undefined> {
+  for (const id of ids) {
+    const found = await revocations.get(view, `${id}/${key}`);
+    if (found) return found;
+  }
+  return undefined;
+}
 
 /** Those that are good, in the order in which they end. */
 export const ends = collection<Readonly<Record<string, never>>>('end/');

@@ -32,6 +32,10 @@ function checkConfig(config: CrlConfig): void {
     throw badRequest(
       `CRL auto-rebuilding grace period (${config.auto_rebuild_grace_period}) must be strictly shorter than CRL expiry (${config.expiry}) value when auto-rebuilding of CRLs is enabled`,
     );
+  if (config.enable_delta && config.auto_rebuild && seconds('delta_rebuild_interval') >= seconds('expiry'))
+    throw badRequest(
+      `CRL delta rebuild window (${config.delta_rebuild_interval}) must be strictly shorter than CRL expiry (${config.expiry}) value when delta CRLs are enabled`,
+    );
   if (config.enable_delta && !config.auto_rebuild)
     throw badRequest(
       'Delta CRLs cannot be enabled when auto rebuilding is disabled as the complete CRL is always regenerated!',

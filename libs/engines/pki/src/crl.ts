@@ -2,13 +2,14 @@ import { loopShare, parseDurationSeconds } from '@coffer/kernel';
 import { collection, defineTask, singleton } from '@coffer/sdk';
 import type { MountContext, OffLoop, ReadableView, StorageView } from '@coffer/sdk';
 import { extensions, listContent, signed } from '@coffer/x509';
-import type { Certificate, ListMember, Signer } from '@coffer/x509';
+import type { Certificate, ListMember } from '@coffer/x509';
 import { authorityOf, authorityWithId, idsOfAuthority } from './authority.ts';
 import { revocations } from './certificate-store.ts';
-import { allIssuers, keyIdOf, lookUpIssuer, signerOf } from './issuers.ts';
-import type { FoundIssuer, Issuer } from './issuers.ts';
+import { allIssuers, keyIdOf, lookUpIssuer } from './issuers.ts';
+import type { FoundIssuer } from './issuers.ts';
 import { keys } from './keys.ts';
 import type { Key } from './keys.ts';
+import { listSigner } from './list-algorithm.ts';
 import { keepInPieces, keepLists, lists } from './list-store.ts';
 import type { Lists, StoredList } from './list-store.ts';
 import { serialBytes, serialTextOf, toSerialKey } from './pki.ts';
@@ -46,12 +47,6 @@ export const crlConfigOf = async (view: ReadableView): Promise<CrlConfig> =>
 
 const msOf = (text: string): number => (parseDurationSeconds(text) ?? 0) * 1000;
 
-/** How an issuer signs lists. */
-export function listSigner(issuer: Issuer, key: Key): Signer {
-  const [, hashBits = 0, pss] = /^SHA(256|384|512)WithRSA(PSS)?$/i.exec(issuer.signatureAlgorithm) ?? [];
-  return signerOf(key, Number(hashBits), pss !== undefined);
-}
-
 /** The extension that names the signer of a list. */
 export const authorityKeyIdOf = (certificate: Certificate, key: Key): Uint8Array =>
   extensions.authorityKeyId(keyIdOf(certificate, key));
@@ -70,7 +65,7 @@ const LONG_PAUSE_MS = 10_000;
  * @param only the issuers that are the same authority as this one; all if left out
  */
 export async function rebuildLists(
-  { mount }: Pki,
+  { mount }: Pick<Pki, 'mount'>,
   view: StorageView,
   offLoop: OffLoop,
   nowMs: number,
@@ -86,6 +81,14 @@ export async function rebuildLists(
     else await keepSigned(mount, view, plan, await signLists(view, offLoop, plan));
   }
   if (only === undefined) await scheduleDeltas(mount, view, await crlConfigOf(view), nowMs);
+}
+
+/** Whether an issuer here signs lists for the certificates of this one, which may have been removed. */
+export async function hasLists(view: ReadableView, id: string): Promise<boolean> {
+  const authority = await authorityWithId(view, id);
+  return (await allIssuers(view)).some(
+    ({ issuer }) => authorityOf(issuer) === authority && issuer.keyId !== '' && issuer.usages.includes('crl-signing'),
+  );
 }
 
 /** The next lists of an issuer. */

@@ -5,10 +5,11 @@ import { extensions, pemOf, requestContent, signed } from '@coffer/x509';
 import { NO_URLS_WARNING, authorityFields, authorityNames, keyFields, keyFor } from './authority-fields.ts';
 import { rebuildLists } from './crl.ts';
 import { checkFormat } from './formats.ts';
-import { allIssuers, isSelfSigned, keepIssuer, readSentCertificate, signerOf } from './issuers.ts';
+import { allIssuers, isSelfSigned, keepIssuer, readSentCertificate, signerOf, usagesOf } from './issuers.ts';
 import { idsByPublicKey, readKey } from './keys.ts';
 import type { Pki } from './pki.ts';
 import { readBundle } from './read-bundle.ts';
+import { carryOverRevocations } from './revoke-issuer.ts';
 import { secretPem } from './secret-form.ts';
 import { hasUrls, urlsOfMount } from './urls.ts';
 import { importKey } from './import-key.ts';
@@ -98,14 +99,18 @@ async function importBundle(
     const known = issuerIds.get(der);
     const publicKey = certificate.publicKey.export({ format: 'der', type: 'spki' }).toString('base64');
     const keyId = keyIds.get(publicKey) ?? '';
-    const id = known ?? (await keepIssuer(pki, view, { name: '', certificate: der, keyId }));
+    const id =
+      known ?? (await keepIssuer(pki, view, { name: '', certificate: der, keyId, usages: usagesOf(certificate) }));
     issuerIds.set(der, id);
     (known === undefined ? importedIssuers : existingIssuers).push(id);
     mapping[id] = keyId;
     if (isSelfSigned(certificate) && !certificate.isSignedBy(certificate.publicKey))
-      warn(`issuer ${id} names itself as its signer, but its own key does not fit its signature: it may be damaged`);
+      warn(
+        `issuer ${id} names itself as its signer, but its own key fits no signature that is taken here: it is damaged, or signed by SHA-1`,
+      );
     if (known === undefined && keyId !== '') await rebuildLists(pki, view, offLoop, nowMs, id);
   }
+  await carryOverRevocations(pki, context, importedIssuers);
   if (!hasUrls(await urlsOfMount(view))) warn(NO_URLS_WARNING);
   const orNull = (ids: readonly string[]) => (ids.length === 0 ? null : ids);
   return {

@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto';
-import { BoundedCache, loopShare } from '@coffer/kernel';
+import { BoundedCache, loopShare, onceForEach } from '@coffer/kernel';
 import type { ReadableView } from '@coffer/sdk';
 import type { Certificate } from '@coffer/x509';
-import { allIssuers, isSelfSigned, lookUpIssuer } from './issuers.ts';
+import { allIssuers, isSelfSigned, issuersForChains, lookUpIssuer } from './issuers.ts';
 import type { FoundIssuer } from './issuers.ts';
 
 /** Anybody may read a chain: more authorities above each other, or of one name, only take time to go through. */
@@ -13,10 +13,10 @@ const CHECKED_MAX = 10_000;
 /** Whether one certificate was signed by the key of another, by the digests of both. It never changes. */
 const checked = new BoundedCache<string, boolean>(CHECKED_MAX);
 
-const digestOf = ({ der }: Certificate): string => hash('sha256', der, 'base64');
+const digestOf = onceForEach(({ der }: Certificate) => hash('sha256', der, 'buffer'));
 
 function isSignedBy(one: Certificate, by: Certificate): boolean {
-  const pair = digestOf(one) + digestOf(by);
+  const pair = digestOf(one).toString('base64') + digestOf(by).toString('base64');
   const known = checked.get(pair);
   if (known !== undefined) return known;
   const isSigned = one.isSignedBy(by.publicKey);
@@ -24,39 +24,62 @@ function isSignedBy(one: Certificate, by: Certificate): boolean {
   return isSigned;
 }
 
-/** The issuer whose key signed a certificate. Between its checks others get their turn. */
-export async function findSigner(
+/** The first issuers whose key signed a certificate. Between its checks others get their turn. */
+async function findSigners(
   certificate: Certificate,
   among: readonly FoundIssuer[],
-): Promise<FoundIssuer | undefined> {
+  countMax: number,
+): Promise<readonly FoundIssuer[]> {
   const namesakes = among.filter((one) => one.certificate.subjectName === certificate.issuerName);
+  const found: FoundIssuer[] = [];
   for (const one of namesakes.slice(0, NAMESAKES_MAX)) {
+    if (found.length === countMax) break;
     const turn = loopShare();
     if (turn) await turn;
-    if (isSignedBy(certificate, one.certificate)) return one;
+    if (isSignedBy(certificate, one.certificate)) found.push(one);
   }
-  return undefined;
+  return found;
 }
+
+/** An issuer whose key signed a certificate. */
+export const findSigner = async (
+  certificate: Certificate,
+  among: readonly FoundIssuer[],
+): Promise<FoundIssuer | undefined> => (await findSigners(certificate, among, 1))[0];
 
 /** The issuer here whose key signed a certificate. */
 export const signerIn = async (view: ReadableView, certificate: Certificate): Promise<FoundIssuer | undefined> =>
   findSigner(certificate, await allIssuers(view));
 
-/** A certificate and those above it, as far as they are here. */
-export async function chainOf(view: ReadableView, from: FoundIssuer): Promise<readonly FoundIssuer[]> {
+/**
+ * An issuer, and all here by which a client may reach a root from it, the nearest first. A root that an older one has
+ * signed, too, is followed by that certificate and the older root, as in Vault.
+ */
+export const chainOf = (view: ReadableView, from: FoundIssuer): Promise<readonly FoundIssuer[]> =>
+  walkUp(view, from, () => LENGTH_MAX);
+
+/** An issuer, the one that signed it, and so on up to one root. */
+export const pathOf = (view: ReadableView, from: FoundIssuer): Promise<readonly FoundIssuer[]> =>
+  walkUp(view, from, (certificate) => (isSelfSigned(certificate) ? 0 : 1));
+
+/** @param signersMax how many signers of a certificate are followed */
+async function walkUp(
+  view: ReadableView,
+  from: FoundIssuer,
+  signersMax: (certificate: Certificate) => number,
+): Promise<readonly FoundIssuer[]> {
   const { manualChain } = from.issuer;
   // One that was removed must not keep this one from certifying.
   if (manualChain)
     return (await Promise.all(manualChain.map((id) => lookUpIssuer(view, id)))).filter((one) => one !== undefined);
-  if (isSelfSigned(from.certificate)) return [from];
-  const all = await allIssuers(view);
   const chain = [from];
-  for (let last = from; !isSelfSigned(last.certificate) && chain.length < LENGTH_MAX;) {
-    const others = all.filter((one) => !chain.some(({ id }) => id === one.id));
-    const next = await findSigner(last.certificate, others);
-    if (!next) break;
-    chain.push(next);
-    last = next;
+  let others = (await issuersForChains(view)).filter(({ id }) => id !== from.id);
+  // The loop goes on over those that it adds.
+  for (const { certificate } of chain) {
+    if (others.length === 0) break;
+    const above = await findSigners(certificate, others, Math.min(signersMax(certificate), LENGTH_MAX - chain.length));
+    chain.push(...above);
+    others = others.filter((one) => !above.includes(one));
   }
   return chain;
 }

@@ -11,8 +11,10 @@ import {
   issuers,
   issuersConfig,
   lookUpIssuer,
+  usagesOf,
 } from './issuers.ts';
 import type { FoundIssuer, Issuer } from './issuers.ts';
+import { checkListAlgorithm } from './list-algorithm.ts';
 import { revocationTimes, serialTextOf } from './pki.ts';
 import type { Pki } from './pki.ts';
 import { roles } from './role.ts';
@@ -100,7 +102,12 @@ interface Sent {
 }
 
 /** @param start what is not sent stays as there. @throws RequestError */
-async function changed(view: ReadableView, id: string, start: Issuer, sent: Sent): Promise<Issuer> {
+async function changed(
+  view: ReadableView,
+  { id, certificate }: FoundIssuer,
+  start: Issuer,
+  sent: Sent,
+): Promise<Issuer> {
   const name = sent.issuer_name ?? start.name;
   await checkIssuerName(view, name, id);
   const behavior = BEHAVIORS.find((one) => one === (sent.leaf_not_after_behavior ?? start.leafNotAfterBehavior));
@@ -113,6 +120,9 @@ async function changed(view: ReadableView, id: string, start: Issuer, sent: Sent
     throw badRequest(`Unable to parse specified usages: [${usages.join(' ')}] - valid values are ${USAGES.join(',')}`);
   if (start.revokedMs > 0 && usages.includes('issuing-certificates'))
     throw badRequest('the issuer was revoked: its usage cannot have issuing-certificates again');
+  if (sent.usage?.includes('crl-signing') && !usagesOf(certificate).includes('crl-signing'))
+    throw badRequest("usage: crl-signing needs the key usage CRLSign, which the issuer's certificate lacks");
+  checkListAlgorithm(sent.revocation_signature_algorithm ?? '', certificate.publicKey.asymmetricKeyType);
   const chain = sent.manual_chain && (await chainIds(view, id, sent.manual_chain));
   return {
     ...start,
@@ -197,12 +207,12 @@ const issuerPath = definePath('issuer/:issuer_ref', {
         keyId,
         revokedMs,
         leafNotAfterBehavior: 'err',
-        usages: USAGES,
+        usages: usagesOf(found.certificate),
         manualChain: null,
         signatureAlgorithm: '',
         urls: null,
       };
-      const issuer = await changed(view, found.id, plain, sent);
+      const issuer = await changed(view, found, plain, sent);
       return keepChanged(pki, found, issuer, context);
     },
   },
@@ -211,7 +221,7 @@ const issuerPath = definePath('issuer/:issuer_ref', {
     handler: async (pki: Pki, { issuer_ref: reference, ...sent }, context): Promise<Response> => {
       const { view } = context;
       const found = await findIssuer(view, reference);
-      const issuer = await changed(view, found.id, found.issuer, sent);
+      const issuer = await changed(view, found, found.issuer, sent);
       return keepChanged(pki, found, issuer, context);
     },
   },

@@ -48,11 +48,25 @@ export const certificateOf = onceForEach(({ certificate }: Issuer) =>
 
 export const issuerPem = ({ certificate }: Issuer): string => pemOf('CERTIFICATE', certificate);
 
-export async function allIssuers(view: ReadableView): Promise<readonly FoundIssuer[]> {
-  const found = await Promise.all(
-    (await issuers.list(view)).map(async (id) => ({ id, issuer: await issuers.get(view, id) })),
-  );
-  return found.flatMap(({ id, issuer }) => (issuer ? [{ id, issuer, certificate: certificateOf(issuer) }] : []));
+export const allIssuers = async (view: ReadableView): Promise<readonly FoundIssuer[]> =>
+  issuersWith(view, await issuers.list(view));
+
+/** The ids of all issuers when the last one came. Mounts from before have none until their next one comes. */
+const knownIds = singleton<{ readonly ids: readonly string[] }>('issuer-ids');
+
+/** The same as `allIssuers`, from memory: each certificate comes with a chain, and a listing asks the disk. */
+export async function issuersForChains(view: ReadableView): Promise<readonly FoundIssuer[]> {
+  const known = await knownIds.get(view);
+  return known ? issuersWith(view, known.ids) : allIssuers(view);
+}
+
+async function issuersWith(view: ReadableView, ids: readonly string[]): Promise<readonly FoundIssuer[]> {
+  const found: FoundIssuer[] = [];
+  for (const id of ids) {
+    const issuer = await issuers.get(view, id);
+    if (issuer) found.push({ id, issuer, certificate: certificateOf(issuer) });
+  }
+  return found;
 }
 
 /** @param reference an id, a name, or `default`. @returns undefined where there is none */
@@ -96,7 +110,11 @@ export async function signingIssuer(
 /** @throws RequestError for a name that cannot be one, or is taken by another */
 export async function checkIssuerName(view: ReadableView, name: string, ownId?: string): Promise<void> {
   checkName(name, 'issuer');
-  if (name !== '' && (await allIssuers(view)).some(({ id, issuer }) => id !== ownId && issuer.name === name))
+  // A reference is a name or an id.
+  if (
+    name !== '' &&
+    (await allIssuers(view)).some(({ id, issuer }) => id !== ownId && [id, issuer.name].includes(name))
+  )
     throw badRequest('issuer name already in use');
 }
 
@@ -116,6 +134,7 @@ export async function keepIssuer(
     revokedMs: 0,
     ...parts,
   });
+  knownIds.put(view, { ids: await issuers.list(view) });
   if (parts.keyId !== '') await offerAsDefault(view, id);
   return id;
 }
@@ -127,7 +146,13 @@ export async function offerAsDefault(view: StorageView, id: string): Promise<voi
     issuersConfig.put(view, { followsLatest: config?.followsLatest ?? false, defaultId: id });
 }
 
-export const isSelfSigned = (one: Certificate): boolean => one.issuerName === one.subjectName;
+/** Whether it names itself as its signer. An authority with a new key may have the name of the one that signs it. */
+export const isSelfSigned = ({ issuerName, subjectName, authorityKeyId, subjectKeyId }: Certificate): boolean =>
+  issuerName === subjectName && !(authorityKeyId && subjectKeyId && Buffer.compare(authorityKeyId, subjectKeyId) !== 0);
+
+/** All that a certificate lets its issuer do. Clients refuse the lists of one without `cRLSign`. */
+export const usagesOf = ({ maySignLists = true }: Certificate): readonly string[] =>
+  USAGES.filter((usage) => maySignLists || usage !== 'crl-signing');
 
 /** @param hashBits of signatures by RSA; 0 for 256. @throws RequestError for others */
 export function signerOf(key: Key, hashBits = 0, isPss = false): Signer {

@@ -142,7 +142,8 @@ export async function checkKeyName(view: ReadableView, name: string, ownId?: str
   checkName(name, 'key');
   if (name === '') return;
   for (const id of await keys.list(view))
-    if (id !== ownId && (await keys.get(view, id))?.name === name) throw badRequest('key name already in use');
+    if (id !== ownId && [id, (await keys.get(view, id))?.name].includes(name))
+      throw badRequest('key name already in use');
 }
 
 /** @throws RequestError */

@@ -1,12 +1,12 @@
 import { createHash } from 'node:crypto';
 import { parseDurationSeconds } from '@coffer/kernel';
 import { definePath, field } from '@coffer/sdk';
-import type { RequestContext, Response } from '@coffer/sdk';
+import type { ReadableView, RequestContext, Response } from '@coffer/sdk';
 import { X509Error, algorithmOf, der, derElements, extensions, signatureOf } from '@coffer/x509';
-import { authorityOf, authorityWithId } from './authority.ts';
-import { certificates } from './certificate-store.ts';
+import { authorityOf, authorityWithId, idsOfAuthority } from './authority.ts';
+import { certificates, findRevocation } from './certificate-store.ts';
 import { crlConfigOf } from './crl.ts';
-import { allIssuers, signerOf } from './issuers.ts';
+import { allIssuers, issuers, signerOf } from './issuers.ts';
 import type { FoundIssuer } from './issuers.ts';
 import { keys } from './keys.ts';
 import { serialText, toSerialKey } from './pki.ts';
@@ -67,6 +67,23 @@ function isAbout({ hash, nameHash, keyHash }: Question, { certificate }: FoundIs
   );
 }
 
+const GOOD = der.implicit(0, new Uint8Array());
+const UNKNOWN = der.implicit(2, new Uint8Array());
+const revokedAt = (ms: number): Buffer => der.explicit(1, der.generalizedTime(ms));
+
+/** `CertStatus`. @param key of the certificate's number */
+async function statusOf(view: ReadableView, { issuer }: FoundIssuer, key: string): Promise<Buffer> {
+  const stored = await certificates.get(view, key);
+  if (stored && (await authorityWithId(view, stored.issuerId)) === authorityOf(issuer))
+    return stored.revokedMs > 0 ? revokedAt(stored.revokedMs) : GOOD;
+  // An issuer may have the number of another authority's certificate: `sign-self-issued` keeps that of the root.
+  const revocation = await findRevocation(view, await idsOfAuthority(view, issuer), key);
+  if (revocation) return revokedAt(revocation.revokedMs);
+  // What is not kept was not revoked, as in Vault: roles with `no_store` keep nothing.
+  if (!stored) return GOOD;
+  return (await issuers.get(view, stored.issuerId))?.certificate === stored.certificate ? GOOD : UNKNOWN;
+}
+
 async function respond(bytes: Uint8Array, { view, nowMs, offLoop }: RequestContext): Promise<Response> {
   const config = await crlConfigOf(view);
   if (config.ocsp_disable) return refusal(UNAUTHORIZED);
@@ -85,14 +102,7 @@ async function respond(bytes: Uint8Array, { view, nowMs, offLoop }: RequestConte
   const hex = Buffer.from(question.serial)
     .toString('hex')
     .replace(/^(00)+(?=..)/, '');
-  const stored = await certificates.get(view, toSerialKey(serialText(Buffer.from(hex, 'hex'))));
-  // What is not kept was not revoked, as in Vault: roles with `no_store` keep nothing.
-  const isOfAnother = stored && (await authorityWithId(view, stored.issuerId)) !== authorityOf(issuer.issuer);
-  const status = isOfAnother
-    ? der.implicit(2, new Uint8Array())
-    : stored && stored.revokedMs > 0
-      ? der.explicit(1, der.generalizedTime(stored.revokedMs))
-      : der.implicit(0, new Uint8Array());
+  const status = await statusOf(view, issuer, toSerialKey(serialText(Buffer.from(hex, 'hex'))));
   const expiryMs = (parseDurationSeconds(config.ocsp_expiry) ?? 0) * 1000;
   const keyId = extensions.keyIdOf(Buffer.from(key.publicKey, 'base64'));
   const single = der.sequence(

@@ -3,6 +3,7 @@ import { badRequest, definePath, field } from '@coffer/sdk';
 import type { ReadableView, RequestContext, Response } from '@coffer/sdk';
 import { isSameKey, pemBlocks, readCertificate } from '@coffer/x509';
 import { certificates, keepCertificate } from './certificate-store.ts';
+import { hasLists } from './crl.ts';
 import { signerIn } from './issuer-chain.ts';
 import { readCertificates } from './issuers.ts';
 import { readKey } from './keys.ts';
@@ -24,7 +25,7 @@ interface Sent {
 async function revokeOne(
   pki: Pki,
   sent: Sent,
-  { view, offLoop, nowMs }: RequestContext,
+  { view, offLoop, nowMs, warn }: RequestContext,
   privateKey?: string,
 ): Promise<Response> {
   if (!sent.serial_number && !sent.certificate)
@@ -33,7 +34,9 @@ async function revokeOne(
     throw badRequest('Must provide either the certificate or the serial to revoke; not both.');
   const serial = sent.serial_number || (await knownSerial(view, sent.certificate ?? ''));
   if (privateKey !== undefined) await checkIsKeyOf(view, serial, privateKey);
-  const { revokedMs } = await revoke(pki, view, offLoop, serial, nowMs);
+  const { revokedMs, issuerId } = await revoke(pki, view, offLoop, serial, nowMs);
+  if (!(await hasLists(view, issuerId)))
+    warn('No list names it: its issuer is gone, or signs no lists. The list will, once the issuer signs one again.');
   return { data: { state: 'revoked', ...revocationTimes(revokedMs) } };
 }
 

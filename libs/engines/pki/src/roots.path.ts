@@ -1,7 +1,7 @@
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import { extensions } from '@coffer/x509';
-import type { Certificate, Signer } from '@coffer/x509';
+import type { Certificate } from '@coffer/x509';
 import {
   NO_URLS_WARNING,
   authorityExtensions,
@@ -27,6 +27,7 @@ import {
   signingIssuer,
 } from './issuers.ts';
 import { defaultKey, keys } from './keys.ts';
+import { algorithmName } from './list-algorithm.ts';
 import { toSerialKey } from './pki.ts';
 import type { Pki } from './pki.ts';
 import { readCsr } from './read-csr.ts';
@@ -43,13 +44,6 @@ const TIME_RULES = {
   not_before_bound: 'permit',
   not_after_bound: 'permit',
 };
-
-/** As Go calls them. */
-function algorithmName({ type, hashBits }: Signer): string {
-  if (type === 'rsa') return `SHA${String(hashBits)}WithRSA`;
-  if (type === 'ec') return `ECDSAWithSHA${String(hashBits)}`;
-  return type === 'ed25519' ? 'Ed25519' : type.toUpperCase();
-}
 
 /** A certificate alone, in the form that the caller wants for all. */
 const alone = ({ format }: { readonly format: string }, certificate: string): unknown =>

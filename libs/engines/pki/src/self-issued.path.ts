@@ -2,7 +2,7 @@ import { badRequest, definePath, field, refuseDearKey } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import { certificateContent, extensions, pemBlocks, pemOf, signed } from '@coffer/x509';
 import type { Certificate } from '@coffer/x509';
-import { isSelfSigned, issuerPem, keyIdOf, readCertificates, signerOf, signingIssuer } from './issuers.ts';
+import { issuerPem, keyIdOf, readCertificates, signerOf, signingIssuer } from './issuers.ts';
 import { kindOf } from './keys.ts';
 import { serialBytes, serialTextOf } from './pki.ts';
 import type { Pki } from './pki.ts';
@@ -15,7 +15,7 @@ function rootIn(pem: string): Certificate {
   const [certificate, ...others] = readCertificates(pem);
   if (!certificate || others.length > 0) throw badRequest('certificate: expected one alone');
   if (!certificate.isCa) throw badRequest('given certificate is not a CA certificate');
-  if (!isSelfSigned(certificate)) throw badRequest('given certificate is not self-issued');
+  if (certificate.issuerName !== certificate.subjectName) throw badRequest('given certificate is not self-issued');
   refuseDearKey('certificate', certificate.publicKey);
   return certificate;
 }

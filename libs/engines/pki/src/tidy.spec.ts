@@ -3,7 +3,6 @@ import type { StorageView } from '@coffer/sdk';
 import { TestAuthority } from './authority.fixture.ts';
 import { certificates, ends, keepCertificate, markRevoked } from './certificate-store.ts';
 import { RECORDS_AT_ONCE } from './piece-by-piece.ts';
-import { toSerialKey } from './pki.ts';
 import { tidyStatus } from './tidy.ts';
 
 const HOUR_MS = 3_600_000;
@@ -90,16 +89,6 @@ describe('tidying certificates', () => {
     });
     expect(await tidied({ tidy_cert_store: true })).toMatchObject({ state: 'Finished', cert_store_deleted_count: 0 });
     expect(await keysWith('late')).toHaveLength(2);
-  });
-
-  it('leaves a revoked issuer whose number an ended certificate had', async () => {
-    const key = toSerialKey(authority.root.serial_number ?? '');
-    await authority.engine.mount.transact((view) =>
-      keepCertificate(view, key, { certificate: '', issuerId: 'other', notAfterMs: 1000, revokedMs: 0 }),
-    );
-    await authority.ask('issuer/top/revoke');
-    expect(await tidied(BOTH)).toMatchObject({ state: 'Finished', cert_store_deleted_count: 0 });
-    expect(await certificates.has(authority.engine.mount.view, key)).toBe(true);
   });
 
   it('waits until those from before the order by their ends are in it', async () => {

@@ -3,6 +3,7 @@ import { defineTask, singleton } from '@coffer/sdk';
 import type { MountContext, StorageView } from '@coffer/sdk';
 import { NO_COUNTS, tidyAcmePage } from './acme/tidy-acme.ts';
 import type { AcmeProgress } from './acme/tidy-acme.ts';
+import { crlConfigOf, rebuildLists } from './crl.ts';
 import { certificateOf, issuers, issuersConfig } from './issuers.ts';
 import { tidyMetadataPage } from './metadata.ts';
 import type { MetadataProgress } from './metadata.ts';
@@ -157,6 +158,8 @@ async function step(
     return isPageFull ? (parseDurationSeconds(wish.pause_duration) ?? 0) * 1000 : 0;
   }
   if (wish.tidy_expired_issuers) await removeIssuers(view, nowMs - wish.issuer_safety_buffer * 1000);
+  if (status.removedRevocations > 0 && !(await crlConfigOf(view)).auto_rebuild)
+    await rebuildLists({ mount }, view, (work, ...args) => mount.offLoop(work, ...args), nowMs);
   tidyStatus.put(view, { ...status, state: 'Finished', finishedMs: nowMs });
   const config = await autoTidy.get(view);
   if (task === 'auto' && config) await scheduleTidy(mount, view, config);

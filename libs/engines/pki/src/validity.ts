@@ -111,6 +111,8 @@ export function withinIssuer(validity: Validity, { issuer, certificate }: FoundI
   const text = (ms: number): string => new Date(ms).toISOString();
   if (issuer.leafNotAfterBehavior === 'truncate') {
     if (end <= nowMs) throw badRequest(`cannot satisfy request, as the issuer's NotAfter ${text(end)} is in the past`);
+    if (end <= validity.notBeforeMs)
+      throw badRequest(`not_before: expected a time before the issuer ends at ${text(end)}`);
     return { ...validity, notAfterMs: end };
   }
   throw badRequest(

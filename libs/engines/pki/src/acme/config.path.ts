@@ -1,5 +1,14 @@
 import { isIP } from 'node:net';
-import { RequestError, definePath, failedWith, field, isOpenAddress, parseCidr, refuseUnopened } from '@coffer/sdk';
+import {
+  RequestError,
+  badRequest,
+  definePath,
+  failedWith,
+  field,
+  isOpenAddress,
+  parseCidr,
+  refuseUnopened,
+} from '@coffer/sdk';
 import type { ReadableView, Response, StorageView } from '@coffer/sdk';
 import { lookUpIssuer } from '../issuers.ts';
 import type { Pki } from '../pki.ts';
@@ -59,10 +68,10 @@ async function checkNames(view: ReadableView, config: AcmeConfig): Promise<void>
 async function checkConfig(pki: Pki, view: StorageView, config: AcmeConfig): Promise<void> {
   checkResolver(config.dns_resolver);
   await checkNames(view, config);
-  if (config.max_ttl < 1) throw failedWith('max_ttl must be greater than zero');
+  if (config.max_ttl < 1) throw badRequest('max_ttl must be greater than zero');
   const odd = config.allowed_internal_addresses.find((text) => !parseCidr(text));
   if (odd !== undefined)
-    throw failedWith(`allowed_internal_addresses: expected addresses or blocks of them, got ${odd}`);
+    throw badRequest(`allowed_internal_addresses: expected addresses or blocks of them, got ${odd}`);
   const resolver = resolverHost(config.dns_resolver);
   await refuseUnopened(pki.mount.system, 'allowed_internal_addresses', config.allowed_internal_addresses);
   if (!isOpenAddress(resolver, [])) await refuseUnopened(pki.mount.system, 'dns_resolver', [resolver]);

@@ -1,0 +1,61 @@
+import { execFileSync } from 'node:child_process';
+import { EC, TestAuthority } from './authority.fixture.ts';
+
+let authority: TestAuthority;
+beforeEach(async () => {
+  authority = await TestAuthority.open();
+});
+afterEach(() => authority.engine.close());
+
+const ask: TestAuthority['ask'] = (path, sent) => authority.ask(path, sent);
+
+describe('settings of issuers', () => {
+  it('have no algorithm for lists that the key cannot sign by', async () => {
+    for (const name of ['nonsense', 'SHA256WithRSA'])
+      await expect(ask('issuer/top', { revocation_signature_algorithm: name })).rejects.toThrow('such as ECDSAWith');
+    await ask('issuer/top', { revocation_signature_algorithm: 'ecdsawithsha256' });
+  });
+
+  it('have no name that is the id of another', async () => {
+    const { issuer_id, key_id } = await ask('root/generate/internal', { common_name: 'Next', ...EC });
+    await expect(ask('issuer/top', { issuer_name: issuer_id })).rejects.toThrow('already in use');
+    await expect(ask('key/default', { key_name: key_id })).rejects.toThrow('already in use');
+  });
+
+  it('let none sign lists whose certificate forbids that', async () => {
+    const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', '-'];
+    const args = ['req', '-x509', ...key, '-subj', '/CN=Other', '-addext', 'keyUsage=keyCertSign'];
+    const pem_bundle = execFileSync('openssl', args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
+    const path = `issuer/${String((await ask('config/ca', { pem_bundle })).imported_issuers)}`;
+    expect((await authority.engine.read(`${path}/crl/der`))?.raw?.status).toBe(204);
+    expect((await ask(path, { issuer_name: 'other' })).usage).not.toContain('crl-signing');
+    await expect(ask(path, { usage: 'crl-signing' })).rejects.toThrow('needs the key usage CRLSign');
+  });
+
+  it('shorten no certificate to an end before its begin', async () => {
+    await ask('issuer/top', { leaf_not_after_behavior: 'truncate' });
+    const times = { not_before: '2098-01-01T00:00:00Z', not_after: '2099-01-01T00:00:00Z' };
+    await expect(ask('issue/any', { common_name: 'a.example', ...times })).rejects.toThrow('before the issuer ends');
+  });
+
+  it.each([
+    ['excluded_dns_domains', '*.pay.example.com'],
+    ['excluded_dns_domains', 'pay.example.com.'],
+    ['permitted_dns_domains', 'a b'],
+    ['permitted_email_addresses', 'a@@b'],
+    ['excluded_email_addresses', '*@example.com'],
+    ['permitted_uri_domains', 'https://x/'],
+    ['uri_sans', '::'],
+  ])('have no %s that clients misread: %s', async (field, text) => {
+    const sent = { common_name: 'Next', [field]: text, ...EC };
+    await expect(ask('root/generate/internal', sent)).rejects.toThrow(`${field}: expected`);
+  });
+
+  it.each([
+    ['config/crl', { auto_rebuild: true, enable_delta: true, delta_rebuild_interval: '100h' }],
+    ['config/acme', { max_ttl: 0 }],
+    ['config/acme', { allowed_internal_addresses: 'junk' }],
+  ])('and of %s refuse %j as a mistake of the client', async (path, sent) => {
+    await expect(ask(path, sent)).rejects.toMatchObject({ status: 400 });
+  });
+});
