@@ -11,6 +11,7 @@ describe('a key that would fail at its first use', () => {
     ['certificate_chain', '"a"', 'version 1 is no key'],
     ['hmac_key', '1', 'version 1 is no key'],
     ['ec_d', '12345678901234567890', 'version 1 is no key'],
+    ['auto_rotate_period', '1000000000000000000000000000000', '292 years at most'],
     ['deletion_allowed', '12345678901234567890', 'expected deletion_allowed to be true or false'],
   ])('is not restored with another %s', async (name, value, why) => {
     const backup = btoa(whole.replaceAll(new RegExp(`(?<="${name}":)[^,}]+`, 'g'), value));

@@ -1,3 +1,4 @@
+import { DURATION_SECONDS_MAX } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { MountContext, OffLoop } from '@coffer/sdk';
 import type { Key } from './key.ts';
@@ -84,4 +85,5 @@ function checkHmacBytes({ isHmac }: KeyType, wanted: number): void {
 export function checkAutoRotation(seconds: number): void {
   if (seconds !== 0 && !(seconds >= AUTO_ROTATE_SECONDS_MIN))
     throw badRequest('auto rotate period must be 0 to disable or at least an hour');
+  if (seconds > DURATION_SECONDS_MAX) throw badRequest('auto_rotate_period: expected 292 years at most');
 }

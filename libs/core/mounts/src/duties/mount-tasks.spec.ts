@@ -41,6 +41,16 @@ describe('a task', () => {
     expect(keys()).toEqual([]);
   });
 
+  it('may be wanted for a time that never comes, also twice', async () => {
+    const { at, advance, log, keys } = await two();
+    await at('a/', 'x', 1e30);
+    // Before the second wish, which would count such a number up for ever.
+    expect(keys().filter((key) => key.includes('/due/'))).toEqual([expect.stringMatching(/\/\d{15}\/turn\/x$/)]);
+    await at('a/', 'x', 1e30);
+    await advance(60_000);
+    expect(turned(log)).toEqual([]);
+  });
+
   it('comes again every 5 s where it says so itself, also when it asks for now', async () => {
     const { at, inMs, advance, log, held, turns } = await two();
     held.turn = (name, context) => inMs(context, name, 5000);

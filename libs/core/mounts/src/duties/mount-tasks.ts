@@ -4,6 +4,7 @@ import {
   BegunIntents,
   DueIndex,
   EMPTY,
+  dueMsFor,
   MountView,
   callEngine,
   dueTime,
@@ -70,7 +71,7 @@ export class MountTasks implements Tasks {
     const id = `${kind}/${name}`;
     const store = MountView.storeOf(view);
     return whenReady(store.getParsed(this.#records + id, parseTask), (before) => {
-      let dueMs = Math.max(0, Math.trunc(wantedMs));
+      let dueMs = dueMsFor(wantedMs);
       // Another wish is told from the one that may be running by its time: also where a third came between.
       while (dueMs === before?.dueMs || dueMs === this.#running.get(id)?.dueMs) dueMs++;
       this.#replace(store, id, before, { dueMs, wantedMs, failures: 0, plannedMs: this.#deps.clock.nowMs() });
