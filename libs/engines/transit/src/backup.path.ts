@@ -2,7 +2,7 @@ import { badRequest, definePath, field } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import { decodeBase64 } from '@coffer/byte-tools';
 import { rotation } from './auto-rotation.ts';
-import { keys } from './key.ts';
+import { keys, usableKey } from './key.ts';
 import type { Transit } from './transit.ts';
 import { backupOf, readBackup } from './vault-backup.ts';
 
@@ -15,8 +15,7 @@ export const backupPath = definePath('backup/:name', {
     // It notes when that was.
     runs: 'active',
     handler: async (_: Transit, { name }, { view, nowMs }): Promise<Response> => {
-      const key = await keys.get(view, name);
-      if (!key) throw badRequest(`key ${JSON.stringify(name)} not found`);
+      const key = await usableKey(view, name, `key ${JSON.stringify(name)} not found`);
       if (!key.isExportable) throw badRequest('exporting is disallowed on the policy');
       if (!key.allowsPlaintextBackup) throw badRequest('plaintext backup is disallowed on the policy');
       const noted = { ...key, backup: { timeMs: nowMs, version: key.latestVersion } };

@@ -1,4 +1,4 @@
-import { badRequest, definePath, failedWith, field } from '@coffer/sdk';
+import { badRequest, definePath, field } from '@coffer/sdk';
 import type { RequestContext, Response } from '@coffer/sdk';
 import {
   X509Error,
@@ -118,7 +118,7 @@ export const setCertificatePath = definePath('keys/:name/set-certificate', {
         throw badRequest(`${REFUSED}: there is more than one leaf certificate`);
       const own = leaf.publicKey.export({ format: 'der', type: 'spki' }).toString('base64');
       if (own !== version.publicKey)
-        throw failedWith(`${REFUSED}: leaf certificate public key does not match the selected key version`);
+        throw badRequest(`${REFUSED}: leaf certificate public key does not match the selected key version`);
       const certificates = chain.map(({ der }) => Buffer.from(der).toString('base64'));
       keys.put(view, name, { ...key, versions: { ...key.versions, [number]: { ...version, certificates } } });
       const text = certificates.map((der) => pemOf('CERTIFICATE', der)).join('\n');

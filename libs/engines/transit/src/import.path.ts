@@ -61,6 +61,7 @@ export const importPath = definePath('keys/:name/import', {
     type: field.string('What the key can do, and how.', { default: 'aes256-gcm96', allowedValues: KEY_TYPE_NAMES }),
     parameter_set: parameterSetField,
     derived: field.bool('Each request has a key of its own, made from this one and its context.', { default: false }),
+    convergent_encryption: field.bool('Must be false: a key from elsewhere cannot be convergent.', { default: false }),
     exportable: field.bool('The key may be read. This cannot be taken back.', { default: false }),
     allow_plaintext_backup: field.bool('The key may be backed up. This cannot be taken back.', { default: false }),
     allow_rotation: field.bool('Further versions may be made here.', { default: false }),
@@ -73,6 +74,8 @@ export const importPath = definePath('keys/:name/import', {
       const { view, nowMs } = context;
       oaepHash(sent.hash_function);
       if (!KEY_TYPE_NAMES.includes(sent.type)) throw badRequest(`unknown key type: ${sent.type}`);
+      if (sent.convergent_encryption)
+        throw badRequest('import cannot be used on keys with convergent encryption enabled');
       if (await keys.has(view, sent.name))
         throw badRequest(
           'the import path cannot be used with an existing key; use import-version to rotate an existing imported key',
@@ -101,17 +104,31 @@ export const importPath = definePath('keys/:name/import', {
   },
 });
 
+/** A key whose version has its private half now. HMACs and certificates of it stay good. @throws RequestError */
+function completed(key: Key, number: number, { secret, publicKey }: KeyVersion): Key {
+  const half = versionOf(key, number);
+  if (secret === '') throw badRequest('cannot add a public key to a key version that already has a public key set');
+  if (half.secret !== '') throw badRequest('private key imported, key version cannot be updated');
+  if (half.publicKey !== publicKey) throw badRequest('cannot import key, key pair does not match');
+  return { ...key, versions: { ...key.versions, [String(number)]: { ...half, secret } } };
+}
+
 export const importVersionPath = definePath('keys/:name/import_version', {
-  fields: importFields,
+  fields: { ...importFields, version: field.int('The version that gets its private half; a new one if not given.') },
   help: { synopsis: 'Takes another version of a key that was made elsewhere.' },
   update: {
     summary: 'Import a version of a key',
     handler: async (transit: Transit, sent, context): Promise<undefined> => {
       const { view } = context;
-      const key = await keys.get(view, sent.name);
-      if (!key) throw badRequest(`no key found with name ${sent.name}; to import a new key, use the import/ endpoint`);
+      const missing = `no key found with name ${sent.name}; to import a new key, use the import/ endpoint`;
+      const key = await usableKey(view, sent.name, missing);
       if (!key.isImported) throw badRequest('the import_version endpoint can only be used with an imported key');
-      keys.put(view, sent.name, withVersion(key, await versionFrom(transit, key, sent, context)));
+      const version = await versionFrom(transit, key, sent, context);
+      keys.put(
+        view,
+        sent.name,
+        sent.version === undefined ? withVersion(key, version) : completed(key, sent.version, version),
+      );
     },
   },
 });
@@ -132,7 +149,7 @@ export const byokExportPath = definePath('byok-export/:destination/:source/:vers
       if (!typeOf(to).rsaBits)
         throw badRequest(`message signing not supported for key type ${to.type}: expected an RSA key`);
       if (!from.isExportable) throw badRequest('key is not exportable');
-      const wanted = version === 'latest' ? String(from.latestVersion) : version;
+      const wanted = version === 'latest' ? String(from.latestVersion) : version?.replace(/^v(?=.)/, '');
       const isRetired = (number: string): boolean => Number(number) < from.minDecryptionVersion;
       if (wanted && isRetired(wanted)) throw badRequest('version for export is below minimum decryption version');
       const numbers = wanted ? [wanted] : Object.keys(from.versions).filter((number) => !isRetired(number));

@@ -24,6 +24,7 @@ describe('a version that was retired', () => {
   it('does not leave wrapped', async () => {
     await engine.update('keys/to', { type: 'rsa-2048' });
     expect(Object.keys((await engine.read('byok-export/to/k'))?.data?.keys ?? {})).toEqual(['2']);
+    expect(Object.keys((await engine.read('byok-export/to/k/v2'))?.data?.keys ?? {})).toEqual(['2']);
     await expect(engine.read('byok-export/to/k/1')).rejects.toThrow('below minimum decryption version');
   });
 
@@ -33,18 +34,23 @@ describe('a version that was retired', () => {
 });
 
 describe('a key that is out of use', () => {
+  let backup: string;
   beforeEach(async () => {
     await engine.update('keys/k', { type: 'ed25519', ...OPEN });
+    backup = String((await engine.read('backup/k'))?.data?.backup);
     await engine.delete('keys/k/soft-delete');
   });
 
   it('is not shown, and signs no request', async () => {
     await expect(engine.read('export/signing-key/k')).rejects.toThrow('soft-deleted');
+    await expect(engine.read('backup/k')).rejects.toThrow('soft-deleted');
     await expect(engine.update('keys/k/csr')).rejects.toThrow('soft-deleted');
   });
 
-  it('comes back from its backup out of use', async () => {
-    await engine.update('restore/again', { backup: (await engine.read('backup/k'))?.data?.backup });
+  it('comes back out of use from a backup that says so', async () => {
+    await engine.update('restore/again', {
+      backup: btoa(atob(backup).replace('"policy":{', '"policy":{"soft_deleted":true,')),
+    });
     await expect(engine.update('sign/again', { input: '' })).rejects.toThrow('soft-deleted');
   });
 });

@@ -98,7 +98,6 @@ export function backupOf(name: string, key: Key): string {
     auto_rotate_period: key.autoRotateSeconds * NANOSECONDS,
     Imported: key.isImported,
     AllowImportedKeyRotation: key.allowsImportedRotation,
-    ...(key.isSoftDeleted ? { soft_deleted: true } : {}),
   };
   return Buffer.from(writeExact({ policy, archived_keys: { keys: archive } })).toString('base64');
 }
