@@ -1,7 +1,7 @@
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { MountContext, ReadableView } from '@coffer/sdk';
-import { FORGET_FAILURES_MS, decodeBase32, passcodeAt, pauseMsAfter, stepAt, stepOf } from '@coffer/totp';
-import { UNUSED, keys, uses } from './records.ts';
+import { FORGET_FAILURES_MS, passcodeAt, pauseMsAfter, stepAt, stepOf } from '@coffer/totp';
+import { UNUSED, bytesOf, keys, uses } from './records.ts';
 import type { KeyUse, TotpKey } from './records.ts';
 
 /** Wrong codes in a row before there is a pause. */
@@ -13,8 +13,6 @@ async function keyNamed(view: ReadableView, name: string): Promise<TotpKey> {
   if (!key) throw badRequest(`unknown key: ${name}`);
   return key;
 }
-
-const bytesOf = ({ key }: TotpKey): Uint8Array => decodeBase32(key) ?? new Uint8Array();
 
 /** For how long no code counts, in milliseconds. A pause that a clock far ahead began is over. */
 const pauseLeftMs = ({ pausedUntilMs, failedMs }: KeyUse, { periodSeconds }: TotpKey, nowMs: number): number =>

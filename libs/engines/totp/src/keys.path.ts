@@ -4,13 +4,14 @@ import type { MountContext, RequestContext, Response, StorageView } from '@coffe
 import { BARCODE_TEXT_MAX, drawingBarcode, encodeBase32, otpauthUrl } from '@coffer/totp';
 import { keyFields, secretOf, settingsOf, urlOf } from './key-fields.ts';
 import type { SentKey } from './key-fields.ts';
-import { keys, uses } from './records.ts';
+import { bytesOf, keys, uses } from './records.ts';
 import type { TotpKey } from './records.ts';
 
 /** A code that was used stays used, also where the same key is written again. With another period, steps count anew. */
 async function put(view: StorageView, name: string, key: TotpKey): Promise<void> {
   const before = await keys.get(view, name);
-  if (before?.key !== key.key || before.periodSeconds !== key.periodSeconds) uses.delete(view, name);
+  if (!before || Buffer.compare(bytesOf(before), bytesOf(key)) !== 0 || before.periodSeconds !== key.periodSeconds)
+    uses.delete(view, name);
   keys.put(view, name, key);
 }
 

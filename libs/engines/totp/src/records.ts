@@ -1,4 +1,5 @@
 import { collection } from '@coffer/sdk';
+import { decodeBase32 } from '@coffer/totp';
 import type { PasscodeSettings } from '@coffer/totp';
 
 /** A key with which both sides make codes. */
@@ -10,6 +11,9 @@ export interface TotpKey extends PasscodeSettings {
   /** Codes of so many steps before and after the present one are good, too. */
   readonly skewSteps: number;
 }
+
+/** One key has many spellings: in either case, with padding, with other bits at its end. */
+export const bytesOf = ({ key }: TotpKey): Uint8Array => decodeBase32(key) ?? new Uint8Array();
 
 /** What became of the codes that were shown for a key. */
 export interface KeyUse {

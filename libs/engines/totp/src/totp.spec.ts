@@ -66,6 +66,19 @@ describe('totp', () => {
     expect((await next.update('code/ann', { code: code(1) }))?.data).toEqual({ valid: true });
   });
 
+  it('takes no code again when the key is written anew in another spelling', async () => {
+    const { engine, code, check } = await world();
+    expect(await check(code())).toBe(true);
+    await engine.update('keys/ann', { key: `${KEY.toLowerCase()}=` });
+    await expect(check(code())).rejects.toThrow('already used');
+  });
+
+  it('reads all of a URL that has further question marks, up to its fragment', async () => {
+    const { engine } = await world();
+    await engine.update('keys/u', { url: `otpauth://totp/a:b?image=https://x/y?z=1&digits=8&secret=${KEY}#f` });
+    expect((await engine.read('keys/u'))?.data).toMatchObject({ digits: 8 });
+  });
+
   it('takes the codes of a key that is told another period', async () => {
     const { engine, code, check } = await world();
     expect(await check(code())).toBe(true);

@@ -43,7 +43,8 @@ export interface OtpauthKey {
 
 /** Reads such a URL, and whatever else has its parts: nothing is checked. @throws URIError for escapes that are none */
 export function readOtpauthUrl(url: string): OtpauthKey {
-  const [address = '', query = ''] = url.split('?', 2);
+  // A query may hold further question marks, as in the address of a picture.
+  const [, address = '', query = ''] = /^([^?]*)(?:\?([^#]*))?/.exec(url) ?? [];
   const parameters = new URLSearchParams(query);
   const of = (name: string): string | undefined => parameters.get(name) || undefined;
   const label = decodeURIComponent(address.replace(/^[a-z]+:\/\/[^/]*\//i, ''));
