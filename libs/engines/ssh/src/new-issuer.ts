@@ -1,7 +1,7 @@
 import { createPublicKey } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
 import { isSoundKey } from '@coffer/kernel';
-import { badRequest, failedWith } from '@coffer/sdk';
+import { badRequest } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 import type { Issuer } from './issuers.ts';
 import { makeKey } from './make-key.ts';
@@ -31,7 +31,7 @@ export async function newIssuer(ssh: Ssh, sent: KeySource, context: RequestConte
     );
   if (given === 0 && generates === false) throw badRequest('missing public_key');
   if (given === 2) return broughtAlong(line, pem);
-  const key = await makeKey(ssh, { type: sent.key_type, bits: sent.key_bits }, context, failedWith);
+  const key = await makeKey(ssh, { type: sent.key_type, bits: sent.key_bits }, context);
   return { publicKey: lineOf(publicBlob(createPublicKey(key))), secret: secretOf(key) };
 }
 

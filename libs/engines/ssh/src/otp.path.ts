@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto';
-import { isIP } from 'node:net';
+import { SocketAddress, isIP } from 'node:net';
 import { badRequest, collection, definePath, defineSecretType, field, inCidrs } from '@coffer/sdk';
 import type { MountContext, ReadableView, Response } from '@coffer/sdk';
 import { openRoles } from './open-roles.path.ts';
@@ -32,10 +32,12 @@ const holds = (role: CaRole | OtpRole | undefined, ip: string): boolean =>
 const isOpen = async (view: ReadableView, name: string): Promise<boolean> =>
   (await openRoles.get(view))?.roles.includes(name) ?? false;
 
-/** @throws RequestError */
-function checkAddress(ip: string): void {
+/** In the one form that an address has (RFC 5952): the host compares it with its own. @throws RequestError */
+function addressIn(ip: string): string {
   if (ip === '') throw badRequest('Missing ip');
-  if (isIP(ip) === 0) throw badRequest(`Invalid IP "${ip}"`);
+  if (isIP(ip) === 0 || ip.includes('%')) throw badRequest(`Invalid IP "${ip}"`);
+  if (isIP(ip) === 4) return ip;
+  return new SocketAddress({ address: ip, family: 'ipv6' }).address.replace(/^::ffff:(?=.*\.)/, '');
 }
 
 /** @throws RequestError for a user that the role does not let in */
@@ -62,13 +64,13 @@ export const credsPath = definePath('creds/:role', {
   secretAnswer: true,
   update: {
     summary: 'A password for a host',
-    handler: async ({ mount }: Ssh, { role: name, username: wanted, ip }, { view }): Promise<Response> => {
-      if (ip === '') throw badRequest('Missing ip');
+    handler: async ({ mount }: Ssh, { role: name, username: wanted, ...sent }, { view }): Promise<Response> => {
+      if (sent.ip === '') throw badRequest('Missing ip');
       const role = await roles.get(view, name);
       if (!role) throw badRequest(`Role "${name}" not found`);
       if (role.key_type !== 'otp') throw badRequest(`Role "${name}" gives certificates: use sign or issue`);
       const username = userFor(role, wanted);
-      checkAddress(ip);
+      const ip = addressIn(sent.ip);
       if (!holds(role, ip) && !(await isOpen(view, name)))
         throw badRequest('Error validating IP: IP does not belong to role');
       const otp = mount.random.uuid();
@@ -106,8 +108,8 @@ export const lookupPath = definePath('lookup', {
   update: {
     summary: 'The roles for an address',
     runs: 'any',
-    handler: async (_: Ssh, { ip }, { view }): Promise<Response> => {
-      checkAddress(ip);
+    handler: async (_: Ssh, sent, { view }): Promise<Response> => {
+      const ip = addressIn(sent.ip);
       const found = new Set<string>();
       for (const name of await roles.list(view)) if (holds(await roles.get(view, name), ip)) found.add(name);
       for (const name of (await openRoles.get(view))?.roles ?? []) found.add(name);

@@ -1,4 +1,4 @@
-import { badRequest, collection, failedWith, field, parseCidr } from '@coffer/sdk';
+import { badRequest, collection, field, parseCidr } from '@coffer/sdk';
 import type { FieldValues } from '@coffer/sdk';
 
 const none: Readonly<Record<string, string>> = {};
@@ -71,7 +71,7 @@ const SIGNERS: readonly string[] = ['default', 'ssh-rsa', 'rsa-sha2-256', 'rsa-s
 /** Fills in what follows from other settings. @throws RequestError */
 export function checkedCaRole(sent: FieldValues<typeof caFields>, lengths: Readonly<Record<string, unknown>>): CaRole {
   const signer = sent.algorithm_signer === '' ? 'default' : sent.algorithm_signer;
-  if (!SIGNERS.includes(signer)) throw failedWith(`unknown algorithm signer "${signer}"`);
+  if (!SIGNERS.includes(signer)) throw badRequest(`unknown algorithm signer "${signer}"`);
   if (!sent.allow_user_certificates && !sent.allow_host_certificates)
     throw badRequest("Either 'allow_user_certificates' or 'allow_host_certificates' must be set to 'true'");
   if (sent.max_ttl !== 0 && sent.ttl > sent.max_ttl)
@@ -107,5 +107,5 @@ export function checkedOtpRole(sent: Omit<OtpRole, 'key_type'>): OtpRole {
 /** @param what begins the error. @throws RequestError */
 export function checkBlocks(text: string, what: string): void {
   const odd = namesIn(text).find((block) => !block.includes('/') || !parseCidr(block));
-  if (odd !== undefined) throw failedWith(`failed to validate ${what}: invalid CIDR address: ${odd}`);
+  if (odd !== undefined) throw badRequest(`failed to validate ${what}: invalid CIDR address: ${odd}`);
 }

@@ -91,7 +91,7 @@ export const issuePath = definePath('issue/:role', {
       if (!role) throw badRequest(`unknown role: ${name}`);
       if (role.key_type !== 'ca') throw badRequest(`role key type '${role.key_type}' not allowed to issue key pairs`);
       checkWanted(role.allowed_user_key_lengths, type, bits);
-      const secret = await makeKey(ssh, { type, bits }, context, badRequest);
+      const secret = await makeKey(ssh, { type, bits }, context);
       const key = readPublicKey(lineOf(publicBlob(createPublicKey(secret))));
       const data = await signed(ssh.mount, { name, role, key }, sent, context);
       const pem = writePrivateKey(secret, ssh.mount.random.bytes(4));

@@ -141,6 +141,13 @@ describe('ssh certificates', () => {
       await expect(sign(name)).rejects.toThrow('is not a valid value for valid_principals');
   });
 
+  it.each([' root', '\ufeffroot'])('are not for root where the identity says %j', async (login) => {
+    const engine = await world({ allowed_users: '{{identity.entity.metadata.login}}', allowed_users_template: true });
+    const sent = { public_key: keygen('-t', 'ed25519').line, valid_principals: 'root' };
+    const caller = { entity: () => entityWith({ login }) };
+    await expect(engine.update('sign/r', sent, { caller })).rejects.toThrow('not configured');
+  });
+
   it('are for no host that a value of the identity has for a pattern', async () => {
     const domain = '{{identity.entity.metadata.host}}';
     const role = { allow_host_certificates: true, allowed_domains: domain, allowed_domains_template: true };
@@ -209,6 +216,19 @@ describe('ssh issuers', () => {
 });
 
 describe('ssh passwords', () => {
+  it('name the address in the form that the host compares', async () => {
+    const engine = await world();
+    await engine.update('roles/o', { key_type: 'otp', default_user: 'ann', cidr_list: '10.0.0.0/8,::/0' });
+    const named = async (ip: string): Promise<unknown> => (await engine.update('creds/o', { ip }))?.data?.ip;
+    expect([await named('2001:DB8:0::1'), await named('::FFFF:10.2.0.1')]).toEqual(['2001:db8::1', '10.2.0.1']);
+    await expect(named('fe80::1%eth0')).rejects.toThrow('Invalid IP');
+  });
+
+  it('have no role with a block that is none, and that is the mistake of the client', async () => {
+    const written = (await world()).update('roles/o', { key_type: 'otp', default_user: 'ann', cidr_list: 'x' });
+    await expect(written).rejects.toMatchObject({ status: 400 });
+  });
+
   it('are good once, of many who show one at the same time, and not after their lease', async () => {
     const engine = await world();
     await engine.update('roles/o', { key_type: 'otp', default_user: 'ann', cidr_list: '10.0.0.0/8' });

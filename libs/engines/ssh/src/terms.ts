@@ -108,10 +108,14 @@ function principalsFor(
 
 function defaultUsers(role: CaRole, identity: IdentityTexts): readonly string[] {
   if (!role.default_user_template) return namesIn(role.default_user);
-  const filled = identity.fill(role.default_user);
+  const filled = identity.fill(role.default_user.trim());
   if (filled === undefined) throw badRequest("default_user of the role has no value for this token's entity");
-  return namesIn(filled);
+  return unpadded(filled);
 }
+
+/** People choose some values themselves: with white space in front, theirs would become another's name. */
+const unpadded = (filled: string): readonly string[] =>
+  filled.split(/, ?/).filter((name) => name !== '' && name === name.trim());
 
 /**
  * A value that is missing allows nothing; so does one that would be several names, unless the role wants that. OpenSSH
@@ -120,7 +124,7 @@ function defaultUsers(role: CaRole, identity: IdentityTexts): readonly string[] 
 function filledNames(role: CaRole, name: string, identity: IdentityTexts): readonly string[] {
   const filled = identity.fill(name) ?? '';
   if (filled.includes('?')) return [];
-  return filled.includes(',') && !role.allow_commas_in_identity_templates ? [] : namesIn(filled);
+  return filled.includes(',') && !role.allow_commas_in_identity_templates ? [] : unpadded(filled);
 }
 
 function ttlFor(role: CaRole, sent: number | undefined, system: MountContext['system']): number {
