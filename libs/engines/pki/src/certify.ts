@@ -77,7 +77,9 @@ export function wantedVerbatim(
     issuer,
     subject: csr.subjectDer,
     publicKey: csr.publicKeyDer,
-    extensions: requested,
+    extensions: role.basic_constraints_valid_for_non_ca
+      ? [...requested, extensions.basicConstraints(false)]
+      : requested,
     isVerbatim: true,
     isNameless: csr.subjectDer.length === EMPTY_NAME_BYTES && !csr.extensions.has(OTHER_NAMES_ID),
   };

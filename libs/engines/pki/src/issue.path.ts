@@ -179,6 +179,7 @@ const verbatimPath = (place: Place, end: '' | '/:role') =>
       ...timeFields,
       ...answerFields,
       ...usageFields,
+      basic_constraints_valid_for_non_ca: field.bool('It says that it is no authority; as the role says if not given.'),
       ...refOf(place),
       ...(end === '' ? {} : roleName),
     },
@@ -195,7 +196,14 @@ const verbatimPath = (place: Place, end: '' | '/:role') =>
           Object.keys(usageFields).map((each) => [each, sent[each as keyof typeof usageFields]]),
         ) as Pick<Role, keyof typeof usageFields>;
         checkUsageIds(own.ext_key_usage_oids);
-        const wanted = wantedVerbatim({ ...ANY_ROLE, ...timesOf(role), ...own }, own, issuer, csr);
+        const saysNoAuthority = sent.basic_constraints_valid_for_non_ca ?? role?.basic_constraints_valid_for_non_ca;
+        const rules = {
+          ...ANY_ROLE,
+          ...timesOf(role),
+          ...own,
+          basic_constraints_valid_for_non_ca: saysNoAuthority ?? false,
+        };
+        const wanted = wantedVerbatim(rules, own, issuer, csr);
         return answerCertificate(pki, wanted, sent, context);
       },
     },

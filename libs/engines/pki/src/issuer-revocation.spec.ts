@@ -86,11 +86,11 @@ describe('a revoked certificate', () => {
     expect(authority.engine.warnings).toEqual([expect.stringContaining('No list names it')]);
   });
 
-  it('leaves the list when tidy removes it', async () => {
+  it.each(['tidy_revoked_certs', 'tidy_revocation_list'])('leaves the list when %s removes it', async (target) => {
     await ask('revoke', { serial_number: (await ask('issue/any', { common_name: 'a.example' })).serial_number });
     await authority.wait(2 * 3_600_000);
     expect(await authority.listed()).toHaveLength(1);
-    await ask('tidy', { tidy_revoked_certs: true, safety_buffer: 1 });
+    await ask('tidy', { [target]: true, safety_buffer: 1 });
     await authority.wait(0);
     expect(await authority.listed()).toEqual([]);
   });

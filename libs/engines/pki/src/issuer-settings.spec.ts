@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { EC, TestAuthority } from './authority.fixture.ts';
+import { readCertificate } from '@coffer/x509';
+import { EC, TestAuthority, csrOf, derOf } from './authority.fixture.ts';
 
 let authority: TestAuthority;
 beforeEach(async () => {
@@ -32,6 +33,15 @@ describe('settings of issuers', () => {
     await expect(ask(path, { usage: 'crl-signing' })).rejects.toThrow('needs the key usage CRLSign');
   });
 
+  it('let a request that is signed as it is say that it is no authority', async () => {
+    const sent = { csr: csrOf('/CN=a.example'), ttl: '1h' };
+    const says = async (more: Record<string, unknown>) =>
+      readCertificate(derOf((await ask('sign-verbatim', { ...sent, ...more })).certificate)).extensions.has(
+        '2.5.29.19',
+      );
+    expect([await says({}), await says({ basic_constraints_valid_for_non_ca: true })]).toEqual([false, true]);
+  });
+
   it('shorten no certificate to an end before its begin', async () => {
     await ask('issuer/top', { leaf_not_after_behavior: 'truncate' });
     const times = { not_before: '2098-01-01T00:00:00Z', not_after: '2099-01-01T00:00:00Z' };
@@ -54,6 +64,7 @@ describe('settings of issuers', () => {
   it.each([
     ['config/crl', { auto_rebuild: true, enable_delta: true, delta_rebuild_interval: '100h' }],
     ['config/acme', { max_ttl: 0 }],
+    ['config/acme', { eab_policy: 'sometimes' }],
     ['config/acme', { allowed_internal_addresses: 'junk' }],
   ])('and of %s refuse %j as a mistake of the client', async (path, sent) => {
     await expect(ask(path, sent)).rejects.toMatchObject({ status: 400 });

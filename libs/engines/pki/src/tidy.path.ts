@@ -7,6 +7,7 @@ import { autoTidy, begun, scheduleTidy, tidyStatus, tidying } from './tidy.ts';
 import type { AutoTidy, TidyStatus, TidyWish } from './tidy.ts';
 
 const wishFields = {
+  tidy_revocation_list: field.bool('The former name of tidy_revoked_certs.', { newerName: 'tidy_revoked_certs' }),
   tidy_cert_store: field.bool('Removes certificates that have ended.'),
   tidy_revoked_certs: field.bool('Removes certificates that were taken back and have ended.'),
   tidy_expired_issuers: field.bool('Removes issuers that have ended, but for the default.'),
@@ -49,18 +50,25 @@ const hasTargets = (wish: TidyWish): boolean =>
   wish.tidy_acme ||
   wish.tidy_cert_metadata;
 
-type Sent = { readonly [K in keyof TidyWish]?: TidyWish[K] | undefined };
+type Sent = { readonly [K in keyof TidyWish]?: TidyWish[K] | undefined } & {
+  readonly tidy_revocation_list?: boolean | undefined;
+};
 
 /** @throws RequestError */
 function wishOf(sent: Sent, start: TidyWish): TidyWish {
   const given = Object.fromEntries(
-    Object.keys(wishFields).flatMap((name) => {
+    Object.keys(USUAL).flatMap((name) => {
       const value = sent[name as keyof TidyWish];
       return value === undefined ? [] : [[name, value]];
     }),
   );
   const revoked = sent.revoked_safety_buffer ?? sent.safety_buffer ?? start.revoked_safety_buffer;
-  const wish = { ...start, ...given, revoked_safety_buffer: revoked };
+  const wish = {
+    ...start,
+    ...given,
+    ...(sent.tidy_revocation_list ? { tidy_revoked_certs: true } : {}),
+    revoked_safety_buffer: revoked,
+  };
   for (const name of POSITIVE) if (wish[name] < 1) throw badRequest(`${name} must be greater than zero`);
   const pause = parseDurationSeconds(wish.pause_duration);
   if (pause === undefined)

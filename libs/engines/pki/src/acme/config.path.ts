@@ -1,14 +1,5 @@
 import { isIP } from 'node:net';
-import {
-  RequestError,
-  badRequest,
-  definePath,
-  failedWith,
-  field,
-  isOpenAddress,
-  parseCidr,
-  refuseUnopened,
-} from '@coffer/sdk';
+import { badRequest, definePath, field, isOpenAddress, parseCidr, refuseUnopened } from '@coffer/sdk';
 import type { ReadableView, Response, StorageView } from '@coffer/sdk';
 import { lookUpIssuer } from '../issuers.ts';
 import type { Pki } from '../pki.ts';
@@ -27,8 +18,8 @@ function checkResolver(text: string): void {
   if (text === '') return;
   const [, host = '', port] = /^\[?([^\]]*?)\]?:(\d{1,5})$/.exec(text) ?? [];
   const what = 'failed to parse DNS resolver address';
-  if (port === undefined) throw failedWith(`${what}: address ${text}: missing port in address`);
-  if (isIP(host) === 0) throw failedWith(`${what}: expected IPv4/IPv6 address, likely got hostname`);
+  if (port === undefined) throw badRequest(`${what}: address ${text}: missing port in address`);
+  if (isIP(host) === 0) throw badRequest(`${what}: expected IPv4/IPv6 address, likely got hostname`);
 }
 
 /** @throws RequestError */
@@ -36,7 +27,7 @@ async function checkRole(view: ReadableView, name: string, what: string): Promis
   try {
     await acmeRole(view, name);
   } catch (error) {
-    if (error instanceof AcmeProblem) throw failedWith(`${what} ${name} is not a valid ACME role: ${error.message}`);
+    if (error instanceof AcmeProblem) throw badRequest(`${what} ${name} is not a valid ACME role: ${error.message}`);
     throw error;
   }
 }
@@ -45,23 +36,23 @@ async function checkRole(view: ReadableView, name: string, what: string): Promis
 async function checkNames(view: ReadableView, config: AcmeConfig): Promise<void> {
   const { default_directory_policy: policy, allowed_roles: roles, allowed_issuers: issuers } = config;
   const role = defaultRoleName(config);
-  if (role === '') throw failedWith(`invalid default_directory_policy: no role specified by policy ${policy}`);
+  if (role === '') throw badRequest(`invalid default_directory_policy: no role specified by policy ${policy}`);
   if (role === undefined && policy !== 'forbid' && policy !== 'sign-verbatim')
-    throw failedWith(`invalid default_directory_policy: string ${policy} not a valid Default Directory Policy`);
+    throw badRequest(`invalid default_directory_policy: string ${policy} not a valid Default Directory Policy`);
   if (role !== undefined) await checkRole(view, role, 'default directory policy role');
   for (const [name, list] of Object.entries({ allowed_roles: roles, allowed_issuers: issuers })) {
-    if (list.length === 0) throw failedWith(`${name} must take a non-zero length value; specify '*' to allow anything`);
-    if (!allowsAll(list) && list.includes('*')) throw failedWith(`${name}: cannot use '*' beside names`);
+    if (list.length === 0) throw badRequest(`${name} must take a non-zero length value; specify '*' to allow anything`);
+    if (!allowsAll(list) && list.includes('*')) throw badRequest(`${name}: cannot use '*' beside names`);
   }
   if (!allowsAll(roles)) {
     for (const each of roles) await checkRole(view, each, 'allowed_role');
     if (role !== undefined && !roles.includes(role))
-      throw failedWith(`default directory policy ${policy} was not specified in allowed_roles: ${roles.join(', ')}`);
+      throw badRequest(`default directory policy ${policy} was not specified in allowed_roles: ${roles.join(', ')}`);
   }
   if (allowsAll(issuers)) return;
   for (const each of issuers)
     if (!(await lookUpIssuer(view, each)))
-      throw failedWith(`failed validating allowed_issuers: unable to fetch issuer: ${each}`);
+      throw badRequest(`failed validating allowed_issuers: unable to fetch issuer: ${each}`);
 }
 
 /** @throws RequestError */
@@ -76,10 +67,9 @@ async function checkConfig(pki: Pki, view: StorageView, config: AcmeConfig): Pro
   await refuseUnopened(pki.mount.system, 'allowed_internal_addresses', config.allowed_internal_addresses);
   if (!isOpenAddress(resolver, [])) await refuseUnopened(pki.mount.system, 'dns_resolver', [resolver]);
   if (!config.enabled) return;
-  if (!(await clusterConfig.get(view))?.path) throw failedWith(NO_CLUSTER_PATH);
+  if (!(await clusterConfig.get(view))?.path) throw badRequest(NO_CLUSTER_PATH);
   if (pki.isPublicAcmeOff && config.eab_policy !== 'always-required')
-    throw new RequestError(
-      'bad-request',
+    throw badRequest(
       "VAULT_DISABLE_PUBLIC_ACME env var is enabled, ACME EAB policy needs to be 'always-required' with ACME enabled",
     );
 }
@@ -111,7 +101,7 @@ export const acmeConfigPath = definePath('config/acme', {
     handler: async (pki: Pki, sent, { view }): Promise<Response> => {
       const { eab_policy: policy } = sent;
       if (policy !== undefined && !isEabPolicy(policy))
-        throw failedWith(
+        throw badRequest(
           "invalid eab policy name provided, valid values are 'not-required', 'new-account-required', 'always-required'",
         );
       const given = Object.fromEntries(Object.entries(sent).filter(([, value]) => value !== undefined));
