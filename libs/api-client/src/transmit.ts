@@ -3,7 +3,7 @@ import * as http from 'node:http';
 import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { heldBytes } from '@coffer/kernel';
+import { heldBytes, refuseUpgrade } from '@coffer/kernel';
 import { ConnectionError } from './api-error.ts';
 import type { ApiRequest, ClientSettings, RawAnswer } from './client.ts';
 
@@ -107,7 +107,7 @@ function agentFor({ proxy }: ClientSettings, secure: boolean): http.Agent {
 
 function responseTo(outgoing: ClientRequest): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
-    outgoing.once('response', resolve);
+    refuseUpgrade(outgoing).once('response', resolve);
     outgoing.on('error', reject);
   });
 }

@@ -34,6 +34,7 @@ export * from './protobuf-message.ts';
 export * from './random.ts';
 export * from './secret.ts';
 export * from './reason-of.ts';
+export * from './refuse-upgrade.ts';
 export * from './same-origin.ts';
 export * from './sheets.ts';
 export * from './slashes.ts';

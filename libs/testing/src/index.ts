@@ -7,3 +7,4 @@ export { recordHello } from './recorded-hello.ts';
 export { RecordWriter } from './record-writer.ts';
 export { SeededRandom } from './sim/seeded-random.ts';
 export { STRANGE_ANSWERS, withStranger } from './stranger-server.ts';
+export { withSwitchingServer } from './switching-server.ts';

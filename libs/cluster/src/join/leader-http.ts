@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { isIP } from 'node:net';
 import type { LookupFunction } from 'node:net';
-import { parseUrl } from '@coffer/kernel';
+import { parseUrl, refuseUpgrade } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import type { JoinTarget } from '../cluster.ts';
 import { JoinError } from './join-error.ts';
@@ -95,7 +95,7 @@ function send(
       else if (error instanceof JoinError) reject(error);
       else reject(new JoinError('unreachable', `cannot reach the node: ${reasonOf(error)}`, { cause: error }));
     };
-    request.on('error', fail);
+    refuseUpgrade(request).on('error', fail);
     request.on('response', (response) => {
       read(response).then((answer) => {
         cancelTimeout();

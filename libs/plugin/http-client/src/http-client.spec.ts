@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { RequestListener, Server } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { freePort } from '@coffer/testing';
+import { freePort, withSwitchingServer } from '@coffer/testing';
 import { TestAuthority } from '@coffer/testing/databases';
 import { httpClient } from './http-client.ts';
 import type { HttpClientOptions } from './http-client.ts';
@@ -34,6 +34,12 @@ describe('httpClient', () => {
       await expect(get(url.replace('127.0.0.1', host), { publicBut: ['10.0.0.0/8'] })).rejects.toThrow(refused);
     for (const host of ['127.0.0.1', 'localhost'])
       expect((await get(url.replace('127.0.0.1', host), { publicBut: ['127.0.0.0/8'] })).status).toBe(200);
+  });
+
+  it('gives up a server that switches to another protocol', async () => {
+    await expect(withSwitchingServer((port) => get(`http://127.0.0.1:${String(port)}`))).rejects.toThrow(
+      'another protocol',
+    );
   });
 
   it('sends method, headers and body, and reads the object that comes back', async () => {

@@ -2,6 +2,7 @@ import { request as requestPlain } from 'node:http';
 import type { ClientRequest, IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { request as requestSecure } from 'node:https';
 import { isIP } from 'node:net';
+import { refuseUpgrade } from '@coffer/kernel';
 import type { LookupFunction } from 'node:net';
 import { checkServerIdentity } from 'node:tls';
 import type { PeerCertificate } from 'node:tls';
@@ -144,7 +145,7 @@ function exchange(url: URL, request: HttpRequest, signal: AbortSignal, way: Way)
       url.protocol === 'https:'
         ? requestSecure(url, { ...options, agent: secure, servername })
         : requestPlain(url, { ...options, agent: plain });
-    sent.on('response', resolve);
+    refuseUpgrade(sent).on('response', resolve);
     sent.on('error', (error: NodeJS.ErrnoException) => {
       // The server closed a kept connection while the request was on its way: it has not seen it.
       if (sent.reusedSocket && error.code === 'ECONNRESET') resolve(exchange(url, request, signal, way));

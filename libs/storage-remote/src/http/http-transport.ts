@@ -2,6 +2,7 @@ import { Agent as HttpAgent, request as httpRequest } from 'node:http';
 import type { ClientRequest, IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import type { SecureVersion } from 'node:tls';
+import { refuseUpgrade } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
 import { closedError } from '../closed-error.ts';
 import { Unreachable } from '../remote-store.ts';
@@ -115,9 +116,11 @@ export class HttpTransport {
   open(url: URL, question: HttpQuestion, onResponse: (response: IncomingMessage) => void): ClientRequest {
     const { method, headers } = question;
     const options = { method, ...(headers ? { headers } : {}) };
-    return url.protocol === 'https:'
-      ? httpsRequest(url, { ...options, agent: this.#secure }, onResponse)
-      : httpRequest(url, { ...options, agent: this.#plain }, onResponse);
+    return refuseUpgrade(
+      url.protocol === 'https:'
+        ? httpsRequest(url, { ...options, agent: this.#secure }, onResponse)
+        : httpRequest(url, { ...options, agent: this.#plain }, onResponse),
+    );
   }
 
   close(): void {

@@ -2,12 +2,14 @@ import { request } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 import { readBody } from '@coffer/http-client';
+import { refuseUpgrade } from '@coffer/kernel';
 import { authorizationText } from './proof.ts';
 import type { ProofCheck } from './proof.ts';
 import { addressOf } from './outside-addresses.ts';
 import type { OutsideRules } from './outside-addresses.ts';
 import { AcmeProblem } from './problem.ts';
 import { connectPlain, connectSecure, reasonOf } from './stranger-connection.ts';
+import type { Target } from './stranger-connection.ts';
 
 const TIMEOUT_MS = 10_000;
 const ANSWER_MAX = 512;
@@ -66,27 +68,27 @@ function redirected(from: URL, location: string): URL {
 }
 
 async function ask(url: URL, config: OutsideRules, signal: AbortSignal): Promise<IncomingMessage> {
-  const host = url.hostname.replace(/^\[|\]$/g, '');
-  const address = await addressOf(host, config, signal);
-  const target = { address, port: PORTS[url.protocol] ?? 0, signal };
-  return told(
-    url,
-    signal,
-    new Promise((resolve, reject) => {
-      const sent = request({
-        path: url.pathname + url.search,
-        headers: { host: url.host, 'user-agent': 'coffer (ACME)', connection: 'close' },
-        signal,
-        createConnection: () =>
-          url.protocol === 'https:'
-            ? connectSecure(target, isIP(host) === 0 ? host : '', ['http/1.1'])
-            : connectPlain(target),
-      });
-      sent.on('response', resolve);
-      sent.on('error', reject);
-      sent.end();
-    }),
-  );
+  const address = await addressOf(hostOf(url), config, signal);
+  return told(url, signal, answerOf(url, { address, port: PORTS[url.protocol] ?? 0, signal }));
+}
+
+const hostOf = ({ hostname }: URL): string => hostname.replace(/^\[|\]$/g, '');
+
+/** Asks for a URL at an address that was judged. @throws errors of the network, and of TLS */
+export function answerOf(url: URL, target: Target): Promise<IncomingMessage> {
+  const host = hostOf(url);
+  return new Promise((resolve, reject) => {
+    const sent = request({
+      path: url.pathname + url.search,
+      headers: { host: url.host, 'user-agent': 'coffer (ACME)', connection: 'close' },
+      signal: target.signal,
+      createConnection: () =>
+        url.protocol === 'https:'
+          ? connectSecure(target, isIP(host) === 0 ? host : '', ['http/1.1'])
+          : connectPlain(target),
+    });
+    refuseUpgrade(sent).on('response', resolve).on('error', reject).end();
+  });
 }
 
 /** Says at which address something went wrong. */
