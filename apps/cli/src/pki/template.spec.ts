@@ -3,11 +3,20 @@ import { certificatesOf } from '@coffer/x509';
 import type { Issuer } from './issuer.ts';
 import { likeCertificate } from './template.ts';
 
+const LIMITS = [
+  'permitted;DNS:example.com',
+  'permitted;IP:10.0.0.0/255.240.0.0',
+  'excluded;DNS:pay.example.com',
+  'excluded;email:example.com',
+  'excluded;URI:.example.com',
+];
+
 const pem = execFileSync(
   'openssl',
   ['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-384', '-nodes', '-keyout', '/dev/null']
     .concat(['-subj', '/C=DE/O=Shop/OU=a/OU=b/CN=Web CA', '-days', '10', '-sha384'])
-    .concat(['-addext', 'subjectAltName=DNS:ca.example,IP:10.0.0.1']),
+    .concat(['-addext', 'subjectAltName=DNS:ca.example,IP:10.0.0.1'])
+    .concat(['-addext', `nameConstraints=${LIMITS.join(',')}`]),
   { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] },
 );
 const [certificate] = certificatesOf(pem);
@@ -29,6 +38,19 @@ describe('likeCertificate', () => {
       key_type: 'ec',
       key_bits: 384,
     });
+  });
+
+  it('asks for all limits of the other one, or for nothing', () => {
+    expect(likeCertificate(issuer, false, {})).toMatchObject({
+      permitted_dns_domains: 'example.com',
+      permitted_ip_ranges: '10.0.0.0/12',
+      excluded_dns_domains: 'pay.example.com',
+      excluded_email_addresses: 'example.com',
+      excluded_uri_domains: '.example.com',
+    });
+    const excluded = { ...certificate?.nameConstraints?.excluded, otherKinds: [0xa0] };
+    const odd = { ...issuer, certificate: { ...certificate, nameConstraints: { excluded } } } as Issuer;
+    expect(() => likeCertificate(odd, false, {})).toThrow('cannot be copied');
   });
 
   it('keeps the key, or lets changes replace what does not fit them', () => {

@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { addressText } from '@coffer/x509';
+import type { Certificate } from '@coffer/x509';
 import { CommandError } from '../command-error.ts';
 import type { Issuer } from './issuer.ts';
 
@@ -8,6 +9,36 @@ type Data = Readonly<Record<string, unknown>>;
 const KEY_TYPES: Readonly<Record<string, string>> = { rsa: 'rsa', 'rsa-pss': 'rsa', ec: 'ec', ed25519: 'ed25519' };
 const ML_DSA = /^ml-dsa-(\d+)$/;
 const BITS: Readonly<Record<string, number>> = { secp224r1: 224, prime256v1: 256, secp384r1: 384, secp521r1: 521 };
+
+/** @param range an address and its mask */
+function blockText(range: Uint8Array): string {
+  const half = range.length / 2;
+  const bits = range.subarray(half).reduce((sum, byte) => sum + Math.clz32(~(byte << 24)), 0);
+  return `${addressText(range.subarray(0, half))}/${String(bits)}`;
+}
+
+/** @throws CommandError for limits that no field can say: the new authority would have more rights than the other */
+function limitsOf(kind: 'permitted' | 'excluded', { nameConstraints }: Certificate): Data {
+  const names = nameConstraints?.[kind];
+  if (!names) return {};
+  if (
+    names.directoryNames.length + names.otherKinds.length > 0 ||
+    [names.dnsNames, names.emails, names.uris].flat().includes('')
+  )
+    throw new CommandError(
+      `The template has ${kind} names that cannot be copied: use "pki issue", and name the limits`,
+      1,
+    );
+  const lists = {
+    dns_domains: names.dnsNames,
+    ip_ranges: names.addresses.map(blockText),
+    email_addresses: names.emails,
+    uri_domains: names.uris,
+  };
+  return Object.fromEntries(
+    Object.entries(lists).flatMap(([name, list]) => (list.length > 0 ? [[`${kind}_${name}`, list.join(',')]] : [])),
+  );
+}
 
 /**
  * What to ask a PKI mount for to get an authority like another one.
@@ -46,7 +77,8 @@ export function likeCertificate(issuer: Issuer, keepsKey: boolean, changes: Data
     serial_number: listOf('serialNumber')[0] ?? '',
     ttl: `${String(Math.round(seconds))}s`,
     max_path_length: certificate.pathLength ?? -1,
-    permitted_dns_domains: (certificate.nameConstraints?.permitted?.dnsNames ?? []).join(','),
+    ...limitsOf('permitted', certificate),
+    ...limitsOf('excluded', certificate),
     signature_bits: Number(/sha(256|384|512)/i.exec(native.signatureAlgorithm ?? '')?.[1] ?? 0),
     use_pss: /pss/i.test(native.signatureAlgorithm ?? ''),
     ...(keepsKey
