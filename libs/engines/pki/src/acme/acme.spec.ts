@@ -242,6 +242,15 @@ describe('a certificate', () => {
     await client.post('acme/revoke-cert', { certificate: leaf.raw.toString('base64url') });
     expect((await windowOf(leaf))[1]).toBeLessThanOrEqual(engine.clock.nowMs());
   });
+
+  it('is renewed at once if its issuer was taken back, which takes no orders any more', async () => {
+    const client = await registered();
+    const leaf = await certified(client, 'www.example.com');
+    await engine.update('issuer/default/revoke');
+    expect((await engine.read('acme/directory'))?.raw?.status).toBe(200);
+    expect((await windowOf(leaf))[1]).toBeLessThanOrEqual(engine.clock.nowMs());
+    expect(errorOf(await client.order('www.example.com'))).toEqual([500, 'serverInternal']);
+  });
 });
 
 describe('a chain', () => {

@@ -100,11 +100,19 @@ export async function acmeRole(view: ReadableView, name: string): Promise<Role> 
   return role;
 }
 
+/**
+ * Only new orders need an issuer that certifies. Clients of a revoked one must still learn that they are to renew.
+ *
+ * @throws AcmeProblem
+ */
+export function checkCertifies({ issuer: { issuer } }: Directory): void {
+  if (!issuer.usages.includes('issuing-certificates') || issuer.keyId === '')
+    throw internal('issuer missing proper issuance usage or key');
+}
+
 async function issuerOf(view: ReadableView, config: AcmeConfig, reference: string): Promise<FoundIssuer> {
   const found = await lookUpIssuer(view, reference);
   if (!found) throw new AcmeProblem('malformed', 'the request message was malformed: issuer does not exist');
-  if (!found.issuer.usages.includes('issuing-certificates') || found.issuer.keyId === '')
-    throw internal('issuer missing proper issuance usage or key');
   if (allowsAll(config.allowed_issuers)) return found;
   const allowed = await Promise.all(config.allowed_issuers.map(async (name) => (await findIssuer(view, name)).id));
   if (!allowed.includes(found.id)) throw internal('specified issuer not allowed by ACME policy');

@@ -5,6 +5,7 @@ import type { Pki } from '../pki.ts';
 import { subjectFor } from '../subject.ts';
 import { signedPaths } from './acme-paths.ts';
 import type { Directory } from './directory.ts';
+import { checkCertifies } from './directory.ts';
 import { byAccount } from './exchange.ts';
 import type { AccountExchange } from './exchange.ts';
 import { identifiersOf, keyOf } from './identifiers.ts';
@@ -81,6 +82,7 @@ const newOrderPaths = signedPaths('new-order', {
     if (payload.notBefore !== undefined || payload.notAfter !== undefined)
       throw malformed('NotBefore and NotAfter are not supported');
     await checkNames(directory, identifiers, context);
+    checkCertifies(directory);
     pki.acmeLimits.countOrder(request.connection.remoteAddress, signer.id, identifiers.length);
     const id = mount.random.uuid();
     const { replaces } = payload;
