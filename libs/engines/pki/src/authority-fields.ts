@@ -1,5 +1,5 @@
-import { badRequest, field } from '@coffer/sdk';
-import type { FieldValues, RequestContext } from '@coffer/sdk';
+import { RequestError, badRequest, field } from '@coffer/sdk';
+import type { FieldValues, ReadableView, RequestContext } from '@coffer/sdk';
 import { extensions, writeOtherNames, writeSubject } from '@coffer/x509';
 import { findKey, keepKey, makeKey, checkKeyName } from './keys.ts';
 import type { Key, KindWish } from './keys.ts';
@@ -8,6 +8,7 @@ import { subjectFields, timeFields } from './issue.path.ts';
 import { isHostName, isUri, withoutEndDots } from './name-forms.ts';
 import { otherName } from './other-name.ts';
 import type { Pki } from './pki.ts';
+import { WEAK_KEY, isWeak } from './read-csr.ts';
 import { checkUsageIds, roleFields } from './role.ts';
 import { namesOf, partsOf } from './subject.ts';
 import type { FixedParts, SentSubject } from './subject.ts';
@@ -71,15 +72,21 @@ export async function keyFor(
         'invalid parameter for the kms/existing path parameter, key_type nor key_bits arguments can be set in this mode',
       );
     if (sent.exported === 'kms') throw badRequest('kms: managed keys are not there');
-    try {
-      return await findKey(view, sent.key_ref);
-    } catch (error) {
-      throw badRequest(`failed to lookup public key from existing key: ${(error as Error).message}`);
-    }
+    return existingKey(view, sent.key_ref);
   }
   await checkKeyName(view, sent.key_name);
   const key = await makeKey(offLoop, sent, sent.key_name);
   return { id: await keepKey(pki, view, key), key };
+}
+
+/** @throws RequestError; also for a weak key, which may be imported for an old authority but makes no new one */
+async function existingKey(view: ReadableView, reference: string): ReturnType<typeof findKey> {
+  const found = await findKey(view, reference).catch((error: unknown) => {
+    if (!(error instanceof RequestError)) throw error;
+    throw badRequest(`failed to lookup public key from existing key: ${error.message}`);
+  });
+  if (isWeak(found.key)) throw badRequest(WEAK_KEY);
+  return found;
 }
 
 type Names = SentSubject & FixedParts;

@@ -19,9 +19,18 @@ const digestOf = onceForEach((issuer: Issuer) => {
 /** Issuers that were removed, by their ids: certificates and revocations still name them. */
 const removed = collection<{ readonly authority: string }>('removed-issuer/');
 
+/** Those of them that were revoked, by the digests of their certificates: a new import must not make them good. */
+const removedRevoked = collection<{ readonly revokedMs: number }>('removed-revoked-issuer/');
+const nameOf = ({ certificate }: Issuer): string => hash('sha256', certificate, 'hex');
+
+/** @returns when the same certificate was revoked as an issuer that is gone, in wall-clock milliseconds */
+export const revokedBeforeMs = async (view: ReadableView, issuer: Issuer): Promise<number | undefined> =>
+  (await removedRevoked.get(view, nameOf(issuer)))?.revokedMs;
+
 export async function removeIssuer(view: StorageView, id: string): Promise<void> {
   const issuer = await issuers.get(view, id);
   if (issuer) removed.put(view, id, { authority: authorityOf(issuer) });
+  if (issuer?.revokedMs) removedRevoked.put(view, nameOf(issuer), { revokedMs: issuer.revokedMs });
   issuers.delete(view, id);
 }
 

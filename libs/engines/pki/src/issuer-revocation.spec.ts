@@ -1,3 +1,4 @@
+import { certify } from '@coffer/testing/certificates';
 import { EC, TestAuthority } from './authority.fixture.ts';
 import { certificates } from './certificate-store.ts';
 import { toSerialKey } from './pki.ts';
@@ -71,6 +72,18 @@ describe('a revoked issuer', () => {
     const again = await take(certificate);
     expect((await authority.engine.read(`issuer/${again}`))?.data).toMatchObject({ revoked: true });
     await expect(ask(`issuer/${again}/issue/any`, { common_name: 'a.example' })).rejects.toThrow('may not sign');
+  });
+});
+
+describe('revoked roots with one number', () => {
+  it('both stay so after a new import', async () => {
+    for (const name of ['CN=One', 'CN=Other']) {
+      const { certPem } = await certify(name, { authority: true, serialNumber: '01' });
+      const id = await take(certPem);
+      await ask(`issuer/${id}/revoke`);
+      await authority.engine.delete(`issuer/${id}`);
+      expect((await authority.engine.read(`issuer/${await take(certPem)}`))?.data).toMatchObject({ revoked: true });
+    }
   });
 });
 

@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process';
+import { generateKeyPairSync } from 'node:crypto';
 import { readCertificate } from '@coffer/x509';
 import { EC, TestAuthority, csrOf, derOf } from './authority.fixture.ts';
 
@@ -42,6 +43,16 @@ describe('settings of issuers', () => {
     expect([await says({}), await says({ basic_constraints_valid_for_non_ca: true })]).toEqual([false, true]);
   });
 
+  it('make no new authority of a weak key, and take one key at a time', async () => {
+    const pem = generateKeyPairSync('rsa', { modulusLength: 1024 }).privateKey.export({ format: 'pem', type: 'pkcs8' });
+    await expect(ask('keys/import', { pem_bundle: [pem, authority.root.private_key].join('\n') })).rejects.toThrow(
+      'single key',
+    );
+    await ask('keys/import', { pem_bundle: pem, key_name: 'weak' });
+    for (const path of ['root/generate/existing', 'intermediate/generate/existing', 'intermediate/cross-sign'])
+      await expect(ask(path, { key_ref: 'weak', common_name: 'Weak' })).rejects.toThrow('unsafe');
+  });
+
   it('shorten no certificate to an end before its begin', async () => {
     await ask('issuer/top', { leaf_not_after_behavior: 'truncate' });
     const times = { not_before: '2098-01-01T00:00:00Z', not_after: '2099-01-01T00:00:00Z' };
@@ -63,6 +74,8 @@ describe('settings of issuers', () => {
 
   it.each([
     ['config/crl', { auto_rebuild: true, enable_delta: true, delta_rebuild_interval: '100h' }],
+    ['config/urls', { crl_distribution_points: 'http://bücher.example/crl' }],
+    ['config/cluster', { path: 'http://a.example/\0' }],
     ['config/acme', { max_ttl: 0 }],
     ['config/acme', { eab_policy: 'sometimes' }],
     ['config/acme', { allowed_internal_addresses: 'junk' }],

@@ -17,6 +17,7 @@ import { serialText } from './pki.ts';
 import type { Pki } from './pki.ts';
 import { roleFields } from './role.ts';
 import { secretPem } from './secret-form.ts';
+import { readBundle } from './read-bundle.ts';
 import { importKey } from './import-key.ts';
 
 const keysPath = definePath('keys', {
@@ -78,6 +79,8 @@ const importPath = definePath('keys/import', {
         throw badRequest(
           'provided data for import was too short; perhaps a path was passed to the API rather than the contents of a PEM file',
         );
+      if (readBundle('pem_bundle', pem).keys.length > 1)
+        throw badRequest('only a single key can be present within the pem_bundle for importing');
       await checkKeyName(view, name);
       const key = readKey(pem, name);
       const known = (await idsByPublicKey(view)).get(key.publicKey);

@@ -2,15 +2,15 @@ import { badRequest } from '@coffer/sdk';
 import { X509Error, pemBlocks, readRequest } from '@coffer/x509';
 import type { CertificateRequest } from '@coffer/x509';
 import { kindOf } from './keys.ts';
+import type { Key } from './keys.ts';
 import type { Role } from './role.ts';
 
 export const WEAK_KEY = 'RSA keys < 2048 bits are unsafe and not supported';
 
+export const isWeak = ({ type, bits }: Pick<Key, 'type' | 'bits'>): boolean => type === 'rsa' && bits < 2048;
+
 /** @throws RequestError for a key of a kind that is not certified */
-export function hasWeakKey({ publicKey }: CertificateRequest): boolean {
-  const { type, bits } = kindOf(publicKey);
-  return type === 'rsa' && bits < 2048;
-}
+export const hasWeakKey = ({ publicKey }: CertificateRequest): boolean => isWeak(kindOf(publicKey));
 
 /** @throws RequestError */
 export function readCsr(pem: string | undefined): CertificateRequest {

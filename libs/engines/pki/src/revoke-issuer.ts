@@ -1,6 +1,6 @@
 import type { RequestContext } from '@coffer/sdk';
-import { idsOfAuthority } from './authority.ts';
-import { certificates, findRevocation, markRevoked, revocations } from './certificate-store.ts';
+import { revokedBeforeMs } from './authority.ts';
+import { certificates, markRevoked, revocations } from './certificate-store.ts';
 import { rebuildLists } from './crl.ts';
 import { findSigner } from './issuer-chain.ts';
 import { allIssuers, issuers } from './issuers.ts';
@@ -68,12 +68,9 @@ export async function carryOverRevocations(pki: Pki, context: Context, ids: read
 }
 
 /** @returns wall-clock milliseconds; 0 where the mount knows of no revocation */
-async function revokedAt(context: Context, found: FoundIssuer): Promise<number> {
-  const { view } = context;
+async function revokedAt({ view }: Context, found: FoundIssuer): Promise<number> {
+  // It may have been revoked by its number, before it was an issuer here.
   const kept = await certificates.get(view, keyOf(found));
-  if (kept?.certificate === found.issuer.certificate) return kept.revokedMs;
-  const above = await signerAbove(context, found);
-  return (
-    (above && (await findRevocation(view, await idsOfAuthority(view, above.issuer), keyOf(found))))?.revokedMs ?? 0
-  );
+  const byNumberMs = kept?.certificate === found.issuer.certificate ? kept.revokedMs : 0;
+  return (await revokedBeforeMs(view, found.issuer)) ?? byNumberMs;
 }

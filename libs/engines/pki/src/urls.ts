@@ -32,8 +32,9 @@ const LISTS = [
   'ocsp_servers',
 ] as const;
 
+/** Certificates hold addresses in ASCII alone. */
 export const isUrl = (text: string): boolean =>
-  /^[a-z]+:\/\/[^\s/]/i.test(text) && parseUrl(text) !== undefined && !/[\s{}]/.test(text);
+  /^[a-z]+:\/\/[^\s/]/i.test(text) && parseUrl(text) !== undefined && !/[^!-~]|[{}]/.test(text);
 
 /** @throws RequestError for what is no address */
 export function checkUrls(urls: Urls): void {
