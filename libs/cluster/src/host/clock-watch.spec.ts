@@ -1,5 +1,5 @@
 import { silentLog, systemClock } from '@coffer/kernel';
-import type { RaftNode } from '../cluster.ts';
+import type { ForwardChannel, RaftNode } from '../cluster.ts';
 import { ClockWatch } from './clock-watch.ts';
 import { epochOf, put, TestCluster, tls, until } from './test-cluster.fixture.ts';
 
@@ -142,4 +142,23 @@ describe('clocks', () => {
     await judged(() => watch.knowsTime);
     expect(watch.wrong).toBe(false);
   });
+});
+
+it('takes questions that waited while the node stood still for no sign of a wrong clock', async () => {
+  let nowMs = 100_000;
+  let answer: (payload: Uint8Array, from: string) => Promise<Uint8Array> = () => Promise.reject(new Error('unserved'));
+  const forward = { serve: (_: string, served: typeof answer) => (answer = served) } as unknown as ForwardChannel;
+  const clock = { ...systemClock, monotonicMs: () => nowMs, nowMs: () => nowMs };
+  const watch = new ClockWatch({ ...LONELY, leads: () => true }, forward, clock, silentLog);
+  const wrongAfter = async (sentMs: number): Promise<boolean> => {
+    for (const from of ['b', 'c']) await answer(Buffer.from(JSON.stringify({ nowMs: sentMs })), from);
+    watch.tend();
+    return watch.wrong;
+  };
+  nowMs += 9000;
+  watch.tend();
+  nowMs += 300;
+  expect(await wrongAfter(101_000)).toBe(false);
+  nowMs += 2000;
+  expect(await wrongAfter(101_000)).toBe(true);
 });

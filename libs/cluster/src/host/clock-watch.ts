@@ -18,6 +18,8 @@ const SKEW_MS_MAX = 5000;
 const HAND_OVER_EVERY_MS = 60_000;
 /** After so long without an answer of another clock the log says why this node does not lead, in milliseconds. */
 const DOUBT_MS_MAX = 10_000;
+/** After a pause, what waited in the sockets is read within this time, in milliseconds. */
+const BACKLOG_MS = 1000;
 /** Names of those that are no standbys among the votes; a node's id has no space. */
 const LEADER = 'the leader';
 const DATABASE = 'the database';
@@ -74,6 +76,8 @@ export class ClockWatch {
   #askedOf: string | undefined;
   #handedOverAtMs = -Infinity;
   #asking = false;
+  /** When this node last noticed that it had stood still. */
+  #wokeAtMs = -Infinity;
 
   /** @param forward undefined where no other node uses the storage */
   constructor(host: ClockWatchHost, forward: ForwardChannel | undefined, clock: Clock, log: Log) {
@@ -144,6 +148,7 @@ export class ClockWatch {
     const hasJumped = Math.abs(jumpMs) > SKEW_MS_MAX;
     if (!hasJumped && steadyMs - this.#tendedAtMs <= SKEW_MS_MAX) return;
     if (hasJumped) this.#log.warn("this node's clock jumped", { jumpMs });
+    else this.#wokeAtMs = steadyMs;
     this.#aheadOfSteadyMs = aheadMs;
     this.#tendedAtMs = steadyMs;
     this.#skewMs = 0;
@@ -226,12 +231,18 @@ export class ClockWatch {
     // Not by the offset that the other one measured earlier, as former versions have to: this clock may have jumped
     // since.
     const aheadMs = nowMs === undefined ? offsetMs : nowMs - this.#clock.nowMs();
-    if (aheadMs !== undefined && this.#host.leads() && this.#host.isMember(from)) {
+    if (aheadMs !== undefined && this.#host.leads() && this.#host.isMember(from) && !this.#hasWaited(aheadMs)) {
       this.#vote(from, aheadMs);
       if (!this.#agreed) this.#judge(false);
     }
     const answer = { nowMs: this.#clock.nowMs(), medianMs: this.#medianMs(), sure: Number(this.#agreed) };
     return Buffer.from(JSON.stringify(answer));
+  }
+
+  /** Questions that waited while this node stood still tell an old time, and would have it accuse its own clock. */
+  #hasWaited(aheadMs: number): boolean {
+    this.#noticeJump();
+    return aheadMs < -SKEW_MS_MAX && this.#clock.monotonicMs() - this.#wokeAtMs < BACKLOG_MS;
   }
 
   // ---- judging
