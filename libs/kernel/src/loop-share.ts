@@ -23,3 +23,14 @@ export function loopShare(): Promise<void> | undefined {
   });
   return nowMs - beganMs < SHARE_MS ? undefined : nextTurn;
 }
+
+/** As `map`, for many steps that take long in all: others get their turns between them. */
+export async function mapSharing<T, R>(items: readonly T[], step: (item: T) => R): Promise<R[]> {
+  const results: R[] = [];
+  for (const item of items) {
+    const turn = loopShare();
+    if (turn) await turn;
+    results.push(step(item));
+  }
+  return results;
+}

@@ -75,7 +75,7 @@ describe('settings of issuers', () => {
   it.each([
     ['config/crl', { auto_rebuild: true, enable_delta: true, delta_rebuild_interval: '100h' }],
     ['config/urls', { crl_distribution_points: 'http://bücher.example/crl' }],
-    ['config/cluster', { path: 'http://a.example/\0' }],
+    ['config/cluster', { path: 'http://a.example/ü' }],
     ['config/acme', { max_ttl: 0 }],
     ['config/acme', { eab_policy: 'sometimes' }],
     ['config/acme', { allowed_internal_addresses: 'junk' }],

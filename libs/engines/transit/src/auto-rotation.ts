@@ -1,7 +1,7 @@
 import { defineTask } from '@coffer/sdk';
 import type { MaybePromise } from '@coffer/kernel';
 import type { MountContext, StorageView } from '@coffer/sdk';
-import { keys } from './key.ts';
+import { keys, versionOf } from './key.ts';
 import type { Key } from './key.ts';
 import { mayRotate, newVersion, rotated } from './new-version.ts';
 import type { Transit } from './transit.ts';
@@ -17,22 +17,19 @@ const rotatingKey = defineTask('key', {
     await mount.transact(async (view) => {
       const present = await keys.get(view, name);
       if (!present) return;
-      if (version && mayRotate(present)) keys.put(view, name, rotated(present, version));
-      await schedule(mount, view, name, present, mount.clock.nowMs());
+      const next = version && mayRotate(present) ? rotated(present, version) : present;
+      if (next !== present) keys.put(view, name, next);
+      await schedule(mount, view, name, next, mount.clock.nowMs());
     });
   },
 });
 
-/** The next time, or none any more. Stored with the key. */
-function schedule(
-  mount: MountContext,
-  view: StorageView,
-  name: string,
-  { autoRotateSeconds }: Key,
-  nowMs: number,
-): MaybePromise<void> {
-  if (autoRotateSeconds === 0) return rotatingKey.cancel(mount, view, name);
-  return rotatingKey.at(mount, view, name, nowMs + autoRotateSeconds * 1000);
+/** The next time, or none any more. The age of the latest version counts, as in Vault: it may be due at once. */
+function schedule(mount: MountContext, view: StorageView, name: string, key: Key, nowMs: number): MaybePromise<void> {
+  if (key.autoRotateSeconds === 0) return rotatingKey.cancel(mount, view, name);
+  // One that may not rotate would be due without end.
+  const sinceMs = mayRotate(key) ? Math.min(versionOf(key, key.latestVersion).createdMs, nowMs) : nowMs;
+  return rotatingKey.at(mount, view, name, Math.max(nowMs, sinceMs + key.autoRotateSeconds * 1000));
 }
 
 export const rotation = { task: rotatingKey, schedule };

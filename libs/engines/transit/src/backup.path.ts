@@ -20,7 +20,7 @@ export const backupPath = definePath('backup/:name', {
       if (!key.allowsPlaintextBackup) throw badRequest('plaintext backup is disallowed on the policy');
       const noted = { ...key, backup: { timeMs: nowMs, version: key.latestVersion } };
       keys.put(view, name, noted);
-      return { data: { backup: backupOf(name, noted) } };
+      return { data: { backup: await backupOf(name, noted) } };
     },
   },
 });
@@ -36,12 +36,12 @@ const restoreAt = (pattern: 'restore' | 'restore/:name+') =>
     help: { synopsis: 'Restores a key from its backup.' },
     update: {
       summary: 'Restore a key',
-      handler: async ({ mount }: Transit, sent, { view, nowMs }): Promise<undefined> => {
+      handler: async ({ mount }: Transit, sent, { view, nowMs, warn }): Promise<undefined> => {
         if (!sent.backup) throw badRequest("'backup' must be supplied");
         const isPath = (name: string): boolean => name.includes('/');
         if (isPath(sent.name ?? '')) throw badRequest('key names cannot be paths');
         decodeBase64(sent.backup);
-        const { name: former, key } = await readBackup(sent.backup);
+        const { name: former, key } = await readBackup(sent.backup, warn);
         const name = sent.name || former;
         if (isPath(name)) throw badRequest('backup: key names cannot be paths');
         if (!sent.force && (await keys.has(view, name))) throw badRequest(`key ${JSON.stringify(name)} already exists`);

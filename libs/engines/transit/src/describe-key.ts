@@ -1,3 +1,4 @@
+import { mapSharing } from '@coffer/kernel';
 import type { Key, KeyVersion, Moment } from './key.ts';
 import { typeOf } from './key.ts';
 import { derived } from './derive.ts';
@@ -20,7 +21,11 @@ export function publicText(key: Key, version: KeyVersion, context: Buffer = Buff
 }
 
 /** @param context of a derived key, whose public half is shown then */
-export function describeKey(name: string, key: Key, context?: Buffer): Readonly<Record<string, unknown>> {
+export async function describeKey(
+  name: string,
+  key: Key,
+  context?: Buffer,
+): Promise<Readonly<Record<string, unknown>>> {
   const type = typeOf(key);
   return {
     name,
@@ -46,15 +51,19 @@ export function describeKey(name: string, key: Key, context?: Buffer): Readonly<
     ...(key.isConvergent ? { convergent_encryption_version: -1 } : {}),
     ...(key.backup ? { backup_info: moment(key.backup) } : {}),
     ...(key.restore ? { restore_info: moment(key.restore) } : {}),
-    ...(type.isHmac ? { key_size: key.hmacKeyBytes } : { keys: versionsOf(key, type, context) }),
+    ...(type.isHmac ? { key_size: key.hmacKeyBytes } : { keys: await versionsOf(key, type, context) }),
   };
 }
 
 /** Those that still decrypt. */
-function versionsOf(key: Key, type: KeyType, context: Buffer | undefined): Readonly<Record<string, unknown>> {
+async function versionsOf(
+  key: Key,
+  type: KeyType,
+  context: Buffer | undefined,
+): Promise<Readonly<Record<string, unknown>>> {
   const shown = Object.entries(key.versions).filter(([number]) => Number(number) >= key.minDecryptionVersion);
   return Object.fromEntries(
-    shown.map(([number, version]) => [
+    await mapSharing(shown, ([number, version]): readonly [string, unknown] => [
       number,
       type.aead
         ? Math.floor(version.createdMs / 1000)

@@ -1,3 +1,4 @@
+import { mapSharing } from '@coffer/kernel';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import { FORMATS, publicHalfText, secretText, symmetricText } from './export-forms.ts';
@@ -63,7 +64,8 @@ export const exportPath = definePath('export/:type/:name/:version?', {
       checkInUse(key);
       const isPublic = kind === 'public-key' || kind === 'certificate-chain';
       if (!key.isExportable && !isPublic) throw badRequest('private key material is not exportable');
-      const shown = versionsOf(key, version).map(
+      const shown = await mapSharing(
+        versionsOf(key, version),
         ([number, each]) => [number, exported(kind, key, each, format)] as const,
       );
       return { data: { name, type: key.type, keys: Object.fromEntries(shown) } };

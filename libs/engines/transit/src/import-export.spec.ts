@@ -65,6 +65,13 @@ describe('an export', () => {
     );
   });
 
+  it('wraps no key whose private half is elsewhere', async () => {
+    const public_key = newPair().publicKey.export({ format: 'pem', type: 'spki' });
+    await engine.update('keys/public/import', { type: 'ecdsa-p256', public_key, exportable: true });
+    await engine.update('keys/to', { type: 'rsa-2048' });
+    await expect(engine.read('byok-export/to/public')).rejects.toThrow('no private half');
+  });
+
   it('refuses a format that the key does not have', async () => {
     await engine.update('keys/aes', { exportable: true });
     await engine.update('keys/curve', { type: 'ecdsa-p256' });

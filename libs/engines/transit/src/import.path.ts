@@ -1,3 +1,4 @@
+import { mapSharing } from '@coffer/kernel';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { RequestContext, Response } from '@coffer/sdk';
 import { decodeBase64 } from '@coffer/byte-tools';
@@ -154,17 +155,12 @@ export const byokExportPath = definePath('byok-export/:destination/:source/:vers
       if (wanted && isRetired(wanted)) throw badRequest('version for export is below minimum decryption version');
       const numbers = wanted ? [wanted] : Object.keys(from.versions).filter((number) => !isRetired(number));
       const { publicKey } = versionOf(to, to.latestVersion);
-      const wrap = (number: string): string => {
-        const bytes = Buffer.from(versionOf(from, Number(number)).secret, 'base64');
-        return wrapKey(publicKey, oaepHash(hash), bytes).toString('base64');
-      };
-      return {
-        data: {
-          name: source,
-          type: from.type,
-          keys: Object.fromEntries(numbers.map((number) => [number, wrap(number)])),
-        },
-      };
+      const wrapped = await mapSharing(numbers, (number) => {
+        const { secret } = versionOf(from, Number(number));
+        if (secret === '') throw badRequest(`version ${number} of the key has no private half here`);
+        return [number, wrapKey(publicKey, oaepHash(hash), Buffer.from(secret, 'base64')).toString('base64')] as const;
+      });
+      return { data: { name: source, type: from.type, keys: Object.fromEntries(wrapped) } };
     },
   },
 });

@@ -10,9 +10,9 @@ import type { Transit } from './transit.ts';
 
 const nameField = { name: field.name('Name of the key.', { word: true }) };
 
-function save(view: StorageView, name: string, key: Key): Response {
+async function save(view: StorageView, name: string, key: Key): Promise<Response> {
   keys.put(view, name, key);
-  return { data: describeKey(name, key) };
+  return { data: await describeKey(name, key) };
 }
 
 /** @throws RequestError */

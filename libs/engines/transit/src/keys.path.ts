@@ -31,7 +31,7 @@ export const keyPath = definePath('keys/:name', {
     summary: 'A key, without its secrets',
     handler: async (_: Transit, { name, context }, { view }): Promise<Response | undefined> => {
       const key = await keys.get(view, name);
-      return key && { data: describeKey(name, key, decodeBase64(context ?? '')) };
+      return key && { data: await describeKey(name, key, decodeBase64(context ?? '')) };
     },
   },
   update: {
@@ -52,12 +52,12 @@ export const keyPath = definePath('keys/:name', {
       const before = await keys.get(view, name);
       if (before) {
         warn(`key ${name} already existed`);
-        return { data: describeKey(name, before) };
+        return { data: await describeKey(name, before) };
       }
       const key = await newKey(mount, offLoop, wish);
       keys.put(view, name, key);
       await rotation.schedule(mount, view, name, key, nowMs);
-      return { data: describeKey(name, key) };
+      return { data: await describeKey(name, key) };
     },
   },
   delete: {

@@ -75,7 +75,7 @@ export async function newKey(mount: MountContext, offLoop: OffLoop, wish: KeyWis
 }
 
 /** @throws RequestError */
-function checkHmacBytes({ isHmac }: KeyType, wanted: number): void {
+export function checkHmacBytes({ isHmac }: KeyType, wanted: number): void {
   if (!isHmac) throw badRequest(`key_size is for keys of type hmac`);
   if (wanted < HMAC_KEY_BYTES.min || wanted > HMAC_KEY_BYTES.max)
     throw badRequest(`invalid key_size ${String(wanted)}`);

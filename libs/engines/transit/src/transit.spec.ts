@@ -152,7 +152,7 @@ describe('transit', () => {
   });
 
   it.each([
-    [{ latest_version: 4e9 }, 'lacks versions'],
+    [{ latest_version: 2e9 }, 'lacks versions'],
     [{ latest_version: 1.5 }, 'whole numbers'],
     [{ latest_version: '1' }, 'whole numbers'],
     [{ min_decryption_version: 2 }, 'lacks versions'],

@@ -1,10 +1,10 @@
-import { loopShare } from '@coffer/kernel';
+import { loopShare, mapSharing } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { Key, KeyVersion, Moment } from './key.ts';
 import { typeOf } from './key.ts';
 import { keyTypeNamed, keyTypeNumbered } from './key-types.ts';
 import type { KeyType } from './key-types.ts';
-import { checkAutoRotation } from './new-key.ts';
+import { checkAutoRotation, checkHmacBytes } from './new-key.ts';
 import { parseExact, writeExact } from './vault-numbers.ts';
 import { fromVault, toVault } from './vault-version.ts';
 import type { VaultVersion } from './vault-version.ts';
@@ -50,14 +50,19 @@ interface VaultBackup {
 
 const NANOSECONDS = 1e9;
 const HKDF = 1;
+/** Far below 2^53, where a number can no longer be counted up. */
+const VERSION_MAX = 2 ** 31 - 1;
+/** The way to make nonces of convergent keys that Vault has had since 2018. */
+const CONVERGENT_VERSION = 3;
 
 const moment = (value: Moment | undefined) =>
   value ? { time: new Date(value.timeMs).toISOString(), version: value.version } : null;
 
 /** @returns base64 */
-export function backupOf(name: string, key: Key): string {
+export async function backupOf(name: string, key: Key): Promise<string> {
   const type = typeOf(key);
-  const all = Object.entries(key.versions).map(
+  const all = await mapSharing(
+    Object.entries(key.versions),
     ([number, version]) => [Number(number), toVault(type, version, key.isConvergent)] as const,
   );
   const empty = {
@@ -69,9 +74,9 @@ export function backupOf(name: string, key: Key): string {
     creation_time: 0,
     certificate_chain: null,
   };
-  const archive: VaultVersion[] = [];
-  for (let number = key.minAvailableVersion; number <= key.latestVersion; number++)
-    archive.push(all.find(([each]) => each === number)?.[1] ?? empty);
+  const byNumber = new Map(all);
+  const length = key.latestVersion - key.minAvailableVersion + 1;
+  const archive = Array.from({ length }, (_, at) => byNumber.get(key.minAvailableVersion + at) ?? empty);
   const policy: VaultKey = {
     name,
     keys: Object.fromEntries(all.filter(([number]) => number >= key.minDecryptionVersion)),
@@ -110,8 +115,17 @@ function typeIn({ type, key_size: size = 0, parameter_set: set }: VaultKey): Key
   return size > 0 && (type === OPENBAO_HMAC || type === hmac?.vaultNumber) ? hmac : keyTypeNumbered(type, set);
 }
 
+/** Whether the latest version makes convergent ciphertexts in a way that Vault gave up. */
+function hasFormerNonces({ convergent_encryption: isConvergent, keys, ...policy }: VaultKey): boolean {
+  const version = keys[String(policy.latest_version)]?.convergent_version || policy.convergent_version || 1;
+  return isConvergent && version > 0 && version < CONVERGENT_VERSION;
+}
+
 /** @throws RequestError for what is no backup of a key that this engine has */
-export async function readBackup(text: string): Promise<{ readonly name: string; readonly key: Key }> {
+export async function readBackup(
+  text: string,
+  warn: (text: string) => void,
+): Promise<{ readonly name: string; readonly key: Key }> {
   const { policy, archived_keys: archive } = parsedBackup(text);
   const type = typeIn(policy);
   if (!type) throw badRequest(`backup: keys of Vault's type ${String(policy.type)} are not known here`);
@@ -119,6 +133,7 @@ export async function readBackup(text: string): Promise<{ readonly name: string;
     throw badRequest('backup: the key derives others in a way that Vault gave up in 2015');
   checkNumbers(policy, archive.keys.length + Object.keys(policy.keys).length);
   checkSettings(policy);
+  if (type.isHmac) checkHmacBytes(type, policy.key_size ?? 0);
   const versions = await versionsOf(type, policy, archive.keys);
   if (!versions[String(policy.latest_version)]) throw badRequest('backup: it lacks versions that it names');
   const key: Key = {
@@ -138,11 +153,13 @@ export async function readBackup(text: string): Promise<{ readonly name: string;
     autoRotateSeconds: Number(policy.auto_rotate_period) / NANOSECONDS,
     isImported: policy.Imported,
     allowsImportedRotation: policy.AllowImportedKeyRotation,
-    hmacKeyBytes: policy.key_size ?? 0,
+    hmacKeyBytes: type.isHmac ? (policy.key_size ?? 0) : 0,
     ...(policy.backup_info
       ? { backup: { timeMs: Date.parse(policy.backup_info.time), version: policy.backup_info.version } }
       : {}),
   };
+  if (hasFormerNonces(policy))
+    warn('The key is convergent in a way from before 2018: a text gets another ciphertext here than it has there.');
   return { name: String(policy.name), key };
 }
 
@@ -179,6 +196,7 @@ function checkNumbers(policy: VaultKey, versionsMax: number): void {
   const numbers = [oldest, decrypting, policy.min_encryption_version];
   if (!Number.isSafeInteger(latest) || latest < 1 || !numbers.every((each) => Number.isSafeInteger(each) && each >= 0))
     throw badRequest('backup: expected versions to have whole numbers');
+  if (latest > VERSION_MAX) throw badRequest(`backup: expected latest_version to be ${String(VERSION_MAX)} at most`);
   if (latest - oldest > versionsMax || numbers.some((each) => each > latest))
     throw badRequest('backup: it lacks versions that it names');
   checkAutoRotation(Number(policy.auto_rotate_period) / NANOSECONDS);
@@ -199,6 +217,8 @@ const SWITCHES = [
 function checkSettings(policy: VaultKey): void {
   const odd = SWITCHES.find((name) => typeof (policy[name] ?? false) !== 'boolean');
   if (odd !== undefined) throw badRequest(`backup: expected ${odd} to be true or false`);
+  if (policy.version_template && policy.version_template !== 'vault:v{{version}}:')
+    throw badRequest('backup: expected no version_template: ciphertexts begin with vault:v here');
   const { backup_info: info, key_size: size = 0 } = policy;
   if (!Number.isSafeInteger(size)) throw badRequest('backup: expected key_size to be a whole number');
   if (
