@@ -2,7 +2,7 @@ import { ConfigError, itemsOnce, parseHclOrJson, plainValue } from '@coffer/conf
 import type { HclItem, HclObject, HclValue, Position } from '@coffer/config';
 import type { Capability } from '@coffer/core-api';
 import { badRequest, parseCidr } from '@coffer/sdk';
-import { parseDurationSeconds, parseIsoTime } from '@coffer/kernel';
+import { parseDurationSeconds } from '@coffer/kernel';
 import { parseControlGroup } from './control-group.ts';
 import { CAPABILITIES, DENY, isDeny } from './rule.ts';
 import type { PathRule } from './rule.ts';
@@ -255,8 +255,8 @@ function ttlOf(value: HclValue | undefined, name: string): number | undefined {
 
 function expiryOf(value: HclValue | undefined): number | undefined {
   if (!value) return undefined;
-  const at = value.kind === 'string' ? parseIsoTime(value.value) : undefined;
-  if (at === undefined) throw new ConfigError('policy', value.at, 'expiration: expected a time in RFC 3339');
+  const at = value.kind === 'string' ? Date.parse(value.value) : Number.NaN;
+  if (Number.isNaN(at)) throw new ConfigError('policy', value.at, 'expiration: expected a time in RFC 3339');
   return at;
 }
 

@@ -14,6 +14,7 @@ interface OldIssuer {
   readonly certificate: string;
   readonly not_after_behavior: unknown;
   readonly usage: unknown;
+  readonly revoked?: boolean;
 }
 
 interface OldKey {
@@ -88,6 +89,14 @@ async function* issuersOf(entries: Entries, base: string, moved: Moved): AsyncGe
   const used = new Set(issuers.map(({ key_id: id }) => id));
   for (const key of keys.values()) if (!used.has(key.id)) yield bundle(base, [key.private_key]);
   for (const issuer of issuers) yield settingsOf(issuer, base, moved);
+  for (const { id } of issuers.filter(({ revoked }) => revoked))
+    yield {
+      what: 'revoked authorities',
+      path: () => `${base}issuer/${moved.idOf(id)}/revoke`,
+      body: {},
+      inTurn: true,
+      seen: 'twice',
+    };
   return issuers;
 }
 
