@@ -148,6 +148,19 @@ describe('ssh certificates', () => {
     await expect(engine.update('sign/r', sent, { caller })).rejects.toThrow('not configured');
   });
 
+  it.each([
+    [' root', ['ubuntu']],
+    ['ann', ['ann', 'ubuntu']],
+  ])('are, where the identity says %j, for the default users %j', async (login, users) => {
+    const engine = await world({
+      default_user: 'ubuntu ,{{identity.entity.metadata.login}}',
+      default_user_template: true,
+    });
+    const caller = { entity: () => entityWith({ login }) };
+    const answer = await engine.update('sign/r', { public_key: keygen('-t', 'ed25519').line }, { caller });
+    expect(/Principals:([^]*)Critical/.exec(shown(answer?.data?.signed_key))?.[1]?.trim().split(/\s+/)).toEqual(users);
+  });
+
   it('are for no host that a value of the identity has for a pattern', async () => {
     const domain = '{{identity.entity.metadata.host}}';
     const role = { allow_host_certificates: true, allowed_domains: domain, allowed_domains_template: true };

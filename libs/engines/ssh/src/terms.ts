@@ -108,14 +108,19 @@ function principalsFor(
 
 function defaultUsers(role: CaRole, identity: IdentityTexts): readonly string[] {
   if (!role.default_user_template) return namesIn(role.default_user);
-  const filled = identity.fill(role.default_user.trim());
-  if (filled === undefined) throw badRequest("default_user of the role has no value for this token's entity");
-  return unpadded(filled);
+  return namesIn(role.default_user).flatMap((name) => {
+    const filled = identity.fill(name);
+    if (filled === undefined) throw badRequest("default_user of the role has no value for this token's entity");
+    return unpadded(filled);
+  });
 }
 
-/** People choose some values themselves: with white space in front, theirs would become another's name. */
-const unpadded = (filled: string): readonly string[] =>
-  filled.split(/, ?/).filter((name) => name !== '' && name === name.trim());
+/**
+ * People choose some values themselves: with white space around it, theirs would become another's name.
+ *
+ * @param filled one name of a role; it has commas only where a value brought them
+ */
+const unpadded = (filled: string): readonly string[] => (filled === filled.trim() ? namesIn(filled) : []);
 
 /**
  * A value that is missing allows nothing; so does one that would be several names, unless the role wants that. OpenSSH
