@@ -9,7 +9,9 @@ export class AllowedDomains {
 
   /** @param domains with templates filled */
   constructor(domains: readonly string[]) {
-    const names = domains.map(asciiLowerCase).filter((domain) => domain !== '');
+    const names = domains
+      .flatMap((domain) => [asciiLowerCase(domain), asciiHost(domain)])
+      .filter((domain) => domain !== '');
     this.#names = new DomainSet(names);
     this.#globs = names.filter((name) => name.includes('*'));
   }

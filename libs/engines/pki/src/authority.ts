@@ -24,7 +24,7 @@ const removedRevoked = collection<{ readonly revokedMs: number }>('removed-revok
 const nameOf = ({ certificate }: Issuer): string => hash('sha256', certificate, 'hex');
 
 /** @returns when the same certificate was revoked as an issuer that is gone, in wall-clock milliseconds */
-export const revokedBeforeMs = async (view: ReadableView, issuer: Issuer): Promise<number | undefined> =>
+export const formerRevocationMs = async (view: ReadableView, issuer: Issuer): Promise<number | undefined> =>
   (await removedRevoked.get(view, nameOf(issuer)))?.revokedMs;
 
 export async function removeIssuer(view: StorageView, id: string): Promise<void> {

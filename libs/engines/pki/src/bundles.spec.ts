@@ -23,7 +23,7 @@ describe('a bundle to import', () => {
     ['lacks its first line', () => `${certificate.slice(20)}\n${key}`, 'error when parsing block 1'],
     ['has a foreign character', () => `${key}\n${certificate.replace('MII', 'M!I')}`, 'error when parsing block 2'],
     ['is no PEM', () => 'words '.repeat(20), 'expected a certificate or a key'],
-    ['has a block of another kind', () => `${certificate}\n${pemOf('PUBLIC KEY', 'AAAA')}`, 'got PUBLIC KEY'],
+    ['has a block of another kind', () => `${certificate}\n${pemOf('PKCS7', 'AAAA')}`, 'got PKCS7'],
   ])('is refused whole if it %s', async (_, bundle, words) => {
     await expect(take(bundle())).rejects.toThrow(new RegExp(`^pem_bundle: .*${words}`));
     await expect(engine.read('issuer/default')).rejects.toThrow();

@@ -59,8 +59,14 @@ export const chainOf = (view: ReadableView, from: FoundIssuer): Promise<readonly
   walkUp(view, from, () => LENGTH_MAX);
 
 /** An issuer, the one that signed it, and so on up to one root. */
-export const pathOf = (view: ReadableView, from: FoundIssuer): Promise<readonly FoundIssuer[]> =>
+export const oneChainOf = (view: ReadableView, from: FoundIssuer): Promise<readonly FoundIssuer[]> =>
   walkUp(view, from, (certificate) => (isSelfSigned(certificate) ? 0 : 1));
+
+/** Clients get a revoked signer only where there is no other way to a root. */
+function leadingOn(certificate: Certificate, signers: readonly FoundIssuer[]): readonly FoundIssuer[] {
+  const good = signers.filter(({ issuer }) => issuer.revokedMs === 0);
+  return good.length > 0 || isSelfSigned(certificate) ? good : signers;
+}
 
 /** @param signersMax how many signers of a certificate are followed */
 async function walkUp(
@@ -77,7 +83,11 @@ async function walkUp(
   // The loop goes on over those that it adds.
   for (const { certificate } of chain) {
     if (others.length === 0) break;
-    const above = await findSigners(certificate, others, Math.min(signersMax(certificate), LENGTH_MAX - chain.length));
+    const signers = signersMax(certificate) === 0 ? [] : await findSigners(certificate, others, LENGTH_MAX);
+    const above = leadingOn(certificate, signers).slice(
+      0,
+      Math.min(signersMax(certificate), LENGTH_MAX - chain.length),
+    );
     chain.push(...above);
     others = others.filter((one) => !above.includes(one));
   }

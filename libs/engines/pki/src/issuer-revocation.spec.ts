@@ -116,6 +116,12 @@ describe('the chain of a certificate', () => {
     expect(chain).toEqual([next.certificate, certificate, authority.root.certificate]);
   });
 
+  it('no longer does when that signature is revoked', async () => {
+    const { next, id } = await crossSigned();
+    await ask(`issuer/${id}/revoke`);
+    expect((await ask('issuer/next/issue/any', { common_name: 'a.example' })).ca_chain).toEqual([next.certificate]);
+  });
+
   it('goes on above an authority that has the name of its signer', async () => {
     const { csr } = await ask('intermediate/generate/internal', { common_name: 'Top', ...EC });
     const { certificate } = await ask('root/sign-intermediate', { csr, ttl: '9h' });

@@ -31,7 +31,8 @@ describe('settings of issuers', () => {
     const path = `issuer/${String((await ask('config/ca', { pem_bundle })).imported_issuers)}`;
     expect((await authority.engine.read(`${path}/crl/der`))?.raw?.status).toBe(204);
     expect((await ask(path, { issuer_name: 'other' })).usage).not.toContain('crl-signing');
-    await expect(ask(path, { usage: 'crl-signing' })).rejects.toThrow('needs the key usage CRLSign');
+    expect((await ask(path, { usage: 'crl-signing' })).usage).toBe('read-only');
+    expect(authority.engine.warnings).toEqual([expect.stringContaining('lacks the key usage CRLSign')]);
   });
 
   it('let a request that is signed as it is say that it is no authority', async () => {

@@ -120,15 +120,13 @@ async function changed(
     throw badRequest(`Unable to parse specified usages: [${usages.join(' ')}] - valid values are ${USAGES.join(',')}`);
   if (start.revokedMs > 0 && usages.includes('issuing-certificates'))
     throw badRequest('the issuer was revoked: its usage cannot have issuing-certificates again');
-  if (sent.usage?.includes('crl-signing') && !usagesOf(certificate).includes('crl-signing'))
-    throw badRequest("usage: crl-signing needs the key usage CRLSign, which the issuer's certificate lacks");
   checkListAlgorithm(sent.revocation_signature_algorithm ?? '', certificate.publicKey.asymmetricKeyType);
   const chain = sent.manual_chain && (await chainIds(view, id, sent.manual_chain));
   return {
     ...start,
     name,
     leafNotAfterBehavior: behavior,
-    usages: [...new Set([...usages, 'read-only'])],
+    usages: [...new Set([...usages, 'read-only'])].filter((usage) => usagesOf(certificate).includes(usage)),
     // an empty one: found by itself again
     manualChain: chain?.length === 0 ? null : (chain ?? start.manualChain),
     signatureAlgorithm: sent.revocation_signature_algorithm ?? start.signatureAlgorithm,
@@ -151,6 +149,8 @@ async function chainIds(view: ReadableView, ownId: string, references: readonly 
 /** Keeps other settings. An issuer that may sign lists again has an old one, and nothing would renew it. */
 async function keepChanged(pki: Pki, found: FoundIssuer, issuer: Issuer, context: RequestContext): Promise<Response> {
   const { view, offLoop, nowMs } = context;
+  if (!usagesOf(found.certificate).includes('crl-signing'))
+    context.warn('The issuer signs no lists, whatever usage says: its certificate lacks the key usage CRLSign.');
   issuers.put(view, found.id, issuer);
   if (issuer.usages.includes('crl-signing') && !found.issuer.usages.includes('crl-signing'))
     await rebuildLists(pki, view, offLoop, nowMs, found.id);

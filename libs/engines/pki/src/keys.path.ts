@@ -75,10 +75,6 @@ const importPath = definePath('keys/import', {
     handler: async (pki: Pki, sent, context): Promise<Response> => {
       const { view, warn } = context;
       const { pem_bundle: pem = '', key_name: name } = sent;
-      if (!pem.includes('-----BEGIN'))
-        throw badRequest(
-          'provided data for import was too short; perhaps a path was passed to the API rather than the contents of a PEM file',
-        );
       if (readBundle('pem_bundle', pem).keys.length > 1)
         throw badRequest('only a single key can be present within the pem_bundle for importing');
       await checkKeyName(view, name);

@@ -9,8 +9,8 @@ const PEM_LENGTH_MIN = 75;
 const BUNDLED_MAX = 100;
 
 const CERTIFICATE_LABELS = ['CERTIFICATE', 'X509 CERTIFICATE'];
-/** Other programs write these beside keys and certificates. Vault passes over them, too. */
-const IGNORED_LABELS = ['CRL', 'X509 CRL', 'EC PARAMS', 'EC PARAMETERS'];
+/** Other programs write these beside keys and certificates. */
+const IGNORED_LABELS = ['CRL', 'X509 CRL', 'EC PARAMS', 'EC PARAMETERS', 'PUBLIC KEY'];
 
 export interface Bundle {
   readonly keys: readonly PemBlock[];

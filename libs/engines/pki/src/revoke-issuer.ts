@@ -1,5 +1,5 @@
 import type { RequestContext } from '@coffer/sdk';
-import { revokedBeforeMs } from './authority.ts';
+import { formerRevocationMs } from './authority.ts';
 import { certificates, markRevoked, revocations } from './certificate-store.ts';
 import { rebuildLists } from './crl.ts';
 import { findSigner } from './issuer-chain.ts';
@@ -72,5 +72,5 @@ async function revokedAt({ view }: Context, found: FoundIssuer): Promise<number>
   // It may have been revoked by its number, before it was an issuer here.
   const kept = await certificates.get(view, keyOf(found));
   const byNumberMs = kept?.certificate === found.issuer.certificate ? kept.revokedMs : 0;
-  return (await revokedBeforeMs(view, found.issuer)) ?? byNumberMs;
+  return (await formerRevocationMs(view, found.issuer)) ?? byNumberMs;
 }

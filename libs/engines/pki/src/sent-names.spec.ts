@@ -68,6 +68,13 @@ describe('the names in a certificate', () => {
   });
 
   it.each([
+    [{ allowed_domains: 'bücher.example' }, 'a.bücher.example', ['a.xn--bcher-kva.example']],
+    [{ cn_validations: 'disabled' }, 'Müller', []],
+  ])('by a role %j are for %s the hosts %j', async (role, name, dnsNames) => {
+    expect(subjectIn(await (await issuing(role))({ common_name: name }))).toMatchObject({ dnsNames });
+  });
+
+  it.each([
     [{}, { common_name: `${'a'.repeat(64)}.example.com` }],
     [{}, { common_name: 'ü.evil.org/.example.com', exclude_cn_from_sans: true }],
     [{ allowed_domains: 'bank.com', enforce_hostnames: false }, { common_name: 'ban\u212a.com' }],

@@ -65,7 +65,7 @@ export async function subjectFor(
     throw badRequest(`common name ${commonName} not allowed by this role`);
   // With those that the common name adds: however little is asked of it, a client trusts these.
   const own = sent.exclude_cn_from_sans ? [] : [commonName];
-  const dnsNames = unique([...own.map(asciiHost).filter(isHostName), ...names.dnsNames]);
+  const dnsNames = unique([...own.map(hostIn).filter(isHostName), ...names.dnsNames]);
   const emails = unique([...own.filter((name) => name.includes('@')), ...names.emails]);
   for (const [names, what, isMail] of [
     [dnsNames, 'subject alternate name', false],
@@ -102,6 +102,9 @@ export async function subjectFor(
     },
   };
 }
+
+/** One word with other letters is the name of a person rather than that of a host. */
+const hostIn = (commonName: string): string => (commonName.includes('.') ? asciiHost(commonName) : commonName);
 
 /** Clients fall back on the common name. `Example Inc.` keeps its dot. */
 function writtenCommonName(name: string): string {

@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { openEngine } from '@coffer/testing';
 import type { OpenEngine } from '@coffer/testing';
 import { PkiEngine } from './pki.engine.ts';
+import { roles } from './role.ts';
 
 const HOUR_MS = 3_600_000;
 
@@ -37,6 +38,16 @@ describe('the times of certificates', () => {
     const role = { not_after_bound: bound === 'ttl-limited' ? bound : at(6) };
     expect(time((await issue(role, { not_after: at(within) })).validTo)).toBe(at(within));
     await expect(issue(role, { not_after: at(beyond) })).rejects.toThrow('this role allows');
+  });
+
+  it('may lack their zone in a role that an earlier version stored', async () => {
+    await issue({}, {});
+    await engine.mount.transact(async (view) => {
+      const role = await roles.get(view, 'r');
+      if (role) roles.put(view, 'r', { ...role, not_after: at(5).slice(0, -1), not_after_bound: at(6).slice(0, -1) });
+    });
+    const answer = await engine.update('issue/r', { common_name: 'a.example' });
+    expect(answer?.data?.expiration).toBe(Date.parse(at(5)) / 1000);
   });
 
   it('end by a TTL within the latest end, too', async () => {

@@ -35,13 +35,17 @@ export function timeOf(field: string, text: string): number {
   throw badRequest(`${field}: ${doing}: expected a time of the calendar with its zone, in the years 0000 to 9999`);
 }
 
+/** Roles from before may have a time without its zone: that is UTC on every node. @throws RequestError */
+const roleTime = (rules: TimeRules, field: 'not_before' | 'not_after' | 'not_after_bound'): number =>
+  parseIsoTime(`${rules[field]}Z`) ?? timeOf(field, rules[field]);
+
 /** So that clocks may differ a little, also where a role says 0. */
 const EARLIER_SECONDS = 30;
 
 /** Where the role says nothing, the caller may, as far as the role lets it. @throws RequestError */
 function beginOf(rules: TimeRules, sent: TimeWish, nowMs: number): number {
   const usualMs = nowMs - (rules.not_before_duration || EARLIER_SECONDS) * 1000;
-  if (rules.not_before) return timeOf('not_before', rules.not_before);
+  if (rules.not_before) return roleTime(rules, 'not_before');
   if (!sent.not_before) return usualMs;
   if (rules.not_before_bound === 'forbid') throw badRequest('not_before is not allowed by this role');
   const wantedMs = timeOf('not_before', sent.not_before);
@@ -60,8 +64,8 @@ function namedEnd(rules: TimeRules, sent: TimeWish, latestMs: number): number | 
   if (!end) return undefined;
   if (sent.ttl)
     throw badRequest('Either ttl or not_after should be provided. Both should not be provided in the same request.');
+  if (rules.not_after) return roleTime(rules, 'not_after');
   const endMs = timeOf('not_after', end);
-  if (rules.not_after) return endMs;
   if (rules.not_after_bound === 'forbid') throw badRequest('not_after is not allowed by this role');
   if (rules.not_after_bound === 'ttl-limited' && endMs > latestMs)
     throw badRequest(`not_after: this role allows no time after ${new Date(latestMs).toISOString()}`);
@@ -97,7 +101,7 @@ export function validityFor(
     throw badRequest(
       `not_after: the certificate would end at ${text(notAfterMs)}, before it begins at ${text(notBeforeMs)}`,
     );
-  if (!AFTER_BOUNDS.includes(rules.not_after_bound) && notAfterMs > timeOf('not_after_bound', rules.not_after_bound))
+  if (!AFTER_BOUNDS.includes(rules.not_after_bound) && notAfterMs > roleTime(rules, 'not_after_bound'))
     throw badRequest(`the certificate would end at ${text(notAfterMs)}: this role allows ${rules.not_after_bound}`);
   if (named === undefined && wanted > maxSeconds)
     warn(`TTL "${String(wanted)}s" is longer than permitted maxTTL "${String(maxSeconds)}s", so maxTTL is being used`);

@@ -3,7 +3,7 @@ import type { ReadableView } from '@coffer/sdk';
 import { isSameKey, pemOf } from '@coffer/x509';
 import { certificates } from '../certificate-store.ts';
 import { signAndKeep, wantedFor } from '../certify.ts';
-import { pathOf } from '../issuer-chain.ts';
+import { oneChainOf } from '../issuer-chain.ts';
 import { allIssuers, issuerPem, issuers, certificateOf, signingIssuer } from '../issuers.ts';
 import type { FoundIssuer } from '../issuers.ts';
 import { kindOf } from '../keys.ts';
@@ -98,7 +98,7 @@ async function chainAnswer(exchange: AccountExchange, id: string, by: string | u
   const all = [from, ...(await alternativesTo(view, from))];
   const chosen = by === undefined ? from : all.find((one) => one.id === by);
   if (!chosen) throw malformed('there is no such chain');
-  const chain = (await pathOf(view, chosen)).map((one) => issuerPem(one.issuer));
+  const chain = (await oneChainOf(view, chosen)).map((one) => issuerPem(one.issuer));
   const url = `${directory.url}order/${id}/cert`;
   return {
     text: {

@@ -3,7 +3,7 @@ import type { DelegatedLogin, RawResponse, ReadableView, Request, RequestContext
 import { X509Error, readCertificate } from '@coffer/x509';
 import { certificates } from '../certificate-store.ts';
 import type { StoredCertificate } from '../certificate-store.ts';
-import { pathOf, signerIn } from '../issuer-chain.ts';
+import { oneChainOf, signerIn } from '../issuer-chain.ts';
 import { lookUpIssuer } from '../issuers.ts';
 import type { FoundIssuer } from '../issuers.ts';
 import { serialTextOf, toSerialKey } from '../pki.ts';
@@ -58,7 +58,7 @@ async function issuersOf(
 ): Promise<readonly FoundIssuer[]> {
   const issuer =
     (await lookUpIssuer(view, issuerId)) ?? (await signerIn(view, readCertificate(Buffer.from(certificate, 'base64'))));
-  return issuer ? pathOf(view, issuer) : [];
+  return issuer ? oneChainOf(view, issuer) : [];
 }
 
 const isRevoked = (stored: StoredCertificate, above: readonly FoundIssuer[]): boolean =>
