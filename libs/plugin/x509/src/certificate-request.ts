@@ -3,6 +3,7 @@ import type { KeyObject } from 'node:crypto';
 import { AsnConvert } from '@peculiar/asn1-schema';
 import { bringsOwnCurve, isDearKey, isSoundKey } from '@coffer/kernel';
 import { AlgorithmIdentifier, Name } from '@peculiar/asn1-x509';
+import { checkLength } from './bounds.ts';
 import { bytesOfBits, derElements } from './der.ts';
 import type { DerElement } from './der.ts';
 import { isSignatureOf } from './signature-algorithms.ts';
@@ -45,6 +46,7 @@ export function readRequest(der: Uint8Array): CertificateRequest {
 }
 
 function parsed(der: Uint8Array): CertificateRequest {
+  checkLength(der, 'a certificate request');
   if (bringsOwnCurve(der)) throw new X509Error('a certificate request whose key brings a curve of its own');
   const whole = only(der);
   const [content, algorithm, signature] = derElements(whole.content);

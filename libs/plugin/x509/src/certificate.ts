@@ -17,6 +17,7 @@ import {
   id_ce_subjectKeyIdentifier,
 } from '@peculiar/asn1-x509';
 import { bringsOwnCurve } from '@coffer/kernel';
+import { checkLength, decimalSerial } from './bounds.ts';
 import { namesIn } from './names-in.ts';
 import { readNameConstraints } from './name-constraints.ts';
 import type { NameConstraints } from './name-constraints.ts';
@@ -73,6 +74,7 @@ export function readCertificate(der: Uint8Array): Certificate {
 }
 
 function parsed(der: Uint8Array): Certificate {
+  checkLength(der, 'a certificate');
   if (bringsOwnCurve(der)) throw new X509Error('a certificate whose key brings a curve of its own');
   const native = new X509Certificate(der);
   const {
@@ -102,7 +104,7 @@ function parsed(der: Uint8Array): Certificate {
     );
   return {
     der,
-    serialNumber: BigInt(`0x${native.serialNumber.replace('-', '')}`).toString(),
+    serialNumber: decimalSerial(native.serialNumber.replace('-', '')),
     issuerName,
     subjectName,
     subject: subjectOf(tbs.subject, extensions.get(id_ce_subjectAltName)?.value),

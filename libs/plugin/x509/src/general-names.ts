@@ -46,11 +46,16 @@ export const directoryName = (name: Name): DirectoryName =>
 
 const KINDS = { email: 0x81, dns: 0x82, directory: 0xa4, uri: 0x86, address: 0x87 };
 
-/** @throws X509Error for texts that are no ASCII, Error for malformed directory names */
+/** Each of them goes through the library. */
+const DIRECTORY_NAMES_MAX = 100;
+
+/** @throws X509Error for texts that are no ASCII and too many directory names, Error for malformed directory names */
 export function generalNames(elements: readonly DerElement[]): GeneralNames {
   const contentsOf = (kind: number): Uint8Array[] =>
     elements.filter(({ tag }) => tag === kind).map(({ content }) => content);
   const known = Object.values(KINDS);
+  if (contentsOf(KINDS.directory).length > DIRECTORY_NAMES_MAX)
+    throw new X509Error(`more than ${String(DIRECTORY_NAMES_MAX)} directory names`);
   return {
     dnsNames: contentsOf(KINDS.dns).map(asciiText),
     emails: contentsOf(KINDS.email).map(asciiText),

@@ -1,3 +1,4 @@
+export { DOCUMENT_BYTES_MAX } from './bounds.ts';
 export { derText } from './der-text.ts';
 export { readCertificate } from './certificate.ts';
 export type { Certificate, Extension } from './certificate.ts';

@@ -1,5 +1,7 @@
 import { AsnConvert } from '@peculiar/asn1-schema';
 import { AlgorithmIdentifier, Time } from '@peculiar/asn1-x509';
+import { parseIsoTime } from '@coffer/kernel';
+import { decimalSerial } from './bounds.ts';
 import type { Certificate } from './certificate.ts';
 import { bytesOfBits, derElements } from './der.ts';
 import type { DerElement } from './der.ts';
@@ -31,6 +33,7 @@ export interface RevocationList {
 const SEQUENCE = 0x30;
 const INTEGER = 0x02;
 const TIMES = [0x17, 0x18];
+const SHORT_TIME_LENGTH = 'YYMMDDHHMMSSZ'.length;
 
 /**
  * Reads a list in DER or PEM. It may have a million members, so they are not parsed one by one as certificates are.
@@ -81,11 +84,15 @@ const timeOf = ({ whole }: DerElement): number => AsnConvert.parse(whole, Time).
 function serialNumberOf({ content }: DerElement): string {
   const [serial] = derElements(content);
   if (serial?.tag !== INTEGER || serial.content.length === 0) throw new X509Error('a malformed revocation list');
-  return BigInt(`0x${Buffer.from(serial.content).toString('hex')}`).toString();
+  return decimalSerial(Buffer.from(serial.content).toString('hex'));
 }
 
+/** In one of the two forms of RFC 5280, section 4.1.2.5. The library would take a second for a long list. */
 function revokedMsOf({ content }: DerElement): number {
   const [, time] = derElements(content);
-  if (!time || !TIMES.includes(time.tag)) throw new X509Error('a malformed revocation list');
-  return timeOf(time);
+  const text = time && TIMES.includes(time.tag) ? Buffer.from(time.content).toString('latin1') : '';
+  const century = text.length > SHORT_TIME_LENGTH ? '' : text < '50' ? '20' : '19';
+  const ms = parseIsoTime((century + text).replace(/^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)Z$/, '$1-$2-$3T$4:$5:$6Z'));
+  if (ms === undefined) throw new X509Error('a malformed revocation list');
+  return ms;
 }
