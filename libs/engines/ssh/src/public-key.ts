@@ -79,9 +79,19 @@ function bitsOf(jwk: JsonWebKey): number {
   return [...CURVES.values()].find(({ crv }) => crv === jwk.crv)?.bits ?? 0;
 }
 
+/** @throws WireError */
+function jwkOf(key: KeyObject): JsonWebKey {
+  try {
+    return key.export({ format: 'jwk' });
+  } catch {
+    // Node has this form for all of SSH's keys, and for few others.
+    throw new WireError('ssh: the kind of key is none of SSH');
+  }
+}
+
 /** The public half as `PublicKey.blob`. The key is RSA, Ed25519, or on one of SSH's curves. */
 export function publicBlob(key: KeyObject): Buffer {
-  const { kty, crv, x = '', y = '', n = '', e = '' } = key.export({ format: 'jwk' });
+  const { kty, crv, x = '', y = '', n = '', e = '' } = jwkOf(key);
   const bytes = (text: string): Buffer => Buffer.from(text, 'base64url');
   if (kty === 'RSA') return Buffer.concat([counted('ssh-rsa'), natural(bytes(e)), natural(bytes(n))]);
   if (kty === 'OKP') return Buffer.concat([counted('ssh-ed25519'), counted(bytes(x))]);

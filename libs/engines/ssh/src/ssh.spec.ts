@@ -204,6 +204,15 @@ describe('ssh certificates', () => {
 });
 
 describe('ssh issuers', () => {
+  it('are on no curve that SSH lacks', async () => {
+    const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'secp224r1' });
+    const sent = {
+      public_key: keygen('-t', 'ed25519').line,
+      private_key: privateKey.export({ format: 'pem', type: 'pkcs8' }),
+    };
+    await expect((await world()).update('config/ca', sent)).rejects.toMatchObject({ status: 400 });
+  });
+
   it('are not made of two halves that do not belong together, nor of a key with a passphrase', async () => {
     const engine = await world();
     const [one, other] = [keygen('-t', 'ed25519'), keygen('-t', 'ed25519')];

@@ -77,12 +77,16 @@ export const csrPath = definePath('keys/:name/csr', {
   },
 });
 
+/** Clients follow no longer chain, and each certificate takes a millisecond to read. */
+const CHAIN_MAX = 20;
+
 /** @throws RequestError */
 function chainFrom(pem: string): readonly Certificate[] {
   if (pem !== '' && !pem.includes('-----BEGIN '))
     throw badRequest('could not decode a PEM block in the certificate chain');
-  if (pemBlocks(pem, 'CERTIFICATE').length === 0)
-    throw badRequest('provided certificate chain did not contain any valid PEM encoded certificate');
+  const { length } = pemBlocks(pem, 'CERTIFICATE');
+  if (length > CHAIN_MAX) throw badRequest(`certificate_chain: expected ${String(CHAIN_MAX)} certificates at most`);
+  if (length === 0) throw badRequest('provided certificate chain did not contain any valid PEM encoded certificate');
   try {
     return allPemBlocks(pem)
       .filter(({ label }) => label === 'CERTIFICATE')

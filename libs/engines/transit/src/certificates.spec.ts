@@ -58,6 +58,8 @@ describe('certificates of transit keys', () => {
       await engine.update('keys/k', { type });
       const leaf = certified((await engine.update('keys/k/csr'))?.data?.csr);
       const chain = `${leaf}\n${readFileSync(at('ca'), 'utf8').trim()}`;
+      const long = engine.update('keys/k/set-certificate', { certificate_chain: `${chain}\n`.repeat(25) });
+      await expect(long).rejects.toThrow('20 certificates at most');
       const cut = engine.update('keys/k/set-certificate', { certificate_chain: chain.slice(0, -40) });
       await expect(cut).rejects.toThrow('certificate_chain: error when parsing block 2');
       await engine.update('keys/k/set-certificate', { certificate_chain: chain });

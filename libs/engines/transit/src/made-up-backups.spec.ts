@@ -30,9 +30,18 @@ describe('a backup', () => {
   it.each([
     [{ type: 11, key_size: 2_147_483_647 }, 'key_size'],
     [{ type: 11, key_size: 1 }, 'key_size'],
+    [{ name: { toString: 1 } }, 'expected name'],
+    [{ auto_rotate_period: { toString: 1, valueOf: 1 } }, 'expected auto_rotate_period'],
     [{ version_template: 'x:{{version}}:' }, 'version_template'],
   ])('is refused with %j', async (changes, field) => {
     await expect(restore(changes)).rejects.toThrow(field);
+  });
+
+  it('is refused with an RSA key of another length than its type says', async () => {
+    await engine.update('keys/short', { type: 'rsa-2048', exportable: true, allow_plaintext_backup: true });
+    const json = atob(String((await engine.read('backup/short'))?.data?.backup));
+    const backup = btoa(json.replace('"type":3,', '"type":4,'));
+    await expect(engine.update('restore/k', { backup })).rejects.toThrow('is no key of type rsa-4096');
   });
 
   it('is refused with a version that cannot be counted up', async () => {

@@ -127,6 +127,7 @@ export async function readBackup(
   warn: (text: string) => void,
 ): Promise<{ readonly name: string; readonly key: Key }> {
   const { policy, archived_keys: archive } = parsedBackup(text);
+  checkKinds(policy);
   const type = typeIn(policy);
   if (!type) throw badRequest(`backup: keys of Vault's type ${String(policy.type)} are not known here`);
   if (policy.derived && policy.kdf !== HKDF)
@@ -200,6 +201,13 @@ function checkNumbers(policy: VaultKey, versionsMax: number): void {
   if (latest - oldest > versionsMax || numbers.some((each) => each > latest))
     throw badRequest('backup: it lacks versions that it names');
   checkAutoRotation(Number(policy.auto_rotate_period) / NANOSECONDS);
+}
+
+/** Texts and numbers are made of these, which fails for some objects. @throws RequestError */
+function checkKinds(policy: VaultKey): void {
+  const plain = ['name', 'type', 'key_size', 'parameter_set', 'auto_rotate_period', 'convergent_version'] as const;
+  const odd = plain.find((name) => typeof (policy[name] ?? '') === 'object');
+  if (odd !== undefined) throw badRequest(`backup: expected ${odd} to be a text or a number`);
 }
 
 const SWITCHES = [

@@ -52,6 +52,8 @@ export function fromVault(type: KeyType, version: VaultVersion): KeyVersion {
   if (!jwk) return { ...common, secret: version.key ?? '', publicKey: '' };
   const publicKey = createPublicKey({ key: jwk, format: 'jwk' });
   if (isDearKey(publicKey)) throw new Error('expected a key with a short public exponent');
+  if (type.rsaBits && publicKey.asymmetricKeyDetails?.modulusLength !== type.rsaBits)
+    throw new Error(`expected a key of ${String(type.rsaBits)} bits`);
   const privateKey = jwk.d === undefined ? undefined : createPrivateKey({ key: jwk, format: 'jwk' });
   if (!isSoundKey(privateKey ?? publicKey)) throw new Error('expected numbers that fit each other');
   return { ...common, secret: privateKey ? der(privateKey, 'pkcs8') : '', publicKey: der(publicKey, 'spki') };
