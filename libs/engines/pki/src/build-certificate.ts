@@ -1,6 +1,6 @@
 import { badRequest } from '@coffer/sdk';
 import type { MountContext, OffLoop } from '@coffer/sdk';
-import { newCertificate } from '@coffer/x509';
+import { DOCUMENT_BYTES_MAX, newCertificate } from '@coffer/x509';
 import type { Signer } from '@coffer/x509';
 import { serialText } from './pki.ts';
 import type { Validity } from './validity.ts';
@@ -24,9 +24,6 @@ export interface Issued {
   readonly serial: string;
 }
 
-/** No TLS client takes more, and to read one for a list would hold up others. In bytes. */
-const LENGTH_MAX = 64 * 1024;
-
 /** Signs a certificate with a number of chance. @throws RequestError for one that is too long */
 export async function issueCertificate(
   { random }: Pick<MountContext, 'random'>,
@@ -35,9 +32,9 @@ export async function issueCertificate(
   offLoop: OffLoop,
 ): Promise<Issued> {
   const { der, serialNumber } = await newCertificate(random, signer, { ...parts, ...parts.validity }, offLoop);
-  if (der.length > LENGTH_MAX)
+  if (der.length > DOCUMENT_BYTES_MAX)
     throw badRequest(
-      `the certificate would have ${String(der.length)} bytes, and no client takes more than ${String(LENGTH_MAX)}: expected fewer names`,
+      `the certificate would have ${String(der.length)} bytes, and no client takes more than ${String(DOCUMENT_BYTES_MAX)}: expected fewer names`,
     );
   return { certificate: der.toString('base64'), serial: serialText(serialNumber) };
 }

@@ -73,12 +73,17 @@ export async function rebuildLists(
   what: Wanted = 'whole',
 ): Promise<void> {
   const authority = only === undefined ? undefined : await authorityWithId(view, only);
-  for (const found of await allIssuers(view)) {
-    if (only !== undefined && authorityOf(found.issuer) !== authority) continue;
-    const plan = await planFor(view, found, what, nowMs);
-    if (!plan) continue;
-    if (await isLong(view, plan)) await askForLong(mount, view, plan);
-    else await keepSigned(mount, view, plan, await signLists(view, offLoop, plan));
+  for (const [each, same] of Map.groupBy(await allIssuers(view), ({ issuer }) => authorityOf(issuer))) {
+    if (only !== undefined && each !== authority) continue;
+    // All issuers of an authority name the same certificates: they are read once.
+    let revoked: readonly Revoked[] | 'long' | undefined;
+    for (const found of same) {
+      const plan = await planFor(view, found, what, nowMs);
+      if (!plan) continue;
+      revoked ??= (await isLong(view, plan)) ? 'long' : await revokedBy(view, plan);
+      if (revoked === 'long') await askForLong(mount, view, plan);
+      else await keepSigned(mount, view, plan, await signLists(offLoop, plan, revoked));
+    }
   }
   if (only === undefined) await scheduleDeltas(mount, view, await crlConfigOf(view), nowMs);
 }
@@ -129,9 +134,11 @@ async function isLong(view: ReadableView, { ids }: Plan): Promise<boolean> {
   return count > AT_ONCE_MAX;
 }
 
-async function signLists(view: ReadableView, offLoop: OffLoop, plan: Plan): Promise<Required<Lists>> {
+async function signLists(offLoop: OffLoop, plan: Plan, all: readonly Revoked[]): Promise<Required<Lists>> {
   const { issuer, certificate, key, before, number, nowMs } = plan;
-  const revoked = await revokedBy(view, plan);
+  // A list that names its own signer says that it is not to be believed.
+  const ownKey = toSerialKey(serialTextOf(certificate));
+  const revoked = all.filter(({ serial }) => serial !== ownKey);
   const signer = listSigner(issuer, key);
   /** @param base the whole list that it adds to */
   const list = async (own: number, base?: Pick<Lists, 'wholeNumber' | 'builtMs'>): Promise<string> => {
@@ -164,14 +171,15 @@ async function keepSigned(mount: MountContext, view: StorageView, plan: Plan, ma
   await renewingLists.at(mount, view, id, nowMs + Math.max(60_000, msOf(config.expiry) - early));
 }
 
-async function revokedBy(view: ReadableView, { ids, certificate }: Plan): Promise<readonly ListMember[]> {
-  const found: ListMember[] = [];
-  // A list that names its own signer says that it is not to be believed.
-  const own = toSerialKey(serialTextOf(certificate));
+/** With the key of its number. */
+type Revoked = ListMember & { readonly serial: string };
+
+async function revokedBy(view: ReadableView, { ids }: Plan): Promise<readonly Revoked[]> {
+  const found: Revoked[] = [];
   for (const id of ids)
     for (const serial of await revocations.list(view, `${id}/`)) {
-      const one = serial === own ? undefined : await revocations.get(view, `${id}/${serial}`);
-      if (one) found.push({ serialNumber: serialBytes(serial), revokedMs: one.revokedMs });
+      const one = await revocations.get(view, `${id}/${serial}`);
+      if (one) found.push({ serial, serialNumber: serialBytes(serial), revokedMs: one.revokedMs });
       const turn = loopShare();
       if (turn) await turn;
     }
@@ -195,7 +203,11 @@ export const signingLongLists = defineTask('long-lists', {
     const found = await lookUpIssuer(mount.view, id);
     const plan = asked && found && (await planFor(mount.view, found, asked.what, mount.clock.nowMs()));
     if (!plan) return mount.transact((view) => askedFor.delete(view, id));
-    const made = await signLists(mount.view, (work, ...args) => mount.offLoop(work, ...args), plan);
+    const made = await signLists(
+      (work, ...args) => mount.offLoop(work, ...args),
+      plan,
+      await revokedBy(mount.view, plan),
+    );
     const kept = async (list: StoredList) => (typeof list === 'string' ? keepInPieces(mount, id, list) : list);
     const stored = { ...made, whole: await kept(made.whole), delta: await kept(made.delta) };
     return mount.transact(async (view) => {

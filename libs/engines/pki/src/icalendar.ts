@@ -13,9 +13,14 @@ const LINE_MAX = 75;
 /** `20270131T235959Z` */
 const time = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19).replaceAll(/[-:]/g, '')}Z`;
 
+/** In characters. No calendar shows more, and a name in a certificate may have 60,000. */
+const TEXT_MAX = 1000;
+
 /** Texts of certificates may hold any sign (section 3.3.11). */
 const text = (value: string): string =>
   value
+    .slice(0, TEXT_MAX)
+    .toWellFormed()
     .replaceAll(/[\\;,]/g, String.raw`\$&`)
     .replaceAll(/\r\n?|\n/g, String.raw`\n`)
     .replaceAll(/\p{Cc}/gu, '');

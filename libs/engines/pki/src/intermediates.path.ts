@@ -3,6 +3,7 @@ import { badRequest, definePath, field, refuseDearKey } from '@coffer/sdk';
 import type { FieldValues, RequestContext, Response } from '@coffer/sdk';
 import { extensions, pemOf, requestContent, signed } from '@coffer/x509';
 import { NO_URLS_WARNING, authorityFields, authorityNames, keyFields, keyFor } from './authority-fields.ts';
+import { authorityOf } from './authority.ts';
 import { rebuildLists } from './crl.ts';
 import { checkFormat } from './formats.ts';
 import { allIssuers, isSelfSigned, keepIssuer, readSentCertificate, signerOf, usagesOf } from './issuers.ts';
@@ -108,8 +109,13 @@ async function importBundle(
       warn(
         `issuer ${id} names itself as its signer, but its own key fits no signature that is taken here: it is damaged, or signed by SHA-1`,
       );
-    if (known === undefined && keyId !== '') await rebuildLists(pki, view, offLoop, nowMs, id);
   }
+  // Once for each authority: that signs the lists of all its issuers.
+  const signing = (await allIssuers(view)).filter(
+    ({ id, issuer }) => importedIssuers.includes(id) && issuer.keyId !== '',
+  );
+  for (const id of new Map(signing.map(({ id, issuer }) => [authorityOf(issuer), id])).values())
+    await rebuildLists(pki, view, offLoop, nowMs, id);
   await carryOverRevocations(pki, context, importedIssuers);
   if (!hasUrls(await urlsOfMount(view))) warn(NO_URLS_WARNING);
   const orNull = (ids: readonly string[]) => (ids.length === 0 ? null : ids);

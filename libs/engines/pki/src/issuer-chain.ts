@@ -6,7 +6,7 @@ import { allIssuers, isSelfSigned, issuersForChains, lookUpIssuer } from './issu
 import type { FoundIssuer } from './issuers.ts';
 
 /** Anybody may read a chain: more authorities above each other, or of one name, only take time to go through. */
-const LENGTH_MAX = 10;
+export const CHAIN_LENGTH_MAX = 10;
 const NAMESAKES_MAX = 100;
 
 const CHECKED_MAX = 10_000;
@@ -56,7 +56,7 @@ export const signerIn = async (view: ReadableView, certificate: Certificate): Pr
  * signed, too, is followed by that certificate and the older root, as in Vault.
  */
 export const chainOf = (view: ReadableView, from: FoundIssuer): Promise<readonly FoundIssuer[]> =>
-  walkUp(view, from, () => LENGTH_MAX);
+  walkUp(view, from, () => CHAIN_LENGTH_MAX);
 
 /** An issuer, the one that signed it, and so on up to one root. */
 export const oneChainOf = (view: ReadableView, from: FoundIssuer): Promise<readonly FoundIssuer[]> =>
@@ -77,16 +77,18 @@ async function walkUp(
   const { manualChain } = from.issuer;
   // One that was removed must not keep this one from certifying.
   if (manualChain)
-    return (await Promise.all(manualChain.map((id) => lookUpIssuer(view, id)))).filter((one) => one !== undefined);
+    return (await Promise.all(manualChain.slice(0, CHAIN_LENGTH_MAX).map((id) => lookUpIssuer(view, id)))).filter(
+      (one) => one !== undefined,
+    );
   const chain = [from];
   let others = (await issuersForChains(view)).filter(({ id }) => id !== from.id);
   // The loop goes on over those that it adds.
   for (const { certificate } of chain) {
     if (others.length === 0) break;
-    const signers = signersMax(certificate) === 0 ? [] : await findSigners(certificate, others, LENGTH_MAX);
+    const signers = signersMax(certificate) === 0 ? [] : await findSigners(certificate, others, CHAIN_LENGTH_MAX);
     const above = leadingOn(certificate, signers).slice(
       0,
-      Math.min(signersMax(certificate), LENGTH_MAX - chain.length),
+      Math.min(signersMax(certificate), CHAIN_LENGTH_MAX - chain.length),
     );
     chain.push(...above);
     others = others.filter((one) => !above.includes(one));

@@ -1,7 +1,7 @@
 import { badRequest, definePath, field, listResponse } from '@coffer/sdk';
 import type { ReadableView, RequestContext, Response } from '@coffer/sdk';
 import { rawCertificate } from './certs.path.ts';
-import { chainOf } from './issuer-chain.ts';
+import { CHAIN_LENGTH_MAX, chainOf } from './issuer-chain.ts';
 import {
   USAGES,
   allIssuers,
@@ -136,6 +136,8 @@ async function changed(
 
 /** Ids, since names may change. The first may be `self`. @throws RequestError */
 async function chainIds(view: ReadableView, ownId: string, references: readonly string[]): Promise<readonly string[]> {
+  if (references.length > CHAIN_LENGTH_MAX)
+    throw badRequest(`manual_chain: expected ${String(CHAIN_LENGTH_MAX)} issuers at most`);
   const ids: string[] = [];
   for (const [at, reference] of references.entries()) {
     const id = at === 0 && reference === 'self' ? ownId : (await findIssuer(view, reference)).id;

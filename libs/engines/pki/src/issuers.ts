@@ -1,7 +1,7 @@
 import { onceForEach } from '@coffer/kernel';
 import { badRequest, collection, singleton } from '@coffer/sdk';
 import type { ReadableView, StorageView } from '@coffer/sdk';
-import { certificatesOf, extensions, pemOf, readCertificate } from '@coffer/x509';
+import { extensions, pemOf, readCertificate } from '@coffer/x509';
 import type { Certificate, Signer } from '@coffer/x509';
 import { checkHashBits, checkName, keys, secretOf, wholeSignerOf } from './keys.ts';
 import type { Key } from './keys.ts';
@@ -168,15 +168,10 @@ export function signerOf(key: Key, hashBits = 0, isPss = false): Signer {
   };
 }
 
-/** Certificates in PEM. @throws RequestError */
-export const readCertificates = (pem: string): readonly Certificate[] => parsedBy(() => certificatesOf(pem));
-
 /** @param der of a certificate. @throws RequestError */
-export const readSentCertificate = (der: Uint8Array): Certificate => parsedBy(() => readCertificate(der));
-
-function parsedBy<T>(read: () => T): T {
+export function readSentCertificate(der: Uint8Array): Certificate {
   try {
-    return read();
+    return readCertificate(der);
   } catch (error) {
     throw badRequest(`unable to parse certificate: ${error instanceof Error ? error.message : 'malformed'}`);
   }

@@ -5,7 +5,7 @@ import { isSameKey, pemBlocks, readCertificate } from '@coffer/x509';
 import { certificates, keepCertificate } from './certificate-store.ts';
 import { hasLists } from './crl.ts';
 import { signerIn } from './issuer-chain.ts';
-import { readCertificates } from './issuers.ts';
+import { readSentCertificate } from './issuers.ts';
 import { readKey } from './keys.ts';
 import { revocationTimes, serialKey, serialTextOf, toSerialKey } from './pki.ts';
 import type { Pki } from './pki.ts';
@@ -74,9 +74,9 @@ async function checkIsKeyOf(view: ReadableView, serial: string, privateKey: stri
 async function knownSerial(view: Parameters<typeof certificates.put>[0], pem: string): Promise<string> {
   const [der] = pemBlocks(pem, 'CERTIFICATE');
   if (!der) throw badRequest('certificate: expected the contents of a PEM file');
-  const [certificate] = readCertificates(pem);
-  const issuer = certificate && (await signerIn(view, certificate));
-  if (!certificate || !issuer)
+  const certificate = readSentCertificate(der);
+  const issuer = await signerIn(view, certificate);
+  if (!issuer)
     throw badRequest(
       'unable to verify signature on presented cert from any present issuer in this mount; certificates from previous CAs will need to have their issuing CA and key re-imported if revocation is necessary',
     );

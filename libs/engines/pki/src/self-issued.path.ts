@@ -2,7 +2,7 @@ import { badRequest, definePath, field, refuseDearKey } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import { certificateContent, extensions, pemBlocks, pemOf, signed } from '@coffer/x509';
 import type { Certificate } from '@coffer/x509';
-import { issuerPem, keyIdOf, readCertificates, signerOf, signingIssuer } from './issuers.ts';
+import { issuerPem, keyIdOf, readSentCertificate, signerOf, signingIssuer } from './issuers.ts';
 import { kindOf } from './keys.ts';
 import { serialBytes, serialTextOf } from './pki.ts';
 import type { Pki } from './pki.ts';
@@ -11,9 +11,10 @@ import { OF_SIGNER } from './requested-extensions.ts';
 
 /** The certificate of another root. @throws RequestError */
 function rootIn(pem: string): Certificate {
-  if (pemBlocks(pem, 'CERTIFICATE').length === 0) throw badRequest('certificate could not be PEM-decoded');
-  const [certificate, ...others] = readCertificates(pem);
-  if (!certificate || others.length > 0) throw badRequest('certificate: expected one alone');
+  const [der, ...others] = pemBlocks(pem, 'CERTIFICATE');
+  if (!der) throw badRequest('certificate could not be PEM-decoded');
+  if (others.length > 0) throw badRequest('certificate: expected one alone');
+  const certificate = readSentCertificate(der);
   if (!certificate.isCa) throw badRequest('given certificate is not a CA certificate');
   if (certificate.issuerName !== certificate.subjectName) throw badRequest('given certificate is not self-issued');
   refuseDearKey('certificate', certificate.publicKey);

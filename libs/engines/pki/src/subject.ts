@@ -1,4 +1,4 @@
-import { loopShare } from '@coffer/kernel';
+import { loopShare, mapSharing } from '@coffer/kernel';
 import { IdentityTexts, badRequest, inCidrs } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 import { addressBytes, addressText } from '@coffer/x509';
@@ -87,7 +87,7 @@ export async function subjectFor(
     return `${oid};UTF8:${text}`;
   });
   const others = unique([...(sent.other_sans ?? []), ...requested]).map(otherName);
-  for (const other of others) checkOther(role, other);
+  if (others.length > 0) await checkOthers(role, others);
   const serial = sent.serial_number || (csr?.subject.serialNumber ?? '');
   const userIds = sent.user_ids?.length ? sent.user_ids : (csr?.subject.userIds ?? []);
   checkOwnNumbers(role, serial, userIds);
@@ -157,12 +157,15 @@ function checkUris(allowed: readonly string[], uris: readonly string[], by: stri
     throw badRequest(`URI Subject Alternative Names were provided via ${by} which are not valid for this role`);
 }
 
-function checkOther(role: Role, { oid, text }: { readonly oid: string; readonly text: string }): void {
+async function checkOthers(role: Role, others: OtherNames['others']): Promise<void> {
   if (role.allowed_other_sans.includes('*')) return;
-  const allowed = role.allowed_other_sans.map(otherName).filter((one) => one.oid === oid);
-  if (allowed.length === 0) throw badRequest(`other SAN OID ${oid} not allowed by this role`);
-  if (hasControls(text) || !allowed.some((one) => matchesGlob(one.text, text)))
-    throw badRequest(`other SAN ${text} not allowed for OID ${oid} by this role`);
+  const allowedByOid = Map.groupBy(role.allowed_other_sans.map(otherName), ({ oid }) => oid);
+  await mapSharing(others, ({ oid, text }) => {
+    const allowed = allowedByOid.get(oid);
+    if (!allowed) throw badRequest(`other SAN OID ${oid} not allowed by this role`);
+    if (hasControls(text) || !allowed.some((one) => matchesGlob(one.text, text)))
+      throw badRequest(`other SAN ${text} not allowed for OID ${oid} by this role`);
+  });
 }
 
 function checkOwnNumbers(role: Role, serial: string, userIds: readonly string[]): void {

@@ -50,7 +50,7 @@ async function checkNames(view: ReadableView, config: AcmeConfig): Promise<void>
       throw badRequest(`default directory policy ${policy} was not specified in allowed_roles: ${roles.join(', ')}`);
   }
   if (allowsAll(issuers)) return;
-  for (const each of issuers)
+  for (const each of new Set(issuers))
     if (!(await lookUpIssuer(view, each)))
       throw badRequest(`failed validating allowed_issuers: unable to fetch issuer: ${each}`);
 }

@@ -1,7 +1,7 @@
 import { withoutEndSlashes } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { ReadableView } from '@coffer/sdk';
-import { findIssuer, lookUpIssuer } from '../issuers.ts';
+import { lookUpIssuer } from '../issuers.ts';
 import type { FoundIssuer } from '../issuers.ts';
 import type { Pki } from '../pki.ts';
 import { ANY_ROLE, roles } from '../role.ts';
@@ -114,7 +114,9 @@ async function issuerOf(view: ReadableView, config: AcmeConfig, reference: strin
   const found = await lookUpIssuer(view, reference);
   if (!found) throw new AcmeProblem('malformed', 'the request message was malformed: issuer does not exist');
   if (allowsAll(config.allowed_issuers)) return found;
-  const allowed = await Promise.all(config.allowed_issuers.map(async (name) => (await findIssuer(view, name)).id));
-  if (!allowed.includes(found.id)) throw internal('specified issuer not allowed by ACME policy');
+  const isDefault = (await lookUpIssuer(view, 'default'))?.id === found.id;
+  const names = [found.id, found.issuer.name, ...(isDefault ? ['default'] : [])];
+  if (!config.allowed_issuers.some((name) => name !== '' && names.includes(name)))
+    throw internal('specified issuer not allowed by ACME policy');
   return found;
 }
