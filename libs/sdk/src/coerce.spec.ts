@@ -228,6 +228,7 @@ describe('coerce', () => {
       field.keyValues(''),
       [
         [{ a: null }, { a: '' }],
+        [[{ a: '' }, { b: 'x' }], { a: '', b: 'x' }],
         [
           { a: 1, b: true },
           { a: '1', b: '1' },

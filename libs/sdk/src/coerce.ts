@@ -334,8 +334,10 @@ function asMap(name: string, value: unknown): Readonly<Record<string, unknown>> 
 
 function asKeyValues(name: string, value: unknown, itemsMax: number): Readonly<Record<string, string>> {
   const pairs = Object.create(null) as Record<string, string>;
-  if (typeof value === 'object' && value !== null && !Array.isArray(value)) {
-    for (const [key, item] of Object.entries(value)) pairs[key] = asInnerText(name, item);
+  // HCL makes a list of maps of a block, and Vault takes that for one map.
+  const maps = asSlice(value);
+  if (maps.every((map): map is object => typeof map === 'object' && map !== null && !Array.isArray(map))) {
+    for (const map of maps) for (const [key, item] of Object.entries(map)) pairs[key] = asInnerText(name, item);
     return pairs;
   }
   if (typeof value === 'string') {
