@@ -53,6 +53,8 @@ export function namedBits(numbers: readonly number[]): Buffer {
   return bits(content, 7 - (highest & 7));
 }
 
+export const ia5Text = (ascii: Uint8Array): Buffer => element(0x16, ascii);
+
 export const utf8Text = (text: string): Buffer => element(0x0c, Buffer.from(text, 'utf8'));
 
 /** `PrintableString` where the text has no other letters (X.680, 41.4), which some attributes of names must be. */

@@ -11,6 +11,7 @@ import type { FoundIssuer } from './issuers.ts';
 import type { Key } from './keys.ts';
 import { toSerialKey } from './pki.ts';
 import type { Pki } from './pki.ts';
+import { policyOf } from './policy-identifiers.ts';
 import type { Role } from './role.ts';
 import type { Subject } from './subject.ts';
 import { urlExtensions, urlsFor } from './urls.ts';
@@ -36,7 +37,7 @@ export interface Wanted {
 const ofRole = onceForEach((role: Role) => [
   ...usageExtensions(role),
   ...(role.basic_constraints_valid_for_non_ca ? [extensions.basicConstraints(false)] : []),
-  ...(role.policy_identifiers.length > 0 ? [extensions.policies(role.policy_identifiers)] : []),
+  ...(role.policy_identifiers.length > 0 ? [extensions.policies(role.policy_identifiers.map(policyOf))] : []),
 ]);
 
 /** A tag and a length. */

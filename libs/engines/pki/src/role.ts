@@ -4,6 +4,7 @@ import type { FieldValues } from '@coffer/sdk';
 import { der } from '@coffer/x509';
 import { checkHashBits, checkedBits } from './keys.ts';
 import { otherName } from './other-name.ts';
+import { policyOf } from './policy-identifiers.ts';
 import { AFTER_BOUNDS, BEFORE_BOUNDS, timeOf } from './validity.ts';
 
 const none: readonly string[] = [];
@@ -62,7 +63,9 @@ export const roleFields = {
   cn_validations: field.commaStrings('What common names are: email, hostname, or disabled.', {
     default: CN_VALIDATIONS,
   }),
-  policy_identifiers: field.commaStrings('OIDs of policies.', { default: none }),
+  policy_identifiers: field.commaStrings('OIDs of policies; or JSON: a list of objects with oid, cps and notice.', {
+    default: none,
+  }),
   basic_constraints_valid_for_non_ca: field.bool('Certificates say that they are no authority.', { default: false }),
   not_before: field.string('When certificates begin, as a time.', { default: '' }),
   not_before_bound: field.string('Whether callers may say it: permit, forbid, or no earlier than by duration.', {
@@ -115,13 +118,13 @@ export function checkedRole(role: Role): Role {
     throw badRequest('cn_validations value incorrect: `disabled` stands alone');
   if (!role.allowed_other_sans.includes('*')) role.allowed_other_sans.forEach(otherName);
   checkUsageIds(role.ext_key_usage_oids);
-  const policy = role.policy_identifiers.find((text) => !der.isObjectId(text));
-  if (policy !== undefined) throw badRequest(`policy identifier "${policy}" is not a valid OID`);
+  role.policy_identifiers.forEach(policyOf);
   return {
     ...role,
+    issuer_ref: role.issuer_ref || 'default',
     cn_validations: role.cn_validations.length > 0 ? role.cn_validations : CN_VALIDATIONS,
     key_bits: checkedBits(role),
-    signature_bits: type === 'rsa' ? hashBits || 256 : type === 'any' ? hashBits : 0,
+    signature_bits: type === 'rsa' ? hashBits || 256 : type === 'any' || type === 'ec' ? hashBits : 0,
     // A lease revokes by number.
     generate_lease: role.generate_lease && !role.no_store,
   };

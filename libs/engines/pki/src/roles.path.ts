@@ -1,14 +1,16 @@
 import { badRequest, definePath, field, listPath } from '@coffer/sdk';
-import type { ReadableView, Response, StorageView } from '@coffer/sdk';
+import type { ReadableView, RequestContext, Response } from '@coffer/sdk';
 import { lookUpIssuer } from './issuers.ts';
 import type { Pki } from './pki.ts';
+import { policiesInJson } from './policy-identifiers.ts';
 import { ANY_ROLE, checkedRole, roleFields, roles } from './role.ts';
 import type { Role } from './role.ts';
 
 export const rolesPath = listPath('roles', roles, 'Lists the roles.', 'The roles');
 
-async function save(view: StorageView, name: string, sent: Role): Promise<Response> {
-  const role = checkedRole(sent);
+async function save({ view, request }: RequestContext, name: string, sent: Role): Promise<Response> {
+  const policies = policiesInJson(request.data.policy_identifiers) ?? sent.policy_identifiers;
+  const role = checkedRole({ ...sent, policy_identifiers: policies });
   roles.put(view, name, role);
   const warnings = await warningsOf(view, sent, role);
   return { data: { ...role }, ...(warnings.length === 0 ? {} : { warnings }) };
@@ -39,15 +41,16 @@ export const rolePath = definePath('roles/:name', {
   },
   update: {
     summary: 'Make a role, or replace it',
-    handler: (_: Pki, { name, ...role }, { view }) => save(view, name, role),
+    handler: (_: Pki, { name, ...role }, context) => save(context, name, role),
   },
   patch: {
     summary: 'Change some settings of a role',
-    handler: async (_: Pki, { name, ...sent }, { view, request }): Promise<Response> => {
+    handler: async (_: Pki, { name, ...sent }, context): Promise<Response> => {
+      const { view, request } = context;
       const before = await roles.get(view, name);
       if (!before) throw badRequest('Unable to fetch role entry to patch');
       const given = Object.fromEntries(Object.entries(sent).filter(([each]) => Object.hasOwn(request.data, each)));
-      return save(view, name, { ...before, ...given });
+      return save(context, name, { ...before, ...given });
     },
   },
   delete: {

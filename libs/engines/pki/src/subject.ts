@@ -114,7 +114,8 @@ function writtenCommonName(name: string): string {
 
 /** @throws RequestError */
 export function namesOf(sent: SentSubject): Omit<OtherNames, 'others'> {
-  const names = sent.alt_names ?? [];
+  // Templates leave a comma at the end.
+  const names = (sent.alt_names ?? []).filter((name) => name !== '');
   return {
     dnsNames: names.filter((name) => !name.includes('@')).map(asciiHost),
     emails: names.filter((name) => name.includes('@')),

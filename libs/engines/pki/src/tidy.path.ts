@@ -62,7 +62,9 @@ function wishOf(sent: Sent, start: TidyWish): TidyWish {
       return value === undefined ? [] : [[name, value]];
     }),
   );
-  const revoked = sent.revoked_safety_buffer ?? sent.safety_buffer ?? start.revoked_safety_buffer;
+  // It follows the other buffer until it is given a value of its own.
+  const followed = start.revoked_safety_buffer === start.safety_buffer ? sent.safety_buffer : undefined;
+  const revoked = sent.revoked_safety_buffer ?? followed ?? start.revoked_safety_buffer;
   const wish = {
     ...start,
     ...given,

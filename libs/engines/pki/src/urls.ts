@@ -65,7 +65,9 @@ export async function urlsForRoot(view: ReadableView, warn: (text: string) => vo
  * @throws RequestError where the cluster's own are not set
  */
 export async function urlsFor(view: ReadableView, by: FoundIssuer | undefined): Promise<Urls> {
-  const urls = by?.issuer.urls ?? (await urlsOfMount(view));
+  // Clients write an issuer back with its empty lists: certificates must still say where to learn of a revocation.
+  const own = by?.issuer.urls;
+  const urls = own && hasUrls(own) ? own : await urlsOfMount(view);
   if (!urls.enable_templating) return urls;
   const { path = '', aia_path: aiaPath = '' } = (await clusterConfig.get(view)) ?? {};
   const values: Readonly<Record<string, string>> = {

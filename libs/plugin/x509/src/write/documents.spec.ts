@@ -97,7 +97,10 @@ describe('the library reads what the writer signs', () => {
     const usages = extensions.keyUsage(['DigitalSignature', 'DecipherOnly']);
     expect(inside(usages, asn.KeyUsage).toJSON().sort()).toEqual(['decipherOnly', 'digitalSignature']);
     expect([...inside(extensions.extendedKeyUsage(['1.2.16384']), asn.ExtendedKeyUsage)]).toEqual(['1.2.16384']);
-    expect(inside(extensions.policies(['1.2.3']), asn.CertificatePolicies)[0]?.policyIdentifier).toBe('1.2.3');
+    expect(
+      inside(extensions.policies([{ oid: '1.2.3', cps: '', notice: '' }]), asn.CertificatePolicies)[0]
+        ?.policyIdentifier,
+    ).toBe('1.2.3');
     expect(hex(inside(extensions.subjectKeyId(Buffer.of(7)), asn.SubjectKeyIdentifier).buffer)).toBe('07');
     const { keyIdentifier } = inside(extensions.authorityKeyId(Buffer.of(8)), asn.AuthorityKeyIdentifier);
     expect(hex(keyIdentifier?.buffer)).toBe('08');

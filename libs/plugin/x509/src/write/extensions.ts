@@ -68,8 +68,25 @@ export const listAddresses = (addresses: readonly string[], isDelta = false): Bu
     sequence(...addresses.map((address) => sequence(explicit(0, explicit(0, uri(address)))))),
   );
 
-export const policies = (oids: readonly string[]): Buffer =>
-  extension('2.5.29.32', false, sequence(...oids.map((oid) => sequence(objectId(oid)))));
+export const policies = (all: readonly Policy[]): Buffer =>
+  extension('2.5.29.32', false, sequence(...all.map(policyInformation)));
+
+/** RFC 5280, section 4.2.1.4. A qualifier is empty where there is none. */
+export interface Policy {
+  readonly oid: string;
+  /** The address of the authority's statement of practice. */
+  readonly cps: string;
+  /** A text for people. */
+  readonly notice: string;
+}
+
+function policyInformation({ oid, cps, notice }: Policy): Buffer {
+  const qualifiers = [
+    ...(cps === '' ? [] : [sequence(objectId('1.3.6.1.5.5.7.2.1'), der.ia5Text(asciiText(cps)))]),
+    ...(notice === '' ? [] : [sequence(objectId('1.3.6.1.5.5.7.2.2'), sequence(der.utf8Text(notice)))]),
+  ];
+  return sequence(objectId(oid), ...(qualifiers.length === 0 ? [] : [sequence(...qualifiers)]));
+}
 
 /** Domains, mail addresses, domains of URIs, and addresses with their masks behind them. */
 export interface Subtrees {

@@ -7,3 +7,4 @@ export type { OtherNames, SubjectParts } from './names.ts';
 export { newCertificate } from './new-certificate.ts';
 export { algorithmOf, signatureOf, signed } from './signed.ts';
 export type { Signer } from './signed.ts';
+export type { Policy } from './extensions.ts';

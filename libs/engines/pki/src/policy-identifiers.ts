@@ -1,0 +1,29 @@
+import { badRequest, parseNestedJson } from '@coffer/sdk';
+import { der } from '@coffer/x509';
+import type { Policy } from '@coffer/x509';
+
+/**
+ * A policy of a role: an OID, or as Vault keeps it `{"oid": …, "cps": …, "notice": …}` in a text.
+ *
+ * @throws RequestError
+ */
+export function policyOf(text: string): Policy {
+  const json = text.startsWith('{') ? parseNestedJson(text) : { oid: text };
+  const { oid, cps = '', notice = '' } = (json ?? {}) as Readonly<Record<string, unknown>>;
+  if (typeof oid !== 'string' || !der.isObjectId(oid))
+    throw badRequest(`policy identifier "${text}" is not a valid OID`);
+  if (typeof cps !== 'string' || /[^!-~]/.test(cps) || typeof notice !== 'string')
+    throw badRequest(`policy_identifiers: expected an address in ASCII as cps and a text as notice, got ${text}`);
+  return { oid, cps, notice };
+}
+
+/**
+ * Terraform sends policies with qualifiers as one text of JSON, whose commas part no list.
+ *
+ * @param sent the field before it was taken for a list
+ * @returns undefined for another form
+ */
+export function policiesInJson(sent: unknown): readonly string[] | undefined {
+  const json = typeof sent === 'string' && sent.trimStart().startsWith('[') ? parseNestedJson(sent) : undefined;
+  return Array.isArray(json) ? json.map((one) => JSON.stringify(one)) : undefined;
+}
