@@ -61,11 +61,13 @@ export class Refusal extends RequestError {
     const kind = kindOf(problem);
     const { status } = answer;
     const isLimited = status === 429 || kind === 'rateLimited';
-    const isFinal = status < 500 && !isLimited && kind !== 'badNonce';
+    const isFinal = status < 500 && status !== 408 && !isLimited && kind !== 'badNonce';
     const said = problemText(problem) || `status ${String(status)}`;
     super(isFinal ? 'bad-request' : 'outside-failed', `${doing}: the authority answered ${said}`);
     this.kind = kind;
-    this.waitMs = waitMsOf(answer, nowMs) || (isLimited ? WAIT_MS_USUAL : 0);
+    const askedMs = waitMsOf(answer, nowMs);
+    // One odd answer of a proxy must not keep a certificate from being renewed for a week.
+    this.waitMs = isLimited ? askedMs || WAIT_MS_USUAL : Math.min(askedMs, WAIT_MS_USUAL);
   }
 }
 

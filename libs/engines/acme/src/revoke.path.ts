@@ -1,6 +1,6 @@
-import { badRequest, defineIntent, definePath, field } from '@coffer/sdk';
+import { RequestError, badRequest, defineIntent, definePath, field } from '@coffer/sdk';
 import type { MountContext, StorageView } from '@coffer/sdk';
-import { Authority, Refusal } from './authority.ts';
+import { Authority, Refusal, shortLine } from './authority.ts';
 import { certificateNamed, nameField } from './certificates.path.ts';
 import { accounts, certificates } from './records.ts';
 import type { Account, Acme, Leaf } from './records.ts';
@@ -35,9 +35,13 @@ export const revoking = defineIntent('revocation', {
     // An authority that is gone for good would be asked for ever, and clients refuse what has ended.
     if (revocation.notAfterMs <= mount.clock.nowMs())
       return mount.log.warn('a certificate ended before it could be revoked', { certificate: revocation.name });
-    const refusal = await revoke(mount, revocation, signal);
-    if (refusal) mount.log.warn('a certificate was not revoked', { certificate: revocation.name, error: refusal });
-    else await mount.transact((view) => noteRevoked(mount, view, revocation));
+    const refusal = await revoke(mount, revocation, signal).catch(async (error: unknown) => {
+      if (error instanceof RequestError) await noteFailure(mount, revocation, ` yet: ${error.message}`);
+      throw error;
+    });
+    if (!refusal) return mount.transact((view) => noteRevoked(mount, view, revocation));
+    mount.log.warn('a certificate was not revoked', { certificate: revocation.name, error: refusal });
+    await noteFailure(mount, revocation, `: ${refusal.message}`);
   },
 });
 
@@ -85,8 +89,14 @@ export const revokePath = definePath('revoke/:name', {
 function revoke(mount: MountContext, { account, der, reason }: Revocation, signal: AbortSignal) {
   return Authority.speak(mount, account, signal, async (authority): Promise<Refusal | undefined> => {
     const certificate = Buffer.from(der, 'base64').toString('base64url');
+    const ask = async (more: object) =>
+      authority.post('revoking', await authority.urlOf('revokeCert'), { certificate, ...more });
     try {
-      await authority.post('revoking', await authority.urlOf('revokeCert'), { certificate, reason });
+      await ask({ reason }).catch((error: unknown) => {
+        // Vault and Coffer take no reasons. That the certificate is revoked counts for more than why.
+        if (reason !== 0 && error instanceof Refusal && error.kind === 'badRevocationReason') return ask({});
+        throw error;
+      });
       return undefined;
     } catch (error) {
       if (!(error instanceof Refusal) || error.code !== 'bad-request') throw error;
@@ -95,12 +105,30 @@ function revoke(mount: MountContext, { account, der, reason }: Revocation, signa
   });
 }
 
+/** Begins the last error of a certificate that should be revoked, and is not. */
+const NOT_REVOKED = 'not revoked';
+
+/** The one who asked may be gone: the status tells that the certificate is still good. */
+function noteFailure(mount: MountContext, { name }: Revocation, text: string): Promise<void> {
+  return mount.transact(async (view) => {
+    const present = await certificates.get(view, name);
+    const lastError = { text: shortLine(NOT_REVOKED + text), atMs: mount.clock.nowMs() };
+    if (present) certificates.put(view, name, { ...present, lastError });
+  });
+}
+
 async function noteRevoked(mount: MountContext, view: StorageView, { name, der, reissue }: Revocation): Promise<void> {
   const present = await certificates.get(view, name);
   if (!present) return;
   const marked = <L extends Leaf>(leaf: L): L =>
     leaf.der === der && leaf.revokedMs === undefined ? { ...leaf, revokedMs: mount.clock.nowMs() } : leaf;
-  const next = { ...present, issued: present.issued && marked(present.issued), former: present.former.map(marked) };
+  const lastError = present.lastError?.text.startsWith(NOT_REVOKED) ? undefined : present.lastError;
+  const next = {
+    ...present,
+    lastError,
+    issued: present.issued && marked(present.issued),
+    former: present.former.map(marked),
+  };
   if (next.issued === present.issued) return certificates.put(view, name, next);
   // An order under way has a key of its own, and brings the replacement.
   const replaced = next.order ? next : orderedAnew(mount, next);

@@ -133,6 +133,12 @@ describe('the limits of the authority', () => {
     expect(await settled(engine)).toMatchObject({ status: 'valid', failures: 0, last_error: '' });
   });
 
+  it('are none where it is only away: that holds for an hour at most', async () => {
+    authority.replies.set('newOrder', () => ({ status: 503, headers: { 'retry-after': '9999999' } }));
+    await engine.idle();
+    expect(await untilNextOrder()).toBeLessThanOrEqual(HOUR_MS);
+  });
+
   it('see four orders an hour, however often somebody asks', async () => {
     for (let asked = 0; asked < 7; asked++) {
       await engine.update('renew/plain');
@@ -294,6 +300,23 @@ describe('a revocation', () => {
     engine = await engine.takenOver();
     authority.replies.set('revokeCert', () => problem(400, 'alreadyRevoked'));
     expect(await until(engine, (now) => now.status === 'revoked')).toMatchObject({ next_order_time: '' });
+  });
+
+  it('goes without its reason where the authority takes none', async () => {
+    await settled(engine);
+    authority.replies.set('revokeCert', ({ reason }) => (reason ? problem(400, 'badRevocationReason') : undefined));
+    const answer = await engine.update('revoke/plain', { reason: 'key_compromise', reissue: false });
+    expect(answer?.data).toMatchObject({ status: 'revoked' });
+  });
+
+  it('that has not come through shows in the status until it has', async () => {
+    await settled(engine);
+    authority.replies.set('revokeCert', () => ({ status: 408 }));
+    await expect(engine.update('revoke/plain', { reissue: false })).rejects.toMatchObject({ status: 500 });
+    await pass(engine, MINUTE_MS);
+    expect((await status(engine)).last_error).toMatch(/^not revoked yet: .*408/);
+    authority.replies.clear();
+    expect(await until(engine, (now) => now.status === 'revoked')).toMatchObject({ last_error: '' });
   });
 
   it('that is refused changes nothing, and is given up', async () => {

@@ -8,7 +8,7 @@ import type { OpenEngine } from '@coffer/testing';
 import { runKnot, runPebble } from '@coffer/testing/databases';
 import { providers } from './records.ts';
 import type { Acme } from './records.ts';
-import { lay } from './txt-records.ts';
+import { laid, lay } from './txt-records.ts';
 import { ZONE, accountAt, openAcme, order, pass, providerAt, settled, until } from './world.fixture.ts';
 
 const knot = await runKnot({ [ZONE]: [] });
@@ -73,6 +73,19 @@ describe('a record', () => {
     await engine.update('dns-providers/plain', providerAt(knot));
     await pass(engine, 10_000);
     expect([await textsOf('refused'), await listed(engine)]).toEqual([[], []]);
+  });
+
+  it('is added again by the key that the provider has by then', async () => {
+    const engine = await waiting('rotated');
+    await engine.mount.transact(async (view) => {
+      const [id = ''] = await laid.list(view);
+      const noted = await laid.get(view, id);
+      if (noted?.settings.type !== 'rfc2136') throw new Error('no records were noted');
+      laid.put(view, id, { ...noted, settings: { ...noted.settings, secret: 'A'.repeat(44) } });
+    });
+    await pass(engine, 5000);
+    lagging.texts.set(`_acme-challenge.rotated.${ZONE}`, await textsOf('rotated'));
+    expect(await settled(engine)).toMatchObject({ status: 'valid', failures: 0 });
   });
 
   it('goes when the node is lost before it hears that the server has added it', async () => {

@@ -36,10 +36,13 @@ const placeOf = (settings: ProviderSettings): string =>
   `${settings.zone} ${settings.type === 'rfc2136' ? settings.server : `${settings.endpoint} ${settings.hostedZoneId}`}`;
 
 /** With the provider's present credentials, if it still stands for the same zone at the same server. */
-async function remove(mount: MountContext, { provider, settings, records }: Laid, signal: AbortSignal): Promise<void> {
+async function providerFor(mount: MountContext, { provider, settings }: Laid): Promise<DnsProvider> {
   const present = await providers.get(mount.view, provider);
-  const best = present && placeOf(present) === placeOf(settings) ? present : settings;
-  await (await providerOf(mount, best)).remove(records, signal);
+  return providerOf(mount, present && placeOf(present) === placeOf(settings) ? present : settings);
+}
+
+async function remove(mount: MountContext, which: Laid, signal: AbortSignal): Promise<void> {
+  await (await providerFor(mount, which)).remove(which.records, signal);
 }
 
 export const addingRecords = defineIntent('txt-records', {
@@ -83,7 +86,7 @@ export async function lay(acme: Acme, wanted: Laid, signal: AbortSignal, isWante
 function layInTurn({ mount, zones }: Acme, wanted: Laid, signal: AbortSignal, isWanted: IsWanted): Promise<void> {
   return zones.take(placeOf(wanted.settings), async () => {
     signal.throwIfAborted();
-    const provider = await providerOf(mount, wanted.settings);
+    const provider = await providerFor(mount, wanted);
     const intent = await addingRecords.record(mount, wanted);
     try {
       await provider.add(wanted.records, signal);
