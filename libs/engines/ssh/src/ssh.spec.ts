@@ -136,7 +136,7 @@ describe('ssh certificates', () => {
     const sign = (name: unknown): Promise<unknown> =>
       engine.update('sign/r', { public_key: line, cert_type: 'host', valid_principals: name });
     await sign('a.example.com');
-    await expect(sign(['evil.org,a.example.com'])).rejects.toThrow('evil.org is not a valid value');
+    await expect(sign(['evil.org,a.example.com'])).rejects.toThrow('expected one name in each item');
     for (const name of ['example.com', 'badexample.com', 'a.example.com.evil.org', 'a.example.com,evil.org'])
       await expect(sign(name)).rejects.toThrow('is not a valid value for valid_principals');
   });

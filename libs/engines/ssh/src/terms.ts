@@ -86,8 +86,11 @@ function principalsFor(
     kind === 'user'
       ? [role.allowed_users, role.allowed_users_template]
       : [role.allowed_domains, role.allowed_domains_template];
-  // In a list, too, a comma parts names: some programs take it so in a certificate, where one name was judged.
-  const wanted = sent?.flatMap(namesIn) ?? (kind === 'user' ? defaultUsers(role, identity) : []);
+  // Policies have judged such an item as one name, and some programs take it for several in a certificate.
+  const joined = sent?.find((name) => name.includes(','));
+  if (joined !== undefined)
+    throw badRequest(`valid_principals: expected one name in each item of a list, got "${joined}"`);
+  const wanted = sent ?? (kind === 'user' ? defaultUsers(role, identity) : []);
   const principals = [...new Set(wanted.filter((name) => name !== ''))].sort();
   if (principals.length === 0 && !role.allow_empty_principals && allowed !== '*')
     throw badRequest(
