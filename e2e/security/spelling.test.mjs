@@ -14,6 +14,7 @@ before(async () => {
   active = await cluster.active();
   for (const type of ['userpass', 'approle']) await ok('POST', `sys/auth/${type}`, { type });
   await ok('POST', 'sys/mounts/kv', { type: 'kv', options: { version: '2' } });
+  for (const type of ['transit', 'ssh']) await ok('POST', `sys/mounts/${type}`, { type });
   await ok('PUT', 'sys/policies/acl/admin', { policy: 'path "*" { capabilities = ["read", "update", "sudo"] }' });
 });
 after(() => cluster?.stop());
@@ -191,6 +192,9 @@ describe('values of parameters are judged as they are used', () => {
       ['auth/approle/role/ned', '"token_type" = ["batch"]', { token_type: 'default-batch' }],
       ['auth/token/roles/ned', '"allowed_policies" = ["admin"]', { allowed_policies_glob: 'adm*' }],
       ['sys/policies/acl/ned', '"expiration" = []', { policy: sudo, ttl: '1h' }],
+      ['transit/sign/k', '"hash_algorithm" = ["sha1"]', { algorithm: 'sha1' }, { urlalgorithm: 'sha1' }],
+      ['transit/hmac/k', '"algorithm" = ["sha2-224"]', { urlalgorithm: 'sha2-224' }],
+      ['transit/hash', '"algorithm" = ["sha2-224"]', { urlalgorithm: 'sha2-224' }],
       ['kv/config', '"cas_required" = [false]', { cas_required: null }],
       ['sys/leases/revoke', '"lease_id" = ["kv/a"]', { url_lease_id: 'kv/a/' }, { url_lease_id: '/kv/a' }],
     ];
@@ -202,6 +206,15 @@ describe('values of parameters are judged as they are used', () => {
     const token = await tokenFor(rule('sys/mounts/ned', 'denied_parameters = { "type" = ["kv-v1"], "options" = [] }'));
     const fine = { type: 'kv-v2', config: { options: null, max_lease_ttl: '1h' } };
     assert.equal((await ask(token, 'POST', 'sys/mounts/ned', fine)).status, 204);
+  });
+
+  it('of SSH principals, of which a list has one in each item', async () => {
+    await ok('POST', 'ssh/config/ca', { key_type: 'ed25519' });
+    await ok('POST', 'ssh/roles/r', { key_type: 'ca', allow_user_certificates: true, allowed_users: 'deploy,root' });
+    const token = await tokenFor(rule('ssh/issue/r', 'denied_parameters = { "valid_principals" = ["root"] }'));
+    const statusOf = async (names) =>
+      (await ask(token, 'POST', 'ssh/issue/r', { key_type: 'ed25519', valid_principals: names })).status;
+    assert.deepEqual(await Promise.all([['deploy'], 'deploy,root', ['deploy,root']].map(statusOf)), [200, 403, 400]);
   });
 
   it('where null is sent for what is required', async () => {

@@ -71,7 +71,10 @@ export const hmacPaths = both((end) =>
   definePath(`hmac/:name${end}`, {
     fields: {
       ...inputFields,
-      urlalgorithm: signatureFields.urlalgorithm,
+      urlalgorithm: field.string('The hash function, in the URL; goes before the other.', {
+        default: '',
+        newerName: 'algorithm',
+      }),
       algorithm: field.string('The hash function.', { default: 'sha2-256' }),
     },
     help: { synopsis: 'Makes an HMAC of a text.' },

@@ -14,9 +14,12 @@ export interface SignatureOptions {
 }
 
 export const signatureFields = {
-  urlalgorithm: field.string('The hash function, in the URL; goes before the others.', { default: '' }),
+  urlalgorithm: field.string('The hash function, in the URL; goes before the others.', {
+    default: '',
+    newerName: 'hash_algorithm',
+  }),
   hash_algorithm: field.string('The hash function; sha2-256 if not given.', { default: '' }),
-  algorithm: field.string('Older name of hash_algorithm.', { default: '' }),
+  algorithm: field.string('Older name of hash_algorithm.', { default: '', newerName: 'hash_algorithm' }),
   signature_algorithm: field.string('For RSA: pss or pkcs1v15.', { default: '' }),
   marshaling_algorithm: field.string('Form of signatures of elliptic curves: asn1 or jws.', { default: 'asn1' }),
   salt_length: field.string('For PSS: auto, hash or a number of bytes.', { default: 'auto' }),

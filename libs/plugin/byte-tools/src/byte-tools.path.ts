@@ -74,7 +74,10 @@ export function byteToolPaths(place: '' | 'tools/', random: Random): readonly Pa
         input: field.string('What to hash, in base64.', { default: '' }),
         algorithm: field.string('The hash function.', { default: 'sha2-256', allowedValues: [...HASHES.keys()] }),
         format: field.string('"hex" or "base64".', { default: 'hex' }),
-        urlalgorithm: field.string('The hash function, in the URL; goes before `algorithm`.', { default: '' }),
+        urlalgorithm: field.string('The hash function, in the URL; goes before `algorithm`.', {
+          default: '',
+          newerName: 'algorithm',
+        }),
       },
       help: { synopsis: 'The hash of some data.' },
       update: {
