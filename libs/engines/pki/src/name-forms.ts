@@ -1,4 +1,4 @@
-import { domainToASCII } from 'node:url';
+import { domainToASCII, domainToUnicode } from 'node:url';
 import { isUrl } from '@coffer/kernel';
 
 const LABEL = '[a-z0-9](?:[a-z0-9_-]{0,61}[a-z0-9])?';
@@ -19,7 +19,9 @@ export const asciiLowerCase = (name: string): string => name.replace(/[A-Z]+/g, 
 export function asciiHost(name: string): string {
   // `domainToASCII` would end a name at a slash, and read percent signs.
   const isForeign = name.length <= LONGEST && /[^ -~]/.test(name) && /^[\w.*\u00a1-\uffff-]+$/.test(name);
-  return (isForeign && domainToASCII(name)) || name;
+  const ascii = isForeign ? domainToASCII(name) : '';
+  // It also makes other letters of some, such as `p` of a wide one: policies have judged the name as it was sent.
+  return ascii !== '' && domainToUnicode(ascii) === asciiLowerCase(name) ? ascii : name;
 }
 
 /**
@@ -35,5 +37,11 @@ export function withoutEndDots(name: string): string {
 /** The characters of RFC 3986, section 2. `URL` takes more, and reads a backslash as a slash where others do not. */
 const FOREIGN_TO_URIS = /[^\w.~:/?#[\]@!$&'()*+,;=%-]|%(?![0-9a-f]{2})/i;
 
+/** A host with escapes, or a dot at its end: OpenSSL does not hold these against the limits of an authority. */
+function hasDisguisedHost(uri: string): boolean {
+  const authority = /^[^/?#]*\/\/([^/?#]*)/.exec(uri)?.[1] ?? '';
+  return /%|\.(:|$)/.test(authority.slice(authority.lastIndexOf('@') + 1));
+}
+
 /** Whether all clients read it as the same URI. */
-export const isUri = (text: string): boolean => !FOREIGN_TO_URIS.test(text) && isUrl(text);
+export const isUri = (text: string): boolean => !FOREIGN_TO_URIS.test(text) && isUrl(text) && !hasDisguisedHost(text);

@@ -41,9 +41,7 @@ describe('the names in a certificate', () => {
     await expect(issue({ alt_names: '*.example.com' })).rejects.toThrow('not allowed by this role');
     // The last byte of U+012A is that of a star.
     await expect(issue({ alt_names: '\u012a .example.com' })).rejects.toThrow('expected ASCII');
-    await expect(issue({ common_name: '\uff0a.example.com', exclude_cn_from_sans: true })).rejects.toThrow(
-      'not allowed',
-    );
+    await expect(issue({ alt_names: '\uff0a.example.com' })).rejects.toThrow('expected ASCII');
     expect(await issue({ alt_names: 'a b.example.com' })).toBeDefined();
   });
 
@@ -57,6 +55,11 @@ describe('the names in a certificate', () => {
         emails: ['ann@example.com'],
       });
     }
+  });
+
+  it('may be URIs with dots and escapes outside of their hosts', async () => {
+    const uris = ['https://a%20b.@example.com/c%20d.', 'urn:a:b.', 'file:///a.'];
+    expect(subjectIn(await (await issuing({ allowed_uri_sans: '*' }))({ uri_sans: uris }))).toMatchObject({ uris });
   });
 
   it('may have other letters, or lie below localhost', async () => {
@@ -78,6 +81,9 @@ describe('the names in a certificate', () => {
     [{}, { common_name: `${'a'.repeat(64)}.example.com` }],
     [{}, { common_name: 'ü.evil.org/.example.com', exclude_cn_from_sans: true }],
     [{ allowed_domains: 'bank.com', enforce_hostnames: false }, { common_name: 'ban\u212a.com' }],
+    [{}, { alt_names: '\uff50ay.example.com' }],
+    [{ allowed_uri_sans: '*' }, { uri_sans: 'https://pay.example.com.:443/' }],
+    [{ allowed_uri_sans: '*' }, { uri_sans: 'https://pay%2Eexample.com' }],
     [{ allowed_uri_sans: 'spiffe://td/*' }, { uri_sans: 'spiffe://td/%zz' }],
     [{ allowed_uri_sans: 'https://*.example.com/*' }, { uri_sans: 'https://evil.org\\.example.com/' }],
   ])('are not malformed, whatever the role %j allows: %j', async (role, sent) => {

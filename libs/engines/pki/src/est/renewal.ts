@@ -15,8 +15,8 @@ function gainsUsage(former: Certificate, next: Certificate): boolean {
 }
 
 /**
- * A renewal gives no name and no purpose that the former certificate lacks (RFC 7030, section 4.2.2). That may be of any role of the
- * mount.
+ * A renewal gives no name and no purpose that the former certificate lacks (RFC 7030, section 4.2.2). That may be of
+ * any role of the mount.
  *
  * @param isVerbatim the client has chosen the extensions, and others may read rights from any of them
  * @throws RequestError
