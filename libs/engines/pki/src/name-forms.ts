@@ -1,5 +1,6 @@
 import { domainToASCII, domainToUnicode } from 'node:url';
 import { isUrl } from '@coffer/kernel';
+import { badRequest } from '@coffer/sdk';
 
 const LABEL = '[a-z0-9](?:[a-z0-9_-]{0,61}[a-z0-9])?';
 const HOST = new RegExp(`^(?:\\*\\.)?(?:${LABEL}\\.)*${LABEL}\\.?$`, 'i');
@@ -26,12 +27,13 @@ export function asciiHost(name: string): string {
 
 /**
  * Clients take `pay.example.com.` for the host `pay.example.com`, but OpenSSL does not hold that form against the
- * limits of an authority. So no certificate gets it.
+ * limits of an authority. To leave the dot out would sign a name that no policy and no role has judged.
+ *
+ * @throws RequestError
  */
-export function withoutEndDots(name: string): string {
-  let end = name.length;
-  while (end > 1 && name[end - 1] === '.') end--;
-  return name.slice(0, end);
+export function refuseEndDots(names: readonly string[]): void {
+  const dotted = names.find((name) => name.endsWith('.'));
+  if (dotted !== undefined) throw badRequest(`${dotted}: expected a name without a dot at its end`);
 }
 
 /** The characters of RFC 3986, section 2. `URL` takes more, and reads a backslash as a slash where others do not. */

@@ -47,14 +47,18 @@ describe('the names in a certificate', () => {
 
   it('have no dot at their end, which would get past the limits of an authority', async () => {
     await expect((await issuing({}))({ common_name: 'a.example.com.' })).rejects.toThrow('not allowed by this role');
-    for (const role of [{ allowed_domains: 'example.com.' }, { allow_any_name: true }]) {
-      const sent = { common_name: 'a.example.com.', alt_names: 'b.example.com.,ann@example.com.' };
-      expect(subjectIn(await (await issuing(role))(sent))).toMatchObject({
-        commonName: 'a.example.com',
-        dnsNames: ['a.example.com', 'b.example.com'],
-        emails: ['ann@example.com'],
-      });
-    }
+    const sent = [
+      { common_name: 'a.example.com.', exclude_cn_from_sans: true },
+      { alt_names: 'a.example.com.' },
+      { alt_names: 'ann@example.com.' },
+    ];
+    for (const role of [{ allowed_domains: '*.example.com.*,*@*', allow_glob_domains: true }, { allow_any_name: true }])
+      for (const each of sent) await expect((await issuing(role))(each)).rejects.toThrow('without a dot at its end');
+  });
+
+  it.each(['evil.org..', 'Example Inc.'])('are written as they were judged: %s', async (commonName) => {
+    const answer = await (await issuing({ cn_validations: 'disabled' }))({ common_name: commonName });
+    expect(subjectIn(answer)).toMatchObject({ commonName, dnsNames: [] });
   });
 
   it('may be URIs with dots and escapes outside of their hosts', async () => {

@@ -5,7 +5,7 @@ import { addressBytes, addressText } from '@coffer/x509';
 import type { CertificateRequest, OtherNames, SubjectParts } from '@coffer/x509';
 import { matchesAny, matchesGlob } from '@coffer/glob';
 import { AllowedDomains, isAllowedCommonName, isAllowedName } from './allowed-names.ts';
-import { asciiHost, hasControls, isHostName, isUri, withoutEndDots } from './name-forms.ts';
+import { asciiHost, hasControls, isHostName, isUri, refuseEndDots } from './name-forms.ts';
 import { otherName } from './other-name.ts';
 import type { Role } from './role.ts';
 
@@ -79,6 +79,8 @@ export async function subjectFor(
       const turn = loopShare();
       if (turn) await turn;
     }
+  // Clients fall back on the common name. `Example Inc.` is no host, and keeps its dot.
+  refuseEndDots([...dnsNames, ...emails, ...[hostIn(commonName)].filter(isHostName)]);
   const by = fromRequest ? 'CSR' : 'the API';
   checkAddresses(role, names.addresses, by);
   checkUris(filled(role.allowed_uri_sans, role.allowed_uri_sans_template), names.uris, by);
@@ -92,10 +94,10 @@ export async function subjectFor(
   const userIds = sent.user_ids?.length ? sent.user_ids : (csr?.subject.userIds ?? []);
   checkOwnNumbers(role, serial, userIds);
   return {
-    parts: { ...partsOf(role), commonName: [writtenCommonName(commonName)], serialNumber: [serial], userId: userIds },
+    parts: { ...partsOf(role), commonName: [commonName], serialNumber: [serial], userId: userIds },
     names: {
-      dnsNames: unique(dnsNames.map(withoutEndDots)),
-      emails: unique(emails.map(withoutEndDots)),
+      dnsNames,
+      emails,
       addresses: names.addresses,
       uris: names.uris,
       others,
@@ -105,12 +107,6 @@ export async function subjectFor(
 
 /** One word with other letters is the name of a person rather than that of a host. */
 const hostIn = (commonName: string): string => (commonName.includes('.') ? asciiHost(commonName) : commonName);
-
-/** Clients fall back on the common name. `Example Inc.` keeps its dot. */
-function writtenCommonName(name: string): string {
-  const bare = withoutEndDots(name);
-  return bare.includes('.') && isHostName(bare) ? bare : name;
-}
 
 /** @throws RequestError */
 export function namesOf(sent: SentSubject): Omit<OtherNames, 'others'> {
