@@ -12,8 +12,8 @@ const hasUsages = ({ bytes }, ...names) => bytes.includes(extensions.keyUsage(na
 const isBy = ({ by }, pattern) => by.every((name) => pattern.test(name));
 const hostIn = ({ detail }) => /"(.*)"$/.exec(detail)[1];
 
-/** Tests that leave out every name: pki/01, 11 and 13, the contract of engines, and one spec of authorities. */
-const NAMELESS = /^conformance$|as every engine|without a name of their own$/;
+/** Tests that leave out every name: pki/01, 11 and 13, the contract of engines, and two specs. */
+const NAMELESS = /^conformance$|as every engine|without a name of their own$|may be none where the role needs none/;
 const INCONSISTENT = 'e_key_usage_and_extended_key_usage_inconsistent';
 
 /** Errors that Vault's defaults demand, or that a test asked for. An entry excuses its rules only `where` it says. */

@@ -17,7 +17,7 @@ import type { Subject } from './subject.ts';
 import { urlExtensions, urlsFor } from './urls.ts';
 import { usageExtensions } from './usages.ts';
 import type { Validity } from './validity.ts';
-import { checkReadable, withRequested } from './requested-extensions.ts';
+import { EMPTY_NAME_BYTES, OTHER_NAMES_ID, checkReadable, withRequested } from './requested-extensions.ts';
 
 /** What a certificate is to say, but for its times and its number. */
 export interface Wanted {
@@ -39,11 +39,6 @@ const ofRole = onceForEach((role: Role) => [
   ...(role.basic_constraints_valid_for_non_ca ? [extensions.basicConstraints(false)] : []),
   ...(role.policy_identifiers.length > 0 ? [extensions.policies(role.policy_identifiers.map(policyOf))] : []),
 ]);
-
-/** A tag and a length. */
-const EMPTY_NAME_BYTES = 2;
-/** `subjectAltName` */
-const OTHER_NAMES_ID = '2.5.29.17';
 
 /** A certificate for names that the role allows: `subjectFor` has judged them. */
 export function wantedFor(

@@ -1,5 +1,5 @@
 import { badRequest } from '@coffer/sdk';
-import { X509Error, derElements, readCertificate } from '@coffer/x509';
+import { X509Error, derElements, extensions as written, readCertificate } from '@coffer/x509';
 import type { CertificateRequest } from '@coffer/x509';
 
 /** What names the signer: the key that signed, addresses of the issuer, its lists, and lists of what came since. */
@@ -7,6 +7,15 @@ export const OF_SIGNER: readonly string[] = ['2.5.29.35', '1.3.6.1.5.5.7.1.1', '
 
 /** No request says these, nor whether it is an authority, nor the id of its key. */
 export const NEVER_REQUESTED = [...OF_SIGNER, '2.5.29.19', '2.5.29.14'];
+
+/** A tag and a length. */
+export const EMPTY_NAME_BYTES = 2;
+/** `subjectAltName` */
+export const OTHER_NAMES_ID = '2.5.29.17';
+
+/** Without a subject the other names must be critical (RFC 5280, section 4.2.1.6), whatever the request says. */
+const asCritical = (extension: Uint8Array): Uint8Array =>
+  written.otherNames(derElements(derElements(extension)[0]?.content ?? extension).at(-1)?.content ?? extension, true);
 
 const idOf = (extension: Uint8Array): string =>
   Buffer.from(derElements(derElements(extension)[0]?.content ?? extension)[0]?.content ?? []).toString('hex');
@@ -18,10 +27,14 @@ const idOf = (extension: Uint8Array): string =>
  */
 export function withRequested(
   own: readonly Uint8Array[],
-  { extensions }: CertificateRequest,
+  { extensions, subjectDer }: CertificateRequest,
   first: 'signer' | 'request',
 ): readonly Uint8Array[] {
-  const requested = [...extensions].filter(([oid]) => !NEVER_REQUESTED.includes(oid)).map(([, whole]) => whole);
+  const requested = [...extensions]
+    .filter(([oid]) => !NEVER_REQUESTED.includes(oid))
+    .map(([oid, whole]) =>
+      oid === OTHER_NAMES_ID && subjectDer.length === EMPTY_NAME_BYTES ? asCritical(whole) : whole,
+    );
   const [counting, others] = first === 'signer' ? [own, requested] : [requested, own];
   const taken = new Set(counting.map(idOf));
   return [...counting, ...others.filter((one) => !taken.has(idOf(one)))];
