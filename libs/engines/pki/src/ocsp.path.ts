@@ -9,7 +9,7 @@ import { crlConfigOf } from './crl.ts';
 import { allIssuers, issuers, signerOf } from './issuers.ts';
 import type { FoundIssuer } from './issuers.ts';
 import { keys } from './keys.ts';
-import { serialText, toSerialKey } from './pki.ts';
+import { serialKeyOfDer } from './pki.ts';
 import type { Pki } from './pki.ts';
 
 /** RFC 6960, section 4.2.1, and the statuses that Vault answers with. */
@@ -99,10 +99,7 @@ async function respond(bytes: Uint8Array, { view, nowMs, offLoop }: RequestConte
   );
   const key = issuer && (await keys.get(view, issuer.issuer.keyId));
   if (!issuer || !key) return refusal(UNAUTHORIZED);
-  const hex = Buffer.from(question.serial)
-    .toString('hex')
-    .replace(/^(00)+(?=..)/, '');
-  const status = await statusOf(view, issuer, toSerialKey(serialText(Buffer.from(hex, 'hex'))));
+  const status = await statusOf(view, issuer, serialKeyOfDer(question.serial));
   const expiryMs = (parseDurationSeconds(config.ocsp_expiry) ?? 0) * 1000;
   const keyId = extensions.keyIdOf(Buffer.from(key.publicKey, 'base64'));
   const single = der.sequence(

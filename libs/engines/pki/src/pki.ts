@@ -34,6 +34,12 @@ export const toSerialKey = (serial: string): string => serial.replaceAll(':', '-
 export const fromSerialKey = (key: string): string => key.replaceAll('-', ':');
 export const serialBytes = (key: string): Buffer => Buffer.from(key.replace(/[:-]/g, ''), 'hex');
 
+/** The same of the bytes of a number in DER, which puts a zero before one whose first bit is set. */
+export function serialKeyOfDer(number: Uint8Array): string {
+  const first = number.findIndex((byte) => byte !== 0);
+  return toSerialKey(serialText(first === -1 ? number.subarray(-1) : number.subarray(first)));
+}
+
 /** Of a certificate. */
 export function serialTextOf({ serialNumber }: Pick<Certificate, 'serialNumber'>): string {
   const hex = BigInt(serialNumber).toString(16);

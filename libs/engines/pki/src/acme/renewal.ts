@@ -4,7 +4,7 @@ import type { Certificate } from '@coffer/x509';
 import { certificates } from '../certificate-store.ts';
 import type { StoredCertificate } from '../certificate-store.ts';
 import { issuers } from '../issuers.ts';
-import { serialText, toSerialKey } from '../pki.ts';
+import { serialKeyOfDer } from '../pki.ts';
 
 export interface NamedCertificate {
   /** As it is kept. */
@@ -21,11 +21,7 @@ export interface NamedCertificate {
 export async function certificateNamed(view: ReadableView, text: string): Promise<NamedCertificate | undefined> {
   const [, keyId, number] = /^([\w-]{1,100})\.([\w-]{1,100})$/.exec(text) ?? [];
   if (keyId === undefined || number === undefined) return undefined;
-  // DER puts a zero before a number whose first bit is set.
-  const hex = Buffer.from(number, 'base64url')
-    .toString('hex')
-    .replace(/^(00)+(?=..)/, '');
-  const key = toSerialKey(serialText(Buffer.from(hex, 'hex')));
+  const key = serialKeyOfDer(Buffer.from(number, 'base64url'));
   const stored = key === '' ? undefined : await certificates.get(view, key);
   if (!stored) return undefined;
   const certificate = readCertificate(Buffer.from(stored.certificate, 'base64'));

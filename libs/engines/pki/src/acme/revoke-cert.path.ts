@@ -1,7 +1,7 @@
 import { X509Error, addressText, derElements, isSameKey, readCertificate } from '@coffer/x509';
 import type { Certificate } from '@coffer/x509';
 import { certificates } from '../certificate-store.ts';
-import { serialKey, serialText } from '../pki.ts';
+import { serialKeyOfDer } from '../pki.ts';
 import { revoke } from '../revoke.ts';
 import { signedPaths } from './acme-paths.ts';
 import { byAccount } from './exchange.ts';
@@ -14,14 +14,13 @@ const INTEGER = 0x02;
 /** `TBSCertificate` has so many (RFC 5280, section 4.1). */
 const PARTS_MAX = 10;
 
-/** Its number, and nothing else: anybody may send one, and to read all of it takes a while. @throws AcmeProblem */
+/** The key of its number alone: anybody may send one, and to read all of it takes a while. @throws AcmeProblem */
 function serialIn(der: Uint8Array): string {
   const first = (bytes: Uint8Array | undefined) => derElements(bytes ?? new Uint8Array(), PARTS_MAX)[0]?.content;
   try {
     const serial = derElements(first(first(der)) ?? new Uint8Array(), PARTS_MAX).find(({ tag }) => tag === INTEGER);
     if (!serial?.content.length) throw new X509Error('malformed certificate');
-    // DER puts a zero before a number whose first bit is set.
-    return serialText(serial.content.subarray(serial.content.length > 1 && serial.content[0] === 0 ? 1 : 0));
+    return serialKeyOfDer(serial.content);
   } catch (error) {
     if (error instanceof X509Error) throw malformed(`failed to parse certificate: ${error.message}`);
     throw error;
@@ -64,8 +63,7 @@ export const revokeCertPaths = signedPaths('revoke-cert', {
     const serial = serialIn(der);
     if (payload.reason !== undefined && payload.reason !== 0)
       throw new AcmeProblem('badRevocationReason', 'reason: expected 0 or none, since lists here tell no reasons');
-    const storedAs = serialKey(serial);
-    const stored = storedAs === undefined ? undefined : await certificates.get(view, storedAs);
+    const stored = await certificates.get(view, serial);
     if (!stored || !Buffer.from(stored.certificate, 'base64').equals(der))
       throw malformed('unable to revoke certificate: it is not kept here');
     const certificate = readCertificate(der);
