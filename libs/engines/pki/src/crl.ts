@@ -1,6 +1,6 @@
 import { loopShare, parseDurationSeconds } from '@coffer/kernel';
 import { collection, defineTask, singleton } from '@coffer/sdk';
-import type { MountContext, OffLoop, ReadableView, StorageView } from '@coffer/sdk';
+import type { MountContext, OffLoop, ReadableView, RequestContext, StorageView } from '@coffer/sdk';
 import { extensions, listContent, signed } from '@coffer/x509';
 import type { Certificate, ListMember } from '@coffer/x509';
 import { authorityOf, authorityWithId, idsOfAuthority } from './authority.ts';
@@ -86,6 +86,16 @@ export async function rebuildLists(
     }
   }
   if (only === undefined) await scheduleDeltas(mount, view, await crlConfigOf(view), nowMs);
+}
+
+/** Signs new lists once for each authority among some issuers: that signs those of all its issuers. */
+export async function rebuildListsOf(
+  pki: Pki,
+  { view, offLoop, nowMs }: RequestContext,
+  some: readonly Pick<FoundIssuer, 'id' | 'issuer'>[],
+): Promise<void> {
+  const oneOfEach = new Map(some.map(({ id, issuer }) => [authorityOf(issuer), id]));
+  for (const id of oneOfEach.values()) await rebuildLists(pki, view, offLoop, nowMs, id);
 }
 
 /** Whether an issuer here signs lists for the certificates of this one, which may have been removed. */

@@ -3,8 +3,7 @@ import { badRequest, definePath, field, refuseDearKey } from '@coffer/sdk';
 import type { FieldValues, RequestContext, Response } from '@coffer/sdk';
 import { extensions, pemOf, requestContent, signed } from '@coffer/x509';
 import { NO_URLS_WARNING, authorityFields, authorityNames, keyFields, keyFor } from './authority-fields.ts';
-import { authorityOf } from './authority.ts';
-import { rebuildLists } from './crl.ts';
+import { rebuildListsOf } from './crl.ts';
 import { checkFormat } from './formats.ts';
 import { allIssuers, isSelfSigned, keepIssuer, readSentCertificate, signerOf, usagesOf } from './issuers.ts';
 import { idsByPublicKey, readKey } from './keys.ts';
@@ -72,7 +71,7 @@ async function importBundle(
   context: RequestContext,
 ): Promise<Response> {
   const { field: sentIn, pem } = sent;
-  const { view, offLoop, nowMs, warn } = context;
+  const { view, warn } = context;
   const { keys, certificates } = readBundle(sentIn, pem);
   if (keys.length > 0 && !takesKeys)
     throw badRequest('private keys found in the PEM but not allowed by the path; use /issuers/import/bundle');
@@ -110,12 +109,10 @@ async function importBundle(
         `issuer ${id} names itself as its signer, but its own key fits no signature that is taken here: it is damaged, or signed by SHA-1`,
       );
   }
-  // Once for each authority: that signs the lists of all its issuers.
   const signing = (await allIssuers(view)).filter(
     ({ id, issuer }) => importedIssuers.includes(id) && issuer.keyId !== '',
   );
-  for (const id of new Map(signing.map(({ id, issuer }) => [authorityOf(issuer), id])).values())
-    await rebuildLists(pki, view, offLoop, nowMs, id);
+  await rebuildListsOf(pki, context, signing);
   await carryOverRevocations(pki, context, importedIssuers);
   if (!hasUrls(await urlsOfMount(view))) warn(NO_URLS_WARNING);
   const orNull = (ids: readonly string[]) => (ids.length === 0 ? null : ids);
