@@ -78,7 +78,8 @@ export type ReadState =
  * `mustSync`), begin with `snapshot` if there is one; only then send `messages`; apply `committed`; answer `readStates`
  * once `applied >= index`. Then call `advance`. `earlyMessages` may go before the write is durable: a leader's appends
  * (thesis, section 10.2.1), so that the disks of all work at once, and heartbeats and reads, so that no read waits for
- * a disk. They promise nothing that this write holds.
+ * a disk. They promise nothing that this write holds. A leader may apply `committed` before the write, too, and say
+ * `appliedTo`, where all of them are data and stable already: an earlier `Ready` could have held them.
  */
 export interface Ready {
   readonly hardState?: HardState;

@@ -18,6 +18,11 @@ export interface CommitFigures {
   snapshotsInstalled: number;
 }
 
+/** Those of a process that has just begun. */
+export function noFigures(): CommitFigures {
+  return { groups: 0, entries: 0, msTotal: 0, msMax: 0, msLast: 0, snapshotsInstalled: 0 };
+}
+
 /** One synced write more. */
 export function countGroup(figures: CommitFigures, entries: number, tookMs: number): void {
   figures.groups++;

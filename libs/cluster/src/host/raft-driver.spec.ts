@@ -1,7 +1,9 @@
 import { silentLog, systemClock } from '@coffer/kernel';
-import type { Message, Raft, Ready } from 'raft-ts';
+import type { Entry, Message, Raft, Ready } from 'raft-ts';
 import type { LevelDisk } from '../disk/level-disk.ts';
+import { encodeBatch } from '../disk/payload.codec.ts';
 import { heartbeat } from '../transport/test-transport.fixture.ts';
+import { noFigures } from './node-figures.ts';
 import { RaftDriver } from './raft-driver.ts';
 import type { DriverHooks } from './driver-hooks.ts';
 
@@ -15,23 +17,35 @@ const READY: Ready = {
 };
 
 /** A driver whose raft has something to be written, on a disk whose write ends when it is told to. */
-function driverOnSlowDisk(): {
+function driverOnSlowDisk(
+  more: Partial<Ready> = {},
+  role = 'follower',
+): {
+  readonly applied: number[];
   readonly driver: RaftDriver;
+  readonly asks: (ready: Partial<Ready>) => void;
   readonly heard: Message[];
   readonly writeEnds: () => void;
 } {
   const heard: Message[] = [];
+  const applied: number[] = [];
   let ready = true;
+  let next: Ready = { ...READY, ...more };
   const raft = {
-    status: () => ({ role: 'follower', leader: 1, term: 1 }),
+    status: () => ({ role, leader: 1, term: 1 }),
     hasReady: () => ready,
-    ready: () => ((ready = false), READY),
+    ready: () => ((ready = false), next),
+    appliedTo: () => undefined,
     advance: () => undefined,
     step: (message: Message) => void heard.push(message),
   } as unknown as Raft;
   const write = Promise.withResolvers<void>();
   const disk = {
     behind: false,
+    get applied() {
+      return applied.at(-1) ?? 0;
+    },
+    apply: (index: number) => void applied.push(index),
     commit: () => write.promise,
     log: { count: 0, bytes: 0 },
   } as unknown as LevelDisk;
@@ -53,17 +67,24 @@ function driverOnSlowDisk(): {
   const driver = new RaftDriver({
     raft,
     disk,
-    clock: systemClock,
+    clock: { ...systemClock, monotonicMs: () => 0 },
     log: silentLog,
     hooks,
     limits: { entriesMax: 100, bytesMax: 1 << 20 },
-    figures: { groups: 0, entries: 0, msTotal: 0, msMax: 0, msLast: 0, snapshotsInstalled: 0 },
+    figures: noFigures(),
   });
   return {
+    applied,
     driver,
     heard,
+    asks: (asked) => {
+      ready = true;
+      next = { ...READY, ...asked };
+      driver.wake();
+    },
     writeEnds: () => {
       ready = true;
+      next = READY;
       write.resolve();
     },
   };
@@ -80,6 +101,42 @@ describe('a driver whose disk takes its time', () => {
     await new Promise((resolve) => setTimeout(resolve, 10));
     driver.hear(heartbeat(2, 1, 20_001));
     expect(heard).toHaveLength(16_385);
+    driver.halt();
+  });
+
+  const entry = (index: number): Entry => ({ kind: 'data', term: 1, index, data: encodeBatch([]) });
+  const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+  const hardState = { term: 1, vote: 1, commit: 2 };
+  const both = { hardState, committed: [entry(1), entry(2)], entries: [entry(3)] };
+
+  it.each<readonly [string, Partial<Ready>, string, number[]]>([
+    ['a leader applies committed entries while it writes later ones', both, 'leader', [1, 2]],
+    ['it does not apply entries that are not on its disk', { ...both, entries: [entry(2)] }, 'leader', []],
+    ['nor as its reign begins', { ...both, status: { role: 'leader', leader: 1, term: 1 } }, 'leader', []],
+    ['a follower writes first', both, 'follower', []],
+  ])('%s', async (_, ready, role, meanwhile) => {
+    const { driver, applied, writeEnds } = driverOnSlowDisk(ready, role);
+    driver.wake();
+    await turn();
+    expect(applied).toEqual(meanwhile);
+    writeEnds();
+    await turn();
+    expect(applied).toEqual([1, 2]);
+    driver.halt();
+  });
+
+  it('is not in flow while others have heard of a commit that is not applied here', async () => {
+    const first = { hardState: { ...hardState, commit: 1 }, committed: [entry(1)], mustSync: false };
+    const { driver, asks, writeEnds } = driverOnSlowDisk(first, 'leader');
+    driver.wake();
+    await turn();
+    expect(driver.isInFlow).toBe(true);
+    asks({ hardState, committed: [entry(2)], entries: [entry(2)] });
+    await turn();
+    expect(driver.isInFlow).toBe(false);
+    writeEnds();
+    await turn();
+    expect(driver.isInFlow).toBe(true);
     driver.halt();
   });
 });

@@ -27,6 +27,12 @@ const CUT_TICKS = 50;
  */
 const HEARD_MAX = 16_384;
 
+/**
+ * After so many milliseconds without a commit, writes ask for a read round first. Safety does not rest on it: a leader
+ * that is cut off can refuse what waits for a round, but cannot tell what becomes of its log.
+ */
+const FLOW_MS = 50;
+
 const NOTHING: readonly Entry[] = [];
 
 /**
@@ -55,6 +61,9 @@ export class RaftDriver {
   /** Messages since raft was last looked at. */
   #heard = 0;
   #writingSinceMs: number | undefined;
+  /** No other node has heard of a higher commit index from this one. */
+  #toldCommit: LogIndex = 0;
+  #appliedAtMs = -Infinity;
   #staged: StagedSnapshot | undefined;
   #idle: (() => void)[] = [];
   #flushed: (() => void)[] = [];
@@ -90,6 +99,11 @@ export class RaftDriver {
 
   get standing(): Standing {
     return this.#standing;
+  }
+
+  /** Whether entries were committed a moment ago, and all are applied here that this node has told others of. */
+  get isInFlow(): boolean {
+    return this.#toldCommit <= this.#disk.applied && this.#clock.monotonicMs() - this.#appliedAtMs < FLOW_MS;
   }
 
   /** For how long the present write has been under way, in milliseconds. */
@@ -226,32 +240,43 @@ export class RaftDriver {
     }
     if (ready.outdated === true) this.#hooks.outdated();
     if (ready.diverged === true) this.#hooks.diverged();
+    if (ready.hardState !== undefined) {
+      this.#hardState = ready.hardState;
+      this.#toldCommit = ready.hardState.commit;
+    }
     if (ready.earlyMessages.length > 0) this.#hooks.send(ready.earlyMessages);
-    if (ready.hardState !== undefined) this.#hardState = ready.hardState;
     // A commit index alone waits for the next write: after a crash the leader tells it again.
     if (ready.entries.length === 0 && !ready.mustSync && ready.snapshot === undefined) {
-      this.#finish(ready);
+      this.#finish(ready, ready.committed);
       return undefined;
     }
     return this.#writeAndFinish(ready);
   }
 
   async #writeAndFinish(ready: Ready): Promise<void> {
+    // Their clients need not wait for the disk of later entries, and others hear just now that they are committed.
+    const isFirst = this.#standing.role === 'leader' && isAppliedFirst(ready);
+    if (isFirst) {
+      this.#apply(ready.committed);
+      // Before the write, which may cut the log up to there.
+      this.#raft.appliedTo(this.#disk.applied);
+    }
     if (ready.entries.length > 0 || ready.mustSync) await this.#commit(ready.entries);
     if (ready.snapshot !== undefined) await this.#install(ready.snapshot.meta);
-    if (!this.#stopped) this.#finish(ready);
+    if (!this.#stopped) this.#finish(ready, isFirst ? NOTHING : ready.committed);
   }
 
-  #finish(ready: Ready): void {
+  #finish(ready: Ready, committed: readonly Entry[]): void {
     this.#send(ready.messages);
-    if (ready.committed.length > 0) this.#apply(ready.committed);
+    if (committed.length > 0) this.#apply(committed);
     this.#raft.advance();
-    if (ready.committed.length > 0) this.#raft.appliedTo(this.#disk.applied);
+    if (committed.length > 0) this.#raft.appliedTo(this.#disk.applied);
     for (const state of ready.readStates) this.#hooks.readState(state);
   }
 
   #apply(committed: readonly Entry[]): void {
     const knownMs = this.#clock.monotonicMs();
+    this.#appliedAtMs = knownMs;
     this.#quietTicks = 0;
     for (const entry of committed) this.#applier.apply(entry);
     this.#times?.applied(this.#disk.applied, knownMs);
@@ -360,4 +385,10 @@ export class RaftDriver {
       throw defect;
     });
   }
+}
+
+/** Whether the committed entries are plain ones that were on the disk before this `Ready`, in a reign that goes on. */
+function isAppliedFirst({ committed, entries, status }: Ready): boolean {
+  const firstNew = entries[0]?.index ?? 0;
+  return !status && committed.length > 0 && committed.every(({ kind, index }) => kind === 'data' && index < firstNew);
 }
