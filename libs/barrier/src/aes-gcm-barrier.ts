@@ -7,6 +7,7 @@ import type {
   AppliedBatch,
   AppliedListener,
   Backend,
+  Epoch,
   HaCoordinator,
   KeyRange,
   ListOptions,
@@ -265,6 +266,10 @@ export class AesGcmBarrier implements Barrier {
 
   readBarrier(signal?: AbortSignal): MaybePromise<void> {
     return this.#deps.backend.readBarrier(signal);
+  }
+
+  epochForWrite(): Epoch | undefined {
+    return this.#deps.backend.epochForWrite?.();
   }
 
   appliedIndex(): number {

@@ -23,6 +23,12 @@ export interface OperationDeclaration<E, F extends Fields> {
    * the read barrier; the default of read, list and scan. `local`: about this very node (seal status, metrics).
    */
   readonly runs?: 'active' | 'any' | 'local';
+  /**
+   * The handler usually writes, and has no effect but by its view. On a busy cluster it may then run before the node
+   * has made sure that it leads: its commit shows that, which saves an exchange with the other nodes. The client gets
+   * no answer before it is shown.
+   */
+  readonly onlyStores?: true;
   /** Statuses that it can answer, with the shape of the answer, for OpenAPI and the contract suite. */
   readonly responses?: Readonly<Record<number, { readonly description: string; readonly fields?: Fields }>>;
 }

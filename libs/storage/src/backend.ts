@@ -88,6 +88,14 @@ export interface Backend extends Reader {
    * @throws StorageError `no-leader`, `deadline`
    */
   readBarrier(signal?: AbortSignal): MaybePromise<void>;
+  /**
+   * The epoch under which a write may do without `readBarrier`. The state here is as new as a barrier would make it,
+   * unless that epoch is over. A write under it shows that it is not; so does a later barrier after which this node
+   * is active under it still. Until one of the two, nothing that was read may be told or acted on.
+   *
+   * Undefined, or left out: ask `readBarrier` first.
+   */
+  epochForWrite?(): Epoch | undefined;
   /** Tells what is applied, on the active node and on standbys. Returns the function that ends it. */
   subscribe(listener: AppliedListener): () => void;
   /** The index of the newest batch that is visible here. */

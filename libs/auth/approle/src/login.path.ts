@@ -22,6 +22,7 @@ export const loginPath = definePath('login', {
   login: true,
   update: {
     summary: 'Log in',
+    onlyStores: true,
     handler: async (engine: AppRole, fields, context): Promise<Response> => {
       if (!fields.role_id) throw badRequest('missing role_id');
       const refusal = (): RequestError =>

@@ -12,6 +12,8 @@ export interface ProposingNode {
   readonly isActive: () => boolean;
   /** 0 while this node does not lead. */
   readonly activeTerm: () => Epoch;
+  /** See `RaftDriver.isInFlow`. */
+  readonly isInFlow: () => boolean;
   /** Something waits to be proposed. */
   readonly wake: () => void;
 }
@@ -37,6 +39,11 @@ export class Proposals {
     const data = encodeBatch(batch.ops);
     const tooLarge = this.#refuseEntry(data);
     return tooLarge ? Promise.reject(tooLarge) : this.#queue(data, batch.epoch);
+  }
+
+  /** See `Backend.epochForWrite`; docs/design/standbys.md has the argument. */
+  epochForWrite(): Epoch | undefined {
+    return this.#node.isInFlow() && this.#node.isActive() ? this.#node.activeTerm() : undefined;
   }
 
   /** See `Backend.refuseSize`. */

@@ -32,7 +32,7 @@ import { NO_SIZES } from './disk-sizes.ts';
 import { HaRole } from './ha-role.ts';
 import { LeaderHints } from './leader-hints.ts';
 import { noLeader, removedError } from './node-errors.ts';
-import { nodeHealth, nodeStatus, type CommitFigures } from './node-figures.ts';
+import { nodeHealth, nodeStatus, noFigures } from './node-figures.ts';
 import { NodeUpkeep } from './node-upkeep.ts';
 import { PendingWrites } from './pending-writes.ts';
 import { Proposals } from './proposals.ts';
@@ -50,6 +50,7 @@ export class RaftBackend implements RaftNode {
   readonly self: NodeAddress;
   readonly forward: ForwardChannel;
   readonly refuseSize: RaftNode['refuseSize'] = (ops) => this.#proposals.refuseSize(ops);
+  readonly epochForWrite = (): number | undefined => this.#proposals.epochForWrite();
   readonly #parts: RaftNodeParts;
   readonly #timing: Timing;
   readonly #log: Log;
@@ -59,14 +60,7 @@ export class RaftBackend implements RaftNode {
   readonly #upkeep: NodeUpkeep;
   readonly #belonging: Belonging;
   readonly #hints: LeaderHints;
-  readonly #figures: CommitFigures = {
-    groups: 0,
-    entries: 0,
-    msTotal: 0,
-    msMax: 0,
-    msLast: 0,
-    snapshotsInstalled: 0,
-  };
+  readonly #figures = noFigures();
   readonly #appliedListeners = new Set<AppliedListener>();
   readonly #role: HaRole;
   readonly #links: ClusterLinks;
@@ -107,6 +101,7 @@ export class RaftBackend implements RaftNode {
       failure: () => this.#keeper.failure,
       isActive: () => this.state().role === 'active',
       activeTerm: () => this.#role.activeTerm,
+      isInFlow: () => this.#session?.newest === false && this.#session.driver.isInFlow,
       wake: () => this.#session?.driver.wake(),
     });
     this.#upkeep = new NodeUpkeep({

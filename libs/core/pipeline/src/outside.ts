@@ -18,6 +18,10 @@ export function outside<D extends object, T>(
 ): Promise<T> {
   const { route, request, serving } = run;
   if (!route || !serving) return Promise.reject(new RequestError('internal', 'only handlers do something outside'));
+  if (run.declared?.onlyStores)
+    return Promise.reject(
+      new RequestError('internal', 'a handler that is declared `onlyStores` did something outside'),
+    );
   run.outside ??= new OutsideWork(route.mount, route.mount.context.clock, request);
   return run.outside.do(intent, (begin, signal) => permitted(run, () => work(begin, signal)));
 }

@@ -89,7 +89,7 @@ export function world() {
     help: { synopsis: 'Logs in.' },
     unauthenticated: true,
     login: true,
-    update: { summary: 'Log in', handler: run },
+    update: { summary: 'Log in', onlyStores: true, handler: run },
   });
   const item = definePath('item/:name', {
     fields: {
@@ -101,6 +101,7 @@ export function world() {
     help: { synopsis: 'An item.', description: 'Holds a value.' },
     read: { summary: 'Read', handler: run },
     update: { summary: 'Write', handler: run },
+    patch: { summary: 'Change', onlyStores: true, handler: run },
     delete: { summary: 'Delete', handler: run },
   });
   const root = definePath('root', {
@@ -214,14 +215,12 @@ export function world() {
     touches: () => state.allowed,
     validUntilMs: Number.POSITIVE_INFINITY,
   } as unknown as Acl;
-  const audited =
-    (type: string) =>
-    (event: AuditEvent): Promise<void> => {
-      order.push(`audit-${type}`);
-      if (state.auditFails.has(type)) return Promise.reject(new Error(SECRET_CAUSE));
-      events.push({ type, event });
-      return Promise.resolve();
-    };
+  const audited = (type: string) => (event: AuditEvent) => {
+    order.push(`audit-${type}`);
+    if (state.auditFails.has(type)) return Promise.reject(new Error(SECRET_CAUSE));
+    events.push({ type, event });
+    return Promise.resolve();
+  };
   const spent: string[] = [];
   /** Tokens that answers name, by text or accessor. */
   const made = new Map<string, Partial<TokenEntry>>();

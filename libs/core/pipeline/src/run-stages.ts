@@ -1,6 +1,7 @@
 import { assert, isInWave, isPromise } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { timed } from '@coffer/core-api';
+import { confirmedFailure } from './assumed-lead.ts';
 import type { Outcome } from './outcome.ts';
 import type { Run } from './run.ts';
 import type { Stage, StageContext } from './stage.ts';
@@ -49,6 +50,7 @@ export function runStages(stages: readonly Stage[], run: Run, context: StageCont
 }
 
 function failed(stage: Stage, run: Run, error: unknown, context: StageContext): MaybePromise<Failure> {
+  if (run.assumedLead) return confirmedFailure(run, error).then((told) => failed(stage, run, told, context));
   const failure = (told: unknown): Failure => ({
     kind: 'failure',
     error: told,

@@ -20,6 +20,7 @@ import type {
   RequestError,
   TokenAuth,
 } from '@coffer/sdk';
+import type { AssumedLead } from './assumed-lead.ts';
 import type { CoreServices } from './node-status.ts';
 import type { Outcome } from './outcome.ts';
 import type { WorkDone } from './work-done.ts';
@@ -35,6 +36,8 @@ export interface Run {
   services?: CoreServices;
   /** A path about the node itself: it is served sealed or not, and however old the node's state is. */
   aboutNode?: true;
+  /** It was judged without a read barrier, and nothing has made up for that yet. */
+  assumedLead?: AssumedLead | undefined;
   route?: Route;
   path?: PathDeclaration<unknown>;
   declared?: OperationDeclaration<unknown, Fields>;

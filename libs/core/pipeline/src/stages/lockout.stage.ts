@@ -1,6 +1,7 @@
 import { askEngine } from '@coffer/core-api';
 import { RequestError } from '@coffer/sdk';
 import type { ErrorCode } from '@coffer/sdk';
+import { confirmedFailure } from '../assumed-lead.ts';
 import type { CoreServices } from '../node-status.ts';
 import type { Outcome } from '../outcome.ts';
 import type { Run } from '../run.ts';
@@ -19,7 +20,8 @@ export async function serveLogin(run: Run, services: CoreServices): Promise<Outc
   try {
     return await serve(run, services);
   } catch (error) {
-    throw await refusalOf(run, error);
+    // Credentials that an old state does not know are not counted.
+    throw await refusalOf(run, await confirmedFailure(run, error));
   } finally {
     run.loginAttempt?.givenUp();
   }

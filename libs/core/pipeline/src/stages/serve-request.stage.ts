@@ -2,6 +2,7 @@ import { assert, whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { isApproved } from '@coffer/core-api';
 import { describeHelp } from '@coffer/core-system';
+import { confirmLead } from '../assumed-lead.ts';
 import type { CoreServices } from '../node-status.ts';
 import type { Outcome } from '../outcome.ts';
 import type { Run } from '../run.ts';
@@ -25,6 +26,7 @@ export function serveRequest(run: Run, services: CoreServices): MaybePromise<Ste
 }
 
 function serveAsAsked(run: Run, services: CoreServices): MaybePromise<Outcome> {
+  if (run.assumedLead && !isOneTransaction(run)) return whenReady(confirmLead(run), () => serveAsAsked(run, services));
   if (run.receipt?.former) return asBefore(run.receipt.former);
   if (run.request.operation === 'help') return help(run);
   if (run.path?.login) return serveLogin(run, services);
@@ -34,6 +36,11 @@ function serveAsAsked(run: Run, services: CoreServices): MaybePromise<Outcome> {
   const { bodyStream } = run.request;
   if (bodyStream) run.request = { ...run.request, bodyStream: judgedAtItsEnd(run, services, bodyStream) };
   return forOneUse(run, services, () => serve(run, services));
+}
+
+/** Whether the handler's transaction is all that the request does. */
+function isOneTransaction({ receipt, request, decision, token }: Run): boolean {
+  return !receipt?.former && request.operation !== 'help' && !decision?.controlGroup && !token?.numUses;
 }
 
 /** Comes from the declarations; no handler runs. */

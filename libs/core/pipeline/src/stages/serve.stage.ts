@@ -7,6 +7,7 @@ import type { Transaction } from '@coffer/storage';
 import { MountView, askEngine, headersFor, withAllowedHeaders } from '@coffer/core-api';
 import { codesOfHeader } from '@coffer/core-mfa';
 import { stillServes } from '@coffer/core-mounts';
+import { confirmLead, leadShown, refuseOtherReign } from '../assumed-lead.ts';
 import type { Answered } from '../outcome.ts';
 import type { CoreServices } from '../node-status.ts';
 import { endingOutside, leaseTerms, outside } from '../outside.ts';
@@ -121,6 +122,7 @@ function serveNow(run: Run, services: CoreServices): MaybePromise<Answered> {
   const { decision } = run;
   run.serving = true;
   let done: Answered | undefined;
+  let writes = false;
   const answerIn = (transaction: Transaction): MaybePromise<Answered> => {
     run.outside?.beginRun();
     // Another run of the same transaction may have refused the write.
@@ -132,10 +134,13 @@ function serveNow(run: Run, services: CoreServices): MaybePromise<Answered> {
     return whenReady(answered, (outcome) => {
       if (run.permit?.used && !transaction.dirty) done = outcome;
       keepAnswer(run, transaction, outcome);
+      writes = transaction.dirty;
       return outcome;
     });
   };
   const transact = (transaction: Transaction): MaybePromise<Answered> => {
+    refuseOtherReign(run, transaction);
+    writes = false;
     const former = done;
     if (!former) return answerIn(transaction);
     // A request may end its own token, as `revoke-self` does: its work is done then, and nothing is left to be written.
@@ -143,7 +148,8 @@ function serveNow(run: Run, services: CoreServices): MaybePromise<Answered> {
   };
   const committed = (outcome: Answered): MaybePromise<Answered> => {
     run.permit?.use();
-    return afterwards(run, services, outcome);
+    if (writes) leadShown(run);
+    return whenReady(confirmLead(run), () => afterwards(run, services, outcome));
   };
   return endingOutside(run, () => services.transactor.attempt(transact), committed);
 }

@@ -2,6 +2,7 @@ import { whenReady } from '@coffer/kernel';
 import type { Clock, MaybePromise } from '@coffer/kernel';
 import { NEVER_ABORTED, RequestError } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
+import { assumeLead } from '../assumed-lead.ts';
 import type { CoreServices, NodeStatus } from '../node-status.ts';
 import type { Run } from '../run.ts';
 import { isRead } from '../runs-where.ts';
@@ -15,6 +16,7 @@ const LOOK_MS = 5;
 
 /**
  * Waits until this node has all that was acknowledged before, and what the client knows of (`X-Vault-Index`).
+ * A plain write may leave it to its commit to show that.
  *
  * @throws StorageError where no leader is known; RequestError `bad-request`, `precondition-failed` for an index
  */
@@ -25,7 +27,7 @@ export function awaitState(run: Run, services: CoreServices, { node, clock }: St
   // A client that gives up soon by itself is not listened to.
   const signal = request.signal === NEVER_ABORTED ? undefined : request.signal;
   const barrier = (): MaybePromise<void> => (mayBeStale(run, node) ? undefined : services.barrier.readBarrier(signal));
-  if (requiredState === undefined) return barrier();
+  if (requiredState === undefined) return assumeLead(run, services, node) ? undefined : barrier();
   const index = services.stateTokens.indexOf(requiredState);
   if (request.whenBehind !== undefined && isBehind(services, index)) {
     if (request.whenBehind === 'forward' && node.ha().role !== 'active')

@@ -289,6 +289,7 @@ export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
       help: { synopsis: 'Makes a token, a child of the caller.' },
       update: {
         summary: 'Make a token',
+        onlyStores: true,
         handler: (_: null, sent, context) =>
           create(deps, { sent, context, role: undefined, roleName: '', orphanPath: false }),
       },
@@ -301,6 +302,7 @@ export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
       },
       update: {
         summary: 'Make an orphan token',
+        onlyStores: true,
         handler: (_: null, sent, context) =>
           create(deps, { sent, context, role: undefined, roleName: '', orphanPath: true }),
       },
@@ -310,6 +312,7 @@ export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
       help: { synopsis: 'Makes a token as a role allows.' },
       update: {
         summary: 'Make a token by a role',
+        onlyStores: true,
         handler: async (_: null, sent, context): Promise<Response> => {
           const role = await roles.get(context.view, sent.role_name);
           if (!role) throw badRequest(`unknown role ${sent.role_name}`);

@@ -59,6 +59,7 @@ const entryPath = definePath(':path*', {
   },
   update: {
     summary: 'Write a secret',
+    onlyStores: true,
     handler: ({ mount }: Kv1, { path }, { view, request }): MaybePromise<undefined> => {
       if (path === '') throw badRequest('missing path');
       if (path.endsWith('/')) throw badRequest("cannot write to a path ending in '/'");
@@ -70,6 +71,7 @@ const entryPath = definePath(':path*', {
   },
   delete: {
     summary: 'Delete a secret',
+    onlyStores: true,
     handler: ({ mount }: Kv1, { path }, { view }): MaybePromise<undefined> => {
       entryRecords.delete(view, path);
       return whenReady(mount.events.send(view, { type: 'kv-v1/delete', path, modified: true }), () => undefined);

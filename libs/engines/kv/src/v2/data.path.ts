@@ -92,6 +92,7 @@ export const dataPath = definePath('data/:path*', {
   },
   update: {
     summary: 'Write a new version',
+    onlyStores: true,
     handler: (engine: Kv2, { path, options }, context): MaybePromise<Response> => {
       const { view, nowMs } = context;
       refuseFolder(path);
@@ -111,6 +112,7 @@ export const dataPath = definePath('data/:path*', {
   },
   patch: {
     summary: 'Merge into the newest version (RFC 7396)',
+    onlyStores: true,
     handler: async (engine: Kv2, { path, options }, context): Promise<Response> => {
       const { view, nowMs } = context;
       refuseFolder(path);
@@ -131,6 +133,7 @@ export const dataPath = definePath('data/:path*', {
   },
   delete: {
     summary: 'Delete the newest version; it can be undeleted',
+    onlyStores: true,
     handler: async (engine: Kv2, { path }, context): Promise<undefined> => {
       const { view, nowMs } = context;
       const key = await keyRecords.get(view, path);
