@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { systemRandom } from '@coffer/kernel';
 import type { WriteOp } from '@coffer/storage';
 import { LevelDisk } from './level-disk.ts';
+import type { Level } from './open-level.ts';
+import { SpaceKeeper } from './space-keeper.ts';
 
 let folder: string;
 let disk: LevelDisk;
@@ -90,4 +92,16 @@ it('gives back a snapshot that was never finished', async () => {
   expect(await bytesOnDisk()).toBeGreaterThan(8 << 20);
   await disk.staged.begin();
   await shrinks(2 << 20);
+});
+
+it('compacts the cut log seldom while cuts go on, and soon after they end', async () => {
+  const compactedAt = new Set<number>();
+  let second = 0;
+  const keeper = new SpaceKeeper({ compactRange: () => Promise.resolve(compactedAt.add(second)) } as unknown as Level);
+  for (second = 1; second <= 60; second++) {
+    if (second <= 40) keeper.cut(4 << 20);
+    keeper.tend(second * 1000, 's0/', 1);
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+  expect([...compactedAt]).toEqual([32, 45]);
 });

@@ -2,13 +2,15 @@ import { chunkKey, CHUNK_KEYS } from './log-store.ts';
 import type { Level } from './open-level.ts';
 
 /**
- * After this many bytes were cut off the log, their range is compacted at once: all of it is free, so it costs little.
+ * After this many bytes were cut off the log, their range is compacted. That rewrites the newest tables of the state,
+ * too. While cuts go on, LevelDB does most of it by itself, so more is waited for.
  */
-const CUT_BYTES_MIN = 16 << 20;
+const CUT_BYTES_MIN = 128 << 20;
+const QUIET_CUT_BYTES_MIN = 16 << 20;
 /** Deletes of the state are worth a look from so many on, and when at most so many follow in a while. */
 const DELETES_MIN = 10_000;
 const QUIET_DELETES_MIN = 500;
-/** No deletes for so long is quiet, in milliseconds. */
+/** No deletes, or no cuts, for so long is quiet, in milliseconds. */
 const QUIET_MS = 5000;
 /** How often it looks, and after it looked in vain, in milliseconds. */
 const LOOK_MS = 1000;
@@ -38,6 +40,8 @@ export class SpaceKeeper {
   readonly #db: Level;
   readonly #freed = new Map<string, Freed>();
   #cutBytes = 0;
+  #wasCutSince = false;
+  #cutAtMs = 0;
   /** Of the average record, in bytes, with LevelDB's own. */
   #recordBytes = 256;
   #deletedSince = false;
@@ -74,6 +78,7 @@ export class SpaceKeeper {
   /** Counts bytes that were cut off the front of the log. */
   cut(bytes: number): void {
     this.#cutBytes += bytes;
+    this.#wasCutSince = true;
   }
 
   /** A whole range was emptied. */
@@ -93,6 +98,10 @@ export class SpaceKeeper {
       this.#deletedSince = false;
       this.#quietSinceMs = nowMs;
     }
+    if (this.#wasCutSince) {
+      this.#wasCutSince = false;
+      this.#cutAtMs = nowMs;
+    }
     if (this.#working !== undefined) return;
     if (this.#startedAtMs !== undefined) {
       this.#lookAtMs = Math.max(this.#lookAtMs, nowMs + (nowMs - this.#startedAtMs) * REST_FACTOR);
@@ -100,7 +109,7 @@ export class SpaceKeeper {
     }
     if (nowMs < this.#lookAtMs) return;
     this.#lookAtMs = nowMs + LOOK_MS;
-    if (this.#cutBytes >= CUT_BYTES_MIN) {
+    if (this.#cutBytes >= (nowMs - this.#cutAtMs >= QUIET_MS ? QUIET_CUT_BYTES_MIN : CUT_BYTES_MIN)) {
       this.#cutBytes = 0;
       this.#startedAtMs = nowMs;
       this.#work(() => this.#compact(CHUNK_KEYS.gte, chunkKey(logFirst)));
