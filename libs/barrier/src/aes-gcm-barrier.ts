@@ -1,4 +1,4 @@
-import { BoundedCache, whenReady } from '@coffer/kernel';
+import { whenReady } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random, Secret } from '@coffer/kernel';
 import { timed } from '@coffer/metrics';
 import type { Meter } from '@coffer/metrics';
@@ -18,14 +18,15 @@ import type {
 import { KEY_USAGE_KEY, RESTORED_KEY, isBarrierKey } from './barrier-keys.ts';
 import { BarrierError } from './barrier.ts';
 import type { Barrier, KeyStatus, ValueWrap } from './barrier.ts';
-import { ABSENT, bytesOf, letGo } from './cached-value.ts';
+import { ABSENT } from './cached-value.ts';
 import type { CachedValue } from './cached-value.ts';
 import { isWrappedEnvelope } from './envelope.ts';
 import { KeyHolder } from './key-holder.ts';
 import type { StoredKeys } from './key-holder.ts';
 import { decrypt, sealedOp } from './open-keys.ts';
 import type { OpenKeys } from './open-keys.ts';
-import { OwnWrites } from './own-writes.ts';
+import { ValueCache } from './value-cache.ts';
+import type { CacheFigures } from './value-cache.ts';
 
 /**
  * Encryptions under one key after which it is rotated; random nonces collide with probability 2^-32 at 2^32 (SP
@@ -50,22 +51,13 @@ export interface BarrierDeps {
   readonly meter?: Meter;
 }
 
-/** Reads and writes of the cache of decrypted records, since the start. */
-export interface CacheFigures {
-  hits: number;
-  misses: number;
-  writes: number;
-}
-
 /** Encrypts all that goes down and decrypts all that comes up; see `Barrier`. */
 export class AesGcmBarrier implements Barrier {
   readonly kind: string;
   readonly #deps: BarrierDeps;
   readonly #keys: KeyHolder;
-  readonly #cache: BoundedCache<string, CachedValue>;
-  readonly #cached: CacheFigures = { hits: 0, misses: 0, writes: 0 };
+  readonly #cache: ValueCache;
   readonly #listeners = new Set<AppliedListener>();
-  readonly #own = new OwnWrites();
   readonly #unsubscribe: () => void;
   #wrap: ValueWrap | undefined;
   /** Changes with every applied batch: a read that began before must not fill the cache. */
@@ -75,12 +67,12 @@ export class AesGcmBarrier implements Barrier {
     this.#deps = deps;
     this.kind = deps.backend.kind;
     this.#keys = new KeyHolder({ ...deps, seal: () => this.seal() });
-    this.#cache = new BoundedCache(deps.cacheBytesMax, bytesOf);
+    this.#cache = new ValueCache(deps.cacheBytesMax, deps.othersWrite === true);
     this.#unsubscribe = deps.backend.subscribe((batch) => this.#applied(batch));
   }
 
   get cacheFigures(): Readonly<CacheFigures> {
-    return this.#cached;
+    return this.#cache.figures;
   }
 
   get sealed(): boolean {
@@ -178,21 +170,20 @@ export class AesGcmBarrier implements Barrier {
   // ---- reading
 
   get(key: string): MaybePromise<Uint8Array | undefined> {
-    const cached = this.#found(key);
+    const cached = this.#cache.find(key);
     if (cached) return cached === ABSENT ? undefined : cached.plaintext;
     return whenReady(this.#entry(key), (entry) => (entry === ABSENT ? undefined : entry.plaintext));
   }
 
   getParsed<T>(key: string, parse: (bytes: Uint8Array) => T): MaybePromise<T | undefined> {
-    const cached = this.#found(key);
+    const cached = this.#cache.find(key);
     // One key is parsed by one function only: that of the collection it belongs to.
     if (cached?.parsed !== undefined) return cached.parsed as T;
     return whenReady(cached ?? this.#entry(key), (entry): T | undefined => {
       if (entry === ABSENT) return undefined;
       if (entry.parsed === undefined) {
         entry.parsed = parse(entry.plaintext);
-        // It has grown, which the cache must know.
-        if (this.#cache.get(key) === entry) this.#cache.set(key, entry);
+        this.#cache.grown(key, entry);
       }
       return entry.parsed as T;
     });
@@ -214,15 +205,9 @@ export class AesGcmBarrier implements Barrier {
     return this.#wrap.unwrap(key, wrapped);
   }
 
-  #found(key: string): CachedValue | undefined {
-    const cached = this.#cache.get(key);
-    if (cached) this.#cached.hits++;
-    return cached;
-  }
-
   #entry(key: string): MaybePromise<CachedValue> {
     this.#keys.open();
-    this.#cached.misses++;
+    this.#cache.figures.misses++;
     const generation = this.#generation;
     return timed(this.#deps, 'barrier.get', () =>
       whenReady(this.#deps.backend.get(key), (envelope) => this.#decrypted(key, envelope, generation)),
@@ -245,13 +230,8 @@ export class AesGcmBarrier implements Barrier {
   }
 
   #kept(key: string, entry: CachedValue, generation: number): CachedValue {
-    if (generation === this.#generation) this.#remember(key, entry);
+    if (generation === this.#generation) this.#cache.keep(key, entry);
     return entry;
-  }
-
-  #remember(key: string, entry: CachedValue): void {
-    this.#cache.set(key, entry);
-    this.#cached.writes++;
   }
 
   list(prefix: string, options?: ListOptions): MaybePromise<string[]> {
@@ -311,19 +291,18 @@ export class AesGcmBarrier implements Barrier {
     for (const { kind } of ops) if (kind === 'put') usage.add(1);
     const note = usage.note();
     if (note) ops.push(sealedOp(keyring, KEY_USAGE_KEY, note, random));
-    const wanted = this.#worthKeeping(batch.ops);
-    this.#own.begin(wanted);
+    const wanted = this.#cache.beginWrite(batch.ops);
     const begunMs = this.#deps.clock.monotonicMs();
     const written = backend.write({ ops, epoch: batch.epoch });
     if (usage.used >= encryptionsMax) this.#keys.rotateBecauseUsed();
     return written.then(
       (result) => {
-        this.#keep(this.#own.end(wanted, result.index));
+        this.#cache.endWrite(wanted, this.sealed ? undefined : result.index);
         this.#wrote(batch, begunMs);
         return result;
       },
       (error: unknown) => {
-        this.#own.end(wanted, undefined);
+        this.#cache.endWrite(wanted, undefined);
         if (note) usage.noteLost();
         throw error;
       },
@@ -353,26 +332,6 @@ export class AesGcmBarrier implements Barrier {
     for (const { kind } of ops) meter.took(kind === 'put' ? 'barrier.put' : 'barrier.delete', tookMs);
   }
 
-  /**
-   * Writes to keys that somebody has asked for. Nobody reads most new records, such as the indexes of a token, and they
-   * would push out what is in use. All count where a miss is a question to a database.
-   */
-  #worthKeeping(ops: readonly WriteOp[]): readonly WriteOp[] {
-    return this.#deps.othersWrite ? ops : ops.filter(({ key }) => this.#cache.get(key) !== undefined);
-  }
-
-  /** Keeps values that were just written. That a key is gone is not kept: nobody asks for old versions of KV. */
-  #keep(ops: readonly WriteOp[]): void {
-    if (this.sealed) return;
-    const deleted = new Set<string>();
-    // From the last to the first, since the last one of a key counts; what is there was read already, perhaps parsed.
-    for (const op of ops.toReversed()) {
-      if (op.kind === 'delete') deleted.add(op.key);
-      else if (!deleted.has(op.key) && !this.#cache.get(op.key))
-        this.#remember(op.key, { plaintext: new Uint8Array(op.value) });
-    }
-  }
-
   close(): Promise<void> {
     this.#unsubscribe();
     this.seal();
@@ -383,9 +342,7 @@ export class AesGcmBarrier implements Barrier {
 
   #applied(batch: AppliedBatch): void {
     this.#generation++;
-    this.#own.applied(batch);
-    if (batch.everything) this.#cache.clear();
-    else for (const key of batch.keys) letGo(this.#cache.take(key));
+    this.#cache.applied(batch);
     this.#keys.applied(batch);
     for (const listener of this.#listeners) listener(batch);
   }

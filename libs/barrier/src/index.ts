@@ -11,3 +11,4 @@ export * from './seal-config.ts';
 export * from './seal-manager.ts';
 export * from './shamir/shamir.ts';
 export { ShareCollector } from './share-collector.ts';
+export type { CacheFigures } from './value-cache.ts';

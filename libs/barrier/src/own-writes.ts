@@ -19,6 +19,10 @@ export class OwnWrites {
     return this.#watched.size;
   }
 
+  isUnderWay(key: string): boolean {
+    return this.#watched.has(key);
+  }
+
   begin(ops: readonly WriteOp[]): void {
     for (const { key } of ops) {
       const watched = this.#watched.get(key);

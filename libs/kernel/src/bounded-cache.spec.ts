@@ -51,8 +51,7 @@ describe('a bounded cache', () => {
         const size = 1 + below(33);
         cache.set(key, size);
         model.set(key, size);
-      } else if (what === 8 && step % 2 === 0) expect(cache.take(key)).toBe(model.take(key)?.value);
-      else if (what === 8) expect(cache.delete(key)).toBe(model.take(key) !== undefined);
+      } else if (what === 8) expect(cache.delete(key)).toBe(model.take(key) !== undefined);
       else if (below(40) === 0) {
         cache.clear();
         model.entries = [];

@@ -81,13 +81,6 @@ export class BoundedCache<K, V> {
     return true;
   }
 
-  /** Deletes an entry. @returns its value */
-  take(key: K): V | undefined {
-    const held = this.#held.get(key);
-    if (held !== undefined) this.#drop(held);
-    return held?.value;
-  }
-
   clear(): void {
     this.#held.clear();
     this.#oldest = undefined;
