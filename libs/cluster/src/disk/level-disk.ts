@@ -235,7 +235,7 @@ export class LevelDisk {
       await written(batch.write({ sync: true }));
       this.#settle();
       this.#state.written();
-      this.log.written();
+      this.log.written(this.#applied);
       // Not before: after a crash the disk would begin with what is being cleared.
       if (garbage.length > 0) this.#clearing.begin(garbage.map(below));
     });
@@ -330,7 +330,7 @@ export class LevelDisk {
       this.#membersChanged = false;
       batch.put(MEMBERS_KEY, encodeMembers(members));
     });
-    this.log.written();
+    this.log.written(this.#applied);
   }
 
   #beginAt({ applied, appliedTerm }: DiskMeta, members: Members): void {

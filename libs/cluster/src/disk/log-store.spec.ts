@@ -71,6 +71,17 @@ describe('the log on disk', () => {
     expect(brief(log.entries(2, 4, 1))).toEqual(['2@1']);
   });
 
+  it('keeps entries in memory until they are applied, and reads them from the disk afterwards', () => {
+    const pages = new Pages();
+    const log = pages.reopened(0, 0);
+    const [first, second] = [data(1, 1), data(2, 1)];
+    for (const entry of [first, second]) log.append([entry], pages);
+    log.written(1);
+    const found = log.entries(1, 3, 1000) ?? [];
+    expect(brief(found)).toEqual(['1@1', '2@1']);
+    expect([found[0] === first, found[1] === second]).toEqual([false, true]);
+  });
+
   it('splits large groups', () => {
     const pages = new Pages();
     pages.reopened(0, 0).append([data(1, 1, 700_000), data(2, 1, 700_000), data(3, 1, 5_000_000)], pages);
@@ -118,7 +129,7 @@ describe('the log on disk', () => {
         cutTerm = log.cutTerm;
         cut = log.cut;
       } else if (choice === 8) {
-        log.written();
+        log.written(log.lastIndex() - (log.count % 3));
       } else {
         log = pages.reopened(cut, cutTerm);
       }

@@ -5,7 +5,7 @@ import { decodeChunk, decodeChunkHeader, encodeChunk, entryBytes } from './chunk
 
 /** The largest chunk, in bytes, unless a single entry is larger. */
 const CHUNK_BYTES_MAX = 1 << 20;
-/** How many bytes of the newest chunks stay decoded, for followers that keep up. */
+/** How many bytes of the newest chunks stay decoded until they are applied. */
 const RECENT_BYTES_MAX = 1 << 20;
 
 interface Chunk {
@@ -185,10 +185,14 @@ export class LogStore implements LogReader {
     this.#recentBytes = 0;
   }
 
-  /** Everything so far is on disk: old decoded chunks may go. */
-  written(): void {
-    while (this.#recentBytes > RECENT_BYTES_MAX && this.#recentFrom < this.#chunks.length) {
-      const chunk = this.#chunks[this.#recentFrom++] as Chunk;
+  /**
+   * Everything so far is on disk: decoded chunks may go. Followers that keep up were sent the applied ones long ago.
+   * Entries that stay any longer survive V8's cheap collections, and then take one of the whole heap.
+   */
+  written(applied: LogIndex): void {
+    for (; this.#recentFrom < this.#chunks.length; this.#recentFrom++) {
+      const chunk = this.#chunks[this.#recentFrom] as Chunk;
+      if (chunk.last > applied && this.#recentBytes <= RECENT_BYTES_MAX) return;
       if (chunk.entries !== undefined) this.#recentBytes -= chunk.bytes;
       chunk.entries = undefined;
     }
