@@ -18,6 +18,7 @@ import { exitWhenTold } from './process/signals.ts';
 import { stayAlive } from './process/stay-alive.ts';
 import { watchStrayErrors } from './process/stray-errors.ts';
 import { Supervisor } from './process/supervisor.ts';
+import { keepTrimming } from './process/trim-heap.ts';
 import { untilTold } from './process/until-told.ts';
 import { Seeder } from './seed/seeder.ts';
 import { FlagError, parseServerFlags, splitAddress } from './settings/server-flags.ts';
@@ -71,6 +72,7 @@ async function serve(flags: ServerFlags, logStrayErrors: (log: Log) => void): Pr
   const server = flags.dev ? await startDev(flags) : await startConfigured(flags);
   logStrayErrors(server.get<Log>(LOG));
   collectStart(server.get<Log>(LOG));
+  keepTrimming(systemClock, server.get<Log>(LOG));
   setLaterOptions(systemClock);
   const settings = flags.dev ? undefined : await reloadableSettings(flags);
   const supervisor = await Supervisor.find(process.env, complain);

@@ -14,6 +14,7 @@ import { LogMonitors } from '../logging/log-monitors.ts';
 import { LOG } from '../logging/logging.module.ts';
 import { PLUGINS } from '../plugins.ts';
 import { collectStart } from '../process/collect-start.ts';
+import { keepThreadHeapsSmall } from '../process/thread-heaps.ts';
 import { SETTINGS } from '../settings/settings.ts';
 import type { ServerSettings } from '../settings/settings.ts';
 import { StorageModule } from '../storage/storage.module.ts';
@@ -73,6 +74,7 @@ function makeWatchedImports({ storage }: ServerSettings, log: Log): WatchedImpor
 }
 
 function makeReaderThreads({ readerThreads }: ServerSettings, log: Log): ReaderThreads {
+  if (readerThreads > 0) keepThreadHeapsSmall();
   return new ReaderThreads(readerThreads, { clock: systemClock, log: log.named('http') });
 }
 
