@@ -1,18 +1,18 @@
 /**
- * The active node stops for a while (SIGSTOP), as a machine does that is moved or has no processor: its connections stay
- * open, and nobody answers. Clients of the other nodes notice a pause, and nothing else: each write is done once, and is
- * answered.
+ * The active node stops for a while (SIGSTOP), as a machine does that is moved or has no processor, or is cut off from
+ * the others. Its connections stay open. Clients notice a pause, and nothing else: each write is done once, and is
+ * answered. When it is back, it judges nothing by the state that it had.
  *
- *   COFFER_PAUSES_LONG=1   20 pauses with the timeouts of production, and the gaps in good writes judged
+ *   COFFER_PAUSES_LONG=1   20 times each, and the gaps in good writes judged
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { Cluster } from '../cluster.mjs';
+import { ChaosCluster } from '../chaos/chaos-cluster.mjs';
 import { eventually, pause } from '../program.mjs';
 
 const LONG = Boolean(process.env.COFFER_PAUSES_LONG);
-const PAUSES = LONG ? 20 : 2;
-const WRITERS = 8;
+const TIMES = LONG ? 20 : 2;
+const WRITERS = 9;
 
 /** Writers of a key each, whose version tells how often it was written. */
 class Writers {
@@ -57,49 +57,81 @@ class Writers {
   }
 }
 
-describe('an active node that stops for a while', () => {
-  let cluster;
-  before(async () => {
-    cluster = await Cluster.start({ nodes: 3, multiplier: LONG ? 1 : 2 });
-    const mount = { type: 'kv', options: { version: '2' } };
-    const { status } = await cluster.request(cluster.nodes[0], 'POST', 'sys/mounts/kv2', { body: mount });
-    assert.equal(status, 204);
-  });
-  after(async () => {
-    for (const { process } of cluster?.nodes ?? []) process?.signal('SIGCONT');
-    await cluster?.stop();
-  });
+/** Each begins an absence of a node. @returns what ends it */
+const ABSENCES = {
+  'stops for a while'(cluster, node) {
+    cluster.freeze(node);
+    return () => cluster.thaw(node);
+  },
+  'is cut off for a while'({ network, nodes }, node) {
+    for (const { id } of nodes.filter((other) => other !== node)) {
+      network.set(node.id, id, { mode: 'drop' });
+      network.set(id, node.id, { mode: 'drop' });
+    }
+    return () => network.heal();
+  },
+};
 
-  it(
-    `leaves no write through others undone, done twice or unknown, ${PAUSES} times`,
-    { timeout: 290_000 },
-    async () => {
+let cluster;
+
+async function must(node, path, body) {
+  const answer = await cluster.request(node, 'POST', path, { body });
+  assert.ok(answer.status < 300, `${path}: ${answer.status} ${JSON.stringify(answer.body)}`);
+  return answer.body;
+}
+
+const allow = (node, name, capability) =>
+  must(node, `sys/policies/acl/${name}`, { policy: `path "kv2/*" { capabilities = ["${capability}"] }` });
+const tokenOf = async (node, name) => (await must(node, 'auth/token/create', { policies: [name] })).auth.client_token;
+
+/** @returns the longest gap in good writes, in milliseconds */
+async function oneAbsence(begin, round) {
+  const active = await cluster.active(30_000);
+  const other = cluster.nodes.find((node) => node !== active);
+  const write = async (token, key) =>
+    (await cluster.request(active, 'POST', `kv2/data/${round}-${key}`, { token, body: { data: {} } })).status;
+  await allow(active, 'narrowed', 'create');
+  const narrowed = await tokenOf(active, 'narrowed');
+  const writers = new Writers(cluster, cluster.nodes, round);
+  let end, gapMs, late;
+  try {
+    await writers.goOn();
+    const beganMs = performance.now();
+    end = begin(cluster, active);
+    // what was answered before is read by now
+    await pause(100);
+    await writers.goOn();
+    gapMs = writers.longestGapMs(beganMs);
+    await allow(other, 'narrowed', 'read');
+    late = Promise.all([write(narrowed, 'refused'), write(await tokenOf(other, 'writer'), 'allowed')]);
+    // both lie at the node that was away when it comes back
+    await pause(20);
+  } finally {
+    end?.();
+    await writers.stop();
+  }
+  assert.deepEqual([writers.failures, await late], [[], [403, 200]], `round ${round}${cluster.tailOfLogs()}`);
+  await cluster.ready();
+  return gapMs;
+}
+
+describe('an active node that', () => {
+  before(async () => {
+    cluster = await ChaosCluster.start({ tmpfs: false });
+    await must(cluster.nodes[0], 'sys/mounts/kv2', { type: 'kv', options: { version: '2' } });
+    await allow(cluster.nodes[0], 'writer', 'create');
+  });
+  after(() => cluster?.stop());
+
+  for (const [index, [name, begin]] of Object.entries(ABSENCES).entries())
+    it(`${name} leaves no write undone, done twice or unknown, ${TIMES} times`, { timeout: 290_000 }, async () => {
       const gapsMs = [];
-      for (let round = 0; round < PAUSES; round++) {
-        const active = await cluster.active();
-        const others = cluster.nodes.filter((node) => node !== active);
-        const writers = new Writers(cluster, others, round);
-        try {
-          await writers.goOn();
-          const stoppedMs = performance.now();
-          active.process.signal('SIGSTOP');
-          // what was answered before it stopped is read by now
-          await pause(100);
-          await writers.goOn();
-          gapsMs.push(writers.longestGapMs(stoppedMs));
-        } finally {
-          active.process.signal('SIGCONT');
-          await writers.stop();
-        }
-        assert.deepEqual(writers.failures, [], `round ${round}${cluster.logs(LONG ? 0 : 2000)}`);
-        await cluster.ready();
-      }
+      for (let round = 0; round < TIMES; round++) gapsMs.push(await oneAbsence(begin, index * TIMES + round));
       gapsMs.sort((a, b) => a - b);
-      console.log(`longest gap in good writes of each pause, ms: ${gapsMs.map(Math.round).join(' ')}`);
+      console.log(`${name}: longest gap in good writes each time, ms: ${gapsMs.map(Math.round).join(' ')}`);
       // the figures are of an idle machine: only in the long form
       if (!LONG) return;
-      assert.ok(gapsMs[PAUSES / 2] < 1000, `median ${gapsMs[PAUSES / 2]} ms`);
+      assert.ok(gapsMs[TIMES / 2] < 1000, `median ${gapsMs[TIMES / 2]} ms`);
       assert.ok(gapsMs.at(-1) < 2000, `longest ${gapsMs.at(-1)} ms`);
-    },
-  );
+    });
 });
