@@ -57,18 +57,32 @@ class Writers {
   }
 }
 
+function cutOff({ network, nodes }, node) {
+  for (const { id } of nodes.filter((other) => other !== node)) {
+    network.set(node.id, id, { mode: 'drop' });
+    network.set(id, node.id, { mode: 'drop' });
+  }
+  return () => network.heal();
+}
+
 /** Each begins an absence of a node. @returns what ends it */
 const ABSENCES = {
   'stops for a while'(cluster, node) {
     cluster.freeze(node);
     return () => cluster.thaw(node);
   },
-  'is cut off for a while'({ network, nodes }, node) {
-    for (const { id } of nodes.filter((other) => other !== node)) {
-      network.set(node.id, id, { mode: 'drop' });
-      network.set(id, node.id, { mode: 'drop' });
-    }
-    return () => network.heal();
+  'is cut off for a while': cutOff,
+  // Only so it serves requests in the belief that it leads, while another does.
+  'stops, and is cut off when it goes on,'(cluster, node) {
+    cluster.freeze(node);
+    // What the others answer at once reaches it: it has just committed something when it goes on.
+    const cut = pause(30).then(() => cutOff(cluster, node));
+    return async () => {
+      const heal = await cut;
+      cluster.thaw(node);
+      await pause(150);
+      heal();
+    };
   },
 };
 
@@ -107,7 +121,7 @@ async function oneAbsence(begin, round) {
     // both lie at the node that was away when it comes back
     await pause(20);
   } finally {
-    end?.();
+    await end?.();
     await writers.stop();
   }
   assert.deepEqual([writers.failures, await late], [[], [403, 200]], `round ${round}${cluster.tailOfLogs()}`);
