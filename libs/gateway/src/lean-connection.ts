@@ -48,8 +48,8 @@ export class LeanConnection implements ShortWay {
   #exchange: LeanExchange | undefined;
   /** Undefined: `node:http` looks after the connection. */
   #listeners: Readonly<Record<'error' | 'end' | 'timeout', () => void>> | undefined;
-  /** A known answer waits for audit devices. */
-  #isRecording = false;
+  /** A known answer waits for the newest state, or for audit devices. */
+  #isAwaited = false;
   #hasAsked = false;
   #restMsMax: number;
   #silentMs = 0;
@@ -107,17 +107,17 @@ export class LeanConnection implements ShortWay {
   #answerAsKnown(text: string, turnstile: Turnstile): boolean {
     const answer = this.#socket.writableLength === 0 ? this.#hooks.knownAnswer(text, turnstile) : undefined;
     if (answer === undefined) return false;
-    if (isPromise(answer)) this.#answerOnceRecorded(answer, text, turnstile);
+    if (isPromise(answer)) this.#answerLater(answer, text, turnstile);
     else if (turnstile.admit(GIVEN)) this.#give(answer, turnstile);
     return true;
   }
 
   /** A listener that closes meanwhile sends the client away with its next answer. */
-  #answerOnceRecorded(recorded: Promise<string | undefined>, text: string, turnstile: Turnstile): void {
+  #answerLater(awaited: Promise<string | undefined>, text: string, turnstile: Turnstile): void {
     if (!turnstile.admit({ headersSent: false, writableEnded: false, shouldKeepAlive: true })) return;
-    this.#isRecording = true;
-    void recorded.then((answer) => {
-      this.#isRecording = false;
+    this.#isAwaited = true;
+    void awaited.then((answer) => {
+      this.#isAwaited = false;
       if (this.#socket.destroyed) return;
       if (answer !== undefined) return this.#give(answer, turnstile);
       const head = readPlainHead(text, 0);
@@ -168,7 +168,7 @@ export class LeanConnection implements ShortWay {
     this.#bytesRead = socket.bytesRead;
     this.#silentMs += socket.timeout ?? 0;
     // While an answer is worked on, the client is silent with good reason.
-    const isOver = this.#exchange || this.#isRecording ? socket.writableLength > 0 : this.#silentMs >= this.#restMsMax;
+    const isOver = this.#exchange || this.#isAwaited ? socket.writableLength > 0 : this.#silentMs >= this.#restMsMax;
     if (!isOver) this.#waitFor();
     else if (this.#hasAsked || this.#exchange || this.#patience.headerTimeoutMs === 0) socket.destroy();
     else this.#hooks.tooLate();

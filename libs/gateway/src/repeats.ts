@@ -55,14 +55,24 @@ export class Repeats {
    * The whole answer to a request, where nothing has to be done for it but to record it.
    *
    * @param text all bytes of the request
-   * @returns a promise while audit devices record it. Undefined where it has to come the whole way, which also tells of
-   *   failures.
+   * @returns a promise while the node asks for the newest state, or audit devices record it. Undefined where it has to
+   *   come the whole way, which also tells of failures.
    */
   knownAnswer(text: string, socket: Socket): MaybePromise<string | undefined> {
     if (socket instanceof RelayedSocket) return undefined;
-    const { pipeline, random, clock } = this.#deps;
+    const { pipeline, clock } = this.#deps;
     const begunMs = clock.monotonicMs();
-    const kept = pipeline.findFree({ text, peer: socket.remoteAddress ?? '', listener: this });
+    const question = { text, peer: socket.remoteAddress ?? '', listener: this };
+    const kept = pipeline.findFree(question);
+    if (!kept || !this.#known.has(kept)) return undefined;
+    const isNewest = pipeline.hasNewest();
+    if (!isPromise(isNewest)) return isNewest ? this.#give(kept, socket, begunMs) : undefined;
+    // What came with the newest state may have ended the answer.
+    return isNewest.then((is) => (is ? this.#give(pipeline.findFree(question), socket, begunMs) : undefined));
+  }
+
+  #give(kept: KeptAnswer | undefined, socket: Socket, begunMs: number): MaybePromise<string | undefined> {
+    const { pipeline, random, clock } = this.#deps;
     const parts = kept && this.#known.get(kept);
     if (!parts) return undefined;
     const asking = { id: random.uuid(), connection: this.#connectionOf(socket), atMs: clock.nowMs() };

@@ -69,6 +69,7 @@ export function answerAgain(
 export function hasNewest({ node }: StageContext): MaybePromise<boolean> {
   const services = node.services();
   if (!services) return false;
+  if (services.answers.isAlone) return true;
   // The time is what a standby may lose of all that it needs to answer for sure.
   const mayAnswer = (): boolean =>
     services === node.services() &&

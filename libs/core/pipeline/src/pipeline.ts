@@ -90,12 +90,12 @@ export class Pipeline {
   }
 
   /**
-   * A kept answer that still holds, on a node that is alone. Where it `isFreeOnceRecorded`, it may be given as soon as
-   * `record` is done; otherwise ask `answerAgain`.
+   * A kept answer that holds by the state here. Where it `isFreeOnceRecorded`, and the node `hasNewest` before, it may
+   * be given as soon as `record` is done; otherwise ask `answerAgain`.
    */
   findFree(question: Question): KeptAnswer | undefined {
     const services = this.#context.node.services();
-    if (!services?.answers.isAlone || this.#observer?.hearsEach || !services.audit.works) return undefined;
+    if (!services || this.#observer?.hearsEach || !services.audit.works) return undefined;
     return services.answers.find(question);
   }
 
@@ -110,7 +110,7 @@ export class Pipeline {
     return auditAgain(kept, services, asking);
   }
 
-  /** Whether threads may give answers again now whose basis holds; see `GivenAgain.isFree`. */
+  /** Whether answers may be given again now whose basis holds; see `GivenAgain.isFree`. */
   hasNewest(): MaybePromise<boolean> {
     return hasNewest(this.#context);
   }

@@ -68,7 +68,7 @@ async function open(): Promise<{ readonly node: Node; readonly listener: Listene
     answerAgain: (asked: AskedAgain) => node.answerAgain(asked),
     findFree: () => (node.changes.isAlone ? node.kept : undefined),
     record: () => undefined,
-    hasNewest: () => node.newest.shift() ?? false,
+    hasNewest: () => node.changes.isAlone || (node.newest.shift() ?? false),
     answeredFreely: (_: string, { times }: { times: number }) => void (node.free += times),
     handle: ({ path }: { path: string }) => {
       node.handled.push(path);

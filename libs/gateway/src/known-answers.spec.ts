@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { silentLog, systemClock, systemRandom } from '@coffer/kernel';
+import type { MaybePromise } from '@coffer/kernel';
 import type { Asking, Namespaces } from '@coffer/core-api';
 import type { GivenAgain, KeptAnswer, Pipeline } from '@coffer/core-pipeline';
 import { Listener } from './listener.ts';
@@ -17,10 +18,12 @@ async function open() {
   const body = `{"request_id":"${WHOLE_WAY}"}\n`;
   const given = { status: 200, headers: {}, body, givesToken: true, kept, isFreeOnceRecorded: true } as GivenAgain;
   const records: (Asking & PromiseWithResolvers<undefined>)[] = [];
+  const node = { holds: true, hasNewest: (): MaybePromise<boolean> => true };
   const pipeline = {
     handle: () => given,
     answerAgain: () => undefined,
-    findFree: () => kept,
+    findFree: () => (node.holds ? kept : undefined),
+    hasNewest: () => node.hasNewest(),
     answeredFreely: () => undefined,
     record: (_: KeptAnswer, asking: Asking) => {
       records.push({ ...asking, ...Promise.withResolvers<undefined>() });
@@ -52,7 +55,7 @@ async function open() {
       await turn();
     }
   };
-  return { socket, records, record, ids, until };
+  return { node, socket, records, record, ids, until };
 }
 
 describe('a known answer that audit devices record', () => {
@@ -76,6 +79,40 @@ describe('a known answer that audit devices record', () => {
     const second = await record(1);
     second.resolve(undefined);
     expect(await until(2)).toEqual([WHOLE_WAY, second.id]);
+    socket.destroy();
+  });
+});
+
+describe('a known answer of a node that has to ask for the newest state', () => {
+  async function asked() {
+    const opening = await open();
+    const round = Promise.withResolvers<boolean>();
+    const begun = Promise.withResolvers<undefined>();
+    opening.node.hasNewest = () => (begun.resolve(undefined), round.promise);
+    opening.socket.write(GET);
+    await begun.promise;
+    return { ...opening, round };
+  }
+
+  it('is recorded and given when the node has that', async () => {
+    const { socket, records, record, round, until } = await asked();
+    await turn();
+    expect(records).toEqual([]);
+    round.resolve(true);
+    const { id, resolve } = await record(0);
+    resolve(undefined);
+    expect(await until(1)).toEqual([id]);
+    socket.destroy();
+  });
+
+  it.each([
+    ['that state has ended it', { isNewest: true, holds: false }],
+    ['the node could not get it', { isNewest: false, holds: true }],
+  ])('is not given where %s', async (_, { isNewest, holds }) => {
+    const { node, socket, records, round, until } = await asked();
+    node.holds = holds;
+    round.resolve(isNewest);
+    expect([await until(1), records]).toEqual([[WHOLE_WAY], []]);
     socket.destroy();
   });
 });
