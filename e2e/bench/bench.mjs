@@ -11,6 +11,7 @@
  *   BENCH_ONLY='KV 2 read,…'    some kinds of requests only (`kinds.mjs`), and neither starts nor failing over; `revocations` (`revocations.mjs`);
  *                               `TLS`, `mixed`, `audit`: the usual kinds among these by TLS, beside writes, with a file audit device
  *   BENCH_NODES=1               no cluster of three
+ *   COFFER_READER_THREADS=1     our nodes have reader threads
  *   BENCH_USERS=10000           so many are revoked
  */
 import { execFileSync } from 'node:child_process';
@@ -25,7 +26,7 @@ import { KINDS, prepare } from './kinds.mjs';
 import { USERS, revokeMany } from './revocations.mjs';
 import { startServices } from './services.mjs';
 import { undisturbed, watchStolen } from './stolen.mjs';
-import { figuresTable, requestsTable } from './tables.mjs';
+import { coresTable, figuresTable, requestsTable } from './tables.mjs';
 import { threadsMs } from './threads.mjs';
 import { CONNECTIONS, load, needWrk } from './wrk.mjs';
 
@@ -64,14 +65,19 @@ async function measureOnce(cluster, job) {
   const used = () => cluster.nodes.map(({ process }) => threadsMs(process.pid));
   const before = used();
   const figures = await load({ ...job, seconds: SECONDS });
-  const spentMs = used().flatMap((threads, index) =>
+  const after = used();
+  const spentMs = after.flatMap((threads, index) =>
     [...threads].map(([id, spent]) => spent - (before[index].get(id) ?? 0)),
+  );
+  const mainMs = cluster.nodes.map(
+    ({ process: { pid } }, index) => after[index].get(`${pid}`) - before[index].get(`${pid}`),
   );
   const usOf = (milliseconds) => (milliseconds * 1000) / figures.count;
   return {
     ...figures,
     processorUs: usOf(spentMs.reduce((sum, each) => sum + each, 0)),
     busiestUs: usOf(Math.max(...spentMs)),
+    mainUs: usOf(Math.max(...mainMs)),
   };
 }
 
@@ -80,7 +86,7 @@ async function measureOnce(cluster, job) {
  *
  * @param {string} where for the names of the rows
  * @param {Record<string, {cluster, place, node, tls?: boolean}>} targets for each subject
- * @returns {Promise<{name: string, values: Record<string, {perSecond, processorUs, busiestUs, p50Ms, p99Ms}>}[]>}
+ * @returns {Promise<{name: string, values: Record<string, {perSecond, processorUs, busiestUs, mainUs, p50Ms, p99Ms}>}[]>}
  */
 async function measureAll(where, targets, kinds) {
   const rows = [];
@@ -96,7 +102,7 @@ async function measureAll(where, targets, kinds) {
       }
     const medianOf = (all) =>
       Object.fromEntries(
-        ['perSecond', 'processorUs', 'busiestUs', 'p50Ms', 'p99Ms'].map((figure) => [
+        ['perSecond', 'processorUs', 'busiestUs', 'mainUs', 'p50Ms', 'p99Ms'].map((figure) => [
           figure,
           median(all.map((each) => each[figure])),
         ]),
@@ -168,18 +174,25 @@ async function revocations(targets, services) {
 
 /** The p99 of reads by 16 connections, alone and while 16 others write. */
 async function mixed(targets) {
-  const p99Ms = (withWrites) =>
-    ofEach(async ({ name }) => {
-      const { node, place } = targets[name];
-      const half = (kind) =>
-        load({ port: node.apiPort, requests: KINDS[kind](place), seconds: SECONDS, connections: CONNECTIONS / 2 });
-      const [reads] = await Promise.all([half('KV 2 read'), withWrites && half('KV 2 write')]);
-      return reads.p99Ms;
-    });
-  return [
-    { name: 'p99 of KV 2 reads by 16 connections, ms', values: await p99Ms(false) },
-    { name: '… while 16 others write, ms', values: await p99Ms(true) },
-  ];
+  const found = await ofEach(async ({ name }) => {
+    const { node, place } = targets[name];
+    const half = (kind) =>
+      load({ port: node.apiPort, requests: KINDS[kind](place), seconds: SECONDS, connections: CONNECTIONS / 2 });
+    const rounds = [];
+    for (let round = 0; round < ROUNDS; round++) {
+      const alone = await half('KV 2 read');
+      const [beside] = await Promise.all([half('KV 2 read'), half('KV 2 write')]);
+      rounds.push([alone.p99Ms, beside.p99Ms]);
+    }
+    return rounds;
+  });
+  const row = (name, column) => ({
+    name,
+    values: Object.fromEntries(
+      Object.entries(found).map(([who, all]) => [who, median(all.map((each) => each[column]))]),
+    ),
+  });
+  return [row('p99 of KV 2 reads by 16 connections, ms', 0), row('… while 16 others write, ms', 1)];
 }
 
 /** The devices stay: this comes last. */
@@ -236,6 +249,8 @@ async function main(services) {
       `${CONNECTIONS} connections, medians of ${ROUNDS} rounds of ${SECONDS} s after ${WARM_UP} s of the same load; ${minutes} minutes in all.\n`,
   );
   console.log(requestsTable(requests, Boolean(PEER)));
+  const ofOne = requests.filter(({ name }) => name.startsWith('one node'));
+  console.log(`\nComputed, for more cores:\n\n${coresTable(ofOne, Boolean(PEER))}`);
   if (figures.length > 0) console.log(`\n${figuresTable(figures, Boolean(PEER))}`);
 }
 

@@ -33,6 +33,26 @@ export function requestsTable(rows, withPeer) {
   );
 }
 
+const CORES = [4, 8, 16];
+
+/**
+ * Requests a second that follow from processor time. Our main thread bounds the rate, however many cores there are. The
+ * peer is taken to use all of them, and never to wait for its disk.
+ */
+export function coresTable(rows, withPeer) {
+  const headings = CORES.flatMap((cores) => [`${cores} cores`, ...(withPeer ? ['peer', 'as many'] : [])]);
+  const cells = ({ coffer, peer }, cores) => {
+    const ours = 1e6 / Math.max(coffer.processorUs / cores, coffer.mainUs);
+    if (!peer) return [digits(ours)];
+    const theirs = (1e6 * cores) / peer.processorUs;
+    return [digits(ours), digits(theirs), times(ours / theirs)];
+  };
+  return markdown(
+    ['requests', ...headings],
+    rows.map(({ name, values }) => [name, ...CORES.flatMap((cores) => cells(values, cores))]),
+  );
+}
+
 /** Single figures, of which less is better. */
 export const figuresTable = (rows, withPeer) =>
   markdown(
