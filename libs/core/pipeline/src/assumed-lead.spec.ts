@@ -55,6 +55,7 @@ describe('a write on a node that takes its lead for granted', () => {
     ['a refusal by rules', WRITE, (w) => (w.state.allowed = false), 403],
     ['a mistake in a field', { ...WRITE, data: { count: 'many' } }, () => undefined, 400],
     ['a refusal by the handler', WRITE, (w) => (w.state.handler = refusing('bad-request')), 400],
+    ['a record that would be too large', WRITE, (w) => (w.state.handler = tooLarge), 413],
     ['an answer without a write', WRITE, (w) => (w.state.handler = () => ({ data: { value: 'old' } })), 200],
     ['a locked name', LOGIN, (w) => (w.state.locked = true), 403],
     ['wrong credentials', LOGIN, (w) => (w.state.handler = refusing('invalid-credentials')), 400],
@@ -64,7 +65,7 @@ describe('a write on a node that takes its lead for granted', () => {
     const w = busy();
     prepare(w);
     expect((await w.ask(request)).status).toBe(status);
-    const told = w.order.filter((step) => ['barrier', 'counted', 'audit-response'].includes(step));
+    const told = w.order.filter((step) => ['barrier', 'audit-response'].includes(step));
     expect([told[0], told.at(-1), told.lastIndexOf('barrier')]).toEqual(['barrier', 'audit-response', 0]);
   });
 
@@ -74,7 +75,30 @@ describe('a write on a node that takes its lead for granted', () => {
     w.depose();
     expect((await w.ask(request)).text).toBe('forwarded');
     expect(w.order).not.toContain('audit-response');
-    expect(w.order).not.toContain('counted');
+  });
+
+  it.each(UNWRITTEN)('records %s also where its client has hung up', async (_, request, prepare) => {
+    const w = busy();
+    prepare(w);
+    w.barrier.readBarrier = (signal) => (signal ? Promise.reject(new StorageError('deadline', 'it ended')) : undefined);
+    await w.ask({ ...request, signal: AbortSignal.abort() });
+    expect(w.order).toContain('audit-response');
+  });
+
+  it('counts wrong credentials whatever becomes of the barrier: right ones would have been heeded', async () => {
+    const { ask, barrier, order, state } = busy();
+    state.handler = refusing('invalid-credentials');
+    barrier.readBarrier = () => Promise.reject(new StorageError('deadline', 'no leader confirmed the read'));
+    await ask(LOGIN);
+    expect(order).toContain('counted');
+  });
+
+  it('adds no header of a refusal by an old state to the answer of the next active node', async () => {
+    const { acl, ask, depose } = busy();
+    Object.assign(acl, { decide: (_: unknown, path: string) => ({ allowed: path.startsWith('sys/') }) });
+    expect((await ask(WRITE)).headers).toHaveProperty('x-coffer-explain');
+    depose();
+    expect((await ask(WRITE)).headers).toEqual({});
   });
 
   it('tells nothing where no barrier comes', async () => {
@@ -157,6 +181,10 @@ describe('a write on a node that takes its lead for granted', () => {
     expect(refusal).toMatchObject({ code: 'internal', message: expect.stringContaining('onlyStores') as string });
   });
 });
+
+function tooLarge(): never {
+  throw new StorageError('too-large', 'the write has 1052375 bytes');
+}
 
 function refusing(code: 'bad-request' | 'invalid-credentials'): () => never {
   return () => {

@@ -1,9 +1,9 @@
-import { whenReady } from '@coffer/kernel';
+import { AssertionFailure, whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
-import { NEVER_ABORTED, RequestError } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import type { Epoch, Transaction } from '@coffer/storage';
 import type { CoreServices, NodeStatus } from './node-status.ts';
+import { isPassing } from './passing.ts';
 import type { Run } from './run.ts';
 
 /*
@@ -17,6 +17,8 @@ export interface AssumedLead {
   readonly epoch: Epoch;
   readonly node: Pick<NodeStatus, 'ha'>;
   readonly barrier: CoreServices['barrier'];
+  /** Those that the answer had before the request was judged. */
+  readonly headers: Run['headers'];
 }
 
 /** @returns whether the request goes on without a read barrier */
@@ -27,7 +29,7 @@ export function assumeLead(run: Run, { barrier }: CoreServices, node: NodeStatus
   if (request.slot?.again || request.headers['x-vault-mfa'] !== undefined) return false;
   const epoch = barrier.epochForWrite?.();
   if (epoch === undefined) return false;
-  run.assumedLead = { epoch, node, barrier };
+  run.assumedLead = { epoch, node, barrier, headers: run.headers };
   return true;
 }
 
@@ -47,10 +49,11 @@ export function leadShown(run: Run): void {
  * @throws StorageError `epoch-lost`, on which the request goes the whole way again; as `Backend.readBarrier`
  */
 export function confirmLead(run: Run): MaybePromise<void> {
-  const { assumedLead, request } = run;
+  const { assumedLead } = run;
   if (!assumedLead) return undefined;
   const { epoch, node, barrier } = assumedLead;
-  return whenReady(barrier.readBarrier(request.signal === NEVER_ABORTED ? undefined : request.signal), () => {
+  // Without the client's signal: by hanging up it would keep its refusals from the audit, and from its token's uses.
+  return whenReady(barrier.readBarrier(), () => {
     const ha = node.ha();
     if (ha.role !== 'active' || ha.epoch !== epoch) throw leadLost();
     leadShown(run);
@@ -58,16 +61,19 @@ export function confirmLead(run: Run): MaybePromise<void> {
 }
 
 /**
- * A refusal rests on the state, and counts once that is confirmed. Failures of the store say nothing of the state, and
- * must stay as they are: a write in doubt is never tried again.
+ * Any failure may tell of the state, and counts once that is confirmed.
  *
  * @returns the failure that counts
  */
 export async function confirmedFailure(run: Run, error: unknown): Promise<unknown> {
+  const { headers } = run.assumedLead ?? run;
+  // Its write may take effect: no error may take its place on which the request would be tried again.
+  const isInDoubt = error instanceof StorageError && error.code === 'in-doubt';
   try {
-    if (error instanceof RequestError) await confirmLead(run);
+    if (!isInDoubt && !isPassing(error) && !(error instanceof AssertionFailure)) await confirmLead(run);
     return error;
   } catch (unconfirmed) {
+    run.headers = headers;
     return unconfirmed;
   } finally {
     run.assumedLead = undefined;

@@ -65,7 +65,7 @@ export interface Run {
   /** The token that its login has made. */
   auth?: TokenAuth | undefined;
   /** Beside those of the answer, whichever node gives it. */
-  headers?: Readonly<Record<string, string>>;
+  headers?: Readonly<Record<string, string>> | undefined;
   /** The request goes the whole way again: it was counted before. */
   readonly isRepeated?: true;
   /** Until when the answer holds if nothing is written, in milliseconds since 1970; undefined: nobody knows. */

@@ -1,7 +1,6 @@
 import { askEngine } from '@coffer/core-api';
 import { RequestError } from '@coffer/sdk';
 import type { ErrorCode } from '@coffer/sdk';
-import { confirmedFailure } from '../assumed-lead.ts';
 import type { CoreServices } from '../node-status.ts';
 import type { Outcome } from '../outcome.ts';
 import type { Run } from '../run.ts';
@@ -20,8 +19,7 @@ export async function serveLogin(run: Run, services: CoreServices): Promise<Outc
   try {
     return await serve(run, services);
   } catch (error) {
-    // Credentials that an old state does not know are not counted.
-    throw await refusalOf(run, await confirmedFailure(run, error));
+    throw await refusalOf(run, error);
   } finally {
     run.loginAttempt?.givenUp();
   }
