@@ -12,7 +12,7 @@ import { eventually, pause } from '../program.mjs';
 
 const LONG = Boolean(process.env.COFFER_PAUSES_LONG);
 const TIMES = LONG ? 20 : 2;
-const WRITERS = 9;
+const WRITERS = 30;
 
 /** Writers of a key each, whose version tells how often it was written. */
 class Writers {

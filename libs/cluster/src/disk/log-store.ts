@@ -13,7 +13,7 @@ interface Chunk {
   readonly last: LogIndex;
   readonly term: Term;
   readonly bytes: number;
-  /** Decoded, while it is among the newest or not yet on disk. */
+  /** Decoded until it is on disk, and then until it is applied or too many are. */
   entries: readonly Entry[] | undefined;
 }
 

@@ -19,17 +19,24 @@ afterEach(async () => {
 
 async function writeWhileTimeStands(node: RaftNode): Promise<void> {
   stoppedAtMs = systemClock.monotonicMs();
-  await put(node, 'k', 'v');
+  await Promise.all(Array.from({ length: 4 }, () => put(node, 'k', 'v')));
 }
 
-it('the active node names its epoch for a moment after a commit; standbys never do', async () => {
+it('the active node names its epoch for a moment after a group was committed; standbys never do', async () => {
   const nodes = await cluster.of('a', 'b', 'c');
   const leader = cluster.leader();
   await writeWhileTimeStands(leader);
   await until(() => nodes.every((node) => node.appliedIndex() === leader.appliedIndex()));
   expect(nodes.map((node) => node.epochForWrite?.())).toEqual([epochOf(leader), undefined, undefined]);
-  stoppedAtMs = (stoppedAtMs ?? 0) + 51;
+  stoppedAtMs = (stoppedAtMs ?? 0) + 26;
   expect(leader.epochForWrite?.()).toBeUndefined();
+});
+
+it('a cluster that is not busy names none: its writes can be refused for sure when the majority is lost', async () => {
+  await cluster.of('a', 'b', 'c');
+  stoppedAtMs = systemClock.monotonicMs() + 26;
+  await put(cluster.leader(), 'k', 'v');
+  expect(cluster.leader().epochForWrite?.()).toBeUndefined();
 });
 
 it('a node that is alone names none: its barrier costs nothing', async () => {

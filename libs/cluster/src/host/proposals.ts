@@ -12,8 +12,8 @@ export interface ProposingNode {
   readonly isActive: () => boolean;
   /** 0 while this node does not lead. */
   readonly activeTerm: () => Epoch;
-  /** See `RaftDriver.isInFlow`. */
-  readonly isInFlow: () => boolean;
+  /** See `RaftDriver.sparesRound`. */
+  readonly sparesRound: () => boolean;
   /** Something waits to be proposed. */
   readonly wake: () => void;
 }
@@ -43,7 +43,7 @@ export class Proposals {
 
   /** See `Backend.epochForWrite`; docs/design/standbys.md has the argument. */
   epochForWrite(): Epoch | undefined {
-    return this.#node.isInFlow() && this.#node.isActive() ? this.#node.activeTerm() : undefined;
+    return this.#node.sparesRound() && this.#node.isActive() ? this.#node.activeTerm() : undefined;
   }
 
   /** See `Backend.refuseSize`. */

@@ -101,7 +101,8 @@ export class RaftBackend implements RaftNode {
       failure: () => this.#keeper.failure,
       isActive: () => this.state().role === 'active',
       activeTerm: () => this.#role.activeTerm,
-      isInFlow: () => this.#session?.newest === false && this.#session.driver.isInFlow,
+      // The barrier of a node that is alone costs nothing.
+      sparesRound: () => this.#session?.newest === false && this.#session.driver.sparesRound,
       wake: () => this.#session?.driver.wake(),
     });
     this.#upkeep = new NodeUpkeep({

@@ -22,6 +22,7 @@ function driverOnSlowDisk(
   role = 'follower',
 ): {
   readonly applied: number[];
+  readonly told: { readonly appliedTo: number };
   readonly driver: RaftDriver;
   readonly asks: (ready: Partial<Ready>) => void;
   readonly heard: Message[];
@@ -29,13 +30,14 @@ function driverOnSlowDisk(
 } {
   const heard: Message[] = [];
   const applied: number[] = [];
+  const told = { appliedTo: 0 };
   let ready = true;
   let next: Ready = { ...READY, ...more };
   const raft = {
     status: () => ({ role, leader: 1, term: 1 }),
     hasReady: () => ready,
     ready: () => ((ready = false), next),
-    appliedTo: () => undefined,
+    appliedTo: (index: number) => void (told.appliedTo = index),
     advance: () => undefined,
     step: (message: Message) => void heard.push(message),
   } as unknown as Raft;
@@ -75,6 +77,7 @@ function driverOnSlowDisk(
   });
   return {
     applied,
+    told,
     driver,
     heard,
     asks: (asked) => {
@@ -113,30 +116,32 @@ describe('a driver whose disk takes its time', () => {
     ['a leader applies committed entries while it writes later ones', both, 'leader', [1, 2]],
     ['it does not apply entries that are not on its disk', { ...both, entries: [entry(2)] }, 'leader', []],
     ['nor as its reign begins', { ...both, status: { role: 'leader', leader: 1, term: 1 } }, 'leader', []],
+    ['nor entries of its own', { ...both, committed: [entry(1), { kind: 'empty', term: 1, index: 2 }] }, 'leader', []],
     ['a follower writes first', both, 'follower', []],
   ])('%s', async (_, ready, role, meanwhile) => {
-    const { driver, applied, writeEnds } = driverOnSlowDisk(ready, role);
+    const { driver, applied, told, writeEnds } = driverOnSlowDisk(ready, role);
     driver.wake();
     await turn();
-    expect(applied).toEqual(meanwhile);
+    // The write may cut the log up to what is applied: raft must know that before.
+    expect([applied, told.appliedTo]).toEqual([meanwhile, meanwhile.at(-1) ?? 0]);
     writeEnds();
     await turn();
     expect(applied).toEqual([1, 2]);
     driver.halt();
   });
 
-  it('is not in flow while others have heard of a commit that is not applied here', async () => {
-    const first = { hardState: { ...hardState, commit: 1 }, committed: [entry(1)], mustSync: false };
+  it('spares no round while others have heard of a commit that is not applied here', async () => {
+    const first = { hardState: { ...hardState, commit: 4 }, committed: [1, 2, 3, 4].map(entry), mustSync: false };
     const { driver, asks, writeEnds } = driverOnSlowDisk(first, 'leader');
     driver.wake();
     await turn();
-    expect(driver.isInFlow).toBe(true);
-    asks({ hardState, committed: [entry(2)], entries: [entry(2)] });
+    expect(driver.sparesRound).toBe(true);
+    asks({ hardState: { ...hardState, commit: 5 }, committed: [entry(5)], entries: [entry(5)] });
     await turn();
-    expect(driver.isInFlow).toBe(false);
+    expect(driver.sparesRound).toBe(false);
     writeEnds();
     await turn();
-    expect(driver.isInFlow).toBe(true);
+    expect(driver.sparesRound).toBe(true);
     driver.halt();
   });
 });

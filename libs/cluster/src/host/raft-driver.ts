@@ -4,6 +4,7 @@ import type { Entry, HardState, LogIndex, Message, PeerId, Raft, Ready, Snapshot
 import type { LevelDisk } from '../disk/level-disk.ts';
 import type { Members } from '../disk/members.ts';
 import type { OpenRestore } from '../disk/restore.codec.ts';
+import { CommitFlow } from './commit-flow.ts';
 import type { DriverHooks, Standing } from './driver-hooks.ts';
 import { EntryApplier } from './entry-applier.ts';
 import { cutUpTo, type LogLimits } from './log-limits.ts';
@@ -27,12 +28,6 @@ const CUT_TICKS = 50;
  */
 const HEARD_MAX = 16_384;
 
-/**
- * After so many milliseconds without a commit, writes ask for a read round first. Safety does not rest on it: a leader
- * that is cut off can refuse what waits for a round, but cannot tell what becomes of its log.
- */
-const FLOW_MS = 50;
-
 const NOTHING: readonly Entry[] = [];
 
 /**
@@ -49,6 +44,7 @@ export class RaftDriver {
   readonly #figures: CommitFigures;
   readonly #applier: EntryApplier;
   readonly #times: RaftTimes | undefined;
+  readonly #flow = new CommitFlow();
   #ticking: CancelTimer | undefined;
   #scheduled = false;
   #pumping = false;
@@ -61,9 +57,6 @@ export class RaftDriver {
   /** Messages since raft was last looked at. */
   #heard = 0;
   #writingSinceMs: number | undefined;
-  /** No other node has heard of a higher commit index from this one. */
-  #toldCommit: LogIndex = 0;
-  #appliedAtMs = -Infinity;
   #staged: StagedSnapshot | undefined;
   #idle: (() => void)[] = [];
   #flushed: (() => void)[] = [];
@@ -101,9 +94,9 @@ export class RaftDriver {
     return this.#standing;
   }
 
-  /** Whether entries were committed a moment ago, and all are applied here that this node has told others of. */
-  get isInFlow(): boolean {
-    return this.#toldCommit <= this.#disk.applied && this.#clock.monotonicMs() - this.#appliedAtMs < FLOW_MS;
+  /** See `CommitFlow`. */
+  get sparesRound(): boolean {
+    return this.#flow.sparesRound(this.#disk.applied, this.#clock.monotonicMs());
   }
 
   /** For how long the present write has been under way, in milliseconds. */
@@ -242,7 +235,7 @@ export class RaftDriver {
     if (ready.diverged === true) this.#hooks.diverged();
     if (ready.hardState !== undefined) {
       this.#hardState = ready.hardState;
-      this.#toldCommit = ready.hardState.commit;
+      this.#flow.tells(ready.hardState.commit);
     }
     if (ready.earlyMessages.length > 0) this.#hooks.send(ready.earlyMessages);
     // A commit index alone waits for the next write: after a crash the leader tells it again.
@@ -255,15 +248,15 @@ export class RaftDriver {
 
   async #writeAndFinish(ready: Ready): Promise<void> {
     // Their clients need not wait for the disk of later entries, and others hear just now that they are committed.
-    const isFirst = this.#standing.role === 'leader' && isAppliedFirst(ready);
-    if (isFirst) {
+    const appliesFirst = this.#standing.role === 'leader' && mayApplyFirst(ready);
+    if (appliesFirst) {
       this.#apply(ready.committed);
       // Before the write, which may cut the log up to there.
       this.#raft.appliedTo(this.#disk.applied);
     }
     if (ready.entries.length > 0 || ready.mustSync) await this.#commit(ready.entries);
     if (ready.snapshot !== undefined) await this.#install(ready.snapshot.meta);
-    if (!this.#stopped) this.#finish(ready, isFirst ? NOTHING : ready.committed);
+    if (!this.#stopped) this.#finish(ready, appliesFirst ? NOTHING : ready.committed);
   }
 
   #finish(ready: Ready, committed: readonly Entry[]): void {
@@ -276,7 +269,7 @@ export class RaftDriver {
 
   #apply(committed: readonly Entry[]): void {
     const knownMs = this.#clock.monotonicMs();
-    this.#appliedAtMs = knownMs;
+    this.#flow.applied(committed.length, knownMs);
     this.#quietTicks = 0;
     for (const entry of committed) this.#applier.apply(entry);
     this.#times?.applied(this.#disk.applied, knownMs);
@@ -388,7 +381,7 @@ export class RaftDriver {
 }
 
 /** Whether the committed entries are plain ones that were on the disk before this `Ready`, in a reign that goes on. */
-function isAppliedFirst({ committed, entries, status }: Ready): boolean {
+function mayApplyFirst({ committed, entries, status }: Ready): boolean {
   const firstNew = entries[0]?.index ?? 0;
   return !status && committed.length > 0 && committed.every(({ kind, index }) => kind === 'data' && index < firstNew);
 }
