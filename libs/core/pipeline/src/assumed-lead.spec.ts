@@ -3,6 +3,9 @@ import { RequestError } from '@coffer/sdk';
 import type { DefinedIntent, Request } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import { world } from './pipeline-world.fixture.ts';
+import { runStages } from './run-stages.ts';
+import type { Run } from './run.ts';
+import type { StageContext } from './stage.ts';
 
 const WRITE: Partial<Request> = { operation: 'patch' };
 const LOGIN: Partial<Request> = { operation: 'update', path: 'kv/login/ann', token: undefined };
@@ -121,6 +124,15 @@ describe('a write on a node that takes its lead for granted', () => {
     expect(order).not.toContain('afterwards');
   });
 
+  it('gives the answer of an earlier try only after a barrier', async () => {
+    const { ask, order } = busy();
+    const keyed = { ...WRITE, headers: { 'idempotency-key': 'a-key-of-the-client' } };
+    await ask(keyed);
+    order.splice(0);
+    expect((await ask(keyed)).status).toBe(200);
+    expect([order.includes('barrier'), order.includes('handler')]).toEqual([true, false]);
+  });
+
   it('holds no request for a control group by an old state', async () => {
     const { acl, ask, depose, services } = busy();
     const held: unknown[] = [];
@@ -191,3 +203,13 @@ function refusing(code: 'bad-request' | 'invalid-credentials'): () => never {
     throw new RequestError(code, 'by an old state');
   };
 }
+
+it('no stage can answer by a state that was not confirmed', async () => {
+  const answered = { kind: 'answered', response: undefined, warnings: [], mountType: 'kv' } as const;
+  for (const step of [answered, Promise.resolve(answered)]) {
+    const run = { assumedLead: {} } as Run;
+    expect(await runStages([{ name: 'new', run: () => step }], run, {} as StageContext)).toMatchObject({
+      kind: 'failure',
+    });
+  }
+});

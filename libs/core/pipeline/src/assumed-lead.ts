@@ -61,7 +61,7 @@ export function confirmLead(run: Run): MaybePromise<void> {
 }
 
 /**
- * Any failure may tell of the state, and counts once that is confirmed.
+ * Any failure may tell of the state, and counts once that is confirmed. Afterwards nothing is assumed any more.
  *
  * @returns the failure that counts
  */

@@ -41,12 +41,18 @@ export function runStages(stages: readonly Stage[], run: Run, context: StageCont
     }
     if (isPromise(step)) {
       return step.then(
-        (done) => done || runStages(stages, run, context, index + 1),
+        (done) => (done ? leaving(done, run) : runStages(stages, run, context, index + 1)),
         (error: unknown) => failed(stage, run, error, context),
       );
     }
-    if (step) return step;
+    if (step) return leaving(step, run);
   }
+}
+
+/** A stage that answers has to confirm the lead first, if that was assumed: one that forgets it tells nothing. */
+function leaving(step: NonNullable<Step>, { assumedLead }: Run): Passage {
+  if (!assumedLead || step.kind === 'forward') return step;
+  return { kind: 'failure', error: new Error('a stage answered by a state that was not confirmed') };
 }
 
 function failed(stage: Stage, run: Run, error: unknown, context: StageContext): MaybePromise<Failure> {
