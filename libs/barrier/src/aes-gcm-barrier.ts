@@ -207,7 +207,6 @@ export class AesGcmBarrier implements Barrier {
 
   #entry(key: string): MaybePromise<CachedValue> {
     this.#keys.open();
-    this.#cache.figures.misses++;
     const generation = this.#generation;
     return timed(this.#deps, 'barrier.get', () =>
       whenReady(this.#deps.backend.get(key), (envelope) => this.#decrypted(key, envelope, generation)),

@@ -75,6 +75,30 @@ describe('the cache', () => {
     }
   });
 
+  it('gives the new value between a write and its acknowledgement', async () => {
+    await put(barrier, 'logical/a', 'one');
+    await read(barrier, 'logical/a');
+    let meanwhile: Promise<string | undefined> | undefined;
+    barrier.subscribe(() => void (meanwhile = read(barrier, 'logical/a')));
+    await put(barrier, 'logical/a', 'two');
+    expect(await meanwhile).toBe('two');
+  });
+
+  it('holds nothing of a write during which the node was sealed', async () => {
+    await read(barrier, 'logical/a');
+    barrier.subscribe(() => barrier.seal());
+    await put(barrier, 'logical/a', 'one');
+    await expect(read(barrier, 'logical/a')).rejects.toMatchObject({ code: 'sealed' });
+  });
+
+  it('keeps no place for a key that was deleted', async () => {
+    await read(barrier, 'logical/a');
+    await barrier.write({ epoch: 1, ops: [{ kind: 'delete', key: 'logical/a' }] });
+    const before = barrier.cacheFigures.writes;
+    await put(barrier, 'logical/a', 'one');
+    expect(barrier.cacheFigures.writes).toBe(before);
+  });
+
   it('holds nothing of a write that failed', async () => {
     await read(barrier, 'logical/a');
     const batch = { epoch: 7, ops: [{ kind: 'put', key: 'logical/a', value: bytes('x') } as const] };

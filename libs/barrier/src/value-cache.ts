@@ -1,6 +1,6 @@
 import { BoundedCache } from '@coffer/kernel';
 import type { AppliedBatch, WriteOp } from '@coffer/storage';
-import { bytesOf, letGo } from './cached-value.ts';
+import { ABSENT, bytesOf, letGo } from './cached-value.ts';
 import type { CachedValue } from './cached-value.ts';
 import { OwnWrites } from './own-writes.ts';
 
@@ -15,31 +15,37 @@ export interface CacheFigures {
  * Holds the place of a value that an own write has changed, until that write is acknowledged. To delete the key and set
  * it again leaves a dead entry in a `Map` each time, and each look for a busy key would walk through all of them.
  */
-const OUTDATED: CachedValue = { plaintext: new Uint8Array(0) };
+const OUTDATED = Symbol('outdated');
+type Held = CachedValue | typeof OUTDATED;
 
 /** Decrypted values by their keys. Each is what the store holds: an applied batch drops those that it changes. */
 export class ValueCache {
-  readonly figures: CacheFigures = { hits: 0, misses: 0, writes: 0 };
-  readonly #values: BoundedCache<string, CachedValue>;
+  readonly #figures: CacheFigures = { hits: 0, misses: 0, writes: 0 };
+  readonly #values: BoundedCache<string, Held>;
   readonly #own = new OwnWrites();
   readonly #keepsAllWrites: boolean;
 
   /** @param keepsAllWrites also of keys that nobody has asked for: where a miss is a question to a database */
   constructor(bytesMax: number, keepsAllWrites: boolean) {
-    this.#values = new BoundedCache(bytesMax, bytesOf);
+    this.#values = new BoundedCache(bytesMax, (value, key) => bytesOf(value === OUTDATED ? ABSENT : value, key));
     this.#keepsAllWrites = keepsAllWrites;
+  }
+
+  get figures(): Readonly<CacheFigures> {
+    return this.#figures;
   }
 
   find(key: string): CachedValue | undefined {
     const value = this.#values.get(key);
-    if (!value || value === OUTDATED) return undefined;
-    this.figures.hits++;
-    return value;
+    const found = value === OUTDATED ? undefined : value;
+    if (found) this.#figures.hits++;
+    else this.#figures.misses++;
+    return found;
   }
 
   keep(key: string, value: CachedValue): void {
     this.#values.set(key, value);
-    this.figures.writes++;
+    this.#figures.writes++;
   }
 
   /** A value was parsed, and takes more room. */
@@ -57,7 +63,7 @@ export class ValueCache {
     for (const key of batch.keys) {
       const value = this.#values.get(key);
       if (!value) continue;
-      letGo(value);
+      if (value !== OUTDATED) letGo(value);
       if (this.#own.isUnderWay(key)) this.#values.set(key, OUTDATED);
       else this.#values.delete(key);
     }
