@@ -1,7 +1,7 @@
 import { setFlagsFromString } from 'node:v8';
 
 /**
- * Gives threads that begin from now on 3 MB for new objects, not the 24 of the main thread: next to nothing of a reader
+ * Gives all threads that begin from now on 3 MB for new objects, not the 24 of the main thread: next to nothing of a reader
  * outlives its request. V8's option goes before the `resourceLimits` of a `Worker`, and is read when a heap is made.
  */
 export function keepThreadHeapsSmall(): void {
