@@ -4,7 +4,7 @@ import { Server as HttpsServer, createServer as createHttpsServer } from 'node:h
 import type { ServerOptions } from 'node:https';
 import { createServer as createNetServer } from 'node:net';
 import type { Server as NetServer, Socket } from 'node:net';
-import { Handshakes } from '@coffer/handshakes';
+import { Handshakes, ONE_PIECE } from '@coffer/handshakes';
 import { LONGEST_TIMER_MS, clientNetwork, systemClock } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { Arrivals } from './arrivals.ts';
@@ -120,7 +120,8 @@ export class Listener implements RelayTarget {
       this.#arrivals.accept(socket);
       this.#whenHeard(socket, () => (front ? front.accept(socket) : this.#handOn(socket)));
     };
-    this.#acceptor = createNetServer({ pauseOnConnect: true, allowHalfOpen: !options.tls }, this.accept);
+    const sockets = { pauseOnConnect: true, allowHalfOpen: !options.tls, highWaterMark: ONE_PIECE };
+    this.#acceptor = createNetServer(sockets, this.accept);
     for (const server of this.#servers) {
       const listen = options.leanFront ? takeListeners(server, this.#event) : undefined;
       server.on(this.#event, (socket: Socket) => this.#enter(socket, front, listen));

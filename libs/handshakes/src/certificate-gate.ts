@@ -5,6 +5,7 @@ import { wipe } from '@coffer/kernel';
 import { GuardedSocket } from './guarded-socket.ts';
 import type { HandshakeTurns } from './handshakes.ts';
 import { randomIn, secretIn } from './key-log.ts';
+import { ONE_PIECE } from './one-piece.ts';
 
 const SECRET = 'CLIENT_HANDSHAKE_TRAFFIC_SECRET';
 /** The line of TLS 1.2 and before. */
@@ -61,6 +62,8 @@ class Guest extends GuardedSocket {
   /** @param secured finds no addresses by itself: the connection below it is no socket */
   lift(secured: TLSSocket): void {
     this.carry(secured);
+    // A TLS server hands no such option on to its connections.
+    (secured as unknown as { _readableState: { highWaterMark: number } })._readableState.highWaterMark = ONE_PIECE;
     for (const name of ADDRESSES) {
       // Not those that a PROXY header told: they are lent later.
       const value: unknown = Reflect.get(Socket.prototype, name, this.#plain);

@@ -6,6 +6,7 @@ import { HandshakeWatch } from './handshake-watch.ts';
 import type { WatchMeans } from './handshake-watch.ts';
 import type { HandshakeTurns } from './handshakes.ts';
 import { LaterRecords } from './later-records.ts';
+import { ONE_PIECE } from './one-piece.ts';
 
 /** Smaller records, in bytes, cost what is above them more than their bytes do: a letter takes some 15 µs. */
 const SMALL_BYTES = 512;
@@ -32,7 +33,7 @@ export class GuardedSocket extends Duplex {
   #secured: TLSSocket | undefined;
 
   constructor(plain: Socket, turns: HandshakeTurns) {
-    super({ allowHalfOpen: plain.allowHalfOpen });
+    super({ allowHalfOpen: plain.allowHalfOpen, readableHighWaterMark: ONE_PIECE });
     this.#plain = plain;
     this.#turns = turns;
     // What has come may still wait here, and be answered.

@@ -6,3 +6,4 @@ export { connectionName } from './connection-name.ts';
 export { EvenTurns } from './even-turns.ts';
 export { Handshakes } from './handshakes.ts';
 export type { HandshakeTurns } from './handshakes.ts';
+export { ONE_PIECE } from './one-piece.ts';

@@ -3,7 +3,7 @@ import { createServer } from 'node:net';
 import type { AddressInfo, Server } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
 import type { Server as TlsServer, TLSSocket } from 'node:tls';
-import { CertificateGate, EvenTurns, Handshakes } from '@coffer/handshakes';
+import { CertificateGate, EvenTurns, Handshakes, ONE_PIECE } from '@coffer/handshakes';
 import { LogGate } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import type { NodeAddress } from '@coffer/storage';
@@ -78,7 +78,12 @@ export class ClusterListener {
       connectTimeoutMs,
       (name, remote) => this.#admits(name, remote),
     );
-    this.#acceptor = createServer({ noDelay: true, keepAlive: true, keepAliveInitialDelay: 5000 });
+    this.#acceptor = createServer({
+      noDelay: true,
+      keepAlive: true,
+      keepAliveInitialDelay: 5000,
+      highWaterMark: ONE_PIECE,
+    });
     this.#acceptor.maxConnections = connectionsMax;
     this.#acceptor.on('connection', (socket) => {
       const { remoteAddress = '', remotePort = 0 } = socket;

@@ -1,6 +1,6 @@
 import { createServer } from 'node:net';
 import type { Server } from 'node:net';
-import { CertificateGate } from '@coffer/handshakes';
+import { CertificateGate, ONE_PIECE } from '@coffer/handshakes';
 import { BoundedCache, FairRoom, systemClock, systemRandom, wipe } from '@coffer/kernel';
 import type { Place } from '@coffer/kernel';
 import type { ChangeTable } from '@coffer/core-pipeline/change-table';
@@ -71,8 +71,7 @@ export class Reader {
     for (const [listener, place] of places.entries()) {
       const door = place.secure && new SecureDoor(place.secure, this.#turns, this.#certificates);
       this.#doors.push(door);
-      // What a socket buffers unasked is one piece.
-      const options = { pauseOnConnect: true, allowHalfOpen: true, highWaterMark: 1 };
+      const options = { pauseOnConnect: true, allowHalfOpen: true, highWaterMark: ONE_PIECE };
       const server = createServer(options, (socket) => {
         const id = ++this.#connectionsSoFar;
         const connection = new ReaderConnection(id, socket, {

@@ -1,4 +1,5 @@
 import { Socket } from 'node:net';
+import { ONE_PIECE } from '@coffer/handshakes';
 import { SMALL_BYTES } from '../body-budget.ts';
 import type { Taught } from './lessons.ts';
 import type { Ends, ToReader } from './messages.ts';
@@ -42,7 +43,9 @@ export class RelayedSocket extends Socket {
   #whenSecured: (() => void) | undefined;
 
   constructor(id: number, ends: Ends, line: ReaderLine) {
-    super({ allowHalfOpen: true });
+    // A socket hands the options of streams on.
+    const options = { allowHalfOpen: true, readableHighWaterMark: ONE_PIECE };
+    super(options);
     this.remoteAddress = ends.remoteAddress;
     this.remotePort = ends.remotePort;
     this.localAddress = ends.localAddress;
