@@ -1,5 +1,5 @@
 import { jest } from '@jest/globals';
-import type { Clock } from '@coffer/kernel';
+import type { Clock, Secret } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import { ChangeTable } from './change-table.ts';
 import type { GivenAgain } from './answer-again.ts';
@@ -206,3 +206,30 @@ describe('a node that threads ask whether it has the newest state', () => {
     expect(await w.pipeline.hasNewest()).toBe(false);
   });
 });
+
+describe('an answer that holds far more than its text', () => {
+  it.each<readonly [string, (w: ReturnType<typeof world>) => unknown, unknown]>([
+    ['by its token', (w) => withMetadata(w, 'x'.repeat(900_000)), 'v'],
+    ['by its members', () => undefined, Array.from({ length: 20_000 }, () => ({}))],
+  ])('is not kept (%s)', async (_, prepare, value) => {
+    const w = world();
+    prepare(w);
+    w.state.handler = (context) => {
+      context.validUntil(Number.POSITIVE_INFINITY);
+      return { data: { value } };
+    };
+    const given = await w.pipeline.handle(w.request(), question);
+    expect([given.status, 'kept' in given]).toEqual([200, false]);
+  });
+
+  it('holds no rules, of which each change of a policy makes new ones', async () => {
+    expect(((await answered()).first as GivenAgain).kept.run.acl).toBeUndefined();
+  });
+});
+
+function withMetadata({ services: { tokens } }: ReturnType<typeof world>, note: string): void {
+  const lookup = tokens.lookup.bind(tokens);
+  Object.assign(tokens, {
+    lookup: async (token: Secret<string>) => ({ ...(await lookup(token)), metadata: { note } }),
+  });
+}

@@ -1,7 +1,9 @@
-import { BoundedCache } from '@coffer/kernel';
+import { BoundedCache, onceForEach } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
+import type { TokenEntry } from '@coffer/core-api';
 import type { Backend, HaCoordinator } from '@coffer/storage';
 import type { Basis } from './change-table.ts';
+import { heldBytes } from './held-bytes.ts';
 import type { Answered, Rendered } from './outcome.ts';
 import type { Run } from './run.ts';
 import { runsWhere } from './runs-where.ts';
@@ -25,6 +27,8 @@ export interface KeptAnswer {
   readonly rest: string;
   /** It may be given again while this holds. */
   readonly basis: Basis;
+  /** About what it takes of the memory, with its question and its token. */
+  readonly bytes: number;
 }
 
 interface Held extends KeptAnswer {
@@ -35,12 +39,13 @@ interface Held extends KeptAnswer {
 const BODY_LENGTH_MAX = 64 * 1024;
 /** After so long the request goes the whole way again: there the use of its token is noted, in milliseconds. */
 const UNSEEN_MS_MAX = 120_000;
-/** What one takes beside its question and its body, in bytes. */
-const OVERHEAD_BYTES = 3000;
+/** What one takes beside its texts and what `heldBytes` counts, in bytes. */
+const OVERHEAD_BYTES = 1000;
+/** A token or a secret that takes more would push out many others, in bytes. */
+const HELD_BYTES_MAX = 256 * 1024;
 
-/** Bytes that an answer takes in memory, with its question: about. */
-export const keptBytes = ({ text }: Pick<Question, 'text'>, { rest }: Pick<KeptAnswer, 'rest'>): number =>
-  text.length + rest.length + OVERHEAD_BYTES;
+/** Once: a token may have thousands of members, and all its reads ask. */
+const sizeOf = onceForEach((token: TokenEntry) => ({ bytes: heldBytes([token], HELD_BYTES_MAX) }));
 
 /**
  * Answers that would be the same if they were made again. One is given again while nothing that it was made from has
@@ -61,7 +66,7 @@ export class KeptAnswers {
     bytesMax: number,
   ) {
     this.#clock = clock;
-    this.#held = new BoundedCache(bytesMax, (held) => keptBytes(held.question, held));
+    this.#held = new BoundedCache(bytesMax, ({ bytes }) => bytes);
     const unfollow = ha.followAlone?.((isAlone) => {
       this.#versions.isAlone = isAlone;
     });
@@ -124,7 +129,15 @@ export class KeptAnswers {
       return undefined;
     const basis = basisOf(run, since);
     if (!basis || !isPlain(outcome) || rendered.status !== 200) return undefined;
-    this.#held.set(question.text, { run, outcome, rendered, rest: body.slice(beginning.length), question, basis });
+    const { token, identityPolicies, decision, request } = run;
+    const holds = [identityPolicies, decision, request.headers, request.data, outcome.response];
+    const held = heldBytes(holds, HELD_BYTES_MAX) + (token ? sizeOf(token).bytes : 0);
+    if (held > HELD_BYTES_MAX) return undefined;
+    const bytes = question.text.length + body.length + held + OVERHEAD_BYTES;
+    // Its rules are not needed any more, and may be large.
+    const judged = { ...run, acl: undefined };
+    const rest = body.slice(beginning.length);
+    this.#held.set(question.text, { run: judged, outcome, rendered, rest, question, basis, bytes });
     // It may be too large.
     return this.#held.get(question.text);
   }

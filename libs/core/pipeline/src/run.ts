@@ -48,7 +48,7 @@ export interface Run {
   token?: TokenEntry;
   /** For audit devices alone: the good token that came to a path which needs none, and may act on it. */
   shownToken?: TokenEntry;
-  acl?: Acl;
+  acl?: Acl | undefined;
   /** Those of the token's entity, where audit devices will ask for them. */
   identityPolicies?: readonly string[];
   /** `create` told from `update`. */

@@ -1,5 +1,4 @@
 import { BoundedCache } from '@coffer/kernel';
-import { keptBytes } from '@coffer/core-pipeline';
 import type { KeptAnswer, Question } from '@coffer/core-pipeline';
 import { partsOf } from '../answer-text.ts';
 import type { FreeLesson, Lesson } from './messages.ts';
@@ -17,9 +16,7 @@ const TAUGHT_BYTES_MAX = 16 * 1024 * 1024;
 
 /** What a thread was taught and asks for, by number. */
 export class Lessons {
-  readonly #taught = new BoundedCache<number, Taught>(TAUGHT_BYTES_MAX, ({ question, kept }) =>
-    keptBytes(question, kept),
-  );
+  readonly #taught = new BoundedCache<number, Taught>(TAUGHT_BYTES_MAX, ({ kept }) => kept.bytes);
   #last = 0;
 
   get(number: number): Taught | undefined {
