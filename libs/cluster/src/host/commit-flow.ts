@@ -5,7 +5,7 @@ import type { LogIndex } from 'raft-ts';
  * waits for a read round, but cannot tell what becomes of one in its log. That is paid only where rounds are dear.
  */
 
-/** So many entries that are committed at once show a busy cluster. */
+/** A cluster is busy where this many entries are committed at once. */
 const BUSY_ENTRIES_MIN = 4;
 /** It counts as busy for so long afterwards, in milliseconds. */
 const BUSY_MS = 25;

@@ -3,6 +3,7 @@ import type { Epoch, WriteBatch, WriteOp, WriteResult } from '@coffer/storage';
 import { encodeBatch } from '../disk/payload.codec.ts';
 import { notActive } from './node-errors.ts';
 import type { PendingWrites } from './pending-writes.ts';
+import type { RaftSession } from './raft-session.ts';
 
 export interface ProposingNode {
   readonly writes: PendingWrites;
@@ -12,10 +13,7 @@ export interface ProposingNode {
   readonly isActive: () => boolean;
   /** 0 while this node does not lead. */
   readonly activeTerm: () => Epoch;
-  /** See `RaftDriver.sparesRound`. */
-  readonly sparesRound: () => boolean;
-  /** Something waits to be proposed. */
-  readonly wake: () => void;
+  readonly session: () => Pick<RaftSession, 'driver' | 'newest'> | undefined;
 }
 
 /** What this node proposes to the log while it leads: batches of clients, and entries of its own. */
@@ -43,7 +41,10 @@ export class Proposals {
 
   /** See `Backend.epochForWrite`; docs/design/standbys.md has the argument. */
   epochForWrite(): Epoch | undefined {
-    return this.#node.sparesRound() && this.#node.isActive() ? this.#node.activeTerm() : undefined;
+    const session = this.#node.session();
+    // The barrier of a node that is alone costs nothing.
+    if (!session || session.newest) return undefined;
+    return session.driver.sparesRound && this.#node.isActive() ? this.#node.activeTerm() : undefined;
   }
 
   /** See `Backend.refuseSize`. */
@@ -67,7 +68,7 @@ export class Proposals {
 
   #queue(data: Uint8Array, epoch: Epoch): Promise<WriteResult> {
     const applied = this.#node.writes.queue(data, epoch);
-    this.#node.wake();
+    this.#node.session()?.driver.wake();
     return applied;
   }
 

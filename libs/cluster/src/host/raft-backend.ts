@@ -101,9 +101,7 @@ export class RaftBackend implements RaftNode {
       failure: () => this.#keeper.failure,
       isActive: () => this.state().role === 'active',
       activeTerm: () => this.#role.activeTerm,
-      // The barrier of a node that is alone costs nothing.
-      sparesRound: () => this.#session?.newest === false && this.#session.driver.sparesRound,
-      wake: () => this.#session?.driver.wake(),
+      session: () => this.#session,
     });
     this.#upkeep = new NodeUpkeep({
       parts,
