@@ -27,6 +27,19 @@ describe('a request', () => {
     expect((await ask(served, 'POST', '/v1/c', KNOWN, body)).status).toBe(204);
   });
 
+  it('whose small body comes in many chunks is counted by these, until all of it is there', async () => {
+    const bodies = new BodyBudget();
+    const served = await serve({ bodyBytesMax: 1_000_000 }, undefined, new Promise(() => undefined), bodies);
+    const socket = connect(served.port, '127.0.0.1').on('error', () => undefined);
+    socket.write(`POST /v1/a HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n${'1\r\n \r\n'.repeat(200)}`);
+    for (let turn = 0; turn < 1000 && bodies.bytes === 0; turn++) await new Promise((next) => setTimeout(next, 2));
+    expect(bodies.bytes).toBeGreaterThan(50_000);
+    socket.write('0\r\n\r\n');
+    while (served.seen.length === 0) await new Promise((next) => setTimeout(next, 2));
+    expect(bodies.bytes).toBe(0);
+    socket.destroy();
+  });
+
   it('whose large body stalls gives way to those that come', async () => {
     const bodies = new BodyBudget(150_000);
     const served = await serve({ bodyBytesMax: 1_000_000 }, undefined, undefined, bodies);

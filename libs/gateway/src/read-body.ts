@@ -6,6 +6,8 @@ import type { BodyBudget } from './body-budget.ts';
 import { discard } from './discard.ts';
 
 const NOTHING = new Uint8Array(0);
+/** What a buffer takes beside its bytes: a stranger's may have one byte each. */
+const PIECE_BYTES = 400;
 
 /** What a body may be and take. */
 export interface BodyLimits {
@@ -94,13 +96,15 @@ function collect(
         return;
       }
       chunks.push(chunk);
-      holding.change(size);
+      holding.change(size + (chunks.length - 1) * PIECE_BYTES);
       if (size > large.fromBytes && !asked) ask();
     });
     message.on('end', () => {
       cancelTimeout?.();
+      holding.change(size);
       holding.work();
-      resolve(chunks.length === 0 ? NOTHING : chunks.length === 1 ? (chunks[0] as Uint8Array) : Buffer.concat(chunks));
+      const pieces = chunks.splice(0);
+      resolve(pieces.length > 1 ? Buffer.concat(pieces) : (pieces[0] ?? NOTHING));
     });
     message.on('error', (cause) => refuse(endedEarly(cause)));
     message.on('aborted', () => refuse(endedEarly()));

@@ -222,6 +222,13 @@ describe('an answer that holds far more than its text', () => {
     expect([given.status, 'kept' in given]).toEqual([200, false]);
   });
 
+  it('counts the certificates that its client has shown', async () => {
+    const w = await answered();
+    const connection = { remoteAddress: '10.0.0.1', remotePort: 1, clientCertificates: ['x'.repeat(40_000)] };
+    const { kept } = (await w.pipeline.handle(w.request({ connection }), question)) as GivenAgain;
+    expect(kept.bytes).toBeGreaterThan(40_000);
+  });
+
   it('holds no rules, of which each change of a policy makes new ones', async () => {
     expect(((await answered()).first as GivenAgain).kept.run.acl).toBeUndefined();
   });

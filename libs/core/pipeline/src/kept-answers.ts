@@ -130,7 +130,7 @@ export class KeptAnswers {
     const basis = basisOf(run, since);
     if (!basis || !isPlain(outcome) || rendered.status !== 200) return undefined;
     const { token, identityPolicies, decision, request } = run;
-    const holds = [identityPolicies, decision, request.headers, request.data, outcome.response];
+    const holds = [identityPolicies, decision, request.connection, request.headers, request.data, outcome.response];
     const held = heldBytes(holds, HELD_BYTES_MAX) + (token ? sizeOf(token).bytes : 0);
     if (held > HELD_BYTES_MAX) return undefined;
     const bytes = question.text.length + body.length + held + OVERHEAD_BYTES;
