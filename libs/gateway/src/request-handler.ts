@@ -19,6 +19,7 @@ import { GUEST_MEMBERS_MAX, bodyTooLargeForGuest, guestBodyBytesMax, tooManyMemb
 import { STAND_INS } from '@coffer/kernel/message-framer';
 import { NodeExchange } from './node-exchange.ts';
 import type { ExchangeMeans } from './node-exchange.ts';
+import { RelayedSocket } from './readers/relayed-socket.ts';
 import { Repeats } from './repeats.ts';
 import { measureBody } from './request-data.ts';
 import { headerText, saysWhere, tokenOf, whereOf, withoutToken, wrapTtlOf } from './request-headers.ts';
@@ -338,7 +339,9 @@ export class RequestHandler {
     // Behind a balancer the next connection leads to a node that serves.
     // So does it where a client may want to log in by a certificate, and was not asked for one.
     const isLast =
-      (status === 503 && this.#deps.pipeline.sealed) || (this.wantsCertificates && wasNeverAsked(exchange.socket));
+      (status === 503 && this.#deps.pipeline.sealed) ||
+      (this.wantsCertificates && wasNeverAsked(exchange.socket)) ||
+      (exchange.socket instanceof RelayedSocket && exchange.socket.isLeaving);
     const learn = 'kept' in rendered ? this.repeats.learner(exchange, rendered) : undefined;
     exchange.answer({ status, headers, body, length, isLast, learn });
   }

@@ -59,10 +59,11 @@ export class ReaderLink {
     this.#sendSoon();
   }
 
-  /** No new connections, and no answers by the thread itself. */
+  /** No new connections, and no answers by the thread itself. Clients are sent away with their next answer. */
   retire(): void {
     this.#isRetired = true;
     this.#lessons.clear();
+    for (const socket of this.#sockets.values()) socket.isLeaving = true;
     this.#tell(['retire']);
   }
 
@@ -125,6 +126,7 @@ export class ReaderLink {
         if (!this.#isRetired) this.#tell(['learn', ...this.#lessons.add(taught, text, listener)]);
       },
     });
+    socket.isLeaving = this.#isRetired;
     this.#sockets.set(id, socket);
     this.#targetOf.set(socket, target);
     socket.once('close', () => this.#sockets.delete(id));

@@ -196,20 +196,20 @@ describe('a reader', () => {
     await gone;
   });
 
-  it('takes no connection once it retires, and passes on what comes on those that it has', async () => {
+  it('takes no connection once it retires, and sends clients away with their next answer', async () => {
     const { node, port, link } = await open();
     const client = new Client(port);
-    await taught(client);
+    const resting = new Client(port);
+    for (const each of [client, resting]) await taught(each);
     link.retire();
-    const before = node.again.length;
-    for (let count = 0; count < 4; count++) await client.ask(get('a'));
-    expect(node.again.slice(before).map(({ by }) => by)).toEqual(['main', 'main', 'main', 'main']);
+    // A connection in use must not be closed unasked: its next request may be on its way.
+    expect(await client.ask(get('a'))).toContain('Connection: close');
+    expect(node.again.at(-1)?.by).toBe('main');
     await expect(
       new Promise((resolve, reject) => connect({ port, host: '127.0.0.1' }).on('connect', resolve).on('error', reject)),
     ).rejects.toMatchObject({ code: 'ECONNREFUSED' });
-    expect(link.count).toBe(1);
+    while (link.count > 1) await new Promise((next) => setTimeout(next, 1));
     link.closeResting();
-    await client.end();
     while (link.count > 0) await new Promise((next) => setTimeout(next, 1));
   });
 

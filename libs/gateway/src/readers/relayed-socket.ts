@@ -29,6 +29,8 @@ export class RelayedSocket extends Socket {
   /** What the client showed, as `Connection.clientCertificates`; undefined: it was not asked, or speaks plain HTTP. */
   certificates: readonly string[] | undefined;
   isSecured = false;
+  /** Its thread is about to end: the next answer is its last. */
+  isLeaving = false;
   override bytesRead = 0;
   override timeout = 0;
   readonly #id: number;
