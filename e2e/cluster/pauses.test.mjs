@@ -7,6 +7,7 @@
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
+import { must } from '../call.mjs';
 import { ChaosCluster } from '../chaos/chaos-cluster.mjs';
 import { eventually, pause } from '../program.mjs';
 
@@ -88,15 +89,10 @@ const ABSENCES = {
 
 let cluster;
 
-async function must(node, path, body) {
-  const answer = await cluster.request(node, 'POST', path, { body });
-  assert.ok(answer.status < 300, `${path}: ${answer.status} ${JSON.stringify(answer.body)}`);
-  return answer.body;
-}
-
+const post = ({ url }, path, body) => must({ url, token: cluster.token }, 'POST', path, body);
 const allow = (node, name, capability) =>
-  must(node, `sys/policies/acl/${name}`, { policy: `path "kv2/*" { capabilities = ["${capability}"] }` });
-const tokenOf = async (node, name) => (await must(node, 'auth/token/create', { policies: [name] })).auth.client_token;
+  post(node, `sys/policies/acl/${name}`, { policy: `path "kv2/*" { capabilities = ["${capability}"] }` });
+const tokenOf = async (node, name) => (await post(node, 'auth/token/create', { policies: [name] })).auth.client_token;
 
 /** @returns the longest gap in good writes, in milliseconds */
 async function oneAbsence(begin, round) {
@@ -132,7 +128,7 @@ async function oneAbsence(begin, round) {
 describe('an active node that', () => {
   before(async () => {
     cluster = await ChaosCluster.start({ tmpfs: false });
-    await must(cluster.nodes[0], 'sys/mounts/kv2', { type: 'kv', options: { version: '2' } });
+    await post(cluster.nodes[0], 'sys/mounts/kv2', { type: 'kv', options: { version: '2' } });
     await allow(cluster.nodes[0], 'writer', 'create');
   });
   after(() => cluster?.stop());
