@@ -24,6 +24,7 @@ export * from './log.ts';
 export * from './log-gate.ts';
 export * from './loop-share.ts';
 export * from './maybe-promise.ts';
+export * from './memory-limit.ts';
 export * from './mixed-random.ts';
 export * from './needle.ts';
 export * from './next-piece.ts';

@@ -1,5 +1,5 @@
 import { mkdir } from 'node:fs/promises';
-import { totalmem } from 'node:os';
+import { memoryBytesMax } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
 import { ClassicLevel } from 'classic-level';
 import { checkBeforeOpening, damagedDisk, listTables, withWayBack } from './check-files.ts';
@@ -24,7 +24,7 @@ const LEVEL_OPTIONS = {
   // Two of them are in memory while one is written. With half of it tables are merged twice as often, and each sync of
   // a table holds up that of the log for some 20 ms.
   writeBufferSize: 4 << 20,
-  cacheSize: blockCacheBytes(Math.min(totalmem(), process.constrainedMemory() || Infinity)),
+  cacheSize: blockCacheBytes(memoryBytesMax()),
   maxFileSize: 8 << 20,
 } as const;
 
