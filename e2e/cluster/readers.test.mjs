@@ -5,6 +5,9 @@
  */
 import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
+import { connect } from 'node:net';
+import { availableParallelism } from 'node:os';
+import { text } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import { Cluster } from '../cluster.mjs';
 import { nowNs } from '../chaos/clock.mjs';
@@ -17,8 +20,8 @@ import { checkLinearizable, printOffence, registerModel } from '../../libs/testi
 const ask = (node, method, path, options) => askOnce(node, method, path, { ...options, timeoutMs: 60_000 });
 
 let cluster;
-async function start(nodes) {
-  cluster = await Cluster.start({ nodes, settings: 'reader_threads = 2\n' });
+async function start(nodes, settings = 'reader_threads = 2\n') {
+  cluster = await Cluster.start({ nodes, settings });
   await cluster.mountKv();
   const active = await cluster.active();
   await cluster.request(active, 'PUT', 'kv/kept', { body: { value: 'x' } });
@@ -48,7 +51,7 @@ const askOften = (node, token, path) => Promise.all(Array.from({ length: 8 }, ()
 /** Until threads of all nodes have answered on connections that are there now. */
 async function untilThreadsAnswer(token, path = 'kv/kept') {
   await eventually('reader threads answer', async () => {
-    // Those from before the threads are the main thread's for good.
+    // Those from before the threads would take many more requests to go to one.
     closeConnections();
     const before = await Promise.all(cluster.nodes.map(answersOf));
     for (let round = 0; round < 4; round++)
@@ -65,7 +68,6 @@ const sum = (numbers) => numbers.reduce((all, each) => all + each, 0);
 
 const KEYS = ['a', 'b'];
 const WRITES = 60;
-/** The system deals connections to threads by chance: of so many some come to a reader thread. */
 const READERS = 12;
 
 for (const nodes of [3, 1])
@@ -136,7 +138,7 @@ for (const nodes of [3, 1])
       await eventually('no reader thread is left', () => threadsOf(standby) === 0);
       await cluster.unseal(standby);
       await cluster.ready();
-      assert.equal(threadsOf(standby), threads);
+      await eventually('the reader threads are back', () => threadsOf(standby) === threads);
       await untilThreadsAnswer(token);
     });
 
@@ -170,3 +172,34 @@ for (const nodes of [3, 1])
       assert.equal(lines.length, answers * 2);
     });
   });
+
+/** Sends many requests at once, which keeps a node busier than this process. Resolves when all are answered. */
+async function pipelined(node, token, count) {
+  const socket = connect({ port: node.apiPort, host: '127.0.0.1' });
+  const request = `GET /v1/kv/kept HTTP/1.1\r\nHost: x\r\nX-Vault-Token: ${token}\r\n`;
+  socket.write(`${`${request}\r\n`.repeat(count - 1)}${request}Connection: close\r\n\r\n`);
+  assert.equal((await text(socket)).split('HTTP/1.1 200').length - 1, count);
+}
+
+describe('a node without a setting for reader threads', { skip: availableParallelism() < 2 }, () => {
+  before(() => start(1, ''));
+  after(stop);
+
+  it('has them only under a load of repeated reads, and takes open connections there', async () => {
+    const { token } = cluster;
+    const [node] = cluster.nodes;
+    for (let round = 0; round < 50; round++) {
+      await askOften(node, token, 'kv/kept');
+      await pause(20);
+    }
+    assert.equal(threadsOf(node), 0);
+    for (let round = 0; round < 100 && threadsOf(node) === 0; round++)
+      await Promise.all([1, 2, 3, 4].map(() => pipelined(node, token, 5000)));
+    assert.ok(threadsOf(node) > 0);
+    await eventually('reader threads answer', async () => {
+      for (let round = 0; round < 40; round++)
+        for (const { status } of await askOften(node, token, 'kv/kept')) assert.equal(status, 200);
+      return (await answersOf(node)) > 0;
+    });
+  });
+});

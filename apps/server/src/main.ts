@@ -87,8 +87,7 @@ async function recover(flags: ServerFlags, logStrayErrors: (log: Log) => void): 
   const { loadSettings, describeSettings } = await import('./settings/load-settings.ts');
   const { RecoveryModule } = await import('./recovery/recovery.module.ts');
   const { RecoveryServer } = await import('./recovery/recovery-server.ts');
-  // A port that threads may share could be shared with a server that still runs.
-  const settings = loadSettings({ ...flags, readerThreads: 0 });
+  const settings = loadSettings(flags);
   say(describeSettings(settings));
   const server = await startModule(RecoveryModule.forRoot(settings));
   if (settings.pidFile !== undefined) keepPidFile(settings.pidFile);

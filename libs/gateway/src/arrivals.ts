@@ -51,6 +51,10 @@ export class Arrivals {
     this.#secured = secured;
   }
 
+  get count(): number {
+    return this.#sockets.size;
+  }
+
   accept(socket: Socket): void {
     const identity = this.#identityOf(socket);
     const arrival = new Arrival(this.#room, socket);

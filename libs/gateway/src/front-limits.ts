@@ -9,7 +9,6 @@ export const CONNECTIONS_MAX = 10_000;
 
 /** What clients share, and have no more of by using several listeners of a node, or other nodes. */
 export class FrontLimits {
-  readonly connectionsMax: number;
   readonly connections: FairRoom;
   readonly bodies = new BodyBudget();
   readonly turns = new LoopTurns();
@@ -18,7 +17,6 @@ export class FrontLimits {
   readonly intake = new Intake(() => this.turns.othersAsk);
 
   constructor(connectionsMax = CONNECTIONS_MAX) {
-    this.connectionsMax = connectionsMax;
     this.connections = new FairRoom(connectionsMax);
   }
 }

@@ -9,7 +9,7 @@ import type { Request } from '@coffer/sdk';
 import { certify } from '@coffer/testing/certificates';
 import { BodyBudget } from './body-budget.ts';
 import { Listener } from './listener.ts';
-import type { ListenerOptions } from './listener.ts';
+import type { ListenerOptions } from './listener-options.ts';
 import { BASE, talk } from './open-listener.fixture.ts';
 import { readerBeside } from './readers/beside.fixture.ts';
 import type { ReaderBeside } from './readers/beside.fixture.ts';

@@ -6,6 +6,7 @@ import { LeanExchange } from './lean-exchange.ts';
 import type { LeanMeans } from './lean-exchange.ts';
 import { readPlainHead } from './plain-head.ts';
 import type { PlainHead } from './plain-head.ts';
+import type { RepeatWatch } from './readers/moves.ts';
 import { RelayedSocket } from './readers/relayed-socket.ts';
 import type { PendingAnswer, ShortWay, Turnstile } from './turnstile.ts';
 
@@ -29,6 +30,7 @@ export interface LeanHooks {
   readonly listen: () => void;
   /** Answers a client that has asked nothing in time. */
   readonly tooLate: () => void;
+  readonly watch: RepeatWatch;
 }
 
 /** A client that takes nothing of its answer for so long is given up, in milliseconds. */
@@ -100,12 +102,16 @@ export class LeanConnection implements ShortWay {
       },
     });
     this.#exchange = exchange;
+    const { watch } = this.#hooks;
+    watch.whole();
+    if (watch.isLeaving) exchange.shouldKeepAlive = false;
     this.#hooks.serve(exchange, turnstile);
   }
 
   /** Only for a client that has taken its last answer: nobody waits until it has taken this one. */
   #answerAsKnown(text: string, turnstile: Turnstile): boolean {
-    const answer = this.#socket.writableLength === 0 ? this.#hooks.knownAnswer(text, turnstile) : undefined;
+    if (this.#socket.writableLength > 0 || this.#hooks.watch.isLeaving) return false;
+    const answer = this.#hooks.knownAnswer(text, turnstile);
     if (answer === undefined) return false;
     if (isPromise(answer)) this.#answerLater(answer, text, turnstile);
     else if (turnstile.admit(GIVEN)) this.#give(answer, turnstile);
@@ -132,6 +138,7 @@ export class LeanConnection implements ShortWay {
     this.#socket.write(answer, 'latin1');
     turnstile.sending();
     turnstile.over();
+    this.#hooks.watch.repeated(turnstile);
   }
 
   leave(): void {

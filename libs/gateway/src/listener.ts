@@ -15,46 +15,23 @@ import { drain } from './incoming-body.ts';
 import { HEAD_BYTES_MAX } from '@coffer/kernel/message-framer';
 import type { Doubt } from '@coffer/kernel/message-framer';
 import { LeanConnection } from './lean-connection.ts';
-import { findFree, listen } from './listen.ts';
+import { listen } from './listen.ts';
+import type { ListenerOptions } from './listener-options.ts';
 import { OpenConnections } from './open-connections.ts';
 import { ProxyFront } from './proxy-front.ts';
-import type { ProxyProtocolRules } from './proxy-front.ts';
 import type { Taught } from './readers/lessons.ts';
 import type { TlsSettings } from './readers/messages.ts';
-import type { RelayTarget } from './readers/reader-link.ts';
+import { Moves } from './readers/moves.ts';
+import type { Relief } from './readers/moves.ts';
+import type { SharedListener } from './readers/reader-threads.ts';
 import { RelayedSocket } from './readers/relayed-socket.ts';
 import { MISSING_HOST, UNKNOWN_EXPECTATION, answerRefusal, refusal } from './refusals.ts';
 import type { RequestHandler } from './request-handler.ts';
 import { isApiTarget } from './request-path.ts';
 import { STRICT_TRANSPORT } from './response-headers.ts';
-import type { ResponseHeaders } from './response-headers.ts';
 import { askingFor, withOneHandshake, withTicketKeys } from './tls-options.ts';
 import { Turnstile } from './turnstile.ts';
 import type { Serve, ServeClient } from './turnstile.ts';
-
-/** Where and how a listener listens. */
-export interface ListenerOptions {
-  readonly host: string;
-  readonly port: number;
-  /** Undefined: plain HTTP. */
-  readonly tls?: ServerOptions;
-  /** Reads the certificates again, for SIGHUP. */
-  readonly reloadTls?: () => ServerOptions;
-  /** Milliseconds for the head of a request to arrive, and for a TLS handshake. */
-  readonly headerTimeoutMs: number;
-  /** Milliseconds from a request's head to the end of its answer; 0 for as long as it takes. */
-  readonly writeTimeoutMs: number;
-  /** Milliseconds that a connection may rest between two requests. */
-  readonly idleTimeoutMs: number;
-  /** Added to what the fallback answers; the handler adds its own. */
-  readonly responseHeaders?: ResponseHeaders;
-  /** Undefined: connections are taken as they come. */
-  readonly proxyProtocol?: ProxyProtocolRules;
-  /** Whether plain requests are read and answered without `node:http`. */
-  readonly leanFront?: boolean;
-  /** Whether reader threads listen on the same port; not where proxies speak before TLS. */
-  readonly sharesPort?: boolean;
-}
 
 /** How often connections are looked at for timeouts, in milliseconds. */
 const CHECK_MS = 1000;
@@ -62,7 +39,7 @@ const CHECK_MS = 1000;
 const SILENCE_MS_MAX = 60_000;
 
 /** One address on which the API is served. */
-export class Listener implements RelayTarget {
+export class Listener implements SharedListener {
   /** Takes a connection that is paused, and of which nothing was read. */
   readonly accept: (socket: Socket) => void;
   readonly #server: Server;
@@ -77,6 +54,7 @@ export class Listener implements RelayTarget {
   readonly #handshakes: Handshakes | undefined;
   readonly #arrivals: Arrivals;
   readonly #connections = new OpenConnections();
+  readonly #moves: Moves;
   readonly #limits: FrontLimits;
   readonly #handler: RequestHandler;
 
@@ -114,14 +92,19 @@ export class Listener implements RelayTarget {
     const front =
       options.proxyProtocol &&
       new ProxyFront((socket) => this.#handOn(socket), options.proxyProtocol, options.headerTimeoutMs);
-    // A client may close its half after the request; TLS has an end of its own.
     this.accept = (socket) => {
       limits.turns.arrived();
       this.#arrivals.accept(socket);
       this.#whenHeard(socket, () => (front ? front.accept(socket) : this.#handOn(socket)));
     };
+    const enter = (socket: Socket): void => {
+      this.#arrivals.accept(socket);
+      this.#handOn(socket);
+    };
+    this.#moves = new Moves({ isSecure: tls !== undefined, isAudited: () => handler.repeats.areRecorded, enter });
+    // A client may close its half after the request; TLS has an end of its own.
     const sockets = { pauseOnConnect: true, allowHalfOpen: !options.tls, highWaterMark: ONE_PIECE };
-    this.#acceptor = createNetServer(sockets, this.accept);
+    this.#acceptor = createNetServer(sockets, (socket) => this.accept(this.#moves.deal(socket)));
     for (const server of this.#servers) {
       const listen = options.leanFront ? takeListeners(server, this.#event) : undefined;
       server.on(this.#event, (socket: Socket) => this.#enter(socket, front, listen));
@@ -264,6 +247,7 @@ export class Listener implements RelayTarget {
       },
       listen: () => listen(socket),
       tooLate: () => this.#refuse(socket, 'ERR_HTTP_REQUEST_TIMEOUT'),
+      watch: this.#moves.watch(socket),
     });
   }
 
@@ -306,13 +290,17 @@ export class Listener implements RelayTarget {
     return this.#connections.of(socket)?.rests === false;
   }
 
-  /** For reader threads. */
-  get secure(): TlsSettings | undefined {
-    return this.#tls && { tls: this.#tls, handshakeTimeoutMs: this.#options.headerTimeoutMs };
+  /** Not where proxies speak before TLS: a thread makes handshakes, and does not read what comes before them. */
+  relieveBy(relief: Relief): void {
+    if (!(this.#options.tls && this.#options.proxyProtocol)) this.#moves.relief = relief;
   }
 
-  get host(): string {
-    return this.#options.host;
+  get connectionCount(): number {
+    return this.#arrivals.count;
+  }
+
+  get secure(): TlsSettings | undefined {
+    return this.#tls && { tls: this.#tls, handshakeTimeoutMs: this.#options.headerTimeoutMs };
   }
 
   /** The port, once it listens (useful where it was 0). */
@@ -323,9 +311,7 @@ export class Listener implements RelayTarget {
 
   /** @throws NodeJS.ErrnoException `EADDRINUSE`, … */
   async open(): Promise<void> {
-    const { sharesPort } = this.#options;
-    if (sharesPort) await findFree(this.#options);
-    await listen(this.#acceptor, this.#options, sharesPort);
+    await listen(this.#acceptor, this.#options);
     // Node's HTTP server begins to look for heads that take too long when it listens; the acceptor does that for it.
     for (const server of this.#servers) server.emit('listening');
   }

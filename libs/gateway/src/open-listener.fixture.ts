@@ -2,7 +2,7 @@ import { connect } from 'node:net';
 import { finished } from 'node:stream';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Listener } from './listener.ts';
-import type { ListenerOptions } from './listener.ts';
+import type { ListenerOptions } from './listener-options.ts';
 import type { RequestHandler } from './request-handler.ts';
 import type { Serve } from './turnstile.ts';
 

@@ -29,11 +29,17 @@ export class Repeats {
   /** The texts of free answers; they go with the answers. */
   readonly #known = new WeakMap<KeptAnswer, AnswerParts>();
   readonly #free = new FreeAnswers((reads) => this.countFree(reads, false));
+  #areRecorded = false;
 
   /** @param verifiesCertificates see `HandlerOptions` */
   constructor(deps: RepeatsDeps, verifiesCertificates: boolean) {
     this.#deps = deps;
     this.#verifiesCertificates = verifiesCertificates;
+  }
+
+  /** Whether audit devices have recorded the last known answer. */
+  get areRecorded(): boolean {
+    return this.#areRecorded;
   }
 
   questionOf({ question, socket }: Exchange): Question | undefined {
@@ -81,6 +87,7 @@ export class Repeats {
       return answerText(parts, asking.id, asking.atMs);
     };
     const recorded = pipeline.record(kept, asking);
+    this.#areRecorded = isPromise(recorded);
     return isPromise(recorded) ? recorded.then(give, (error: unknown) => this.#refuse(error)) : give();
   }
 

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { writeAnew } from '../process/private-files.ts';
 import { lockoutSettings } from '../settings/lockout-settings.ts';
+import { readerSettings } from '../settings/reader-settings.ts';
 import {
   AUDIT_LOG_FOLDERS,
   BODY_BYTES_MAX,
@@ -31,7 +32,7 @@ export interface DevOptions {
   readonly logLevel: LogLevel;
   /** As `ServerFlags`. */
   readonly leanFront?: boolean;
-  /** As `ServerSettings`; left out: none. */
+  /** As `ServerFlags`. */
   readonly readerThreads?: number | undefined;
   readonly seeds: readonly SeedRequest[];
   /** Where data is kept for the next start; left out, it is in memory alone. */
@@ -40,7 +41,7 @@ export interface DevOptions {
 
 /** Settings of a single node. */
 export function devSettings(options: DevOptions): ServerSettings {
-  const { host, port, tls, kept, readerThreads = 0 } = options;
+  const { host, port, tls, kept } = options;
   const scheme = tls ? 'https' : 'http';
   const listener: ListenerSettings = {
     listener: {
@@ -50,7 +51,6 @@ export function devSettings(options: DevOptions): ServerSettings {
       writeTimeoutMs: 0,
       idleTimeoutMs: 300_000,
       leanFront: options.leanFront ?? true,
-      sharesPort: readerThreads > 0,
       ...(tls ? { tls: { cert: tls.cert, key: tls.key, minVersion: 'TLSv1.2' } } : {}),
     },
     handler: {
@@ -76,7 +76,7 @@ export function devSettings(options: DevOptions): ServerSettings {
     defaultLeaseTtlSeconds: DEFAULT_LEASE_TTL_SECONDS,
     maxLeaseTtlSeconds: DEFAULT_LEASE_TTL_SECONDS,
     cacheBytesMax: DEFAULT_CACHE_BYTES,
-    readerThreads,
+    readerThreads: readerSettings(options.readerThreads),
     rawStorageEndpoint: true,
     // Where people who try things out write: nothing else reads logs there.
     auditLogFolders: [...AUDIT_LOG_FOLDERS, '/tmp', tmpdir(), homedir()],

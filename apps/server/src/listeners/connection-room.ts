@@ -4,7 +4,7 @@ import { outsideConnectionsWithin } from '@coffer/sdk';
 
 /** LevelDB keeps up to a thousand tables open; the rest is for peers, logs, audit files and databases. */
 const RESERVED_DESCRIPTORS = 1200;
-/** Of a reader thread: its own, and connections that are not counted yet. */
+/** Of a reader thread: its own, and connections that it has yet to close. */
 const READER_DESCRIPTORS = 48;
 /** One of so many descriptors is a client's, however many threads there are. */
 const PARTS_MAX = 8;

@@ -36,7 +36,6 @@ const OWN_REQUESTS: HandlerOptions = {
 
 interface OwnListener {
   readonly listener: Listener;
-  readonly sharesPort: boolean;
   readonly certificates: ListenerSettings['certificates'];
   readonly isOutdated: ListenerSettings['isCertificateOutdated'];
   /** Why its new certificate is not taken: said once, not at each look. */
@@ -48,7 +47,6 @@ interface OwnListener {
 export class Listeners implements OnModuleInit, BeforeApplicationShutdown {
   readonly #own: readonly OwnListener[];
   readonly #readers: ReaderThreads;
-  readonly #limits: FrontLimits;
   readonly #node: NodeLifecycle;
   readonly #inFlight: RequestsInFlight;
   readonly #log: Log;
@@ -71,7 +69,6 @@ export class Listeners implements OnModuleInit, BeforeApplicationShutdown {
     this.#node = lifecycle;
     this.#inFlight = inFlight;
     this.#log = log;
-    this.#limits = limits;
     const deps = {
       pipeline,
       namespaces: node.namespaces,
@@ -91,7 +88,6 @@ export class Listeners implements OnModuleInit, BeforeApplicationShutdown {
     const sessions = settings.ui ? browserSessions(deps, node) : undefined;
     this.#own = settings.listeners.map(({ listener, handler, certificates, isCertificateOutdated }) => ({
       listener: new Listener(new RequestHandler(deps, handler), sessions?.(handler, pages) ?? pages, listener, limits),
-      sharesPort: listener.sharesPort === true,
       certificates,
       isOutdated: isCertificateOutdated,
       complaint: '',
@@ -101,8 +97,7 @@ export class Listeners implements OnModuleInit, BeforeApplicationShutdown {
   /** @throws NodeJS.ErrnoException for an address in use, … */
   async onModuleInit(): Promise<void> {
     for (const { listener } of this.#own) await listener.open();
-    const shared = this.#own.filter(({ sharesPort }) => sharesPort).map(({ listener }) => listener);
-    this.#readers.listenBeside(shared, this.#limits.connectionsMax);
+    this.#readers.relieve(this.#own.map(({ listener }) => listener));
     for (const own of this.#own) this.#tellOfCertificates(own);
     this.#stopLooking = systemClock.every(LOOK_AT_FILES_MS, () => this.#own.forEach((own) => this.#takeNewFiles(own)));
   }

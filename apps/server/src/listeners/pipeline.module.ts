@@ -22,7 +22,7 @@ import { connectionsMax } from './connection-room.ts';
     {
       provide: FrontLimits,
       inject: [SETTINGS],
-      useFactory: ({ readerThreads }: ServerSettings) => new FrontLimits(connectionsMax(readerThreads)),
+      useFactory: ({ readerThreads }: ServerSettings) => new FrontLimits(connectionsMax(readerThreads.count)),
     },
     {
       provide: Pipeline,

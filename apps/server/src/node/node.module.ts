@@ -2,7 +2,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Module } from '@nestjs/common';
 import { RequestsInFlight } from '@coffer/core-pipeline';
-import { ReaderThreads } from '@coffer/gateway';
+import { ReaderThreads, startReader } from '@coffer/gateway';
 import { systemClock, systemRandom } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import { Metrics } from '@coffer/metrics';
@@ -74,8 +74,11 @@ function makeWatchedImports({ storage }: ServerSettings, log: Log): WatchedImpor
 }
 
 function makeReaderThreads({ readerThreads }: ServerSettings, log: Log): ReaderThreads {
-  if (readerThreads > 0) keepThreadHeapsSmall();
-  return new ReaderThreads(readerThreads, { clock: systemClock, log: log.named('http') });
+  const start: typeof startReader = (task) => {
+    keepThreadHeapsSmall();
+    return startReader(task);
+  };
+  return new ReaderThreads(readerThreads, { clock: systemClock, log: log.named('http'), start });
 }
 
 function makeNode(

@@ -75,15 +75,12 @@ api_addr = "http://127.0.0.1:8200"`,
   expect(JSON.stringify(sanitized)).not.toContain('canary');
 });
 
-it('a port is shared with reader threads only where there are any', () => {
-  const of = (ofThreads: string): unknown => {
-    const { readerThreads, listeners } = settingsOf('', `}\n${ofThreads}\ntelemetry {`);
-    return [readerThreads, listeners[0]?.listener.sharesPort];
-  };
-  expect([of(''), of('reader_threads = 0'), of('reader_threads = 3')]).toEqual([
-    [0, false],
-    [0, false],
-    [3, true],
+it('reader threads are always there where the configuration says how many', () => {
+  const of = (ofThreads: string): unknown => settingsOf('', `}\n${ofThreads}\ntelemetry {`).readerThreads;
+  expect([of(''), of('reader_threads = 0'), of('reader_threads = 3')]).toMatchObject([
+    { isStanding: false },
+    { count: 0 },
+    { count: 3, isStanding: true },
   ]);
 });
 

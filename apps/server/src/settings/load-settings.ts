@@ -13,6 +13,7 @@ import { RenewableTls, certificateFindings, fileText } from './listener-tls.ts';
 import { registrationSettings } from './consul-settings.ts';
 import { podRegistrationSettings } from './kubernetes-settings.ts';
 import { lockoutSettings } from './lockout-settings.ts';
+import { readerSettings } from './reader-settings.ts';
 import { remoteSettings } from './remote-settings.ts';
 import { sealEntropy, sealSettings } from './seal-settings.ts';
 import { telemetrySettings } from './telemetry-settings.ts';
@@ -74,7 +75,6 @@ export function loadSettings(flags: LoadFlags, env: Environment = process.env): 
   const logFile = flags.logFile ?? config.logFile;
   const cautions = config.notes.flatMap((note) => cautionOf(note) ?? []);
   const bodyBytesMax = storage.kind === 'raft' ? bodyBytesOf(storage.entryBytesMax) : Number.POSITIVE_INFINITY;
-  const readerThreads = flags.readerThreads ?? config.readerThreads ?? 0;
   const registration =
     config.registration ?? (config.storage.kind === 'consul' ? config.storage.registration : undefined);
   const seals = sealSettings(config.seals, env, (caution) => cautions.push(caution));
@@ -85,9 +85,7 @@ export function loadSettings(flags: LoadFlags, env: Environment = process.env): 
     seals,
     ...(config.entropy ? { entropy: sealEntropy(config.entropy, seals) } : {}),
     wrapsNothing: config.sealWrapDisabled ?? false,
-    listeners: config.listeners.map((listener) =>
-      listenerOf(listener, config, bodyBytesMax, flags.leanFront ?? true, readerThreads),
-    ),
+    listeners: config.listeners.map((listener) => listenerOf(listener, config, bodyBytesMax, flags.leanFront ?? true)),
     clusterListenAddress,
     apiAddress: apiAddress.replace(/\/$/, ''),
     clusterAddress: clusterAddress.replace(/^http:/, 'https:').replace(/\/$/, ''),
@@ -98,7 +96,7 @@ export function loadSettings(flags: LoadFlags, env: Environment = process.env): 
     ...(logFile === undefined ? {} : { logFile: logFileSettings(logFile, config) }),
     defaultLeaseTtlSeconds: config.defaultLeaseTtlSeconds || DEFAULT_LEASE_TTL_SECONDS,
     maxLeaseTtlSeconds: config.maxLeaseTtlSeconds || DEFAULT_LEASE_TTL_SECONDS,
-    readerThreads,
+    readerThreads: readerSettings(flags.readerThreads ?? config.readerThreads),
     cacheBytesMax: config.cacheDisabled ? 1 : DEFAULT_CACHE_BYTES,
     rawStorageEndpoint: config.rawStorageEndpoint,
     auditLogFolders: config.auditLogFolders ?? AUDIT_LOG_FOLDERS,
@@ -253,7 +251,6 @@ function listenerOf(
   config: ServerConfig,
   storableBytesMax: number,
   leanFront: boolean,
-  readerThreads: number,
 ): ListenerSettings {
   const { host, port } = splitAddress(listener.address);
   const { tls } = listener;
@@ -269,8 +266,6 @@ function listenerOf(
       writeTimeoutMs: (listener.writeTimeoutSeconds ?? 0) * 1000,
       idleTimeoutMs: (listener.idleTimeoutSeconds ?? 300) * 1000,
       leanFront,
-      // A thread makes handshakes, and does not read what a proxy says before them.
-      sharesPort: readerThreads > 0 && !(tls && listener.proxyProtocol),
       ...(certificate ? { tls: certificate.used, reloadTls: () => certificate.renew() } : {}),
       ...(listener.proxyProtocol ? { proxyProtocol: listener.proxyProtocol } : {}),
       ...(responseHeaders ? { responseHeaders } : {}),

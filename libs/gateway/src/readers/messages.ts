@@ -2,24 +2,16 @@ import type { ServerOptions } from 'node:https';
 import type { Basis } from '@coffer/core-pipeline';
 import type { AnswerParts } from '../answer-text.ts';
 import type { MountReads } from '../free-answers.ts';
-import type { Place } from '../listen.ts';
+import type { Taken } from './handover.ts';
 
 /*
- * What the main thread and a reader thread tell each other, in batches. Connections and answers have numbers: a thread
- * counts its connections, and the main thread the answers that it teaches.
+ * What the main thread and a reader thread tell each other, in batches. The main thread numbers the connections that
+ * it hands over, and the answers that it teaches.
  */
 
-/** The two ends of a connection, as the kernel tells them. */
-export interface Ends {
-  readonly remoteAddress: string;
-  readonly remotePort: number;
-  readonly localAddress: string;
-  readonly localPort: number;
-}
-
 export type FromReader =
-  /** A client has connected; nothing was read of it. */
-  | readonly [kind: 'opened', connection: number, listener: number, ends: Ends]
+  /** It has loaded its program: connections may come. */
+  | readonly [kind: 'ready']
   /** The TLS handshake is over; undefined: the client was not asked for certificates. */
   | readonly [kind: 'secured', connection: number, certificates: readonly string[] | undefined]
   /** The next piece of what the client sends. */
@@ -39,6 +31,8 @@ export type FromReader =
   | readonly [kind: 'answered', reads: readonly MountReads[], connections: readonly number[]];
 
 export type ToReader =
+  /** The descriptor is the thread's from now on. */
+  | readonly [kind: 'open', connection: number, listener: number, descriptor: number]
   /** The TLS handshake may begin. */
   | readonly [kind: 'secure', connection: number, asksForCertificates: boolean]
   /** The next piece is wanted. */
@@ -60,7 +54,7 @@ export type ToReader =
   | readonly [kind: 'newest', isNewest: boolean]
   /** Other certificates, for new connections. */
   | readonly [kind: 'renew', listener: number, settings: TlsSettings]
-  /** No new connections, and no answers: the thread is about to end. */
+  /** No more answers: the thread is about to end. */
   | readonly [kind: 'retire'];
 
 /** An answer that may be given again, each time with another date and another id. */
@@ -96,20 +90,11 @@ export interface TlsSettings {
   readonly handshakeTimeoutMs: number;
 }
 
-/** Where a reader thread listens, beside the main one. */
-export interface ReaderPlace extends Place {
-  /** Undefined: plain HTTP. */
-  readonly secure?: TlsSettings | undefined;
-}
-
 /** What a thread is started with. */
 export interface ReaderTask {
   /** Of a `ChangeTable`. */
   readonly changes: SharedArrayBuffer;
-  readonly places: readonly ReaderPlace[];
-  /**
-   * New connections of which the main thread has not heard yet. It says who gives way when there are too many; until
-   * then each takes a descriptor.
-   */
-  readonly unheardMax: number;
+  /** Of each listener; undefined: plain HTTP. */
+  readonly doors: readonly (TlsSettings | undefined)[];
+  readonly taken: Taken;
 }

@@ -16,17 +16,22 @@ export interface ReaderMeans {
   readonly answerTo: (question: string) => KnownAnswer | undefined;
   /** Finds out whether an answer may be given again; `again` or `whole` follows, maybe at once. */
   readonly judge: (connection: number, known: KnownAnswer) => void;
+  /** The one that accepted it, by its number. */
+  readonly listener: number;
   /** Undefined: plain HTTP. */
   readonly door: SecureDoor | undefined;
 }
 
 /** What concerns one connection. */
-type Instruction = Exclude<ToReader, readonly ['learn' | 'renew' | 'newest', ...unknown[]] | readonly ['retire']>;
+type Instruction = Exclude<
+  ToReader,
+  readonly ['open' | 'learn' | 'renew' | 'newest', ...unknown[]] | readonly ['retire']
+>;
 
 /** Longer requests have no known answer. */
 const QUESTION_BYTES_MAX = 4096;
 
-/** A client's connection that a reader thread has accepted. */
+/** A client's connection in a reader thread. */
 export class ReaderConnection {
   readonly #id: number;
   /** With TLS the accepted one until the handshake is over. */
@@ -40,8 +45,6 @@ export class ReaderConnection {
   #passedOn = 0;
   /** All that was passed on is answered: the next byte begins a request. */
   #rests = false;
-  /** Of the listener that accepted it. */
-  #listener = 0;
   /** As the main thread says. */
   #peer = '';
   /** It is found out whether an answer may be given again to this piece. */
@@ -51,19 +54,12 @@ export class ReaderConnection {
     this.#id = id;
     this.#socket = socket;
     this.#means = means;
-  }
-
-  open(listener: number): void {
-    const { remoteAddress = '', remotePort = 0, localAddress = '', localPort = 0 } = this.#socket;
-    const { tell, door } = this.#means;
-    this.#listener = listener;
-    tell(['opened', this.#id, listener, { remoteAddress, remotePort, localAddress, localPort }]);
     // An error closes it, too.
-    this.#socket
+    socket
       .setNoDelay(true)
       .on('error', () => undefined)
-      .on('close', () => tell(['closed', this.#id]));
-    if (!door) this.#serve(this.#socket);
+      .on('close', () => means.tell(['closed', id]));
+    if (!means.door) this.#serve(socket);
   }
 
   #secure(isAsked: boolean): void {
@@ -157,8 +153,8 @@ export class ReaderConnection {
   #knownFor(piece: Buffer): KnownAnswer | undefined {
     if (piece.length > QUESTION_BYTES_MAX || this.#socket.writableLength > 0) return undefined;
     const known = this.#means.answerTo(piece.toString('latin1'));
-    const { peer, listener } = known?.free ?? { peer: this.#peer, listener: this.#listener };
-    return peer === this.#peer && listener === this.#listener ? known : undefined;
+    const free = known?.free;
+    return !free || (free.peer === this.#peer && free.listener === this.#means.listener) ? known : undefined;
   }
 
   #answer(requestId: string): void {

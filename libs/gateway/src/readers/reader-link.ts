@@ -2,15 +2,14 @@ import type { Socket } from 'node:net';
 import { assert, whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { MountReads } from '../free-answers.ts';
+import type { Handover } from './handover.ts';
 import { Lessons } from './lessons.ts';
 import type { Taught } from './lessons.ts';
-import type { Ends, FromReader, Instructions, TlsSettings, ToReader } from './messages.ts';
+import type { FromReader, Instructions, TlsSettings, ToReader } from './messages.ts';
 import { RelayedSocket } from './relayed-socket.ts';
 
 /** A listener, as far as connections of reader threads need it. */
 export interface RelayTarget {
-  /** Takes a connection of which nothing was read. */
-  accept(socket: Socket): void;
   /**
    * Does for a request what has to be done before it is answered as before.
    *
@@ -27,22 +26,29 @@ export interface RelayTarget {
   countFree(reads: readonly MountReads[]): void;
 }
 
+/** Connections that the main thread has ended and the reader thread has not: each still takes a descriptor. */
+const CLOSING_MAX = 32;
+
 /** The main thread's side of a reader thread: its connections, and what it was taught. */
 export class ReaderLink {
   readonly #post: (instructions: Instructions) => void;
   readonly #targets: readonly RelayTarget[];
+  readonly #handover: Handover;
   readonly #sockets = new Map<number, RelayedSocket>();
   readonly #targetOf = new WeakMap<Socket, RelayTarget>();
   readonly #lessons = new Lessons();
   #messages: ToReader[] = [];
   #next = false;
   #hears = false;
+  #isReady = false;
   #isRetired = false;
+  #connectionsSoFar = 0;
   #scheduled = false;
 
-  /** @param targets in the order in which the thread was told where to listen */
-  constructor(targets: readonly RelayTarget[], post: (instructions: Instructions) => void) {
+  /** @param targets in the order of the thread's doors */
+  constructor(targets: readonly RelayTarget[], handover: Handover, post: (instructions: Instructions) => void) {
     this.#targets = targets;
+    this.#handover = handover;
     this.#post = post;
   }
 
@@ -51,9 +57,37 @@ export class ReaderLink {
     return this.#sockets.size;
   }
 
+  /** Whether it takes another connection now. */
+  get hasRoom(): boolean {
+    return this.#isReady && !this.#isRetired && this.#handover.count - this.#sockets.size < CLOSING_MAX;
+  }
+
+  /** As `Relief.take`. @param listener by its number */
+  take(own: Socket, listener: number): RelayedSocket | undefined {
+    const target = this.#targets[listener];
+    assert(target !== undefined, 'a reader thread knows each listener that it relieves');
+    const id = ++this.#connectionsSoFar;
+    const descriptor = this.#handover.give(id, own);
+    if (descriptor === undefined) return undefined;
+    this.#tell(['open', id, listener, descriptor]);
+    const socket = new RelayedSocket(id, own, {
+      tell: (message) => this.#tell(message),
+      teach: (taught, text) => {
+        if (!this.#isRetired) this.#tell(['learn', ...this.#lessons.add(taught, text, listener)]);
+      },
+      isRetired: () => this.#isRetired,
+    });
+    this.#sockets.set(id, socket);
+    this.#targetOf.set(socket, target);
+    socket.once('close', () => this.#sockets.delete(id));
+    // The client notices nothing: a connection ends with its last descriptor.
+    own.destroy();
+    return socket;
+  }
+
   hear(messages: readonly FromReader[]): void {
     this.#hears = true;
-    for (const message of messages) this.#take(message);
+    for (const message of messages) this.#follow(message);
     this.#hears = false;
     this.#next = true;
     this.#sendSoon();
@@ -63,7 +97,6 @@ export class ReaderLink {
   retire(): void {
     this.#isRetired = true;
     this.#lessons.clear();
-    for (const socket of this.#sockets.values()) socket.isLeaving = true;
     this.#tell(['retire']);
   }
 
@@ -79,10 +112,15 @@ export class ReaderLink {
 
   /** The thread is gone, and its connections with it. */
   close(): void {
+    this.#handover.end();
     for (const socket of this.#sockets.values()) socket.destroy();
   }
 
-  #take(message: FromReader): void {
+  #follow(message: FromReader): void {
+    if (message[0] === 'ready') {
+      this.#isReady = true;
+      return;
+    }
     if (message[0] === 'newest') {
       void whenReady(this.#targets[0]?.mayGiveFree() ?? false, (mayGive) => this.#tell(['newest', mayGive]));
       return;
@@ -92,11 +130,7 @@ export class ReaderLink {
       return;
     }
     const [kind, id] = message;
-    if (kind === 'opened') {
-      const [, , listener, ends] = message;
-      this.#open(id, listener, ends);
-      return;
-    }
+    if (kind === 'closed') this.#handover.closed(id);
     const socket = this.#sockets.get(id);
     // It was ended here, and the thread has not heard of it yet.
     if (!socket) return;
@@ -115,22 +149,6 @@ export class ReaderLink {
       if (socket) this.#targetOf.get(socket)?.gaveFree(socket);
     }
     this.#targets[0]?.countFree(reads);
-  }
-
-  #open(id: number, listener: number, ends: Ends): void {
-    const target = this.#targets[listener];
-    assert(target !== undefined, 'a reader thread listens where it was told');
-    const socket = new RelayedSocket(id, ends, {
-      tell: (message) => this.#tell(message),
-      teach: (taught, text) => {
-        if (!this.#isRetired) this.#tell(['learn', ...this.#lessons.add(taught, text, listener)]);
-      },
-    });
-    socket.isLeaving = this.#isRetired;
-    this.#sockets.set(id, socket);
-    this.#targetOf.set(socket, target);
-    socket.once('close', () => this.#sockets.delete(id));
-    target.accept(socket);
   }
 
   #answer(id: number, socket: RelayedSocket, answer: number): void {

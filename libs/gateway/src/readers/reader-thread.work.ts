@@ -6,9 +6,8 @@ import { Reader } from './reader.ts';
 /** Where a thread finds `runReader`. */
 export const READER_PROGRAM = import.meta.url;
 
-/** What a reader thread does. Rejects for an address on which it cannot listen. */
-export async function runReader(line: MessagePort, task: ReaderTask): Promise<void> {
-  const reader = new Reader(line, new ChangeTable(task.changes));
+/** What a reader thread does. */
+export function runReader(line: MessagePort, task: ReaderTask): void {
+  const reader = new Reader(line, new ChangeTable(task.changes), task);
   line.on('message', (instructions: Instructions) => reader.hear(instructions));
-  await reader.listen(task);
 }

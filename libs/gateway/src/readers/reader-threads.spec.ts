@@ -1,42 +1,68 @@
-import { connect } from 'node:net';
-import type { Socket } from 'node:net';
+import { execFileSync } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
+import { connect, createServer } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import type { Worker } from 'node:worker_threads';
 import { silentLog, systemClock } from '@coffer/kernel';
-import { freePort } from '@coffer/testing';
 import { ChangeTable } from '@coffer/core-pipeline/change-table';
-import type { Instructions } from './messages.ts';
+import { listen } from '../listen.ts';
+import type { Instructions, TlsSettings } from './messages.ts';
+import type { Relief } from './moves.ts';
 import { ReaderThreads, startReader } from './reader-threads.ts';
-import type { SharedListener } from './reader-threads.ts';
+import type { ReaderThreadsDeps, SharedListener } from './reader-threads.ts';
+import { RelayedSocket } from './relayed-socket.ts';
 
-const until = async (holds: () => boolean): Promise<void> => {
-  while (!holds()) await new Promise((next) => setTimeout(next, 5));
+const until = async (holds: () => boolean | Promise<boolean>): Promise<void> => {
+  while (!(await holds())) await new Promise((next) => setTimeout(next, 5));
 };
 
-/** Threads that were started and have not ended. */
+/** Threads that were started and have not ended, and those of them that have said a word. */
 const workers = new Set<Worker>();
+const ready = new WeakSet<Worker>();
 const start: typeof startReader = (task) => {
   const worker = startReader(task);
   workers.add(worker);
-  return worker.once('exit', () => workers.delete(worker));
+  return worker.once('message', () => ready.add(worker)).once('exit', () => workers.delete(worker));
 };
+const untilReady = (count: number): Promise<void> =>
+  until(() => [...workers].filter((worker) => ready.has(worker)).length === count);
 
 /** Says what it hears, as text. */
 class Echo implements SharedListener {
-  readonly host = '127.0.0.1';
-  readonly port: number;
+  secure: TlsSettings | undefined;
+  relief: Relief | undefined;
   readonly sockets: Socket[] = [];
+  /** Connections that are not among `sockets`. */
+  others = 0;
   busy = false;
   /** How often somebody asked whether it is busy. */
   looks = 0;
-
-  constructor(port: number) {
-    this.port = port;
-  }
-
-  accept(socket: Socket): void {
+  readonly door = createServer({ pauseOnConnect: true, allowHalfOpen: true }, (own) => {
+    const socket = this.relief?.take(own) ?? own;
     this.sockets.push(socket);
     socket.on('data', (piece: Buffer) => socket.write(`<${piece.toString()}>`, 'latin1')).on('end', () => socket.end());
+    socket.resume();
+  }).unref();
+
+  get connectionCount(): number {
+    return this.others + this.sockets.filter(({ destroyed }) => !destroyed).length;
+  }
+
+  get relayed(): readonly boolean[] {
+    return this.sockets.map((socket) => socket instanceof RelayedSocket);
+  }
+
+  /** Resolves when the connection is accepted. */
+  async client(): Promise<Socket> {
+    const { port } = this.door.address() as AddressInfo;
+    const client = connect({ port, host: '127.0.0.1' }).on('error', () => undefined);
+    clients.push(client);
+    await once(this.door, 'connection');
+    return client.resume();
+  }
+
+  relieveBy(relief: Relief): void {
+    this.relief = relief;
   }
 
   giveAgain(): undefined {
@@ -61,77 +87,143 @@ class Echo implements SharedListener {
   }
 }
 
-async function talk(port: number, text: string): Promise<string> {
-  const socket = connect({ port, host: '127.0.0.1' });
-  let heard = '';
-  socket.on('data', (piece: Buffer) => (heard += piece.toString())).on('error', () => undefined);
-  await Promise.race([once(socket, 'connect'), once(socket, 'close')]);
-  socket.end(text);
-  await once(socket, 'close');
-  return heard;
-}
+const say = async (client: Socket, text: string): Promise<string> => {
+  client.write(text);
+  return String(await once(client, 'data'));
+};
+const gone = (client: Socket): Promise<void> => until(() => client.closed);
 
-const { memory } = new ChangeTable();
+const { memory } = Object.assign(new ChangeTable(), { isAlone: true });
+const clients: Socket[] = [];
+const opened: ReaderThreads[] = [];
 let aheadMs = 0;
-const clock = { ...systemClock, monotonicMs: () => systemClock.monotonicMs() + aheadMs };
+/** What is done every minute. */
+let look = (): void => undefined;
+const clock: typeof systemClock = {
+  ...systemClock,
+  monotonicMs: () => systemClock.monotonicMs() + aheadMs,
+  every: (_, work) => {
+    look = work;
+    return () => (look = () => undefined);
+  },
+};
 
-async function open(count: number): Promise<{ readonly echo: Echo; readonly threads: ReaderThreads }> {
-  const echo = new Echo(await freePort());
-  const threads = new ReaderThreads(count, { clock, log: silentLog, start });
-  threads.listenBeside([echo]);
+afterEach(async () => {
+  for (const client of clients.splice(0)) client.destroy();
+  await Promise.all(opened.splice(0).map((threads) => threads.end()));
+});
+
+async function open(count: number, { isStanding = true, ...deps }: Partial<ReaderThreadsDeps & Relief> = {}) {
+  const echo = new Echo();
+  await listen(echo.door, { host: '127.0.0.1', port: 0 });
+  const threads = new ReaderThreads({ count, isStanding }, { clock, log: silentLog, start, ...deps });
+  threads.relieve([echo]);
+  opened.push(threads);
   return { echo, threads };
 }
 
-/** Until somebody listens. */
-async function answered(port: number): Promise<void> {
-  for (let heard = ''; heard === '';) heard = await talk(port, 'x').catch(() => '');
+/** A thread that does nothing but to say that it is ready. */
+function deafThread(told: unknown[] = []): { readonly worker: EventEmitter; readonly start: typeof startReader } {
+  const worker = Object.assign(new EventEmitter(), {
+    postMessage: ({ messages }: Instructions) => told.push(...messages),
+    unref: () => undefined,
+    terminate: () => worker.emit('exit'),
+  });
+  const begin = (): Worker => {
+    queueMicrotask(() => worker.emit('message', [['ready']]));
+    return worker as unknown as Worker;
+  };
+  return { worker, start: begin };
 }
 
 describe('reader threads', () => {
   it('are there while the node is unsealed, and bring what connections say', async () => {
     const { echo, threads } = await open(2);
+    expect(await say(await echo.client(), 'sealed')).toBe('<sealed>');
     expect(workers.size).toBe(0);
     threads.follow(memory);
-    expect(workers.size).toBe(2);
-    await answered(echo.port);
-    expect(await talk(echo.port, 'one')).toBe('<one>');
+    await untilReady(2);
+    expect(await say(await echo.client(), 'one')).toBe('<one>');
     expect(echo.sockets.at(-1)?.remoteAddress).toBe('127.0.0.1');
     threads.follow(undefined);
+    expect(await say(await echo.client(), 'again')).toBe('<again>');
     await until(() => workers.size === 0);
-    await expect(once(connect({ port: echo.port, host: '127.0.0.1' }), 'connect')).rejects.toThrow('ECONNREFUSED');
+    expect(echo.relayed).toEqual([false, true, false]);
+  });
+
+  it('share connections evenly with the main one', async () => {
+    const { echo, threads } = await open(2);
+    threads.follow(memory);
+    await untilReady(2);
+    for (let count = 0; count < 6; count++) await echo.client();
+    expect(echo.relayed).toEqual([true, true, false, true, true, false]);
+    const wanted = [0, 1, 2].map((others) => Object.assign(echo, { others }).relief?.isWanted());
+    expect(wanted).toEqual([false, false, true]);
+  });
+
+  it('take all connections of a node that is not alone', async () => {
+    const { echo, threads } = await open(1);
+    threads.follow(new ChangeTable().memory);
+    await untilReady(1);
+    for (let count = 0; count < 3; count++) await echo.client();
+    expect(echo.relayed).toEqual([true, true, true]);
+  });
+
+  it('leave no connection to a child process', async () => {
+    const { echo, threads } = await open(1);
+    threads.follow(memory);
+    await untilReady(1);
+    const inherited = (): string => execFileSync('ls', ['/dev/fd'], { encoding: 'utf8' });
+    const before = inherited();
+    await say(await echo.client(), 'a');
+    expect([echo.relayed, inherited()]).toEqual([[true], before]);
   });
 
   it('are replaced when one fails, and its connections are closed on both sides', async () => {
     const { echo, threads } = await open(1);
     threads.follow(memory);
-    await answered(echo.port);
-    const client = connect({ port: echo.port, host: '127.0.0.1' }).on('error', () => undefined);
-    await once(client, 'connect');
-    client.write('a');
-    await once(client, 'data');
+    await untilReady(1);
+    const client = await echo.client();
+    await say(client, 'a');
     const [worker] = workers;
     await worker?.terminate();
-    await Promise.all([client.closed || once(client, 'close'), until(() => echo.sockets.at(-1)?.destroyed === true)]);
-    await answered(echo.port);
-    expect(workers.size).toBe(1);
-    expect(workers.has(worker as Worker)).toBe(false);
-    await threads.end();
-    expect(workers.size).toBe(0);
+    await Promise.all([gone(client), until(() => echo.connectionCount === 0)]);
+    await untilReady(1);
+    expect(await say(await echo.client(), 'b')).toBe('<b>');
+    expect(echo.relayed).toEqual([true, true]);
+  });
+
+  it('leave no connection open that one had not taken when it failed', async () => {
+    const { worker, start } = deafThread();
+    const { echo, threads } = await open(1, { start });
+    threads.follow(memory);
+    await until(() => worker.listenerCount('exit') > 0);
+    const client = await echo.client();
+    expect(echo.relayed).toEqual([true]);
+    worker.emit('exit');
+    await gone(client);
+  });
+
+  it('get no more connections while one does not close those that are over', async () => {
+    const { worker, start } = deafThread();
+    const { echo, threads } = await open(1, { start });
+    threads.follow(memory);
+    await until(() => worker.listenerCount('exit') > 0);
+    for (let count = 0; count < 40; count++) {
+      await echo.client();
+      await once(echo.sockets[count]?.destroy() as Socket, 'close');
+    }
+    expect(echo.relayed.filter(Boolean)).toHaveLength(32);
   });
 
   it('get new certificates of the listener that has them, and of no other', async () => {
-    const listeners = [1, 2, 3].map((port) => {
-      const secure = { tls: {}, handshakeTimeoutMs: port };
-      return Object.assign(new Echo(port), { secure });
-    });
+    const listeners = [1, 2, 3].map((ms) => Object.assign(new Echo(), { secure: { tls: {}, handshakeTimeoutMs: ms } }));
     const told: unknown[] = [];
-    const worker = Object.assign(new EventEmitter(), {
-      postMessage: ({ messages }: Instructions) => told.push(...messages),
-      unref: () => undefined,
-    });
-    const threads = new ReaderThreads(1, { clock, log: silentLog, start: () => worker as unknown as Worker });
-    threads.listenBeside(listeners.slice(0, 2));
+    const { worker, start } = deafThread(told);
+    const threads = new ReaderThreads({ count: 1, isStanding: true }, { clock, log: silentLog, start });
+    threads.relieve(listeners.slice(0, 2));
     threads.follow(memory);
+    await until(() => worker.listenerCount('exit') > 0);
     for (const listener of listeners.slice(1)) threads.renewTls(listener);
     await new Promise(setImmediate);
     expect(told).toEqual([['renew', 1, listeners[1]?.secure]]);
@@ -140,18 +232,61 @@ describe('reader threads', () => {
   it('end only when what is worked on is answered', async () => {
     const { echo, threads } = await open(1);
     threads.follow(memory);
-    await answered(echo.port);
-    const client = connect({ port: echo.port, host: '127.0.0.1' });
-    client.write('a');
-    await once(client, 'data');
+    await untilReady(1);
+    const client = await echo.client();
+    await say(client, 'a');
     echo.busy = true;
     const ended = threads.end();
-    aheadMs = 10_000;
+    aheadMs += 10_000;
     await until(() => echo.looks > 1);
     expect(workers.size).toBe(1);
     echo.sockets.at(-1)?.write('late', 'latin1');
     expect(String(await once(client, 'data'))).toBe('late');
     echo.busy = false;
-    await Promise.all([ended, once(client, 'close')]);
+    await Promise.all([ended, gone(client)]);
+  });
+});
+
+describe('reader threads that are not always there', () => {
+  const aWhile = (): Promise<void> => new Promise((next) => setTimeout(next, 50));
+
+  it('begin when a busy main thread wants them, and not while the node is sealed', async () => {
+    let isBusy = true;
+    const { echo, threads } = await open(2, { isStanding: false, isBusy: () => isBusy });
+    echo.others = 10;
+    echo.relief?.isWanted();
+    threads.follow(memory);
+    isBusy = false;
+    echo.relief?.isWanted();
+    await aWhile();
+    expect(workers.size).toBe(0);
+    isBusy = true;
+    expect(echo.relief?.isWanted()).toBe(false);
+    await untilReady(2);
+    expect(echo.relief?.isWanted()).toBe(true);
+    await threads.end();
+    threads.follow(memory);
+    await aWhile();
+    expect(workers.size).toBe(0);
+  });
+
+  it('end when they have had no connection and no call for a while, and begin again', async () => {
+    const { echo, threads } = await open(1, { isStanding: false, isBusy: () => true });
+    threads.follow(memory);
+    echo.relief?.isWanted();
+    await untilReady(1);
+    const client = await echo.client();
+    for (let count = 0; count < 3; count++) look();
+    expect(await say(client, 'a')).toBe('<a>');
+    client.end();
+    await until(() => echo.connectionCount === 0);
+    echo.relief?.isWanted();
+    look();
+    await aWhile();
+    expect(workers.size).toBe(1);
+    look();
+    await until(() => workers.size === 0);
+    echo.relief?.isWanted();
+    await untilReady(1);
   });
 });

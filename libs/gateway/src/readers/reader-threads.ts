@@ -1,40 +1,60 @@
+import type { Socket } from 'node:net';
 import { Worker } from 'node:worker_threads';
 import { sleep } from '@coffer/kernel';
-import type { Clock, Log } from '@coffer/kernel';
-import { CONNECTIONS_MAX } from '../front-limits.ts';
-import type { FromReader, ReaderPlace, ReaderTask } from './messages.ts';
+import type { CancelTimer, Clock, Log } from '@coffer/kernel';
+import { ChangeTable } from '@coffer/core-pipeline/change-table';
+import { loadCopyDescriptor } from './copy-descriptor.ts';
+import { Handover, noneTaken } from './handover.ts';
+import { loopLoad } from './loop-load.ts';
+import type { FromReader, ReaderTask, TlsSettings } from './messages.ts';
+import type { Relief } from './moves.ts';
 import { ReaderLink } from './reader-link.ts';
 import type { RelayTarget } from './reader-link.ts';
 import { READER_PROGRAM } from './reader-thread.work.ts';
+import type { RelayedSocket } from './relayed-socket.ts';
 
 /** Clients may send so long what they were about to send when the threads began to end, in milliseconds. */
 const REST_MS = 500;
 /** Requests that are worked on may take so long, in milliseconds: a snapshot is restored while the node is sealed. */
 const WORK_MS_MAX = 60_000;
 const LOOK_MS = 50;
-/** See `ReaderTask.unheardMax`. */
-const UNHEARD_MIN = 32;
-const UNHEARD_PARTS = 8;
 /** Until another takes the place of a thread that failed, in milliseconds. */
 const REPLACE_MS = 1000;
+/** Threads that began for a load end when the main thread has not asked for them for so long, in milliseconds. */
+const UNWANTED_MS = 60_000;
 
-/** A listener that others may share its port with. */
-export interface SharedListener extends RelayTarget, ReaderPlace {}
+/** A listener whose connections may go to threads. */
+export interface SharedListener extends RelayTarget {
+  /** Undefined: plain HTTP. */
+  readonly secure: TlsSettings | undefined;
+  /** All that it has, those in threads too. */
+  readonly connectionCount: number;
+  relieveBy(relief: Relief): void;
+}
+
+/** How many reader threads a node has, and when. */
+export interface ReaderSettings {
+  readonly count: number;
+  /** False: they begin when repeated reads keep the main thread busy, and end when they have no work. */
+  readonly isStanding: boolean;
+}
 
 export interface ReaderThreadsDeps {
   readonly clock: Clock;
   readonly log: Log;
   /** Left out: `startReader`. */
   readonly start?: typeof startReader;
+  /** Of the main thread. Left out: `loopLoad`. */
+  readonly isBusy?: () => boolean;
 }
 
 const SOURCE = `
 import { parentPort, workerData } from 'node:worker_threads';
 const { runReader } = await import(workerData.program);
-await runReader(parentPort, workerData.task);
+runReader(parentPort, workerData.task);
 `;
 
-/** Starts a thread, which soon listens. */
+/** Starts a thread, which soon says that it is ready. */
 export function startReader(task: ReaderTask): Worker {
   const source = new URL(`data:text/javascript,${encodeURIComponent(SOURCE)}`);
   return new Worker(source, { workerData: { program: READER_PROGRAM, task }, name: 'reader' });
@@ -46,30 +66,38 @@ interface Thread {
 }
 
 /**
- * Threads that accept connections beside the main one. They hold answers and tokens in clear text, so that they begin
- * when a node is unsealed, and end when it is sealed.
+ * Threads that serve connections beside the main one. They hold answers and tokens in clear text, so that they are
+ * there only while a node is unsealed.
  */
 export class ReaderThreads {
-  readonly #count: number;
+  readonly #settings: ReaderSettings;
   readonly #deps: ReaderThreadsDeps;
+  readonly #isBusy: () => boolean;
   #listeners: readonly SharedListener[] = [];
   #threads = new Set<Thread>();
-  #unheardMax = UNHEARD_MIN;
   /** Of the unsealed state; see `ReaderTask`. */
-  #changes: SharedArrayBuffer | undefined;
+  #changes: ChangeTable | undefined;
+  #copying: ReturnType<typeof loadCopyDescriptor> | undefined;
+  /** Undefined: no load has called for threads. */
+  #demand: { wasSeen: boolean; readonly stopLooking: CancelTimer } | undefined;
 
-  constructor(count: number, deps: ReaderThreadsDeps) {
-    this.#count = count;
+  constructor(settings: ReaderSettings, deps: ReaderThreadsDeps) {
+    this.#settings = settings;
     this.#deps = deps;
+    this.#isBusy = deps.isBusy ?? loopLoad(deps.clock);
   }
 
-  /**
-   * @param listeners those that are open by now
-   * @param connectionsMax that the node takes; a burst of new ones waits for the main thread, and has a part of them
-   */
-  listenBeside(listeners: readonly SharedListener[], connectionsMax = CONNECTIONS_MAX): void {
+  /** @param listeners those that are open by now */
+  relieve(listeners: readonly SharedListener[]): void {
+    const { count, isStanding } = this.#settings;
+    if (count === 0) return;
     this.#listeners = listeners;
-    this.#unheardMax = Math.max(UNHEARD_MIN, Math.floor(connectionsMax / UNHEARD_PARTS));
+    for (const [number, listener] of listeners.entries())
+      listener.relieveBy({
+        isStanding,
+        isWanted: () => this.#isWanted(),
+        take: (socket) => this.#take(socket, number),
+      });
     this.#fill();
   }
 
@@ -79,12 +107,12 @@ export class ReaderThreads {
    * @param changes of the state that is served now; undefined: there is none
    */
   follow(changes: SharedArrayBuffer | undefined): void {
-    this.#changes = changes;
+    this.#changes = changes && new ChangeTable(changes);
     if (changes) this.#fill();
     else void this.end();
   }
 
-  /** A listener has new certificates. It may be one that threads do not listen beside. */
+  /** A listener has new certificates. It may be one that threads do not relieve. */
   renewTls(listener: SharedListener): void {
     const index = this.#listeners.indexOf(listener);
     const { secure } = listener;
@@ -92,23 +120,79 @@ export class ReaderThreads {
   }
 
   /** Resolves when no thread is left. */
-  async end(): Promise<void> {
+  end(): Promise<void> {
     this.#changes = undefined;
-    const threads = this.#threads;
-    this.#threads = new Set();
-    await Promise.all([...threads].map((thread) => this.#end(thread)));
+    return this.#endAll();
+  }
+
+  #isWanted(): boolean {
+    if (!this.#changes) return false;
+    if (this.#demand) this.#demand.wasSeen = true;
+    else if (!this.#settings.isStanding && this.#isBusy()) this.#beginForLoad();
+    // With a lead of one, a move would only turn it round.
+    return this.#emptiest(2) !== undefined;
+  }
+
+  #beginForLoad(): void {
+    const { clock, log } = this.#deps;
+    log.info('repeated reads keep the main thread busy: reader threads begin', { count: this.#settings.count });
+    const look = (): void => {
+      const isUsed = demand.wasSeen || [...this.#threads].some(({ link }) => link.count > 0);
+      demand.wasSeen = false;
+      if (isUsed) return;
+      log.info('reader threads have no work, and end');
+      void this.#endAll();
+    };
+    const demand = { wasSeen: true, stopLooking: clock.every(UNWANTED_MS, look) };
+    this.#demand = demand;
+    this.#fill();
+  }
+
+  #take(socket: Socket, listener: number): RelayedSocket | undefined {
+    return this.#emptiest(0)?.take(socket, listener);
+  }
+
+  /**
+   * The thread with the fewest connections, if the main one has at least `lead` more. Beside other nodes the main one
+   * keeps no share: it has the read rounds, and reads of its own would make more of them.
+   */
+  #emptiest(lead: number): ReaderLink | undefined {
+    let emptiest: ReaderLink | undefined;
+    let own = this.#listeners.reduce((sum, { connectionCount }) => sum + connectionCount, 0);
+    for (const { link } of this.#threads) {
+      own -= link.count;
+      if (link.hasRoom && link.count < (emptiest?.count ?? Number.POSITIVE_INFINITY)) emptiest = link;
+    }
+    const keepsShare = this.#changes?.isAlone === true;
+    return emptiest && keepsShare && emptiest.count + lead > own ? undefined : emptiest;
+  }
+
+  /** Undefined: no threads are to be there. */
+  get #served(): SharedArrayBuffer | undefined {
+    const isCalled = this.#settings.isStanding || this.#demand !== undefined;
+    return isCalled && this.#listeners.length > 0 ? this.#changes?.memory : undefined;
   }
 
   #fill(): void {
-    if (!this.#changes || this.#listeners.length === 0) return;
-    while (this.#threads.size < this.#count) this.#start(this.#changes);
+    if (!this.#served) return;
+    this.#startMissing().catch((error: unknown) => {
+      this.#deps.log.error('reader threads cannot begin: the main thread serves their connections', { error });
+    });
   }
 
-  #start(changes: SharedArrayBuffer): void {
+  async #startMissing(): Promise<void> {
+    const copy = await (this.#copying ??= loadCopyDescriptor());
+    const changes = this.#served;
+    while (changes && this.#threads.size < this.#settings.count) {
+      const task = { changes, doors: this.#listeners.map(({ secure }) => secure), taken: noneTaken() };
+      this.#start(task, new Handover(copy, task.taken));
+    }
+  }
+
+  #start(task: ReaderTask, handover: Handover): void {
     const { clock, log, start = startReader } = this.#deps;
-    const places = this.#listeners.map(({ host, port, secure }) => ({ host, port, secure }));
-    const worker = start({ changes, places, unheardMax: this.#unheardMax });
-    const link = new ReaderLink(this.#listeners, (instructions) => worker.postMessage(instructions));
+    const worker = start(task);
+    const link = new ReaderLink(this.#listeners, handover, (instructions) => worker.postMessage(instructions));
     const thread = { worker, link };
     this.#threads.add(thread);
     worker.unref();
@@ -118,6 +202,14 @@ export class ReaderThreads {
       link.close();
       if (this.#threads.delete(thread)) clock.after(REPLACE_MS, () => this.#fill());
     });
+  }
+
+  async #endAll(): Promise<void> {
+    this.#demand?.stopLooking();
+    this.#demand = undefined;
+    const threads = this.#threads;
+    this.#threads = new Set();
+    await Promise.all([...threads].map((thread) => this.#end(thread)));
   }
 
   async #end({ worker, link }: Thread): Promise<void> {

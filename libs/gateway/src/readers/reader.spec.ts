@@ -8,11 +8,8 @@ import type { AskedAgain, GivenAgain, KeptAnswer, Pipeline } from '@coffer/core-
 import { Listener } from '../listener.ts';
 import { BASE } from '../open-listener.fixture.ts';
 import { RequestHandler } from '../request-handler.ts';
-import { freePort } from '@coffer/testing';
 import { readerBeside } from './beside.fixture.ts';
 import type { ReaderBeside } from './beside.fixture.ts';
-import type { FromReader } from './messages.ts';
-import { Reader } from './reader.ts';
 
 const ID = /"request_id":"([^"]+)"/g;
 const get = (path: string, more = ''): string =>
@@ -205,9 +202,7 @@ describe('a reader', () => {
     // A connection in use must not be closed unasked: its next request may be on its way.
     expect(await client.ask(get('a'))).toContain('Connection: close');
     expect(node.again.at(-1)?.by).toBe('main');
-    await expect(
-      new Promise((resolve, reject) => connect({ port, host: '127.0.0.1' }).on('connect', resolve).on('error', reject)),
-    ).rejects.toMatchObject({ code: 'ECONNREFUSED' });
+    expect(link.hasRoom).toBe(false);
     while (link.count > 1) await new Promise((next) => setTimeout(next, 1));
     link.closeResting();
     while (link.count > 0) await new Promise((next) => setTimeout(next, 1));
@@ -219,24 +214,6 @@ describe('a reader', () => {
     const heard = await Promise.all(clients.map((client) => client.ask(get('a'))));
     expect(new Set(heard.flatMap(idsIn)).size).toBe(200);
     await Promise.all(clients.map((client) => client.end()));
-  });
-
-  it('has a bounded number of connections that the main thread has not heard of', async () => {
-    const port = await freePort();
-    const told: FromReader[] = [];
-    // The main thread never says that it wants more.
-    const reader = new Reader({ postMessage: (messages) => void told.push(...messages) }, new ChangeTable());
-    await reader.listen({ unheardMax: 32, places: [{ host: '127.0.0.1', port }] });
-    let closed = 0;
-    const sockets = Array.from({ length: 100 }, () =>
-      connect({ port, host: '127.0.0.1' })
-        .on('error', () => undefined)
-        .on('close', () => closed++),
-    );
-    while (closed < 68) await new Promise((next) => setTimeout(next, 1));
-    expect(told.length).toBeLessThanOrEqual(16);
-    for (const socket of sockets) socket.destroy();
-    reader.hear({ messages: [['retire']], next: false });
   });
 });
 

@@ -1,12 +1,10 @@
-import { createServer } from 'node:net';
-import type { Server } from 'node:net';
-import { CertificateGate, ONE_PIECE } from '@coffer/handshakes';
-import { BoundedCache, FairRoom, systemClock, systemRandom, wipe } from '@coffer/kernel';
-import type { Place } from '@coffer/kernel';
+import { CertificateGate } from '@coffer/handshakes';
+import { BoundedCache, systemClock, systemRandom, wipe } from '@coffer/kernel';
 import type { ChangeTable } from '@coffer/core-pipeline/change-table';
 import { FreeAnswers } from '../free-answers.ts';
-import { listen } from '../listen.ts';
 import { LoopTurns } from '../loop-turns.ts';
+import { takeOver } from './handover.ts';
+import type { Taken } from './handover.ts';
 import { NewestState } from './newest-state.ts';
 import { ReaderConnection } from './reader-connection.ts';
 import type { KnownAnswer } from './reader-connection.ts';
@@ -20,13 +18,11 @@ export interface Line {
 
 /** What a batch has at most: the main thread works on all of it in one turn of its loop. */
 const BATCH_MAX = 64;
-/** New connections of a batch: they cost more, and strangers can have any number of them. */
-const OPENED_MAX = 16;
 /** Of answers and their questions, in bytes. */
 const ANSWERS_BYTES_MAX = 8 * 1024 * 1024;
 
 /**
- * Accepts connections beside the main thread, and passes on what comes on them. Where a client asks again what the main
+ * Reads connections for the main thread, and passes on what comes on them. Where a client asks again what the main
  * thread has answered before, it gives that answer again: while nothing has changed, or where the main thread allows
  * it.
  */
@@ -45,56 +41,23 @@ export class Reader {
     ANSWERS_BYTES_MAX,
     ({ parts }, question) => question.length + parts.reduce((sum, part) => sum + part.length, 0),
   );
-  readonly #places = new Map<number, Place>();
-  /** Tell the main thread of connections that it has not been told of. */
-  readonly #newcomers = new Map<number, () => void>();
   readonly #turns = new LoopTurns();
-  readonly #certificates = new CertificateGate(this.#turns);
-  readonly #servers: Server[] = [];
   /** Of each listener; undefined for plain HTTP. */
-  readonly #doors: (SecureDoor | undefined)[] = [];
-  #connectionsSoFar = 0;
+  readonly #doors: readonly (SecureDoor | undefined)[];
+  readonly #taken: Taken;
   #told: FromReader[] = [];
   /** The main thread works on a batch. */
   #waits = false;
   #scheduled = false;
 
-  constructor(line: Line, changes: ChangeTable) {
+  constructor(line: Line, changes: ChangeTable, { doors, taken }: Omit<ReaderTask, 'changes'>) {
     this.#line = line;
     this.#changes = changes;
     this.#newest = new NewestState(changes, () => this.#sendSoon());
-  }
-
-  /** Rejects for an address on which it cannot listen. */
-  async listen({ places, unheardMax }: Pick<ReaderTask, 'places' | 'unheardMax'>): Promise<void> {
-    const unheard = new FairRoom(unheardMax);
-    for (const [listener, place] of places.entries()) {
-      const door = place.secure && new SecureDoor(place.secure, this.#turns, this.#certificates);
-      this.#doors.push(door);
-      const options = { pauseOnConnect: true, allowHalfOpen: true, highWaterMark: ONE_PIECE };
-      const server = createServer(options, (socket) => {
-        const id = ++this.#connectionsSoFar;
-        const connection = new ReaderConnection(id, socket, {
-          tell: (message) => this.#tell(message),
-          answerTo: (question) => this.#answerTo(question),
-          judge: (connection, known) => this.#judge(connection, known),
-          door,
-        });
-        this.#connections.set(id, connection);
-        this.#newcomers.set(id, () => connection.open(listener));
-        const place = unheard.enter(socket.remoteAddress ?? '', () => socket.destroy());
-        this.#places.set(id, place);
-        socket.once('close', () => {
-          this.#connections.delete(id);
-          this.#newcomers.delete(id);
-          this.#heardOf(id);
-        });
-        place.take(1);
-        this.#sendSoon();
-      });
-      this.#servers.push(server);
-      await listen(server, place, true);
-    }
+    const certificates = new CertificateGate(this.#turns);
+    this.#doors = doors.map((secure) => secure && new SecureDoor(secure, this.#turns, certificates));
+    this.#taken = taken;
+    this.#tell(['ready']);
   }
 
   hear({ messages, next }: Instructions): void {
@@ -111,16 +74,21 @@ export class Reader {
     } else if (message[0] === 'newest') this.#newest.hear(message[1]);
     else if (message[0] === 'retire') this.#retire();
     else if (message[0] === 'renew') this.#doors[message[1]]?.renew(message[2]);
-    else {
-      this.#heardOf(message[1]);
-      this.#connections.get(message[1])?.follow(message);
-    }
+    else if (message[0] === 'open') this.#open(message[1], message[2], message[3]);
+    else this.#connections.get(message[1])?.follow(message);
   }
 
-  /** The main thread knows of the connection, or it is gone. */
-  #heardOf(connection: number): void {
-    this.#places.get(connection)?.leave();
-    this.#places.delete(connection);
+  #open(id: number, listener: number, descriptor: number): void {
+    const socket = takeOver(this.#taken, id, descriptor);
+    const connection = new ReaderConnection(id, socket, {
+      tell: (message) => this.#tell(message),
+      answerTo: (question) => this.#answerTo(question),
+      judge: (connection, known) => this.#judge(connection, known),
+      listener,
+      door: this.#doors[listener],
+    });
+    this.#connections.set(id, connection);
+    socket.once('close', () => this.#connections.delete(id));
   }
 
   #answerTo(question: string): KnownAnswer | undefined {
@@ -150,7 +118,6 @@ export class Reader {
   #retire(): void {
     this.#answers.clear();
     this.#freeAnswers.flush();
-    for (const server of this.#servers) server.close();
   }
 
   #tell(message: FromReader): void {
@@ -170,12 +137,8 @@ export class Reader {
 
   #send(): void {
     if (this.#newest.ask()) this.#told.unshift(['newest']);
-    if (this.#told.length === 0 && this.#newcomers.size === 0) return;
+    if (this.#told.length === 0) return;
     this.#waits = true;
-    for (const [id, open] of this.#newcomers.entries().take(OPENED_MAX)) {
-      this.#newcomers.delete(id);
-      open();
-    }
     const batch = this.#told.splice(0, BATCH_MAX);
     this.#line.postMessage(batch);
     // It was copied: tokens and key shares are not left in freed memory.

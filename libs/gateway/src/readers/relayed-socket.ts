@@ -2,13 +2,18 @@ import { Socket } from 'node:net';
 import { ONE_PIECE } from '@coffer/handshakes';
 import { SMALL_BYTES } from '../body-budget.ts';
 import type { Taught } from './lessons.ts';
-import type { Ends, ToReader } from './messages.ts';
+import type { ToReader } from './messages.ts';
+
+/** The two ends of a connection, as the node knows them. */
+export type Ends = Partial<Pick<Socket, 'remoteAddress' | 'remotePort' | 'localAddress' | 'localPort'>>;
 
 /** The way to the thread. */
 export interface ReaderLine {
   readonly tell: (message: ToReader) => void;
   /** @param text the whole answer, as it was sent */
   readonly teach: (taught: Taught, text: string) => void;
+  /** Whether the thread is about to end. */
+  readonly isRetired: () => boolean;
 }
 
 type Done = (error?: Error | null) => void;
@@ -18,8 +23,8 @@ interface Piece {
 }
 
 /**
- * The main thread's side of a connection that a reader thread has accepted. It is a socket in all that fronts use; the
- * thread does what the kernel does for others.
+ * The main thread's side of a connection that a reader thread has. It is a socket in all that fronts use; the thread
+ * does what the kernel does for others.
  */
 export class RelayedSocket extends Socket {
   override readonly remoteAddress: string;
@@ -29,8 +34,6 @@ export class RelayedSocket extends Socket {
   /** What the client showed, as `Connection.clientCertificates`; undefined: it was not asked, or speaks plain HTTP. */
   certificates: readonly string[] | undefined;
   isSecured = false;
-  /** Its thread is about to end: the next answer is its last. */
-  isLeaving = false;
   override bytesRead = 0;
   override timeout = 0;
   readonly #id: number;
@@ -48,12 +51,17 @@ export class RelayedSocket extends Socket {
     // A socket hands the options of streams on.
     const options = { allowHalfOpen: true, readableHighWaterMark: ONE_PIECE };
     super(options);
-    this.remoteAddress = ends.remoteAddress;
-    this.remotePort = ends.remotePort;
-    this.localAddress = ends.localAddress;
-    this.localPort = ends.localPort;
+    this.remoteAddress = ends.remoteAddress ?? '';
+    this.remotePort = ends.remotePort ?? 0;
+    this.localAddress = ends.localAddress ?? '';
+    this.localPort = ends.localPort ?? 0;
     this.#id = id;
     this.#line = line;
+  }
+
+  /** Its thread is about to end: the next answer is its last. */
+  get isLeaving(): boolean {
+    return this.#line.isRetired();
   }
 
   // ---- what the thread tells

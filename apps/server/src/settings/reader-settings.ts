@@ -1,0 +1,28 @@
+import { availableParallelism } from 'node:os';
+import { copiesDescriptors } from '@coffer/gateway';
+import type { ReaderSettings } from '@coffer/gateway';
+import { memoryBytesMax } from '@coffer/kernel';
+
+/** Of the machine's memory for each thread, the main one included. A reader thread takes a tenth of it. */
+const THREAD_MEMORY_BYTES = 256 << 20;
+/** Together they give more answers than the main thread can keep fresh, or a network card can carry. */
+const THREADS_MAX = 15;
+
+/** What the process may use; of a container its limits. */
+export interface Machine {
+  readonly cores: number;
+  readonly memoryBytes: number;
+}
+
+/**
+ * Without a setting each core but that of the main thread has a reader thread under load, where memory allows it.
+ *
+ * @param wanted `reader_threads`: so many are always there
+ */
+export function readerSettings(wanted: number | undefined, machine = thisMachine()): ReaderSettings {
+  if (wanted !== undefined) return { count: wanted, isStanding: true };
+  const threads = Math.min(machine.cores, Math.floor(machine.memoryBytes / THREAD_MEMORY_BYTES));
+  return { count: copiesDescriptors() ? Math.min(Math.max(threads - 1, 0), THREADS_MAX) : 0, isStanding: false };
+}
+
+const thisMachine = (): Machine => ({ cores: availableParallelism(), memoryBytes: memoryBytesMax() });
