@@ -77,7 +77,17 @@ describe('a write on a node that takes its lead for granted', () => {
     prepare(w);
     w.depose();
     expect((await w.ask(request)).text).toBe('forwarded');
-    expect(w.order).not.toContain('audit-response');
+    // Each entry of a request has one of its end, and that tells nothing of the old state.
+    const ends = w.events.filter(({ type }) => type === 'response').map(({ event }) => event.error);
+    expect(ends).toEqual(w.order.includes('audit-request') ? [expect.stringContaining('active node')] : []);
+  });
+
+  it('leaves a request to the next active node also where the end of its try cannot be recorded', async () => {
+    const w = busy();
+    w.state.handler = refusing('bad-request');
+    w.state.auditFails.add('response');
+    w.depose();
+    expect((await w.ask(WRITE)).text).toBe('forwarded');
   });
 
   it.each(UNWRITTEN)('records %s also where its client has hung up', async (_, request, prepare) => {

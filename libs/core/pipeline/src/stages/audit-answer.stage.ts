@@ -23,8 +23,7 @@ export async function auditAnswer(run: Run, context: StageContext): Promise<Outc
 }
 
 /**
- * A failure costs a use of the token, too: the batch that would have taken it was not written. It is recorded, unless
- * the request goes the whole way again.
+ * A failure costs a use of the token, too: the batch that would have taken it was not written. It is recorded.
  *
  * @returns what the client is told
  * @throws RequestError `audit-failed`
@@ -32,13 +31,15 @@ export async function auditAnswer(run: Run, context: StageContext): Promise<Outc
 export async function auditFailure(run: Run, error: unknown, context: StageContext): Promise<unknown> {
   if (run.services && error instanceof RequestError && error.code !== 'invalid-token')
     await spendUseOfRefused(run, run.services);
-  if (!isPassing(error) && !(error instanceof AssertionFailure))
-    await auditResponse(
-      run,
-      auditorsOf(run, context),
-      { kind: 'failed', error: classify(error) },
-      context.clock.nowMs(),
-    );
+  if (error instanceof AssertionFailure) return error;
+  try {
+    const outcome = { kind: 'failed', error: classify(error) } as const;
+    await auditResponse(run, auditorsOf(run, context), outcome, context.clock.nowMs());
+  } catch (cause) {
+    if (!isPassing(error)) throw cause;
+    // Nothing was done, and the next try is recorded by itself: it may be on a node whose devices work.
+    context.log.warn('a try that came to nothing was not recorded', { requestId: run.request.id, error: cause });
+  }
   return error;
 }
 
