@@ -65,13 +65,8 @@ const cut =
   (outwards, inwards) =>
   async ({ cluster, target, link, note, hold }) => {
     note(`${link} links of ${target.id}${outwards ? ' outwards' : ''}${inwards ? ' inwards' : ''}`);
-    const others = [...cluster.nodes, cluster.guest].filter((node) => node !== target);
-    const set = (mode) => {
-      for (const { id } of others) {
-        if (outwards) cluster.network.set(target.id, id, { mode });
-        if (inwards) cluster.network.set(id, target.id, { mode });
-      }
-    };
+    const all = [...cluster.nodes, cluster.guest];
+    const set = (mode) => cluster.network.setAround(target.id, all, { mode }, { outwards, inwards });
     set(link);
     await hold();
     set('pass');

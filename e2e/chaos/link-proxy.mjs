@@ -96,6 +96,15 @@ export class Network {
     for (const lane of this.#lanes) lane.follow();
   }
 
+  /** Sets the links between a node and others. @param {{outwards?: boolean, inwards?: boolean}} ways */
+  setAround(id, others, link, { outwards = true, inwards = true } = {}) {
+    for (const other of others) {
+      if (other.id === id) continue;
+      if (outwards) this.set(id, other.id, link);
+      if (inwards) this.set(other.id, id, link);
+    }
+  }
+
   heal() {
     this.#links.clear();
     for (const lane of this.#lanes) lane.follow();

@@ -59,10 +59,7 @@ class Writers {
 }
 
 function cutOff({ network, nodes }, node) {
-  for (const { id } of nodes.filter((other) => other !== node)) {
-    network.set(node.id, id, { mode: 'drop' });
-    network.set(id, node.id, { mode: 'drop' });
-  }
+  network.setAround(node.id, nodes, { mode: 'drop' });
   return () => network.heal();
 }
 
