@@ -4,6 +4,7 @@
  * Requests have the same bytes again and again, on connections that stay: that is what the threads answer.
  */
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { readFileSync, readdirSync } from 'node:fs';
 import { connect } from 'node:net';
 import { availableParallelism } from 'node:os';
@@ -148,11 +149,15 @@ for (const nodes of [3, 1])
       const archive = await save(cluster, active);
       assert.equal((await cluster.request(active, 'PUT', 'kv/kept', { body: { value: 'later' } })).status, 204);
       await untilThreadsAnswer(token);
+      const resting = connect({ port: active.apiPort, host: '127.0.0.1' }).resume();
+      resting.write('GET /v1/sys/health HTTP/1.1\r\nHost: x\r\n\r\n');
+      await once(resting, 'data');
       assert.equal((await restore(cluster, active, archive)).status, 204);
       const answers = await Promise.all(cluster.nodes.map((node) => askOften(node, token, 'kv/kept')));
-      // Threads end with the former state, and close their connections.
-      const heard = answers.flat().filter(({ outcome }) => outcome === 'answered');
-      for (const { status, body } of heard) assert.deepEqual([status, body.data?.value], [200, 'x']);
+      for (const { status, body } of answers.flat()) assert.deepEqual([status, body?.data?.value], [200, 'x']);
+      await pause(1000);
+      assert.ok(!resting.closed, 'a connection outlasts the restore');
+      resting.destroy();
       await untilThreadsAnswer(token);
     });
 

@@ -97,7 +97,9 @@ export class Listener implements SharedListener {
       this.#arrivals.accept(socket);
       this.#whenHeard(socket, () => (front ? front.accept(socket) : this.#handOn(socket)));
     };
-    const enter = (socket: Socket): void => {
+    const enter = (socket: Socket, former: Socket): void => {
+      // Before it tells that it is closed: on a full node another client would give way.
+      this.#arrivals.of(former)?.place.leave();
       this.#arrivals.accept(socket);
       this.#handOn(socket);
     };

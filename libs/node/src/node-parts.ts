@@ -56,9 +56,10 @@ export interface NodeParts {
   /** Imports that people watch; left out where nobody can. */
   readonly importJobs?: ImportJobs;
   /**
-   * Called when services begin and end: by unsealing, by sealing, and where another state takes their place.
+   * Called by unsealing, by sealing, and when another state is served in the place of the former one.
    *
-   * @param changes what threads see of changes of the state (`KeptAnswers.memory`); undefined: the services end
+   * @param changes what threads see of changes of the state (`KeptAnswers.memory`), the same each time; undefined:
+   *   the node is sealed
    */
   readonly serving?: (changes: SharedArrayBuffer | undefined) => void;
   /** Called after each unsealing. */

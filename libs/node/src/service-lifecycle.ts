@@ -37,6 +37,8 @@ export class ServiceLifecycle {
   #services: NodeServices | undefined;
   #info: ClusterInfo | undefined;
   #activeEpoch: number | undefined;
+  /** One for all services of the node, one after the other: reader threads outlast a restore. */
+  #changes: SharedArrayBuffer | undefined;
 
   constructor(deps: ServiceLifecycleDeps) {
     this.#deps = deps;
@@ -136,6 +138,7 @@ export class ServiceLifecycle {
       builtIn,
       barrier,
       offLoop,
+      changes: this.#changes,
       activeNode: this.#calls,
       otherNodes: this.#calls,
       clusterId: () => this.#info?.id ?? '',
@@ -149,7 +152,8 @@ export class ServiceLifecycle {
       throw error;
     }
     this.#services = services;
-    parts.serving?.(services.answers.memory);
+    this.#changes = services.answers.memory;
+    parts.serving?.(this.#changes);
     await this.follow();
   }
 
@@ -163,7 +167,8 @@ export class ServiceLifecycle {
   async #end(services: NodeServices | undefined): Promise<void> {
     this.#activeEpoch = undefined;
     services?.answers.close();
-    this.#deps.parts.serving?.(undefined);
+    // Otherwise another state follows, or sealing and this once more.
+    if (this.#deps.barrier.sealed) this.#deps.parts.serving?.(undefined);
     this.#deps.resigned();
     this.#deps.snapshots()?.schedules.stop();
     this.formats.stop();

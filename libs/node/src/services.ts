@@ -28,6 +28,8 @@ export interface ServiceDeps {
   readonly log: Log;
   readonly meter: Meter;
   readonly offLoop: OffLoopPools;
+  /** `KeptAnswers.memory` of the node's former services, if it had any. */
+  readonly changes: SharedArrayBuffer | undefined;
   /** See `NodeParts.othersWrite`. */
   readonly othersWrite?: boolean;
   readonly systemTtl: { readonly defaultSeconds: number; readonly maxSeconds: number };
@@ -55,7 +57,8 @@ export function makeServices(deps: ServiceDeps): NodeServices {
   const { barrier, ha, offLoop, clusterId } = deps;
   const transactor = new OptimisticTransactor(barrier, ha);
   const stateTokens = new StateTokens(barrier.derive('state-index', STATE_KEY_BYTES).reveal(), clusterId);
-  const answers = new KeptAnswers(barrier, ha, deps.clock, Math.min(ANSWERS_BYTES_MAX, deps.cacheBytesMax));
+  const answersBytesMax = Math.min(ANSWERS_BYTES_MAX, deps.cacheBytesMax);
+  const answers = new KeptAnswers(barrier, ha, deps.clock, answersBytesMax, deps.changes);
   const { services, stages, sequence } = makeParts({
     barrier,
     transactor: new JudgedTransactor(transactor),

@@ -54,17 +54,20 @@ const sizeOf = onceForEach((token: TokenEntry) => ({ bytes: heldBytes([token], H
  */
 export class KeptAnswers {
   readonly #clock: Clock;
-  readonly #versions = new StateVersions();
+  readonly #versions: StateVersions;
   readonly #held: BoundedCache<string, Held>;
   readonly #ends: readonly (() => void)[];
   #closed = false;
 
+  /** @param memory that of the answers before these, which are closed: threads go on with it. Left out: a new one. */
   constructor(
     barrier: Pick<Backend, 'subscribe'>,
     ha: Pick<HaCoordinator, 'followAlone'>,
     clock: Clock,
     bytesMax: number,
+    memory?: SharedArrayBuffer,
   ) {
+    this.#versions = new StateVersions(memory);
     this.#clock = clock;
     this.#held = new BoundedCache(bytesMax, ({ bytes }) => bytes);
     const unfollow = ha.followAlone?.((isAlone) => {

@@ -54,8 +54,8 @@ export type ToReader =
   | readonly [kind: 'newest', isNewest: boolean]
   /** Other certificates, for new connections. */
   | readonly [kind: 'renew', listener: number, settings: TlsSettings]
-  /** No more answers: the thread is about to end. */
-  | readonly [kind: 'retire'];
+  /** No answer that it knows holds any more. */
+  | readonly [kind: 'forget'];
 
 /** An answer that may be given again, each time with another date and another id. */
 export interface Lesson {

@@ -1,23 +1,28 @@
-import { once } from 'node:events';
+import { EventEmitter, once } from 'node:events';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
+import { jest } from '@jest/globals';
 import { silentLog, systemClock, systemRandom } from '@coffer/kernel';
 import type { Namespaces } from '@coffer/core-api';
 import type { GivenAgain, KeptAnswer, Pipeline } from '@coffer/core-pipeline';
 import { certify } from '@coffer/testing/certificates';
+import { FrontLimits } from '../front-limits.ts';
 import { Listener } from '../listener.ts';
 import type { ListenerOptions } from '../listener-options.ts';
 import { BASE, opened } from '../open-listener.fixture.ts';
 import { RequestHandler } from '../request-handler.ts';
+import type { Turnstile } from '../turnstile.ts';
 import { readerBeside } from './beside.fixture.ts';
+import { Moves } from './moves.ts';
 
 const get = (path: string): string => `GET /v1/${path} HTTP/1.1\r\nHost: x\r\n\r\n`;
 const KNOWN = get('known');
 const turn = (): Promise<void> => new Promise(setImmediate);
 
 /** A listener that knows one answer, and answers all else with the path and the client's address. */
-async function open(options: Partial<ListenerOptions> = {}, recorded?: Promise<void>) {
+async function open(options: Partial<ListenerOptions> = {}, limits?: FrontLimits) {
+  const node: { recorded?: Promise<void> } = {};
   const kept = { run: {}, rest: '}\n' } as KeptAnswer;
   const body = `{"request_id":"${systemRandom.uuid()}"}\n`;
   const given = { status: 200, headers: {}, body, givesToken: true, kept, isFreeOnceRecorded: true } as GivenAgain;
@@ -28,14 +33,14 @@ async function open(options: Partial<ListenerOptions> = {}, recorded?: Promise<v
     findFree: ({ text }: { text: string }) => (text === KNOWN ? kept : undefined),
     hasNewest: () => true,
     answeredFreely: () => undefined,
-    record: () => recorded,
+    record: () => node.recorded,
   } as unknown as Pipeline;
   const namespaces: Namespaces = { resolve: (_, path) => ({ namespace: { id: 'root', path: '' }, path }) };
   const handler = new RequestHandler(
     { pipeline, namespaces, clock: systemClock, random: systemRandom, log: silentLog },
     { bodyBytesMax: 100, bodyTimeoutMs: 0, requestDurationMsMax: 90_000 },
   );
-  const listener = new Listener(handler, () => undefined, { ...BASE, leanFront: true, ...options });
+  const listener = new Listener(handler, () => undefined, { ...BASE, leanFront: true, ...options }, limits);
   await listener.open();
   opened.push(listener);
   const { link } = await readerBeside(listener, listener.secure);
@@ -45,7 +50,7 @@ async function open(options: Partial<ListenerOptions> = {}, recorded?: Promise<v
     isWanted: () => threads.areWanted,
     take: (socket) => (threads.areWanted ? link.take(socket, 0) : undefined),
   });
-  return { listener, link, threads, place: { port: listener.port, host: '127.0.0.1', noDelay: true } };
+  return { node, listener, link, threads, place: { port: listener.port, host: '127.0.0.1', noDelay: true } };
 }
 
 /** @returns resolves with the next answers, or with all that came before the connection closed */
@@ -89,7 +94,8 @@ describe('a plain connection', () => {
   });
 
   it('stays while audit devices record its answers', async () => {
-    const { link, place } = await open({}, Promise.resolve());
+    const { node, link, place } = await open();
+    node.recorded = Promise.resolve();
     const ask = asker(connect(place));
     await repeat(100, () => ask(KNOWN));
     expect(link.count).toBe(0);
@@ -110,7 +116,8 @@ describe('a plain connection', () => {
   });
 
   it('loses no byte and keeps its order, wherever pieces end when it may move', async () => {
-    const { place } = await open();
+    const { link, place } = await open();
+    const take = jest.spyOn(link, 'take');
     const text = KNOWN + get('a') + KNOWN + get('b');
     for (let cut = 1; cut < text.length; cut++) {
       const socket = connect(place);
@@ -122,7 +129,33 @@ describe('a plain connection', () => {
       expect((await heard).match(/\{[a"b]/g)).toEqual(['{"', '{a', '{"', '{b']);
       socket.destroy();
     }
+    expect(take.mock.calls.length).toBeGreaterThan(text.length / 2);
   });
+
+  it('takes no other connection’s place on a full node', async () => {
+    const { listener, link, place } = await open({}, new FrontLimits(2));
+    const [resting, moving] = [asker(connect(place)), asker(connect(place))];
+    await resting(KNOWN);
+    await repeat(40, () => moving(KNOWN));
+    expect([link.count, listener.connectionCount]).toEqual([1, 2]);
+  });
+});
+
+it.each([
+  ['nothing', {}, {}, 1],
+  ['a request', { isClear: false }, {}, 0],
+  ['bytes that came', {}, { readableLength: 1 }, 0],
+  ['an answer that is not taken', {}, { writableLength: 1 }, 0],
+  ['its end', {}, { writableEnded: true }, 0],
+])('a connection in which %s waits (%j %j) is moved %i times', (_, ofTurnstile, ofSocket, times) => {
+  const socket = Object.assign(new EventEmitter(), { readableLength: 0, writableLength: 0, ...ofSocket }) as Socket;
+  const moves = new Moves({ isSecure: false, isAudited: () => false, enter: () => undefined });
+  const take = jest.fn(() => undefined);
+  moves.relief = { isStanding: false, isWanted: () => true, take };
+  const watch = moves.watch(socket);
+  for (let count = 0; count < 32; count++) watch.repeated({ socket, isClear: true, ...ofTurnstile } as Turnstile);
+  socket.emit('data', Buffer.from(KNOWN));
+  expect(take).toHaveBeenCalledTimes(times);
 });
 
 describe('a connection with TLS', () => {

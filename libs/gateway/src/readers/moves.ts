@@ -20,8 +20,8 @@ export interface Relief {
 export interface MovesHooks {
   readonly isSecure: boolean;
   readonly isAudited: () => boolean;
-  /** Serves a connection on which HTTP comes next. */
-  readonly enter: (socket: RelayedSocket) => void;
+  /** Serves a connection on which HTTP comes next, in the place of `former`. */
+  readonly enter: (socket: RelayedSocket, former: Socket) => void;
 }
 
 /** Known answers after which a plain connection moves: that costs as much as ten of them. */
@@ -77,7 +77,7 @@ export class Moves {
     if (!relayed) return;
     // A copy: the former turnstile overwrites the piece.
     relayed.unshift(Buffer.from(piece));
-    this.#hooks.enter(relayed);
+    this.#hooks.enter(relayed, socket);
   }
 }
 

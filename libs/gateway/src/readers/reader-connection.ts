@@ -16,7 +16,7 @@ export interface ReaderMeans {
   readonly answerTo: (question: string) => KnownAnswer | undefined;
   /** Finds out whether an answer may be given again; `again` or `whole` follows, maybe at once. */
   readonly judge: (connection: number, known: KnownAnswer) => void;
-  /** The one that accepted it, by its number. */
+  /** By its number. */
   readonly listener: number;
   /** Undefined: plain HTTP. */
   readonly door: SecureDoor | undefined;
@@ -25,7 +25,7 @@ export interface ReaderMeans {
 /** What concerns one connection. */
 type Instruction = Exclude<
   ToReader,
-  readonly ['open' | 'learn' | 'renew' | 'newest', ...unknown[]] | readonly ['retire']
+  readonly ['open' | 'learn' | 'renew' | 'newest', ...unknown[]] | readonly ['forget']
 >;
 
 /** Longer requests have no known answer. */
@@ -34,7 +34,7 @@ const QUESTION_BYTES_MAX = 4096;
 /** A client's connection in a reader thread. */
 export class ReaderConnection {
   readonly #id: number;
-  /** With TLS the accepted one until the handshake is over. */
+  /** With TLS the bare one until the handshake is over. */
   #socket: Socket;
   readonly #means: ReaderMeans;
   /** What came and was not passed on yet. */

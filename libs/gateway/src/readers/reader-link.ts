@@ -96,8 +96,13 @@ export class ReaderLink {
   /** No new connections, and no answers by the thread itself. Clients are sent away with their next answer. */
   retire(): void {
     this.#isRetired = true;
+    this.forget();
+  }
+
+  /** The state is gone that its answers were made from. The table of changes says so already: this frees them. */
+  forget(): void {
     this.#lessons.clear();
-    this.#tell(['retire']);
+    this.#tell(['forget']);
   }
 
   /** New certificates for new connections. */

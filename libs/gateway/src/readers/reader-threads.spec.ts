@@ -237,13 +237,39 @@ describe('reader threads', () => {
     await say(client, 'a');
     echo.busy = true;
     const ended = threads.end();
-    aheadMs += 10_000;
+    aheadMs += 1000;
     await until(() => echo.looks > 1);
     expect(workers.size).toBe(1);
     echo.sockets.at(-1)?.write('late', 'latin1');
     expect(String(await once(client, 'data'))).toBe('late');
     echo.busy = false;
     await Promise.all([ended, gone(client)]);
+  });
+});
+
+describe('reader threads and the state', () => {
+  it('go on with their connections when another state is served, and forget their answers', async () => {
+    const told: unknown[] = [];
+    const { worker, start } = deafThread(told);
+    const { echo, threads } = await open(1, { start });
+    threads.follow(memory);
+    await until(() => worker.listenerCount('exit') > 0);
+    await echo.client();
+    threads.follow(memory);
+    await new Promise(setImmediate);
+    expect(told.at(-1)).toEqual(['forget']);
+    expect(echo.sockets).toMatchObject([{ isLeaving: false }]);
+  });
+
+  it('end soon after sealing, also with an answer that never ends', async () => {
+    const { echo, threads } = await open(1);
+    threads.follow(memory);
+    await untilReady(1);
+    const client = await echo.client();
+    echo.busy = true;
+    threads.follow(undefined);
+    aheadMs += 5000;
+    await Promise.all([until(() => workers.size === 0), gone(client)]);
   });
 });
 

@@ -15,8 +15,8 @@ import type { RelayedSocket } from './relayed-socket.ts';
 
 /** Clients may send so long what they were about to send when the threads began to end, in milliseconds. */
 const REST_MS = 500;
-/** Requests that are worked on may take so long, in milliseconds: a snapshot is restored while the node is sealed. */
-const WORK_MS_MAX = 60_000;
+/** Requests that are worked on may take so long, in milliseconds. Streams would keep a thread for ever. */
+const WORK_MS_MAX = 5000;
 const LOOK_MS = 50;
 /** Until another takes the place of a thread that failed, in milliseconds. */
 const REPLACE_MS = 1000;
@@ -66,8 +66,8 @@ interface Thread {
 }
 
 /**
- * Threads that serve connections beside the main one. They hold answers and tokens in clear text, so that they are
- * there only while a node is unsealed.
+ * Threads that serve connections beside the main one. They hold answers and tokens in clear text, so that they end
+ * when the node is sealed.
  */
 export class ReaderThreads {
   readonly #settings: ReaderSettings;
@@ -102,12 +102,14 @@ export class ReaderThreads {
   }
 
   /**
-   * The node was unsealed, or sealed. Threads that are there end as soon as what they brought is answered.
+   * The node was unsealed, or serves another state: threads that are there go on. Or it was sealed: they end as soon as
+   * what they brought is answered.
    *
-   * @param changes of the state that is served now; undefined: there is none
+   * @param changes of the node's state, the same each time; undefined: it is sealed
    */
   follow(changes: SharedArrayBuffer | undefined): void {
     this.#changes = changes && new ChangeTable(changes);
+    for (const { link } of this.#threads) link.forget();
     if (changes) this.#fill();
     else void this.end();
   }
@@ -135,7 +137,7 @@ export class ReaderThreads {
 
   #beginForLoad(): void {
     const { clock, log } = this.#deps;
-    log.info('repeated reads keep the main thread busy: reader threads begin', { count: this.#settings.count });
+    log.info('reader threads begin: the main thread is busy, and reads repeat', { count: this.#settings.count });
     const look = (): void => {
       const isUsed = demand.wasSeen || [...this.#threads].some(({ link }) => link.count > 0);
       demand.wasSeen = false;
@@ -213,13 +215,14 @@ export class ReaderThreads {
   }
 
   async #end({ worker, link }: Thread): Promise<void> {
-    const { clock } = this.#deps;
+    const { clock, log } = this.#deps;
     const beganMs = clock.monotonicMs();
     link.retire();
     for (let tookMs = 0; link.count > 0 && tookMs < WORK_MS_MAX; tookMs = clock.monotonicMs() - beganMs) {
       if (tookMs > REST_MS) link.closeResting();
       await sleep(clock, LOOK_MS);
     }
+    if (link.count > 0) log.warn('a reader thread ends with connections that are in use', { count: link.count });
     await worker.terminate();
   }
 }

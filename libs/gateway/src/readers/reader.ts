@@ -72,7 +72,7 @@ export class Reader {
       const [, number, { question, ...known }] = message;
       this.#answers.set(question, { number, ...known });
     } else if (message[0] === 'newest') this.#newest.hear(message[1]);
-    else if (message[0] === 'retire') this.#retire();
+    else if (message[0] === 'forget') this.#forget();
     else if (message[0] === 'renew') this.#doors[message[1]]?.renew(message[2]);
     else if (message[0] === 'open') this.#open(message[1], message[2], message[3]);
     else this.#connections.get(message[1])?.follow(message);
@@ -115,7 +115,7 @@ export class Reader {
     });
   }
 
-  #retire(): void {
+  #forget(): void {
     this.#answers.clear();
     this.#freeAnswers.flush();
   }
