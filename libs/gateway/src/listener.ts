@@ -18,6 +18,7 @@ import { LeanConnection } from './lean-connection.ts';
 import { listen } from './listen.ts';
 import type { ListenerOptions } from './listener-options.ts';
 import { OpenConnections } from './open-connections.ts';
+import { writePiecewise } from './piecewise-writes.ts';
 import { ProxyFront } from './proxy-front.ts';
 import type { Taught } from './readers/lessons.ts';
 import type { TlsSettings } from './readers/messages.ts';
@@ -78,6 +79,7 @@ export class Listener implements SharedListener {
         response.once('finish', () => {
           if (!message.complete) drain(message, systemClock);
         });
+        response.once('prefinish', () => limits.bodies.answer(response, response.writableLength));
         fallback(message, response, client);
       }
     });
@@ -102,6 +104,7 @@ export class Listener implements SharedListener {
       this.#arrivals.of(former)?.place.leave();
       this.#arrivals.accept(socket);
       this.#handOn(socket);
+      if (this.#connections.of(former)?.trusted) this.#connections.of(socket)?.trust();
     };
     this.#moves = new Moves({ isSecure: tls !== undefined, isAudited: () => handler.repeats.areRecorded, enter });
     // A client may close its half after the request; TLS has an end of its own.
@@ -224,7 +227,10 @@ export class Listener implements SharedListener {
     const backlog = bodies.backlog(socket);
     socket.once('close', () => backlog.leave());
     const shortWay = listen && this.#shortWay(socket, listen);
-    this.#connections.add(new Turnstile(socket, { turns, intake, place: arrival.place, backlog, refuse, shortWay }));
+    const relay = socket instanceof RelayedSocket ? socket : undefined;
+    if (relay ?? this.#options.tls) writePiecewise(socket, bodies.backlog(socket));
+    const { place } = arrival;
+    this.#connections.add(new Turnstile(socket, { turns, intake, place, backlog, refuse, shortWay, relay }));
     socket.setNoDelay(true);
   }
 

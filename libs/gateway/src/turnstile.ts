@@ -55,6 +55,8 @@ export interface TurnstileMeans {
   readonly refuse: (doubt: Doubt) => void;
   /** Undefined: Node's HTTP server listens to the connection, and gets all messages. */
   readonly shortWay?: ShortWay | undefined;
+  /** The reader thread that reads the connection, if one does. */
+  readonly relay?: { trust(): void } | undefined;
 }
 
 /**
@@ -136,6 +138,7 @@ export class Turnstile implements Client {
   }
 
   trust(): void {
+    if (!this.#trusted) this.#means.relay?.trust();
     this.#trusted = true;
     this.#means.place.trust();
     this.#unmute();
@@ -316,9 +319,10 @@ export class Turnstile implements Client {
   /** Counts what the connection has sent and nobody has answered yet; bodies count for themselves. */
   #hold(): void {
     if (this.#leave) return;
-    const { backlog } = this.#means;
+    const { backlog, relay } = this.#means;
     const isOver = this.#framer.between && !this.#answer;
-    const unreadBytes = this.#heldWhileMute ? UNREAD_BYTES : this.#unreadBytes;
+    // The socket in a reader thread holds as much again.
+    const unreadBytes = (this.#heldWhileMute ? UNREAD_BYTES : this.#unreadBytes) * (relay ? 2 : 1);
     const bytes = unreadBytes + (isOver ? 0 : this.#framer.fieldBytes * COPIES_OF_HEAD);
     if (bytes !== backlog.bytes) backlog.change(bytes);
   }

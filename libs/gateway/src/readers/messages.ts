@@ -35,6 +35,8 @@ export type ToReader =
   | readonly [kind: 'open', connection: number, listener: number, descriptor: number]
   /** The TLS handshake may begin. */
   | readonly [kind: 'secure', connection: number, asksForCertificates: boolean]
+  /** The client has shown a good token. */
+  | readonly [kind: 'trusted', connection: number]
   /** The next piece is wanted. */
   | readonly [kind: 'read', connection: number]
   /** `tells`: it is to be told when the piece was taken. Texts have letters of one byte each. */

@@ -7,9 +7,11 @@ import { silentLog, systemClock, systemRandom } from '@coffer/kernel';
 import type { Namespaces } from '@coffer/core-api';
 import type { GivenAgain, KeptAnswer, Pipeline } from '@coffer/core-pipeline';
 import { certify } from '@coffer/testing/certificates';
+import { Holding } from '../body-budget.ts';
 import { FrontLimits } from '../front-limits.ts';
 import { Listener } from '../listener.ts';
 import type { ListenerOptions } from '../listener-options.ts';
+import { LoopTurns } from '../loop-turns.ts';
 import { BASE, opened } from '../open-listener.fixture.ts';
 import { RequestHandler } from '../request-handler.ts';
 import type { Turnstile } from '../turnstile.ts';
@@ -156,6 +158,42 @@ it.each([
   for (let count = 0; count < 32; count++) watch.repeated({ socket, isClear: true, ...ofTurnstile } as Turnstile);
   socket.emit('data', Buffer.from(KNOWN));
   expect(take).toHaveBeenCalledTimes(times);
+});
+
+describe('a connection that has moved', () => {
+  /** Its first request in the thread shows no token. */
+  async function moved(limits: FrontLimits) {
+    const { place } = await open({}, limits);
+    const socket = connect(place);
+    const ask = asker(socket);
+    await repeat(33, () => ask(KNOWN));
+    await ask(get('a'));
+    return { place, socket, ask };
+  }
+
+  it('keeps its place before strangers', async () => {
+    const { place, ask } = await moved(new FrontLimits(4));
+    await repeat(8, () => asker(connect(place))(get('b')));
+    expect(await ask(get('a'))).toContain('{a ');
+  });
+
+  it('tells its thread when it asks, so that strangers stand back there', async () => {
+    const limits = new FrontLimits();
+    const { ask } = await moved(limits);
+    const asked = jest.spyOn(LoopTurns.prototype, 'trustedAsked');
+    await ask(get('a'));
+    expect(asked.mock.contexts.filter((turns) => turns !== limits.turns)).toHaveLength(1);
+    asked.mockRestore();
+  });
+
+  it('is counted with the bytes that wait in the thread', async () => {
+    const limits = new FrontLimits();
+    const change = jest.spyOn(Holding.prototype, 'change');
+    const { ask } = await moved(limits);
+    await ask(get('a') + get('b'), 2);
+    expect(Math.max(...change.mock.calls.flat())).toBeGreaterThanOrEqual(256 * 1024);
+    change.mockRestore();
+  });
 });
 
 describe('a connection with TLS', () => {

@@ -13,6 +13,8 @@ export interface KnownAnswer extends Omit<Lesson, 'question'> {
 /** What a connection needs of its thread. */
 export interface ReaderMeans {
   readonly tell: (message: FromReader) => void;
+  /** A client with a good token has sent something. */
+  readonly trustedAsked: () => void;
   readonly answerTo: (question: string) => KnownAnswer | undefined;
   /** Finds out whether an answer may be given again; `again` or `whole` follows, maybe at once. */
   readonly judge: (connection: number, known: KnownAnswer) => void;
@@ -40,6 +42,7 @@ export class ReaderConnection {
   /** What came and was not passed on yet. */
   readonly #waiting: Buffer[] = [];
   #hasEnded = false;
+  #isTrusted = false;
   /** The main thread wants the next piece. */
   #isRead = false;
   #passedOn = 0;
@@ -74,6 +77,7 @@ export class ReaderConnection {
     const { tell } = this.#means;
     this.#socket = socket
       .on('data', (piece: Buffer) => {
+        if (this.#isTrusted) this.#means.trustedAsked();
         this.#waiting.push(piece);
         this.#advance();
       })
@@ -91,6 +95,9 @@ export class ReaderConnection {
     switch (message[0]) {
       case 'secure':
         return this.#secure(message[2]);
+      case 'trusted':
+        this.#isTrusted = true;
+        return;
       case 'read':
         this.#isRead = true;
         return this.#advance();

@@ -82,20 +82,14 @@ export class Reader {
     const socket = takeOver(this.#taken, id, descriptor);
     const connection = new ReaderConnection(id, socket, {
       tell: (message) => this.#tell(message),
-      answerTo: (question) => this.#answerTo(question),
+      trustedAsked: () => this.#turns.trustedAsked(),
+      answerTo: (question) => this.#answers.get(question),
       judge: (connection, known) => this.#judge(connection, known),
       listener,
       door: this.#doors[listener],
     });
     this.#connections.set(id, connection);
     socket.once('close', () => this.#connections.delete(id));
-  }
-
-  #answerTo(question: string): KnownAnswer | undefined {
-    const known = this.#answers.get(question);
-    // Strangers' handshakes have a part of the time only, while others ask.
-    if (known) this.#turns.trustedAsked();
-    return known;
   }
 
   #judge(connection: number, { number, free }: KnownAnswer): void {

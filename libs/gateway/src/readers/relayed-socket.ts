@@ -101,6 +101,11 @@ export class RelayedSocket extends Socket {
     this.#line.tell(['secure', this.#id, asksForCertificates]);
   }
 
+  /** While such clients ask, the thread gives strangers' handshakes a part of its time only. */
+  trust(): void {
+    this.#line.tell(['trusted', this.#id]);
+  }
+
   /** All that came is answered: the thread may ask whether it may answer the next request. */
   rest(): void {
     if (this.readableLength > 0) return;

@@ -1,0 +1,60 @@
+import { createHash, randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import type { Socket } from 'node:net';
+import { connect as connectSecurely } from 'node:tls';
+import { certify } from '@coffer/testing/certificates';
+import { FrontLimits } from './front-limits.ts';
+import { Listener } from './listener.ts';
+import { BASE, opened } from './open-listener.fixture.ts';
+import { readerBeside } from './readers/beside.fixture.ts';
+import type { RequestHandler } from './request-handler.ts';
+
+const FILE = randomBytes(24 << 20);
+const GET = 'GET /ui/file HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n';
+const turn = (): Promise<void> => new Promise((next) => setTimeout(next, 5));
+const sumOf = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex');
+
+describe.each([
+  ['plain', false, false],
+  ['with TLS', true, false],
+  ['by a reader thread', false, true],
+  ['with TLS by a reader thread', true, true],
+])('a large page, %s', (_, isSecure, isRelayed) => {
+  async function open() {
+    const { certPem: cert, keyPem: key } = await certify('CN=localhost');
+    const limits = new FrontLimits();
+    const options = { ...BASE, ...(isSecure && { tls: { cert, key } }) };
+    const listener = new Listener({} as RequestHandler, (_, response) => response.end(FILE), options, limits);
+    await listener.open();
+    opened.push(listener);
+    const { port } = isRelayed ? await readerBeside(listener, listener.secure) : listener;
+    const ask = (): Socket => {
+      const place = { port, host: '127.0.0.1' };
+      const socket = isSecure ? connectSecurely({ ...place, rejectUnauthorized: false }) : connect(place);
+      socket.on('error', () => undefined).write(GET);
+      return socket;
+    };
+    return { bodies: limits.bodies, ask };
+  }
+
+  it('is counted and not copied while its client takes none of it', async () => {
+    const { bodies, ask } = await open();
+    const before = process.memoryUsage().arrayBuffers;
+    const clients = Array.from({ length: 8 }, ask);
+    while (bodies.bytes < clients.length * FILE.length) await turn();
+    // Pieces that the system has taken wait for the next collection.
+    expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(6 * FILE.length);
+    const copies = bodies.bytes - clients.length * FILE.length;
+    expect(copies > 64 * 1024).toBe(isSecure || isRelayed);
+    for (const client of clients) client.destroy();
+    while (bodies.bytes > 0) await turn();
+  });
+
+  it('arrives whole', async () => {
+    const pieces: Buffer[] = [];
+    const socket = (await open()).ask().on('data', (piece: Buffer) => pieces.push(piece));
+    await once(socket, 'close');
+    expect(sumOf(Buffer.concat(pieces).subarray(-FILE.length))).toBe(sumOf(FILE));
+  });
+});
