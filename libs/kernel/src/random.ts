@@ -13,6 +13,9 @@ export interface Random {
 }
 
 const BASE62 = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz';
+/** Each digit of a number without bias is without bias. Five fit into 32 bits. */
+const DIGITS_AT_ONCE = 5;
+const DIGITS_BELOW = BASE62.length ** DIGITS_AT_ONCE;
 
 /**
  * Nonces and ids come from a stock that is drawn at once: a call for each costs more than the encryption. Keys do not.
@@ -69,7 +72,10 @@ export const systemRandom: Random = {
   below: numberBelow,
   base62(length) {
     const codes = Buffer.allocUnsafe(length);
-    for (let at = 0; at < length; at++) codes[at] = BASE62.charCodeAt(numberBelow(BASE62.length));
+    for (let at = 0, digits = 0; at < length; at++, digits = Math.floor(digits / BASE62.length)) {
+      if (at % DIGITS_AT_ONCE === 0) digits = numberBelow(DIGITS_BELOW);
+      codes[at] = BASE62.charCodeAt(digits % BASE62.length);
+    }
     const text = codes.toString('latin1');
     codes.fill(0);
     return text;
