@@ -1,10 +1,10 @@
 /** Our own version. */
-export const COFFER_VERSION = '0.2.0';
+export const COFFER_VERSION = '0.3.0';
 /**
  * The form of what nodes keep and send each other. A program refuses data of a later one (`guardVersion`), and writes
- * its own only when all nodes read it (`FormatKeeper`). 2: packed records of KV version 2.
+ * its own only when all nodes read it (`FormatKeeper`). 2: packed records of KV version 2. 3: rows of tokens.
  */
-export const DATA_FORMAT = 2;
+export const DATA_FORMAT = 3;
 /** The level of Vault's API that is spoken; clients choose features by it. */
 export const API_VERSION = '1.21.0';
 /** As `sys/health` and `sys/seal-status` tell it: semantic versioning with our own as build metadata. */

@@ -5,6 +5,7 @@ export * from './data-format.ts';
 export * from './active-node.ts';
 export * from './other-nodes.ts';
 export * from './json-record.ts';
+export * from './row-form.ts';
 export * from './key-pages.ts';
 export * from './leases.ts';
 export * from './mount-table.ts';

@@ -8,7 +8,12 @@ const sheets = new Sheets();
  * would cost more than all the rest: copy what is kept for long.
  */
 export function encodeJson(value: unknown): Uint8Array {
-  return sheets.encode(JSON.stringify(value));
+  return encodeText(JSON.stringify(value));
+}
+
+/** The same for a record that is a text already. */
+export function encodeText(text: string): Uint8Array {
+  return sheets.encode(text);
 }
 
 /** Parses stored JSON and freezes it deeply, since the result is shared. */

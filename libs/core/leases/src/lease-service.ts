@@ -2,7 +2,16 @@ import { whenReady, withoutEndSlashes } from '@coffer/kernel';
 import type { MaybePromise, Secret } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
-import { DueQueue, EMPTY, decideLease, idIn, keyPages, refuseUnlisted, timed, ttlBucket } from '@coffer/core-api';
+import {
+  DueQueue,
+  decideLease,
+  idIn,
+  keyPages,
+  mayWriteRows,
+  refuseUnlisted,
+  timed,
+  ttlBucket,
+} from '@coffer/core-api';
 import type { LeaseEntry, LeaseManager, TokenLease } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
 import { inParallel } from './in-parallel.ts';
@@ -10,8 +19,20 @@ import { LeaseRevoker } from './lease-revoker.ts';
 import type { LeaseRevokerDeps } from './lease-revoker.ts';
 import { LeaseSurvey } from './lease-survey.ts';
 import type { LeaseSurveyDeps } from './lease-survey.ts';
-import { deleteLease, putLease } from './lease-writer.ts';
-import { DUE_INDEX, dueKey, encodeLease, idKey, leaseNameOf, leasesOf, leasesOfToken, parseLease } from './records.ts';
+import { deleteLease, putLease, putToken } from './lease-writer.ts';
+import {
+  DUE_INDEX,
+  TOKEN_LEASE_ROWS,
+  dueKey,
+  encodeLease,
+  idKey,
+  leaseNameOf,
+  leaseOfToken,
+  leasesOf,
+  leasesOfToken,
+  parseLease,
+  tokenLeaseId,
+} from './records.ts';
 import type { LeaseName, StoredLease } from './records.ts';
 import { renewSecret } from './secret-calls.ts';
 
@@ -151,39 +172,18 @@ export class LeaseService implements LeaseManager {
     await this.#deps.quotas().addLease(tx, { namespace, path, mountAccessor: mount.entry.accessor, id });
   }
 
-  registerToken: LeaseManager['registerToken'] = (tx, lease, counted) => {
-    const { namespace, path, mountAccessor } = lease;
-    const id = this.#putToken(tx, lease, 0);
-    if (lease.isWrapping) return undefined;
-    return this.#deps.quotas().addLease(tx, { ...counted, namespace, path, mountAccessor, id });
-  };
+  registerToken: LeaseManager['registerToken'] = (tx, lease, counted) =>
+    whenReady(mayWriteRows(tx), (asRow) => {
+      const { namespace, path, mountAccessor } = lease;
+      const id = putToken(tx, lease, asRow ? TOKEN_LEASE_ROWS.encode(lease) : encodeLease(leaseOfToken(lease, 0)));
+      if (lease.isWrapping) return undefined;
+      return this.#deps.quotas().addLease(tx, { ...counted, namespace, path, mountAccessor, id });
+    });
 
   renewToken(tx: Transaction, lease: TokenLease, previousExpiresMs: number): void {
-    const id = this.#putToken(tx, lease, this.#deps.clock.nowMs());
+    const id = putToken(tx, lease, encodeLease(leaseOfToken(lease, this.#deps.clock.nowMs())));
     if (previousExpiresMs > 0 && previousExpiresMs !== lease.expiresMs)
       tx.delete(dueKey(previousExpiresMs, lease.namespace.id, id));
-  }
-
-  #putToken(tx: Transaction, lease: TokenLease, lastRenewedMs: number): string {
-    const id = tokenLeaseId(lease.path, lease.saltedTokenId);
-    const stored: StoredLease = {
-      id,
-      namespace: lease.namespace,
-      mountAccessor: lease.mountAccessor,
-      path: lease.path,
-      saltedTokenId: lease.saltedTokenId,
-      issuedMs: lease.issuedMs,
-      lastRenewedMs,
-      expiresMs: lease.expiresMs,
-      dueMs: lease.expiresMs,
-      renewable: lease.renewable,
-      ttlSeconds: lease.ttlSeconds,
-      maxTtlSeconds: 0,
-      ...(lease.isWrapping ? { isWrapping: true } : {}),
-    };
-    tx.put(idKey(lease.namespace.id, id), encodeLease(stored));
-    if (stored.dueMs > 0) tx.put(dueKey(stored.dueMs, lease.namespace.id, id), EMPTY);
-    return id;
   }
 
   dropToken(tx: Transaction, namespace: NamespaceRef, path: string, saltedTokenId: string): MaybePromise<void> {
@@ -322,9 +322,4 @@ export class LeaseService implements LeaseManager {
   tidy(namespace: NamespaceRef): Promise<number> {
     return this.#survey.tidy(namespace);
   }
-}
-
-/** A token's own lease. */
-export function tokenLeaseId(path: string, saltedTokenId: string): string {
-  return `${withoutEndSlashes(path)}/h${saltedTokenId}`;
 }

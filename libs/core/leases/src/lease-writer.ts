@@ -1,6 +1,7 @@
 import { EMPTY } from '@coffer/core-api';
+import type { TokenLease } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
-import { dueKey, encodeLease, idKey, irrevocableKey, tokenKey } from './records.ts';
+import { dueKey, encodeLease, idKey, irrevocableKey, tokenKey, tokenLeaseId } from './records.ts';
 import type { StoredLease } from './records.ts';
 
 /**
@@ -18,6 +19,15 @@ export function putLease(tx: Transaction, lease: StoredLease, before?: StoredLea
   if (!before && lease.secret && lease.saltedTokenId !== '')
     tx.put(tokenKey(lease.saltedTokenId, namespace.id, id), EMPTY);
   if (lease.irrevocable && !before?.irrevocable) tx.put(irrevocableKey(namespace.id, id), EMPTY);
+}
+
+/** Writes the lease of a token, and when it is due. @param stored the lease, encoded @returns its id */
+export function putToken(tx: Transaction, lease: TokenLease, stored: Uint8Array): string {
+  const { namespace, expiresMs } = lease;
+  const id = tokenLeaseId(lease.path, lease.saltedTokenId);
+  tx.put(idKey(namespace.id, id), stored);
+  if (expiresMs > 0) tx.put(dueKey(expiresMs, namespace.id, id), EMPTY);
+  return id;
 }
 
 /** Deletes a lease and its indexes. Quotas that count it are told by the caller. */

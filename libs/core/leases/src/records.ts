@@ -1,5 +1,6 @@
-import { DueIndex, encodeJson, placeOf, placeOfId } from '@coffer/core-api';
-import type { LeaseEntry } from '@coffer/core-api';
+import { withoutEndSlashes } from '@coffer/kernel';
+import { DueIndex, RowForm, encodeJson, isRow, placeOf, placeOfId } from '@coffer/core-api';
+import type { LeaseEntry, TokenLease } from '@coffer/core-api';
 
 /*
  * Each lease is under its id, in the index of due times (when something is to be done about it) and, for a secret,
@@ -53,11 +54,49 @@ export function leaseNameOf(key: string, prefix: string): LeaseName {
   return { namespaceId: rest.slice(0, slash), id: rest.slice(slash + 1) };
 }
 
+/** A token's own lease. */
+export function tokenLeaseId(path: string, saltedTokenId: string): string {
+  return `${withoutEndSlashes(path)}/h${saltedTokenId}`;
+}
+
+/** @param lastRenewedMs 0: never */
+export function leaseOfToken(lease: TokenLease, lastRenewedMs: number): StoredLease {
+  return {
+    id: tokenLeaseId(lease.path, lease.saltedTokenId),
+    namespace: lease.namespace,
+    mountAccessor: lease.mountAccessor,
+    path: lease.path,
+    saltedTokenId: lease.saltedTokenId,
+    issuedMs: lease.issuedMs,
+    lastRenewedMs,
+    expiresMs: lease.expiresMs,
+    dueMs: lease.expiresMs,
+    renewable: lease.renewable,
+    ttlSeconds: lease.ttlSeconds,
+    maxTtlSeconds: 0,
+    ...(lease.isWrapping ? { isWrapping: true } : {}),
+  };
+}
+
+/** The lease of a new token is written so where `mayWriteRows`. All else of it follows from this. */
+export const TOKEN_LEASE_ROWS = new RowForm<TokenLease>([
+  'namespace',
+  'mountAccessor',
+  'path',
+  'saltedTokenId',
+  'issuedMs',
+  'expiresMs',
+  'renewable',
+  'ttlSeconds',
+]);
+
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
 export const encodeLease = (lease: StoredLease): Uint8Array => encodeJson(lease);
 export const parseLease = (bytes: Uint8Array): StoredLease =>
-  Object.freeze(JSON.parse(decoder.decode(bytes)) as StoredLease);
+  Object.freeze(
+    isRow(bytes) ? leaseOfToken(TOKEN_LEASE_ROWS.parse(bytes), 0) : (JSON.parse(decoder.decode(bytes)) as StoredLease),
+  );
 
 /** The end of the range of all keys that begin with a prefix. */
 export const endOf = (prefix: string): string => `${prefix}\u{10ffff}`;

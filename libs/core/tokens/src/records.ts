@@ -1,5 +1,6 @@
-import { encodeJson, parseFrozen, placeOf, placeOfId } from '@coffer/core-api';
+import { EMPTY, RowForm, encodeJson, parseFrozen, placeOf, placeOfId } from '@coffer/core-api';
 import type { TokenEntry } from '@coffer/core-api';
+import type { Transaction } from '@coffer/storage';
 
 /*
  * Where tokens are kept. All names are salted: who reads the physical store's keys learns neither tokens nor accessors.
@@ -45,6 +46,40 @@ export function encode(record: TokenEntry | AccessorRecord | RevocationRecord): 
   return encodeJson(record);
 }
 
-export const parseToken = (bytes: Uint8Array): TokenEntry => parseFrozen(bytes) as TokenEntry;
-export const parseAccessor = (bytes: Uint8Array): AccessorRecord => parseFrozen(bytes) as AccessorRecord;
+const TOKEN_ROWS = new RowForm<TokenEntry>([
+  'saltedId',
+  'accessor',
+  'parent',
+  'policies',
+  'path',
+  'metadata',
+  'displayName',
+  'namespace',
+  'type',
+  'createdMs',
+  'lastRenewedMs',
+  'ttlSeconds',
+  'explicitMaxTtlSeconds',
+  'periodSeconds',
+  'expiresMs',
+  'renewable',
+  'numUses',
+  'boundCidrs',
+  'role',
+  'entityId',
+  'noIdentityPolicies',
+]);
+const ACCESSOR_ROWS = new RowForm<AccessorRecord>(['accessor', 'saltedId']);
+
+/** Writes a token and its indexes. @param asRows see `mayWriteRows` */
+export function putNewToken(tx: Transaction, entry: TokenEntry, saltedAccessor: string, asRows: boolean): void {
+  const { saltedId, accessor, parent } = entry;
+  const index = { accessor, saltedId };
+  tx.put(tokenKey(saltedId), asRows ? TOKEN_ROWS.encode(entry) : encode(entry));
+  tx.put(accessorKey(saltedAccessor), asRows ? ACCESSOR_ROWS.encode(index) : encode(index));
+  if (parent !== '') tx.put(childKey(parent, saltedId), EMPTY);
+}
+
+export const parseToken = (bytes: Uint8Array): TokenEntry => TOKEN_ROWS.parse(bytes);
+export const parseAccessor = (bytes: Uint8Array): AccessorRecord => ACCESSOR_ROWS.parse(bytes);
 export const parseRevocation = (bytes: Uint8Array): RevocationRecord => parseFrozen(bytes) as RevocationRecord;

@@ -1,6 +1,6 @@
 import { assert, isPromise, Secret, whenReady } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
-import { EMPTY, idIn, timed } from '@coffer/core-api';
+import { EMPTY, idIn, mayWriteRows, timed } from '@coffer/core-api';
 import type {
   CreatedToken,
   Identity,
@@ -27,11 +27,11 @@ import { logIn } from './login.ts';
 import {
   REVOKING_KEYS,
   accessorKey,
-  childKey,
   elsewhereOf,
   encode,
   parseAccessor,
   parseToken,
+  putNewToken,
   revokingKey,
   tokenKey,
 } from './records.ts';
@@ -243,12 +243,13 @@ export class TokenService implements TokenStore {
   }
 
   #write(tx: Transaction, entry: TokenEntry, role: string | undefined): MaybePromise<void> {
-    const { saltedId, accessor, parent } = entry;
+    return whenReady(mayWriteRows(tx), (asRows) => this.#put(tx, entry, role, asRows));
+  }
+
+  #put(tx: Transaction, entry: TokenEntry, role: string | undefined, asRows: boolean): MaybePromise<void> {
     const { clock, meter } = this.#deps;
     const begunMs = clock.monotonicMs();
-    tx.put(tokenKey(saltedId), encode(entry));
-    tx.put(accessorKey(this.#salts.ofAccessor(accessor)), encode({ accessor, saltedId }));
-    if (parent !== '') tx.put(childKey(parent, saltedId), EMPTY);
+    putNewToken(tx, entry, this.#salts.ofAccessor(entry.accessor), asRows);
     meter?.took('token.store', clock.monotonicMs() - begunMs);
     if (entry.expiresMs === 0) return undefined;
     const isRoot = entry.policies.includes('root');
