@@ -10,7 +10,7 @@ global:
   # Vault (hashicorp/vault, hashicorp/vault-k8s …) stand for this one, at any tag.
   image:
     repository: coffer
-    tag: 0.2.0
+    tag: 0.3.0
   imagePullSecrets: [] # names, or `name: …`
   tlsDisable: true
   externalVaultAddr: '' # of a server elsewhere: then there is none here

@@ -41,7 +41,7 @@ spec:
       serviceAccountName: coffer-csi-provider
       containers:
         - name: provider
-          image: coffer:0.2.0
+          image: coffer:0.3.0
           command: [coffer-csi-provider, -endpoint=/provider/vault.sock]
           # The socket belongs to root, as does the driver that calls there.
           securityContext: { runAsUser: 0, allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }

@@ -52,7 +52,7 @@ spec:
       securityContext: { runAsNonRoot: true, runAsUser: 65534, seccompProfile: { type: RuntimeDefault } }
       containers:
         - name: operator
-          image: coffer:0.2.0
+          image: coffer:0.3.0
           command: [coffer-operator]
           env:
             - { name: POD_NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }

@@ -120,7 +120,7 @@ describe('the chart', { skip: whyNoKubernetes() }, () => {
       ]
         .map(([, image]) => image)
         .sort();
-    const own = Array(6).fill('coffer:0.2.0');
+    const own = Array(6).fill('coffer:0.3.0');
     assert.deepEqual(await imagesWith(), own);
     const vaults = {
       'server.image': 'hashicorp/vault',

@@ -47,13 +47,13 @@ describe('the chart under load', { skip: whyNoKubernetes() }, () => {
     const replaced = [];
     let hasMoved = false;
     const failures = await load.during(async () => {
-      await release.deploy('upgrade', '--set', 'global.image.tag=0.2.1');
+      await release.deploy('upgrade', '--set', 'global.image.tag=0.3.1');
       await release.untilReady(({ metadata, spec }) => {
         const { name } = metadata;
         // A busy machine keeps a node from the lead: then it is another one's turn to be the last.
         hasMoved ||= !replaced.includes(active) && name !== active && metadata.labels['vault-active'] === 'true';
         if (!uidsOf(former).includes(metadata.uid) && !replaced.includes(name)) replaced.push(name);
-        return spec.containers[0].image === 'coffer:0.2.1';
+        return spec.containers[0].image === 'coffer:0.3.1';
       });
     });
     t.diagnostic(load.report(failures));
@@ -78,7 +78,7 @@ describe('the chart under load', { skip: whyNoKubernetes() }, () => {
       assert.equal(kept.length, 2);
       assert.ok(kept.every(isReady));
       await release.succeeds('rollback', 'vault', '2');
-      const found = await release.untilReady(({ spec }) => spec.containers[0].image === 'coffer:0.2.1');
+      const found = await release.untilReady(({ spec }) => spec.containers[0].image === 'coffer:0.3.1');
       assert.equal(keptOf(found).length, 2);
     });
     t.diagnostic(load.report(failures));

@@ -113,7 +113,7 @@ metadata: { name: coffer, namespace: vault }
 spec:
   nodes: 3
   baseImage: registry.test/coffer
-  version: 0.2.0
+  version: 0.3.0
   TLS: { static: { serverSecret: coffer-tls } }
 `);
     await eventually('three nodes serve', () => isSettled(3), 280_000);
@@ -135,7 +135,7 @@ spec:
     await eventually('it is refused', async () => (await condition('Accepted')).reason === 'DowngradeRefused');
     const config = () => cluster.must('GET', '/api/v1/namespaces/vault/configmaps/coffer-config');
     const { data } = await config();
-    await change({ version: '0.2.0', backend: { consul: {} } });
+    await change({ version: '0.3.0', backend: { consul: {} } });
     await eventually('it is refused', async () => (await condition('Accepted')).reason === 'KubernetesRefused');
     assert.deepEqual((await config()).data, data, 'a pod that restarts has its storage');
     await change({ backend: null });
@@ -192,7 +192,7 @@ spec: { node: 3, pod: { resources: { limit: { cpu: 1 } }, securityContext: { run
     const load = await ServiceLoad.start(proxy, token);
     try {
       const failures = await load.during(async () => {
-        await change({ version: '0.2.1' });
+        await change({ version: '0.3.1' });
         await eventually('the resource is looked at', async () => (await condition('Ready')).reason === 'Updating');
         await eventually('all are of the new version', () => isSettled(3), 280_000);
       });

@@ -226,8 +226,8 @@ describe('a release', { skip: isPossible() ? false : 'needs root, unshare and ov
     const tool = (name, ...args) => spawnSync(node, [join(root, 'tools/release', name), ...args], { encoding: 'utf8' });
     assert.match(tool('release.mjs', '--platform=win32-x64').stderr, /--platform: expected some of linux-x64, /);
     const other = join(folder, 'other');
-    mkdirSync(join(other, 'coffer-0.2.0-darwin-arm64'), { recursive: true });
-    spawnSync('tar', ['-czf', 'other.tar.gz', 'coffer-0.2.0-darwin-arm64'], { cwd: other });
+    mkdirSync(join(other, 'coffer-0.3.0-darwin-arm64'), { recursive: true });
+    spawnSync('tar', ['-czf', 'other.tar.gz', 'coffer-0.3.0-darwin-arm64'], { cwd: other });
     assert.match(
       tool('image.mjs', join(other, 'other.tar.gz')).stderr,
       /expected an archive for linux-\w+, got coffer-/,

@@ -1,7 +1,7 @@
 import type { Command } from '../command.ts';
 
 /** Of this program. */
-export const OWN_VERSION = '0.2.0';
+export const OWN_VERSION = '0.3.0';
 
 const version: Command = {
   name: 'version',
