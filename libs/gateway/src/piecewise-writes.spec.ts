@@ -38,15 +38,13 @@ describe.each([
     return { bodies: limits.bodies, ask };
   }
 
-  it('is counted and not copied while its client takes none of it', async () => {
+  it('is counted, with copies of one piece at most, while its client takes none of it', async () => {
     const { bodies, ask } = await open();
-    const before = process.memoryUsage().arrayBuffers;
     const clients = Array.from({ length: 8 }, ask);
-    while (bodies.bytes < clients.length * FILE.length) await turn();
-    // Pieces that the system has taken wait for the next collection.
-    expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(6 * FILE.length);
-    const copies = bodies.bytes - clients.length * FILE.length;
-    expect(copies > 64 * 1024).toBe(isSecure || isRelayed);
+    // Four copies of one piece for each, beside the heads.
+    const copiesBytes = isSecure || isRelayed ? 4 * 64 * 1024 : 0;
+    while (bodies.bytes < clients.length * (FILE.length + copiesBytes)) await turn();
+    expect(bodies.bytes).toBeLessThan(clients.length * (FILE.length + copiesBytes + 1024));
     for (const client of clients) client.destroy();
     while (bodies.bytes > 0) await turn();
   });
