@@ -1,9 +1,16 @@
 import type { EventRecord } from './event-record.ts';
 import { encodeEvent } from './event-message.ts';
 
+/** Of an event without its texts, in bytes. */
+const OVERHEAD_BYTES = 2000;
+/** A letter may take two bytes, and lies in both encoded forms, too. */
+const LETTER_BYTES = 4;
+
 /** An event on its way to those who listen: put into words once for all of them. */
 export class LiveEvent {
   readonly record: EventRecord;
+  /** About what it takes in memory. */
+  readonly bytes: number;
   readonly #source: string;
   readonly #index: () => string;
   #json: Uint8Array | undefined;
@@ -16,6 +23,8 @@ export class LiveEvent {
    */
   constructor(record: EventRecord, source: string, index: () => string) {
     this.record = record;
+    this.bytes =
+      OVERHEAD_BYTES + LETTER_BYTES * Object.values(record.metadata).reduce((sum, { length }) => sum + length, 0);
     this.#source = source;
     this.#index = index;
   }

@@ -4,6 +4,7 @@ import type { NamespaceTree, PolicyStore, TokenEntry, TokenStore } from '@coffer
 import { RequestError } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { AppliedBatch, Transactor } from '@coffer/storage';
+import { Backlog } from './backlog.ts';
 import { judgedPathOf } from './event-record.ts';
 import type { LiveEvent } from './live-event.ts';
 import type { Selection } from './selection.ts';
@@ -49,6 +50,7 @@ export class Subscribers {
   readonly #byKey = new Map<string, Set<Subscriber>>();
   /** Those who are being judged again, and whether they stay: until then they hear nothing more. */
   readonly #judged = new Map<Subscriber, Promise<boolean>>();
+  readonly #backlog = new Backlog();
   #stopReviews: CancelTimer | undefined;
 
   constructor(deps: SubscribersDeps) {
@@ -80,8 +82,12 @@ export class Subscribers {
     );
   }
 
-  add(asker: Asker, options: Omit<SubscriptionOptions, 'closed'>): Subscription {
-    const subscription = new Subscription({ ...options, closed: () => this.#remove(subscriber) });
+  add(asker: Asker, options: Omit<SubscriptionOptions, 'closed' | 'backlog'>): Subscription {
+    const subscription = new Subscription({
+      ...options,
+      backlog: this.#backlog,
+      closed: () => this.#remove(subscriber),
+    });
     const subscriber: Subscriber = { ...asker, subscription };
     this.#all.add(subscriber);
     for (const key of this.#deps.tokens().keysOf(asker.token)) {
@@ -127,9 +133,22 @@ export class Subscribers {
       if ((await this.#judged.get(subscriber)) === false) return;
       const acl = await this.#deps.policies().aclFor(token, address);
       if (acl.maySubscribe(record.namespace, judgedPathOf(record), record.type)) subscription.take(event);
+      if (this.#backlog.isFull) this.#makeRoom();
     } catch (error) {
       this.#deps.log.warn('whether a subscriber may hear of an event could not be judged', { error });
       subscription.miss(1);
+    }
+  }
+
+  /** Drops the events that wait for the holder who has the most, and so on. */
+  #makeRoom(): void {
+    const holders = [...Map.groupBy(this.#all, holderOf).values()].map((own) => ({
+      own,
+      bytes: own.reduce((sum, { subscription }) => sum + subscription.waitingBytes, 0),
+    }));
+    for (const { own } of holders.sort((one, other) => other.bytes - one.bytes)) {
+      if (!this.#backlog.isFull) return;
+      for (const { subscription } of own) subscription.dropWaiting();
     }
   }
 
@@ -147,7 +166,7 @@ export class Subscribers {
       this.#judged.set(subscriber, judged);
       void judged.then((isWelcome) => {
         if (this.#judged.get(subscriber) === judged) this.#judged.delete(subscriber);
-        if (!isWelcome) subscriber.subscription.end();
+        if (!isWelcome) subscriber.subscription.cut();
       });
     }
   }

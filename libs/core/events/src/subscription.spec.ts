@@ -1,4 +1,5 @@
 import { ROOT_NAMESPACE } from '@coffer/sdk';
+import { Backlog } from './backlog.ts';
 import { LiveEvent } from './live-event.ts';
 import { missedEvent } from './notice.ts';
 import { Subscription } from './subscription.ts';
@@ -16,6 +17,7 @@ describe('a subscription', () => {
         Buffer.from(record.id === 'notice' ? `missed ${String(record.metadata.count)}` : record.id),
       noticeOf: (count) => eventOf('notice', count),
       closed: () => void closed++,
+      backlog: new Backlog(),
     });
   });
   const next = async (): Promise<string | undefined> => {

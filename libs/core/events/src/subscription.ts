@@ -1,3 +1,4 @@
+import type { Backlog } from './backlog.ts';
 import type { LiveEvent } from './live-event.ts';
 
 /** Events that wait for a subscriber who is slow; he is told how many more there were. */
@@ -12,12 +13,15 @@ export interface SubscriptionOptions {
   /** Tells that events are missing. */
   readonly noticeOf: (count: number) => LiveEvent;
   readonly closed: () => void;
+  /** Of all subscribers of the node. */
+  readonly backlog: Backlog;
 }
 
 /** The events of one subscriber, as messages that he takes one by one. */
 export class Subscription implements AsyncIterableIterator<Uint8Array> {
   readonly #options: SubscriptionOptions;
   readonly #waiting: LiveEvent[] = [];
+  #waitingBytes = 0;
   #missed = 0;
   #reader: ((message: Message) => void) | undefined;
   #isOver = false;
@@ -26,12 +30,16 @@ export class Subscription implements AsyncIterableIterator<Uint8Array> {
     this.#options = options;
   }
 
+  get waitingBytes(): number {
+    return this.#waitingBytes;
+  }
+
   take(event: LiveEvent): void {
     if (this.#isOver) return;
     if (this.#waiting.length >= WAITING_MAX) this.#missed++;
     else {
       this.#tellMissed();
-      this.#waiting.push(event);
+      this.#push(event);
     }
     this.#serve();
   }
@@ -40,6 +48,11 @@ export class Subscription implements AsyncIterableIterator<Uint8Array> {
   miss(count: number): void {
     this.#missed += count;
     this.#serve();
+  }
+
+  /** The events that wait take too much memory: he is told how many they were at least. */
+  dropWaiting(): void {
+    while (this.#shift()) this.#missed++;
   }
 
   /** He gets what waits, and then the end. */
@@ -57,10 +70,16 @@ export class Subscription implements AsyncIterableIterator<Uint8Array> {
     });
   }
 
+  /** He gets nothing more. */
+  cut(): void {
+    this.dropWaiting();
+    this.#missed = 0;
+    this.end();
+  }
+
   /** The subscriber went away; also while he waits for an event. */
   return(): Promise<Message> {
-    this.#waiting.length = this.#missed = 0;
-    this.end();
+    this.cut();
     return Promise.resolve(OVER);
   }
 
@@ -71,15 +90,29 @@ export class Subscription implements AsyncIterableIterator<Uint8Array> {
   /** Behind the events that came before the gap. */
   #tellMissed(): void {
     if (this.#missed === 0) return;
-    this.#waiting.push(this.#options.noticeOf(this.#missed));
+    this.#push(this.#options.noticeOf(this.#missed));
     this.#missed = 0;
+  }
+
+  #push(event: LiveEvent): void {
+    this.#waiting.push(event);
+    this.#waitingBytes += event.bytes;
+    this.#options.backlog.add(event);
+  }
+
+  #shift(): LiveEvent | undefined {
+    const event = this.#waiting.shift();
+    if (!event) return undefined;
+    this.#waitingBytes -= event.bytes;
+    this.#options.backlog.remove(event);
+    return event;
   }
 
   #serve(): void {
     const reader = this.#reader;
     if (!reader) return;
     if (this.#waiting.length === 0) this.#tellMissed();
-    const event = this.#waiting.shift();
+    const event = this.#shift();
     if (!event && !this.#isOver) return;
     this.#reader = undefined;
     reader(event ? { done: false, value: this.#options.wordsOf(event) } : OVER);
