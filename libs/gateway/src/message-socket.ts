@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
+import { systemRandom } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import { WebSocketServer } from 'ws';
 import type { WebSocket } from 'ws';
@@ -10,6 +11,15 @@ const PATIENCE_MS = 30_000;
 const HEARD_BYTES_MAX = 4096;
 const NOTHING = Buffer.alloc(0);
 const GOING_AWAY = 1001;
+const PING_BYTES = 8;
+
+/** What becomes of a WebSocket, for the place that its connection has. */
+export interface MessageSteps {
+  /** @param leave ends the connection politely */
+  readonly accepted: (leave: () => void) => void;
+  /** Whether the client is waited for: to take a message, or to close. Otherwise the next message is. */
+  readonly waitsForClient: (waits: boolean) => void;
+}
 
 /** Accepts WebSockets (RFC 6455) on connections that spoke HTTP before. */
 const sockets = new WebSocketServer({
@@ -21,8 +31,6 @@ const sockets = new WebSocketServer({
 
 /**
  * Sends messages as they come, no faster than the client takes them, until there are no more or the client is gone.
- *
- * @param accepted gets what ends the connection politely
  */
 export function sendMessages(
   message: IncomingMessage,
@@ -30,7 +38,7 @@ export function sendMessages(
   messages: AsyncIterable<Uint8Array>,
   form: 'text' | 'binary',
   log: Log,
-  accepted: (leave: () => void) => void,
+  { accepted, waitsForClient }: MessageSteps,
 ): void {
   const iterator = messages[Symbol.asyncIterator]();
   const end = (): void => {
@@ -44,7 +52,7 @@ export function sendMessages(
     socket.resume();
     keepAlive(client);
     client.on('error', (error) => log.debug('a WebSocket failed', { error }));
-    send(client, iterator, form).then(
+    send(client, iterator, form, waitsForClient).then(
       () => client.close(),
       (error: unknown) => {
         log.debug('a WebSocket broke off', { error });
@@ -54,25 +62,34 @@ export function sendMessages(
   });
 }
 
+/** Only who has read a ping can repeat its bytes (RFC 6455, 5.5.3), and it stands behind all messages before it. */
 function keepAlive(client: WebSocket): void {
-  let isThere = true;
-  client.on('pong', () => {
-    isThere = true;
+  let unanswered: Uint8Array | undefined;
+  client.on('pong', (bytes) => {
+    if (unanswered && bytes.equals(unanswered)) unanswered = undefined;
   });
   const pings = setInterval(() => {
-    if (!isThere) client.terminate();
-    else if (client.readyState === client.OPEN) client.ping();
-    isThere = false;
+    if (unanswered) return client.terminate();
+    unanswered = systemRandom.bytes(PING_BYTES);
+    if (client.readyState === client.OPEN) client.ping(unanswered);
   }, PATIENCE_MS);
   pings.unref();
   client.once('close', () => clearInterval(pings));
 }
 
-async function send(client: WebSocket, messages: AsyncIterator<Uint8Array>, form: 'text' | 'binary'): Promise<void> {
+async function send(
+  client: WebSocket,
+  messages: AsyncIterator<Uint8Array>,
+  form: 'text' | 'binary',
+  waitsForClient: MessageSteps['waitsForClient'],
+): Promise<void> {
   for (let next = await messages.next(); next.done !== true; next = await messages.next()) {
     const { value } = next;
+    waitsForClient(true);
     await new Promise<void>((resolve, reject) => {
       client.send(value, { binary: form === 'binary' }, (error) => (error ? reject(error) : resolve()));
     });
+    waitsForClient(false);
   }
+  waitsForClient(true);
 }

@@ -154,8 +154,9 @@ export class Turnstile implements Client {
     this.#leave = leave;
     this.#answer = undefined;
     this.socket.off('data', this.#hear);
-    this.#means.place.work();
-    this.#means.backlog.change(0);
+    this.working();
+    // What its request says is kept for as long as it lasts.
+    this.#means.backlog.change(this.#framer.fieldBytes * COPIES_OF_HEAD);
   }
 
   /** Asks the client to go elsewhere, where the connection speaks no HTTP any more. */
@@ -201,6 +202,11 @@ export class Turnstile implements Client {
   /** All of the answer is on its way. From now on the client is waited for again: it may not take it. */
   sending(): void {
     this.#means.place.wait();
+  }
+
+  /** The client waits for the node: its connection does not give way. */
+  working(): void {
+    this.#means.place.work();
   }
 
   /** The answer is taken, or its client gone. */

@@ -46,9 +46,12 @@ export class UpgradeExchange extends NodeExchange {
     socket.setTimeout(0);
     const type = headers[headers.indexOf('content-type') + 1];
     const form = type === 'application/json' ? 'text' : 'binary';
-    sendMessages(this.#message, socket, body, form, this.#means.log, (leave) => {
-      this.#turnstile.surrender(leave);
-      this.#whenAnswered?.(status);
+    sendMessages(this.#message, socket, body, form, this.#means.log, {
+      accepted: (leave) => {
+        this.#turnstile.surrender(leave);
+        this.#whenAnswered?.(status);
+      },
+      waitsForClient: (waits) => (waits ? this.#turnstile.sending() : this.#turnstile.working()),
     });
   }
 }

@@ -1,4 +1,6 @@
+import { once } from 'node:events';
 import { connect } from 'node:net';
+import { jest } from '@jest/globals';
 import type { Rendered } from '@coffer/core-pipeline';
 import type { Pipeline } from '@coffer/core-pipeline';
 import type { Namespaces } from '@coffer/core-api';
@@ -6,6 +8,7 @@ import { silentLog, systemClock, systemRandom } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { Request } from '@coffer/sdk';
 import { WebSocket } from 'ws';
+import { FrontLimits } from './front-limits.ts';
 import { Listener } from './listener.ts';
 import { BASE, opened } from './open-listener.fixture.ts';
 import { readerBeside } from './readers/beside.fixture.ts';
@@ -47,7 +50,7 @@ function messagesOf(...first: readonly string[]) {
   return { body, end, closed: closed.promise };
 }
 
-async function serve(handle: (request: Request) => MaybePromise<Rendered>, leanFront = true) {
+async function serve(handle: (request: Request) => MaybePromise<Rendered>, leanFront = true, limits?: FrontLimits) {
   const pipeline = {
     handle,
     answerAgain: () => undefined,
@@ -65,7 +68,7 @@ async function serve(handle: (request: Request) => MaybePromise<Rendered>, leanF
     },
     { bodyBytesMax: 100, bodyTimeoutMs: 0, requestDurationMsMax: 90_000 },
   );
-  const listener = new Listener(handler, (_, response) => response.end(), { ...BASE, leanFront });
+  const listener = new Listener(handler, (_, response) => response.end(), { ...BASE, leanFront }, limits);
   await listener.open();
   opened.push(listener);
   return listener;
@@ -98,6 +101,56 @@ describe('a WebSocket', () => {
     socket.terminate();
     await closed;
     beside.link.retire();
+  });
+
+  it.each([true, false])('stays only if it answers the very ping (does: %s)', async (autoPong) => {
+    const { body } = messagesOf('one');
+    const { port } = await serve(() => ({ status: 101, headers: JSON_TYPE, body }));
+    const timers = jest.spyOn(globalThis, 'setInterval');
+    const socket = new WebSocket(`ws://127.0.0.1:${String(port)}/v1/sys/events`, { autoPong });
+    await next(socket);
+    const [look] = timers.mock.calls.find(([, ms]) => ms === 30_000) as [() => void, number];
+    timers.mockRestore();
+    look();
+    await once(socket, 'ping');
+    socket.pong('unasked');
+    socket.ping();
+    await once(socket, 'pong');
+    look();
+    const what = await Promise.race(['ping', 'close'].map((event) => once(socket, event).then(() => event)));
+    expect(what).toBe(autoPong ? 'ping' : 'close');
+    socket.terminate();
+  });
+
+  it.each([
+    ['stays while it waits for a message', false],
+    ['gives way when its client does not close it', true],
+  ])('on a full node %s', async (_, isOver) => {
+    const all = Array.from({ length: 4 }, () => messagesOf('one'));
+    const bodies = all.map(({ body }) => body);
+    const listener = await serve(
+      () => ({ status: 101, headers: JSON_TYPE, body: bodies.pop() }),
+      true,
+      new FrontLimits(4),
+    );
+    const sockets = all.map(() => socketAt(listener));
+    await Promise.all(sockets.map(next));
+    for (const socket of sockets) socket.pause();
+    if (isOver) all[0]?.end();
+    const newcomer = connect(listener.port, '127.0.0.1').on('error', () => undefined);
+    const heard = new Promise((resolve) => newcomer.on('data', () => resolve(true)).on('close', () => resolve(false)));
+    newcomer.write('GET /page HTTP/1.1\r\nHost: a\r\n\r\n');
+    expect(await heard).toBe(isOver);
+    for (const socket of sockets) socket.terminate();
+  });
+
+  it('is counted with its head for as long as it lasts', async () => {
+    const [{ body }, limits] = [messagesOf('one'), new FrontLimits()];
+    const { port } = await serve(() => ({ status: 101, headers: JSON_TYPE, body }), true, limits);
+    const socket = new WebSocket(`ws://127.0.0.1:${String(port)}/v1/sys/events?a=${'b'.repeat(10_000)}`);
+    await next(socket);
+    expect(limits.bodies.bytes).toBeGreaterThan(40_000);
+    socket.terminate();
   });
 
   it('gets bytes where the answer is no text', async () => {
