@@ -17,6 +17,7 @@ import type { Exchange } from './exchange.ts';
 import { queryFields } from './form-fields.ts';
 import { GUEST_MEMBERS_MAX, bodyTooLargeForGuest, guestBodyBytesMax, tooManyMembersForGuest } from './guests.ts';
 import { STAND_INS } from '@coffer/kernel/message-framer';
+import { leanBody } from './lean-body.ts';
 import { NodeExchange } from './node-exchange.ts';
 import type { ExchangeMeans } from './node-exchange.ts';
 import { RelayedSocket } from './readers/relayed-socket.ts';
@@ -319,7 +320,8 @@ export class RequestHandler {
   }
 
   #send(exchange: Exchange, rendered: Rendered | GivenAgain, more = NO_HEADERS): void {
-    const { body, status } = rendered;
+    const { status } = rendered;
+    const body = leanBody(rendered.body);
     this.#deps.meter?.count('core.response_status_code', statusLabels(status));
     if (rendered.givesToken) this.#strangers.get(exchange)?.trust();
     const streamed = isStreamed(body);
