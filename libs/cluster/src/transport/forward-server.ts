@@ -12,10 +12,12 @@ export type ForwardHandler = (payload: Uint8Array, from: string, signal: AbortSi
 /** Answers that wait for a slow reader; beyond it no further requests are read from it. */
 const UNREAD_BYTES_MAX = 8 * 1024 * 1024;
 /**
- * A peer with this many unread bytes takes nothing, or too slowly, and is given up. Answers that were under way may
- * still add to them.
+ * Answers that were under way still add to them. Beyond this a long one is dropped, and its call fails. The connection
+ * stays: any client can ask for many long answers at once, and all others share it.
  */
-const UNREAD_BYTES_END = 96 * 1024 * 1024;
+const UNREAD_BYTES_END = 64 * 1024 * 1024;
+/** Up to this, the number of requests under way bounds answers. */
+const SHORT_ANSWER_BYTES = 64 * 1024;
 
 /** What requests are served with; shared by all connections. */
 export interface ForwardService {
@@ -118,10 +120,22 @@ class ServedConnection {
     run(handler, payload, this.#from.nodeId, controller.signal).then(
       (response) => {
         if (response.length + 4 > this.#from.payloadBytesMax) this.#fail(id, 'too-long');
+        else if (this.#hasNoRoomFor(response)) this.#drop(id);
         else this.#answer(id, FrameType.response, idHead(id), response);
       },
       (error: unknown) => this.#handlerFailed(id, kind, controller.signal.aborted, error),
     );
+  }
+
+  #hasNoRoomFor({ length }: Uint8Array): boolean {
+    return length > SHORT_ANSWER_BYTES && this.#connection.queuedBytes > UNREAD_BYTES_END;
+  }
+
+  #drop(id: number): void {
+    const { gate, log } = this.#service;
+    const { nodeId } = this.#from;
+    this.#fail(id, 'failed');
+    if (gate.opens(`${nodeId} dropped`)) log.warn('long answers are dropped: too many wait for a node', { to: nodeId });
   }
 
   #handlerFailed(id: number, kind: string, isCancelled: boolean, error: unknown): void {
@@ -141,10 +155,6 @@ class ServedConnection {
     this.#underWayBytes -= this.#underWay.get(id)?.bytes ?? 0;
     this.#underWay.delete(id);
     this.#connection.send(type, head, body);
-    if (this.#connection.queuedBytes > UNREAD_BYTES_END) {
-      this.#connection.destroy(new ProtocolError('the peer does not read its answers'));
-      return;
-    }
     this.#holdUp();
     this.goOn();
   }

@@ -304,6 +304,25 @@ describe('forwarded requests', () => {
     expect(client.frames.filter(({ type }) => type !== FrameType.hello)).toEqual([]);
   });
 
+  it('whose long answers come all at once lose those that are too many, and not their connection', async () => {
+    await start();
+    const { promise: allThere, resolve } = Promise.withResolvers<undefined>();
+    let served = 0;
+    b.transport.forward.serve('late', async (payload) => {
+      if (++served === 151) resolve(undefined);
+      await allThere;
+      return new Uint8Array(payload.length === 0 ? 900_000 : 10);
+    });
+    const client = await cluster.rawClient(b.address, 'a', 'coffer-forward/1');
+    await client.hello('a');
+    for (let id = 1; id <= 150; id++) client.frame(FrameType.request, requestHead(id, 'late'));
+    client.frame(FrameType.request, Buffer.concat([requestHead(151, 'late'), Buffer.of(1)]));
+    await until(() => client.frames.length === 152);
+    const types = client.frames.map(({ type }) => type);
+    expect(types.filter((type) => type === FrameType.failure)).toHaveLength(75);
+    expect(types.at(-1)).toBe(FrameType.response);
+  });
+
   it('of a node that does not read its answers are not read any further', async () => {
     await start();
     let served = 0;
