@@ -2,6 +2,7 @@ import type { Clock, Log, MaybePromise } from '@coffer/kernel';
 import { keyPages } from '@coffer/core-api';
 import type { LeaseManager, Router, TokenEntry } from '@coffer/core-api';
 import type { NamespaceRef } from '@coffer/sdk';
+import { StorageError } from '@coffer/storage';
 import type { Reader, Transaction, Transactor } from '@coffer/storage';
 import {
   REVOKING_KEYS,
@@ -38,6 +39,12 @@ export interface RevocationDeps {
 /** Children that one transaction deals with. */
 const BATCH = 64;
 const RETRY_MS = 5000;
+
+/** Another node may lead by now. */
+const LEAD_LOST: ReadonlySet<StorageError['code']> = new Set(['not-active', 'epoch-lost', 'no-leader', 'in-doubt']);
+
+/** All tokens of a tree are marked, and the node lost the lead while it cleared their records away. */
+class LeftToSuccessor extends Error {}
 
 /**
  * Revokes trees of tokens. First the token is marked and its revocation recorded, in one batch: from then on it is good
@@ -88,7 +95,12 @@ export class Revocations {
       // A token that spent its last use is recorded, but not marked: slower requests of it may have written until now.
       mark(tx, entry, children);
     });
-    await this.#work(saltedId);
+    try {
+      await this.#work(saltedId);
+    } catch (error) {
+      // To fail would have the request sent again, perhaps with the very token that it has revoked.
+      if (!(error instanceof LeftToSuccessor)) throw error;
+    }
   }
 
   async #resume(): Promise<void> {
@@ -115,9 +127,15 @@ export class Revocations {
       if (bytes === undefined) continue;
       const { children } = parseRevocation(bytes);
       waiting.push(...(await this.#partFromChildren(next, children)));
-      await this.#deps.leases().revokeByToken(next);
-      await this.#emptyOwnedMounts(next);
-      await this.#remove(next);
+      try {
+        await this.#deps.leases().revokeByToken(next);
+        await this.#emptyOwnedMounts(next);
+        await this.#remove(next);
+      } catch (cause) {
+        // Those that wait may have children who are still good.
+        const isLeft = waiting.length === 0 && cause instanceof StorageError && LEAD_LOST.has(cause.code);
+        throw isLeft ? new LeftToSuccessor(cause.message, { cause }) : cause;
+      }
     }
   }
 
