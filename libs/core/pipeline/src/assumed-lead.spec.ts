@@ -72,14 +72,15 @@ describe('a write on a node that takes its lead for granted', () => {
     expect([told[0], told.at(-1), told.lastIndexOf('barrier')]).toEqual(['barrier', 'audit-response', 0]);
   });
 
-  it.each(UNWRITTEN)('leaves %s to the next active node, if the lead was gone', async (_, request, prepare) => {
+  it.each(UNWRITTEN)('leaves %s to the next active node, if the lead was gone', async (what, request, prepare) => {
     const w = busy();
     prepare(w);
     w.depose();
     expect((await w.ask(request)).text).toBe('forwarded');
     // Each entry of a request has one of its end, and that tells nothing of the old state.
-    const ends = w.events.filter(({ type }) => type === 'response').map(({ event }) => event.error);
-    expect(ends).toEqual(w.order.includes('audit-request') ? [expect.stringContaining('active node')] : []);
+    const isRefusedBefore = ['an unknown token', 'a refusal by rules', 'a mistake in a field'].includes(what);
+    const errors = w.events.map(({ event }) => event.error);
+    expect(errors).toEqual(isRefusedBefore ? [] : [undefined, expect.stringContaining('active node')]);
   });
 
   it('leaves a request to the next active node also where the end of its try cannot be recorded', async () => {

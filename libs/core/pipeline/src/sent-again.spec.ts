@@ -149,6 +149,8 @@ describe('a request that is sent again', () => {
     w.state.handler = count;
     const { status, text } = await forwarded(w, { slot: slot(1, { again: true }) });
     expect([status, text]).toEqual([503, expect.stringContaining('outcome of the request is unknown')]);
+    expect(w.events.map(({ type }) => type)).toEqual(['request', 'response', 'request', 'response']);
+    expect(w.events.at(-1)?.event.error).toContain('outcome of the request is unknown');
   });
 
   it('never shows its place to an engine', async () => {

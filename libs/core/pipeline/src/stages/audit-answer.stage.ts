@@ -37,8 +37,8 @@ export async function auditFailure(run: Run, error: unknown, context: StageConte
     await auditResponse(run, auditorsOf(run, context), outcome, context.clock.nowMs());
   } catch (cause) {
     if (!isPassing(error)) throw cause;
-    // Nothing was done, and the next try is recorded by itself: it may be on a node whose devices work.
-    context.log.warn('a try that came to nothing was not recorded', { requestId: run.request.id, error: cause });
+    // The next try is recorded by itself, and may be on a node whose devices work.
+    context.log.warn('the end of a try was not recorded', { requestId: run.request.id, error: cause });
   }
   return error;
 }

@@ -11,7 +11,7 @@ import { isRead } from '../runs-where.ts';
 import type { StageContext } from '../stage.ts';
 import type { Step } from '../step.ts';
 import { auditAnswer } from './audit-answer.stage.ts';
-import { auditRequest } from './audit.stage.ts';
+import { auditRequest, auditResponse } from './audit.stage.ts';
 
 /**
  * Looks whether the request was done already: it may be sent again where its answer was lost. A standby that does so
@@ -57,6 +57,8 @@ async function answerAgain(run: Run, services: CoreServices, former: Former, con
   const entry = token && (await services.tokens.lookup(token));
   if (entry) run.token = entry;
   await auditRequest(run, services);
+  if (former.kind === 'unknown')
+    await auditResponse(run, services, { kind: 'failed', error: new RequestError('in-doubt') }, context.clock.nowMs());
   const outcome = asBefore(former);
   // What it made is taken back if no device takes the answer: it was made then.
   const atMs = former.kind === 'answered' ? former.atMs : run.nowMs;
