@@ -36,7 +36,7 @@ export interface LeaseEntry {
   readonly isWrapping?: boolean;
 }
 
-/** The lease of a token. */
+/** The lease of a token. All its members are stored (`RowForm`): they are part of the data format. */
 export interface TokenLease {
   readonly namespace: NamespaceRef;
   readonly mountAccessor: string;

@@ -20,19 +20,7 @@ import type { LeaseRevokerDeps } from './lease-revoker.ts';
 import { LeaseSurvey } from './lease-survey.ts';
 import type { LeaseSurveyDeps } from './lease-survey.ts';
 import { deleteLease, putLease, putToken } from './lease-writer.ts';
-import {
-  DUE_INDEX,
-  TOKEN_LEASE_ROWS,
-  dueKey,
-  encodeLease,
-  idKey,
-  leaseNameOf,
-  leaseOfToken,
-  leasesOf,
-  leasesOfToken,
-  parseLease,
-  tokenLeaseId,
-} from './records.ts';
+import { DUE_INDEX, dueKey, idKey, leaseNameOf, leasesOf, leasesOfToken, parseLease, tokenLeaseId } from './records.ts';
 import type { LeaseName, StoredLease } from './records.ts';
 import { renewSecret } from './secret-calls.ts';
 
@@ -175,13 +163,13 @@ export class LeaseService implements LeaseManager {
   registerToken: LeaseManager['registerToken'] = (tx, lease, counted) =>
     whenReady(mayWriteRows(tx), (asRow) => {
       const { namespace, path, mountAccessor } = lease;
-      const id = putToken(tx, lease, asRow ? TOKEN_LEASE_ROWS.encode(lease) : encodeLease(leaseOfToken(lease, 0)));
+      const id = putToken(tx, lease, { asRow });
       if (lease.isWrapping) return undefined;
       return this.#deps.quotas().addLease(tx, { ...counted, namespace, path, mountAccessor, id });
     });
 
   renewToken(tx: Transaction, lease: TokenLease, previousExpiresMs: number): void {
-    const id = putToken(tx, lease, encodeLease(leaseOfToken(lease, this.#deps.clock.nowMs())));
+    const id = putToken(tx, lease, { renewedMs: this.#deps.clock.nowMs() });
     if (previousExpiresMs > 0 && previousExpiresMs !== lease.expiresMs)
       tx.delete(dueKey(previousExpiresMs, lease.namespace.id, id));
   }

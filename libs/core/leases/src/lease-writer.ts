@@ -1,7 +1,16 @@
 import { EMPTY } from '@coffer/core-api';
 import type { TokenLease } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
-import { dueKey, encodeLease, idKey, irrevocableKey, tokenKey, tokenLeaseId } from './records.ts';
+import {
+  TOKEN_LEASE_ROWS,
+  dueKey,
+  encodeLease,
+  idKey,
+  irrevocableKey,
+  leaseOfToken,
+  tokenKey,
+  tokenLeaseId,
+} from './records.ts';
 import type { StoredLease } from './records.ts';
 
 /**
@@ -21,11 +30,17 @@ export function putLease(tx: Transaction, lease: StoredLease, before?: StoredLea
   if (lease.irrevocable && !before?.irrevocable) tx.put(irrevocableKey(namespace.id, id), EMPTY);
 }
 
-/** Writes the lease of a token, and when it is due. @param stored the lease, encoded @returns its id */
-export function putToken(tx: Transaction, lease: TokenLease, stored: Uint8Array): string {
+/**
+ * Writes the lease of a token, and when it is due.
+ *
+ * @param how a row is of a lease that was never renewed; see `mayWriteRows`
+ * @returns its id
+ */
+export function putToken(tx: Transaction, lease: TokenLease, how: { asRow: boolean } | { renewedMs: number }): string {
   const { namespace, expiresMs } = lease;
   const id = tokenLeaseId(lease.path, lease.saltedTokenId);
-  tx.put(idKey(namespace.id, id), stored);
+  const plain = (): Uint8Array => encodeLease(leaseOfToken(lease, 'renewedMs' in how ? how.renewedMs : 0));
+  tx.put(idKey(namespace.id, id), 'asRow' in how && how.asRow ? TOKEN_LEASE_ROWS.encode(lease) : plain());
   if (expiresMs > 0) tx.put(dueKey(expiresMs, namespace.id, id), EMPTY);
   return id;
 }
