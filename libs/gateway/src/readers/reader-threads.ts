@@ -20,7 +20,7 @@ const WORK_MS_MAX = 5000;
 const LOOK_MS = 50;
 /** Until another takes the place of a thread that failed, in milliseconds. */
 const REPLACE_MS = 1000;
-/** Threads that began for a load end when the main thread has not asked for them for so long, in milliseconds. */
+/** Threads that began for a load end when they had no connection and no call for so long, in milliseconds. */
 const UNWANTED_MS = 60_000;
 
 /** A listener whose connections may go to threads. */
@@ -35,7 +35,7 @@ export interface SharedListener extends RelayTarget {
 /** How many reader threads a node has, and when. */
 export interface ReaderSettings {
   readonly count: number;
-  /** False: they begin when repeated reads keep the main thread busy, and end when they have no work. */
+  /** False: they begin when repeated reads keep the main thread busy, and end when none has a connection. */
   readonly isStanding: boolean;
 }
 
