@@ -1,11 +1,13 @@
 /** A database that a newer program has written to: an older one leaves it alone. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
+import { DATA_FORMAT } from '../../libs/node/dist/version.js';
 import { runEtcd, runPostgresql } from '../../libs/testing/dist/databases/index.js';
 import { Cluster, ServerProcess, call } from '../cluster.mjs';
 import { eventually } from '../program.mjs';
 
 const KEY = 'core/newest-program';
+const OWN = `{"version":"%","format":${DATA_FORMAT}%`;
 const NEWER = '{"version":"99.1.0","format":99}';
 
 const base64 = (text) => Buffer.from(text).toString('base64');
@@ -54,7 +56,7 @@ for (const [name, start] of Object.entries(databases))
       await database?.server.program.remove();
     });
 
-    it('knows the newest program', () => database.holds('{"version":"%","format":2%'));
+    it('knows the newest program', () => database.holds(OWN));
 
     it('is not opened by an older one', async () => {
       const [node] = await cluster.standbys();
@@ -64,7 +66,7 @@ for (const [name, start] of Object.entries(databases))
       await eventually('it ends', () => !refused.alive);
       assert.match(
         refused.log,
-        /the data in this database was last written by Coffer 99\.1\.0 \(format 99\), and this is Coffer .* reads formats up to 2/,
+        /the data in this database was last written by Coffer 99\.1\.0 \(format 99\), and this is Coffer .* reads formats up to \d:/,
       );
       await database.holds('{"version":"99.1.0","format":99}');
     });
@@ -74,6 +76,6 @@ for (const [name, start] of Object.entries(databases))
       assert.equal((await cluster.request(active, 'PUT', 'sys/step-down')).status, 204);
       await eventually('it leads again', async () => (await call(active.url, 'GET', 'sys/health')).status === 200);
       assert.match(active.process.log, /is of no program that had the keys of this cluster.*core\/newest-program/);
-      await database.holds('{"version":"%","format":2%');
+      await database.holds(OWN);
     });
   });
