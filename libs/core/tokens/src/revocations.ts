@@ -1,9 +1,11 @@
 import type { Clock, Log, MaybePromise } from '@coffer/kernel';
 import { keyPages } from '@coffer/core-api';
 import type { LeaseManager, Router, TokenEntry } from '@coffer/core-api';
+import { RequestError } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
-import { StorageError } from '@coffer/storage';
-import type { Reader, Transaction, Transactor } from '@coffer/storage';
+import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
+import { ANCESTORS_MAX, lineFrom } from './ancestors.ts';
+import { isLeadLost } from './lead-lost.ts';
 import {
   REVOKING_KEYS,
   accessorKey,
@@ -23,7 +25,7 @@ export type CleanUp = (tx: Transaction, saltedId: string) => MaybePromise<void>;
 
 export interface RevocationDeps {
   readonly transactor: Transactor;
-  readonly backend: Reader;
+  readonly backend: ParsingBackend;
   readonly clock: Clock;
   readonly log: Log;
   readonly leases: () => Pick<LeaseManager, 'dropToken' | 'revokeByToken'>;
@@ -40,16 +42,14 @@ export interface RevocationDeps {
 const BATCH = 64;
 const RETRY_MS = 5000;
 
-/** Another node may lead by now. */
-const LEAD_LOST: ReadonlySet<StorageError['code']> = new Set(['not-active', 'epoch-lost', 'no-leader', 'in-doubt']);
-
 /** All tokens of a tree are marked, and the node lost the lead while it cleared their records away. */
 class LeftToSuccessor extends Error {}
 
 /**
  * Revokes trees of tokens. First the token is marked and its revocation recorded, in one batch: from then on it is good
  * for nothing, makes no more children (their creation reads its entry), and any later active node finishes the work.
- * Children are marked and recorded in bounded batches in the same way before their parent's entry goes.
+ * Children are marked and recorded in bounded batches in the same way. A parent goes after all below it: so its
+ * revocation is over when theirs is, whoever has begun those, and also after a crash.
  */
 export class Revocations {
   readonly #deps: RevocationDeps;
@@ -57,6 +57,8 @@ export class Revocations {
   readonly #working = new Map<string, Promise<void>>();
   /** Tokens that a request still needs which spent their last use. */
   readonly #held = new Set<string>();
+  /** Tokens whose children are being revoked. */
+  #parents = 0;
   #active = false;
   #cancelRetry: (() => void) | undefined;
 
@@ -103,6 +105,26 @@ export class Revocations {
     }
   }
 
+  /**
+   * A revocation takes a commit for each level of a tree, and its holder could add levels as fast.
+   *
+   * @throws RequestError `invalid-token` where a token above this one is being revoked; 503 where it lies too deep to tell
+   */
+  refuseBelowRevoked({ parent }: TokenEntry): MaybePromise<void> {
+    return this.#parents === 0 || parent === '' ? undefined : this.#refuseBelow(parent);
+  }
+
+  async #refuseBelow(saltedId: string): Promise<void> {
+    const { backend } = this.#deps;
+    const line = await lineFrom(backend, saltedId);
+    const marked = line.find(({ revoking }) => revoking);
+    const record = marked && (await backend.getParsed(revokingKey(marked.saltedId), parseRevocation));
+    if (record?.children === 'revoked') throw new RequestError('invalid-token');
+    if (marked ?? line.length < ANCESTORS_MAX) return;
+    const text = `the token lies too deep to make children while others are revoked: expected fewer than ${String(ANCESTORS_MAX)} above it; try again`;
+    throw new RequestError('standby', text, { retryAfterSeconds: 1 });
+  }
+
   async #resume(): Promise<void> {
     for await (const keys of keyPages(this.#deps.backend, REVOKING_KEYS, BATCH)) {
       if (!this.#active) return;
@@ -119,45 +141,61 @@ export class Revocations {
     return work;
   }
 
-  /** A list of its own instead of recursion: trees may be deep. */
-  async #tree(root: string): Promise<void> {
-    const waiting = [root];
-    for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
-      const bytes = await this.#deps.backend.get(revokingKey(next));
-      if (bytes === undefined) continue;
-      const { children } = parseRevocation(bytes);
-      waiting.push(...(await this.#partFromChildren(next, children)));
-      try {
-        await this.#deps.leases().revokeByToken(next);
-        await this.#emptyOwnedMounts(next);
-        await this.#remove(next);
-      } catch (cause) {
-        // Those that wait may have children who are still good.
-        const isLeft = waiting.length === 0 && cause instanceof StorageError && LEAD_LOST.has(cause.code);
-        throw isLeft ? new LeftToSuccessor(cause.message, { cause }) : cause;
-      }
+  /** @throws LeftToSuccessor */
+  async #tree(saltedId: string): Promise<void> {
+    const bytes = await this.#deps.backend.get(revokingKey(saltedId));
+    if (bytes === undefined) return;
+    const doomed = await this.#markChildren(saltedId, parseRevocation(bytes).children);
+    if (doomed.length > 0) await this.#untilGone(doomed);
+    try {
+      await this.#deps.leases().revokeByToken(saltedId);
+      await this.#emptyOwnedMounts(saltedId);
+      await this.#remove(saltedId);
+    } catch (cause) {
+      throw isLeadLost(cause) ? new LeftToSuccessor(cause.message, { cause }) : cause;
     }
   }
 
-  /** @returns the salted ids of the children that are now to be revoked */
-  async #partFromChildren(parent: string, fate: RevocationRecord['children']): Promise<string[]> {
+  /** Each begins with a wait, so that a deep tree takes no stack. @throws LeftToSuccessor only if all failures are */
+  async #untilGone(children: readonly string[]): Promise<void> {
+    this.#parents++;
+    const ends = await Promise.allSettled(children.map((child) => this.#work(child)));
+    this.#parents--;
+    const failures = ends.flatMap((end) => (end.status === 'rejected' ? [end.reason as Error] : []));
+    const worst = failures.find((error) => !(error instanceof LeftToSuccessor)) ?? failures[0];
+    if (worst) throw worst;
+  }
+
+  /** @returns the salted ids of the children that are to be revoked; each leaves the index when it goes */
+  async #markChildren(parent: string, fate: RevocationRecord['children']): Promise<string[]> {
     const prefix = childrenOf(parent);
     const doomed: string[] = [];
-    for (;;) {
-      const parted = await this.#deps.transactor.run(async (tx) => {
-        const keys = await tx.keys({ from: prefix, to: `${prefix}~`, limit: BATCH });
+    for (let from = prefix; ;) {
+      const { keys, marked } = await this.#deps.transactor.run(async (tx) => {
+        const keys = await tx.keys({ from, to: `${prefix}~`, limit: BATCH });
+        const marked: string[] = [];
         for (const key of keys) {
           const child = await tx.getParsed(tokenKey(key.slice(prefix.length)), parseToken);
+          if (child && fate === 'revoked' && !(await this.#isAbove(child, parent))) {
+            if (!child.revoking) mark(tx, child, 'revoked');
+            marked.push(child.saltedId);
+            continue;
+          }
           tx.delete(key);
-          if (!child) continue;
-          if (fate === 'orphaned') tx.put(tokenKey(child.saltedId), encode({ ...child, parent: '' }));
-          else if (!child.revoking) mark(tx, child, 'revoked');
+          if (child) tx.put(tokenKey(child.saltedId), encode({ ...child, parent: '' }));
         }
-        return keys.map((key) => key.slice(prefix.length));
+        return { keys, marked };
       });
-      if (parted.length === 0) return doomed;
-      if (fate === 'revoked') doomed.push(...parted);
+      doomed.push(...marked);
+      if (keys.length < BATCH) return doomed;
+      from = `${keys.at(-1) ?? ''}\0`;
     }
+  }
+
+  /** Another server may have left tokens that are each other's parents. They would wait for each other. */
+  async #isAbove(child: TokenEntry, parent: string): Promise<boolean> {
+    if (!child.revoking) return false;
+    return (await lineFrom(this.#deps.backend, parent)).some(({ saltedId }) => saltedId === child.saltedId);
   }
 
   async #emptyOwnedMounts(saltedId: string): Promise<void> {

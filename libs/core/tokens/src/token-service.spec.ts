@@ -1,5 +1,4 @@
 import { ROOT_NAMESPACE } from '@coffer/sdk';
-import { StorageError } from '@coffer/storage';
 import { Secret, isPromise } from '@coffer/kernel';
 import type { CreatedToken } from '@coffer/core-api';
 import { TestStore, settled } from '@coffer/testing';
@@ -177,19 +176,6 @@ describe('revocation', () => {
     await tokens.revokeOrphan(parent.entry.saltedId);
     expect(await tokens.lookup(parent.token)).toBeUndefined();
     expect(await tokens.lookup(child.token)).toMatchObject({ parent: '' });
-  });
-
-  it.each([
-    ['counts as done where no token of the tree is good', 'epoch-lost', false, true],
-    ['fails where a token below may still be good', 'epoch-lost', true, false],
-    ['fails where something else went wrong', 'disk', false, false],
-  ] as const)('that breaks off %s', async (_, code, hasChild, isDone) => {
-    const w = world();
-    const { entry, token } = await w.create();
-    if (hasChild) await w.create({ parent: entry });
-    w.leases.revokeByToken = () => Promise.reject(new StorageError(code, 'it broke off'));
-    const [{ status }] = await Promise.allSettled([w.tokens.revokeTree(entry.saltedId)]);
-    expect([status === 'fulfilled', await w.tokens.lookup(token)]).toEqual([isDone, undefined]);
   });
 
   it('of what is not there does nothing', async () => {

@@ -17,7 +17,6 @@ import type {
   TokenLease,
   TokenStore,
 } from '@coffer/core-api';
-import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { LoginAuth, NamespaceRef } from '@coffer/sdk';
 import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { accessorRecords, countTokens } from './accessors.ts';
@@ -38,6 +37,7 @@ import {
 import { Revocations } from './revocations.ts';
 import type { CleanUp } from './revocations.ts';
 import { RevokedTokens } from './revoked-tokens.ts';
+import { rootToken } from './root-token.ts';
 import { Salts, TOKEN_LENGTH_MAX } from './salts.ts';
 import { tidyTokens } from './tidy.ts';
 import type { TidyResult } from './tidy.ts';
@@ -195,7 +195,9 @@ export class TokenService implements TokenStore {
   create(tx: Transaction, token: NewToken, loginRole?: string): MaybePromise<CreatedToken> {
     const { clock, meter, router } = this.#deps;
     const begunMs = clock.monotonicMs();
-    return whenReady(this.#create(tx, token, loginRole), (created) => {
+    const judged = token.parent && this.#revocations.refuseBelowRevoked(token.parent);
+    const made = whenReady(judged, () => this.#create(tx, token, loginRole));
+    return whenReady(made, (created) => {
       meter?.took('token.create', clock.monotonicMs() - begunMs);
       countCreation(meter, router, created.entry);
       return created;
@@ -333,23 +335,7 @@ export class TokenService implements TokenStore {
   }
 
   createRoot(tx: Transaction, id?: string, origin: RootOrigin = 'root'): MaybePromise<CreatedToken> {
-    return this.create(tx, {
-      namespace: ROOT_NAMESPACE,
-      ...(id === undefined ? {} : { id }),
-      policies: ['root'],
-      path: `auth/token/${origin}`,
-      metadata: null,
-      displayName: origin === 'root' ? 'root' : 'token',
-      type: 'service',
-      ttlSeconds: 0,
-      explicitMaxTtlSeconds: 0,
-      periodSeconds: 0,
-      renewable: false,
-      numUses: 0,
-      boundCidrs: [],
-      role: '',
-      entityId: '',
-    });
+    return this.create(tx, rootToken(id, origin));
   }
 
   /** The accessors of a namespace's tokens; read in pages. */

@@ -1,6 +1,7 @@
 import { silentLog } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
+import { StorageError } from '@coffer/storage';
 import { servedPaths } from '@coffer/core-api';
 import type { CoreRequestContext } from '@coffer/core-api';
 import { askPaths, outcomeOf } from '@coffer/testing';
@@ -23,7 +24,7 @@ function revoking() {
   );
   const revoke = (token: string, namespace: NamespaceRef) =>
     outcomeOf(ask('update', 'revoke', { token }, { request: { namespace } } as unknown as CoreRequestContext));
-  return { create, identity, revoke };
+  return { create, identity, revoke, ask, tokens };
 }
 
 const REFUSAL = [400, 'batch tokens cannot be revoked'];
@@ -41,4 +42,16 @@ it('says the same of the token of an agent, which its issuer made', async () => 
   const { entry } = await create({ type: 'batch' });
   identity.agentToken = () => Promise.resolve(entry);
   expect(await revoke('eyJhbGciOiJFUzI1NiJ9.e30.x', ROOT_NAMESPACE)).toEqual(REFUSAL);
+});
+
+it.each([
+  ['in doubt where its token is good no more: another try would be refused', true, 'in-doubt'],
+  ['to be tried again where its token is still good', false, 'epoch-lost'],
+])('an own revocation that loses the lead is %s', async (_, hasBegun, code) => {
+  const { create, ask, tokens } = revoking();
+  const { token, entry } = await create();
+  if (hasBegun) await tokens.revokeTree(entry.saltedId);
+  tokens.revokeTree = () => Promise.reject(new StorageError('epoch-lost', 'another node leads'));
+  const context = { token: entry, request: { namespace: entry.namespace, token } } as unknown as CoreRequestContext;
+  await expect(ask('update', 'revoke-self', {}, context)).rejects.toMatchObject({ code });
 });

@@ -1,7 +1,8 @@
 import { Secret } from '@coffer/kernel';
 import { hasSudo, namespaceIdOf } from '@coffer/core-api';
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { isLeadLost } from '../lead-lost.ts';
 import type { TokenEngineDeps } from './deps.ts';
 import { isOfNamespace, ownToken } from './find-token.ts';
 import { refuseBatch } from './lookup.path.ts';
@@ -22,6 +23,16 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
     // One that has ended, or whose revocation is under way, is waited for.
     await deps.tokens().revokeTree(deps.tokens().saltedIdOf(token));
   };
+  const revokeSelf = async (context: RequestContext): Promise<undefined> => {
+    const own = ownToken(context);
+    try {
+      return await revoke(own, context);
+    } catch (cause) {
+      // The next active node finishes it, and would refuse another try as that of a revoked token.
+      const hasBegun = isLeadLost(cause) && !(await deps.tokens().lookup(new Secret(own)));
+      throw hasBegun ? new RequestError('in-doubt', undefined, { cause }) : cause;
+    }
+  };
   return [
     definePath('revoke', {
       fields: { token: field.string('The token.', { default: '', secret: true }) },
@@ -33,7 +44,7 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
       help: { synopsis: 'Revokes the own token and all below it.' },
       update: {
         summary: 'Revoke the own token',
-        handler: (_: null, _fields, context) => revoke(ownToken(context), context),
+        handler: (_: null, _fields, context) => revokeSelf(context),
       },
     }),
     definePath('revoke-orphan', {
