@@ -14,10 +14,11 @@ export const SMALL_BYTES = 16 * 1024;
 /**
  * The bytes that a node holds for its clients, together. Each message is bounded by its listener; without a bound on
  * the sum, a flood of connections would still fill the memory. When it is full, the one gives way that its client has
- * kept waiting for longest, of the address that has the most. What is being worked on stays.
+ * kept waiting for longest, of the address that has the most; strangers first. What is being worked on stays.
  */
 export class BodyBudget {
   readonly #room: FairRoom;
+  readonly #trusted = new WeakSet<Socket>();
 
   constructor(bytesMax = BYTES_MAX) {
     this.#room = new FairRoom(bytesMax);
@@ -33,7 +34,7 @@ export class BodyBudget {
    * @param giveWay drops the body; called at most once
    */
   body(response: ServerResponse, giveWay: () => void): Holding {
-    const holding = new Holding(this.#room, response.req.socket, giveWay);
+    const holding = new Holding(this.#room, this.#trusted, response.req.socket, giveWay);
     response.once('close', () => holding.leave());
     return holding;
   }
@@ -45,21 +46,24 @@ export class BodyBudget {
 
   /** For what a connection has sent beside bodies: heads, and what is no request yet. */
   backlog(socket: Socket): Holding {
-    return new Holding(this.#room, socket, () => socket.destroy());
+    return new Holding(this.#room, this.#trusted, socket, () => socket.destroy());
   }
 }
 
 /** What one message, or the beginning of one, has of the budget. */
 export class Holding {
   readonly #room: FairRoom;
+  readonly #trusted: WeakSet<Socket>;
   readonly #socket: Socket;
   readonly #giveWay: () => void;
   #bytes = 0;
   #place: Place | undefined;
   #gone = false;
 
-  constructor(room: FairRoom, socket: Socket, giveWay: () => void) {
+  /** @param trusted connections that have shown a good token */
+  constructor(room: FairRoom, trusted: WeakSet<Socket>, socket: Socket, giveWay: () => void) {
     this.#room = room;
+    this.#trusted = trusted;
     this.#socket = socket;
     this.#giveWay = giveWay;
   }
@@ -76,14 +80,21 @@ export class Holding {
     if (bytes <= SMALL_BYTES) {
       this.#place?.leave();
       this.#place = undefined;
-    } else if (this.#place) this.#place.take(more);
-    else {
-      this.#place = this.#room.enter(this.#socket.remoteAddress ?? '', () => {
-        this.#gone = true;
-        this.#giveWay();
-      });
-      this.#place.take(bytes);
+      return;
     }
+    const isNew = this.#place === undefined;
+    this.#place ??= this.#room.enter(this.#socket.remoteAddress ?? '', () => {
+      this.#gone = true;
+      this.#giveWay();
+    });
+    if (this.#trusted.has(this.#socket)) this.#place.trust();
+    this.#place.take(isNew ? bytes : more);
+  }
+
+  /** Its connection has shown a good token. That counts for all that the connection holds from now on, too. */
+  trust(): void {
+    this.#trusted.add(this.#socket);
+    this.#place?.trust();
   }
 
   /** The client is not waited for any more: what it sent is worked on. */

@@ -12,6 +12,8 @@ const HEARD_BYTES_MAX = 4096;
 const NOTHING = Buffer.alloc(0);
 const GOING_AWAY = 1001;
 const PING_BYTES = 8;
+/** Of a client between two pings: they are read outside of all turns. */
+const FRAMES_MAX = 300;
 
 /** What becomes of a WebSocket, for the place that its connection has. */
 export interface MessageSteps {
@@ -65,11 +67,17 @@ export function sendMessages(
 /** Only who has read a ping can repeat its bytes (RFC 6455, 5.5.3), and it stands behind all messages before it. */
 function keepAlive(client: WebSocket): void {
   let unanswered: Uint8Array | undefined;
+  let frames = 0;
+  for (const kind of ['message', 'ping', 'pong'])
+    client.on(kind, () => {
+      if (++frames > FRAMES_MAX) client.terminate();
+    });
   client.on('pong', (bytes) => {
     if (unanswered && bytes.equals(unanswered)) unanswered = undefined;
   });
   const pings = setInterval(() => {
     if (unanswered) return client.terminate();
+    frames = 0;
     unanswered = systemRandom.bytes(PING_BYTES);
     if (client.readyState === client.OPEN) client.ping(unanswered);
   }, PATIENCE_MS);

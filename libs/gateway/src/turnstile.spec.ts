@@ -163,7 +163,7 @@ describe('messages on one connection', () => {
       wait: (_: boolean, __: string, next: () => void) => void (go = next),
     };
     const place = { household: 'a', wait: () => undefined, work: () => undefined };
-    const backlog = { bytes: 0, change: () => undefined };
+    const backlog = { bytes: 0, change: () => undefined, trust: () => undefined };
     const intake = { took: () => undefined, open: true };
     const means = { turns, intake, place, backlog, refuse: () => undefined } as unknown as TurnstileMeans;
     new Turnstile(socket as unknown as Socket, means);
@@ -359,7 +359,7 @@ describe('strangers with large bodies', () => {
     const intake = { took: () => undefined, open: false, wait: () => undefined };
     const place = { household: 'a', trust: () => undefined };
     const turns = { begin: () => true, time: (_: boolean, work: () => void) => work() };
-    const backlog = { bytes: 0, change: () => undefined };
+    const backlog = { bytes: 0, change: () => undefined, trust: () => undefined };
     const means = { turns, intake, place, backlog } as unknown as TurnstileMeans;
     const turnstile = new Turnstile(socket as unknown as Socket, means);
     socket.emit('data', Buffer.from('POST /v1/a HTTP/1.1\r\nHost: x\r\nContent-Length: 200000\r\n\r\n'));

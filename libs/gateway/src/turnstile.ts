@@ -138,7 +138,10 @@ export class Turnstile implements Client {
   }
 
   trust(): void {
-    if (!this.#trusted) this.#means.relay?.trust();
+    if (!this.#trusted) {
+      this.#means.relay?.trust();
+      this.#means.backlog.trust();
+    }
     this.#trusted = true;
     this.#means.place.trust();
     this.#unmute();

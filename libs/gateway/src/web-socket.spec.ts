@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
+import type { Socket } from 'node:net';
 import { jest } from '@jest/globals';
 import type { Rendered } from '@coffer/core-pipeline';
 import type { Pipeline } from '@coffer/core-pipeline';
@@ -144,12 +145,26 @@ describe('a WebSocket', () => {
     for (const socket of sockets) socket.terminate();
   });
 
-  it('is counted with its head for as long as it lasts', async () => {
+  it.each(['send', 'pong'] as const)('ends where its client does not stop to %s', async (what) => {
+    const { body, closed } = messagesOf('one');
+    const socket = socketAt(await serve(() => ({ status: 101, headers: JSON_TYPE, body })));
+    await next(socket);
+    for (let count = 0; count < 400; count++) socket[what]('');
+    await closed;
+  });
+
+  it('is counted with its head for as long as it lasts, and outlasts what strangers hold', async () => {
     const [{ body }, limits] = [messagesOf('one'), new FrontLimits()];
     const { port } = await serve(() => ({ status: 101, headers: JSON_TYPE, body }), true, limits);
-    const socket = new WebSocket(`ws://127.0.0.1:${String(port)}/v1/sys/events?a=${'b'.repeat(10_000)}`);
+    const socket = new WebSocket(`ws://127.0.0.1:${String(port)}/v1/sys/events?a=${'b'.repeat(10_000)}`, {
+      headers: { 'x-vault-token': 't' },
+    });
     await next(socket);
     expect(limits.bodies.bytes).toBeGreaterThan(40_000);
+    const stranger = { remoteAddress: '127.0.0.1', destroy: () => undefined } as unknown as Socket;
+    for (let count = 0; count < 10; count++) limits.bodies.backlog(stranger).change(64 << 20);
+    socket.ping();
+    await once(socket, 'pong');
     socket.terminate();
   });
 
