@@ -1,5 +1,6 @@
 import type { CreatedToken } from '@coffer/core-api';
 import { StorageError } from '@coffer/storage';
+import type { Transaction } from '@coffer/storage';
 import { TestStore } from '@coffer/testing';
 import { childKey, encode, tokenKey } from './records.ts';
 import { world } from './world.fixture.ts';
@@ -70,6 +71,35 @@ describe('the revocation of a deep tree', () => {
     ]);
     resolve(undefined);
     await revoked;
+  });
+
+  it('is not held up by children that renew themselves without end', async () => {
+    const w = slowWorld();
+    const { entry } = await w.create();
+    const children = await Promise.all(Array.from({ length: 40 }, () => w.create({ parent: entry })));
+    let isOver = false;
+    const renewing = children.map(async (child, at) => {
+      const renew = async (tx: Transaction): Promise<unknown> => {
+        const good = await w.tokens.inTransaction(tx, child.entry.saltedId);
+        return good && w.tokens.extend(tx, good, 60);
+      };
+      if (at % 2 === 1) await turn();
+      while (!isOver && (await w.transactor.run(renew)));
+    });
+    await w.tokens.revokeTree(entry.saltedId).finally(() => (isOver = true));
+    await Promise.all(renewing);
+    expect(w.store.keys({ from: '', to: '~' })).toEqual([]);
+  });
+
+  it('holds up no other that the next active node takes up', async () => {
+    const w = world();
+    const all = await Promise.all([1, 2, 3].map(() => w.create()));
+    await w.transactor.run((tx) => all.forEach(({ entry }) => w.tokens.consume(tx, entry)));
+    const begun = new Set<string>();
+    w.leases.revokeByToken = (saltedId) => new Promise(() => begun.add(saltedId));
+    w.tokens.activate();
+    for (let count = 0; count < 20; count++) await turn();
+    expect(begun.size).toBe(3);
   });
 
   it('ends where imported tokens are each other’s parents', async () => {

@@ -3,6 +3,7 @@ import { keyPages } from '@coffer/core-api';
 import type { LeaseManager, Router, TokenEntry } from '@coffer/core-api';
 import { RequestError } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
+import { StorageError } from '@coffer/storage';
 import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { ANCESTORS_MAX, lineFrom } from './ancestors.ts';
 import { isLeadLost } from './lead-lost.ts';
@@ -57,8 +58,8 @@ export class Revocations {
   readonly #working = new Map<string, Promise<void>>();
   /** Tokens that a request still needs which spent their last use. */
   readonly #held = new Set<string>();
-  /** Tokens whose children are being revoked. */
-  #parents = 0;
+  /** Tokens whose children are being revoked, also between two tries. */
+  readonly #parents = new Set<string>();
   #active = false;
   #cancelRetry: (() => void) | undefined;
 
@@ -75,6 +76,7 @@ export class Revocations {
   deactivate(): void {
     this.#active = false;
     this.#held.clear();
+    this.#parents.clear();
     this.#cancelRetry?.();
     this.#cancelRetry = undefined;
   }
@@ -108,10 +110,10 @@ export class Revocations {
   /**
    * A revocation takes a commit for each level of a tree, and its holder could add levels as fast.
    *
-   * @throws RequestError `invalid-token` where a token above this one is being revoked; 503 where it lies too deep to tell
+   * @throws RequestError `invalid-token` where a token above this one is revoked; 503 where it lies too deep to tell
    */
   refuseBelowRevoked({ parent }: TokenEntry): MaybePromise<void> {
-    return this.#parents === 0 || parent === '' ? undefined : this.#refuseBelow(parent);
+    return this.#parents.size === 0 || parent === '' ? undefined : this.#refuseBelow(parent);
   }
 
   async #refuseBelow(saltedId: string): Promise<void> {
@@ -128,7 +130,8 @@ export class Revocations {
   async #resume(): Promise<void> {
     for await (const keys of keyPages(this.#deps.backend, REVOKING_KEYS, BATCH)) {
       if (!this.#active) return;
-      for (const key of keys) await this.#work(key.slice(REVOKING_KEYS.length));
+      // Side by side: a deep tree takes long, and one may fail.
+      for (const key of keys) this.#inBackground(this.#work(key.slice(REVOKING_KEYS.length)));
     }
   }
 
@@ -144,9 +147,10 @@ export class Revocations {
   /** @throws LeftToSuccessor */
   async #tree(saltedId: string): Promise<void> {
     const bytes = await this.#deps.backend.get(revokingKey(saltedId));
-    if (bytes === undefined) return;
-    const doomed = await this.#markChildren(saltedId, parseRevocation(bytes).children);
-    if (doomed.length > 0) await this.#untilGone(doomed);
+    const doomed = bytes && (await this.#markChildren(saltedId, parseRevocation(bytes).children));
+    if (doomed?.length) await this.#untilGone(doomed);
+    this.#parents.delete(saltedId);
+    if (!doomed) return;
     try {
       await this.#deps.leases().revokeByToken(saltedId);
       await this.#emptyOwnedMounts(saltedId);
@@ -158,9 +162,7 @@ export class Revocations {
 
   /** Each begins with a wait, so that a deep tree takes no stack. @throws LeftToSuccessor only if all failures are */
   async #untilGone(children: readonly string[]): Promise<void> {
-    this.#parents++;
     const ends = await Promise.allSettled(children.map((child) => this.#work(child)));
-    this.#parents--;
     const failures = ends.flatMap((end) => (end.status === 'rejected' ? [end.reason as Error] : []));
     const worst = failures.find((error) => !(error instanceof LeftToSuccessor)) ?? failures[0];
     if (worst) throw worst;
@@ -168,28 +170,48 @@ export class Revocations {
 
   /** @returns the salted ids of the children that are to be revoked; each leaves the index when it goes */
   async #markChildren(parent: string, fate: RevocationRecord['children']): Promise<string[]> {
-    const prefix = childrenOf(parent);
     const doomed: string[] = [];
-    for (let from = prefix; ;) {
-      const { keys, marked } = await this.#deps.transactor.run(async (tx) => {
-        const keys = await tx.keys({ from, to: `${prefix}~`, limit: BATCH });
-        const marked: string[] = [];
-        for (const key of keys) {
-          const child = await tx.getParsed(tokenKey(key.slice(prefix.length)), parseToken);
-          if (child && fate === 'revoked' && !(await this.#isAbove(child, parent))) {
-            if (!child.revoking) mark(tx, child, 'revoked');
-            marked.push(child.saltedId);
-            continue;
-          }
-          tx.delete(key);
-          if (child) tx.put(tokenKey(child.saltedId), encode({ ...child, parent: '' }));
-        }
-        return { keys, marked };
-      });
-      doomed.push(...marked);
-      if (keys.length < BATCH) return doomed;
-      from = `${keys.at(-1) ?? ''}\0`;
+    let from = childrenOf(parent);
+    let singly = 0;
+    for (;;) {
+      const limit = singly > 0 ? 1 : BATCH;
+      try {
+        const { keys, marked } = await this.#deps.transactor.run((tx) =>
+          this.#markPage(tx, parent, fate, { from, limit }),
+        );
+        doomed.push(...marked);
+        if (keys.length < limit) return doomed;
+        from = `${keys.at(-1) ?? ''}\0`;
+        singly--;
+      } catch (error) {
+        if (limit === 1 || !(error instanceof StorageError && error.code === 'conflict')) throw error;
+        // Children that renew themselves without end overtake a page each time. For a single one there is a line.
+        singly = BATCH;
+      }
     }
+  }
+
+  async #markPage(
+    tx: Transaction,
+    parent: string,
+    fate: RevocationRecord['children'],
+    page: { readonly from: string; readonly limit: number },
+  ): Promise<{ readonly keys: readonly string[]; readonly marked: readonly string[] }> {
+    const prefix = childrenOf(parent);
+    const keys = await tx.keys({ ...page, to: `${prefix}~` });
+    if (keys.length > 0 && fate === 'revoked') this.#parents.add(parent);
+    const marked: string[] = [];
+    for (const key of keys) {
+      const child = await tx.getParsed(tokenKey(key.slice(prefix.length)), parseToken);
+      if (child && fate === 'revoked' && !(await this.#isAbove(child, parent))) {
+        if (!child.revoking) mark(tx, child, 'revoked');
+        marked.push(child.saltedId);
+      } else {
+        tx.delete(key);
+        if (child) tx.put(tokenKey(child.saltedId), encode({ ...child, parent: '' }));
+      }
+    }
+    return { keys, marked };
   }
 
   /** Another server may have left tokens that are each other's parents. They would wait for each other. */

@@ -158,9 +158,14 @@ export class TokenService implements TokenStore {
   }
 
   byAccessor(accessor: string): MaybePromise<TokenEntry | undefined> {
+    return whenReady(this.saltedIdBy(accessor), (saltedId) => (saltedId ? this.bySaltedId(saltedId) : undefined));
+  }
+
+  /** The salted id of an accessor's token, also of one that has ended and is still stored. */
+  saltedIdBy(accessor: string): MaybePromise<string | undefined> {
     if (accessor === '') return undefined;
     const record = this.#deps.backend.getParsed(accessorKey(this.#salts.ofAccessor(accessor)), parseAccessor);
-    return whenReady(record, (found) => (found ? this.bySaltedId(found.saltedId) : undefined));
+    return whenReady(record, (found) => found?.saltedId);
   }
 
   /** The salted id of a token's text. */

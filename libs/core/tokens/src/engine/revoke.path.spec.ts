@@ -24,7 +24,7 @@ function revoking() {
   );
   const revoke = (token: string, namespace: NamespaceRef) =>
     outcomeOf(ask('update', 'revoke', { token }, { request: { namespace } } as unknown as CoreRequestContext));
-  return { create, identity, revoke, ask, tokens };
+  return { create, identity, revoke, ask, tokens, transactor };
 }
 
 const REFUSAL = [400, 'batch tokens cannot be revoked'];
@@ -54,4 +54,20 @@ it.each([
   tokens.revokeTree = () => Promise.reject(new StorageError('epoch-lost', 'another node leads'));
   const context = { token: entry, request: { namespace: entry.namespace, token } } as unknown as CoreRequestContext;
   await expect(ask('update', 'revoke-self', {}, context)).rejects.toMatchObject({ code });
+});
+
+it('finishes by an accessor the revocation of a token that is good no more, in its own namespace', async () => {
+  const { create, ask, tokens, transactor } = revoking();
+  const { entry } = await create();
+  const child = await create({ parent: entry });
+  await transactor.run((tx) => tokens.consume(tx, entry));
+  const isGoodAfter = async (namespace: NamespaceRef): Promise<boolean> => {
+    const context = { request: { namespace } } as unknown as CoreRequestContext;
+    await ask('update', 'revoke-accessor', { accessor: entry.accessor }, context);
+    return (await tokens.lookup(child.token)) !== undefined;
+  };
+  expect([await isGoodAfter({ id: 'Ab12Cd', path: 'team/' }), await isGoodAfter(ROOT_NAMESPACE)]).toEqual([
+    true,
+    false,
+  ]);
 });

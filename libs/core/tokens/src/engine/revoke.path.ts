@@ -12,6 +12,8 @@ import { refuseBatch } from './lookup.path.ts';
  * would run again for it.
  */
 
+const NO_TOKEN: Response = { warnings: ['No token found with this accessor'] };
+
 export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<null>[] {
   const revoke = async (text: string, context: RequestContext): Promise<undefined> => {
     if (text === '') throw badRequest('missing token ID');
@@ -69,10 +71,13 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
         summary: 'Revoke a token',
         handler: async (_: null, { accessor }, context): Promise<Response | undefined> => {
           if (accessor === '') throw badRequest('missing accessor');
-          const entry = await deps.tokens().byAccessor(accessor);
-          if (!entry || !isOfNamespace(entry, context)) return { warnings: ['No token found with this accessor'] };
-          await deps.tokens().revokeTree(entry.saltedId);
-          return undefined;
+          const saltedId = await deps.tokens().saltedIdBy(accessor);
+          if (saltedId === undefined) return NO_TOKEN;
+          const entry = await deps.tokens().bySaltedId(saltedId);
+          if ((entry?.namespace.id ?? namespaceIdOf(saltedId)) !== context.request.namespace.id) return NO_TOKEN;
+          // As by its text: one that has ended, or whose revocation is under way, is waited for.
+          await deps.tokens().revokeTree(saltedId);
+          return entry ? undefined : NO_TOKEN;
         },
       },
     }),
