@@ -46,10 +46,10 @@ async function open(options: Partial<ListenerOptions> = {}, limits?: FrontLimits
   await listener.open();
   opened.push(listener);
   const { link } = await readerBeside(listener, listener.secure);
-  const threads = { areWanted: true };
+  const threads = { areWanted: true, calls: 0 };
   listener.relieveBy({
     isStanding: false,
-    isWanted: () => threads.areWanted,
+    isWanted: () => ++threads.calls > 0 && threads.areWanted,
     take: (socket) => (threads.areWanted ? link.take(socket, 0) : undefined),
   });
   return { node, listener, link, threads, place: { port: listener.port, host: '127.0.0.1', noDelay: true } };
@@ -208,7 +208,10 @@ describe('a connection with TLS', () => {
     const ask = asker(connectSecurely({ ...place, rejectUnauthorized: false }));
     await ask(KNOWN);
     threads.areWanted = true;
-    await repeat(1023, () => ask(KNOWN));
+    await repeat(32, () => ask(KNOWN));
+    // Threads may begin by that, for new connections.
+    expect(threads.calls).toBe(1);
+    await repeat(991, () => ask(KNOWN));
     expect(await ask(KNOWN)).toContain('Connection: keep-alive');
     expect(await ask(KNOWN)).toMatch(/^HTTP\/1.1 200[^]*Connection: close/);
     expect(await asker(connectSecurely({ ...place, rejectUnauthorized: false }))(get('a'))).toContain('{a ');

@@ -24,9 +24,9 @@ export interface MovesHooks {
   readonly enter: (socket: RelayedSocket, former: Socket) => void;
 }
 
-/** Known answers after which a plain connection moves: that costs as much as ten of them. */
-const PLAIN_REPEATS = 32;
-/** The same with TLS. Its keys cannot move, so it costs a handshake. */
+/** Known answers after which a connection asks for a thread. To move a plain one costs as much as ten of them. */
+const REPEATS = 32;
+/** Those after which one with TLS is sent away. Its keys cannot move, so that costs a handshake. */
 const SECURE_REPEATS = 1024;
 /** A request that comes the whole way takes back so much: it costs more by a thread. */
 const WHOLE_WEIGHT = 4;
@@ -52,18 +52,16 @@ export class Moves {
   /** @returns gets each request of a connection that the main thread has */
   watch(socket: Socket): RepeatWatch {
     const { isSecure, isAudited } = this.#hooks;
-    const needed = isSecure ? SECURE_REPEATS : PLAIN_REPEATS;
     let repeats = 0;
     const watch = {
       isLeaving: false,
       whole: (): void => void (repeats = Math.max(0, repeats - WHOLE_WEIGHT)),
       repeated: (turnstile: Turnstile): void => {
-        if (++repeats < needed) return;
-        repeats = 0;
+        if (++repeats % REPEATS !== 0) return;
         // A thread would ask the main one for each answer, which costs more than a plain socket.
         if (!isSecure && isAudited()) return;
         if (!this.relief?.isWanted()) return;
-        if (isSecure) watch.isLeaving = true;
+        if (isSecure) watch.isLeaving = repeats >= SECURE_REPEATS;
         else socket.prependOnceListener('data', (piece: Buffer) => this.#move(turnstile, piece));
       },
     };
