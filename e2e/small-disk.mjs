@@ -99,7 +99,14 @@ export class SmallDisk {
   repairDevice() {
     rmSync(join(this.pool, 'filler'), { force: true });
     unmount(this.folder);
-    mount(this.folder, '-o', 'loop,commit=3600', this.image);
+    // Another test's mount namespace may still hold the failed file system, and `mount -o loop` would bring that back.
+    const device = String(run('losetup', '--find', '--show', this.image)).trim();
+    try {
+      mount(this.folder, '-o', 'commit=3600', device);
+    } finally {
+      // It goes when it is not mounted any more.
+      run('losetup', '--detach', device);
+    }
   }
 
   /** Writes and syncs do not come to an end. */
