@@ -7,7 +7,7 @@ import { descriptorsMax, memoryBytesMax } from '@coffer/kernel';
 const THREAD_MEMORY_BYTES = 256 << 20;
 /** The same of descriptors. Clients lose a twentieth of it, also while no reader thread is there. */
 const THREAD_DESCRIPTORS = 1024;
-/** Together they give more answers than the main thread can keep fresh, or a network card can carry. */
+/** All begin at once, and each keeps its own copy of the answers: some 400 MB at most. */
 const THREADS_MAX = 15;
 
 /** What the process may use; of a container its limits. */

@@ -5,16 +5,11 @@ const BYTES_MAX = 64 * 1024 * 1024;
 
 /** The memory of events that wait for subscribers. An event counts once, however many wait for it. */
 export class Backlog {
-  readonly #bytesMax: number;
   readonly #waiters = new Map<LiveEvent, number>();
   #bytes = 0;
 
-  constructor(bytesMax = BYTES_MAX) {
-    this.#bytesMax = bytesMax;
-  }
-
   get isFull(): boolean {
-    return this.#bytes > this.#bytesMax;
+    return this.#bytes > BYTES_MAX;
   }
 
   add(event: LiveEvent): void {
