@@ -1,6 +1,7 @@
 export * from './allowed-redirect.ts';
 export * from './assert.ts';
 export * from './bounded-cache.ts';
+export * from './busy-share.ts';
 export * from './byte-reader.ts';
 export * from './byte-writer.ts';
 export * from './client-network.ts';

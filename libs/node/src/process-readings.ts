@@ -2,7 +2,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { PerformanceObserver } from 'node:perf_hooks';
 import { gauge, total } from '@coffer/metrics';
 import type { Meter, Reading } from '@coffer/metrics';
-import { BusyShare } from './busy-share.ts';
+import { BusyShare } from '@coffer/kernel';
 
 const garbage = { runs: 0, pauseNs: 0 };
 const busyShare = new BusyShare();

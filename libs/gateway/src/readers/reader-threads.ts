@@ -84,7 +84,7 @@ export class ReaderThreads {
   constructor(settings: ReaderSettings, deps: ReaderThreadsDeps) {
     this.#settings = settings;
     this.#deps = deps;
-    this.#isBusy = deps.isBusy ?? loopLoad(deps.clock);
+    this.#isBusy = deps.isBusy ?? loopLoad();
   }
 
   /** @param listeners those that are open by now */

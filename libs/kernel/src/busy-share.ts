@@ -6,12 +6,17 @@ const APART_MS_MIN = 1000;
 /** Which share of its time the main thread was busy lately: from the last look, or the start, until now. */
 export class BusyShare {
   readonly #read: () => EventLoopUtilization;
+  readonly #apartMs: number;
   #last = { idle: 0, active: 0 };
   #share = 0;
 
-  /** @param read sums since the start, in milliseconds */
-  constructor(read: () => EventLoopUtilization = () => performance.eventLoopUtilization()) {
+  /**
+   * @param read sums since the start, in milliseconds
+   * @param apartMs a look that follows sooner gets the last figure
+   */
+  constructor(read: () => EventLoopUtilization = () => performance.eventLoopUtilization(), apartMs = APART_MS_MIN) {
     this.#read = read;
+    this.#apartMs = apartMs;
   }
 
   /** From 0 to 1. */
@@ -19,7 +24,7 @@ export class BusyShare {
     const now = this.#read();
     const activeMs = now.active - this.#last.active;
     const passedMs = activeMs + now.idle - this.#last.idle;
-    if (passedMs >= APART_MS_MIN) {
+    if (passedMs >= this.#apartMs) {
       this.#last = now;
       this.#share = activeMs / passedMs;
     }
