@@ -1,5 +1,6 @@
 import { Secret } from '@coffer/kernel';
 import { hasSudo, namespaceIdOf } from '@coffer/core-api';
+import type { TokenEntry } from '@coffer/core-api';
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { isLeadLost } from '../lead-lost.ts';
@@ -14,13 +15,16 @@ import { refuseBatch } from './lookup.path.ts';
 
 const NO_TOKEN: Response = { warnings: ['No token found with this accessor'] };
 
+/** Of another namespace there is nothing to revoke here. Only what is stored says in its text or id where it is. */
+const isHere = (entry: TokenEntry | undefined, id: string, context: RequestContext): boolean =>
+  entry ? isOfNamespace(entry, context) : namespaceIdOf(id) === context.request.namespace.id;
+
 export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<null>[] {
   const revoke = async (text: string, context: RequestContext): Promise<undefined> => {
     if (text === '') throw badRequest('missing token ID');
     const token = new Secret(text);
     const entry = await deps.tokens().lookup(token, context.request);
-    // Of another namespace there is nothing to revoke here. Only what is stored says in its text where it is.
-    if ((entry?.namespace.id ?? namespaceIdOf(text)) !== context.request.namespace.id) return;
+    if (!isHere(entry, text, context)) return;
     if (entry) refuseBatch(entry, 'revoked');
     // One that has ended, or whose revocation is under way, is waited for.
     await deps.tokens().revokeTree(deps.tokens().saltedIdOf(token));
@@ -74,7 +78,7 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
           const saltedId = await deps.tokens().saltedIdBy(accessor);
           if (saltedId === undefined) return NO_TOKEN;
           const entry = await deps.tokens().bySaltedId(saltedId);
-          if ((entry?.namespace.id ?? namespaceIdOf(saltedId)) !== context.request.namespace.id) return NO_TOKEN;
+          if (!isHere(entry, saltedId, context)) return NO_TOKEN;
           // As by its text: one that has ended, or whose revocation is under way, is waited for.
           await deps.tokens().revokeTree(saltedId);
           return entry ? undefined : NO_TOKEN;
