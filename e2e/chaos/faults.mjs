@@ -240,13 +240,7 @@ const KINDS = {
   },
   'delay-links': withNode(async ({ cluster, target, delayMs, note, hold }) => {
     note(`delay links of ${target.id} by ${delayMs} ms`);
-    const others = cluster.nodes.filter((node) => node !== target);
-    const set = (link) => {
-      for (const { id } of others) {
-        cluster.network.set(target.id, id, link);
-        cluster.network.set(id, target.id, link);
-      }
-    };
+    const set = (link) => cluster.network.setAround(target.id, cluster.nodes, link);
     set({ mode: 'delay', delayMs });
     await hold();
     set({ mode: 'pass' });
