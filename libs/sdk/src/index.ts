@@ -2,6 +2,7 @@ export { isRawJson, isUrl, parseUrl } from '@coffer/kernel';
 export * from './audit-device.ts';
 export * from './call-deadline.ts';
 export * from './context.ts';
+export * from './draft.ts';
 export * from './engine.ts';
 export * from './errors.ts';
 export * from './field.ts';

@@ -1,6 +1,7 @@
 import type { MaybePromise } from '@coffer/kernel';
 import type { RequestContext } from './context.ts';
 import type { DelegatedLogin } from './delegated-login.ts';
+import type { Draftable } from './draft.ts';
 import type { Fields, FieldValues } from './field.ts';
 import type { ListenerOpening, Operation, Request } from './request.ts';
 import type { Response } from './response.ts';
@@ -29,6 +30,8 @@ export interface OperationDeclaration<E, F extends Fields> {
    * no answer before it is shown.
    */
   readonly onlyStores?: true;
+  /** Of an `update` that `onlyStores`: its handler, for other threads. */
+  readonly draft?: Draftable;
   /** Statuses that it can answer, with the shape of the answer, for OpenAPI and the contract suite. */
   readonly responses?: Readonly<Record<number, { readonly description: string; readonly fields?: Fields }>>;
 }

@@ -1,14 +1,4 @@
-import {
-  badRequest,
-  coerce,
-  coerceFields,
-  definePath,
-  field,
-  isRawJson,
-  listResponse,
-  pageFields,
-  pageOf,
-} from '@coffer/sdk';
+import { coerce, coerceFields, definePath, field, isRawJson, listResponse, pageFields, pageOf } from '@coffer/sdk';
 import type { EngineType, MountContext, Page, Response } from '@coffer/sdk';
 import { whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
@@ -18,6 +8,7 @@ import { scanResponse } from '../scan-response.ts';
 import { entryRecords } from './entry-records.ts';
 import type { Entry } from './entry-records.ts';
 import { kv1Secrets } from './secret-tree.ts';
+import { draft } from './write-entry.work.ts';
 
 /** KV version 1: values as they are, the last one only. */
 export interface Kv1 {
@@ -57,18 +48,7 @@ const entryPath = definePath(':path*', {
         return { data: entry, lease: { id: '', durationSeconds: hintOf(entry, mount), renewable: false } };
       }),
   },
-  update: {
-    summary: 'Write a secret',
-    onlyStores: true,
-    handler: ({ mount }: Kv1, { path }, { view, request }): MaybePromise<undefined> => {
-      if (path === '') throw badRequest('missing path');
-      if (path.endsWith('/')) throw badRequest("cannot write to a path ending in '/'");
-      if (Object.keys(request.data).length === 0) throw badRequest('missing data fields');
-      entryRecords.put(view, path, request.data);
-      const told = mount.events.send(view, { type: 'kv-v1/write', path, dataPath: path, modified: true });
-      return whenReady(told, () => undefined);
-    },
-  },
+  update: { summary: 'Write a secret', onlyStores: true, handler: draft.handler, draft },
   delete: {
     summary: 'Delete a secret',
     onlyStores: true,

@@ -1,10 +1,9 @@
 import { formatDuration } from '@coffer/kernel';
 import { definePath, field } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
-import { configOf } from './data.path.ts';
 import type { Kv2 } from './kv2.ts';
 import { orBefore } from './or-before.ts';
-import { configRecord } from './records.ts';
+import { configOf, configRecord } from './records.ts';
 import { tellSettings } from './tell.ts';
 
 export const configPath = definePath('config', {

@@ -1,29 +1,19 @@
 import { whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
-import type { ReadableView, RequestContext, Response } from '@coffer/sdk';
+import { RequestError, definePath, field } from '@coffer/sdk';
+import type { ReadableView, Response } from '@coffer/sdk';
+import { refuseFolder } from '../refuse-folder.ts';
 import { authorOf, deletedNow } from './author.ts';
 import { checkAndSet } from './check-and-set.ts';
 import type { Kv2 } from './kv2.ts';
 import { mergePatch } from './merge-patch.ts';
-import { NO_CONFIG, configRecord, isGone, keyRecords, newKey, versionData, versionOf } from './records.ts';
-import type { KeyRecord, Kv2Config, VersionData } from './records.ts';
+import { configOf, isGone, keyRecords, versionData, versionOf } from './records.ts';
+import type { KeyRecord, VersionData } from './records.ts';
+import { sentData } from './sent-data.ts';
 import { tellNewest } from './tell.ts';
 import { getData } from './version-store.ts';
+import { draft } from './write-data.work.ts';
 import { inNewestForm, writeVersion } from './write-version.ts';
-
-export const configOf = ({ mount }: Kv2, view: ReadableView): MaybePromise<Kv2Config> =>
-  whenReady(configRecord.get(view), (config) => config ?? firstConfig(mount.options()));
-
-/** Until somebody writes them, the settings are those of the mount's options. */
-const firstConfig = (options: Readonly<Record<string, string>>): Kv2Config =>
-  options.cas_required === 'true' ? { ...NO_CONFIG, casRequired: true } : NO_CONFIG;
-
-/** Writes need a path that names a key. @throws RequestError */
-export function refuseFolder(path: string): void {
-  if (path === '') throw badRequest('missing path');
-  if (path.endsWith('/')) throw badRequest("cannot write to a path ending in '/'");
-}
 
 /**
  * A version, or the newest for 0 and below: its number, its key and its data; `data` is undefined where it may not be
@@ -50,22 +40,6 @@ export function readVersion(
   });
 }
 
-function dataOf(data: unknown): VersionData {
-  if (data === undefined) throw badRequest('no data provided');
-  // an empty list is a map of nothing, as Go decodes it
-  if (Array.isArray(data) && data.length === 0) return {};
-  if (data !== null && (typeof data !== 'object' || Array.isArray(data))) {
-    throw badRequest(
-      'Field validation failed: error converting input for field "data": expected type \'map[string]interface {}\'',
-    );
-  }
-  return data as VersionData;
-}
-
-/** The `data` member as it was sent: `null` is not the same as nothing. */
-const sentData = (context: RequestContext): unknown =>
-  Object.hasOwn(context.request.data, 'data') ? context.request.data.data : undefined;
-
 export const dataPath = definePath('data/:path*', {
   fields: {
     path: field.name('Location of the secret.'),
@@ -90,33 +64,14 @@ export const dataPath = definePath('data/:path*', {
         return { data: { data: found.data, metadata } };
       }),
   },
-  update: {
-    summary: 'Write a new version',
-    onlyStores: true,
-    handler: (engine: Kv2, { path, options }, context): MaybePromise<Response> => {
-      const { view, nowMs } = context;
-      refuseFolder(path);
-      const data = dataOf(sentData(context));
-      return whenReady(configOf(engine, view), (config) =>
-        whenReady(keyRecords.get(view, path), (key): MaybePromise<Response> => {
-          checkAndSet(options, config, key);
-          const author = authorOf(context, key ? 'update' : 'create');
-          return whenReady(inNewestForm(engine.mount, view, key ?? newKey(nowMs)), (before) => {
-            const after = writeVersion(view, path, before, config, data, nowMs, author);
-            const answer = { data: versionData(after, after.currentVersion) };
-            return whenReady(tellNewest(engine, view, 'data-write', path, after), () => answer);
-          });
-        }),
-      );
-    },
-  },
+  update: { summary: 'Write a new version', onlyStores: true, handler: draft.handler, draft },
   patch: {
     summary: 'Merge into the newest version (RFC 7396)',
     onlyStores: true,
     handler: async (engine: Kv2, { path, options }, context): Promise<Response> => {
       const { view, nowMs } = context;
       refuseFolder(path);
-      const patch = dataOf(sentData(context));
+      const patch = sentData(context);
       const key = await keyRecords.get(view, path);
       if (!key) throw new RequestError('not-found');
       const config = await configOf(engine, view);

@@ -1,7 +1,7 @@
 import { parseIsoTime } from '@coffer/kernel';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import { checkCustomMetadata } from './custom-metadata.ts';
-import { refuseFolder } from './data.path.ts';
+import { refuseFolder } from '../refuse-folder.ts';
 import type { Kv2 } from './kv2.ts';
 import { keyRecords } from './records.ts';
 import type { VersionData, VersionRecord } from './records.ts';

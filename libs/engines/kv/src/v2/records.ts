@@ -1,6 +1,7 @@
-import { Sheets, isoTime } from '@coffer/kernel';
+import { Sheets, isoTime, whenReady } from '@coffer/kernel';
+import type { MaybePromise } from '@coffer/kernel';
 import { collection, singleton } from '@coffer/sdk';
-import type { Collection } from '@coffer/sdk';
+import type { Collection, DraftEngine, ReadableView } from '@coffer/sdk';
 import { keyText, parseKey } from './key-record.codec.ts';
 
 /** Without a limit of its own, a key keeps so many versions. */
@@ -65,6 +66,13 @@ export interface KeyRecord {
 export type VersionData = Readonly<Record<string, unknown>> | null;
 
 export const configRecord = singleton<Kv2Config>('config');
+
+/** Until somebody writes them, the settings are those of the mount's options. */
+export const configOf = ({ mount }: DraftEngine, view: ReadableView): MaybePromise<Kv2Config> =>
+  whenReady(configRecord.get(view), (config) => config ?? firstConfig(mount.options()));
+
+const firstConfig = (options: Readonly<Record<string, string>>): Kv2Config =>
+  options.cas_required === 'true' ? { ...NO_CONFIG, casRequired: true } : NO_CONFIG;
 
 const sheets = new Sheets();
 const decoder = new TextDecoder('utf-8', { fatal: true });
