@@ -3,6 +3,7 @@ import type { Random } from '@coffer/kernel';
 import type { WriteOp } from '@coffer/storage';
 import { KEYRING_KEY } from './barrier-keys.ts';
 import { BarrierError } from './barrier.ts';
+import type { LentKey } from './barrier.ts';
 import { openEnvelope, sealEnvelope, termOf } from './envelope.ts';
 import type { KeyUsage } from './key-usage.ts';
 import { Keyring } from './keyring.ts';
@@ -38,6 +39,14 @@ export function decrypt(keyring: Keyring, key: string, envelope: Uint8Array): Ui
   throw new BarrierError('corrupt', `the value of "${key}" was encrypted under an unknown key`);
 }
 
+/** @throws BarrierError `sealed` */
+export function newestKey(keyring: Keyring): LentKey {
+  const { term } = keyring.newest;
+  const cipherKey = keyring.cipherKey(term);
+  assert(cipherKey !== undefined, 'a keyring holds its newest key');
+  return { term, cipherKey };
+}
+
 /** Writes a value under the newest key. @param isWrapped see `sealEnvelope` */
 export function sealedOp(
   keyring: Keyring,
@@ -46,10 +55,8 @@ export function sealedOp(
   random: Random,
   isWrapped = false,
 ): WriteOp {
-  const { term } = keyring.newest;
-  const dataKey = keyring.cipherKey(term);
-  assert(dataKey !== undefined, 'a keyring holds its newest key');
-  return { kind: 'put', key, value: sealEnvelope(term, dataKey, key, plaintext, random, isWrapped) };
+  const { term, cipherKey } = newestKey(keyring);
+  return { kind: 'put', key, value: sealEnvelope(term, cipherKey, key, plaintext, random, isWrapped) };
 }
 
 /** Writes the keyring itself. */

@@ -71,12 +71,14 @@ export class ValueCache {
 
   /**
    * An own write begins. Nobody reads most new records, such as the indexes of a token, and they would push out what is
-   * in use: only keys that somebody has asked for are worth keeping.
+   * in use: only keys that somebody has asked for are worth keeping. Of a sealed value the plaintext is not here.
    *
    * @returns for `endWrite`
    */
   beginWrite(ops: readonly WriteOp[]): readonly WriteOp[] {
-    const wanted = this.#keepsAllWrites ? ops : ops.filter(({ key }) => this.#values.get(key) !== undefined);
+    const wanted = ops.filter(
+      (op) => !(op.kind === 'put' && op.isSealed) && (this.#keepsAllWrites || this.#values.get(op.key) !== undefined),
+    );
     this.#own.begin(wanted);
     return wanted;
   }

@@ -35,7 +35,13 @@ export interface Reader {
 }
 
 export type WriteOp =
-  | { readonly kind: 'put'; readonly key: string; readonly value: Uint8Array }
+  | {
+      readonly kind: 'put';
+      readonly key: string;
+      readonly value: Uint8Array;
+      /** For the barrier: see `Transaction.putSealed`. */
+      readonly isSealed?: true;
+    }
   | { readonly kind: 'delete'; readonly key: string };
 
 /**
