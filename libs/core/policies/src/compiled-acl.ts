@@ -5,11 +5,12 @@ import { foldName, foldPath } from '@coffer/sdk';
 import type { Fields, FoldedPlaces, JsonObject, NamespaceRef, Operation } from '@coffer/sdk';
 import { AddressKeys, ruleAt } from './client-address.ts';
 import { allControlGroups, approvalFor, tellsWritesApart } from './control-group.ts';
+import { grantsEachWriteBelow } from './each-write.ts';
 import { parameterFault, restrictsParameters } from './parameters.ts';
 import { ruleBytes } from './rule-bytes.ts';
 import { RuleTable } from './rule-table.ts';
 import type { PathRule, Permission, PlacedRule } from './rule.ts';
-import type { SegmentRule } from './segment-rule.ts';
+import { mayLieBelow } from './segment-rule.ts';
 
 /** A policy as it applies to one caller: templates are filled. */
 export interface AppliedPolicy {
@@ -241,6 +242,11 @@ export class CompiledAcl implements Acl {
     return parameterFault(permission, data, fieldsAt(this.#router, namespace, path));
   }
 
+  grantsEachWriteBelow(namespace: NamespaceRef, folder: string): boolean {
+    this.#refresh();
+    return !this.#router.foldsNames(namespace, folder) && grantsEachWriteBelow(this.#written, namespace.path + folder);
+  }
+
   capabilities(namespace: NamespaceRef, asked: string): readonly Capability[] {
     this.#refresh();
     const [path, table] = this.#spelled(namespace, asked.startsWith('/') ? asked.slice(1) : asked);
@@ -369,17 +375,6 @@ function described(permission: Permission): Record<string, unknown> {
     ...(min ? { min_wrapping_ttl: min } : {}),
     ...(max ? { max_wrapping_ttl: max } : {}),
   };
-}
-
-/** Whether a `+` rule could match something below a prefix. */
-function mayLieBelow(rule: SegmentRule, prefix: string): boolean {
-  const wanted = prefix.replace(/\/$/, '').split('/');
-  return wanted.every((part, at) => {
-    const own = rule.parts[at];
-    if (own === undefined) return rule.isPrefix;
-    if (own === '+' || own === part) return true;
-    return rule.isPrefix && at === rule.parts.length - 1 && part.startsWith(own);
-  });
 }
 
 export function refusal(reason: string): Decision {

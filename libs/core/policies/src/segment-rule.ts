@@ -60,3 +60,14 @@ export function matchesSegments(rule: Pick<SegmentRule, 'parts' | 'isPrefix'>, p
   }
   return true;
 }
+
+/** Whether a `+` rule could match something below a prefix. */
+export function mayLieBelow(rule: SegmentRule, prefix: string): boolean {
+  const wanted = prefix.replace(/\/$/, '').split('/');
+  return wanted.every((part, at) => {
+    const own = rule.parts[at];
+    if (own === undefined) return rule.isPrefix;
+    if (own === '+' || own === part) return true;
+    return rule.isPrefix && at === rule.parts.length - 1 && part.startsWith(own);
+  });
+}
