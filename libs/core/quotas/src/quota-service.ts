@@ -152,6 +152,10 @@ export class QuotaService implements Quotas {
 
   // ---- requests
 
+  get limitsRequests(): boolean {
+    return this.#reading !== undefined || !this.#rules.limits.isEmpty;
+  }
+
   /** Counts a request of a client. @returns undefined where no limit is for it */
   judge(asked: RoutedRequest): MaybePromise<PartVerdict | undefined> {
     if (this.#reading) return this.#reading.then(() => this.judge(asked));
