@@ -174,6 +174,7 @@ export const GAUGES = {
 export const COUNTERS = {
   'core.response_status_code': { help: 'Answers by their status.', labels: ['code', 'type'] },
   'core.reader_answers': { help: 'Answers that reader threads gave.' },
+  'core.drafted_writes': { help: 'Writes that reader threads drafted and answered.' },
   'audit.log_request_failure': { help: 'Requests that no audit device recorded.' },
   'audit.log_response_failure': { help: 'Answers that no audit device recorded.' },
   'audit.log_failure': { help: 'Entries that no audit device took.' },

@@ -167,6 +167,7 @@ export class ServiceLifecycle {
   async #end(services: NodeServices | undefined): Promise<void> {
     this.#activeEpoch = undefined;
     services?.answers.close();
+    services?.records.close();
     // Otherwise another state follows, or sealing and this once more.
     if (this.#deps.barrier.sealed) this.#deps.parts.serving?.(undefined);
     this.#deps.resigned();

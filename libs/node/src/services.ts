@@ -4,7 +4,7 @@ import { JudgedTransactor } from '@coffer/core-api';
 import type { ActiveNode, BuiltInMount, NodeLockout, OtherNodes, PluginSource } from '@coffer/core-api';
 import { makeParts } from '@coffer/core-parts';
 import type { PartSequence, PartServices } from '@coffer/core-parts';
-import { KeptAnswers, StateTokens } from '@coffer/core-pipeline';
+import { KeptAnswers, SharedRecords, StateTokens } from '@coffer/core-pipeline';
 import type { CoreServices } from '@coffer/core-pipeline';
 import { OptimisticTransactor } from '@coffer/storage';
 import type { HaCoordinator } from '@coffer/storage';
@@ -51,6 +51,8 @@ export interface NodeServices extends PartServices, Omit<CoreServices, keyof Par
 const STATE_KEY_BYTES = 32;
 /** Answers that are kept, for some thousand questions; fewer where less than that is to be cached at all. */
 const ANSWERS_BYTES_MAX = 16 * 1024 * 1024;
+/** Records that reader threads draft writes from: of some 15,000 secrets with ten small versions each. */
+const RECORDS_BYTES_MAX = 24 * 1024 * 1024;
 
 /** Makes the services of a node that was just unsealed. Nothing runs yet. */
 export function makeServices(deps: ServiceDeps): NodeServices {
@@ -59,6 +61,7 @@ export function makeServices(deps: ServiceDeps): NodeServices {
   const stateTokens = new StateTokens(barrier.derive('state-index', STATE_KEY_BYTES).reveal(), clusterId);
   const answersBytesMax = Math.min(ANSWERS_BYTES_MAX, deps.cacheBytesMax);
   const answers = new KeptAnswers(barrier, ha, deps.clock, answersBytesMax, deps.changes);
+  const records = new SharedRecords(barrier, Math.min(RECORDS_BYTES_MAX, deps.cacheBytesMax));
   const { services, stages, sequence } = makeParts({
     barrier,
     transactor: new JudgedTransactor(transactor),
@@ -87,5 +90,15 @@ export function makeServices(deps: ServiceDeps): NodeServices {
     isActive: () => ha.state().role === 'active',
     outdateAnswers: (mount) => answers.outdate(mount),
   });
-  return { ...services, stages, sequence, barrier, transactor, stateTokens, answers, offLoop: offLoop.requests };
+  return {
+    ...services,
+    stages,
+    sequence,
+    barrier,
+    transactor,
+    stateTokens,
+    answers,
+    records,
+    offLoop: offLoop.requests,
+  };
 }

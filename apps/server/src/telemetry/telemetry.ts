@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import { Inject, Injectable } from '@nestjs/common';
 import type { OnApplicationShutdown } from '@nestjs/common';
 import { prefixOf } from '@coffer/core-api';
-import type { AnsweredRequest, FreeReads, RequestObserver } from '@coffer/core-pipeline';
+import type { AnsweredRequest, AnsweredAlike, RequestObserver } from '@coffer/core-pipeline';
 import { statusLabels } from '@coffer/gateway';
 import { systemClock, systemRandom } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
@@ -68,14 +68,14 @@ export class Telemetry implements RequestObserver, OnApplicationShutdown {
     this.#otlp?.span(spanOf(answered, systemClock.nowMs(), systemRandom));
   }
 
-  answeredFreely({ mount, byReaders, times, tookMs }: FreeReads): void {
+  answeredAlike({ mount, operation, status, byReaders, times, tookMs }: AnsweredAlike): void {
     const meter = this.#metrics.times(times);
-    meter.count('core.response_status_code', { code: '200', type: '2xx' });
-    if (byReaders) meter.count('core.reader_answers');
+    meter.count('core.response_status_code', statusLabels(status));
+    if (byReaders) meter.count(operation === 'read' ? 'core.reader_answers' : 'core.drafted_writes');
     meter.took('core.handle_request', tookMs);
     if (!mount) return;
     const path = mount.namespace.path + prefixOf(mount);
-    meter.took('route.{operation}.{mount}', tookMs, { operation: 'read', mount: path });
+    meter.took('route.{operation}.{mount}', tookMs, { operation, mount: path });
   }
 
   onApplicationShutdown(): void {

@@ -92,7 +92,7 @@ function find({ question, only }: AskedAgain, services: CoreServices, context: S
 }
 
 /** Whether this node has all that was acknowledged before. Where it cannot tell, the whole way says why. */
-function newestState({ barrier }: CoreServices): MaybePromise<boolean> {
+export function newestState({ barrier }: CoreServices): MaybePromise<boolean> {
   try {
     const ready = barrier.readBarrier();
     if (!isPromise(ready)) return true;

@@ -16,6 +16,15 @@ const ALL = SLOTS + 1;
 const ALONE = SLOTS + 2;
 const WORDS = SLOTS + 3;
 
+/** FNV-1a (Fowler, Noll, Vo), 32 bits, with the high ones folded into the low. */
+export function hashOf(key: string): number {
+  let hash = 0x811c9dc5;
+  for (let at = 0; at < key.length; at++) hash = Math.imul(hash ^ key.charCodeAt(at), 0x01000193);
+  return hash ^ (hash >>> 17);
+}
+
+export const slotOf = (key: string): number => hashOf(key) & (SLOTS - 1);
+
 /**
  * When keys last changed, counted in applied batches, in memory that all threads of the process see. The main thread
  * writes it in the turn in which a batch becomes visible, and before anybody is told of it: so a thread that finds

@@ -1,13 +1,14 @@
-import { BoundedCache, onceForEach } from '@coffer/kernel';
+import { BoundedCache } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
-import type { TokenEntry } from '@coffer/core-api';
 import type { Backend, HaCoordinator } from '@coffer/storage';
+import { HELD_BYTES_MAX, callerBasis, sizeOfToken } from './caller-basis.ts';
+import { slotOf } from './change-table.ts';
 import type { Basis } from './change-table.ts';
 import { heldBytes } from './held-bytes.ts';
 import type { Answered, Rendered } from './outcome.ts';
 import type { Run } from './run.ts';
 import { runsWhere } from './runs-where.ts';
-import { StateVersions, slotOf } from './state-versions.ts';
+import { StateVersions } from './state-versions.ts';
 
 /** A request by its bytes: who sends the same from the same address to the same listener asks the same. */
 export interface Question {
@@ -37,15 +38,8 @@ interface Held extends KeptAnswer {
 
 /** Larger ones are rare, and cost more to send than to make. */
 const BODY_LENGTH_MAX = 64 * 1024;
-/** After so long the request goes the whole way again: there the use of its token is noted, in milliseconds. */
-const UNSEEN_MS_MAX = 120_000;
 /** What one takes beside its texts and what `heldBytes` counts, in bytes. */
 const OVERHEAD_BYTES = 1000;
-/** A token or a secret that takes more would push out many others, in bytes. */
-const HELD_BYTES_MAX = 256 * 1024;
-
-/** Once: a token may have thousands of members, and all its reads ask. */
-const sizeOf = onceForEach((token: TokenEntry) => ({ bytes: heldBytes([token], HELD_BYTES_MAX) }));
 
 /**
  * Answers that would be the same if they were made again. One is given again while nothing that it was made from has
@@ -110,11 +104,16 @@ export class KeptAnswers {
     this.#held.clear();
   }
 
+  /** Whether nothing has changed that it stands on, and its time is not over. */
+  holds(basis: Basis): boolean {
+    return this.#versions.holds(basis, this.#clock.nowMs());
+  }
+
   /** Undefined where nothing was kept, or it is no longer true. */
   find({ text, peer, listener }: Question): KeptAnswer | undefined {
     const held = this.#held.get(text);
     if (held?.question.peer !== peer || held.question.listener !== listener) return undefined;
-    if (this.#versions.holds(held.basis, this.#clock.nowMs())) return held;
+    if (this.holds(held.basis)) return held;
     this.#held.delete(text);
     return undefined;
   }
@@ -134,7 +133,7 @@ export class KeptAnswers {
     if (!basis || !isPlain(outcome) || rendered.status !== 200) return undefined;
     const { token, identityPolicies, decision, request } = run;
     const holds = [identityPolicies, decision, request.connection, request.headers, request.data, outcome.response];
-    const held = heldBytes(holds, HELD_BYTES_MAX) + (token ? sizeOf(token).bytes : 0);
+    const held = heldBytes(holds, HELD_BYTES_MAX) + (token ? sizeOfToken(token) : 0);
     if (held > HELD_BYTES_MAX) return undefined;
     const bytes = question.text.length + body.length + held + OVERHEAD_BYTES;
     // Its rules are not needed any more, and may be large.
@@ -154,48 +153,15 @@ function isPlain({ response, auth, demand, warnings }: Answered): boolean {
 
 /** What the answer was made from; undefined where its handler does not say, or where it is for one request alone. */
 function basisOf(run: Run, since: bigint): Basis | undefined {
-  const {
-    request,
-    token,
-    services,
-    route,
-    keysRead,
-    validUntilMs,
-    allowedUntilMs,
-    decision,
-    declared,
-    headers,
-    authorizations,
-  } = run;
-  if (!keysRead || validUntilMs === undefined || allowedUntilMs === undefined) return undefined;
-  if (!token || !services || !decision || !route) return undefined;
-  const isForOne =
-    request.operation !== 'read' ||
-    request.wrapTtlSeconds !== undefined ||
-    // Which state, and whose: that is asked each time.
-    request.requiredState !== undefined ||
-    request.toActive === true ||
-    request.allowStale ||
-    runsWhere(declared?.runs, request.operation) !== 'any' ||
-    token.numUses !== 0 ||
-    token.boundCidrs.length > 0 ||
-    token.wrapping === true ||
-    // What they rest on is read before the answer is.
-    token.limits !== undefined ||
-    // Their parent may end before them.
-    (token.type === 'batch' && token.parent !== '') ||
-    decision.controlGroup !== undefined ||
-    headers !== undefined ||
-    authorizations !== undefined;
-  if (isForOne) return undefined;
-  return {
-    since,
-    slots: [route.mount.entry.accessor, ...keysRead, ...services.tokens.keysOf(token)].map(slotOf),
-    untilMs: Math.min(
-      validUntilMs,
-      allowedUntilMs,
-      token.expiresMs || Number.POSITIVE_INFINITY,
-      run.nowMs + UNSEEN_MS_MAX,
-    ),
-  };
+  const { request, keysRead, validUntilMs, declared } = run;
+  if (!keysRead || validUntilMs === undefined) return undefined;
+  if (request.operation !== 'read' || runsWhere(declared?.runs, request.operation) !== 'any') return undefined;
+  const caller = callerBasis(run, since);
+  return (
+    caller && {
+      since,
+      slots: [...caller.slots, ...keysRead.map(slotOf)],
+      untilMs: Math.min(validUntilMs, caller.untilMs),
+    }
+  );
 }

@@ -1,6 +1,6 @@
 import { Secret, silentLog, systemRandom } from '@coffer/kernel';
 import type { Clock, MaybePromise } from '@coffer/kernel';
-import { ROOT_NAMESPACE, RequestError, definePath, field } from '@coffer/sdk';
+import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
 import type { EngineType, Operation, PathDeclaration, Request, RequestContext, Response } from '@coffer/sdk';
 import type {
   Acl,
@@ -17,12 +17,13 @@ import { MountRouter } from '@coffer/core-router';
 import type { HaState } from '@coffer/storage';
 import { TestStore } from '@coffer/testing';
 import { ForwardSlots } from './forward-slots.ts';
-import type { CoreServices } from './node-status.ts';
+import type { CoreServices, NodeStatus } from './node-status.ts';
 import type { Rendered } from './outcome.ts';
 import { KeptAnswers } from './kept-answers.ts';
 import { Pipeline } from './pipeline.ts';
 import { RequestsInFlight } from './requests-in-flight.ts';
 import { StateTokens } from './state-tokens.ts';
+import { worldPaths } from './world-paths.fixture.ts';
 
 /** In causes of failures; answers never show it. */
 export const SECRET_CAUSE = 'secret-cause-91c2';
@@ -84,70 +85,7 @@ export function world() {
     seen.push(context.request);
     return state.handler(context);
   };
-  const login = definePath('login/:name', {
-    fields: { name: field.name('Name.'), password: field.string('Password.', { secret: true }) },
-    help: { synopsis: 'Logs in.' },
-    unauthenticated: true,
-    login: true,
-    update: { summary: 'Log in', onlyStores: true, handler: run },
-  });
-  const item = definePath('item/:name', {
-    fields: {
-      name: field.name('Name.'),
-      value: field.string('Value.'),
-      count: field.int('Count.'),
-      hidden: field.string('Hidden.', { secret: true }),
-    },
-    help: { synopsis: 'An item.', description: 'Holds a value.' },
-    read: { summary: 'Read', handler: run },
-    update: { summary: 'Write', handler: run },
-    patch: { summary: 'Change', onlyStores: true, handler: run },
-    delete: { summary: 'Delete', handler: run },
-  });
-  const root = definePath('root', {
-    fields: {},
-    help: { synopsis: 'Needs sudo.' },
-    sudo: true,
-    read: { summary: 'Read', handler: run },
-  });
-  const creds = definePath('creds', {
-    fields: {},
-    help: { synopsis: 'Makes a user.' },
-    read: { summary: 'Make a user', runs: 'active', handler: run },
-  });
-  const shares = definePath('shares', {
-    fields: {},
-    help: { synopsis: 'Its answer must not be lost.' },
-    answerDespiteAuditFailure: true,
-    update: { summary: 'Write', handler: run },
-  });
-  const figures = definePath('figures', {
-    fields: {},
-    help: { synopsis: 'Helps to see what is wrong.' },
-    serveDespiteAuditFailure: true,
-    read: { summary: 'Read', runs: 'local', handler: run },
-    update: { summary: 'Change', runs: 'local', handler: run },
-  });
-  const health = definePath('health', {
-    fields: {},
-    help: { synopsis: 'Health.' },
-    unauthenticated: true,
-    whileSealed: true,
-    read: { summary: 'Health', runs: 'local', handler: run },
-  });
-  const opened = definePath('opened', {
-    fields: {},
-    help: { synopsis: 'Some listeners serve it without a token.' },
-    sudo: true,
-    enabledByListener: 'unauthenticated-rekey',
-    read: { summary: 'Read', handler: run },
-  });
-  const rest = definePath('rest', {
-    fields: {},
-    help: { synopsis: 'Seals.' },
-    noopWhileSealed: true,
-    update: { summary: 'Seal', handler: run },
-  });
+  const paths = worldPaths(run);
   const mountOf = (path: string, type: string, paths: readonly PathDeclaration<unknown>[]): LiveMount => {
     const engine: EngineType = {
       help: { synopsis: type, description: type },
@@ -177,8 +115,8 @@ export function world() {
     };
   };
   const router = new MountRouter();
-  router.add(mountOf('kv/', 'kv', [item, root, creds, login, opened, shares, figures]));
-  const sys: LiveMount = { ...mountOf('sys/', 'system', [health, rest]), builtIn: { changesNodes: true } };
+  router.add(mountOf('kv/', 'kv', paths.kv));
+  const sys: LiveMount = { ...mountOf('sys/', 'system', paths.sys), builtIn: { changesNodes: true } };
   router.add(sys);
   const sealedRouter = new MountRouter();
   sealedRouter.add(sys);
@@ -324,25 +262,26 @@ export function world() {
   const inFlight = new RequestsInFlight();
   /** To the active node. */
   const sentOn: Request[] = [];
+  const node: NodeStatus = {
+    initialized: () => state.initialized,
+    services: () => (state.sealed ? undefined : services),
+    sealedRouter,
+    ha: () =>
+      ({
+        role: state.role,
+        epoch: 1,
+        sinceMs: 0,
+        ...(state.leaderKnown ? { leader: { nodeId: state.leader, apiAddress: 'https://active:8200' } } : {}),
+      }) as HaState,
+    knowsTime: () => state.knowsTime,
+    haChange: (waitMs) => {
+      order.push('waited');
+      return state.haChange(waitMs);
+    },
+  };
   const pipeline = new Pipeline({
     inFlight,
-    node: {
-      initialized: () => state.initialized,
-      services: () => (state.sealed ? undefined : services),
-      sealedRouter,
-      ha: () =>
-        ({
-          role: state.role,
-          epoch: 1,
-          sinceMs: 0,
-          ...(state.leaderKnown ? { leader: { nodeId: state.leader, apiAddress: 'https://active:8200' } } : {}),
-        }) as HaState,
-      knowsTime: () => state.knowsTime,
-      haChange: (waitMs) => {
-        order.push('waited');
-        return state.haChange(waitMs);
-      },
-    },
+    node,
     forwarder: {
       forward: (sent) => {
         order.push('forwarded');
@@ -377,6 +316,7 @@ export function world() {
   };
   return {
     acl,
+    node,
     ask,
     order,
     events,

@@ -10,6 +10,9 @@ import { answerAgain, freedomOf, hasNewest } from './answer-again.ts';
 import type { AskedAgain, GivenAgain } from './answer-again.ts';
 import type { HaState } from '@coffer/storage';
 import { classify } from './classify-error.ts';
+import { DraftDesk } from './drafts/draft-desk.ts';
+import { licenceOf } from './drafts/licence.ts';
+import type { Licensable } from './drafts/licence.ts';
 import { ForwardPlaces } from './forward-places.ts';
 import type { ForwardSlots } from './forward-slots.ts';
 import { endTrial, isTriedOut } from './end-trial.ts';
@@ -20,7 +23,7 @@ import { isPassing } from './passing.ts';
 import { redirectTo } from './redirect.ts';
 import { doReleased } from './released-request.ts';
 import { render } from './render.ts';
-import type { FreeReads, RequestObserver } from './request-observer.ts';
+import type { AnsweredAlike, RequestObserver } from './request-observer.ts';
 import type { InFlight, RequestsInFlight } from './requests-in-flight.ts';
 import { runStages } from './run-stages.ts';
 import type { Passage, Unanswered } from './run-stages.ts';
@@ -56,6 +59,8 @@ const LEADER_WAIT_MS_MAX = 10_000;
  * moves meanwhile and nothing was written, through the whole way again.
  */
 export class Pipeline {
+  /** For writes that other threads draft. */
+  readonly drafts: DraftDesk;
   readonly #context: StageContext;
   readonly #forwarder: RequestForwarder;
   readonly #slots: ForwardSlots | undefined;
@@ -72,13 +77,15 @@ export class Pipeline {
     this.#slots = slots;
     this.#inFlight = inFlight;
     this.#strangersFailures = new LogGate(context.clock);
+    const failed = (request: Request, error: unknown): Rendered => this.#failed(request, { kind: 'failure', error });
+    this.drafts = new DraftDesk({ ...context, inFlight, observer, failed });
   }
 
   /**
    * Never rejects: every failure is an answer.
    *
    * @param question for `answerAgain`, where the request may be asked again: the answer is a `GivenAgain` where it was
-   *   kept
+   *   kept. That to a write may be `Licensable`.
    */
   handle(request: Request, question?: Question): MaybePromise<Rendered> {
     return this.#through(request, (passage) => this.#again(request, passage), question);
@@ -120,9 +127,9 @@ export class Pipeline {
    *
    * @param accessor of their mount
    */
-  answeredFreely(accessor: string, reads: Omit<FreeReads, 'mount'>): void {
+  answeredFreely(accessor: string, reads: Pick<AnsweredAlike, 'byReaders' | 'times' | 'tookMs'>): void {
     const mount = this.#context.node.services()?.router.byAccessor(accessor)?.entry;
-    this.#observer?.answeredFreely({ mount, ...reads });
+    this.#observer?.answeredAlike({ mount, operation: 'read', status: 200, ...reads });
   }
 
   /**
@@ -132,7 +139,7 @@ export class Pipeline {
   handleForwarded(request: Request): MaybePromise<Rendered | undefined> {
     return this.#through(request, (passage) => {
       const isUndone = passage.kind === 'forward' || isPassing(passage.error);
-      return isUndone ? undefined : render(request, { kind: 'failed', error: this.#explain(request, passage) });
+      return isUndone ? undefined : this.#failed(request, passage);
     });
   }
 
@@ -142,7 +149,7 @@ export class Pipeline {
     unanswered: (passage: Unanswered) => MaybePromise<T>,
     question?: Question,
   ): MaybePromise<Rendered | T> {
-    const answers = question && this.#context.node.services()?.answers;
+    const answers = this.#context.node.services()?.answers;
     // Before anything is read.
     const since = answers?.now ?? 0n;
     const flight = this.#inFlight.add(request, this.#context.clock.nowMs());
@@ -154,6 +161,10 @@ export class Pipeline {
       const isAnswered = question && passage.kind === 'answered';
       const kept = isAnswered ? answers?.keep(question, since, run, passage, rendered) : undefined;
       this.#done(flight, begunMs, run, rendered);
+      if (run.declared?.draft && passage.kind === 'answered' && !this.#observer?.hearsEach) {
+        const licensable: Licensable = { ...rendered, makeLicence: () => licenceOf(run, since, passage, rendered) };
+        return licensable;
+      }
       if (!kept || !run.services) return rendered;
       const again: GivenAgain = { ...rendered, kept, ...freedomOf(run.services, run.isCounted, this.#observer) };
       return again;
@@ -293,10 +304,8 @@ export class Pipeline {
         }
       }
       const isFinal = passage.kind === 'failure' && !isPassing(passage.error) && !isUnanswered(passage.error);
-      if (isFinal || sending.isSuspect || clock.monotonicMs() >= giveUpMs || signal.aborted) {
-        const error = this.#explain(sending.request, sending.lastWord(passage, node.ha().role === 'active'));
-        return render(sending.request, { kind: 'failed', error });
-      }
+      if (isFinal || sending.isSuspect || clock.monotonicMs() >= giveUpMs || signal.aborted)
+        return this.#failed(sending.request, sending.lastWord(passage, node.ha().role === 'active'));
       try {
         if (!hasMoved(passage, ha, node.ha())) await this.#untilHaChange(sending.request, giveUpMs);
       } catch (error) {
@@ -327,7 +336,7 @@ export class Pipeline {
     }
   }
 
-  #explain(request: Request, passage: Unanswered): RequestError {
+  #failed(request: Request, passage: Unanswered): Rendered {
     const told = errorOf(passage);
     if (told.status >= 500 && told.code !== 'sealed') {
       const { log } = this.#context;
@@ -340,7 +349,7 @@ export class Pipeline {
       else if (this.#isNews(request, passage, told)) log.error('request failed', fields);
       else log.debug('request failed', fields);
     }
-    return told;
+    return render(request, { kind: 'failed', error: told });
   }
 
   /** Anybody can fail again and again while a login's server or the audit is away: such lines would fill the disk. */

@@ -3,6 +3,8 @@ import type { Outcome, Rendered } from './outcome.ts';
 import { dataJson } from '@coffer/sdk';
 import type { ErrorCode, RawResponse, Request, Response, TokenAuth } from '@coffer/sdk';
 
+type Asked = Pick<Request, 'id' | 'operation'>;
+
 /** HTTP forbids a body with these. */
 const STATUS_WITHOUT_BODY: ReadonlySet<number> = new Set([204, 304]);
 
@@ -15,7 +17,7 @@ const JSON_HEADERS: Readonly<Record<string, string>> = Object.freeze({
 const WORTH_A_RETRY: ReadonlySet<ErrorCode> = new Set<ErrorCode>(['standby', 'in-doubt']);
 
 /** Puts an outcome into Vault's envelope. */
-export function render(request: Request, outcome: Outcome): Rendered {
+export function render(request: Asked, outcome: Outcome): Rendered {
   switch (outcome.kind) {
     case 'relayed':
       return outcome.rendered;
@@ -44,7 +46,7 @@ const renderRaw = ({ status, contentType, body, headers }: RawResponse): Rendere
   body,
 });
 
-function renderAnswer(request: Request, outcome: Outcome & { readonly kind: 'answered' }): Rendered {
+function renderAnswer(request: Asked, outcome: Outcome & { readonly kind: 'answered' }): Rendered {
   const { response } = outcome;
   if (response?.raw) return renderRaw(response.raw);
   if (isEmpty(outcome)) {
@@ -98,7 +100,7 @@ function withHeaders(
 }
 
 /** The members in Vault's order; written by hand around `data`, which is what takes the time. */
-function envelope(request: Request, outcome: Outcome & { readonly kind: 'answered' }): string {
+function envelope(request: Asked, outcome: Outcome & { readonly kind: 'answered' }): string {
   const { response, warnings } = outcome;
   const wrap = response?.wrapInfo;
   const lease = response?.lease;

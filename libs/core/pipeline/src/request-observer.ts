@@ -15,10 +15,12 @@ export interface AnsweredRequest {
   readonly tookMs: number;
 }
 
-/** Reads that were answered again, with nothing done for any of them. */
-export interface FreeReads {
+/** Requests that were answered alike, and of which nobody heard singly: reads that are free, or drafted writes. */
+export interface AnsweredAlike {
   /** Undefined where it is gone by now. */
   readonly mount: MountEntry | undefined;
+  readonly operation: 'read' | 'update';
+  readonly status: number;
   /** Reader threads have answered, and not the main one. */
   readonly byReaders: boolean;
   readonly times: number;
@@ -28,10 +30,10 @@ export interface FreeReads {
 
 /** Hears of what this node has answered. */
 export interface RequestObserver {
-  /** Whether it needs to hear of each request by itself: then there are no `FreeReads`. */
+  /** Whether it needs to hear of each request by itself: then none are `AnsweredAlike`. */
   readonly hearsEach: boolean;
   /** Right before the answer leaves. */
   answered(answered: AnsweredRequest): void;
   /** Within a second or so. */
-  answeredFreely(reads: FreeReads): void;
+  answeredAlike(requests: AnsweredAlike): void;
 }

@@ -1,4 +1,5 @@
-import { StateVersions, slotOf } from './state-versions.ts';
+import { slotOf } from './change-table.ts';
+import { StateVersions } from './state-versions.ts';
 
 const TOKEN = 'sys/token/id/a';
 const SECRET = 'logical/u1/metadata/app';

@@ -1,6 +1,6 @@
 import { isRecordOf } from '@coffer/core-api';
 import type { AppliedBatch } from '@coffer/storage';
-import { ChangeTable, SLOTS } from './change-table.ts';
+import { ChangeTable, slotOf } from './change-table.ts';
 
 /**
  * Records that matter only to who reads these very keys: data of mounts, tokens and their leases, and notes of the core
@@ -22,13 +22,6 @@ const BY_KEY: readonly string[] = [
   'core/key-usage',
   'core/write-trial',
 ];
-
-/** FNV-1a (Fowler, Noll, Vo), 32 bits. */
-export function slotOf(key: string): number {
-  let hash = 0x811c9dc5;
-  for (let at = 0; at < key.length; at++) hash = Math.imul(hash ^ key.charCodeAt(at), 0x01000193);
-  return (hash ^ (hash >>> 17)) & (SLOTS - 1);
-}
 
 /**
  * Notes the changes of the state. What was read tells by them whether it is still the newest: without being told of

@@ -17,7 +17,7 @@ export function refuseClosedNamespace({ request, aboutNode }: Run, { namespaces 
  * @throws RequestError `no-route`
  */
 export function refuseGone(
-  { request: { namespace } }: Run,
+  { request: { namespace } }: Pick<Run, 'request'>,
   { namespaces }: CoreServices,
   transaction: Transaction,
 ): MaybePromise<void> {

@@ -1,0 +1,71 @@
+import { definePath, field } from '@coffer/sdk';
+import type { Fields, Handler } from '@coffer/sdk';
+
+/** Paths with all traits that stages look at, for the two mounts of `world`. @param run answers all of them */
+export function worldPaths(run: Handler<unknown, Fields>) {
+  const login = definePath('login/:name', {
+    fields: { name: field.name('Name.'), password: field.string('Password.', { secret: true }) },
+    help: { synopsis: 'Logs in.' },
+    unauthenticated: true,
+    login: true,
+    update: { summary: 'Log in', onlyStores: true, handler: run },
+  });
+  const item = definePath('item/:name', {
+    fields: {
+      name: field.name('Name.'),
+      value: field.string('Value.'),
+      count: field.int('Count.'),
+      hidden: field.string('Hidden.', { secret: true }),
+    },
+    help: { synopsis: 'An item.', description: 'Holds a value.' },
+    read: { summary: 'Read', handler: run },
+    update: { summary: 'Write', handler: run },
+    patch: { summary: 'Change', onlyStores: true, handler: run },
+    delete: { summary: 'Delete', handler: run },
+  });
+  const root = definePath('root', {
+    fields: {},
+    help: { synopsis: 'Needs sudo.' },
+    sudo: true,
+    read: { summary: 'Read', handler: run },
+  });
+  const creds = definePath('creds', {
+    fields: {},
+    help: { synopsis: 'Makes a user.' },
+    read: { summary: 'Make a user', runs: 'active', handler: run },
+  });
+  const shares = definePath('shares', {
+    fields: {},
+    help: { synopsis: 'Its answer must not be lost.' },
+    answerDespiteAuditFailure: true,
+    update: { summary: 'Write', handler: run },
+  });
+  const figures = definePath('figures', {
+    fields: {},
+    help: { synopsis: 'Helps to see what is wrong.' },
+    serveDespiteAuditFailure: true,
+    read: { summary: 'Read', runs: 'local', handler: run },
+    update: { summary: 'Change', runs: 'local', handler: run },
+  });
+  const health = definePath('health', {
+    fields: {},
+    help: { synopsis: 'Health.' },
+    unauthenticated: true,
+    whileSealed: true,
+    read: { summary: 'Health', runs: 'local', handler: run },
+  });
+  const opened = definePath('opened', {
+    fields: {},
+    help: { synopsis: 'Some listeners serve it without a token.' },
+    sudo: true,
+    enabledByListener: 'unauthenticated-rekey',
+    read: { summary: 'Read', handler: run },
+  });
+  const rest = definePath('rest', {
+    fields: {},
+    help: { synopsis: 'Seals.' },
+    noopWhileSealed: true,
+    update: { summary: 'Seal', handler: run },
+  });
+  return { kv: [item, root, creds, login, opened, shares, figures], sys: [health, rest] };
+}
