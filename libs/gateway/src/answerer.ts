@@ -6,6 +6,7 @@ export type { Rendered };
 export type Answerer = Pick<
   Pipeline,
   | 'handle'
+  | 'drafts'
   | 'answerAgain'
   | 'hasNewest'
   | 'findFree'

@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 import type { Socket } from 'node:net';
 import type { MaybePromise } from '@coffer/kernel';
 import type { BodyStream } from '@coffer/sdk';
-import type { Rendered } from '@coffer/core-pipeline';
+import type { Licensable, Rendered } from '@coffer/core-pipeline';
 import type { BodyLimits, LargeBodies } from './read-body.ts';
 
 /** An answer as it goes to the client. */
@@ -17,6 +17,8 @@ export interface Answer {
   readonly isLast: boolean;
   /** Gets all of the text, if the next one who asks the same may have the same but for date and id. */
   readonly learn?: ((text: string) => void) | undefined;
+  /** Of a write that other threads might draft the next time. */
+  readonly makeLicence?: Licensable['makeLicence'] | undefined;
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import { LONGEST_TIMER_MS, assert, isPromise } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
+import type { Licensable } from '@coffer/core-pipeline';
 import { SMALL_BYTES } from './body-budget.ts';
 import { LeanExchange } from './lean-exchange.ts';
 import type { LeanMeans } from './lean-exchange.ts';
@@ -30,6 +31,8 @@ export interface LeanHooks {
   readonly listen: () => void;
   /** Answers a client that has asked nothing in time. */
   readonly tooLate: () => void;
+  /** See `Relief.drafts`. */
+  readonly mayDraft: () => boolean;
   readonly watch: RepeatWatch;
 }
 
@@ -92,13 +95,13 @@ export class LeanConnection implements ShortWay {
     const timer = this.#endLater();
     const exchange = new LeanExchange(this.#socket, head, body, this.#means, {
       sending: () => turnstile.sending(),
+      licensable: (makeLicence) => this.#offer(makeLicence, head, turnstile),
       over: () => {
         clearTimeout(timer);
         this.#exchange = undefined;
         this.#rest();
         turnstile.over();
-        if (exchange.question !== undefined && turnstile.isClear && this.#socket instanceof RelayedSocket)
-          this.#socket.rest();
+        if (turnstile.isClear && this.#socket instanceof RelayedSocket) this.#socket.rest();
       },
     });
     this.#exchange = exchange;
@@ -106,6 +109,13 @@ export class LeanConnection implements ShortWay {
     watch.whole();
     if (watch.isLeaving) exchange.shouldKeepAlive = false;
     this.#hooks.serve(exchange, turnstile);
+  }
+
+  /** No thread drafts where answers have a time limit: the timer is that of an exchange. */
+  #offer(makeLicence: Licensable['makeLicence'], head: PlainHead, turnstile: Turnstile): void {
+    if (!this.#hooks.mayDraft() || this.#patience.writeTimeoutMs > 0) return;
+    if (this.#socket instanceof RelayedSocket) this.#socket.offerLicence(makeLicence, head);
+    else this.#hooks.watch.wrote(turnstile, makeLicence);
   }
 
   /** Only for a client that has taken its last answer: nobody waits until it has taken this one. */

@@ -1,15 +1,15 @@
-import { STATUS_CODES, validateHeaderName, validateHeaderValue } from 'node:http';
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Socket } from 'node:net';
 import { isStreamed } from '@coffer/sdk';
 import type { BodyStream } from '@coffer/sdk';
+import type { Licensable } from '@coffer/core-pipeline';
+import { connectionLines, headBeginning } from './answer-head.ts';
 import { SMALL_BYTES } from './body-budget.ts';
 import type { Holding } from './body-budget.ts';
 import type { Answer, Exchange } from './exchange.ts';
 import { WholeBody } from './incoming-body.ts';
 import type { ExchangeMeans } from './node-exchange.ts';
 import type { PlainHead } from './plain-head.ts';
-import { httpDate } from './http-date.ts';
 import { tooLarge } from './read-body.ts';
 import type { BodyLimits } from './read-body.ts';
 import { LAST_CHUNK, dropStream, sendChunks } from './send-stream.ts';
@@ -25,6 +25,8 @@ export interface LeanMeans extends ExchangeMeans {
 export interface AnswerSteps {
   /** The answer has gone to the socket, all of it. */
   readonly sending: () => void;
+  /** It is that of a write which a thread might draft, and the connection stays. */
+  readonly licensable: (makeLicence: Licensable['makeLicence']) => void;
   /** The client's side has taken it, or is gone. */
   readonly over: () => void;
 }
@@ -94,7 +96,7 @@ export class LeanExchange implements Exchange, PendingAnswer {
     this.#whenAnswered = then;
   }
 
-  answer({ status, headers, body, length, isLast, learn }: Answer): void {
+  answer({ status, headers, body, length, isLast, learn, makeLicence }: Answer): void {
     const { log, bodies } = this.#means;
     const isGone = this.headersSent || this.socket.destroyed;
     let stream = isStreamed(body) ? body : undefined;
@@ -123,6 +125,7 @@ export class LeanExchange implements Exchange, PendingAnswer {
     // Letters of one byte each, as it was sent.
     const isPlain = typeof body === 'string' && body.length === length;
     if (learn && isPlain && this.shouldKeepAlive && length <= SMALL_BYTES) learn(head + body);
+    if (makeLicence && this.shouldKeepAlive) this.#steps.licensable(makeLicence);
   }
 
   /** The client is gone. */
@@ -134,13 +137,9 @@ export class LeanExchange implements Exchange, PendingAnswer {
 
   /** @throws TypeError for names and values that `node:http` would not send either */
   #head(status: number, headers: readonly string[], chunked: boolean): string {
-    const date = httpDate(this.#means.clock.nowMs());
-    let text = `HTTP/1.1 ${String(status)} ${STATUS_CODES[status] ?? 'unknown'}\r\n${lines(headers)}Date: ${date}\r\n`;
-    const { keepAliveSeconds } = this.#means;
-    if (!this.shouldKeepAlive) text += 'Connection: close\r\n';
-    else if (keepAliveSeconds === 0) text += 'Connection: keep-alive\r\n';
-    else text += `Connection: keep-alive\r\nKeep-Alive: timeout=${String(keepAliveSeconds)}\r\n`;
-    return `${text}${chunked ? 'Transfer-Encoding: chunked\r\n' : ''}\r\n`;
+    const { clock, keepAliveSeconds } = this.#means;
+    const own = connectionLines(clock.nowMs(), this.shouldKeepAlive ? keepAliveSeconds : undefined);
+    return `${headBeginning(status, headers)}${own}${chunked ? 'Transfer-Encoding: chunked\r\n' : ''}\r\n`;
   }
 
   #send(status: number, head: string, body: Whole, bodyBytes: number): void {
@@ -188,16 +187,4 @@ export class LeanExchange implements Exchange, PendingAnswer {
     this.#held?.leave();
     this.#steps.over();
   }
-}
-
-/** @throws TypeError */
-function lines(headers: readonly string[]): string {
-  let text = '';
-  for (let at = 0; at < headers.length; at += 2) {
-    const [name, value] = [headers[at] as string, headers[at + 1] as string];
-    validateHeaderName(name);
-    validateHeaderValue(name, value);
-    text += `${name}: ${value}\r\n`;
-  }
-  return text;
 }

@@ -20,6 +20,7 @@ import type { ListenerOptions } from './listener-options.ts';
 import { OpenConnections } from './open-connections.ts';
 import { writePiecewise } from './piecewise-writes.ts';
 import { ProxyFront } from './proxy-front.ts';
+import { DraftedWrites } from './readers/drafted-writes.ts';
 import type { Taught } from './readers/lessons.ts';
 import type { TlsSettings } from './readers/messages.ts';
 import { Moves } from './readers/moves.ts';
@@ -43,6 +44,7 @@ const SILENCE_MS_MAX = 60_000;
 export class Listener implements SharedListener {
   /** Takes a connection that is paused, and of which nothing was read. */
   readonly accept: (socket: Socket) => void;
+  readonly writes: DraftedWrites;
   readonly #server: Server;
   /** The same, but that it asks clients for certificates; undefined where that is never, or always, done. */
   readonly #asking: Server | undefined;
@@ -67,6 +69,9 @@ export class Listener implements SharedListener {
     this.#options = options;
     this.#handler = handler;
     this.#limits = limits;
+    const { turns } = limits;
+    const keepAliveSeconds = this.#keepAliveSeconds;
+    this.writes = new DraftedWrites({ handler, connections: this.#connections, turns, keepAliveSeconds });
     this.#arrivals = new Arrivals(limits.connections, options.tls !== undefined);
     const serve = this.#connections.admitted((message, response, client) => {
       if (options.writeTimeoutMs > 0) endAfter(response, options.writeTimeoutMs);
@@ -124,6 +129,10 @@ export class Listener implements SharedListener {
   /** Whether `#asking` has the next connection, or its like in a reader thread. */
   get #asksForCertificates(): boolean {
     return this.#asking !== undefined && this.#handler.wantsCertificates;
+  }
+
+  get #keepAliveSeconds(): number {
+    return Math.floor(this.#options.idleTimeoutMs / 1000);
   }
 
   get #servers(): readonly Server[] {
@@ -235,8 +244,7 @@ export class Listener implements SharedListener {
   }
 
   #shortWay(socket: Socket, listen: (socket: Socket) => void): LeanConnection {
-    const { idleTimeoutMs } = this.#options;
-    const means = { ...this.#handler.means, keepAliveSeconds: Math.floor(idleTimeoutMs / 1000) };
+    const means = { ...this.#handler.means, keepAliveSeconds: this.#keepAliveSeconds };
     return new LeanConnection(socket, this.#options, means, {
       knownAnswer: (text, turnstile) => {
         // Its next answer may be the last one on its connection.
@@ -255,6 +263,7 @@ export class Listener implements SharedListener {
       },
       listen: () => listen(socket),
       tooLate: () => this.#refuse(socket, 'ERR_HTTP_REQUEST_TIMEOUT'),
+      mayDraft: () => this.#moves.relief?.drafts === true,
       watch: this.#moves.watch(socket),
     });
   }

@@ -33,7 +33,12 @@ describe('a connection whose request waits for its answer', () => {
     const tell = ([kind]: readonly unknown[]): void => {
       if (kind === 'read') setImmediate(() => socket.heard(Uint8Array.of(71)));
     };
-    const socket: RelayedSocket = new RelayedSocket(1, ends, { tell, teach: () => undefined, isRetired: () => false });
+    const socket: RelayedSocket = new RelayedSocket(1, ends, {
+      tell,
+      teach: () => undefined,
+      grant: () => undefined,
+      isRetired: () => false,
+    });
     socket.read(0);
     for (let count = 0; count < 10; count++) await turn();
     expect(socket.bytesRead).toBe(1);

@@ -13,7 +13,7 @@ export interface PlainHead {
 }
 
 /** Longer heads count against what a node holds for its clients (`BodyBudget`). */
-const HEAD_BYTES_MAX = 4096;
+export const HEAD_BYTES_MAX = 4096;
 
 /** Whether a body may follow. */
 const METHODS: ReadonlyMap<string, boolean> = new Map([
@@ -28,6 +28,7 @@ const METHODS: ReadonlyMap<string, boolean> = new Map([
 ]);
 
 const TARGET = /^\/v1\/[A-Za-z0-9/_.~:@$&'()+,;=!*%?-]*$/;
+export const isPlainTarget = (target: string): boolean => TARGET.test(target);
 const VERSION = ' HTTP/1.1\r\n';
 /** Neither tabs nor what has two forms, as bytes and as letters. */
 const ODD = /[^\r\n\x20-\x7e]/;
@@ -77,7 +78,7 @@ export function readPlainHead(head: string, bodyBytes: number): PlainHead | unde
   if (mayHaveBody === undefined || (bodyBytes > 0 && !mayHaveBody)) return undefined;
   const afterTarget = head.indexOf(' ', afterMethod + 1);
   const target = head.slice(afterMethod + 1, afterTarget);
-  if (!TARGET.test(target) || !head.startsWith(VERSION, afterTarget)) return undefined;
+  if (!isPlainTarget(target) || !head.startsWith(VERSION, afterTarget)) return undefined;
   const headers = readHeaders(head, afterTarget + VERSION.length);
   if (headers?.host === undefined) return undefined;
   const length = headers['content-length'];

@@ -1,11 +1,13 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { AssertionFailure, Secret, isPromise, parseTruth, whenReady } from '@coffer/kernel';
+import type { Socket } from 'node:net';
+import { AssertionFailure, Secret, isPromise, whenReady } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { DEFAULT_JSON_LIMITS, NEVER_ABORTED, ROOT_NAMESPACE, RequestError, badRequest, isStreamed } from '@coffer/sdk';
 import type { BodyStream, Connection, JsonLimits, Operation, Request } from '@coffer/sdk';
 import type { Located, Meter, Namespaces } from '@coffer/core-api';
 import { render } from '@coffer/core-pipeline';
-import type { GivenAgain } from '@coffer/core-pipeline';
+import type { GivenAgain, Licensable } from '@coffer/core-pipeline';
+import { answerHeaders } from './answer-head.ts';
 import type { Answerer, Rendered } from './answerer.ts';
 import { BodyBudget } from './body-budget.ts';
 import { clientAddress } from './client-address.ts';
@@ -16,17 +18,16 @@ import type { CorsRules } from './cors.ts';
 import type { Exchange } from './exchange.ts';
 import { queryFields } from './form-fields.ts';
 import { GUEST_MEMBERS_MAX, bodyTooLargeForGuest, guestBodyBytesMax, tooManyMembersForGuest } from './guests.ts';
-import { STAND_INS } from '@coffer/kernel/message-framer';
 import { leanBody } from './lean-body.ts';
 import { NodeExchange } from './node-exchange.ts';
 import type { ExchangeMeans } from './node-exchange.ts';
+import { operationOf } from './operation-of.ts';
 import { RelayedSocket } from './readers/relayed-socket.ts';
 import { Repeats } from './repeats.ts';
 import { measureBody } from './request-data.ts';
 import { headerText, saysWhere, tokenOf, whereOf, withoutToken, wrapTtlOf } from './request-headers.ts';
 import { redirectTo } from './redirect.ts';
 import { WELL_KNOWN, parseTarget } from './request-path.ts';
-import { STRICT_TRANSPORT } from './response-headers.ts';
 import type { ResponseHeaders } from './response-headers.ts';
 import { statusLabels } from './status-labels.ts';
 import type { ParsedTarget } from './request-path.ts';
@@ -85,15 +86,15 @@ export class RequestHandler {
   /** What exchanges need. */
   readonly means: ExchangeMeans;
   readonly repeats: Repeats;
-  readonly #deps: HandlerDeps;
-  readonly #options: HandlerOptions;
+  readonly deps: HandlerDeps;
+  readonly options: HandlerOptions;
   /** The senders of requests whose connections had shown no good token then. */
   readonly #strangers = new WeakMap<Exchange, Client>();
 
   constructor(deps: HandlerDeps, options: HandlerOptions) {
-    this.#deps = deps;
+    this.deps = deps;
     this.means = { clock: deps.clock, log: deps.log, bodies: deps.bodies ?? new BodyBudget() };
-    this.#options = options;
+    this.options = options;
     this.repeats = new Repeats(deps, options.verifiesCertificates === true);
   }
 
@@ -110,7 +111,7 @@ export class RequestHandler {
   serve(exchange: Exchange, client?: Client): void {
     if (client && !client.trusted) this.#getToKnow(exchange, client);
     const { origin } = exchange.headers;
-    if (this.#deps.cors && origin) this.#serveToPage(exchange, this.#deps.cors, origin);
+    if (this.deps.cors && origin) this.#serveToPage(exchange, this.deps.cors, origin);
     else this.#serve(exchange);
   }
 
@@ -128,9 +129,9 @@ export class RequestHandler {
     const token = tokenOf(exchange.headers);
     if (!client || client.trusted || token === undefined) return;
     const judge = async (): Promise<void> => {
-      if (await this.#deps.pipeline.isKnown(new Secret(token), this.#addressOf(exchange))) client.trust();
+      if (await this.deps.pipeline.isKnown(new Secret(token), this.#addressOf(exchange))) client.trust();
     };
-    judge().catch((error: unknown) => this.#deps.log.debug('a connection stays a stranger', { error }));
+    judge().catch((error: unknown) => this.deps.log.debug('a connection stays a stranger', { error }));
   }
 
   #serveToPage(exchange: Exchange, cors: CorsRules, origin: string): void {
@@ -175,7 +176,7 @@ export class RequestHandler {
     const told = error instanceof RequestError ? error : new RequestError('internal', undefined, { cause: error });
     // What is expected to fail now and then writes no line: a stranger could have it written without end.
     if (told.code === 'internal')
-      this.#deps.log.error('a request failed before it was understood', { cause: told.cause });
+      this.deps.log.error('a request failed before it was understood', { cause: told.cause });
     return renderFailure(told);
   }
 
@@ -187,19 +188,19 @@ export class RequestHandler {
     // A list is of a folder, whose path ends with a slash: policies are written for that.
     const isList = operation === 'list' || operation === 'scan';
     const path = isList && target.path !== '' && !target.path.endsWith('/') ? `${target.path}/` : target.path;
-    const located = this.#deps.namespaces.resolve(headerText(exchange.headers['x-vault-namespace']) ?? '', path);
+    const located = this.deps.namespaces.resolve(headerText(exchange.headers['x-vault-namespace']) ?? '', path);
     return whenReady(located, (place) => this.#answerAt(exchange, { ...place, query: target.query }, operation));
   }
 
   async #answerWellKnown(exchange: Exchange, { path: name, query }: ParsedTarget, does: Operation): Promise<Rendered> {
-    const path = await this.#deps.pipeline.wellKnown(name);
+    const path = await this.deps.pipeline.wellKnown(name);
     if (path === undefined) throw new RequestError('not-found');
     return this.#answerAt(exchange, { namespace: ROOT_NAMESPACE, path, query }, does);
   }
 
   #answerAt(exchange: Exchange, target: Target, operation: Operation): MaybePromise<Rendered> {
     if (!WRITES.has(operation)) return this.#run(exchange, target, operation, undefined);
-    const form = this.#deps.pipeline.bodyForm(target.namespace, target.path);
+    const form = this.deps.pipeline.bodyForm(target.namespace, target.path);
     if (form === 'streamed') {
       exchange.letFinish();
       // Strangers' bodies come in slowly while others ask, and this one may be long.
@@ -208,7 +209,7 @@ export class RequestHandler {
     }
     return whenReady(this.#collect(exchange, target), (body) => {
       if (form === 'raw') return this.#run(exchange, target, operation, { bytes: body, data: EMPTY });
-      const limits = this.#options.jsonLimits ?? DEFAULT_JSON_LIMITS;
+      const limits = this.options.jsonLimits ?? DEFAULT_JSON_LIMITS;
       const measured = measureBody(exchange, body, limits, form === 'any-patch');
       const run = (): MaybePromise<Rendered> =>
         this.#run(exchange, target, operation, { bytes: body, data: measured.parse() });
@@ -218,9 +219,9 @@ export class RequestHandler {
   }
 
   #collect(exchange: Exchange, target: Target): MaybePromise<Uint8Array> {
-    const fromBytes = guestBodyBytesMax(this.#deps.pipeline.sealed);
+    const fromBytes = guestBodyBytesMax(this.deps.pipeline.sealed);
     const permit = (): Promise<void> => this.#unlessGuest(exchange, bodyTooLargeForGuest(fromBytes), target);
-    return exchange.body(this.#options, { fromBytes, permit });
+    return exchange.body(this.options, { fromBytes, permit });
   }
 
   /**
@@ -231,7 +232,7 @@ export class RequestHandler {
     const token = tokenOf(exchange.headers);
     if (token === undefined) throw refusal;
     try {
-      await this.#deps.pipeline.vouchFor(new Secret(token), this.#addressOf(exchange), largeFor);
+      await this.deps.pipeline.vouchFor(new Secret(token), this.#addressOf(exchange), largeFor);
       this.#strangers.get(exchange)?.trust();
     } catch (error) {
       exchange.letFinish();
@@ -247,7 +248,7 @@ export class RequestHandler {
     bodyStream?: BodyStream,
   ): MaybePromise<Rendered> {
     const { headers } = exchange;
-    const { clock, random, pipeline } = this.#deps;
+    const { clock, random, pipeline } = this.deps;
     const token = tokenOf(headers);
     const wrapTtl = headerText(headers['x-vault-wrap-ttl']);
     const where = saysWhere(headers) ? whereOf(headers) : undefined;
@@ -264,7 +265,7 @@ export class RequestHandler {
       connection: this.#connectionOf(exchange),
       rawBody: body?.bytes,
       bodyStream,
-      deadlineMs: clock.monotonicMs() + this.#options.requestDurationMsMax,
+      deadlineMs: clock.monotonicMs() + this.options.requestDurationMsMax,
       // Reads end soon by themselves; what writes, or makes the active node write, is cancelled there, too.
       signal:
         body === undefined && bodyStream === undefined && operation !== 'delete' && wrapTtl === undefined
@@ -291,12 +292,12 @@ export class RequestHandler {
 
   /** Whether the clients of new connections are to be asked for certificates. */
   get wantsCertificates(): boolean {
-    return this.mayAskForCertificates && this.#deps.pipeline.wantsClientCertificates;
+    return this.mayAskForCertificates && this.deps.pipeline.wantsClientCertificates;
   }
 
   /** Whether that can ever be: it is a setting of the listener. */
   get mayAskForCertificates(): boolean {
-    return this.#options.asksForCertificates !== false;
+    return this.options.asksForCertificates !== false;
   }
 
   #connectionOf(exchange: Exchange): Connection {
@@ -304,9 +305,9 @@ export class RequestHandler {
     return {
       remoteAddress: this.#addressOf(exchange),
       remotePort: socket.remotePort ?? 0,
-      opens: this.#options.opens,
-      clientCertificates: this.#deps.pipeline.wantsClientCertificates ? certificatesOf(socket) : undefined,
-      certificateSerial: this.#options.verifiesCertificates ? certificateSerialOf(socket) : undefined,
+      opens: this.options.opens,
+      clientCertificates: this.deps.pipeline.wantsClientCertificates ? certificatesOf(socket) : undefined,
+      certificateSerial: this.options.verifiesCertificates ? certificateSerialOf(socket) : undefined,
       isStranger: this.#strangers.get(exchange)?.trusted === false,
     };
   }
@@ -314,38 +315,43 @@ export class RequestHandler {
   /** @throws RequestError `bad-request` */
   #addressOf({ socket, headers }: Exchange): string {
     const peer = socket.remoteAddress ?? '';
-    const decision = clientAddress(peer, headers['x-forwarded-for'], this.#options.forwardedFor);
+    const decision = clientAddress(peer, headers['x-forwarded-for'], this.options.forwardedFor);
     if ('refuse' in decision) throw badRequest(decision.refuse);
     return decision.address;
   }
 
-  #send(exchange: Exchange, rendered: Rendered | GivenAgain, more = NO_HEADERS): void {
+  #send(exchange: Exchange, rendered: Rendered | GivenAgain | Licensable, more = NO_HEADERS): void {
     const { status } = rendered;
     const body = leanBody(rendered.body);
-    this.#deps.meter?.count('core.response_status_code', statusLabels(status));
+    this.deps.meter?.count('core.response_status_code', statusLabels(status));
     if (rendered.givesToken) this.#strangers.get(exchange)?.trust();
     const streamed = isStreamed(body);
     const length =
       body === undefined || streamed ? 0 : typeof body === 'string' ? Buffer.byteLength(body) : body.length;
-    const headers: string[] = [];
-    const own = this.#options.responseHeaders?.of(status);
-    for (const name in more)
-      if (!own?.has(name) && !(name in rendered.headers)) headers.push(name, more[name] as string);
-    if (!own?.has(STRICT_TRANSPORT.name)) headers.push(STRICT_TRANSPORT.name, STRICT_TRANSPORT.value);
-    const namespace = exchange.headers['x-vault-namespace'];
-    if (typeof namespace === 'string' && namespace !== '') headers.push('x-vault-namespace', namespace);
-    for (const name in rendered.headers)
-      if (!own?.has(name.toLowerCase())) headers.push(name, rendered.headers[name] as string);
-    if (own) for (const [name, value] of own) headers.push(name, value);
+    const headers = answerHeaders(rendered, exchange.headers['x-vault-namespace'], this.options.responseHeaders, more);
     if (status !== 204 && !streamed) headers.push('content-length', String(length));
+    const learn = 'kept' in rendered ? this.repeats.learner(exchange, rendered) : undefined;
+    const makeLicence = 'makeLicence' in rendered ? rendered.makeLicence : undefined;
+    exchange.answer({
+      status,
+      headers,
+      body,
+      length,
+      isLast: this.isLast(exchange.socket, status),
+      learn,
+      makeLicence,
+    });
+  }
+
+  /** Whether a connection is to end with an answer. */
+  isLast(socket: Socket, status: number): boolean {
     // Behind a balancer the next connection leads to a node that serves.
     // So does it where a client may want to log in by a certificate, and was not asked for one.
-    const isLast =
-      (status === 503 && this.#deps.pipeline.sealed) ||
-      (this.wantsCertificates && wasNeverAsked(exchange.socket)) ||
-      (exchange.socket instanceof RelayedSocket && exchange.socket.isLeaving);
-    const learn = 'kept' in rendered ? this.repeats.learner(exchange, rendered) : undefined;
-    exchange.answer({ status, headers, body, length, isLast, learn });
+    return (
+      (status === 503 && this.deps.pipeline.sealed) ||
+      (this.wantsCertificates && wasNeverAsked(socket)) ||
+      (socket instanceof RelayedSocket && socket.isLeaving)
+    );
   }
 }
 
@@ -354,46 +360,4 @@ const NO_REQUEST = { id: '', operation: 'read' } as Request;
 /** A refusal before there was a request. */
 function renderFailure(error: RequestError): Rendered {
   return render(NO_REQUEST, { kind: 'failed', error });
-}
-
-function operationOf(method: string, target: ParsedTarget): Operation {
-  if (target.query?.get('help')) return 'help';
-  switch (STAND_INS.get(method) ?? method) {
-    case 'GET':
-      return readOf(target.query);
-    case 'HEAD':
-      return 'head';
-    case 'POST':
-    case 'PUT':
-      return 'update';
-    case 'PATCH':
-      return 'patch';
-    case 'DELETE':
-      return 'delete';
-    case 'LIST':
-      return 'list';
-    case 'SCAN':
-      return 'scan';
-    case 'OPTIONS':
-      throw badRequest('cannot handle internal-only request operation');
-    default:
-      throw new RequestError('unsupported-operation', `unsupported method: ${method}`);
-  }
-}
-
-function readOf(query: URLSearchParams | undefined): Operation {
-  if (query === undefined) return 'read';
-  const list = isTrue(query.get('list'), 'list');
-  const scan = isTrue(query.get('scan'), 'scan');
-  if (list && scan) throw badRequest('a request cannot both list and scan');
-  if (list) return 'list';
-  return scan ? 'scan' : 'read';
-}
-
-/** @throws RequestError for a text that is no boolean */
-function isTrue(text: string | null | undefined, name: string): boolean {
-  if (!text) return false;
-  const truth = parseTruth(text);
-  if (truth !== undefined) return truth;
-  throw badRequest(`query parameter "${name}" must be true or false`);
 }

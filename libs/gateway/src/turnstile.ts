@@ -197,6 +197,24 @@ export class Turnstile implements Client {
     return true;
   }
 
+  /**
+   * For a message that a reader thread has, and whose bytes do not come here. `vacate` ends it.
+   *
+   * @returns false where another one is under way, or the connection is ending
+   */
+  occupy(): boolean {
+    if (!this.isClear || !this.socket.writable) return false;
+    this.#answer = { headersSent: false, writableEnded: false, shouldKeepAlive: true };
+    this.working();
+    return true;
+  }
+
+  vacate(): void {
+    if (this.socket.destroyed) return;
+    this.sending();
+    this.over();
+  }
+
   /** The answer that was admitted will not come: another is admitted in its place, at once. */
   takeBack(): void {
     this.#served = false;

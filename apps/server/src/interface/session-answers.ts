@@ -41,6 +41,10 @@ export class SessionAnswers implements Answerer {
     return whenReady(this.#pipeline.handle(asked), (rendered) => this.#answered(request, rendered));
   }
 
+  get drafts(): Answerer['drafts'] {
+    return this.#pipeline.drafts;
+  }
+
   /** None is kept: the same cookie may stand for a session that has ended. */
   answerAgain(): undefined {
     return undefined;

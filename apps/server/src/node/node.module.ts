@@ -2,7 +2,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Module } from '@nestjs/common';
 import { RequestsInFlight } from '@coffer/core-pipeline';
-import { ReaderThreads, startReader } from '@coffer/gateway';
+import { ReaderThreads, draftsWrites, startReader } from '@coffer/gateway';
 import { systemClock, systemRandom } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import { Metrics } from '@coffer/metrics';
@@ -75,7 +75,7 @@ function makeWatchedImports({ storage }: ServerSettings, log: Log): WatchedImpor
 
 function makeReaderThreads({ readerThreads }: ServerSettings, log: Log): ReaderThreads {
   const start: typeof startReader = (task) => {
-    keepThreadHeapsSmall();
+    keepThreadHeapsSmall(draftsWrites(readerThreads));
     return startReader(task);
   };
   return new ReaderThreads(readerThreads, { clock: systemClock, log: log.named('http'), start });

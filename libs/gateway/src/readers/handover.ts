@@ -47,11 +47,31 @@ export class Handover {
   }
 }
 
-/** In the reader thread: makes a descriptor its own. The socket is paused. */
-export function takeOver(taken: Taken, connection: number, descriptor: number): Socket {
+/** What Node reads at once. */
+const READ_BYTES = 64 * 1024;
+/** All plain sockets of a thread are read into this. A buffer for each read would cost a fifteenth of a write. */
+let readRoom: Buffer | undefined;
+
+/**
+ * In the reader thread: makes a descriptor its own. The socket is paused.
+ *
+ * @param isPlain no TLS will read it. Its pieces may share their memory with others then.
+ */
+export function takeOver(taken: Taken, connection: number, descriptor: number, isPlain: boolean): Socket {
   // First: a thread that dies here loses a descriptor, which is less harm than to close one twice.
   taken[0] = connection;
   // A socket hands the options of streams on, and `pauseOnCreate` is what servers use for `pauseOnConnect`.
   const options = { fd: descriptor, allowHalfOpen: true, pauseOnCreate: true, highWaterMark: ONE_PIECE };
-  return new Socket(options);
+  if (!isPlain) return new Socket(options);
+  const buffer = (readRoom ??= Buffer.alloc(READ_BYTES));
+  const callback = (length: number): boolean => {
+    const piece = Buffer.allocUnsafe(length);
+    buffer.copy(piece, 0, 0, length);
+    buffer.fill(0, 0, length);
+    socket.emit('data', piece);
+    // Node may have begun to read again behind a pause.
+    return !socket.isPaused();
+  };
+  const socket: Socket = new Socket({ ...options, onread: { buffer, callback } });
+  return socket;
 }

@@ -1,8 +1,10 @@
 import type { ServerOptions } from 'node:https';
-import type { Basis } from '@coffer/core-pipeline';
+import type { JsonLimits } from '@coffer/sdk';
+import type { Basis, DraftTerms } from '@coffer/core-pipeline';
 import type { AnswerParts } from '../answer-text.ts';
 import type { MountReads } from '../free-answers.ts';
 import type { Taken } from './handover.ts';
+import type { PackedDrafts } from './packed-drafts.ts';
 
 /*
  * What the main thread and a reader thread tell each other, in batches. The main thread numbers the connections that
@@ -10,6 +12,7 @@ import type { Taken } from './handover.ts';
  */
 
 export type FromReader =
+  | DraftReport
   /** It has loaded its program: connections may come. */
   | readonly [kind: 'ready']
   /** The TLS handshake is over; undefined: the client was not asked for certificates. */
@@ -31,6 +34,7 @@ export type FromReader =
   | readonly [kind: 'answered', reads: readonly MountReads[], connections: readonly number[]];
 
 export type ToReader =
+  | DraftInstruction
   /** The descriptor is the thread's from now on. */
   | readonly [kind: 'open', connection: number, listener: number, descriptor: number]
   /** The TLS handshake may begin. */
@@ -52,12 +56,63 @@ export type ToReader =
   /** It may not: the main thread has to hear what came. */
   | readonly [kind: 'whole', connection: number]
   | readonly [kind: 'learn', answer: number, lesson: Lesson]
+  | readonly [kind: 'license', licence: number, lesson: DraftLesson]
+  /** It drops all licences. */
+  | readonly [kind: 'unlicense']
   /** What it has asked by the same word. */
   | readonly [kind: 'newest', isNewest: boolean]
   /** Other certificates, for new connections. */
   | readonly [kind: 'renew', listener: number, settings: TlsSettings]
   /** No answer that it knows holds any more. */
   | readonly [kind: 'forget'];
+
+/** Of writes that the thread drafts. */
+export type DraftReport =
+  /** A record for a write is not in the `RecordRing`. See `DraftOrder.rest`. */
+  | readonly [kind: 'lacks', licence: number, connection: number, rest: string]
+  | readonly [kind: 'drafted', licence: number, drafts: PackedDrafts];
+
+export type DraftInstruction =
+  /** The records are there now, or will not be. */
+  | readonly [kind: 'shared', connection: number]
+  /** Of drafts. Without an answer nothing was written: the main thread has to hear what came. */
+  | readonly [kind: 'settled', connections: readonly number[], answer: CommonAnswer | undefined];
+
+/** Whether the next batch waits until this one was worked on. Drafts need not: a thread has few under way. */
+export const awaitsNext = (batch: readonly FromReader[]): boolean => batch.some(([kind]) => kind !== 'drafted');
+
+/** What the answers to writes of one commit share, in letters of one byte each. */
+export interface CommonAnswer {
+  /** The head before the length of the body, and behind it. */
+  readonly beginning: string;
+  readonly end: string;
+  /** That of a failure; undefined: each has the body of its draft. */
+  readonly body: string | undefined;
+  /** The connections end. */
+  readonly isLast: boolean;
+}
+
+/** Of the licences of one thread, there and in the main one; see `Licence.bytes`. */
+export const LICENCES_BYTES_MAX = 4 * 1024 * 1024;
+
+/** Which writes a thread may draft, and how it does. */
+export interface DraftLesson {
+  /** See `PlainWrite`. */
+  readonly shape: string;
+  readonly contentType: string | undefined;
+  /** How the paths of targets begin, as `parseTarget` reads them. */
+  readonly folder: string;
+  /** Where `DraftOrder.rest` begins in them. */
+  readonly restAt: number;
+  readonly peer: string;
+  readonly listener: number;
+  /** The main thread looks at it, too: here it only saves a question. */
+  readonly basis: Basis;
+  readonly terms: DraftTerms;
+  readonly bytes: number;
+  readonly bodyBytesMax: number;
+  readonly jsonLimits: JsonLimits;
+}
 
 /** An answer that may be given again, each time with another date and another id. */
 export interface Lesson {

@@ -5,7 +5,7 @@ import { connect as connectSecurely } from 'node:tls';
 import { jest } from '@jest/globals';
 import { silentLog, systemClock, systemRandom } from '@coffer/kernel';
 import type { Namespaces } from '@coffer/core-api';
-import type { GivenAgain, KeptAnswer, Pipeline } from '@coffer/core-pipeline';
+import type { GivenAgain, KeptAnswer, Licence, Pipeline } from '@coffer/core-pipeline';
 import { certify } from '@coffer/testing/certificates';
 import { Holding } from '../body-budget.ts';
 import { FrontLimits } from '../front-limits.ts';
@@ -17,6 +17,7 @@ import { RequestHandler } from '../request-handler.ts';
 import type { Turnstile } from '../turnstile.ts';
 import { readerBeside } from './beside.fixture.ts';
 import { Moves } from './moves.ts';
+import type { Relief } from './moves.ts';
 
 const get = (path: string): string => `GET /v1/${path} HTTP/1.1\r\nHost: x\r\n\r\n`;
 const KNOWN = get('known');
@@ -49,6 +50,7 @@ async function open(options: Partial<ListenerOptions> = {}, limits?: FrontLimits
   const threads = { areWanted: true, calls: 0 };
   listener.relieveBy({
     isStanding: false,
+    drafts: true,
     isWanted: () => ++threads.calls > 0 && threads.areWanted,
     take: (socket) => (threads.areWanted ? link.take(socket, 0) : undefined),
   });
@@ -153,11 +155,53 @@ it.each([
   const socket = Object.assign(new EventEmitter(), { readableLength: 0, writableLength: 0, ...ofSocket }) as Socket;
   const moves = new Moves({ isSecure: false, isAudited: () => false, enter: () => undefined });
   const take = jest.fn(() => undefined);
-  moves.relief = { isStanding: false, isWanted: () => true, take };
+  moves.relief = { isStanding: false, drafts: true, isWanted: () => true, take };
   const watch = moves.watch(socket);
   for (let count = 0; count < 32; count++) watch.repeated({ socket, isClear: true, ...ofTurnstile } as Turnstile);
   socket.emit('data', Buffer.from(KNOWN));
   expect(take).toHaveBeenCalledTimes(times);
+});
+
+describe('a connection that writes', () => {
+  function watched(isSecure: boolean) {
+    const socket = Object.assign(new EventEmitter(), { readableLength: 0, writableLength: 0 }) as Socket;
+    const moves = new Moves({ isSecure, isAudited: () => false, enter: () => undefined });
+    const take = jest.fn<Relief['take']>(() => undefined);
+    moves.relief = { isStanding: false, drafts: true, isWanted: (habit) => habit === 'writes', take };
+    const watch = moves.watch(socket);
+    /** @param kinds `w`: a write that has a licence; `n`: one that has none; `o`: another request */
+    const ask = (kinds: string): void => {
+      for (const kind of kinds) {
+        socket.emit('data', Buffer.from('P'));
+        watch.whole();
+        if (kind !== 'o')
+          watch.wrote({ socket, isClear: true } as Turnstile, () => (kind === 'w' ? ({} as Licence) : undefined));
+      }
+    };
+    return { socket, moves, take, watch, ask };
+  }
+
+  it.each([
+    ['wwww', 0],
+    ['wwwww', 1],
+    ['ooooowwwww', 1],
+    ['wo'.repeat(20), 0],
+    ['n'.repeat(20), 0],
+  ])('is moved behind %s %i times', (kinds, times) => {
+    const { socket, take, ask } = watched(false);
+    ask(kinds);
+    expect(take.mock.calls).toEqual(Array.from({ length: times }, () => [socket, 'writes']));
+  });
+
+  it('is sent away with TLS, and the next one is no share of the main thread', () => {
+    const { socket, moves, take, watch, ask } = watched(true);
+    ask('w'.repeat(1023));
+    expect(watch.isLeaving).toBe(false);
+    ask('w');
+    expect(watch.isLeaving).toBe(true);
+    for (let count = 0; count < 2; count++) moves.deal(socket);
+    expect(take.mock.calls.map(([, habit]) => habit)).toEqual(['writes', undefined]);
+  });
 });
 
 describe('a connection that has moved', () => {

@@ -2,7 +2,8 @@ import type { Socket } from 'node:net';
 import { systemClock, wipe } from '@coffer/kernel';
 import { answerText } from '../answer-text.ts';
 import { certificatesOf, wasNeverAsked } from '../client-certificates.ts';
-import type { FromReader, Lesson, ToReader } from './messages.ts';
+import type { DraftInstruction, FromReader, Lesson, ToReader } from './messages.ts';
+import type { Writer } from './reader-drafts.ts';
 import type { SecureDoor } from './secure-door.ts';
 
 /** An answer that the main thread has taught. */
@@ -18,6 +19,8 @@ export interface ReaderMeans {
   readonly answerTo: (question: string) => KnownAnswer | undefined;
   /** Finds out whether an answer may be given again; `again` or `whole` follows, maybe at once. */
   readonly judge: (connection: number, known: KnownAnswer) => void;
+  /** As `ReaderDrafts.begin`. */
+  readonly draft: (writer: Writer, piece: Buffer, peer: string) => boolean;
   /** By its number. */
   readonly listener: number;
   /** Undefined: plain HTTP. */
@@ -27,14 +30,16 @@ export interface ReaderMeans {
 /** What concerns one connection. */
 type Instruction = Exclude<
   ToReader,
-  readonly ['open' | 'learn' | 'renew' | 'newest', ...unknown[]] | readonly ['forget']
+  | readonly ['open' | 'learn' | 'license' | 'renew' | 'newest', ...unknown[]]
+  | readonly ['forget' | 'unlicense']
+  | DraftInstruction
 >;
 
 /** Longer requests have no known answer. */
 const QUESTION_BYTES_MAX = 4096;
 
 /** A client's connection in a reader thread. */
-export class ReaderConnection {
+export class ReaderConnection implements Writer {
   readonly #id: number;
   /** With TLS the bare one until the handshake is over. */
   #socket: Socket;
@@ -50,8 +55,8 @@ export class ReaderConnection {
   #rests = false;
   /** As the main thread says. */
   #peer = '';
-  /** It is found out whether an answer may be given again to this piece. */
-  #asked: { readonly piece: Buffer; readonly known: KnownAnswer } | undefined;
+  /** It is found out whether an answer may be given again to this piece; without one, its write is under way. */
+  #asked: { readonly piece: Buffer; readonly known: KnownAnswer | undefined } | undefined;
 
   constructor(id: number, socket: Socket, means: ReaderMeans) {
     this.#id = id;
@@ -85,7 +90,11 @@ export class ReaderConnection {
         this.#hasEnded = true;
         this.#advance();
       })
-      .on('timeout', () => tell(['silent', this.#id, socket.bytesRead]))
+      .on('timeout', () => {
+        // While its write is under way, the client is silent with good reason.
+        if (this.#asked && !this.#asked.known) socket.setTimeout(socket.timeout ?? 0);
+        else tell(['silent', this.#id, socket.bytesRead]);
+      })
       .on('error', () => undefined);
   }
 
@@ -120,7 +129,7 @@ export class ReaderConnection {
       case 'again':
         return this.#answer(message[2]);
       case 'whole':
-        return this.#passOnAsked();
+        return this.passOnAsked();
     }
   }
 
@@ -134,42 +143,48 @@ export class ReaderConnection {
   }
 
   #take(piece: Buffer): void {
-    const { tell, judge } = this.#means;
-    const known = this.#rests ? this.#knownFor(piece) : undefined;
-    if (known) {
+    const { tell, judge, draft } = this.#means;
+    // Only for a client that has taken its last answer.
+    const mayAnswer = this.#rests && this.#socket.writableLength === 0;
+    const known = mayAnswer ? this.#knownFor(piece) : undefined;
+    if (known ?? (mayAnswer && draft(this, piece, this.#peer))) {
       this.#waiting.shift();
       this.#asked = { piece, known };
-      judge(this.#id, known);
+      if (known) judge(this.#id, known);
     } else if (this.#isRead) {
       this.#isRead = false;
       this.#rests = false;
       this.#passedOn += 1;
       this.#waiting.shift();
-      tell(['heard', this.#id, piece]);
+      tell(['heard', this.#id, alone(piece)]);
     }
   }
 
-  #passOnAsked(): void {
+  passOnAsked(): void {
     if (this.#asked) this.#waiting.unshift(this.#asked.piece);
     this.#asked = undefined;
     this.#rests = false;
     this.#advance();
   }
 
-  /** Only for a client that has taken its last answer. */
   #knownFor(piece: Buffer): KnownAnswer | undefined {
-    if (piece.length > QUESTION_BYTES_MAX || this.#socket.writableLength > 0) return undefined;
+    if (piece.length > QUESTION_BYTES_MAX) return undefined;
     const known = this.#means.answerTo(piece.toString('latin1'));
     const free = known?.free;
     return !free || (free.peer === this.#peer && free.listener === this.#means.listener) ? known : undefined;
   }
 
   #answer(requestId: string): void {
+    const parts = this.#asked?.known?.parts;
+    if (parts) this.answerAsked(answerText(parts, requestId, systemClock.nowMs()), false);
+  }
+
+  answerAsked(text: string, isLast: boolean): void {
     if (!this.#asked) return;
-    const { piece, known } = this.#asked;
+    wipe(this.#asked.piece);
     this.#asked = undefined;
-    wipe(piece);
-    this.#socket.write(answerText(known.parts, requestId, systemClock.nowMs()), 'latin1');
+    if (isLast) this.#rests = this.#isRead = false;
+    this.#socket.write(text, 'latin1');
     this.#advance();
   }
 
@@ -177,4 +192,12 @@ export class ReaderConnection {
     this.#hasEnded = false;
     this.#means.tell(['ended', this.#id]);
   }
+}
+
+/** A piece in memory of its own: what shares that would be sent along. */
+function alone(piece: Buffer): Uint8Array {
+  if (piece.length === piece.buffer.byteLength) return piece;
+  const copy = new Uint8Array(piece);
+  wipe(piece);
+  return copy;
 }

@@ -2,14 +2,18 @@ import type { Socket } from 'node:net';
 import { assert, whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { MountReads } from '../free-answers.ts';
+import { DraftLink } from './draft-link.ts';
+import type { DraftedWrites } from './drafted-writes.ts';
 import type { Handover } from './handover.ts';
 import { Lessons } from './lessons.ts';
 import type { Taught } from './lessons.ts';
+import { awaitsNext } from './messages.ts';
 import type { FromReader, Instructions, TlsSettings, ToReader } from './messages.ts';
 import { RelayedSocket } from './relayed-socket.ts';
 
 /** A listener, as far as connections of reader threads need it. */
 export interface RelayTarget {
+  readonly writes: DraftedWrites;
   /**
    * Does for a request what has to be done before it is answered as before.
    *
@@ -37,6 +41,7 @@ export class ReaderLink {
   readonly #sockets = new Map<number, RelayedSocket>();
   readonly #targetOf = new WeakMap<Socket, RelayTarget>();
   readonly #lessons = new Lessons();
+  readonly #drafts = new DraftLink(this.#sockets, (message) => this.#tell(message));
   #messages: ToReader[] = [];
   #next = false;
   #hears = false;
@@ -70,10 +75,14 @@ export class ReaderLink {
     const descriptor = this.#handover.give(id, own);
     if (descriptor === undefined) return undefined;
     this.#tell(['open', id, listener, descriptor]);
-    const socket = new RelayedSocket(id, own, {
+    const socket: RelayedSocket = new RelayedSocket(id, own, {
       tell: (message) => this.#tell(message),
       teach: (taught, text) => {
         if (!this.#isRetired) this.#tell(['learn', ...this.#lessons.add(taught, text, listener)]);
+      },
+      grant: (licence, head) => {
+        if (!this.#isRetired)
+          this.#drafts.grant({ licence, writes: target.writes, peer: socket.remoteAddress }, head, listener);
       },
       isRetired: () => this.#isRetired,
     });
@@ -89,8 +98,8 @@ export class ReaderLink {
     this.#hears = true;
     for (const message of messages) this.#follow(message);
     this.#hears = false;
-    this.#next = true;
-    this.#sendSoon();
+    this.#next ||= awaitsNext(messages);
+    if (this.#next || this.#messages.length > 0) this.#sendSoon();
   }
 
   /** No new connections, and no answers by the thread itself. Clients are sent away with their next answer. */
@@ -102,6 +111,7 @@ export class ReaderLink {
   /** The state is gone that its answers were made from. The table of changes says so already: this frees them. */
   forget(): void {
     this.#lessons.clear();
+    this.#drafts.forget();
     this.#tell(['forget']);
   }
 
@@ -118,6 +128,7 @@ export class ReaderLink {
   /** The thread is gone, and its connections with it. */
   close(): void {
     this.#handover.end();
+    this.#drafts.forget();
     for (const socket of this.#sockets.values()) socket.destroy();
   }
 
@@ -132,6 +143,10 @@ export class ReaderLink {
     }
     if (message[0] === 'answered') {
       this.#noteFree(message[1], message[2]);
+      return;
+    }
+    if (message[0] === 'lacks' || message[0] === 'drafted') {
+      this.#drafts.follow(message);
       return;
     }
     const [kind, id] = message;

@@ -29,6 +29,8 @@ const untilReady = (count: number): Promise<void> =>
 
 /** Says what it hears, as text. */
 class Echo implements SharedListener {
+  /** It gives no licence. */
+  declare readonly writes: SharedListener['writes'];
   secure: TlsSettings | undefined;
   relief: Relief | undefined;
   readonly sockets: Socket[] = [];
@@ -157,7 +159,7 @@ describe('reader threads', () => {
     await untilReady(2);
     for (let count = 0; count < 6; count++) await echo.client();
     expect(echo.relayed).toEqual([true, true, false, true, true, false]);
-    const wanted = [0, 1, 2].map((others) => Object.assign(echo, { others }).relief?.isWanted());
+    const wanted = [0, 1, 2].map((others) => Object.assign(echo, { others }).relief?.isWanted('reads'));
     expect(wanted).toEqual([false, false, true]);
   });
 
@@ -280,16 +282,16 @@ describe('reader threads that are not always there', () => {
     let isBusy = true;
     const { echo, threads } = await open(2, { isStanding: false, isBusy: () => isBusy });
     echo.others = 10;
-    echo.relief?.isWanted();
+    echo.relief?.isWanted('reads');
     threads.follow(memory);
     isBusy = false;
-    echo.relief?.isWanted();
+    echo.relief?.isWanted('reads');
     await aWhile();
     expect(workers.size).toBe(0);
     isBusy = true;
-    expect(echo.relief?.isWanted()).toBe(false);
+    expect(echo.relief?.isWanted('reads')).toBe(false);
     await untilReady(2);
-    expect(echo.relief?.isWanted()).toBe(true);
+    expect(echo.relief?.isWanted('reads')).toBe(true);
     await threads.end();
     threads.follow(memory);
     await aWhile();
@@ -299,20 +301,20 @@ describe('reader threads that are not always there', () => {
   it('end when they have had no connection and no call for a while, and begin again', async () => {
     const { echo, threads } = await open(1, { isStanding: false, isBusy: () => true });
     threads.follow(memory);
-    echo.relief?.isWanted();
+    echo.relief?.isWanted('reads');
     await untilReady(1);
     const client = await echo.client();
     for (let count = 0; count < 3; count++) look();
     expect(await say(client, 'a')).toBe('<a>');
     client.end();
     await until(() => echo.connectionCount === 0);
-    echo.relief?.isWanted();
+    echo.relief?.isWanted('reads');
     look();
     await aWhile();
     expect(workers.size).toBe(1);
     look();
     await until(() => workers.size === 0);
-    echo.relief?.isWanted();
+    echo.relief?.isWanted('reads');
     await untilReady(1);
   });
 });

@@ -1,4 +1,3 @@
-import type { Socket } from 'node:net';
 import { Worker } from 'node:worker_threads';
 import { sleep } from '@coffer/kernel';
 import type { CancelTimer, Clock, Log } from '@coffer/kernel';
@@ -7,11 +6,10 @@ import { loadCopyDescriptor } from './copy-descriptor.ts';
 import { Handover, noneTaken } from './handover.ts';
 import { loopLoad } from './loop-load.ts';
 import type { FromReader, ReaderTask, TlsSettings } from './messages.ts';
-import type { Relief } from './moves.ts';
+import type { Habit, Relief } from './moves.ts';
 import { ReaderLink } from './reader-link.ts';
 import type { RelayTarget } from './reader-link.ts';
 import { READER_PROGRAM } from './reader-thread.work.ts';
-import type { RelayedSocket } from './relayed-socket.ts';
 
 /** Clients may send so long what they were about to send when the threads began to end, in milliseconds. */
 const REST_MS = 500;
@@ -35,9 +33,14 @@ export interface SharedListener extends RelayTarget {
 /** How many reader threads a node has, and when. */
 export interface ReaderSettings {
   readonly count: number;
-  /** False: they begin when repeated reads keep the main thread busy, and end when none has a connection. */
+  /**
+   * False: they begin when repeated reads, or writes, keep the main thread busy, and end when none has a connection.
+   */
   readonly isStanding: boolean;
 }
+
+/** One thread would only become the busiest in the place of the main one, and take much more memory for it. */
+export const draftsWrites = ({ count }: ReaderSettings): boolean => count >= 2;
 
 export interface ReaderThreadsDeps {
   readonly clock: Clock;
@@ -95,8 +98,9 @@ export class ReaderThreads {
     for (const [number, listener] of listeners.entries())
       listener.relieveBy({
         isStanding,
-        isWanted: () => this.#isWanted(),
-        take: (socket) => this.#take(socket, number),
+        drafts: draftsWrites(this.#settings),
+        isWanted: (habit) => this.#isWanted(habit),
+        take: (socket, habit) => this.#emptiest(0, habit)?.take(socket, number),
       });
     this.#fill();
   }
@@ -127,17 +131,17 @@ export class ReaderThreads {
     return this.#endAll();
   }
 
-  #isWanted(): boolean {
+  #isWanted(habit: Habit): boolean {
     if (!this.#changes) return false;
     if (this.#demand) this.#demand.wasSeen = true;
     else if (!this.#settings.isStanding && this.#isBusy()) this.#beginForLoad();
     // With a lead of one, a move would only turn it round.
-    return this.#emptiest(2) !== undefined;
+    return this.#emptiest(2, habit) !== undefined;
   }
 
   #beginForLoad(): void {
     const { clock, log } = this.#deps;
-    log.info('reader threads begin: the main thread is busy, and reads repeat', { count: this.#settings.count });
+    log.info('reader threads begin: the main thread is busy, and requests repeat', { count: this.#settings.count });
     const look = (): void => {
       const isUsed = demand.wasSeen || [...this.#threads].some(({ link }) => link.count > 0);
       demand.wasSeen = false;
@@ -150,22 +154,19 @@ export class ReaderThreads {
     this.#fill();
   }
 
-  #take(socket: Socket, listener: number): RelayedSocket | undefined {
-    return this.#emptiest(0)?.take(socket, listener);
-  }
-
   /**
    * The thread with the fewest connections, if the main one has at least `lead` more. Beside other nodes the main one
-   * keeps no share: it has the read rounds, and reads of its own would make more of them.
+   * keeps no share: it has the read rounds, and reads of its own would make more of them. Nor does it keep writers: it
+   * has the commits of all.
    */
-  #emptiest(lead: number): ReaderLink | undefined {
+  #emptiest(lead: number, habit: Habit | undefined): ReaderLink | undefined {
     let emptiest: ReaderLink | undefined;
     let own = this.#listeners.reduce((sum, { connectionCount }) => sum + connectionCount, 0);
     for (const { link } of this.#threads) {
       own -= link.count;
       if (link.hasRoom && link.count < (emptiest?.count ?? Number.POSITIVE_INFINITY)) emptiest = link;
     }
-    const keepsShare = this.#changes?.isAlone === true;
+    const keepsShare = this.#changes?.isAlone === true && habit !== 'writes';
     return emptiest && keepsShare && emptiest.count + lead > own ? undefined : emptiest;
   }
 

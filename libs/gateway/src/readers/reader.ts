@@ -8,8 +8,10 @@ import type { Taken } from './handover.ts';
 import { NewestState } from './newest-state.ts';
 import { ReaderConnection } from './reader-connection.ts';
 import type { KnownAnswer } from './reader-connection.ts';
+import type { ReaderDrafts } from './reader-drafts.ts';
 import { SecureDoor } from './secure-door.ts';
-import type { FromReader, Instructions, ReaderTask, ToReader } from './messages.ts';
+import { awaitsNext } from './messages.ts';
+import type { DraftLesson, FromReader, Instructions, ReaderTask, ToReader } from './messages.ts';
 
 /** The way to the main thread. */
 export interface Line {
@@ -24,7 +26,7 @@ const ANSWERS_BYTES_MAX = 8 * 1024 * 1024;
 /**
  * Reads connections for the main thread, and passes on what comes on them. Where a client asks again what the main
  * thread has answered before, it gives that answer again: while nothing has changed, or where the main thread allows
- * it.
+ * it. It drafts writes that it has a licence for.
  */
 export class Reader {
   readonly #line: Line;
@@ -41,6 +43,10 @@ export class Reader {
     ANSWERS_BYTES_MAX,
     ({ parts }, question) => question.length + parts.reduce((sum, part) => sum + part.length, 0),
   );
+  /** Loaded with the first licence: a thread that only reads takes less memory. */
+  #drafts: ReaderDrafts | undefined;
+  /** How often all licences were dropped. */
+  #licencesDropped = 0;
   readonly #turns = new LoopTurns();
   /** Of each listener; undefined for plain HTTP. */
   readonly #doors: readonly (SecureDoor | undefined)[];
@@ -71,25 +77,47 @@ export class Reader {
     if (message[0] === 'learn') {
       const [, number, { question, ...known }] = message;
       this.#answers.set(question, { number, ...known });
-    } else if (message[0] === 'newest') this.#newest.hear(message[1]);
+    } else if (message[0] === 'shared' || message[0] === 'settled') this.#drafts?.follow(message);
+    else if (message[0] === 'license') void this.#license(message[1], message[2]);
+    else if (message[0] === 'unlicense') this.#unlicense();
+    else if (message[0] === 'newest') this.#newest.hear(message[1]);
     else if (message[0] === 'forget') this.#forget();
     else if (message[0] === 'renew') this.#doors[message[1]]?.renew(message[2]);
     else if (message[0] === 'open') this.#open(message[1], message[2], message[3]);
     else this.#connections.get(message[1])?.follow(message);
   }
 
+  /** Code that cannot be loaded ends the thread, as any fault of it does. */
+  async #license(number: number, lesson: DraftLesson): Promise<void> {
+    const dropped = this.#licencesDropped;
+    const { Drafter, ReaderDrafts } = await import('./reader-drafts.ts');
+    const drafter = await Drafter.load(lesson.terms);
+    if (dropped !== this.#licencesDropped) return;
+    this.#drafts ??= new ReaderDrafts(this.#changes, () => this.#sendSoon());
+    this.#drafts.learn({ ...lesson, number, drafter });
+  }
+
+  #unlicense(): void {
+    this.#licencesDropped += 1;
+    this.#drafts?.forget();
+  }
+
   #open(id: number, listener: number, descriptor: number): void {
-    const socket = takeOver(this.#taken, id, descriptor);
+    const socket = takeOver(this.#taken, id, descriptor, !this.#doors[listener]);
     const connection = new ReaderConnection(id, socket, {
       tell: (message) => this.#tell(message),
       trustedAsked: () => this.#turns.trustedAsked(),
       answerTo: (question) => this.#answers.get(question),
       judge: (connection, known) => this.#judge(connection, known),
+      draft: (writer, piece, peer) => this.#drafts?.begin(id, writer, piece, { peer, listener }) ?? false,
       listener,
       door: this.#doors[listener],
     });
     this.#connections.set(id, connection);
-    socket.once('close', () => this.#connections.delete(id));
+    socket.once('close', () => {
+      this.#connections.delete(id);
+      this.#drafts?.end(id);
+    });
   }
 
   #judge(connection: number, { number, free }: KnownAnswer): void {
@@ -131,9 +159,11 @@ export class Reader {
 
   #send(): void {
     if (this.#newest.ask()) this.#told.unshift(['newest']);
+    if (this.#drafts) this.#told.push(...this.#drafts.reports());
     if (this.#told.length === 0) return;
-    this.#waits = true;
     const batch = this.#told.splice(0, BATCH_MAX);
+    this.#waits = awaitsNext(batch);
+    if (this.#told.length > 0) this.#sendSoon();
     this.#line.postMessage(batch);
     // It was copied: tokens and key shares are not left in freed memory.
     for (const message of batch) if (message[0] === 'heard') wipe(message[2]);

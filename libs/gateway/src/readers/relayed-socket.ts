@@ -1,6 +1,8 @@
 import { Socket } from 'node:net';
 import { ONE_PIECE } from '@coffer/handshakes';
+import type { Licence, Licensable } from '@coffer/core-pipeline';
 import { SMALL_BYTES } from '../body-budget.ts';
+import type { PlainHead } from '../plain-head.ts';
 import type { Taught } from './lessons.ts';
 import type { ToReader } from './messages.ts';
 
@@ -12,9 +14,14 @@ export interface ReaderLine {
   readonly tell: (message: ToReader) => void;
   /** @param text the whole answer, as it was sent */
   readonly teach: (taught: Taught, text: string) => void;
+  /** @param head of the write that it comes from */
+  readonly grant: (licence: Licence, head: PlainHead) => void;
   /** Whether the thread is about to end. */
   readonly isRetired: () => boolean;
 }
+
+/** Where drafts fail again and again, a licence for each write would cost as much as the write. */
+const PIECES_PER_LICENCE = 8;
 
 type Done = (error?: Error | null) => void;
 interface Piece {
@@ -42,6 +49,8 @@ export class RelayedSocket extends Socket {
   #pieces = 0;
   /** Pieces that had come when the thread was last told that all is answered. */
   #restedAt = -1;
+  /** Pieces that have to have come before the next licence. */
+  #licensableAt = 0;
   /** Written, and not known to be taken. */
   #unconfirmedBytes = 0;
   #whenTaken: Done | undefined;
@@ -116,6 +125,14 @@ export class RelayedSocket extends Socket {
   /** The thread learns an answer that it does not know: otherwise it would have asked. */
   teach(taught: Taught, text: string): void {
     if (this.#restedAt === this.#pieces - 1 && text.length <= SMALL_BYTES) this.#line.teach(taught, text);
+  }
+
+  /** As `teach`, for a write. */
+  offerLicence(makeLicence: Licensable['makeLicence'], head: PlainHead): void {
+    if (this.#restedAt !== this.#pieces - 1 || this.#pieces < this.#licensableAt) return;
+    this.#licensableAt = this.#pieces + PIECES_PER_LICENCE;
+    const licence = makeLicence();
+    if (licence) this.#line.grant(licence, head);
   }
 
   override setTimeout(ms: number, callback?: () => void): this {
