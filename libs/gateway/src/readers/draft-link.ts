@@ -1,4 +1,4 @@
-import { BoundedCache, systemClock } from '@coffer/kernel';
+import { BoundedCache, clientNetwork, systemClock } from '@coffer/kernel';
 import type { CancelTimer } from '@coffer/kernel';
 import type { Licence } from '@coffer/core-pipeline';
 import type { PlainHead } from '../plain-head.ts';
@@ -50,6 +50,7 @@ export class DraftLink {
       shape,
       contentType: head.headers['content-type'],
       peer,
+      household: clientNetwork(peer),
       listener,
       basis,
       terms,

@@ -100,6 +100,8 @@ export interface DraftLesson {
   /** See `PlainWrite`. */
   readonly shape: string;
   readonly contentType: string | undefined;
+  /** The address under which the peer takes turns with others. */
+  readonly household: string;
   /** How the paths of targets begin, as `parseTarget` reads them. */
   readonly folder: string;
   /** Where `DraftOrder.rest` begins in them. */

@@ -83,8 +83,8 @@ async function open(options: Partial<ListenerOptions> = {}) {
     };
     return { socket, ask };
   };
-  const drafting = async () => {
-    const made = client();
+  const drafting = async (address?: string) => {
+    const made = client(address);
     while (!(await made.ask()).includes('by: draft'));
     node.whole = node.drafts.length = 0;
     return made;
@@ -161,15 +161,28 @@ describe('a write in a reader thread', () => {
     await Promise.all(closed);
   });
 
+  it('takes turns with those of other addresses', async () => {
+    const { node, drafting } = await open();
+    const flood = [];
+    while (flood.length < 60) flood.push(await drafting());
+    const other = await drafting('127.0.0.2');
+    await Promise.all([...flood.map(({ ask }) => ask()), other.ask(post('{}', 'other'))]);
+    const first = node.drafts.slice(0, 33).map(({ rest }) => rest);
+    expect([node.drafts.length, first.includes('other')]).toEqual([61, true]);
+  });
+
   it('goes the whole way where 256 are under way', async () => {
-    const { node, drafting, client, hold } = await open();
-    await drafting();
+    const { node, link, drafting, client, hold } = await open();
+    const first = await drafting();
     const clients = Array.from({ length: 260 }, () => client());
     for (const { ask } of clients) await ask();
     const [letGo, whole] = [hold(), node.whole];
     const answers = clients.map(({ ask }) => ask());
     await until(() => node.drafts.length + node.whole - whole === 260);
-    expect(node.drafts).toHaveLength(256);
+    // Also where their clients are gone.
+    for (const { socket } of clients) socket.resetAndDestroy();
+    await until(() => link.count === 1);
+    expect([await first.ask(), node.drafts.length]).toEqual([expect.stringContaining('by: whole'), 256]);
     letGo();
     await Promise.all(answers);
   });

@@ -1,5 +1,4 @@
-import { BoundedCache, systemClock, systemRandom } from '@coffer/kernel';
-import type { JsonObject } from '@coffer/sdk';
+import { BoundedCache, Waves, systemClock, systemRandom } from '@coffer/kernel';
 import type { ChangeTable } from '@coffer/core-pipeline/change-table';
 import { Drafter } from '@coffer/core-pipeline/drafter';
 import type { AnsweredDraft } from '@coffer/core-pipeline/drafter';
@@ -29,17 +28,17 @@ interface Licensed extends DraftLesson {
   readonly drafter: Drafter;
 }
 
-/** A write that has a licence, and is taken apart. */
-interface Understood {
+interface UnderWay {
+  readonly connection: number;
   readonly licensed: Licensed;
+  /** See `DraftOrder`. */
   readonly rest: string;
-  readonly data: JsonObject;
-}
-
-interface UnderWay extends Understood {
-  readonly writer: Writer;
-  /** A second try has all records that the main thread shares. */
-  wasTried: boolean;
+  /** As it came: parsed, it may take twenty times as much. */
+  readonly body: Buffer;
+  /** Undefined: the client is gone. */
+  writer: Writer | undefined;
+  /** The main thread has shared what it will. */
+  hasAsked: boolean;
   draft: AnsweredDraft | undefined;
   /** The main thread has the draft. */
   isReported: boolean;
@@ -64,6 +63,7 @@ export class ReaderDrafts {
   );
   /** By connection. */
   readonly #underWay = new Map<number, UnderWay>();
+  readonly #waves = new Waves();
   #lacking: DraftReport[] = [];
 
   /** @param wanted called when there is something to tell; `reports` is to follow soon */
@@ -94,17 +94,18 @@ export class ReaderDrafts {
   begin(connection: number, writer: Writer, piece: Buffer, sender: Sender): boolean {
     const hasRoom = this.#underWay.size < UNDER_WAY_MAX && piece.length <= REQUEST_BYTES_MAX;
     const plain = hasRoom && this.#licences.count > 0 ? readPlainWrite(piece) : undefined;
-    const understood = plain && attempt(() => this.#understand(plain, sender));
-    if (!understood) return false;
-    const { licensed, rest, data } = understood;
-    const write = { licensed, rest, data, writer, wasTried: false, draft: undefined, isReported: false };
-    if (!this.#draft(connection, write)) return false;
+    const found = plain && attempt(() => this.#licenceFor(plain, sender));
+    if (!found) return false;
+    const [licensed, rest] = found;
+    const { body } = plain;
+    const write = { connection, licensed, rest, body, writer, hasAsked: false, draft: undefined, isReported: false };
     this.#underWay.set(connection, write);
+    this.#draftInTurn(write);
     return true;
   }
 
   /** @throws RequestError as the whole way */
-  #understand({ target, shape, body }: PlainWrite, sender: Sender): Understood | undefined {
+  #licenceFor({ target, shape, body }: PlainWrite, sender: Sender): readonly [Licensed, rest: string] | undefined {
     const known = this.#licences.get(shape);
     if (!known) return undefined;
     const { path, query, redirect } = parseTarget(target);
@@ -117,22 +118,21 @@ export class ReaderDrafts {
         path.startsWith(folder) &&
         this.#changes.holds(basis, nowMs),
     );
-    if (!licensed || body.length > licensed.bodyBytesMax) return undefined;
-    const head = { method: 'POST', headers: { 'content-type': licensed.contentType } };
-    return { licensed, rest: path.slice(licensed.restAt), data: measureBody(head, body, licensed.jsonLimits).parse() };
+    return licensed && body.length <= licensed.bodyBytesMax ? [licensed, path.slice(licensed.restAt)] : undefined;
   }
 
-  /** @returns false where it has to go the whole way */
-  #draft(connection: number, write: UnderWay): boolean {
-    const { licensed, rest, data } = write;
-    const order = { requestId: systemRandom.uuid(), rest, data, nowMs: systemClock.nowMs() };
-    const draft = attempt(() => licensed.drafter.draft(order));
-    if (draft === undefined || (draft === 'lacks' && write.wasTried)) return false;
-    write.wasTried = true;
-    if (draft === 'lacks') this.#lacking.push(['lacks', licensed.number, connection, rest]);
-    else write.draft = draft;
-    this.#wanted();
-    return true;
+  /** One may take a millisecond, and hundreds may come at once. Addresses take turns, and other requests get through. */
+  #draftInTurn(write: UnderWay): void {
+    const { connection, licensed, rest } = write;
+    this.#waves.join(licensed.household, () => {
+      if (!write.writer) return;
+      const draft = attempt(() => draftOf(write));
+      if (draft === undefined || (draft === 'lacks' && write.hasAsked))
+        return this.#end(connection)?.writer?.passOnAsked();
+      if (draft === 'lacks') this.#lacking.push(['lacks', licensed.number, connection, rest]);
+      else write.draft = draft;
+      this.#wanted();
+    });
   }
 
   /** What the main thread has not been told yet. The drafts of one licence go together. */
@@ -157,23 +157,38 @@ export class ReaderDrafts {
     if (message[0] === 'shared') {
       const [, connection] = message;
       const write = this.#underWay.get(connection);
-      if (write && !this.#draft(connection, write)) this.end(connection)?.writer.passOnAsked();
+      if (!write) return;
+      write.hasAsked = true;
+      this.#draftInTurn(write);
       return;
     }
     const [, connections, answer] = message;
     for (const connection of connections) {
-      const write = this.end(connection);
-      if (!answer) write?.writer.passOnAsked();
-      else if (write?.draft) write.writer.answerAsked(answerText(answer, write.draft.body), answer.isLast);
+      const write = this.#end(connection);
+      if (!answer) write?.writer?.passOnAsked();
+      else if (write?.draft) write.writer?.answerAsked(answerText(answer, write.draft.body), answer.isLast);
     }
   }
 
-  /** The write of a connection is over, or the connection is. */
-  end(connection: number): UnderWay | undefined {
+  /** A connection has ended. A draft that the main thread has keeps its place: else hang-ups would pile them up there. */
+  closed(connection: number): void {
+    const write = this.#underWay.get(connection);
+    if (write) write.writer = undefined;
+    if (!write?.isReported) this.#end(connection);
+  }
+
+  #end(connection: number): UnderWay | undefined {
     const write = this.#underWay.get(connection);
     this.#underWay.delete(connection);
     return write;
   }
+}
+
+/** @throws as `measureBody` and `Drafter.draft` */
+function draftOf({ licensed, rest, body }: UnderWay): ReturnType<Drafter['draft']> {
+  const head = { method: 'POST', headers: { 'content-type': licensed.contentType } };
+  const data = measureBody(head, body, licensed.jsonLimits).parse();
+  return licensed.drafter.draft({ requestId: systemRandom.uuid(), rest, data, nowMs: systemClock.nowMs() });
 }
 
 /** Undefined where it fails. The whole way meets the same failure, and tells it to the client or to the log. */

@@ -116,7 +116,7 @@ export class Reader {
     this.#connections.set(id, connection);
     socket.once('close', () => {
       this.#connections.delete(id);
-      this.#drafts?.end(id);
+      this.#drafts?.closed(id);
     });
   }
 
