@@ -63,7 +63,7 @@ export class DraftedWrites {
     const { handler, connections, turns } = this.#means;
     turns.trustedAsked();
     const waiting: Waiting[] = [];
-    for (const [connection, { requestId, rest, places, ops, events }] of drafts) {
+    for (const [connection, { requestId, rest, stamps, ops, events }] of drafts) {
       const socket = socketOf(connection);
       const turnstile = socket && connections.of(socket);
       if (!turnstile?.occupy()) continue;
@@ -71,7 +71,7 @@ export class DraftedWrites {
         connection,
         requestId,
         rest,
-        places,
+        stamps,
         ops,
         events,
         remotePort: socket?.remotePort ?? 0,

@@ -9,12 +9,12 @@ type Row = readonly [
   requestId: string,
   rest: string,
   events: string,
-  places: readonly number[],
+  stamps: readonly number[],
   ops: readonly (string | number)[],
 ];
 
 /** Drafts on their way to the main thread. Lists and one buffer are copied many times faster than objects and many. */
-export type PackedDrafts = readonly [rows: readonly Row[], envelopes: Uint8Array];
+export type PackedDrafts = readonly [rows: readonly Row[], envelopes: Uint8Array<ArrayBuffer>];
 
 /** In the place of a length. */
 const DELETED = -1;
@@ -24,7 +24,7 @@ export function packDrafts(drafts: readonly DraftOf[]): PackedDrafts {
   for (const [, { ops }] of drafts) for (const op of ops) if (op.kind === 'put') length += op.value.length;
   const envelopes = new Uint8Array(length);
   let at = 0;
-  const rows = drafts.map(([connection, { requestId, rest, events, places, ops }]): Row => {
+  const rows = drafts.map(([connection, { requestId, rest, events, stamps, ops }]): Row => {
     const flat: (string | number)[] = [];
     for (const op of ops) {
       flat.push(op.key, op.kind === 'put' ? op.value.length : DELETED);
@@ -32,14 +32,14 @@ export function packDrafts(drafts: readonly DraftOf[]): PackedDrafts {
       envelopes.set(op.value, at);
       at += op.value.length;
     }
-    return [connection, requestId, rest, events, places, flat];
+    return [connection, requestId, rest, events, stamps, flat];
   });
   return [rows, envelopes];
 }
 
 export function unpackDrafts([rows, envelopes]: PackedDrafts): DraftOf[] {
   let at = 0;
-  return rows.map(([connection, requestId, rest, events, places, flat]) => {
+  return rows.map(([connection, requestId, rest, events, stamps, flat]) => {
     const ops: Draft['ops'][number][] = [];
     for (let index = 0; index < flat.length; index += 2) {
       const [key, length] = [flat[index] as string, flat[index + 1] as number];
@@ -49,6 +49,6 @@ export function unpackDrafts([rows, envelopes]: PackedDrafts): DraftOf[] {
           : { kind: 'put', key, value: envelopes.subarray(at, (at += length)) },
       );
     }
-    return [connection, { requestId, rest, events, places, ops }];
+    return [connection, { requestId, rest, events, stamps, ops }];
   });
 }

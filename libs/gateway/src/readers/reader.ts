@@ -15,7 +15,8 @@ import type { DraftLesson, FromReader, Instructions, ReaderTask, ToReader } from
 
 /** The way to the main thread. */
 export interface Line {
-  postMessage(messages: readonly FromReader[]): void;
+  /** @param moved buffers of the messages that need not be copied */
+  postMessage(messages: readonly FromReader[], moved: ArrayBuffer[]): void;
 }
 
 /** What a batch has at most: the main thread works on all of it in one turn of its loop. */
@@ -164,7 +165,10 @@ export class Reader {
     const batch = this.#told.splice(0, BATCH_MAX);
     this.#waits = awaitsNext(batch);
     if (this.#told.length > 0) this.#sendSoon();
-    this.#line.postMessage(batch);
+    this.#line.postMessage(
+      batch,
+      batch.flatMap((message) => (message[0] === 'drafted' ? [message[2][1].buffer] : [])),
+    );
     // It was copied: tokens and key shares are not left in freed memory.
     for (const message of batch) if (message[0] === 'heard') wipe(message[2]);
   }

@@ -41,7 +41,7 @@ export interface DraftOrder {
 /** What a write would do. */
 export interface Draft extends Pick<DraftOrder, 'requestId' | 'rest'> {
   /** Of the records that it was made from, in the order of `Draftable.reads`. */
-  readonly places: readonly number[];
+  readonly stamps: readonly number[];
   /** By keys of the whole store. Values are envelopes. */
   readonly ops: readonly WriteOp[];
   /** A list of `MountEvent` as JSON: mostly nobody listens, and nobody reads it. */
@@ -87,15 +87,15 @@ export class Drafter {
     const { values, warnings } = coerceFields(fields, captures, data, arbitraryFields);
     if (warnings.length > 0) return undefined;
     const records = new Map<string, Uint8Array | undefined>();
-    const places: number[] = [];
+    const stamps: number[] = [];
     for (const name of this.#draftable.reads(captures)) {
       const stored = storagePrefix + name;
       const found = this.#ring.find(stored);
       if (!found || (found.envelope && termOf(found.envelope) !== key.term)) return 'lacks';
-      const { envelope, place } = found;
+      const { envelope, stamp } = found;
       if (envelope && isWrappedEnvelope(envelope)) return undefined;
       records.set(name, envelope && openEnvelope(key.cipherKey, stored, envelope));
-      places.push(place);
+      stamps.push(stamp);
     }
     const view = new DraftView(records);
     const events: MountEvent[] = [];
@@ -113,7 +113,7 @@ export class Drafter {
     if (status !== this.#terms.status || typeof body !== 'string') return undefined;
     const bytes = [...view.written.values()].reduce((sum, value) => sum + (value?.length ?? 0), 0);
     if (view.written.size === 0 || bytes > WRITTEN_BYTES_MAX) return undefined;
-    return { requestId, rest, places, ops: this.#sealed(view), events: JSON.stringify(events), body };
+    return { requestId, rest, stamps, ops: this.#sealed(view), events: JSON.stringify(events), body };
   }
 
   #sealed({ written }: DraftView): WriteOp[] {

@@ -3,32 +3,33 @@ import { hashOf } from '../change-table.ts';
 /** A record as a thread has found it. */
 export interface FoundRecord {
   /** Names this very state of the record: see `RecordRing.holds`. */
-  readonly place: number;
+  readonly stamp: number;
   /** As it is stored, in the ring's memory; undefined: there is no such record. */
   readonly envelope: Uint8Array | undefined;
 }
 
-/** Keys that share a slot push each other out: one in a hundred of 10,000 keys does. */
-const SLOTS = 2 ** 20;
-/** The word behind the slots: the place of the next record. */
-const HEAD = SLOTS;
-const WORDS_BYTES = (SLOTS + 1) * Int32Array.BYTES_PER_ELEMENT;
+/** Keys that share a slot push each other out: two in a hundred of 10,000 keys do. */
+const SLOTS = 2 ** 19;
+/** A slot is two words: the place of its cell, and the stamp of the record in it. The next place stands behind all. */
+const STAMP = 1;
+const HEAD = SLOTS * 2;
+const WORDS_BYTES = (HEAD + 1) * Int32Array.BYTES_PER_ELEMENT;
 /** Places are counted in so many bytes. */
 const UNIT_BYTES = 64;
-/** Here, after 64 GiB of records, the ring is emptied and its places begin anew. No draft is under way for so long. */
-const PLACE_MAX = 2 ** 30;
-/** Before the key and the envelope stand their lengths, as two 32-bit numbers. */
-const LENGTHS_BYTES = 8;
+/** Stamps begin anew here, and places with an empty ring. No draft is under way for a billion records. */
+const COUNT_MAX = 2 ** 30;
+/** A cell begins with three 32-bit numbers: its units, and the lengths of the key and the envelope behind them. */
+const [KEY_LENGTH_AT, LENGTH_AT, KEY_AT] = [4, 8, 12];
 const ABSENT = -1;
-/** No record has this place. */
-const NOWHERE = 0;
+/** Neither a place nor a stamp. */
+const NONE = 0;
 
-const slotOf = (key: string): number => hashOf(key) & (SLOTS - 1);
+const slotOf = (key: string): number => (hashOf(key) & (SLOTS - 1)) * 2;
 
 /**
- * Stored records in memory that all threads see. They are encrypted, as in the store. Only the main thread writes: it
- * adds them one behind the other, over the oldest. Each slot of keys names the place of one record. Places go on
- * counting from round to round, so that they tell what was overwritten.
+ * Stored records in memory that all threads see. They are encrypted, as in the store. Only the main thread writes. A
+ * record takes the cell of its slot where it fits there; new cells lie one behind the other, over the oldest. Places go
+ * on counting from round to round, so that they tell what was overwritten.
  */
 export class RecordRing {
   readonly memory: SharedArrayBuffer;
@@ -36,14 +37,15 @@ export class RecordRing {
   readonly #bytes: Buffer;
   /** Places in one round. */
   readonly #round: number;
-  readonly #placeMax: number;
+  readonly #countMax: number;
+  #lastStamp = NONE;
 
-  constructor(memory: SharedArrayBuffer, placeMax = PLACE_MAX) {
+  constructor(memory: SharedArrayBuffer, countMax = COUNT_MAX) {
     this.memory = memory;
-    this.#words = new Int32Array(memory, 0, SLOTS + 1);
+    this.#words = new Int32Array(memory, 0, HEAD + 1);
     this.#bytes = Buffer.from(memory, WORDS_BYTES);
     this.#round = Math.floor(this.#bytes.length / UNIT_BYTES);
-    this.#placeMax = placeMax;
+    this.#countMax = countMax;
   }
 
   /** A new one, with room for so many bytes of records. */
@@ -53,37 +55,41 @@ export class RecordRing {
 
   /** In the main thread. It takes the slot of another key, too. @param envelope far smaller than the ring */
   put(key: string, envelope: Uint8Array | undefined): void {
-    const bytes = this.#bytes;
-    const keyBytes = Buffer.byteLength(key);
-    const place = this.#reserve(Math.ceil((LENGTHS_BYTES + keyBytes + (envelope?.length ?? 0)) / UNIT_BYTES));
-    const at = (place % this.#round) * UNIT_BYTES;
-    bytes.writeInt32LE(keyBytes, at);
-    bytes.writeInt32LE(envelope?.length ?? ABSENT, at + 4);
-    bytes.write(key, at + LENGTHS_BYTES);
-    // Natively: V8 copies into shared memory word by word.
-    if (envelope) Buffer.prototype.copy.call(envelope, bytes, at + LENGTHS_BYTES + keyBytes);
-    Atomics.store(this.#words, slotOf(key), place);
+    const [bytes, slot, keyBytes] = [this.#bytes, slotOf(key), Buffer.byteLength(key)];
+    const units = Math.ceil((KEY_AT + keyBytes + (envelope?.length ?? 0)) / UNIT_BYTES);
+    Atomics.store(this.#words, slot + STAMP, NONE);
+    let place = Atomics.load(this.#words, slot);
+    if (!this.#isIntact(place) || bytes.readInt32LE(this.#at(place)) < units) place = this.#newCell(units);
+    const at = this.#at(place);
+    bytes.writeInt32LE(keyBytes, at + KEY_LENGTH_AT);
+    bytes.writeInt32LE(envelope?.length ?? ABSENT, at + LENGTH_AT);
+    bytes.write(key, at + KEY_AT);
+    if (envelope) bytes.set(envelope, at + KEY_AT + keyBytes);
+    this.#lastStamp = (this.#lastStamp % this.#countMax) + 1;
+    Atomics.store(this.#words, slot, place);
+    // Last: who reads this stamp reads these bytes, or has a stamp that no longer holds.
+    Atomics.store(this.#words, slot + STAMP, this.#lastStamp);
   }
 
-  /** Moves the head before anything is overwritten. No record goes round the end. */
-  #reserve(units: number): number {
-    let place = Atomics.load(this.#words, HEAD);
-    if (place >= this.#placeMax) this.clear();
-    if (place === NOWHERE || place >= this.#placeMax) place = this.#round;
+  /** No cell goes round the end. @returns its place */
+  #newCell(units: number): number {
+    if (Atomics.load(this.#words, HEAD) >= this.#countMax) this.clear();
+    let place = Atomics.load(this.#words, HEAD) || this.#round;
     const left = this.#round - (place % this.#round);
     if (units > left) place += left;
     Atomics.store(this.#words, HEAD, place + units);
+    this.#bytes.writeInt32LE(units, this.#at(place));
     return place;
   }
 
   /** In the main thread: the record has changed. */
   remove(key: string): void {
-    Atomics.store(this.#words, slotOf(key), NOWHERE);
+    Atomics.store(this.#words, slotOf(key) + STAMP, NONE);
   }
 
   /** In the main thread: all have changed. */
   clear(): void {
-    this.#words.fill(NOWHERE, 0, SLOTS);
+    this.#words.fill(NONE);
   }
 
   /**
@@ -93,23 +99,31 @@ export class RecordRing {
    * @returns undefined where the key is not here
    */
   find(key: string): FoundRecord | undefined {
-    const bytes = this.#bytes;
-    const place = Atomics.load(this.#words, slotOf(key));
-    if (!this.#isIntact(place)) return undefined;
-    const at = (place % this.#round) * UNIT_BYTES;
-    const keyEnd = at + LENGTHS_BYTES + bytes.readInt32LE(at);
-    const length = bytes.readInt32LE(at + 4);
-    // Again, since torn lengths may name megabytes.
-    if (!this.#isIntact(place) || bytes.toString('utf8', at + LENGTHS_BYTES, keyEnd) !== key) return undefined;
-    return { place, envelope: length === ABSENT ? undefined : bytes.subarray(keyEnd, keyEnd + length) };
+    const [bytes, slot] = [this.#bytes, slotOf(key)];
+    const stamp = Atomics.load(this.#words, slot + STAMP);
+    if (stamp === NONE) return undefined;
+    const at = this.#at(Atomics.load(this.#words, slot));
+    const keyEnd = at + KEY_AT + bytes.readInt32LE(at + KEY_LENGTH_AT);
+    const length = bytes.readInt32LE(at + LENGTH_AT);
+    // Behind the lengths, since those of an overwritten cell may name megabytes.
+    if (!this.#holdsAt(slot, stamp) || bytes.toString('utf8', at + KEY_AT, keyEnd) !== key) return undefined;
+    return { stamp, envelope: length === ABSENT ? undefined : bytes.subarray(keyEnd, keyEnd + length) };
   }
 
-  /** Whether the record that was found at a place is still the newest, and none of its bytes was ever overwritten. */
-  holds(key: string, place: number): boolean {
-    return Atomics.load(this.#words, slotOf(key)) === place && this.#isIntact(place);
+  /** Whether the record that was found with a stamp is still the newest, and none of its bytes was ever overwritten. */
+  holds(key: string, stamp: number): boolean {
+    return stamp !== NONE && this.#holdsAt(slotOf(key), stamp);
+  }
+
+  #holdsAt(slot: number, stamp: number): boolean {
+    return Atomics.load(this.#words, slot + STAMP) === stamp && this.#isIntact(Atomics.load(this.#words, slot));
   }
 
   #isIntact(place: number): boolean {
-    return place !== NOWHERE && Atomics.load(this.#words, HEAD) - place <= this.#round;
+    return place !== NONE && Atomics.load(this.#words, HEAD) - place <= this.#round;
+  }
+
+  #at(place: number): number {
+    return (place % this.#round) * UNIT_BYTES;
   }
 }

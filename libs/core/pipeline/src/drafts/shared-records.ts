@@ -39,7 +39,7 @@ export class SharedRecords {
   share(key: string, term: number): void {
     const ring = this.#ring;
     const found = ring?.find(key);
-    // At another place it would void the drafts that are made from it.
+    // With another stamp it would void the drafts that are made from it.
     if (!ring || (found && (!found.envelope || termOf(found.envelope) === term))) return;
     this.#unsubscribe ??= this.#barrier.subscribe(({ keys, everything }) => {
       if (everything) ring.clear();
@@ -52,8 +52,8 @@ export class SharedRecords {
   }
 
   /** See `RecordRing.holds`. */
-  holds(key: string, place: number): boolean {
-    return this.#ring?.holds(key, place) ?? false;
+  holds(key: string, stamp: number): boolean {
+    return this.#ring?.holds(key, stamp) ?? false;
   }
 
   close(): void {

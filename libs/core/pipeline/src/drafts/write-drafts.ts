@@ -39,10 +39,10 @@ export async function writeDrafts<D extends Draft>(
   for (const draft of drafts) {
     if (!isAllowed(licence, acl, draft)) continue;
     const read = keysReadFor(licence, draft.rest);
-    const { ops, places } = draft;
+    const { ops, stamps } = draft;
     // One that would have to wait for other writers must not hold up the rest.
     const isCurrent = (key: string, at: number): boolean =>
-      services.records.holds(key, places[at] ?? 0) && !touched.has(key) && !services.transactor.isContended(key);
+      services.records.holds(key, stamps[at] ?? 0) && !touched.has(key) && !services.transactor.isContended(key);
     if (!read.every(isCurrent) || ops.some(({ key }) => touched.has(key))) continue;
     for (const key of read) transaction.dependOn(key);
     for (const op of ops) {
