@@ -1,12 +1,22 @@
 import type { Request } from '@coffer/sdk';
 
 /** One request that is not answered yet. */
-export interface InFlight {
-  readonly request: Request;
+export class InFlight {
   /** When it came, in milliseconds since 1970. */
   readonly sinceMs: number;
   /** In the list, which alone changes it. */
   place: number;
+  readonly #request: Request | (() => Request);
+
+  constructor(request: Request | (() => Request), sinceMs: number, place: number) {
+    this.#request = request;
+    this.sinceMs = sinceMs;
+    this.place = place;
+  }
+
+  get request(): Request {
+    return typeof this.#request === 'function' ? this.#request() : this.#request;
+  }
 }
 
 /**
@@ -28,8 +38,9 @@ export class RequestsInFlight {
     return this.#list.length;
   }
 
-  add(request: Request, sinceMs: number): InFlight {
-    const added = { request, sinceMs, place: this.#list.length };
+  /** @param request a function where it is made only for who looks */
+  add(request: Request | (() => Request), sinceMs: number): InFlight {
+    const added = new InFlight(request, sinceMs, this.#list.length);
     this.#list.push(added);
     return added;
   }

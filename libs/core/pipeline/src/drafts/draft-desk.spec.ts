@@ -39,7 +39,7 @@ describe('drafts', () => {
     const settled = commit(draft('a'));
     await new Promise(setImmediate);
     const request = { id: 'for-a', path: 'notes/note/a', connection: { remotePort: 7 } };
-    expect([w.inFlight.all, w.gate.inside]).toMatchObject([[{ request }], 1]);
+    expect([w.inFlight.all.map((flight) => flight.request), w.gate.inside]).toMatchObject([[request], 1]);
     letGo();
     await settled;
     expect([w.inFlight.size, w.gate.inside]).toEqual([0, 0]);
@@ -104,11 +104,11 @@ describe('one draft is left out', () => {
     expect([names(await commit(...drafts)), await w.note('a')]).toEqual([['b'], 'other']);
   });
 
-  it('outside of the folder, for another handler, for a folder, or with a key of another mount', async () => {
+  it('outside of the folder, for a folder, or with a key of another mount', async () => {
     const w = await draftWorld();
     const { draft, commit } = await w.licensed();
     const foreign = { ...draft('b'), ops: [{ kind: 'delete', key: 'logical/other/b' }] as const };
-    expect(names(await commit(draft('special'), draft('a/'), foreign, draft('c')))).toEqual(['c']);
+    expect(names(await commit(draft('a/'), foreign, draft('c')))).toEqual(['c']);
     w.facts.folder = 'notes/note/own/';
     const narrow = await w.licensed('own/first');
     expect(names(await narrow.commit(narrow.draft('a'), narrow.draft('own/a')))).toEqual(['own/a']);
@@ -128,6 +128,8 @@ describe('nothing is written, and all go the whole way', () => {
     ['the rules refuse', (w) => (w.state.allowed = false)],
     ['the mount is being changed', (w) => w.gate.close()],
     ['the mount is being removed', (w) => Object.assign(w.mount.entry, { tainted: true })],
+    ['the mount is starting', (w) => Object.assign(w.mount, { starting: Promise.resolve() })],
+    ['another instance serves the mount', (w) => w.router.add({ ...w.mount })],
     ['the barrier has another key', (w) => w.barrier.rotate()],
     ['the rules grant one kind of write', (w) => decide(w, { onlyAs: 'update' })],
     ['the rules want an approval', (w) => decide(w, { controlGroup: {} })],

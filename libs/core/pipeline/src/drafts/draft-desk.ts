@@ -63,20 +63,17 @@ export class DraftDesk {
    */
   async commit<D extends Drafted>(licence: Licence, drafts: readonly D[]): Promise<Settled<D>> {
     const { clock, inFlight, observer } = this.#deps;
-    const { request: first, base, route } = licence;
     const [nowMs, begunMs] = [clock.nowMs(), clock.monotonicMs()];
-    const flights = drafts.map(({ requestId: id, rest, remotePort }) =>
-      inFlight.add({ ...first, id, path: base + rest, connection: { ...first.connection, remotePort } }, nowMs),
-    );
+    const flights = drafts.map((draft) => inFlight.add(() => requestOf(licence, draft), nowMs));
     const settled = await this.#settle(licence, drafts);
     for (const flight of flights) inFlight.remove(flight);
-    const [{ status }, times, mount] = [settled.rendered, settled.answered.length, route.mount.entry];
+    const [{ status }, times, mount] = [settled.rendered, settled.answered.length, licence.route.mount.entry];
     const tookMs = clock.monotonicMs() - begunMs;
     if (times > 0) observer?.answeredAlike({ mount, operation: 'update', status, byReaders: true, times, tookMs });
     return settled;
   }
 
-  async #settle<D extends Draft>(licence: Licence, drafts: readonly D[]): Promise<Settled<D>> {
+  async #settle<D extends Drafted>(licence: Licence, drafts: readonly D[]): Promise<Settled<D>> {
     const { services, headers, terms } = licence;
     const { barrier, stateTokens } = services;
     const rendered: Rendered = { status: terms.status, headers, body: undefined };
@@ -87,8 +84,8 @@ export class DraftDesk {
       await this.#write(licence, drafts, handed);
     } catch (error) {
       if (error instanceof AssertionFailure) throw error;
-      const failures = (isUndone(error) ? [] : answered()).map(({ requestId: id, rest }) =>
-        this.#deps.failed({ ...licence.request, id, path: licence.base + rest }, error),
+      const failures = (isUndone(error) ? [] : answered()).map((draft) =>
+        this.#deps.failed(requestOf(licence, draft), error),
       );
       return failures[0] ? { answered: answered(), rendered: failures[0] } : { answered: [], rendered };
     }
@@ -128,6 +125,11 @@ export class DraftDesk {
     const { node } = this.#deps;
     return node.services() === services && !node.replacing?.() && services.answers.holds(basis);
   }
+}
+
+/** As far as the main thread knows it. */
+function requestOf({ request, base }: Licence, { requestId: id, rest, remotePort }: Drafted): Request {
+  return { ...request, id, path: base + rest, connection: { ...request.connection, remotePort } };
 }
 
 /** Whether nothing was written, and each request may do better by itself. */

@@ -2,7 +2,7 @@ import { AesGcmBarrier } from '@coffer/barrier';
 import { Secret, assert, silentLog, systemClock, systemRandom } from '@coffer/kernel';
 import { MountGate } from '@coffer/core-api';
 import type { LiveMount } from '@coffer/core-api';
-import { ROOT_NAMESPACE, definePath } from '@coffer/sdk';
+import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { MountEvent, Request } from '@coffer/sdk';
 import { InmemBackend, OptimisticTransactor } from '@coffer/storage';
 import type { HaState } from '@coffer/storage';
@@ -38,11 +38,10 @@ export async function draftWorld() {
   assert(kv !== undefined, 'the world has a mount');
   const events: MountEvent[] = [];
   const context = { ...kv.context, events: { send: (_: unknown, event: MountEvent) => void events.push(event) } };
-  const special = definePath('note/special', { fields: {}, help: { synopsis: 'No note.' } });
   const gate = new MountGate();
   const mount: LiveMount = {
     entry: { ...kv.entry, path: 'notes/', accessor: 'notes_1' },
-    type: { ...kv.type, paths: [notePath, special] as never },
+    type: { ...kv.type, paths: [notePath] as never },
     engine: { mount: context },
     context,
     prefix: 'notes/',

@@ -15,9 +15,9 @@ describe('a licence', () => {
     expect((await w.write('a')).makeLicence()).toBeUndefined();
   });
 
-  function declare(w: World, traits: object): void {
+  function declare(w: World, traits: object, ...others: readonly object[]): void {
     w.state.sudo = true;
-    w.router.add({ ...w.mount, type: { ...w.mount.type, paths: [{ ...notePath, ...traits }] as never } });
+    w.router.add({ ...w.mount, type: { ...w.mount.type, paths: [{ ...notePath, ...traits }, ...others] as never } });
   }
   const recorded = { enabled: true, works: true, request: () => undefined, response: () => undefined };
   it.each<readonly [string, (w: World) => unknown]>([
@@ -28,6 +28,8 @@ describe('a licence', () => {
     ['a barrier that lends no key', (w) => jest.spyOn(w.barrier, 'lendKey').mockReturnValue(undefined)],
     ['a path that needs sudo', (w) => declare(w, { sudo: ['update'] })],
     ['a path for all', (w) => declare(w, { unauthenticated: true, optionalToken: true })],
+    ['another path that begins alike', (w) => declare(w, {}, { ...notePath, pattern: 'note/special' })],
+    ['a parameter that does not take the rest', (w) => declare(w, { pattern: 'note/:name' })],
     ['no room for records', (w) => w.services.records.close()],
   ])('is not given with %s', async (_, prepare) => {
     const w = await draftWorld();

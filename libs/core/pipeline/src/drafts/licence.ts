@@ -2,7 +2,7 @@ import { isPromise } from '@coffer/kernel';
 import { needsSudo, readDataFormat } from '@coffer/core-api';
 import type { Route, TokenEntry } from '@coffer/core-api';
 import { NEVER_ABORTED } from '@coffer/sdk';
-import type { Draftable, Request } from '@coffer/sdk';
+import type { Draftable, PathDeclaration, Request } from '@coffer/sdk';
 import { HELD_BYTES_MAX, callerBasis, sizeOfToken } from '../caller-basis.ts';
 import type { Basis } from '../change-table.ts';
 import { heldBytes } from '../held-bytes.ts';
@@ -58,10 +58,10 @@ export function licenceOf(run: Run, since: bigint, outcome: Answered, rendered: 
   // The node may have been sealed since.
   if (!basis || !services.answers.holds(basis)) return undefined;
   const { entry, storagePrefix } = route.mount;
-  const [restName, ...others] = Object.keys(route.captures);
+  const rest = restOf(route, path);
   const key = services.barrier.lendKey(storagePrefix);
-  if (!key || restName === undefined || others.length > 0) return undefined;
-  const scope = scopeOf(run, route.captures[restName] ?? '');
+  if (!key || !rest) return undefined;
+  const scope = scopeOf(run, route.mount.prefix + rest.literals);
   const bytes =
     heldBytes([request.headers, request.path, entry.options], HELD_BYTES_MAX) + sizeOfToken(token) + OVERHEAD_BYTES;
   if (!scope || bytes > HELD_BYTES_MAX) return undefined;
@@ -72,7 +72,7 @@ export function licenceOf(run: Run, since: bigint, outcome: Answered, rendered: 
     module: declared.draft.module,
     fields: path.fields,
     arbitraryFields: path.arbitraryFields ?? false,
-    restName,
+    restName: rest.name,
     mountType: entry.type,
     storagePrefix,
     options: entry.options,
@@ -97,10 +97,20 @@ function isUsual(run: Run, { audit, quotas }: CoreServices, { warnings }: Answer
   return path !== undefined && !path.unauthenticated && !needsSudo(path, 'create');
 }
 
+/** Literal segments, and a parameter that takes all behind them. */
+const REST_PATTERN = /^((?:[^:/]+\/)*):(\w+)[*+]$/;
+
+/** Undefined unless the router leads all paths that begin with the literals to this declaration. */
+function restOf({ mount }: Route, path: PathDeclaration<unknown>): { literals: string; name: string } | undefined {
+  const [, literals = '', name] = REST_PATTERN.exec(path.pattern) ?? [];
+  // Literals beat parameters: only patterns with the same ones could win.
+  const hasRival = mount.type.paths.some(({ pattern }) => pattern !== path.pattern && pattern.startsWith(literals));
+  return name === undefined || hasRival ? undefined : { literals, name };
+}
+
 /** The widest folder around the request's path. Threads run no handler outside of it, so their times tell nothing. */
-function scopeOf({ request: { namespace, path }, acl }: Run, rest: string): Scope | undefined {
-  const base = path.slice(0, path.length - rest.length);
-  if (!path.endsWith(rest) || !base.endsWith('/')) return undefined;
+function scopeOf({ request: { namespace, path }, acl }: Run, base: string): Scope | undefined {
+  if (!path.startsWith(base)) return undefined;
   for (let end = base.length, tries = 0; end > 0 && tries < FOLDERS_MAX; end = path.indexOf('/', end) + 1, tries++) {
     const folder = path.slice(0, end);
     if (acl?.grantsEachWriteBelow(namespace, folder)) return { base, folder };

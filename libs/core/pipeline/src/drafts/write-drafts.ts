@@ -31,7 +31,7 @@ export async function writeDrafts<D extends Draft>(
 ): Promise<WrittenDraft<D>[]> {
   const { services, route, token, request } = licence;
   await refuseGone(licence, services, transaction);
-  if (!(await services.tokens.stillGood(transaction, token))) return [];
+  if (!(await services.tokens.stillGood(transaction, token)) || !serves(licence)) return [];
   const acl = await services.policies.aclFor(token, request.connection.remoteAddress);
   const isHeard = await services.events.isHeard(transaction);
   const written: WrittenDraft<D>[] = [];
@@ -60,19 +60,18 @@ export async function writeDrafts<D extends Draft>(
   return written;
 }
 
-/**
- * The licence's folder is what allows it, whatever was sent. Router and rules are asked about the path all the same.
- * The body is not here.
- */
+/** Whether the licence's instance of the mount takes requests. */
+function serves({ services, request, route: { mount } }: Licence): boolean {
+  const { entry, unavailable, starting } = mount;
+  if (entry.tainted || unavailable !== undefined || starting) return false;
+  return services.router.mount(request.namespace, request.path) === mount;
+}
+
+/** The licence's folder is what allows it, whatever was sent. The rules are asked about the path all the same. */
 function isAllowed(licence: Licence, acl: Acl, { rest, ops }: Draft): boolean {
-  const { services, request, route: first, terms } = licence;
+  const { request, terms } = licence;
   const path = licence.base + rest;
   if (!path.startsWith(licence.folder) || path.endsWith('/')) return false;
-  const route = services.router.route(request.namespace, path);
-  if (route?.mount !== first.mount || route.path !== first.path || route.captures[terms.restName] !== rest)
-    return false;
-  const { entry, unavailable, starting } = route.mount;
-  if (entry.tainted || unavailable !== undefined || starting) return false;
   const { allowed, onlyAs, controlGroup } = acl.decide(request.namespace, path, 'update', request.data, undefined);
   return allowed && !onlyAs && !controlGroup && ops.every(({ key }) => key.startsWith(terms.storagePrefix));
 }
