@@ -28,7 +28,8 @@ export type DraftHandler<V> = (
 /**
  * Lets a reader thread run the handler of an `update` (docs/design/drafts.md). It stands in a module `*.work.ts`, which
  * exports it as `draft` and imports little: each thread loads it. Where the handler throws there, the main thread runs
- * it again and answers. The path's one parameter takes its rest (`notes/:name*`), and no other path begins alike.
+ * it again and answers. The path's one parameter takes its rest (`notes/:name*`) as it is written, and no
+ * other path begins alike.
  *
  * @example
  *     // write-note.work.ts

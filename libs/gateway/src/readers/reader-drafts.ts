@@ -121,12 +121,11 @@ export class ReaderDrafts {
     return licensed && body.length <= licensed.bodyBytesMax ? [licensed, path.slice(licensed.restAt)] : undefined;
   }
 
-  /** One may take a millisecond, and hundreds may come at once. Addresses take turns, and other requests get through. */
+  /** One may take a millisecond, and hundreds may come at once. So addresses take turns, and others get through. */
   #draftInTurn(write: UnderWay): void {
     const { connection, licensed, rest } = write;
     this.#waves.join(licensed.household, () => {
-      if (!write.writer) return;
-      const draft = attempt(() => draftOf(write));
+      const draft = write.writer && attempt(() => draftOf(write));
       if (draft === undefined || (draft === 'lacks' && write.hasAsked))
         return this.#end(connection)?.writer?.passOnAsked();
       if (draft === 'lacks') this.#lacking.push(['lacks', licensed.number, connection, rest]);
@@ -170,11 +169,10 @@ export class ReaderDrafts {
     }
   }
 
-  /** A connection has ended. A draft that the main thread has keeps its place: else hang-ups would pile them up there. */
+  /** A connection has ended. Its write keeps its place until it is over: else hang-ups would pile writes up. */
   closed(connection: number): void {
     const write = this.#underWay.get(connection);
     if (write) write.writer = undefined;
-    if (!write?.isReported) this.#end(connection);
   }
 
   #end(connection: number): UnderWay | undefined {

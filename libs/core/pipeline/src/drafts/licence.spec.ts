@@ -1,4 +1,5 @@
 import { jest } from '@jest/globals';
+import { field } from '@coffer/sdk';
 import { draftWorld } from './draft-world.fixture.ts';
 import { notePath } from './note.fixture.ts';
 
@@ -30,6 +31,10 @@ describe('a licence', () => {
     ['a path for all', (w) => declare(w, { unauthenticated: true, optionalToken: true })],
     ['another path that begins alike', (w) => declare(w, {}, { ...notePath, pattern: 'note/special' })],
     ['a parameter that does not take the rest', (w) => declare(w, { pattern: 'note/:name' })],
+    [
+      'names that fold',
+      (w) => declare(w, { fields: { ...notePath.fields, name: field.name('Name.', { spelling: 'folded' }) } }),
+    ],
     ['no room for records', (w) => w.services.records.close()],
   ])('is not given with %s', async (_, prepare) => {
     const w = await draftWorld();

@@ -100,12 +100,12 @@ function isUsual(run: Run, { audit, quotas }: CoreServices, { warnings }: Answer
 /** Literal segments, and a parameter that takes all behind them. */
 const REST_PATTERN = /^((?:[^:/]+\/)*):(\w+)[*+]$/;
 
-/** Undefined unless the router leads all paths that begin with the literals to this declaration. */
+/** Undefined unless the router leads all paths that begin with the literals here, and spells none of them anew. */
 function restOf({ mount }: Route, path: PathDeclaration<unknown>): { literals: string; name: string } | undefined {
   const [, literals = '', name] = REST_PATTERN.exec(path.pattern) ?? [];
   // Literals beat parameters: only patterns with the same ones could win.
   const hasRival = mount.type.paths.some(({ pattern }) => pattern !== path.pattern && pattern.startsWith(literals));
-  return name === undefined || hasRival ? undefined : { literals, name };
+  return name === undefined || hasRival || path.fields[name]?.spelling ? undefined : { literals, name };
 }
 
 /** The widest folder around the request's path. Threads run no handler outside of it, so their times tell nothing. */
