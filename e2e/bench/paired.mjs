@@ -1,6 +1,7 @@
 /**
  * What a start, memory and requests cost in several checkouts of the project, side by side in one run, so that the machine's other work
- * falls on each alike: `node e2e/bench/paired.mjs [--rounds=5] [--seconds=2] [--only=start,requests,memory] FOLDER…`
+ * falls on each alike: `node e2e/bench/paired.mjs [--rounds=5] [--seconds=2] [--only=start,requests,memory]
+ * [--memory-connections=256] FOLDER…`
  *
  * Each folder is a built checkout; `FOLDER?NAME=VALUE` adds to the environment of its servers.
  */
@@ -20,6 +21,7 @@ const { values, positionals } = parseArgs({
     rounds: { type: 'string', default: '5' },
     seconds: { type: 'string', default: '2' },
     only: { type: 'string', default: 'start,requests,memory' },
+    'memory-connections': { type: 'string', default: '256' },
   },
 });
 const rounds = Array.from({ length: Number(values.rounds) }, (_, round) => round);
@@ -123,9 +125,11 @@ async function requests() {
 const LOAD = 40_000;
 
 async function memory() {
+  const connections = Number(values['memory-connections']);
   // All at once: what is measured does not depend on how fast it goes.
   const use = async (subject) => {
-    for (const kind of ['write', 'read']) for (let done = 0; done < LOAD;) done += await ask(subject, kind, 2, 256);
+    for (const kind of ['write', 'read'])
+      for (let done = 0; done < LOAD;) done += await ask(subject, kind, 2, connections);
     note(`after ${LOAD} writes and as many reads, MB`, subject, residentMb(subject.pid));
   };
   await Promise.all(subjects.map(use));
