@@ -55,6 +55,8 @@ install_programs() {
   command -v oathtool >/dev/null || missing+=(oathtool)
   # what people log in with
   command -v chromium >/dev/null || missing+=(chromium)
+  # load that keeps a node busy
+  command -v wrk >/dev/null || missing+=(wrk)
   # disks that are slow, hang or fail, and clocks that are wrong
   for name in strace faketime; do command -v "$name" >/dev/null || missing+=("$name"); done
   [ ${#missing[@]} -eq 0 ] && return 0

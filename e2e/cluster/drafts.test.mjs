@@ -4,7 +4,9 @@
  */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { after, afterEach, before, describe, it } from 'node:test';
+import { load, requestText } from '../bench/wrk.mjs';
 import { Cluster } from '../cluster.mjs';
 import { nowNs } from '../chaos/clock.mjs';
 import { eventually, pause } from '../program.mjs';
@@ -16,8 +18,8 @@ let cluster;
 let mounts = 0;
 const clients = [];
 
-async function start(nodes, threads = 2) {
-  cluster = await Cluster.start({ nodes, settings: `reader_threads = ${threads}\n` });
+async function start(nodes, settings = 'reader_threads = 2\n') {
+  cluster = await Cluster.start({ nodes, settings });
 }
 const stop = () => cluster?.stop();
 afterEach(() => clients.splice(0).forEach((client) => client.end()));
@@ -232,7 +234,7 @@ describe('a write that is drafted', () => {
 });
 
 describe('a node with one reader thread', () => {
-  before(() => start(1, 1));
+  before(() => start(1, 'reader_threads = 1\n'));
   after(stop);
 
   it('drafts nothing', async () => {
@@ -240,6 +242,25 @@ describe('a node with one reader thread', () => {
     for (const client of [1, 2, 3].map(() => clientOf(cluster.nodes[0])))
       for (let count = 0; count < 50; count++) assert.equal((await client.write(path, SECRET)).status, 200);
     assert.equal(await drafted(cluster.nodes[0]), 0);
+  });
+});
+
+describe('a node without a setting for reader threads', { skip: availableParallelism() < 2 }, () => {
+  before(() => start(1, ''));
+  after(stop);
+
+  it('drafts under a load of writes, and not before', async () => {
+    const [kv, [node], { token }] = [await mount(), cluster.nodes, cluster];
+    const client = clientOf(node);
+    for (let count = 0; count < 70; count++) {
+      assert.equal((await client.write(`${kv}/data/calm`, SECRET)).status, 200);
+      await pause(20);
+    }
+    assert.equal(await drafted(node), 0);
+    const write = (_, index) => requestText('POST', `${kv}/data/k${index}`, { token, body: SECRET });
+    const requests = Array.from({ length: 1000 }, write);
+    const until = eventually('writes are drafted', async () => (await drafted(node)) > 1000);
+    await Promise.all([until, load({ port: node.apiPort, requests, seconds: 600, connections: 128, until })]);
   });
 });
 

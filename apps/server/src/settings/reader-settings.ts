@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import { copiesDescriptors } from '@coffer/gateway';
+import { DRAFTING_THREADS_MIN, copiesDescriptors } from '@coffer/gateway';
 import type { ReaderSettings } from '@coffer/gateway';
 import { descriptorsMax, memoryBytesMax } from '@coffer/kernel';
 
@@ -19,14 +19,17 @@ export interface Machine {
 
 /**
  * Without a setting each core but that of the main thread has a reader thread under load, where the limits allow it.
+ * Two cores have a second one for writes: the main thread keeps no writers, and one thread does not draft.
  *
  * @param wanted `reader_threads`: so many are always there
  */
 export function readerSettings(wanted: number | undefined, machine = thisMachine()): ReaderSettings {
-  if (wanted !== undefined) return { count: wanted, isStanding: true };
+  if (wanted !== undefined) return { count: wanted, countForReads: wanted, isStanding: true };
   const { cores, memoryBytes, descriptors } = machine;
-  const threads = Math.floor(Math.min(cores, memoryBytes / THREAD_MEMORY_BYTES, descriptors / THREAD_DESCRIPTORS));
-  return { count: copiesDescriptors() ? Math.min(Math.max(threads - 1, 0), THREADS_MAX) : 0, isStanding: false };
+  const fitting = Math.floor(Math.min(memoryBytes / THREAD_MEMORY_BYTES, descriptors / THREAD_DESCRIPTORS)) - 1;
+  const most = copiesDescriptors() && cores > 1 ? Math.min(Math.max(fitting, 0), THREADS_MAX) : 0;
+  const countForReads = Math.min(cores - 1, most);
+  return { count: Math.min(Math.max(countForReads, DRAFTING_THREADS_MIN), most), countForReads, isStanding: false };
 }
 
 const thisMachine = (): Machine => ({

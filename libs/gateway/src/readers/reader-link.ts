@@ -62,6 +62,11 @@ export class ReaderLink {
     return this.#sockets.size;
   }
 
+  /** Whether the thread has started. */
+  get isReady(): boolean {
+    return this.#isReady;
+  }
+
   /** Whether it takes another connection now. */
   get hasRoom(): boolean {
     return this.#isReady && !this.#isRetired && this.#handover.count - this.#sockets.size < CLOSING_MAX;

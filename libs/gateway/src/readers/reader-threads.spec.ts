@@ -9,7 +9,7 @@ import { listen } from '../listen.ts';
 import type { Instructions, TlsSettings } from './messages.ts';
 import type { Relief } from './moves.ts';
 import { ReaderThreads, startReader } from './reader-threads.ts';
-import type { ReaderThreadsDeps, SharedListener } from './reader-threads.ts';
+import type { ReaderSettings, ReaderThreadsDeps, SharedListener } from './reader-threads.ts';
 import { RelayedSocket } from './relayed-socket.ts';
 
 const until = async (holds: () => boolean | Promise<boolean>): Promise<void> => {
@@ -115,10 +115,11 @@ afterEach(async () => {
   await Promise.all(opened.splice(0).map((threads) => threads.end()));
 });
 
-async function open(count: number, { isStanding = true, ...deps }: Partial<ReaderThreadsDeps & Relief> = {}) {
+async function open(count: number, options: Partial<ReaderThreadsDeps & ReaderSettings> = {}) {
+  const { isStanding = true, countForReads = count, ...deps } = options;
   const echo = new Echo();
   await listen(echo.door, { host: '127.0.0.1', port: 0 });
-  const threads = new ReaderThreads({ count, isStanding }, { clock, log: silentLog, start, ...deps });
+  const threads = new ReaderThreads({ count, countForReads, isStanding }, { clock, log: silentLog, start, ...deps });
   threads.relieve([echo]);
   opened.push(threads);
   return { echo, threads };
@@ -222,7 +223,10 @@ describe('reader threads', () => {
     const listeners = [1, 2, 3].map((ms) => Object.assign(new Echo(), { secure: { tls: {}, handshakeTimeoutMs: ms } }));
     const told: unknown[] = [];
     const { worker, start } = deafThread(told);
-    const threads = new ReaderThreads({ count: 1, isStanding: true }, { clock, log: silentLog, start });
+    const threads = new ReaderThreads(
+      { count: 1, countForReads: 1, isStanding: true },
+      { clock, log: silentLog, start },
+    );
     threads.relieve(listeners.slice(0, 2));
     threads.follow(memory);
     await until(() => worker.listenerCount('exit') > 0);
@@ -296,6 +300,38 @@ describe('reader threads that are not always there', () => {
     threads.follow(memory);
     await aWhile();
     expect(workers.size).toBe(0);
+  });
+
+  it('are more for writes than for reads, where these keep the main thread busy, too', async () => {
+    let isBusy = true;
+    const { echo, threads } = await open(2, { isStanding: false, countForReads: 1, isBusy: () => isBusy });
+    threads.follow(memory);
+    echo.relief?.isWanted('reads');
+    await untilReady(1);
+    echo.relief?.isWanted('reads');
+    isBusy = false;
+    expect(echo.relief?.isWanted('writes')).toBe(false);
+    await aWhile();
+    expect(workers.size).toBe(1);
+    isBusy = true;
+    // Not before the second thread can take its half.
+    expect(echo.relief?.isWanted('writes')).toBe(false);
+    await untilReady(2);
+    expect(echo.relief?.isWanted('writes')).toBe(true);
+    echo.relief?.isWanted('reads');
+    await [...workers][0]?.terminate();
+    await untilReady(2);
+  });
+
+  it('take no writer while one of them is still starting', async () => {
+    const starting = deafThread();
+    const starts = [deafThread().start, () => starting.worker as Worker];
+    const { echo, threads } = await open(2, { start: (task) => (starts.shift() ?? start)(task) });
+    threads.follow(memory);
+    await until(() => starting.worker.listenerCount('exit') > 0);
+    expect(echo.relief?.isWanted('writes')).toBe(false);
+    starting.worker.emit('message', [['ready']]);
+    expect(echo.relief?.isWanted('writes')).toBe(true);
   });
 
   it('end when they have had no connection and no call for a while, and begin again', async () => {

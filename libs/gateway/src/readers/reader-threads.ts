@@ -32,7 +32,10 @@ export interface SharedListener extends RelayTarget {
 
 /** How many reader threads a node has, and when. */
 export interface ReaderSettings {
+  /** The most. A load of writes calls for all of them. */
   readonly count: number;
+  /** A load of repeated reads calls for these: the main thread answers its share of them. */
+  readonly countForReads: number;
   /**
    * False: they begin when repeated reads, or writes, keep the main thread busy, and end when none has a connection.
    */
@@ -40,7 +43,10 @@ export interface ReaderSettings {
 }
 
 /** One thread would only become the busiest in the place of the main one, and take much more memory for it. */
-export const draftsWrites = ({ count }: ReaderSettings): boolean => count >= 2;
+export const DRAFTING_THREADS_MIN = 2;
+
+/** Whether a node's threads draft writes (docs/design/drafts.md). */
+export const draftsWrites = ({ count }: ReaderSettings): boolean => count >= DRAFTING_THREADS_MIN;
 
 export interface ReaderThreadsDeps {
   readonly clock: Clock;
@@ -68,6 +74,15 @@ interface Thread {
   readonly link: ReaderLink;
 }
 
+/** A load that has called for threads. */
+interface Demand {
+  /** The most that it has called for. */
+  count: number;
+  /** Since the last look. */
+  wasSeen: boolean;
+  readonly stopLooking: CancelTimer;
+}
+
 /**
  * Threads that serve connections beside the main one. They hold answers and tokens in clear text, so that they end
  * when the node is sealed.
@@ -82,7 +97,7 @@ export class ReaderThreads {
   #changes: ChangeTable | undefined;
   #copying: ReturnType<typeof loadCopyDescriptor> | undefined;
   /** Undefined: no load has called for threads. */
-  #demand: { wasSeen: boolean; readonly stopLooking: CancelTimer } | undefined;
+  #demand: Demand | undefined;
 
   constructor(settings: ReaderSettings, deps: ReaderThreadsDeps) {
     this.#settings = settings;
@@ -134,14 +149,22 @@ export class ReaderThreads {
   #isWanted(habit: Habit): boolean {
     if (!this.#changes) return false;
     if (this.#demand) this.#demand.wasSeen = true;
-    else if (!this.#settings.isStanding && this.#isBusy()) this.#beginForLoad();
+    const count = habit === 'writes' ? this.#settings.count : this.#settings.countForReads;
+    if (count > this.#called && this.#isBusy()) this.#beginForLoad(count);
+    // Connections never change threads: the first that is ready would keep all writers.
+    if (habit === 'writes' && [...this.#threads].filter(({ link }) => link.isReady).length < count) return false;
     // With a lead of one, a move would only turn it round.
     return this.#emptiest(2, habit) !== undefined;
   }
 
-  #beginForLoad(): void {
+  #beginForLoad(count: number): void {
+    this.#deps.log.info('reader threads begin: the main thread is busy, and requests repeat', { count });
+    (this.#demand ??= this.#watchDemand()).count = count;
+    this.#fill();
+  }
+
+  #watchDemand(): Demand {
     const { clock, log } = this.#deps;
-    log.info('reader threads begin: the main thread is busy, and requests repeat', { count: this.#settings.count });
     const look = (): void => {
       const isUsed = demand.wasSeen || [...this.#threads].some(({ link }) => link.count > 0);
       demand.wasSeen = false;
@@ -149,9 +172,8 @@ export class ReaderThreads {
       log.info('reader threads have no work, and end');
       void this.#endAll();
     };
-    const demand = { wasSeen: true, stopLooking: clock.every(UNWANTED_MS, look) };
-    this.#demand = demand;
-    this.#fill();
+    const demand = { count: 0, wasSeen: true, stopLooking: clock.every(UNWANTED_MS, look) };
+    return demand;
   }
 
   /**
@@ -170,10 +192,14 @@ export class ReaderThreads {
     return emptiest && keepsShare && emptiest.count + lead > own ? undefined : emptiest;
   }
 
+  /** How many threads an unsealed node is to have now. */
+  get #called(): number {
+    return this.#settings.isStanding ? this.#settings.count : (this.#demand?.count ?? 0);
+  }
+
   /** Undefined: no threads are to be there. */
   get #served(): SharedArrayBuffer | undefined {
-    const isCalled = this.#settings.isStanding || this.#demand !== undefined;
-    return isCalled && this.#listeners.length > 0 ? this.#changes?.memory : undefined;
+    return this.#called > 0 && this.#listeners.length > 0 ? this.#changes?.memory : undefined;
   }
 
   #fill(): void {
@@ -186,7 +212,7 @@ export class ReaderThreads {
   async #startMissing(): Promise<void> {
     const copy = await (this.#copying ??= loadCopyDescriptor());
     const changes = this.#served;
-    while (changes && this.#threads.size < this.#settings.count) {
+    while (changes && this.#threads.size < this.#called) {
       const task = { changes, doors: this.#listeners.map(({ secure }) => secure), taken: noneTaken() };
       this.#start(task, new Handover(copy, task.taken));
     }
