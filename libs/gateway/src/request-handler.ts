@@ -252,6 +252,7 @@ export class RequestHandler {
     const token = tokenOf(headers);
     const wrapTtl = headerText(headers['x-vault-wrap-ttl']);
     const where = saysWhere(headers) ? whereOf(headers) : undefined;
+    const isRead = body === undefined && bodyStream === undefined && operation !== 'delete' && wrapTtl === undefined;
     const request: WholeRequest = {
       id: random.uuid(),
       operation,
@@ -267,10 +268,7 @@ export class RequestHandler {
       bodyStream,
       deadlineMs: clock.monotonicMs() + this.options.requestDurationMsMax,
       // Reads end soon by themselves; what writes, or makes the active node write, is cancelled there, too.
-      signal:
-        body === undefined && bodyStream === undefined && operation !== 'delete' && wrapTtl === undefined
-          ? NEVER_ABORTED
-          : exchange.whileWaited(),
+      signal: isRead ? NEVER_ABORTED : exchange.whileWaited(),
       noForwarding: Boolean(headers['x-vault-no-request-forwarding']),
       allowStale: headers['x-vault-inconsistent'] === 'allow-stale',
       requiredState: where?.requiredState,
@@ -281,7 +279,8 @@ export class RequestHandler {
       slot: undefined,
     };
     const holdsKeys = pipeline.sealed;
-    const done = pipeline.handle(request, this.repeats.questionOf(exchange));
+    const handle = (): MaybePromise<Rendered> => pipeline.handle(request, this.repeats.questionOf(exchange));
+    const done = isRead ? handle() : this.means.bodies.abandoned.within(request, exchange.socket, handle);
     if (!body || !holdsKeys) return done;
     return whenReady(done, (rendered) => {
       // Shares come to a sealed node, and freed memory keeps its bytes until something else needs the place.
