@@ -19,7 +19,7 @@ export interface Machine {
 
 /**
  * Without a setting each core but that of the main thread has a reader thread under load, where the limits allow it.
- * Two cores have a second one for writes: the main thread keeps no writers, and one thread does not draft.
+ * Two cores have a second one for writes: the main thread keeps no writers, and one thread would be as busy as it was.
  *
  * @param wanted `reader_threads`: so many are always there
  */

@@ -150,15 +150,15 @@ export class ReaderThreads {
     if (!this.#changes) return false;
     if (this.#demand) this.#demand.wasSeen = true;
     const count = habit === 'writes' ? this.#settings.count : this.#settings.countForReads;
-    if (count > this.#called && this.#isBusy()) this.#beginForLoad(count);
+    if (count > this.#called && this.#isBusy()) this.#beginForLoad(count, habit);
     // Connections never change threads: the first that is ready would keep all writers.
     if (habit === 'writes' && [...this.#threads].filter(({ link }) => link.isReady).length < count) return false;
     // With a lead of one, a move would only turn it round.
     return this.#emptiest(2, habit) !== undefined;
   }
 
-  #beginForLoad(count: number): void {
-    this.#deps.log.info('reader threads begin: the main thread is busy, and requests repeat', { count });
+  #beginForLoad(count: number, load: Habit): void {
+    this.#deps.log.info('reader threads begin: the main thread is busy, and requests repeat', { load, inAll: count });
     (this.#demand ??= this.#watchDemand()).count = count;
     this.#fill();
   }
