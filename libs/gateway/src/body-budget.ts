@@ -2,8 +2,8 @@ import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { FairRoom } from '@coffer/kernel';
 import type { Place } from '@coffer/kernel';
-import { AbandonedWrites } from './abandoned-writes.ts';
-import type { AbandonedLimits } from './abandoned-writes.ts';
+import { AbandonedRequests } from './abandoned-requests.ts';
+import type { AbandonedLimits } from './abandoned-requests.ts';
 
 /** How many bytes a node holds for clients: requests that are not answered yet, and answers that are not taken yet. */
 const BYTES_MAX = 256 * 1024 * 1024;
@@ -20,12 +20,12 @@ export const SMALL_BYTES = 16 * 1024;
  */
 export class BodyBudget {
   /** What is still held for clients that are gone. */
-  readonly abandoned: AbandonedWrites;
+  readonly abandoned: AbandonedRequests;
   readonly #room: FairRoom;
   readonly #trusted = new WeakSet<Socket>();
 
   constructor(bytesMax = BYTES_MAX, abandoned?: AbandonedLimits) {
-    this.abandoned = new AbandonedWrites(abandoned);
+    this.abandoned = new AbandonedRequests(abandoned);
     this.#room = new FairRoom(bytesMax);
   }
 

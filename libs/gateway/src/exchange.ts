@@ -37,6 +37,8 @@ export interface Exchange {
    * have it.
    */
   readonly question: string | undefined;
+  /** Of the body that it holds or has handed out whole. */
+  readonly bodyBytes: number;
 
   /** The whole body. @throws RequestError as `readBody` */
   body(limits: BodyLimits, large: LargeBodies): MaybePromise<Uint8Array>;

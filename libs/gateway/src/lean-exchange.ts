@@ -66,6 +66,10 @@ export class LeanExchange implements Exchange, PendingAnswer {
     this.#steps = steps;
   }
 
+  get bodyBytes(): number {
+    return this.#body.length;
+  }
+
   get headersSent(): boolean {
     return this.#status !== 0;
   }

@@ -21,6 +21,7 @@ export interface ExchangeMeans {
 /** A request that came by `node:http`. */
 export class NodeExchange implements Exchange {
   readonly question = undefined;
+  bodyBytes = 0;
   readonly #message: IncomingMessage;
   readonly #response: ServerResponse;
   readonly #means: ExchangeMeans;
@@ -48,8 +49,10 @@ export class NodeExchange implements Exchange {
     return this.#message.socket;
   }
 
-  body(limits: BodyLimits, large: LargeBodies): Promise<Uint8Array> {
-    return readBody(this.#message, this.#response, limits, large, this.#means);
+  async body(limits: BodyLimits, large: LargeBodies): Promise<Uint8Array> {
+    const body = await readBody(this.#message, this.#response, limits, large, this.#means);
+    this.bodyBytes = body.length;
+    return body;
   }
 
   bodyStream(): BodyStream {

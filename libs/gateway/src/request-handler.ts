@@ -109,6 +109,12 @@ export class RequestHandler {
    * @param client hears whether the request has a good token
    */
   serve(exchange: Exchange, client?: Client): void {
+    const refusal = this.means.bodies.abandoned.refusal(exchange);
+    if (refusal) {
+      exchange.letFinish();
+      this.#send(exchange, renderFailure(refusal));
+      return;
+    }
     if (client && !client.trusted) this.#getToKnow(exchange, client);
     const { origin } = exchange.headers;
     if (this.deps.cors && origin) this.#serveToPage(exchange, this.deps.cors, origin);
@@ -137,14 +143,16 @@ export class RequestHandler {
   #serveToPage(exchange: Exchange, cors: CorsRules, origin: string): void {
     let heard = NO_HEADERS;
     const judge = async (): Promise<Rendered | undefined> => {
-      const judged = await cors.judge(origin);
-      if (judged === undefined) return undefined;
+      const verdict = await cors.judge(origin);
+      if (verdict === undefined) return undefined;
       const requested = headerText(exchange.headers['access-control-request-method']);
-      const { headers, preflight } = corsAnswer(judged, origin, exchange.method, requested);
+      const { headers, preflight } = corsAnswer(verdict, origin, exchange.method, requested);
       heard = headers;
       return preflight ? { status: 200, headers: { 'cache-control': 'no-store' }, body: undefined } : undefined;
     };
-    judge().then(
+    const judged = judge();
+    this.means.bodies.abandoned.follow(exchange, judged);
+    judged.then(
       (rendered) => {
         if (rendered) this.#send(exchange, rendered, heard);
         else this.#serve(exchange, heard);
@@ -164,6 +172,7 @@ export class RequestHandler {
     }
     if (!isPromise(done)) this.#send(exchange, done, more);
     else {
+      this.means.bodies.abandoned.follow(exchange, done);
       done.then(
         (rendered) => this.#send(exchange, rendered, more),
         (error: unknown) => this.#send(exchange, this.#refused(error), more),
@@ -252,7 +261,6 @@ export class RequestHandler {
     const token = tokenOf(headers);
     const wrapTtl = headerText(headers['x-vault-wrap-ttl']);
     const where = saysWhere(headers) ? whereOf(headers) : undefined;
-    const isRead = body === undefined && bodyStream === undefined && operation !== 'delete' && wrapTtl === undefined;
     const request: WholeRequest = {
       id: random.uuid(),
       operation,
@@ -268,7 +276,10 @@ export class RequestHandler {
       bodyStream,
       deadlineMs: clock.monotonicMs() + this.options.requestDurationMsMax,
       // Reads end soon by themselves; what writes, or makes the active node write, is cancelled there, too.
-      signal: isRead ? NEVER_ABORTED : exchange.whileWaited(),
+      signal:
+        body === undefined && bodyStream === undefined && operation !== 'delete' && wrapTtl === undefined
+          ? NEVER_ABORTED
+          : exchange.whileWaited(),
       noForwarding: Boolean(headers['x-vault-no-request-forwarding']),
       allowStale: headers['x-vault-inconsistent'] === 'allow-stale',
       requiredState: where?.requiredState,
@@ -279,8 +290,7 @@ export class RequestHandler {
       slot: undefined,
     };
     const holdsKeys = pipeline.sealed;
-    const handle = (): MaybePromise<Rendered> => pipeline.handle(request, this.repeats.questionOf(exchange));
-    const done = isRead ? handle() : this.means.bodies.abandoned.within(request, exchange.socket, handle);
+    const done = pipeline.handle(request, this.repeats.questionOf(exchange));
     if (!body || !holdsKeys) return done;
     return whenReady(done, (rendered) => {
       // Shares come to a sealed node, and freed memory keeps its bytes until something else needs the place.
