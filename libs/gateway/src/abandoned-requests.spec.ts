@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { Socket, connect } from 'node:net';
 import { assert } from '@coffer/kernel';
+import type { Secret } from '@coffer/kernel';
 import type { Rendered } from '@coffer/core-pipeline';
 import { AbandonedRequests } from './abandoned-requests.ts';
 import { BodyBudget } from './body-budget.ts';
@@ -12,6 +13,8 @@ import { ask, closeServers, serve } from './serving.fixture.ts';
 /** One small request takes a little more than that, in bytes. */
 const ONE = 32 * 1024;
 const LIMITS = { callerBytes: 2 * ONE, allBytes: 5 * ONE };
+/** Tokens are single letters, in either case. */
+const TOKENS = { saltedIdAtOnce: (token: Secret<string>) => /^[a-z]$/.exec(token.reveal().toLowerCase())?.[0] };
 
 const from = (address: string): Socket => Object.defineProperty(new Socket(), 'remoteAddress', { value: address });
 
@@ -30,11 +33,11 @@ function world() {
   const requests = new AbandonedRequests(LIMITS);
   const work = Promise.withResolvers<undefined>();
   const abandon = async (...all: readonly Asked[]): Promise<void> => {
-    for (const asked of all) requests.follow(asked, work.promise);
+    for (const asked of all) requests.follow(asked, work.promise, TOKENS);
     for (const { socket } of all) await once(socket.destroy(), 'close');
   };
   const refused = (asked: Asked): string | undefined =>
-    requests.refusal(asked)?.message.replace(/^too many | are still.*/g, '');
+    requests.refusal(asked, TOKENS)?.message.replace(/^too many | are still.*/g, '');
   return { requests, work, abandon, refused };
 }
 
@@ -56,14 +59,23 @@ describe('requests whose clients have hung up', () => {
     expect([write('a'), write('b')].map(refused)).toEqual(['writes of this caller', undefined]);
   });
 
+  it('count for one caller, however its token is spelled or made up', async () => {
+    const { abandon, refused } = world();
+    await abandon(...['a', 'A', 'made', 'up', 'and', 'more'].map((token) => write(token)));
+    const own = 'writes of this caller';
+    expect(['a', 'invented', 'b'].map((token) => refused(write(token)))).toEqual([own, own, undefined]);
+  });
+
   it('stop no plain probe of health', async () => {
     const { abandon, refused } = world();
     await abandon(...['a', 'b', 'c', 'd', 'e'].flatMap((token) => [read(token), write(token)]));
     const target = '/v1/sys/health';
-    for (const probed of [target, `${target}?standbyok=true`, '/v1/sys/seal-status'])
+    for (const probed of [target, `${target}?standbyok=true&sealedcode=204`, '/v1/sys/seal-status'])
       expect(refused(read(undefined, { target: probed }))).toBeUndefined();
     for (const mayWait of [
       read(undefined, { target: `${target}y` }),
+      read(undefined, { target: `${target}?standbyok=true&help=1` }),
+      read(undefined, { target, method: 'LIST' }),
       read('f', { target }),
       read(undefined, { target, headers: { origin: 'x' } }),
       read(undefined, { target, headers: { 'x-vault-namespace': 'x' } }),
@@ -94,10 +106,10 @@ describe('requests whose clients have hung up', () => {
   it.each(['resolve', 'reject'] as const)('count once, until their work ends by %s', async (end) => {
     const { requests, work, abandon, refused } = world();
     const socket = new Socket().destroy();
-    requests.follow(write('a', { socket }), work.promise);
+    requests.follow(write('a', { socket }), work.promise, TOKENS);
     await once(socket, 'close');
     expect(refused(write('a'))).toBeUndefined();
-    requests.follow(write('a', { socket }), work.promise);
+    requests.follow(write('a', { socket }), work.promise, TOKENS);
     expect(refused(write('a'))).toBe('writes of this caller');
     await abandon(write('b'), write('c'), write('d'));
     work[end](undefined);
@@ -108,7 +120,7 @@ describe('requests whose clients have hung up', () => {
   it('are not those whose clients wait, or go behind their answers', async () => {
     const { requests, work, refused } = world();
     const all = [write('a'), write('a'), write('a')];
-    for (const asked of all) requests.follow(asked, work.promise);
+    for (const asked of all) requests.follow(asked, work.promise, TOKENS);
     expect(refused(write('a'))).toBeUndefined();
     work.resolve(undefined);
     await new Promise(setImmediate);

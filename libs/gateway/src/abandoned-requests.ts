@@ -1,11 +1,12 @@
-import { clientNetwork } from '@coffer/kernel';
+import { Secret, clientNetwork } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
+import type { Answerer } from './answerer.ts';
 import type { Exchange } from './exchange.ts';
 import { tokenOf } from './request-headers.ts';
 
 /** What such requests may hold, in bytes: reads, and as much again writes. */
 export interface AbandonedLimits {
-  /** Of one token; of one address where they have none. */
+  /** Of one token; of one address where they have none, or an unknown one. */
   readonly callerBytes: number;
   /** Of all callers. None counts for more than `callerBytes`, so one alone has no other refused. */
   readonly allBytes: number;
@@ -19,9 +20,11 @@ const REQUEST_BYTES = 32 * 1024;
 const COPIES = 4;
 
 const WRITING: ReadonlySet<string> = new Set(['POST', 'PUT', 'PATCH', 'DELETE']);
-const PROBED = /^\/v1\/sys\/(?:health|seal-status)(?:\?|$)/;
+/** Only with parameters of `sys/health`: `help` would make it a request that waits. */
+const PROBED = /^\/v1\/sys\/(?:health|seal-status)(?:\?(?:[a-z]{1,20}(?:ok|code)=\w{0,5}(?:&|$)){0,12})?$/;
 
 type Asked = Pick<Exchange, 'method' | 'target' | 'headers' | 'socket' | 'bodyBytes'>;
+type Tokens = Pick<Answerer, 'saltedIdAtOnce'>;
 
 /** In bytes. */
 interface Account {
@@ -46,35 +49,39 @@ export class AbandonedRequests {
   }
 
   /** Before any work for a request. @returns a 503 where its caller, or all together, hold too much */
-  refusal(asked: Asked): RequestError | undefined {
+  refusal(asked: Asked, tokens: Tokens): RequestError | undefined {
+    const { callerBytes, allBytes } = this.#limits;
     const { kind, byCaller, all } = this.#accountOf(asked);
-    if (all === 0 || isProbe(asked)) return undefined;
-    const isOwn = (byCaller.get(callerOf(asked, asked.socket.remoteAddress)) ?? 0) >= this.#limits.callerBytes;
-    if (!isOwn && all < this.#limits.allBytes) return undefined;
+    if (all < callerBytes || isProbe(asked)) return undefined;
+    const isOwn = (byCaller.get(callerOf(asked, asked.socket.remoteAddress, tokens)) ?? 0) >= callerBytes;
+    if (!isOwn && all < allBytes) return undefined;
     const whose = isOwn ? 'of this caller' : 'on this node';
     const text = `too many ${kind} ${whose} are still worked on, whose clients have hung up; try again`;
     return new RequestError('standby', text, { retryAfterSeconds: 1 });
   }
 
   /** Counts a request from the end of its socket until the work is done, well or not. */
-  follow(asked: Asked, work: Promise<unknown>): void {
+  follow(asked: Asked, work: Promise<unknown>, tokens: Tokens): void {
     const { socket } = asked;
     // A socket that has ended may not know it any more.
     const address = socket.remoteAddress;
-    let bytes = 0;
-    const count = (): void => this.#add(asked, address, (bytes = bytesOf(asked)));
+    let counted: { readonly caller: string; readonly bytes: number } | undefined;
+    const count = (): void => {
+      counted = { caller: callerOf(asked, address, tokens), bytes: bytesOf(asked) };
+      this.#add(asked, counted.caller, counted.bytes);
+    };
     const over = (): void => {
       socket.off('close', count);
-      if (bytes > 0) this.#add(asked, address, -bytes);
+      if (counted) this.#add(asked, counted.caller, -counted.bytes);
     };
     if (socket.destroyed) count();
     else socket.on('close', count);
     work.then(over, over);
   }
 
-  #add(asked: Asked, address: string | undefined, bytes: number): void {
+  #add(asked: Asked, caller: string, bytes: number): void {
     const { callerBytes } = this.#limits;
-    const [account, caller] = [this.#accountOf(asked), callerOf(asked, address)];
+    const account = this.#accountOf(asked);
     const before = account.byCaller.get(caller) ?? 0;
     const after = before + bytes;
     account.all += Math.min(after, callerBytes) - Math.min(before, callerBytes);
@@ -87,14 +94,16 @@ export class AbandonedRequests {
   }
 }
 
-function callerOf({ headers }: Asked, address = ''): string {
+/** Not by the token's text: anybody can make up others, and one token has many spellings. */
+function callerOf({ headers }: Asked, address: string | undefined, tokens: Tokens): string {
   const token = tokenOf(headers);
-  return token === undefined ? `address ${clientNetwork(address)}` : `token ${token}`;
+  const saltedId = token === undefined ? undefined : tokens.saltedIdAtOnce(new Secret(token));
+  return saltedId === undefined ? `address ${clientNetwork(address ?? '')}` : `token ${saltedId}`;
 }
 
 /** It waits for nothing, and tells operators what the others wait for. */
 const isProbe = ({ method, target, headers }: Asked): boolean =>
-  !WRITING.has(method) &&
+  (method === 'GET' || method === 'HEAD') &&
   PROBED.test(target) &&
   (tokenOf(headers) ?? headers.origin ?? headers['x-vault-namespace']) === undefined;
 

@@ -17,5 +17,6 @@ export type Answerer = Pick<
   | 'wantsClientCertificates'
   | 'sealed'
   | 'isKnown'
+  | 'saltedIdAtOnce'
   | 'vouchFor'
 >;

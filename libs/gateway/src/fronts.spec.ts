@@ -70,6 +70,7 @@ async function openOne(
       path.startsWith('raw') ? 'raw' : path.startsWith('streamed') ? 'streamed' : 'parsed',
     sealed: false,
     isKnown,
+    saltedIdAtOnce: () => undefined,
     vouchFor: () => Promise.resolve(),
     handle,
     answerAgain: () => undefined,

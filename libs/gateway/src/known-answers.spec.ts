@@ -25,6 +25,7 @@ async function open() {
     findFree: () => (node.holds ? kept : undefined),
     hasNewest: () => node.hasNewest(),
     answeredFreely: () => undefined,
+    saltedIdAtOnce: () => undefined,
     record: (_: KeptAnswer, asking: Asking) => {
       records.push({ ...asking, ...Promise.withResolvers<undefined>() });
       return records.at(-1)?.promise;

@@ -109,7 +109,7 @@ export class RequestHandler {
    * @param client hears whether the request has a good token
    */
   serve(exchange: Exchange, client?: Client): void {
-    const refusal = this.means.bodies.abandoned.refusal(exchange);
+    const refusal = this.means.bodies.abandoned.refusal(exchange, this.deps.pipeline);
     if (refusal) {
       exchange.letFinish();
       this.#send(exchange, renderFailure(refusal));
@@ -151,7 +151,7 @@ export class RequestHandler {
       return preflight ? { status: 200, headers: { 'cache-control': 'no-store' }, body: undefined } : undefined;
     };
     const judged = judge();
-    this.means.bodies.abandoned.follow(exchange, judged);
+    this.means.bodies.abandoned.follow(exchange, judged, this.deps.pipeline);
     judged.then(
       (rendered) => {
         if (rendered) this.#send(exchange, rendered, heard);
@@ -172,7 +172,7 @@ export class RequestHandler {
     }
     if (!isPromise(done)) this.#send(exchange, done, more);
     else {
-      this.means.bodies.abandoned.follow(exchange, done);
+      this.means.bodies.abandoned.follow(exchange, done, this.deps.pipeline);
       done.then(
         (rendered) => this.#send(exchange, rendered, more),
         (error: unknown) => this.#send(exchange, this.#refused(error), more),

@@ -55,6 +55,7 @@ export async function serve(
       return sealed;
     },
     isKnown,
+    saltedIdAtOnce: () => undefined,
     vouchFor: async (token: Secret<string>) => {
       if (!(await isKnown(token))) throw new RequestError('invalid-token');
     },

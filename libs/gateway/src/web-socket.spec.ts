@@ -57,6 +57,7 @@ async function serve(handle: (request: Request) => MaybePromise<Rendered>, leanF
     answerAgain: () => undefined,
     findFree: () => undefined,
     isKnown: () => Promise.resolve(true),
+    saltedIdAtOnce: () => undefined,
   };
   const namespaces = { resolve: (_: string, path: string) => ({ namespace: { id: 'root', path: '' }, path }) };
   const handler = new RequestHandler(

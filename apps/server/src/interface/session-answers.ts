@@ -116,6 +116,10 @@ export class SessionAnswers implements Answerer {
     return this.#pipeline.isKnown(token, remoteAddress);
   }
 
+  saltedIdAtOnce(token: Secret<string>): string | undefined {
+    return this.#pipeline.saltedIdAtOnce(token);
+  }
+
   vouchFor(token: Secret<string>, remoteAddress: string, largeFor?: Located): Promise<void> {
     return this.#pipeline.vouchFor(token, remoteAddress, largeFor);
   }

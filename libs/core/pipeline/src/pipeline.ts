@@ -32,9 +32,8 @@ import { isRead } from './runs-where.ts';
 import { Sending, isUnanswered } from './sending.ts';
 import type { StageContext } from './stage.ts';
 import { auditAgain } from './stages/audit.stage.ts';
-import { tooLargeForAnybody } from './stages/guest-body.ts';
 import { isKnownAgain } from './stages/recall.stage.ts';
-import { isKnown, vouchFor } from './vouching.ts';
+import { isKnown, refuseLargeAtOpenPath, saltedIdAtOnce, vouchFor } from './vouching.ts';
 import { WaitingRoom } from './waiting-room.ts';
 
 /** Sends a request to the active node and brings its answer. */
@@ -260,10 +259,13 @@ export class Pipeline {
    * @throws RequestError as `vouchFor`; `too-large` where that path needs no token
    */
   async vouchFor(token: Secret<string>, remoteAddress: string, largeFor?: Located): Promise<void> {
-    const { node } = this.#context;
-    await vouchFor(node, token, remoteAddress);
-    const route = largeFor && node.services()?.router.route(largeFor.namespace, largeFor.path);
-    if (route?.path?.unauthenticated) throw tooLargeForAnybody();
+    await vouchFor(this.#context.node, token, remoteAddress);
+    if (largeFor) refuseLargeAtOpenPath(this.#context.node, largeFor);
+  }
+
+  /** See `saltedIdAtOnce`. */
+  saltedIdAtOnce(token: Secret<string>): string | undefined {
+    return saltedIdAtOnce(this.#context, token);
   }
 
   /** What a write has brought about is told beside its answer, for reads that must see it. */

@@ -1,10 +1,10 @@
-import { Secret } from '@coffer/kernel';
+import { Secret, silentLog } from '@coffer/kernel';
 import type { TokenEntry } from '@coffer/core-api';
 import type { RequestError } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import type { HaState } from '@coffer/storage';
 import type { NodeStatus } from './node-status.ts';
-import { isKnown, vouchFor } from './vouching.ts';
+import { isKnown, saltedIdAtOnce, vouchFor } from './vouching.ts';
 
 /** A node that hears of the token `new` when it asks for the newest state. */
 function nodeOf(role: HaState['role'], barred = false, askingFails = false) {
@@ -31,6 +31,17 @@ const ask = (node: NodeStatus, token: string, address = '10.1.1.1'): Promise<num
     () => undefined,
     (error: unknown) => (error as RequestError).status,
   );
+
+it.each([
+  ['knows', () => ({ saltedId: 'h1' }), 'h1'],
+  ['does not know', () => undefined, undefined],
+  ['has to ask for', () => Promise.resolve({ saltedId: 'h1' }), undefined],
+  ['asks in vain for', () => Promise.reject(new StorageError('disk', 'away')), undefined],
+  ['cannot read', () => JSON.parse('damaged') as unknown, undefined],
+])('a token that a node %s has its salted id at once, or none', (_, lookup, saltedId) => {
+  const node = { services: () => ({ tokens: { lookup } }) } as unknown as NodeStatus;
+  expect(saltedIdAtOnce({ node, log: silentLog }, new Secret('t'))).toBe(saltedId);
+});
 
 describe('who vouches for a token', () => {
   it('takes a good one from where it may come', async () => {

@@ -1,8 +1,11 @@
+import { AssertionFailure, isPromise } from '@coffer/kernel';
 import type { Secret } from '@coffer/kernel';
 import { RequestError, isAllowedFrom } from '@coffer/sdk';
-import type { TokenEntry } from '@coffer/core-api';
+import type { Located, TokenEntry } from '@coffer/core-api';
 import { classify, timeUnknown } from './classify-error.ts';
 import type { CoreServices, NodeStatus } from './node-status.ts';
+import type { StageContext } from './stage.ts';
+import { tooLargeForAnybody } from './stages/guest-body.ts';
 
 /**
  * Whether a token is good where it comes from, as far as this node has heard: enough to let its holder send more than a
@@ -15,6 +18,33 @@ export async function isKnown(
 ): Promise<boolean> {
   const entry = await services?.tokens.lookup(token);
   return services !== undefined && entry !== undefined && (await isGood(services, entry, remoteAddress));
+}
+
+/**
+ * Names a token, however it is spelled. Undefined where this node does not know it, or would have to ask a database: a
+ * token in use is in its cache.
+ */
+export function saltedIdAtOnce(
+  { node, log }: Pick<StageContext, 'node' | 'log'>,
+  token: Secret<string>,
+): string | undefined {
+  const failed = (error: unknown): void => {
+    if (error instanceof AssertionFailure) throw error;
+    log.debug('a token could not be looked up, and counts as none', { error });
+  };
+  try {
+    const found = node.services()?.tokens.lookup(token);
+    if (!isPromise(found)) return found?.saltedId;
+    found.catch(failed);
+  } catch (error) {
+    failed(error);
+  }
+  return undefined;
+}
+
+/** @throws RequestError `too-large` where a path needs no token: no token vouches for a large body there */
+export function refuseLargeAtOpenPath(node: NodeStatus, { namespace, path }: Located): void {
+  if (node.services()?.router.route(namespace, path)?.path?.unauthenticated) throw tooLargeForAnybody();
 }
 
 /** How long a standby asks for the newest state, in milliseconds. */

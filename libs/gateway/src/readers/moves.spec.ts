@@ -36,6 +36,7 @@ async function open(options: Partial<ListenerOptions> = {}, limits?: FrontLimits
     findFree: ({ text }: { text: string }) => (text === KNOWN ? kept : undefined),
     hasNewest: () => true,
     answeredFreely: () => undefined,
+    saltedIdAtOnce: () => undefined,
     record: () => node.recorded,
   } as unknown as Pipeline;
   const namespaces: Namespaces = { resolve: (_, path) => ({ namespace: { id: 'root', path: '' }, path }) };

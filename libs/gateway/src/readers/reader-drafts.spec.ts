@@ -59,6 +59,7 @@ async function open(options: Partial<ListenerOptions> = {}) {
     },
     drafts: { commit: (_: Licence, drafts: Drafted[]) => (node.drafts.push(...drafts), node.settle(drafts)) },
     bodyForm: () => 'parsed',
+    saltedIdAtOnce: () => undefined,
     sealed: false,
   } as unknown as Pipeline;
   const namespaces = { resolve: (_: string, path: string) => ({ namespace: ROOT_NAMESPACE, path }) };

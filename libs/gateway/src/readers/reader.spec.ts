@@ -72,6 +72,7 @@ async function open(): Promise<{ readonly node: Node; readonly listener: Listene
       return { status: 200, headers: {}, body: `{"request_id":"whole"}\n` };
     },
     bodyForm: () => 'parsed',
+    saltedIdAtOnce: () => undefined,
     isKnown: () => Promise.resolve(true),
     sealed: false,
   } as unknown as Pipeline;
