@@ -262,8 +262,8 @@ export class AesGcmBarrier implements Barrier {
     return this.#deps.backend.readBarrier(signal);
   }
 
-  epochForWrite(): Epoch | undefined {
-    return this.#deps.backend.epochForWrite?.();
+  epochForWrite(requests?: number): Epoch | undefined {
+    return this.#deps.backend.epochForWrite?.(requests);
   }
 
   appliedIndex(): number {

@@ -100,8 +100,10 @@ export interface Backend extends Reader {
    * is active under it still. Until one of the two, nothing that was read may be told or acted on.
    *
    * Undefined, or left out: ask `readBarrier` first.
+   *
+   * @param requests how many clients' writes make up this one; left out: 1. It tells how busy the node is.
    */
-  epochForWrite?(): Epoch | undefined;
+  epochForWrite?(requests?: number): Epoch | undefined;
   /** Tells what is applied, on the active node and on standbys. Returns the function that ends it. */
   subscribe(listener: AppliedListener): () => void;
   /** The index of the newest batch that is visible here. */

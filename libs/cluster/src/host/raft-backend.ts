@@ -50,7 +50,7 @@ export class RaftBackend implements RaftNode {
   readonly self: NodeAddress;
   readonly forward: ForwardChannel;
   readonly refuseSize: RaftNode['refuseSize'] = (ops) => this.#proposals.refuseSize(ops);
-  readonly epochForWrite = (): number | undefined => this.#proposals.epochForWrite();
+  readonly epochForWrite = (requests = 1): number | undefined => this.#proposals.epochForWrite(requests);
   readonly #parts: RaftNodeParts;
   readonly #timing: Timing;
   readonly #log: Log;

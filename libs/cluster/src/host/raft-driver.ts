@@ -95,8 +95,8 @@ export class RaftDriver {
   }
 
   /** See `CommitFlow`. */
-  get sparesRound(): boolean {
-    return this.#flow.sparesRound(this.#disk.applied, this.#clock.monotonicMs());
+  sparesRound(requests: number): boolean {
+    return this.#flow.sparesRound(this.#disk.applied, this.#clock.monotonicMs(), requests);
   }
 
   /** For how long the present write has been under way, in milliseconds. */

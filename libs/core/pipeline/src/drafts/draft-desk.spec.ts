@@ -32,6 +32,15 @@ describe('drafts', () => {
     expect(next).toMatchObject({ body: expect.stringContaining('xyz') as string });
   });
 
+  it('tell the store how many they are, which may spare them a read round', async () => {
+    const w = await draftWorld();
+    const { draft, commit } = await w.licensed();
+    const epochForWrite = jest.fn<(requests?: number) => undefined>();
+    Object.assign(w.services.barrier, { epochForWrite });
+    await commit(draft('a'), draft('b'));
+    expect(epochForWrite.mock.calls).toEqual([[2]]);
+  });
+
   it('are under way, and within their mount, until they are committed', async () => {
     const w = await draftWorld();
     const { draft, commit } = await w.licensed();

@@ -104,7 +104,7 @@ export class DraftDesk {
     const ha = this.#deps.node.ha();
     if (ha.role !== 'active' || !this.#holds(licence)) return;
     // As on the whole way: see assumed-lead.ts.
-    if (services.barrier.epochForWrite?.() !== ha.epoch && !(await newestState(services))) return;
+    if (services.barrier.epochForWrite?.(drafts.length) !== ha.epoch && !(await newestState(services))) return;
     const { gate } = route.mount;
     gate?.enter();
     try {
