@@ -245,17 +245,24 @@ describe('a node with one reader thread', () => {
   });
 });
 
+// A machine with one core starts no reader thread.
 describe('a node without a setting for reader threads', { skip: availableParallelism() < 2 }, () => {
-  before(() => start(1, ''));
+  /** Rests as long as the work took. So the node is busy for half of its time at most, however slow the machine is. */
+  async function calmly(work) {
+    const begunMs = performance.now();
+    await work();
+    await pause(20 + performance.now() - begunMs);
+  }
+
+  // The node's first look at its load reaches back to its start.
+  before(() => calmly(() => start(1, '')));
   after(stop);
 
   it('drafts under a load of writes, and not before', async () => {
     const [kv, [node], { token }] = [await mount(), cluster.nodes, cluster];
     const client = clientOf(node);
-    for (let count = 0; count < 70; count++) {
-      assert.equal((await client.write(`${kv}/data/calm`, SECRET)).status, 200);
-      await pause(20);
-    }
+    for (let count = 0; count < 70; count++)
+      await calmly(async () => assert.equal((await client.write(`${kv}/data/calm`, SECRET)).status, 200));
     assert.equal(await drafted(node), 0);
     const write = (_, index) => requestText('POST', `${kv}/data/k${index}`, { token, body: SECRET });
     const requests = Array.from({ length: 1000 }, write);

@@ -186,6 +186,7 @@ async function pipelined(node, token, count) {
   assert.equal((await text(socket)).split('HTTP/1.1 200').length - 1, count);
 }
 
+// A machine with one core starts no reader thread.
 describe('a node without a setting for reader threads', { skip: availableParallelism() < 2 }, () => {
   before(() => start(1, ''));
   after(stop);
