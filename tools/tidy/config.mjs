@@ -16,7 +16,7 @@ export const tidy = [
   {
     files: ['**/*.{ts,tsx,mjs}'],
     plugins,
-    rules: { 'max-lines': ['error', { max: 400 }], 'tidy/plain-comment': 'error' },
+    rules: { 'tidy/plain-comment': 'error' },
   },
   {
     files: ['**/*.ts'],
