@@ -115,6 +115,46 @@ describe('two nodes', () => {
     await cluster.unseal(node);
   });
 
+  it('hold no transit key in memory once they are sealed', async () => {
+    const node = await cluster.active();
+    const send = async (method, path, body) => {
+      const response = await cluster.request(node, method, path, { body });
+      assert.ok(response.status < 300, `${path}: ${JSON.stringify(response.body)}`);
+      return response.body?.data;
+    };
+    await send('POST', 'sys/mounts/transit', { type: 'transit' });
+    const raw = {};
+    for (const [type, derived] of [
+      ['aes256-gcm96', false],
+      ['aes256-gcm96', true],
+      ['chacha20-poly1305', false],
+      ['xchacha20-poly1305', false],
+    ]) {
+      const name = `${type}-${derived}`;
+      const context = derived ? { context: 'QQ==' } : {};
+      await send('POST', `transit/keys/${name}`, { type, derived, exportable: true });
+      const { ciphertext } = await send('POST', `transit/encrypt/${name}`, { plaintext: 'QUJD', ...context });
+      await send('POST', `transit/decrypt/${name}`, { ciphertext, ...context });
+      await send('POST', `transit/hmac/${name}`, { input: 'QUJD' });
+      for (const kind of ['encryption-key', 'hmac-key'])
+        raw[`${name} ${kind}`] = Buffer.from((await send('GET', `transit/export/${kind}/${name}`)).keys[1], 'base64');
+    }
+    assert.ok(foundInMemory(node.process.pid, raw).includes('aes256-gcm96-false encryption-key'));
+    await send('PUT', 'sys/seal');
+    let found;
+    await eventually(
+      'they are cleared',
+      async () => {
+        found = foundInMemory(node.process.pid, raw);
+        return found.length === 0;
+      },
+      20_000,
+      500,
+    ).catch(() => assert.deepEqual(found, []));
+    await cluster.unseal(node);
+    await cluster.ready();
+  });
+
   it('are rekeyed by the documented command, with a token, through any node', async () => {
     const [standby] = await cluster.standbys();
     const run = async (...args) => {

@@ -1,5 +1,5 @@
 /** How the transit engine is asked about each kind of Wycheproof's vectors. */
-import { createHash } from 'node:crypto';
+import { createHash, createSecretKey } from 'node:crypto';
 import { sealWith } from '../../libs/engines/transit/dist/aead.js';
 import { wrapKey } from '../../libs/engines/transit/dist/key-wrap.js';
 import { der } from '../../libs/kernel/dist/index.js';
@@ -215,7 +215,13 @@ export const KINDS = {
           const name = await restoreSecret(engine, parameterSet.toLowerCase(), bytes);
           // The engine opens it if it has found the same key.
           const key = K.length === 64 ? hex(K) : Buffer.alloc(32);
-          const sealed = sealWith('aes-256-gcm', key, Buffer.alloc(12), Buffer.from('x'), Buffer.alloc(0));
+          const sealed = sealWith(
+            'aes-256-gcm',
+            createSecretKey(key),
+            Buffer.alloc(12),
+            Buffer.from('x'),
+            Buffer.alloc(0),
+          );
           const ciphertext = `vault:v1:${Buffer.concat([hex(c), sealed]).toString('base64')}`;
           const [{ plaintext }] = await ask(engine, `decrypt/${name}`, { batch_input: [{ ciphertext }] });
           return [plaintext === Buffer.from('x').toString('base64')];

@@ -47,3 +47,12 @@ export function equalInConstantTime(a: string | Uint8Array, b: string | Uint8Arr
 export function wipe(bytes: Uint8Array | undefined): void {
   bytes?.fill(0);
 }
+
+/** Calls `use` with key material, and overwrites it afterwards, also when `use` throws. */
+export function usingThenWipe<Bytes extends Uint8Array, Result>(bytes: Bytes, use: (bytes: Bytes) => Result): Result {
+  try {
+    return use(bytes);
+  } finally {
+    wipe(bytes);
+  }
+}

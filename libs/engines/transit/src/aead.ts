@@ -1,24 +1,20 @@
-import { createHmac } from 'node:crypto';
+import { createCipheriv, createDecipheriv, createHmac, createSecretKey } from 'node:crypto';
+import type { CipherGCMTypes, KeyObject } from 'node:crypto';
+import { xchacha20poly1305 } from '@noble/ciphers/chacha.js';
 import { badRequest } from '@coffer/sdk';
+import { usingThenWipe } from '@coffer/kernel';
 import type { Random } from '@coffer/kernel';
 import { derived } from './derive.ts';
 import type { Key, KeyVersion } from './key.ts';
-import { secretOf } from './key-material.ts';
+import { secretKeyOf } from './key-material.ts';
 import type { Aead } from './key-types.ts';
-import { NONCE_BYTES, TAG_BYTES, decrypted, encryptInto } from './reused-cipher.ts';
-import type { Keying } from './reused-cipher.ts';
-import { shortForm } from './xchacha.ts';
 
 const HMAC_KEY_BYTES = 32;
+const TAG_BYTES = 16;
+/** OpenSSL lacks this cipher. */
+const XCHACHA = 'xchacha20-poly1305';
 
-const nonceBytes = (cipher: Aead['cipher']): number => (cipher === 'xchacha20-poly1305' ? 24 : NONCE_BYTES);
-
-/** As OpenSSL takes them, which lacks XChaCha20. */
-function keying(cipher: Aead['cipher'], key: Uint8Array, nonce: Uint8Array, associatedData: Uint8Array): Keying {
-  if (cipher !== 'xchacha20-poly1305') return { cipher, key, nonce, associatedData };
-  const [shortKey, shortNonce] = shortForm(key, nonce);
-  return { cipher: 'chacha20-poly1305', key: shortKey, nonce: shortNonce, associatedData };
-}
+const nonceBytes = (cipher: Aead['cipher']): number => (cipher === XCHACHA ? 24 : 12);
 
 /** What a text is bound to: it decrypts with the same alone. */
 export interface Binding {
@@ -36,26 +32,30 @@ export function seal(
   random: Random,
 ): Buffer {
   const bytes = nonceBytes(cipher);
-  if (!key.isDerived) return sealWith(cipher, secretOf(version), random.bytes(bytes), plain, associatedData);
-  const made = derived(key, version, context, keyBytes + HMAC_KEY_BYTES);
-  const nonce = key.isConvergent
-    ? nonceOf(made.subarray(keyBytes), plain, associatedData).subarray(0, bytes)
-    : random.bytes(bytes);
-  return sealWith(cipher, made.subarray(0, keyBytes), nonce, plain, associatedData);
+  if (!key.isDerived) return sealWith(cipher, secretKeyOf(version), random.bytes(bytes), plain, associatedData);
+  return usingThenWipe(derived(key, version, context, keyBytes + HMAC_KEY_BYTES), (made) => {
+    const nonce = key.isConvergent
+      ? nonceOf(made.subarray(keyBytes), plain, associatedData).subarray(0, bytes)
+      : random.bytes(bytes);
+    return sealWith(cipher, createSecretKey(made.subarray(0, keyBytes)), nonce, plain, associatedData);
+  });
 }
 
-/** @param nonce one that no other text has had with this key. @returns the same */
+/** @param nonce must not repeat under this key. @returns nonce, ciphertext and tag */
 export function sealWith(
   cipher: Aead['cipher'],
-  key: Uint8Array,
+  key: KeyObject,
   nonce: Uint8Array,
   plain: Uint8Array,
   associatedData: Uint8Array,
 ): Buffer {
-  const sealed = Buffer.allocUnsafe(nonce.length + plain.length + TAG_BYTES);
-  sealed.set(nonce);
-  encryptInto(keying(cipher, key, nonce, associatedData), plain, sealed.subarray(nonce.length));
-  return sealed;
+  if (cipher === XCHACHA) {
+    const sealed = usingThenWipe(key.export(), (raw) => xchacha20poly1305(raw, nonce, associatedData).encrypt(plain));
+    return Buffer.concat([nonce, sealed]);
+  }
+  const encrypting = createCipheriv(cipher as CipherGCMTypes, key, nonce, { authTagLength: TAG_BYTES });
+  encrypting.setAAD(associatedData);
+  return Buffer.concat([nonce, encrypting.update(plain), encrypting.final(), encrypting.getAuthTag()]);
 }
 
 /**
@@ -76,20 +76,43 @@ export function unseal(
   sealed: Buffer,
   { context, associatedData }: Binding,
 ): Buffer {
-  const made = key.isDerived ? derived(key, version, context, keyBytes) : secretOf(version);
-  return unsealWith(cipher, made, sealed, associatedData);
+  const secret = key.isDerived
+    ? usingThenWipe(derived(key, version, context, keyBytes), (made) => createSecretKey(made))
+    : secretKeyOf(version);
+  return unsealWith(cipher, secret, sealed, associatedData);
 }
 
 /** Opens what `sealWith` made. @throws RequestError for what another key made, or with other associated data */
 export function unsealWith(
   cipher: Aead['cipher'],
-  key: Uint8Array,
+  key: KeyObject,
   sealed: Uint8Array,
   associatedData: Uint8Array,
 ): Buffer {
   const bytes = nonceBytes(cipher);
   if (sealed.length < bytes) throw badRequest('invalid ciphertext length');
-  const plain = decrypted(keying(cipher, key, sealed.subarray(0, bytes), associatedData), sealed.subarray(bytes));
-  if (!plain) throw badRequest('cipher: message authentication failed');
+  try {
+    return decrypt(cipher, key, sealed.subarray(0, bytes), sealed.subarray(bytes), associatedData);
+  } catch {
+    // Both libraries throw a plain Error for a tag that is too short or does not match.
+    throw badRequest('cipher: message authentication failed');
+  }
+}
+
+function decrypt(
+  cipher: Aead['cipher'],
+  key: KeyObject,
+  nonce: Uint8Array,
+  sealed: Uint8Array,
+  associatedData: Uint8Array,
+): Buffer {
+  if (cipher === XCHACHA) {
+    const plain = usingThenWipe(key.export(), (raw) => xchacha20poly1305(raw, nonce, associatedData).decrypt(sealed));
+    return Buffer.from(plain.buffer, plain.byteOffset, plain.length);
+  }
+  const decrypting = createDecipheriv(cipher as CipherGCMTypes, key, nonce, { authTagLength: TAG_BYTES });
+  decrypting.setAAD(associatedData).setAuthTag(sealed.subarray(-TAG_BYTES));
+  const plain = decrypting.update(sealed.subarray(0, -TAG_BYTES));
+  decrypting.final();
   return plain;
 }

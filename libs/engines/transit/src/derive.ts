@@ -1,7 +1,8 @@
 import { createHmac } from 'node:crypto';
+import { usingThenWipe, wipe } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { Key, KeyVersion } from './key.ts';
-import { ed25519Parts, secretOf } from './key-material.ts';
+import { ed25519Parts, secretKeyOf } from './key-material.ts';
 
 const HASH_BYTES = 32;
 
@@ -16,9 +17,13 @@ export const MISSING_CONTEXT =
  */
 export function derived(key: Key, version: KeyVersion, context: Buffer, bytes: number): Buffer {
   if (context.length === 0) throw badRequest(MISSING_CONTEXT);
+  const inputKey = key.type === 'ed25519' ? ed25519InputKey(version) : secretKeyOf(version).export();
+  return usingThenWipe(inputKey, (start) => hkdf(start, context, bytes));
+}
+
+function ed25519InputKey(version: KeyVersion): Buffer {
   const { seed, point } = ed25519Parts(version);
-  const start = key.type === 'ed25519' ? Buffer.concat([seed, point]) : secretOf(version);
-  return hkdf(start, context, bytes);
+  return usingThenWipe(seed, () => Buffer.concat([seed, point]));
 }
 
 /** HKDF with SHA-256 and no salt. That of Node takes no `info` of more than 1024 bytes. */
@@ -33,5 +38,7 @@ function hkdf(start: Buffer, info: Buffer, bytes: number): Buffer {
         .update(Uint8Array.of(count))
         .digest(),
     );
-  return Buffer.concat(blocks).subarray(0, bytes);
+  const output = Buffer.concat(blocks, bytes);
+  for (const secret of [key, ...blocks]) wipe(secret);
+  return output;
 }

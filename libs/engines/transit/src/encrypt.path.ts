@@ -10,7 +10,6 @@ import { keysConfig } from './keys-config.path.ts';
 import { keyTypeNamed } from './key-types.ts';
 import { newKey } from './new-key.ts';
 import { paddingField, paddingOf } from './padding-scheme.ts';
-import { encryptPlainBatch } from './plain-batch.ts';
 import type { Transit } from './transit.ts';
 
 const MISSING = 'encryption key not found';
@@ -64,8 +63,6 @@ export const encryptPath = definePath('encrypt/:name', {
         return { ciphertext, key_version: keyVersion };
       };
       if (!batch) return { data: one(sent, sent.key_version) };
-      const atOnce = sent.key_version === 0 && encryptPlainBatch(key, batch, mount.random);
-      if (atOnce) return { data: atOnce };
       return batchAnswer(
         await eachOf(batch, (item, index) => one(item, keyVersionOf(item, sent.key_version), index)),
         sent.partial_failure_response_code,

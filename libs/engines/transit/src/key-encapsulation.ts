@@ -1,5 +1,6 @@
-import { decapsulate, encapsulate } from 'node:crypto';
+import { createSecretKey, decapsulate, encapsulate } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
+import { usingThenWipe } from '@coffer/kernel';
 import type { Random } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import { sealWith, unsealWith } from './aead.ts';
@@ -13,6 +14,8 @@ const ENCAPSULATED_BYTES: Readonly<Record<string, number>> = {
   'ml-kem-1024': 1568,
 };
 
+const aesKey = (sharedKey: Buffer): KeyObject => usingThenWipe(sharedKey, (raw) => createSecretKey(raw));
+
 /**
  * Encrypts a text of any length for an ML-KEM key: its public half gives a new AES key, which the private half finds
  * again.
@@ -22,12 +25,17 @@ const ENCAPSULATED_BYTES: Readonly<Record<string, number>> = {
 export function sealFor(publicKey: KeyObject, plain: Uint8Array, associatedData: Uint8Array, random: Random): Buffer {
   const { sharedKey, ciphertext } = encapsulate(publicKey);
   const nonce = random.bytes(NONCE_BYTES);
-  return Buffer.concat([ciphertext, sealWith(CIPHER, sharedKey, nonce, plain, associatedData)]);
+  return Buffer.concat([ciphertext, sealWith(CIPHER, aesKey(sharedKey), nonce, plain, associatedData)]);
 }
 
 /** @throws RequestError for what was not encrypted for this key */
 export function unsealBy(privateKey: KeyObject, sealed: Uint8Array, associatedData: Uint8Array): Buffer {
   const bytes = ENCAPSULATED_BYTES[privateKey.asymmetricKeyType ?? ''] ?? 0;
   if (sealed.length < bytes) throw badRequest('invalid ciphertext length');
-  return unsealWith(CIPHER, decapsulate(privateKey, sealed.subarray(0, bytes)), sealed.subarray(bytes), associatedData);
+  return unsealWith(
+    CIPHER,
+    aesKey(decapsulate(privateKey, sealed.subarray(0, bytes))),
+    sealed.subarray(bytes),
+    associatedData,
+  );
 }

@@ -1,18 +1,22 @@
 import { createPrivateKey, createPublicKey, createSecretKey } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
-import { onceForEach } from '@coffer/kernel';
+import { onceForEach, usingThenWipe } from '@coffer/kernel';
 import type { KeyVersion } from './key.ts';
 
-// To read a key takes longer than to use it.
+// Keys are cached as KeyObjects: parsing one takes longer than using it, and OpenSSL wipes it when it is collected.
+
+const importSecretKey = (base64: string): KeyObject =>
+  usingThenWipe(Buffer.from(base64, 'base64'), (raw) => createSecretKey(raw));
+
+const importPrivateKey = (der: Buffer): KeyObject =>
+  usingThenWipe(der, (key) => createPrivateKey({ key, format: 'der', type: 'pkcs8' }));
 
 /** Of a key that is no pair. */
-export const secretOf = onceForEach(({ secret }: KeyVersion) => Buffer.from(secret, 'base64'));
+export const secretKeyOf = onceForEach(({ secret }: KeyVersion) => importSecretKey(secret));
 
-export const hmacKeyOf = onceForEach(({ hmacKey }: KeyVersion) => createSecretKey(Buffer.from(hmacKey, 'base64')));
+export const hmacKeyOf = onceForEach(({ hmacKey }: KeyVersion) => importSecretKey(hmacKey));
 
-export const privateKeyOf = onceForEach(({ secret }: KeyVersion) =>
-  createPrivateKey({ key: Buffer.from(secret, 'base64'), format: 'der', type: 'pkcs8' }),
-);
+export const privateKeyOf = onceForEach(({ secret }: KeyVersion) => importPrivateKey(Buffer.from(secret, 'base64')));
 
 export const publicKeyOf = onceForEach(({ publicKey }: KeyVersion) =>
   createPublicKey({ key: Buffer.from(publicKey, 'base64'), format: 'der', type: 'spki' }),
@@ -31,7 +35,6 @@ const ED25519_PKCS8 = Buffer.from('302e020100300506032b657004220420', 'hex');
 
 /** A pair from its seed. */
 export function ed25519From(seed: Uint8Array): { readonly privateKey: KeyObject; readonly publicKey: KeyObject } {
-  const der = Buffer.concat([ED25519_PKCS8, seed]);
-  const privateKey = createPrivateKey({ key: der, format: 'der', type: 'pkcs8' });
+  const privateKey = importPrivateKey(Buffer.concat([ED25519_PKCS8, seed]));
   return { privateKey, publicKey: createPublicKey(privateKey) };
 }

@@ -1,3 +1,4 @@
+import { usingThenWipe } from '@coffer/kernel';
 import type { MountContext, OffLoop } from '@coffer/sdk';
 import type { Key, KeyVersion } from './key.ts';
 import { typeOf } from './key.ts';
@@ -12,7 +13,8 @@ export async function newVersion(
   key: Pick<Key, 'type' | 'parameterSet' | 'hmacKeyBytes'>,
 ): Promise<KeyVersion> {
   const { aead, rsaBits, curve, isEd25519, wholeSigner, kem } = typeOf(key);
-  const bytes = (length: number): string => Buffer.from(random.bytes(length)).toString('base64');
+  const bytes = (length: number): string =>
+    usingThenWipe(random.bytes(length), (raw) => Buffer.from(raw.buffer, raw.byteOffset, length).toString('base64'));
   const createdMs = clock.nowMs();
   const kind = rsaBits ?? curve?.name ?? wholeSigner ?? kem ?? (isEd25519 ? 'ed25519' : undefined);
   if (kind !== undefined) return { createdMs, ...(await offLoop(makingPair, kind)), hmacKey: bytes(HMAC_KEY_BYTES) };

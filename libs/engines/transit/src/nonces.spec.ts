@@ -1,3 +1,4 @@
+import { createSecretKey } from 'node:crypto';
 import { openEngine } from '@coffer/testing';
 import { sealWith } from './aead.ts';
 import { TransitEngine } from './transit.engine.ts';
@@ -27,7 +28,13 @@ describe('nonces', () => {
     const plain =
       "Ladies and Gentlemen of the class of '99: If I could offer you only one tip for the future, sunscreen would be it.";
     const associated = Buffer.from('50515253c0c1c2c3c4c5c6c7', 'hex');
-    const sealed = sealWith('xchacha20-poly1305', rising(0x80, 32), rising(0x40, 24), Buffer.from(plain), associated);
+    const sealed = sealWith(
+      'xchacha20-poly1305',
+      createSecretKey(rising(0x80, 32)),
+      rising(0x40, 24),
+      Buffer.from(plain),
+      associated,
+    );
     expect(sealed.subarray(-16).toString('hex')).toBe('c0875924c1c7987947deafd8780acf49');
   });
 });

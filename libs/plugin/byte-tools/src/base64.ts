@@ -43,26 +43,3 @@ export function decodeBase64(text: string, what = ''): Buffer {
   if (fault === undefined) return Buffer.from(text, 'base64');
   throw badRequest(`${what}illegal base64 data at input byte ${String(fault)}`);
 }
-
-const EQUALS = 0x3d;
-
-/** How many bytes a text stands for, if it is base64 in one line. @returns undefined where its length says no */
-export function base64Bytes(text: string): number | undefined {
-  const { length } = text;
-  if (length % 4 !== 0) return undefined;
-  const padding = text.charCodeAt(length - 1) !== EQUALS ? 0 : text.charCodeAt(length - 2) === EQUALS ? 2 : 1;
-  return (length / 4) * 3 - padding;
-}
-
-/**
- * Decodes into a buffer that has room for `base64Bytes`, without a look at each letter: Node skips what is no base64,
- * or stops there, and so writes fewer bytes.
- *
- * @returns false for a text that has a `base64Fault` or a line break; the room holds anything then
- */
-export function writeBase64(text: string, into: Buffer, at: number): boolean {
-  const bytes = base64Bytes(text);
-  // Node takes the letters for URLs, too, and the low byte of any other letter.
-  if (bytes === undefined || text.includes('-') || text.includes('_')) return false;
-  return Buffer.byteLength(text) === text.length && into.write(text, at, bytes, 'base64') === bytes;
-}

@@ -1,3 +1,3 @@
-export { base64Bytes, base64Fault, decodeBase64, writeBase64 } from './base64.ts';
+export { base64Fault, decodeBase64 } from './base64.ts';
 export { byteToolPaths } from './byte-tools.path.ts';
 export { HASHES } from './hashes.ts';

@@ -1,9 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { systemRandom } from '@coffer/kernel';
-import { dataJson } from '@coffer/sdk';
 import { openEngine } from '@coffer/testing';
-import type { Key } from './key.ts';
-import { encryptPlainBatch } from './plain-batch.ts';
 import { TransitEngine } from './transit.engine.ts';
 
 type Items = readonly Readonly<Record<string, unknown>>[];
@@ -16,20 +12,23 @@ async function withKey(type: string) {
     (await engine.update(`${action}/k`, { batch_input }))?.data?.batch_results as Items;
 }
 
-describe('a batch that is encrypted at once', () => {
-  it.each(['aes128-gcm96', 'aes256-gcm96', 'chacha20-poly1305'])('by %s decrypts item by item', async (type) => {
-    const batch = await withKey(type);
-    const items = Array.from({ length: 70 }, (_, length) => ({
-      plaintext: randomBytes(length).toString('base64'),
-      reference: `item ${String(length)}`,
-    }));
-    const results = await batch('encrypt', items);
-    for (const { ciphertext, key_version } of results) {
-      const bytes = Buffer.from(String(ciphertext).slice('vault:v2:'.length), 'base64');
-      expect([ciphertext, key_version]).toEqual([`vault:v2:${bytes.toString('base64')}`, 2]);
-    }
-    expect(await batch('decrypt', results)).toEqual(items);
-  });
+describe('an encrypted batch', () => {
+  it.each(['aes128-gcm96', 'aes256-gcm96', 'chacha20-poly1305', 'xchacha20-poly1305'])(
+    'by %s decrypts item by item',
+    async (type) => {
+      const batch = await withKey(type);
+      const items = Array.from({ length: 70 }, (_, length) => ({
+        plaintext: randomBytes(length).toString('base64'),
+        reference: `item ${String(length)}`,
+      }));
+      const results = await batch('encrypt', items);
+      for (const { ciphertext, key_version } of results) {
+        const bytes = Buffer.from(String(ciphertext).slice('vault:v2:'.length), 'base64');
+        expect([ciphertext, key_version]).toEqual([`vault:v2:${bytes.toString('base64')}`, 2]);
+      }
+      expect(await batch('decrypt', results)).toEqual(items);
+    },
+  );
 
   it.each([
     [{ plaintext: 'QU-D' }, { error: 'illegal base64 data at input byte 2' }],
@@ -42,7 +41,7 @@ describe('a batch that is encrypted at once', () => {
     [{ plaintext: 'QUJD', key_version: 1 }, { key_version: 1 }],
     [{ plaintext: 'QUJD', key_version: true }, { error: 'key_version: expected a whole number' }],
     [{ plaintext: 'QUJD', key_version: false }, { error: 'key_version: expected a whole number' }],
-  ])('leaves %j to the way of single items', async (item, expected) => {
+  ])('gives %j a result of its own', async (item, expected) => {
     const batch = await withKey('aes256-gcm96');
     const first = 'context' in item ? item : { plaintext: 'QUJD' };
     expect((await batch('encrypt', [first, item]))[1]).toMatchObject(expected);
@@ -54,20 +53,11 @@ describe('a batch that is encrypted at once', () => {
     expect(await batch('decrypt', results)).toMatchObject([{ plaintext: 'QQ==' }, { plaintext: 'QUI=' }]);
   });
 
-  it('gives each item a nonce of its own, and writes the JSON that JSON.stringify would', async () => {
+  it('gives each item a nonce of its own', async () => {
     const engine = await openEngine(new TransitEngine());
     const batch_input = ['', 'a"b\\', '\n\u2028ä\ud800'].map((reference) => ({ plaintext: 'QUJD', reference }));
     const data = (await engine.update('encrypt/k', { batch_input }))?.data ?? {};
     expect(new Set((data.batch_results as Items).map(({ ciphertext }) => ciphertext)).size).toBe(3);
-    expect(Object.getOwnPropertySymbols(data)).toHaveLength(1);
-    expect(dataJson(data)).toBe(JSON.stringify(data));
-  });
-
-  it.each([1, 2, 7])('writes that JSON for %d items of all lengths without references', async (length) => {
-    const engine = await openEngine(new TransitEngine());
-    const batch_input = Array.from({ length }, (_, bytes) => ({ plaintext: randomBytes(bytes).toString('base64') }));
-    const data = (await engine.update('encrypt/k', { batch_input }))?.data ?? {};
-    expect(dataJson(data)).toBe(JSON.stringify(data));
   });
 
   it('takes null for a member that is left out, and passes over those of other names', async () => {
@@ -91,10 +81,25 @@ describe('a batch that is encrypted at once', () => {
     ).toMatchObject([{ valid: true }]);
   });
 
-  it('leaves a key without its latest version, as older programs restored it, to the way of single items', () => {
-    const key = { type: 'aes256-gcm96', latestVersion: 2, versions: {} } as Key;
-    expect(encryptPlainBatch(key, [{ plaintext: '' }], systemRandom)).toBeUndefined();
-  });
+  it.each(['aes128-gcm96', 'aes256-gcm96', 'chacha20-poly1305', 'xchacha20-poly1305'])(
+    'by %s rejects a ciphertext with any byte changed or cut off',
+    async (type) => {
+      const batch = await withKey(type);
+      const [result] = await batch('encrypt', [{ plaintext: 'QUJD' }]);
+      const sealed = Buffer.from(String(result?.ciphertext).slice('vault:v2:'.length), 'base64');
+      const damaged = [...sealed.keys()].flatMap((at) => [
+        sealed.map((byte, index) => (index === at ? byte ^ 1 : byte)) as Buffer,
+        sealed.subarray(0, at),
+      ]);
+      const results = await batch(
+        'decrypt',
+        damaged.map((bytes) => ({ ciphertext: `vault:v2:${bytes.toString('base64')}` })),
+      );
+      expect(new Set(results.map(({ error }) => error))).toEqual(
+        new Set(['cipher: message authentication failed', 'invalid ciphertext length']),
+      );
+    },
+  );
 
   it('binds an item to its associated data', async () => {
     const batch = await withKey('aes256-gcm96');
