@@ -7,7 +7,6 @@ import { devBanner, devSettings, prepareDevServer } from './dev/dev-mode.ts';
 import type { DevOptions } from './dev/dev-mode.ts';
 import type { DevCertificate } from './dev/dev-tls.ts';
 import { LOG } from './logging/logging.module.ts';
-import { collectStart } from './process/collect-start.ts';
 import { setLaterOptions } from './process/later-options.ts';
 import { keepPidFile } from './process/pid-file.ts';
 import { keepFilesPrivate } from './process/private-files.ts';
@@ -18,7 +17,7 @@ import { exitWhenTold } from './process/signals.ts';
 import { stayAlive } from './process/stay-alive.ts';
 import { watchStrayErrors } from './process/stray-errors.ts';
 import { Supervisor } from './process/supervisor.ts';
-import { keepTrimming } from './process/trim-heap.ts';
+import { swapWarning } from './process/swap.ts';
 import { untilTold } from './process/until-told.ts';
 import { Seeder } from './seed/seeder.ts';
 import { opensOf } from './settings/load-settings.ts';
@@ -40,6 +39,8 @@ const LINGER_MS_MAX = 500;
  */
 export async function runServer(argv: readonly string[]): Promise<number> {
   keepFilesPrivate();
+  // Node would cut small buffers from shared slabs, where a key or a plaintext lives as long as any of its neighbours.
+  Buffer.poolSize = 0;
   // A node serves on where the reader of its output has gone. Without a listener the next line would end it.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
   const logStrayErrors = watchStrayErrors(complain);
@@ -72,8 +73,8 @@ async function serve(flags: ServerFlags, logStrayErrors: (log: Log) => void): Pr
   const heedAsUsual = flags.dev ? exitWhenTold() : undefined;
   const server = flags.dev ? await startDev(flags) : await startConfigured(flags);
   logStrayErrors(server.get<Log>(LOG));
-  collectStart(server.get<Log>(LOG));
-  keepTrimming(systemClock, server.get<Log>(LOG));
+  const swap = flags.dev ? undefined : swapWarning();
+  if (swap !== undefined) server.get<Log>(LOG).warn(swap);
   setLaterOptions(systemClock);
   const settings = flags.dev ? undefined : await reloadableSettings(flags);
   const supervisor = await Supervisor.find(process.env, complain);

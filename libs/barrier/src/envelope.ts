@@ -1,6 +1,5 @@
 import { createCipheriv, createDecipheriv } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
-import { Sheets } from '@coffer/kernel';
 import type { Random } from '@coffer/kernel';
 import { BarrierError } from './barrier.ts';
 
@@ -23,9 +22,6 @@ export type CipherKey = Uint8Array | KeyObject;
 /** How many bytes longer than its plaintext an envelope is. */
 export const ENVELOPE_OVERHEAD_BYTES = TEXT_AT + TAG_BYTES;
 
-/** They never hold plaintext. */
-const sheets = new Sheets();
-
 /**
  * AES-256-GCM (NIST SP 800-38D) with a random 96-bit nonce; the storage path is the additional data, so that a value
  * moved to another path does not decrypt. The term needs no protection: another one names another key, which does not
@@ -39,7 +35,7 @@ export function sealEnvelope(
   random: Random,
   isWrapped = false,
 ): Uint8Array {
-  const envelope = sheets.roomFor(plaintext.length + ENVELOPE_OVERHEAD_BYTES);
+  const envelope = Buffer.alloc(plaintext.length + ENVELOPE_OVERHEAD_BYTES);
   envelope.writeUInt32BE(term, 0);
   envelope[TERM_BYTES] = isWrapped ? WRAPPED_VERSION : VERSION;
   envelope.set(random.bytes(NONCE_BYTES), NONCE_AT);

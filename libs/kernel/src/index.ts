@@ -41,7 +41,6 @@ export * from './reason-of.ts';
 export * from './refuse-upgrade.ts';
 export * from './same-origin.ts';
 export * from './saved-text.ts';
-export * from './sheets.ts';
 export * from './slashes.ts';
 export * from './text-budget.ts';
 export * from './truth.ts';

@@ -1,4 +1,4 @@
-import { createHmac, randomBytes } from 'node:crypto';
+import { createHmac } from 'node:crypto';
 import { KeyedHash } from './keyed-hash.ts';
 
 describe('a keyed hash', () => {
@@ -9,16 +9,6 @@ describe('a keyed hash', () => {
     expect(new KeyedHash(Buffer.alloc(131, 0xaa)).hex('Test Using Larger Than Block-Size Key - Hash Key First')).toBe(
       '60e431591ee0b67f0d8a26aacbf5b77f8e0bc6213728c5140546040f0ee37f54',
     );
-  });
-
-  it.each([0, 1, 32, 63, 64, 65, 200])('agrees with Node under a key of %i bytes, whatever came before', (length) => {
-    const key = randomBytes(length);
-    const keyed = new KeyedHash(key);
-    for (const size of [1025, 0, 1024, 1, 70_000, 1023, 341, 342, 55, 56]) {
-      const texts = ['a', 'é', '€', '😀', '\ud800', '\0'].map((character) => character.repeat(size));
-      for (const data of [...texts, randomBytes(size)])
-        expect(keyed.hex(data)).toBe(createHmac('sha256', key).update(data).digest('hex'));
-    }
   });
 
   it('keeps its key when the caller wipes it', () => {

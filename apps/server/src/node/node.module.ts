@@ -13,7 +13,6 @@ import { LogLevels } from '../logging/log-levels.ts';
 import { LogMonitors } from '../logging/log-monitors.ts';
 import { LOG } from '../logging/logging.module.ts';
 import { PLUGINS } from '../plugins.ts';
-import { collectStart } from '../process/collect-start.ts';
 import { keepThreadHeapsSmall } from '../process/thread-heaps.ts';
 import { SETTINGS } from '../settings/settings.ts';
 import type { ServerSettings } from '../settings/settings.ts';
@@ -32,7 +31,7 @@ const FOLDER_NAME_LENGTH = 16;
   imports: [StorageModule, PluginRegistryModule.forRoot(PLUGINS)],
   providers: [
     RequestsInFlight,
-    { provide: Unsealings, inject: [LOG], useFactory: makeUnsealings },
+    Unsealings,
     { provide: WatchedImports, inject: [SETTINGS, LOG], useFactory: makeWatchedImports },
     { provide: ReaderThreads, inject: [SETTINGS, LOG], useFactory: makeReaderThreads },
     {
@@ -57,12 +56,6 @@ const FOLDER_NAME_LENGTH = 16;
   exports: [StorageModule, RequestsInFlight, Unsealings, ReaderThreads, WatchedImports, CofferNode, NodeLifecycle],
 })
 export class NodeModule {}
-
-function makeUnsealings(log: Log): Unsealings {
-  const unsealings = new Unsealings();
-  unsealings.listen(() => collectStart(log));
-  return unsealings;
-}
 
 /** Where there is a folder of its own, with room for a store, the node works there. */
 function makeWatchedImports({ storage }: ServerSettings, log: Log): WatchedImports {

@@ -1,19 +1,16 @@
-import { Sheets, parseExactJson } from '@coffer/kernel';
+import { parseExactJson } from '@coffer/kernel';
 
 const decoder = new TextDecoder('utf-8', { fatal: true });
-const sheets = new Sheets();
+const encoder = new TextEncoder();
 
-/**
- * A record as it is stored: JSON in UTF-8. Short ones share a buffer with other records, since one of their own
- * would cost more than all the rest: copy what is kept for long.
- */
+/** A record as it is stored: JSON in UTF-8. */
 export function encodeJson(value: unknown): Uint8Array {
   return encodeText(JSON.stringify(value));
 }
 
 /** The same for a record that is a text already. */
 export function encodeText(text: string): Uint8Array {
-  return sheets.encode(text);
+  return encoder.encode(text);
 }
 
 /** Parses stored JSON and freezes it deeply, since the result is shared. */

@@ -31,6 +31,8 @@ const WORKER_SOURCE = `
 import { existsSync, readlinkSync } from 'node:fs';
 import { setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
+// As in the main thread: no secret shares a buffer with other data.
+Buffer.poolSize = 0;
 const SELF = '/proc/thread-self';
 try {
   if (workerData.niceness > 0 && existsSync(SELF)) setPriority(Number(readlinkSync(SELF).split('/').at(-1)), workerData.niceness);

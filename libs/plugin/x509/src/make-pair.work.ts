@@ -4,7 +4,6 @@ import { der } from '@coffer/kernel';
 import { offLoopWork } from '@coffer/sdk';
 import type { Effort } from '@coffer/sdk';
 import { derElements } from './der.ts';
-import { makeP256Pair } from './p256-pair.ts';
 
 /** Both halves as DER in base64. */
 export interface Pair {
@@ -14,7 +13,6 @@ export interface Pair {
 
 /** @param kind bits of an RSA key, the curve of an elliptic one by OpenSSL's name, or the name of another kind */
 export function makePair(kind: number | string): Pair {
-  if (kind === 'prime256v1') return makeP256Pair();
   const { privateKey, publicKey } = generate(kind);
   return {
     secret: secretOf(privateKey).toString('base64'),

@@ -1,4 +1,4 @@
-import { Sheets, isoTime, whenReady } from '@coffer/kernel';
+import { isoTime, whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { collection, singleton } from '@coffer/sdk';
 import type { Collection, DraftEngine, ReadableView } from '@coffer/sdk';
@@ -76,11 +76,11 @@ export const configOf = ({ mount }: DraftEngine, view: ReadableView): MaybePromi
 const firstConfig = (options: Readonly<Record<string, string>>): Kv2Config =>
   options.cas_required === 'true' ? { ...NO_CONFIG, casRequired: true } : NO_CONFIG;
 
-const sheets = new Sheets();
+const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
 /** A record as it is stored. */
-export const recordBytes = (text: string): Uint8Array => sheets.encode(text);
+export const recordBytes = (text: string): Uint8Array => encoder.encode(text);
 
 const KEYS = 'metadata/';
 const parseKeyBytes = (bytes: Uint8Array): KeyRecord => parseKey(decoder.decode(bytes));
