@@ -20,6 +20,10 @@ install_programs() {
   [ -x /usr/sbin/krb5kdc ] || missing+=(krb5-kdc)
   [ -x /usr/sbin/kadmin.local ] || missing+=(krb5-admin-server)
   command -v kvno >/dev/null || missing+=(krb5-user)
+  # an Active Directory domain controller
+  [ -x /usr/sbin/samba ] && [ -d /usr/share/samba/setup ] || missing+=(samba samba-ad-provision samba-dsdb-modules samba-vfs-modules)
+  # a forward proxy
+  command -v tinyproxy >/dev/null || missing+=(tinyproxy-bin)
   command -v mariadb-install-db >/dev/null || missing+=(mariadb-server)
   command -v redis-server >/dev/null || missing+=(redis-server)
   command -v influxd >/dev/null || missing+=(influxdb)
