@@ -19,6 +19,7 @@ export * from './plugin-source.ts';
 export * from './policies.ts';
 export * from './approvals.ts';
 export * from './audit.ts';
+export * from './authorizer.ts';
 export * from './client-id.ts';
 export * from './shown-mount.ts';
 export * from './services.ts';

@@ -1,4 +1,5 @@
 import type { AuditLogs } from './audit.ts';
+import type { Authorizer } from './authorizer.ts';
 import type { EventSender } from './events.ts';
 import type { LeaseManager } from './leases.ts';
 import type { Mounts, RoutingTable } from './mount-table.ts';
@@ -12,6 +13,7 @@ import type { TokenBelongings, TokenStore, TokenTaker } from './tokens.ts';
 export interface KnownParts {
   readonly activity: Activity & TokenBelongings;
   readonly audit: AuditLogs;
+  readonly authorizer: Authorizer;
   readonly router: RoutingTable;
   readonly events: EventSender;
   readonly identity: Identity;

@@ -8,7 +8,7 @@ import { mfa } from '@coffer/core-mfa';
 import { mounts } from '@coffer/core-mounts';
 import { namespaces } from '@coffer/core-namespaces';
 import { passwords } from '@coffer/core-passwords';
-import { capabilities, explanations, policies, policyTrials } from '@coffer/core-policies';
+import { authorizer, capabilities, explanations, policies, policyTrials } from '@coffer/core-policies';
 import { quotas } from '@coffer/core-quotas';
 import { receipts } from '@coffer/core-receipts';
 import { router } from '@coffer/core-router';
@@ -24,6 +24,7 @@ export const CORE_PARTS = [
   activity,
   audit,
   auditSearch,
+  authorizer,
   capabilities,
   controlGroups,
   events,

@@ -70,7 +70,7 @@ describe('a token that ends while its request waits', () => {
     };
     expect(await upload(() => undefined)).toMatchObject({ status: 200 });
     const { status } = await upload(() => {
-      if (why === 'revoked') w.state.known = false;
+      if (why === 'revoked') w.state.good = false;
       else w.state.allowed = false;
     });
     expect(status).toBe(403);

@@ -2,6 +2,7 @@ import type { HaState } from '@coffer/storage';
 import type {
   Activity,
   AuditBroker,
+  Authorizer,
   EventSender,
   Identity,
   LeaseManager,
@@ -31,6 +32,7 @@ export interface CoreServices {
   readonly router: Router;
   readonly namespaces: NamespaceTree;
   readonly mounts: Pick<Mounts, 'awaken'>;
+  readonly authorizer: Authorizer;
   readonly tokens: TokenStore;
   readonly activity: Pick<Activity, 'used'>;
   readonly policies: PolicyStore;

@@ -11,7 +11,7 @@ import type {
   SecondFactorDemand,
   TokenEntry,
 } from '@coffer/core-api';
-import { JudgedTransactor } from '@coffer/core-api';
+import { Authorizer, JudgedTransactor } from '@coffer/core-api';
 import { ReceiptService } from '@coffer/core-receipts';
 import { MountRouter } from '@coffer/core-router';
 import type { HaState } from '@coffer/storage';
@@ -166,7 +166,14 @@ export function world() {
   const transactor = store.transactor();
   /** For what handlers write beside. */
   const judged = new JudgedTransactor(transactor);
-  const services = {
+  const services: CoreServices = {
+    authorizer: new Authorizer({
+      tokens: () => services.tokens,
+      policies: () => services.policies,
+      namespaces: () => services.namespaces,
+      router: () => router,
+      transactor,
+    }),
     barrier: {
       readBarrier: () => void order.push('barrier'),
       appliedIndex: () => state.applied,

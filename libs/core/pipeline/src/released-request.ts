@@ -1,7 +1,6 @@
-import { whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { HeldRequest } from '@coffer/core-api';
-import { RequestError, isAllowedFrom } from '@coffer/sdk';
+import { RequestError } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
 import { LIFECYCLE } from './lifecycle.ts';
 import type { CoreServices } from './node-status.ts';
@@ -10,6 +9,7 @@ import type { Passage } from './run-stages.ts';
 import type { Run } from './run.ts';
 import { unsealed } from './stage.ts';
 import type { Stage, StageContext } from './stage.ts';
+import { admit } from './stages/identify.stage.ts';
 import { refuse } from './stages/refuse.ts';
 
 /** What is left of a request's way: it was counted and brought to this node as that of its unwrapping. */
@@ -44,14 +44,8 @@ export function doReleased(run: Run, held: HeldRequest, context: StageContext): 
 }
 
 /** @throws RequestError `invalid-token`, `permission-denied` */
-function identifyHolder(run: Run, { tokens, policies }: CoreServices, saltedId: string): MaybePromise<void> {
-  const { remoteAddress } = run.request.connection;
-  return whenReady(tokens.bySaltedId(saltedId), (token) => {
-    if (!token) throw new RequestError('invalid-token');
-    if (!isAllowedFrom(remoteAddress, token.boundCidrs)) throw new RequestError('permission-denied');
-    run.token = token;
-    return whenReady(policies.aclFor(token, remoteAddress), (acl) => {
-      run.acl = acl;
-    });
-  });
+async function identifyHolder(run: Run, services: CoreServices, saltedId: string): Promise<void> {
+  const token = await services.tokens.bySaltedId(saltedId);
+  if (!token) throw new RequestError('invalid-token');
+  await admit(run, await services.authorizer.authenticate({ request: run.request, token }), services);
 }

@@ -10,3 +10,4 @@ export * from './explain/explain.part.ts';
 export type { Explainer } from './explain/explainer.ts';
 export * from './trial/policy-trial.part.ts';
 export type { PolicyTrial } from './trial/policy-trial.ts';
+export * from './authorizer.part.ts';

@@ -19,7 +19,8 @@ function writeBy(granted: readonly Operation[], isAudited: boolean) {
     ...(granted.length === 1 ? { onlyAs: operation as 'create' | 'update' } : {}),
   });
   const run = {
-    request: { operation: 'update', headers: {} },
+    request: { operation: 'update', headers: {}, namespace: { path: '' }, connection: {} },
+    token: { namespace: { path: '' } },
     path: { exists, sudo: [] },
     route: { mount: { context: {}, entry: { tuning: {} }, storagePrefix: '' } },
     fields: {},

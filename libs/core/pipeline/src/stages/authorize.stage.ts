@@ -2,12 +2,13 @@ import { whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { Operation } from '@coffer/sdk';
-import { needsSudo } from '@coffer/core-api';
+import { decide, needsSudo } from '@coffer/core-api';
 import type { Acl, Decision } from '@coffer/core-api';
 import type { CoreServices } from '../node-status.ts';
 import type { Run } from '../run.ts';
 import { leadToReason } from './explained-refusal.ts';
 import { unlessOpened } from './opened-path.stage.ts';
+import { accessOf } from './reauthorize.ts';
 import { contextFor } from './serve.stage.ts';
 import { DENIED, whichWrite } from './which-write.ts';
 
@@ -33,7 +34,7 @@ export function authorize(run: Run, services: CoreServices): MaybePromise<void> 
   if (run.path?.unauthenticated) return;
   const either = judgedAsEither(run, services);
   if (either) {
-    settle(run, 'update', either);
+    settle(run, either);
     return;
   }
   return whenReady(operationOf(run, services), (operation) => {
@@ -44,22 +45,23 @@ export function authorize(run: Run, services: CoreServices): MaybePromise<void> 
     // Without its fields nobody can tell whether the thing exists: either right is enough to hear what is wrong.
     if (!decision.allowed && run.fieldError && operation === 'update' && run.path?.exists)
       decision = judge(run, acl, 'create');
-    settle(run, operation, decision);
+    settle(run, decision);
   });
 }
 
 function judge(run: Run, acl: Acl, operation: Operation): Decision {
-  const { request } = run;
+  const { request, token, path } = run;
+  if (!token) throw denied(run);
   // Before the decision: a rule that ends meanwhile may have allowed it.
   run.allowedUntilMs = acl.validUntilMs;
-  return acl.decide(request.namespace, request.path, operation, request.data, request.wrapTtlSeconds);
+  const principal = { token, acl, connection: request.connection };
+  return decide(principal, accessOf(run, operation), path !== undefined && needsSudo(path, operation));
 }
 
 /** @throws RequestError `permission-denied` */
-function settle(run: Run, operation: Operation, decision: Decision): void {
+function settle(run: Run, decision: Decision): void {
   run.decision = decision;
   if (!decision.allowed) throw denied(run);
-  if (run.path && needsSudo(run.path, operation) && !decision.sudo && !decision.root) throw denied(run);
 }
 
 /**

@@ -42,23 +42,17 @@ export function homeOfNamed({ request }: Run, { namespaces }: CoreServices): May
   return whenReady(namespaces.byId(id), (home) => (home && isWithin(home, namespace) ? home : namespace));
 }
 
-/**
- * Serves a request about the caller's own token in the namespace of the token.
- *
- * @throws RequestError as `NamespaceTree.refuseClosed`: only the namespace that was asked has been judged so far
- */
-export function goHome(run: Run, { mounts, namespaces, router }: CoreServices): MaybePromise<void> {
+/** Serves a request about the caller's own token in the namespace of the token. */
+export function goHome(run: Run, { mounts, router }: CoreServices): MaybePromise<void> {
   const { request, token } = run;
   if (!token || token.namespace.id === request.namespace.id || !OF_CALLER.has(request.path)) return;
   const { namespace } = token;
-  return whenReady(namespaces.refuseClosed({ namespace, path: request.path }), () =>
-    whenReady(mounts.awaken(namespace), () => {
-      const route = router.route(namespace, request.path);
-      if (!route) return;
-      run.request = { ...request, namespace };
-      run.route = route;
-    }),
-  );
+  return whenReady(mounts.awaken(namespace), () => {
+    const route = router.route(namespace, request.path);
+    if (!route) return;
+    run.request = { ...request, namespace };
+    run.route = route;
+  });
 }
 
 /** What a mount of another namespace keeps for the caller's token is noted with the token: it goes when that does. */

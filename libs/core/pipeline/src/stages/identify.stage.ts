@@ -1,6 +1,6 @@
 import { whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
-import { ROOT_NAMESPACE, RequestError, isAllowedFrom } from '@coffer/sdk';
+import { isAllowedFrom } from '@coffer/sdk';
 import type { TokenEntry } from '@coffer/core-api';
 import type { Run } from '../run.ts';
 import type { CoreServices } from '../node-status.ts';
@@ -24,26 +24,20 @@ export function identifyCaller(run: Run, services: CoreServices, { node }: Stage
   });
 }
 
-/** Finds the caller: one look-up by the token's salted id, then the compiled rules. @throws RequestError 403 */
-export function identify(run: Run, services: CoreServices): MaybePromise<void> {
-  const { token } = run.request;
-  if (run.path?.unauthenticated && !(run.path.optionalToken && token)) return noteShownToken(run, services);
-  if (!token) throw new RequestError('missing-token');
-  return whenReady(services.tokens.lookup(token, run.request), (entry) => {
-    if (!entry) throw new RequestError('invalid-token');
-    if (!isAllowedFrom(run.request.connection.remoteAddress, entry.boundCidrs)) {
-      throw new RequestError('permission-denied');
-    }
-    run.token = entry;
-    return whenReady(refuseOrphaned(entry, services), () => {
-      services.activity.used(entry, run.nowMs);
-      return whenReady(goHome(run, services), () =>
-        whenReady(services.policies.aclFor(entry, run.request.connection.remoteAddress), (acl) => {
-          run.acl = acl;
-          return noteIdentityPolicies(run, entry, services);
-        }),
-      );
-    });
+/** Authenticates the client and loads its policies. @throws RequestError as `Authorizer.authenticate`, `principalOf` */
+function identify(run: Run, services: CoreServices): MaybePromise<void> {
+  const { request, path } = run;
+  if (path?.unauthenticated && !(path.optionalToken && request.token)) return noteShownToken(run, services);
+  return whenReady(services.authorizer.authenticate({ request }), (token) => admit(run, token, services));
+}
+
+/** Makes an authenticated token the request's. @throws RequestError as `Authorizer.principalOf` */
+export function admit(run: Run, token: TokenEntry, services: CoreServices): MaybePromise<void> {
+  run.token = token;
+  return whenReady(services.authorizer.principalOf(token, run.request), ({ acl }) => {
+    run.acl = acl;
+    services.activity.used(token, run.nowMs);
+    return whenReady(goHome(run, services), () => noteIdentityPolicies(run, token, services));
   });
 }
 
@@ -63,13 +57,5 @@ function noteIdentityPolicies(run: Run, token: TokenEntry, { audit, identity }: 
   if (!audit.enabled || token.entityId === '' || token.noIdentityPolicies) return;
   return whenReady(identity.policiesOf(token.entityId, token.namespace), (policies) => {
     run.identityPolicies = policies;
-  });
-}
-
-/** Nothing is stored of a batch token that would go with its namespace. @throws RequestError `invalid-token` */
-function refuseOrphaned({ type, namespace }: TokenEntry, { namespaces }: CoreServices): MaybePromise<void> {
-  if (type !== 'batch' || namespace.id === ROOT_NAMESPACE.id) return;
-  return whenReady(namespaces.byId(namespace.id), (known) => {
-    if (!known) throw new RequestError('invalid-token');
   });
 }

@@ -1,10 +1,7 @@
-import { RequestError } from '@coffer/sdk';
 import type { BodyStream } from '@coffer/sdk';
-import type { TokenEntry } from '@coffer/core-api';
 import type { CoreServices } from '../node-status.ts';
 import type { Run } from '../run.ts';
-import { authorize } from './authorize.stage.ts';
-import { identify } from './identify.stage.ts';
+import { reauthorize } from './reauthorize.ts';
 
 /**
  * A body that comes in while it is read, for as long as its client likes. Who sends it is judged again at its end,
@@ -17,15 +14,7 @@ export function judgedAtItsEnd(run: Run, services: CoreServices, body: BodyStrea
     },
     async *[Symbol.asyncIterator]() {
       yield* body;
-      const again: Run = { ...run };
-      await (run.token && run.token.numUses > 0 ? judgeSpent(again, run.token, services) : identify(again, services));
-      await authorize(again, services);
+      if (run.decision) await reauthorize(run, services);
     },
   };
-}
-
-/** A token whose last use this request has spent is not found any more, and is good for it all the same. */
-async function judgeSpent(run: Run, token: TokenEntry, { tokens, transactor, policies }: CoreServices): Promise<void> {
-  if (!(await transactor.run((tx) => tokens.stillGood(tx, token)))) throw new RequestError('invalid-token');
-  run.acl = await policies.aclFor(token, run.request.connection.remoteAddress);
 }

@@ -3,11 +3,12 @@ import type { MaybePromise } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import { Permit, withPermit } from '@coffer/core-api';
-import type { TokenEntry } from '@coffer/core-api';
+import type { Decision, TokenEntry } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
 import type { CoreServices } from '../node-status.ts';
 import type { Run } from '../run.ts';
 import { isRead } from '../runs-where.ts';
+import { reauthorize } from './reauthorize.ts';
 
 /**
  * A token may end while a write waits: it is judged again in the transaction that writes. What the handler writes by
@@ -18,10 +19,9 @@ import { isRead } from '../runs-where.ts';
 export function judgeToken(run: Run, services: CoreServices, transaction: Transaction): MaybePromise<void> {
   const { token, receipt } = run;
   if (!token || !mayWrite(run)) return;
-  const { tokens, transactor } = services;
   run.permit ??= new Permit(
-    transactor,
-    (tx) => whenReady(tokens.stillGood(tx, token), (good) => good && isStillAllowed(run, services, token)),
+    services.transactor,
+    (tx) => (run.decision ? isStillAllowed(run, run.decision, services, tx) : services.tokens.stillGood(tx, token)),
     receipt && ((tx) => receipt.keep(tx)),
   );
   return refuseEnded(services, transaction, token);
@@ -60,13 +60,15 @@ function refuseEnded({ tokens }: CoreServices, transaction: Transaction, token: 
 }
 
 /** Policies may have changed, too, or the entity of the token was disabled. */
-function isStillAllowed(run: Run, { policies }: CoreServices, token: TokenEntry): MaybePromise<boolean> {
-  const { request, operation, decision: then } = run;
-  if (!then) return true;
-  return whenReady(policies.aclFor(token, request.connection.remoteAddress), (acl) => {
-    const now = acl.decide(request.namespace, request.path, operation, request.data, request.wrapTtlSeconds);
-    return now.allowed && (now.sudo || now.root || !(then.sudo || then.root));
-  });
+async function isStillAllowed(run: Run, then: Decision, services: CoreServices, tx: Transaction): Promise<boolean> {
+  try {
+    const { decision: now } = await reauthorize(run, services, tx);
+    // The handler may have relied on `sudo` where the path does not require it.
+    return now.sudo || now.root || !(then.sudo || then.root);
+  } catch (error) {
+    if (error instanceof RequestError && error.status === 403) return false;
+    throw error;
+  }
 }
 
 /** Runs work of the request's handler under the request's permit, if it needs one. */

@@ -5,10 +5,9 @@ import type { Transaction } from '@coffer/storage';
 import type { CoreServices } from '../node-status.ts';
 import type { Run } from '../run.ts';
 
-/** As Vault does, before it is asked who the client is. @throws RequestError as `NamespaceTree.refuseClosed` */
-export function refuseClosedNamespace({ request, aboutNode }: Run, { namespaces }: CoreServices): MaybePromise<void> {
-  if (request.namespace.id === ROOT_NAMESPACE.id || aboutNode) return;
-  return namespaces.refuseClosed(request);
+/** As Vault does, before it is asked who the client is. @throws RequestError as `Authorizer.requireOpen` */
+export function refuseClosedNamespace({ request, aboutNode }: Run, { authorizer }: CoreServices): MaybePromise<void> {
+  if (!aboutNode) return authorizer.requireOpen(request);
 }
 
 /**
