@@ -34,6 +34,13 @@ describe('cubbyhole/response', () => {
     expect(responses.filter(({ status }) => status === 200)).toHaveLength(1);
   });
 
+  it('does not spend the token on a read that is denied', async () => {
+    await node.ask('POST', 'sys/namespaces/other', {});
+    const token = await wrap('sys/wrapping/wrap', { a: 'b' });
+    expect((await node.ask('GET', 'other/cubbyhole/response', undefined, { token })).status).toBe(403);
+    expect((await unwrap(token)).body.data).toEqual({ a: 'b' });
+  });
+
   it('stays hashed in the audit log, however the mount is tuned', async () => {
     await node.ask('PUT', 'sys/audit/memory', { type: 'memory' });
     await node.ask('POST', 'sys/mounts/cubbyhole/tune', { audit_non_hmac_response_keys: 'response' });

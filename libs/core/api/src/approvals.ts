@@ -1,5 +1,6 @@
 import type { JsonObject, NamespaceRef, Operation } from '@coffer/sdk';
 import type { Capability } from './policies.ts';
+import type { TokenEntry } from './tokens.ts';
 
 /** People of whom some have to approve: one factor of a control group. */
 export interface ApprovalFactor {
@@ -26,6 +27,10 @@ export interface Authorization {
   readonly groupIds: readonly string[];
   /** In the namespace of the policies that ask. */
   readonly groupNames: readonly string[];
+  /** The approver's aliases at the time, as `<mount accessor>/<name>`. */
+  readonly logins?: readonly string[];
+  /** The approving request, to check at unwrapping that its policies still allow it. */
+  readonly by?: { readonly token: TokenEntry; readonly namespace: NamespaceRef; readonly address: string };
 }
 
 /** A request that waits for approvals, with all that it takes to do it later. */
@@ -41,6 +46,10 @@ export interface HeldRequest {
   readonly entityName: string;
   /** `makerId` of that token. */
   readonly makerId?: string;
+  /** `laterMakerIds` of that token. */
+  readonly laterMakerIds?: readonly string[];
+  /** Entity ids and aliases (`<mount accessor>/<name>`) that the requester and those makers had at the time. */
+  readonly logins?: readonly string[];
   readonly controlGroup: ControlGroup;
   /** Namespace of the policies that ask for it: names of groups are meant there. */
   readonly policyNamespaceId: string;

@@ -44,8 +44,10 @@ export interface TokenEntry {
   readonly entityId: string;
   /** Of the login that the token, or the first of its parents, comes from; for the templates of its policies. */
   readonly loginAlias?: LoginAlias;
-  /** The entity that made the token, or the first of its parents, for another entity. */
+  /** The first entity in the token's chain of creators that created a token for another entity, or for none. */
   readonly makerId?: string;
+  /** The other entities in that chain that did so. */
+  readonly laterMakerIds?: readonly string[];
   readonly noIdentityPolicies: boolean;
   readonly internal?: Readonly<Record<string, unknown>>;
   /** Of an agent that shows a token of another issuer: each of them has to allow a request as well. */
@@ -76,6 +78,7 @@ export interface NewToken {
   readonly entityId: string;
   readonly loginAlias?: LoginAlias;
   readonly makerId?: string;
+  readonly laterMakerIds?: readonly string[];
   readonly noIdentityPolicies?: boolean;
   readonly internal?: Readonly<Record<string, unknown>>;
   readonly wrapping?: boolean;

@@ -69,18 +69,21 @@ describe('sys/control-group', () => {
     const transactor = new TestStore().transactor();
     const tokens = plainTokens();
     const clock = new ManualClock();
+    const entity = (id: string) => ({ id, name: id, aliases: [], groups: [{ id: 'g1.abcdef', name: 'a' }] });
+    const identity = { entity, isBarred: () => false } as never;
+    const policies = { aclFor: () => ({ capabilities: () => ['update'] }) } as never;
     const wrapping = new WrappingService({
+      identity,
       tokens,
       clock,
       ttlSecondsMax: 3600,
       apiAddress: '',
-      policies: {} as never,
+      policies,
       namespaces: {} as never,
     });
-    const request = { operation: 'read', path: 'kv/a', namespace: team } as unknown as Request;
+    const request = { operation: 'read', path: 'kv/a', namespace: team, connection: {} } as unknown as Request;
     const byAccessor = (accessor: string) => transactor.run((tx) => tokens.inTransaction(tx, accessor.slice(1)));
-    const entity = () => ({ id: 'bob', name: 'bob', groups: [{ id: 'g1.abcdef', name: 'a' }] });
-    const service = { wrapping, tokens: { byAccessor }, identity: { entity } } as unknown as ControlGroups;
+    const service = { wrapping, tokens: { byAccessor }, identity, policies } as unknown as ControlGroups;
     const { ask } = askPaths(
       servedPaths(controlGroupPaths, () => service),
       transactor,

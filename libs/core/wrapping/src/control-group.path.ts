@@ -1,16 +1,17 @@
-import { countsFor, coreContext, encodeJson, isApproved, isWithin, namespaceIdOf } from '@coffer/core-api';
-import type { Authorization, HeldRequest, Identity, TokenEntry, TokenStore } from '@coffer/core-api';
+import { countsFor, coreContext, encodeJson, isApproved, isWithin } from '@coffer/core-api';
+import type { Authorization, TokenEntry, TokenStore } from '@coffer/core-api';
 import { parseDurationSeconds } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { HOLDING_LIMIT, parseHoldingLimit } from './holding-time.ts';
+import { approverOf, loginsOf, requesterOf, validApprovals } from './valid-approvals.ts';
+import type { ApprovalDeps } from './valid-approvals.ts';
 import type { WrappingService } from './wrapping-service.ts';
 
 /** What the paths of control groups ask. */
-export interface ControlGroups {
+export interface ControlGroups extends ApprovalDeps {
   readonly wrapping: WrappingService;
   readonly tokens: Pick<TokenStore, 'byAccessor'>;
-  readonly identity: Pick<Identity, 'entity'>;
 }
 
 const accessorField = {
@@ -27,32 +28,33 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
     },
     update: {
       summary: 'Approve a request',
-      handler: async ({ wrapping, tokens, identity }: ControlGroups, { accessor }, context): Promise<Response> => {
-        const { transaction, token } = coreContext(context);
+      handler: async (deps: ControlGroups, { accessor }, context): Promise<Response> => {
+        const { wrapping, tokens, identity } = deps;
+        const { transaction, token, request, caller } = coreContext(context);
         const { key, wrapped } = await wrapping.heldBy(transaction, await holderOf(tokens, accessor, context));
         const { held } = wrapped;
         const entity = token?.entityId ? await identity.entity(token.entityId) : undefined;
-        if (!entity) throw new RequestError('permission-denied', 'only somebody with an entity can approve');
-        if (token?.makerId !== undefined)
+        if (!token || !entity) throw new RequestError('permission-denied', 'only somebody with an entity can approve');
+        if ([token.makerId ?? token.entityId, ...(token.laterMakerIds ?? [])].some((id) => id !== token.entityId))
           throw new RequestError('permission-denied', 'a token that was made for another entity cannot approve');
-        const given: Authorization = {
-          entityId: entity.id,
-          entityName: entity.name,
-          groupIds: entity.groups.map(({ id }) => id),
-          // Groups of other namespaces may be called alike.
-          groupNames: entity.groups
-            .filter(({ id }) => namespaceIdOf(id) === held.policyNamespaceId)
-            .map(({ name }) => name),
-        };
-        const others = held.authorizations.filter(({ entityId }) => entityId !== entity.id);
+        if (caller?.actsForAnother)
+          throw new RequestError('permission-denied', 'an agent cannot approve on behalf of a person');
+        const logins = loginsOf(entity);
+        const by = { token, namespace: request.namespace, address: request.connection.remoteAddress };
+        const given: Authorization = { ...approverOf(entity, held), logins, by };
+        const requester = await requesterOf(deps, held);
         const counts = held.controlGroup.factors.some((factor) => countsFor(factor, given));
-        if (entity.id === held.entityId || entity.id === held.makerId || !counts) {
+        if (!counts || [entity.id, ...logins].some((mark) => requester.has(mark))) {
           const reason = counts ? 'the request is your own' : 'you are in none of the groups that are asked';
-          return { data: { approved: approvedSoFar(held) }, warnings: [`This approval does not count: ${reason}`] };
+          return {
+            data: { approved: isApproved(held.controlGroup, await validApprovals(deps, held)) },
+            warnings: [`This approval does not count: ${reason}`],
+          };
         }
-        const authorizations = [...others, given];
-        transaction.put(key, encodeJson({ ...wrapped, held: { ...held, authorizations } }));
-        return { data: { approved: isApproved(held.controlGroup, authorizations) } };
+        const others = held.authorizations.filter(({ entityId }) => entityId !== entity.id);
+        const changed = { ...held, authorizations: [...others, given] };
+        transaction.put(key, encodeJson({ ...wrapped, held: changed }));
+        return { data: { approved: isApproved(held.controlGroup, await validApprovals(deps, changed)) } };
       },
     },
   }),
@@ -61,13 +63,15 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
     help: { synopsis: 'Tells what a request is that waits for approval, and who has approved it.' },
     update: {
       summary: 'A request that waits',
-      handler: async ({ wrapping, tokens }: ControlGroups, { accessor }, context): Promise<Response> => {
+      handler: async (deps: ControlGroups, { accessor }, context): Promise<Response> => {
+        const { wrapping, tokens } = deps;
         const holder = await holderOf(tokens, accessor, context);
         const { held } = (await wrapping.heldBy(coreContext(context).transaction, holder)).wrapped;
-        const { authorizations, entityId, entityName, operation, path, namespace } = held;
+        const { entityId, entityName, operation, path, namespace } = held;
+        const authorizations = await validApprovals(deps, held);
         return {
           data: {
-            approved: approvedSoFar(held),
+            approved: isApproved(held.controlGroup, authorizations),
             request_operation: operation,
             request_path: namespace.path + path,
             request_entity: { id: entityId, name: entityName },
@@ -109,9 +113,6 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
     },
   }),
 ];
-
-const approvedSoFar = ({ controlGroup, authorizations }: HeldRequest): boolean =>
-  isApproved(controlGroup, authorizations);
 
 /**
  * Of the namespace that is asked, or one below: a policy of the root may ask for its managers there.

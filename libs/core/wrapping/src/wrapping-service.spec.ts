@@ -6,7 +6,12 @@ import { ManualClock, TestStore, checksAtOnce } from '@coffer/testing';
 import { plainTokens } from './plain-tokens.fixture.ts';
 import { WrappingService } from './wrapping-service.ts';
 
-const request = { operation: 'read', path: 'secret/app', namespace: ROOT_NAMESPACE } as unknown as Request;
+const request = {
+  operation: 'read',
+  path: 'secret/app',
+  namespace: ROOT_NAMESPACE,
+  connection: {},
+} as unknown as Request;
 const nobodysRules = (): never => {
   throw new Error('no rules are asked');
 };
@@ -21,6 +26,7 @@ function world() {
   const service = new WrappingService({
     tokens,
     policies: { aclFor: nobodysRules },
+    identity: { entity: () => undefined, isBarred: () => true },
     namespaces: { refuseClosed: () => undefined },
     clock,
     ttlSecondsMax: 3600,
@@ -28,7 +34,8 @@ function world() {
   });
   const wrap = (data: Record<string, unknown>) =>
     transactor.run((tx) => service.wrap(tx, { data }, request, 60, undefined));
-  const unwrap = (token: string) => transactor.run((tx) => service.unwrap(tx, new Secret(token)));
+  const unwrap = (token: string) =>
+    transactor.run(async (tx) => service.unwrap(tx, await service.find(tx, new Secret(token), request)));
   return { store, tokens, transactor, service, wrap, unwrap };
 }
 
@@ -85,7 +92,9 @@ describe('wrapping', () => {
   it('moves an answer to a new token', async () => {
     const { wrap, unwrap, transactor, service } = world();
     const { token } = await wrap({ k: 'v' });
-    const moved = await transactor.run((tx) => service.rewrap(tx, new Secret(token), request));
+    const moved = await transactor.run(async (tx) =>
+      service.rewrap(tx, await service.find(tx, new Secret(token), request), request),
+    );
     expect(moved).toMatchObject({ creationPath: 'secret/app', ttlSeconds: 60 });
     await expect(unwrap(token)).rejects.toThrow('wrapping token is not valid');
     expect(await unwrap(moved.token)).toEqual({ data: { k: 'v' } });
@@ -98,14 +107,16 @@ describe('wrapping', () => {
     const { wrap, transactor, service } = world();
     const { token } = await wrap({ k: 'v' });
     const asked = { ...request, wrapTtlSeconds };
-    expect(await transactor.run((tx) => service.rewrap(tx, new Secret(token), asked))).toMatchObject({ ttlSeconds });
+    expect(
+      await transactor.run(async (tx) => service.rewrap(tx, await service.find(tx, new Secret(token), request), asked)),
+    ).toMatchObject({ ttlSeconds });
   });
 
   it('describes without spending', async () => {
     const { wrap, unwrap, transactor, service } = world();
     const { token } = await wrap({ k: 'v' });
     for (let n = 0; n < 2; n++) {
-      const told = await transactor.run((tx) => service.describe(tx, new Secret(token)));
+      const told = await transactor.run(async (tx) => (await service.find(tx, new Secret(token), request)).wrapped);
       expect(told).toMatchObject({ creationPath: 'secret/app', ttlSeconds: 60 });
     }
     await expect(unwrap(token)).resolves.toBeDefined();
@@ -126,7 +137,9 @@ describe('wrapping', () => {
       const times = { iat, nbf: iat - 5, exp: iat + 60 };
       const jti = accessor.slice(1);
       expect(partOf(token, 1)).toEqual({ jti, accessor: 'inner', type: 'wrapping', addr: API, ...times });
-      expect(await transactor.run((tx) => service.describe(tx, new Secret(token)))).toMatchObject({ ttlSeconds: 60 });
+      expect(
+        await transactor.run(async (tx) => (await service.find(tx, new Secret(token), request)).wrapped),
+      ).toMatchObject({ ttlSeconds: 60 });
       expect(await unwrap(token)).toEqual({ data: { k: 'v' } });
       await expect(unwrap(token)).rejects.toThrow('wrapping token is not valid');
       await expect(unwrap(jti)).rejects.toThrow('wrapping token is not valid');
@@ -135,7 +148,8 @@ describe('wrapping', () => {
     it('is checked one at a time, however many strangers send one', async () => {
       const { transactor, service } = world();
       const { token } = await transactor.run((tx) => service.wrap(tx, { data: {} }, asked, 60, undefined));
-      const lookUp = (): Promise<unknown> => transactor.run((tx) => service.describe(tx, new Secret(token)));
+      const lookUp = (): Promise<unknown> =>
+        transactor.run(async (tx) => (await service.find(tx, new Secret(token), request)).wrapped);
       expect(await checksAtOnce(() => Promise.all(Array.from({ length: 8 }, lookUp)))).toBe(1);
     });
 

@@ -6,7 +6,6 @@ import { encodeJson, isApproved, placeOfId } from '@coffer/core-api';
 import type {
   HeldRequest,
   NamespaceTree,
-  PolicyStore,
   TokenBelongings,
   TokenEntry,
   TokenStore,
@@ -15,11 +14,12 @@ import type {
 } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
 import { holdingSeconds } from './holding-time.ts';
+import { requesterOf, validApprovals } from './valid-approvals.ts';
+import type { ApprovalDeps } from './valid-approvals.ts';
 import { isJwt, packToken, unpackToken } from './wrapping-jwt.ts';
 
-export interface WrappingServiceDeps {
+export interface WrappingServiceDeps extends ApprovalDeps {
   readonly tokens: TokenTaker & Pick<TokenStore, 'lookup' | 'spendUse'>;
-  readonly policies: Pick<PolicyStore, 'aclFor'>;
   readonly namespaces: Pick<NamespaceTree, 'refuseClosed'>;
   readonly clock: Clock;
   /**
@@ -51,7 +51,13 @@ export interface WrappedResponse {
   readonly held?: HeldRequest;
 }
 
-/** The same for a request. */
+/** A wrapping token, as a transaction has read it. */
+export interface FoundWrapping {
+  readonly wrapped: WrappedResponse;
+  readonly entry: TokenEntry;
+}
+
+/** A `WrappedResponse` that stands for a request. */
 export type WrappedRequest = WrappedResponse & { readonly held: HeldRequest };
 
 const decoder = new TextDecoder('utf-8', { fatal: true });
@@ -103,48 +109,38 @@ export class WrappingService implements Wrapping, TokenBelongings {
   }
 
   /**
-   * What `lookup` tells; the token is not spent.
+   * Looks a wrapping token up, without spending it. It works in any namespace, so the limits of its own are checked
+   * here: a listener's `chroot_namespace`, and a lock.
    *
-   * @throws RequestError `bad-request`
+   * @throws RequestError `bad-request` for an unknown token, and for one out of reach; `locked`
    */
-  async describe(tx: Transaction, token: Secret<string>): Promise<WrappedResponse> {
-    return (await this.#find(tx, token)).wrapped;
-  }
-
-  /**
-   * A wrapping token works in any namespace, so the limits of its own are checked here: a listener's
-   * `chroot_namespace`, and a lock.
-   *
-   * @throws RequestError `bad-request` as for an unknown token; `locked`
-   */
-  async refuseOutOfReach(tx: Transaction, token: Secret<string>, { connection, path }: Request): Promise<void> {
-    const { namespace } = (await this.#find(tx, token)).entry;
+  async find(tx: Transaction, token: Secret<string>, { connection, path }: Request): Promise<FoundWrapping> {
+    const found = await this.#find(tx, token);
+    const { namespace } = found.entry;
     if (!namespace.path.startsWith(connection.chrootNamespace ?? '')) throw invalid();
     if (namespace.id !== ROOT_NAMESPACE.id) await this.#deps.namespaces.refuseClosed({ namespace, path });
+    return found;
   }
 
   /**
    * A wrapped answer may be taken by who has the wrapping token as its own, and by those whose rules grant the path.
    *
    * @param sent in the body; '' where the caller's own token is meant
-   * @returns the wrapping token
    * @throws RequestError `permission-denied`, `missing-token`, `invalid-token`
    */
-  async mayTake(tx: Transaction, sent: string, request: Request): Promise<Secret<string>> {
+  async mayTake(tx: Transaction, sent: string, request: Request): Promise<FoundWrapping> {
     refuseEmptyToken(request);
     const { tokens, policies } = this.#deps;
     const own = request.token;
     if (sent === '') {
       if (!own) throw new RequestError('missing-token', 'error validating wrapping token: token is empty');
-      await this.refuseOutOfReach(tx, own, request);
-      return own;
+      return this.find(tx, own, request);
     }
-    const wrapping = new Secret(sent);
     // The holder of a wrapping token may learn that it is good (see lookup), so it is looked at before the caller's
     // rights.
-    await this.refuseOutOfReach(tx, wrapping, request);
+    const found = await this.find(tx, new Secret(sent), request);
     if (!own) throw new RequestError('missing-token');
-    if (equalInConstantTime(own.reveal(), sent)) return own;
+    if (equalInConstantTime(own.reveal(), sent)) return found;
     const entry = await tokens.lookup(own);
     if (!entry) throw new RequestError('invalid-token');
     if (!isAllowedFrom(request.connection.remoteAddress, entry.boundCidrs)) throw new RequestError('permission-denied');
@@ -155,7 +151,7 @@ export class WrappingService implements Wrapping, TokenBelongings {
     // The path is open to wrapping tokens that are spent already, so the pipeline counts no use here.
     const { allowed } = await tokens.spendUse(tx, entry);
     if (!allowed) throw new RequestError('invalid-token');
-    return wrapping;
+    return found;
   }
 
   /**
@@ -163,11 +159,13 @@ export class WrappingService implements Wrapping, TokenBelongings {
    *
    * @throws RequestError `bad-request`; also for a request that is not approved yet, which stays
    */
-  async unwrap(tx: Transaction, token: Secret<string>): Promise<Response | HeldRequest> {
-    const { held } = (await this.#find(tx, token)).wrapped;
-    if (held && !isApproved(held.controlGroup, held.authorizations)) throw badRequest('request needs further approval');
-    const { wrapped } = await this.#take(tx, token);
-    return held ?? wrapped.response;
+  async unwrap(tx: Transaction, found: FoundWrapping): Promise<Response | HeldRequest> {
+    const { held, response } = found.wrapped;
+    const released = held && { ...held, authorizations: await validApprovals(this.#deps, held) };
+    if (released && !isApproved(released.controlGroup, released.authorizations))
+      throw badRequest('request needs further approval');
+    this.#take(tx, found);
+    return released ?? response;
   }
 
   async responseOf(tx: Transaction, spent: TokenEntry): Promise<Response | undefined> {
@@ -177,9 +175,11 @@ export class WrappingService implements Wrapping, TokenBelongings {
 
   async hold(tx: Transaction, held: HeldRequest, request: Request): Promise<WrapInfo> {
     const ttlSeconds = Math.min(await holdingSeconds(tx, held.controlGroup), this.#deps.ttlSecondsMax);
+    const { laterMakerIds } = (await this.#deps.tokens.inTransaction(tx, held.saltedTokenId)) ?? {};
+    const whole = { ...held, ...(laterMakerIds && { laterMakerIds }) };
     return this.#store(tx, request, {
       response: {},
-      held,
+      held: { ...whole, logins: [...(await requesterOf(this.#deps, whole))] },
       createdMs: this.#deps.clock.nowMs(),
       creationPath: creationPathOf(request),
       ttlSeconds,
@@ -203,9 +203,10 @@ export class WrappingService implements Wrapping, TokenBelongings {
    *
    * @throws RequestError `bad-request`
    */
-  async rewrap(tx: Transaction, token: Secret<string>, request: Request): Promise<WrapInfo> {
-    const { wrapped } = await this.#take(tx, token);
+  async rewrap(tx: Transaction, found: FoundWrapping, request: Request): Promise<WrapInfo> {
+    const { wrapped } = found;
     if (wrapped.held) throw badRequest('a request that waits for approval cannot be wrapped again');
+    this.#take(tx, found);
     const ttlSeconds = Math.min(wrapped.ttlSeconds, request.wrapTtlSeconds || wrapped.ttlSeconds);
     return this.#store(tx, request, { ...wrapped, ttlSeconds, createdMs: this.#deps.clock.nowMs() });
   }
@@ -252,21 +253,13 @@ export class WrappingService implements Wrapping, TokenBelongings {
     return { ...info, token: await packToken(tx, packed) };
   }
 
-  async #take(
-    tx: Transaction,
-    token: Secret<string>,
-  ): Promise<{ readonly wrapped: WrappedResponse; readonly entry: TokenEntry }> {
-    const found = await this.#find(tx, token);
-    tx.delete(wrappedKey(found.entry.saltedId));
-    this.#deps.tokens.consume(tx, found.entry);
-    return found;
+  #take(tx: Transaction, { entry }: FoundWrapping): void {
+    tx.delete(wrappedKey(entry.saltedId));
+    this.#deps.tokens.consume(tx, entry);
   }
 
   /** One text for all that cannot be unwrapped: nobody learns whether a token is, was or never will be. */
-  async #find(
-    tx: Transaction,
-    token: Secret<string>,
-  ): Promise<{ readonly wrapped: WrappedResponse; readonly entry: TokenEntry }> {
+  async #find(tx: Transaction, token: Secret<string>): Promise<FoundWrapping> {
     const { tokens } = this.#deps;
     const isThere = async (named: string): Promise<boolean> =>
       (await tokens.inTransaction(tx, tokens.saltedIdOf(new Secret(named))))?.wrapping === true;

@@ -5,12 +5,13 @@ import { wrappingPaths } from './wrapping.path.ts';
 /** Keeps answers for those who may take them once. */
 export const wrapping = definePart({
   name: 'wrapping',
-  needs: ['tokens', 'policies', 'namespaces'],
-  create: ({ tokens, policies, namespaces, clock, settings, apiAddress }) =>
+  needs: ['tokens', 'policies', 'namespaces', 'identity'],
+  create: ({ tokens, policies, namespaces, identity, clock, settings, apiAddress }) =>
     new WrappingService({
       tokens,
       policies,
       namespaces,
+      identity,
       clock,
       ttlSecondsMax: settings.systemTtl.maxSeconds,
       apiAddress,

@@ -29,6 +29,7 @@ function world() {
   const service = new WrappingService({
     tokens,
     policies: { aclFor: () => ({ decide: () => ({ allowed: state.allowed }) }) as unknown as Acl },
+    identity: { entity: () => undefined, isBarred: () => true },
     namespaces: { refuseClosed: () => undefined },
     clock: new ManualClock(),
     ttlSecondsMax: 3600,
@@ -55,7 +56,7 @@ function world() {
     const request = { operation: 'read', path: 'secret/app', namespace: ROOT_NAMESPACE } as unknown as Request;
     return (await transactor.run((tx) => service.wrap(tx, { data: { k: 'v' } }, request, 60, undefined))).token;
   };
-  return { by, wrap, state, spent, ask, as };
+  return { by, wrap, tokens, state, spent, ask, as };
 }
 
 describe('sys/wrapping/unwrap', () => {
@@ -73,6 +74,19 @@ describe('sys/wrapping/unwrap', () => {
     const { by, wrap, spent } = world();
     expect(await by('caller', 'unwrap', { token: await wrap() })).toMatchObject({ data: { k: 'v' } });
     expect(spent).toEqual(['caller']);
+  });
+
+  it('reads the wrapping token once', async () => {
+    const { by, wrap, tokens } = world();
+    const token = await wrap();
+    const { inTransaction } = tokens;
+    let reads = 0;
+    tokens.inTransaction = (...args) => {
+      reads++;
+      return inTransaction(...args);
+    };
+    await by(token, 'unwrap');
+    expect(reads).toBe(1);
   });
 
   it('leaves the answer where it is for whoever may not have it', async () => {

@@ -18,8 +18,7 @@ async function lookup(
   const wanted = token === '' ? context.request.token : new Secret(token);
   if (!wanted) throw badRequest('missing "token" value in input');
   const { transaction } = coreContext(context);
-  await wrapping.refuseOutOfReach(transaction, wanted, context.request);
-  const wrapped = await wrapping.describe(transaction, wanted);
+  const { wrapped } = await wrapping.find(transaction, wanted, context.request);
   return {
     data: {
       creation_path: wrapped.creationPath,
@@ -73,11 +72,9 @@ export const wrappingPaths: readonly PathDeclaration<WrappingService>[] = [
         const { transaction } = coreContext(context);
         const wanted = await wrapping.mayTake(transaction, token, context.request);
         const own = context.request.token;
-        if (own && equalInConstantTime(own.reveal(), wanted.reveal())) {
-          await wrapping.describe(transaction, wanted);
-          // The policy of a wrapping token lets it be unwrapped, and no more.
+        // The policy of a wrapping token lets it be unwrapped, and no more.
+        if (token === '' || (own && equalInConstantTime(own.reveal(), token)))
           throw new RequestError('permission-denied');
-        }
         return { wrapInfo: await wrapping.rewrap(transaction, wanted, context.request) };
       },
     },

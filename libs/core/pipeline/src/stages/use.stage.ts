@@ -11,6 +11,10 @@ import type { Run } from '../run.ts';
 const payingToken = ({ token, path }: Run): TokenEntry | undefined =>
   token && token.numUses > 0 && !path?.keepsUseCount ? token : undefined;
 
+/** A wrapping token at the older way to unwrap. A read that cannot return the response must not destroy it. */
+const readsWrapped = ({ request }: Run, token: TokenEntry): boolean =>
+  token.wrapping === true && request.operation === 'read' && request.path === 'cubbyhole/response';
+
 /**
  * Serves a request. Where its token counts its uses, one is written down first: of many requests at once only so many
  * as there are uses get to a handler, which may have effects beside its transaction. What fails has cost a use, too.
@@ -19,6 +23,8 @@ const payingToken = ({ token, path }: Run): TokenEntry | undefined =>
  */
 export function forOneUse<T>(run: Run, services: CoreServices, serve: () => MaybePromise<T>): MaybePromise<T> {
   const token = payingToken(run);
+  if (token && readsWrapped(run, token) && token.policies.includes('control-group'))
+    throw badRequest('the token stands for a request that needs approval: use sys/wrapping/unwrap');
   return token ? spendAndServe(run, services, token, serve) : serve();
 }
 
@@ -63,7 +69,7 @@ export function usesAreCountedElsewhere(): RequestError {
 /** A token with a use limit pays for requests that are refused, too; once, if it has not paid for this one yet. */
 export async function spendUseOfRefused(run: Run, services: CoreServices): Promise<void> {
   const token = payingToken(run);
-  if (!token || run.isUseSettled) return;
+  if (!token || run.isUseSettled || readsWrapped(run, token)) return;
   const { last } = await services.tokens.spendUseFirst(token);
   if (last) await endSpent(services, token);
 }

@@ -237,20 +237,27 @@ async function newToken(deps: TokenEngineDeps, asked: TokenRequest): Promise<New
   };
 }
 
+/** Each is stored in the token. */
+const MAKERS_MAX = 32;
+
 /**
- * A child has its parent's entity, and what the parent's login said of it. A token for another entity tells who made
- * it: nobody approves a request of their own by it.
+ * A child has its parent's entity, and what the parent's login said of it. A token for another entity, or for none,
+ * records every entity that it came through: none of them can approve its requests.
+ *
+ * @throws RequestError `bad-request` for too long a chain
  */
 function entityOf(
   explicit: string,
   orphan: boolean,
-  { entityId, loginAlias, makerId }: TokenEntry,
-): Pick<NewToken, 'entityId' | 'loginAlias' | 'makerId'> {
-  const isOther = explicit !== '' && explicit !== entityId;
-  const maker = makerId ?? (isOther && entityId !== '' ? entityId : undefined);
-  const made = maker === undefined ? {} : { makerId: maker };
-  if (explicit !== '' || orphan) return { entityId: explicit, ...made };
-  return { entityId, ...(loginAlias ? { loginAlias } : {}), ...made };
+  { entityId, loginAlias, makerId, laterMakerIds = [] }: TokenEntry,
+): Pick<NewToken, 'entityId' | 'loginAlias' | 'makerId' | 'laterMakerIds'> {
+  const own = explicit !== '' || orphan ? { entityId: explicit } : { entityId, ...(loginAlias && { loginAlias }) };
+  const makers = new Set([makerId ?? '', ...laterMakerIds, own.entityId === entityId ? '' : entityId]);
+  makers.delete('');
+  if (makers.size > MAKERS_MAX)
+    throw badRequest(`a chain of tokens can pass through at most ${String(MAKERS_MAX)} entities: log in again`);
+  const [first, ...later] = makers;
+  return { ...own, ...(first !== undefined && { makerId: first }), ...(later.length > 0 && { laterMakerIds: later }) };
 }
 
 async function create(deps: TokenEngineDeps, asked: Omit<TokenRequest, 'parent' | 'sudo'>): Promise<Response> {

@@ -1,0 +1,60 @@
+import { countsFor, namespaceIdOf } from '@coffer/core-api';
+import type { Authorization, HeldRequest, Identity, PolicyStore } from '@coffer/core-api';
+import type { EntityView } from '@coffer/sdk';
+
+export interface ApprovalDeps {
+  readonly identity: Pick<Identity, 'entity' | 'isBarred'>;
+  readonly policies: Pick<PolicyStore, 'aclFor'>;
+}
+
+/** The aliases of an entity, in a form that stays the same when an alias moves to another entity. */
+export const loginsOf = (entity: EntityView | undefined): readonly string[] =>
+  entity?.aliases.map(({ mountAccessor, name }) => `${mountAccessor}/${name}`) ?? [];
+
+/** The entity's part of an approval, as of now. */
+export const approverOf = (entity: EntityView, { policyNamespaceId }: HeldRequest): Authorization => ({
+  entityId: entity.id,
+  entityName: entity.name,
+  groupIds: entity.groups.map(({ id }) => id),
+  // Groups of other namespaces may have the same names.
+  groupNames: entity.groups.filter(({ id }) => namespaceIdOf(id) === policyNamespaceId).map(({ name }) => name),
+});
+
+/** Entity ids and logins of the requester and of all who created the request's token, through merges. */
+export async function requesterOf({ identity }: ApprovalDeps, held: HeldRequest): Promise<Set<string>> {
+  const ids = [held.entityId, ...(held.makerId === undefined ? [] : [held.makerId]), ...(held.laterMakerIds ?? [])];
+  const entities = await Promise.all(ids.map(async (id) => identity.entity(id)));
+  return new Set([...(held.logins ?? []), ...entities.flatMap((one) => (one ? [one.id, ...loginsOf(one)] : []))]);
+}
+
+/**
+ * The approvals that count now, with the approvers' current groups. Each is that of a different person, who is not the
+ * requester, is not disabled, is in a group that is asked and is still authorized to approve. Two entities are one
+ * person if they were merged or have shared an alias.
+ */
+export async function validApprovals(deps: ApprovalDeps, held: HeldRequest): Promise<readonly Authorization[]> {
+  const seen = await requesterOf(deps, held);
+  const valid: Authorization[] = [];
+  for (const given of held.authorizations) {
+    const entity = await deps.identity.entity(given.entityId);
+    if (!entity || (await deps.identity.isBarred(entity.id)) || !(await mayApprove(deps, given))) continue;
+    const marks = [entity.id, ...loginsOf(entity), ...(given.logins ?? [])];
+    const now = { ...given, ...approverOf(entity, held) };
+    const counts = held.controlGroup.factors.some((factor) => countsFor(factor, now));
+    if (!counts || marks.some((mark) => seen.has(mark))) continue;
+    for (const mark of marks) seen.add(mark);
+    valid.push(now);
+  }
+  return valid;
+}
+
+/** By today's policies of the approving token, which itself may have expired: logging out withdraws no approval. */
+async function mayApprove({ policies }: ApprovalDeps, { by }: Authorization): Promise<boolean> {
+  // Older releases did not record the token.
+  if (!by) return true;
+  const granted = (await policies.aclFor(by.token, by.address)).capabilities(
+    by.namespace,
+    'sys/control-group/authorize',
+  );
+  return granted.includes('update') || granted.includes('root');
+}
