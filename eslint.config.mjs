@@ -4,7 +4,7 @@ import reactHooks from 'eslint-plugin-react-hooks';
 import tseslint from 'typescript-eslint';
 import { tidy } from './tools/tidy/config.mjs';
 
-const plugins = ['scope:kernel', 'scope:sdk', 'scope:sdk-nest'];
+const plugins = ['scope:kernel', 'scope:outbound', 'scope:sdk', 'scope:sdk-nest'];
 const core = ['scope:kernel', 'scope:storage', 'scope:barrier', 'scope:sdk', 'scope:core-api', 'scope:config'];
 
 /** The table of docs/architecture.md, which says what each package may import, as a lint rule. */
@@ -13,12 +13,13 @@ const boundaries = [
   { sourceTag: 'scope:metrics', onlyDependOnLibsWithTags: ['scope:kernel'] },
   { sourceTag: 'scope:raft', onlyDependOnLibsWithTags: ['scope:kernel'], bannedExternalImports: ['*'] },
   { sourceTag: 'scope:storage', onlyDependOnLibsWithTags: ['scope:kernel'] },
-  { sourceTag: 'scope:storage-remote', onlyDependOnLibsWithTags: ['scope:kernel', 'scope:storage'] },
+  { sourceTag: 'scope:storage-remote', onlyDependOnLibsWithTags: ['scope:kernel', 'scope:outbound', 'scope:storage'] },
   { sourceTag: 'scope:barrier', onlyDependOnLibsWithTags: ['scope:kernel', 'scope:metrics', 'scope:storage'] },
+  { sourceTag: 'scope:outbound', onlyDependOnLibsWithTags: ['scope:kernel'] },
   { sourceTag: 'scope:handshakes', onlyDependOnLibsWithTags: ['scope:kernel'] },
   {
     sourceTag: 'scope:cluster',
-    onlyDependOnLibsWithTags: ['scope:kernel', 'scope:raft', 'scope:storage', 'scope:handshakes'],
+    onlyDependOnLibsWithTags: ['scope:kernel', 'scope:raft', 'scope:storage', 'scope:handshakes', 'scope:outbound'],
   },
   { sourceTag: 'scope:sdk', onlyDependOnLibsWithTags: ['scope:kernel'], bannedExternalImports: ['*'] },
   { sourceTag: 'scope:sdk-nest', onlyDependOnLibsWithTags: ['scope:kernel', 'scope:sdk'] },
@@ -42,17 +43,24 @@ const boundaries = [
   { sourceTag: 'scope:plugin', onlyDependOnLibsWithTags: [...plugins, 'scope:handshakes', 'scope:plugin-lib'] },
   {
     sourceTag: 'scope:plugin-lib',
-    onlyDependOnLibsWithTags: ['scope:kernel', 'scope:sdk', 'scope:handshakes', 'scope:plugin-lib'],
+    onlyDependOnLibsWithTags: ['scope:kernel', 'scope:sdk', 'scope:handshakes', 'scope:outbound', 'scope:plugin-lib'],
   },
   {
     sourceTag: 'scope:gateway',
     onlyDependOnLibsWithTags: ['scope:kernel', 'scope:handshakes', 'scope:sdk', 'scope:core-api', 'scope:pipeline'],
   },
-  { sourceTag: 'scope:client', onlyDependOnLibsWithTags: ['scope:kernel'] },
+  { sourceTag: 'scope:client', onlyDependOnLibsWithTags: ['scope:kernel', 'scope:outbound'] },
   { sourceTag: 'scope:config', onlyDependOnLibsWithTags: ['scope:kernel', 'scope:plugin-lib'] },
   {
     sourceTag: 'scope:agent',
-    onlyDependOnLibsWithTags: ['scope:kernel', 'scope:client', 'scope:config', 'scope:metrics', 'scope:plugin-lib'],
+    onlyDependOnLibsWithTags: [
+      'scope:kernel',
+      'scope:outbound',
+      'scope:client',
+      'scope:config',
+      'scope:metrics',
+      'scope:plugin-lib',
+    ],
   },
   { sourceTag: 'scope:snapshot', onlyDependOnLibsWithTags: [] },
   {
@@ -68,6 +76,7 @@ const boundaries = [
     sourceTag: 'scope:shell',
     onlyDependOnLibsWithTags: [
       'scope:kernel',
+      'scope:outbound',
       'scope:client',
       'scope:config',
       'scope:agent',

@@ -1,5 +1,5 @@
 import type { LookupFunction } from 'node:net';
-import { PlainAgent, SecureAgent } from '@coffer/http-client';
+import { outsideAgent } from '@coffer/http-client';
 import { BoundedHandler } from './bounded-handler.ts';
 
 /** In milliseconds, for one request to AWS. */
@@ -37,8 +37,8 @@ export function awsClientConfig(access: ClientAccess) {
       requestTimeout: TIMEOUT_MS,
       throwOnRequestTimeout: true,
       // Clients may name the host, and the region within it.
-      httpAgent: new PlainAgent(kept),
-      httpsAgent: new SecureAgent(kept),
+      httpAgent: outsideAgent('http:', kept),
+      httpsAgent: outsideAgent('https:', kept),
     }),
     ...(maxRetries < 0 ? {} : { maxAttempts: maxRetries + 1 }),
     ...(endpoint === '' ? {} : { endpoint }),

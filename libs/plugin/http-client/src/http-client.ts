@@ -1,29 +1,35 @@
 import { request as requestPlain } from 'node:http';
-import type { ClientRequest, IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import type { Agent, ClientRequest, IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { request as requestSecure } from 'node:https';
 import { isIP } from 'node:net';
-import { normalizePem, refuseUpgrade } from '@coffer/kernel';
-import type { LookupFunction } from 'node:net';
 import { checkServerIdentity } from 'node:tls';
 import type { PeerCertificate } from 'node:tls';
-import { RequestError, lookupOutside, parseUrl } from '@coffer/sdk';
-import { PlainAgent, SecureAgent } from './outside-agents.ts';
-import { lookupPublic, refusePrivate } from './public-addresses.ts';
+import { refuseUpgrade } from '@coffer/kernel';
+import { DIRECT, USER_AGENT, bareHost, tlsClientOptions, withRetries } from '@coffer/outbound';
+import { RequestError, parseUrl } from '@coffer/sdk';
+import { outsideAgent } from './outside-agents.ts';
+import { lookupPublic } from './public-addresses.ts';
 import { readBody } from './read-body.ts';
 
 export interface HttpClientOptions {
-  /** Certificates of the authorities that the server may have, in PEM; those of the system if empty or left out. */
+  /** Trust anchors in PEM: root CAs, intermediate CAs or the server's certificate. Default: the system's CAs. */
   readonly caPem?: string;
   /** Names of which the server's certificate must have one, in place of that in the URL; that if empty or left out. */
   readonly serverNames?: readonly string[];
+  /** Used for SNI and the certificate check instead of the URL's host. */
+  readonly serverName?: string;
   /** What this client proves itself by, in PEM. */
   readonly clientCertificate?: { readonly certPem: string; readonly keyPem: string };
   /** Takes any certificate: whoever is between can read and change all. */
   readonly trustsAnybody?: boolean;
   /** Refuses servers that know no TLS 1.3. Otherwise 1.2 will do. */
   readonly needsTls13?: boolean;
-  /** For one exchange from its connection to the last byte. */
+  /** For one call from its connection to the last byte, retries included. */
   readonly timeoutMs?: number;
+  /** How often an idempotent request is repeated after a transient failure. Default: 2. */
+  readonly retriesMax?: number;
+  /** Ignores the proxy variables: for metadata services at addresses of their own. */
+  readonly direct?: boolean;
   /** An answer with more fails. */
   readonly answerBytesMax?: number;
   /**
@@ -40,6 +46,10 @@ export interface HttpRequest {
   readonly method?: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string | Uint8Array;
+  /** Whether it is safe to repeat. Default: true for `GET` and `HEAD`. */
+  readonly idempotent?: boolean;
+  /** For `GET`: follows redirects that keep the scheme, host and port. */
+  readonly followsRedirects?: boolean;
   /** Of the client's request: what it gives up is not waited for. */
   readonly signal?: AbortSignal;
 }
@@ -66,44 +76,36 @@ const ANSWER_BYTES_MAX = 1024 * 1024;
 const CONNECTIONS_MAX = 16;
 /** How long a connection is kept that nobody uses: firewalls forget them sooner or later, and tell nobody. */
 const IDLE_MS = 5000;
+const RETRIES_MAX = 2;
+const REDIRECTS_MAX = 5;
+const REDIRECT_STATUSES = new Set([301, 302, 303, 307, 308]);
 
-/** How a request gets to its server. */
-interface Way {
-  readonly plain: PlainAgent;
-  readonly secure: SecureAgent;
-  readonly lookup: LookupFunction;
-  /** @throws Error for an address that no name stands for, and that is refused */
-  readonly check: (host: string) => void;
+interface Agents {
+  readonly plain: Agent;
+  readonly secure: Agent;
 }
 
 /** @throws Error if `caPem` holds no certificate */
 export function httpClient(options: HttpClientOptions = {}): HttpClient {
-  const { caPem = '', serverNames = [], timeoutMs = TIMEOUT_MS, answerBytesMax = ANSWER_BYTES_MAX } = options;
-  const { clientCertificate, trustsAnybody = false, needsTls13 = false, publicBut } = options;
-  const kept = { keepAlive: true, maxSockets: CONNECTIONS_MAX, timeout: IDLE_MS };
-  const plain = new PlainAgent(kept);
-  const secure = new SecureAgent({
-    ...kept,
-    ...(caPem === '' ? {} : { ca: normalizePem(caPem) }),
-    ...(clientCertificate
-      ? { cert: normalizePem(clientCertificate.certPem), key: normalizePem(clientCertificate.keyPem) }
-      : {}),
-    ...(trustsAnybody ? { rejectUnauthorized: false } : {}),
-    ...(needsTls13 ? { minVersion: 'TLSv1.3' } : {}),
-    ...(serverNames.length === 0 ? {} : { checkServerIdentity: (_, shown) => otherThan(serverNames, shown) }),
-  });
-  const way: Way = publicBut
-    ? { plain, secure, lookup: lookupPublic(publicBut), check: (host) => refusePrivate(host, publicBut) }
-    : { plain, secure, lookup: lookupOutside, check: () => undefined };
+  const { timeoutMs = TIMEOUT_MS, answerBytesMax = ANSWER_BYTES_MAX, retriesMax = RETRIES_MAX } = options;
+  const agents = agentsFor(options);
   return {
     async send(request) {
       const url = targetOf(request.url);
       const given = request.signal ? [request.signal] : [];
       const signal = AbortSignal.any([AbortSignal.timeout(timeoutMs), ...given]);
+      const attempt = async (): Promise<HttpAnswer> => {
+        for (let target = url, redirects = 0; ; redirects++) {
+          const response = await exchange(target, request, signal, agents);
+          const { statusCode: status = 0, headers } = response;
+          const answer = { status, headers, body: await readBody(response, answerBytesMax) };
+          const next = request.followsRedirects && redirects < REDIRECTS_MAX && redirectOf(answer, target);
+          if (!next) return answer;
+          target = next;
+        }
+      };
       try {
-        const answer = await exchange(url, request, signal, way);
-        const body = await readBody(answer, answerBytesMax);
-        return { status: answer.statusCode ?? 0, headers: answer.headers, body };
+        return await withRetries(attempt, { retriesMax: isIdempotent(request) ? retriesMax : 0, timeoutMs, signal });
       } catch (error) {
         throw new RequestError('outside-failed', `${url.host}: ${reasonOf(error, signal, timeoutMs)}`, {
           cause: error,
@@ -111,10 +113,38 @@ export function httpClient(options: HttpClientOptions = {}): HttpClient {
       }
     },
     close: () => {
-      plain.destroy();
-      secure.destroy();
+      agents.plain.destroy();
+      agents.secure.destroy();
     },
   };
+}
+
+function agentsFor(options: HttpClientOptions): Agents {
+  const { caPem, serverNames = [], clientCertificate, trustsAnybody, needsTls13, publicBut, direct } = options;
+  const shared = {
+    keepAlive: true,
+    maxSockets: CONNECTIONS_MAX,
+    timeout: IDLE_MS,
+    proxy: direct ? DIRECT : undefined,
+    lookup: publicBut && lookupPublic(publicBut),
+  };
+  const secure = outsideAgent('https:', {
+    ...shared,
+    ...tlsClientOptions({ caPem, ...clientCertificate, serverName: options.serverName, skipVerify: trustsAnybody }),
+    ...(needsTls13 ? { minVersion: 'TLSv1.3' } : {}),
+    ...(serverNames.length === 0 ? {} : { checkServerIdentity: (_, shown) => otherThan(serverNames, shown) }),
+  });
+  return { plain: outsideAgent('http:', shared), secure };
+}
+
+const isIdempotent = ({ method = 'GET', idempotent }: HttpRequest): boolean =>
+  idempotent ?? (method === 'GET' || method === 'HEAD');
+
+/** @returns where a redirect leads, if that has the same scheme, host and port */
+function redirectOf({ status, headers }: HttpAnswer, from: URL): URL | undefined {
+  if (!REDIRECT_STATUSES.has(status) || headers.location === undefined) return undefined;
+  const next = URL.parse(headers.location, from.href);
+  return next?.origin === from.origin && next.protocol === from.protocol ? next : undefined;
 }
 
 /** @returns what is wrong where the certificate has none of the names */
@@ -131,17 +161,16 @@ function targetOf(text: string): URL {
   return url;
 }
 
-function exchange(url: URL, request: HttpRequest, signal: AbortSignal, way: Way): Promise<IncomingMessage> {
-  const { plain, secure, lookup, check } = way;
+function exchange(url: URL, request: HttpRequest, signal: AbortSignal, agents: Agents): Promise<IncomingMessage> {
+  const { plain, secure } = agents;
   const { method = 'GET', body } = request;
   // Node names no length by itself for a DELETE, whose body would then be taken for the next request.
   const length = body === undefined ? {} : { 'content-length': String(Buffer.byteLength(body)) };
-  const headers = { ...request.headers, ...length };
+  const headers = { 'user-agent': USER_AGENT, ...request.headers, ...length };
   return new Promise((resolve, reject) => {
-    const options = { method, headers, signal, lookup };
+    const options = { method, headers, signal };
     // Node would take the name in a header `host` for that of the server: certificates are checked for the URL's.
-    const host = url.hostname.replace(/^\[(.*)\]$/, '$1');
-    check(host);
+    const host = bareHost(url.hostname);
     const servername = isIP(host) === 0 ? host : '';
     const sent: ClientRequest =
       url.protocol === 'https:'
@@ -149,8 +178,9 @@ function exchange(url: URL, request: HttpRequest, signal: AbortSignal, way: Way)
         : requestPlain(url, { ...options, agent: plain });
     refuseUpgrade(sent).on('response', resolve);
     sent.on('error', (error: NodeJS.ErrnoException) => {
-      // The server closed a kept connection while the request was on its way: it has not seen it.
-      if (sent.reusedSocket && error.code === 'ECONNRESET') resolve(exchange(url, request, signal, way));
+      // The server probably closed an idle connection, but it may also have failed after acting on the request.
+      if (sent.reusedSocket && error.code === 'ECONNRESET' && isIdempotent(request))
+        resolve(exchange(url, request, signal, agents));
       else reject(error);
     });
     sent.end(body);

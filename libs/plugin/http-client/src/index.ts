@@ -1,5 +1,5 @@
 export { httpClient } from './http-client.ts';
-export { PlainAgent, SecureAgent } from './outside-agents.ts';
+export { outsideAgent } from './outside-agents.ts';
 export { lookupPublic } from './public-addresses.ts';
 export { readBody } from './read-body.ts';
 export type { HttpAnswer, HttpClient, HttpClientOptions, HttpRequest } from './http-client.ts';

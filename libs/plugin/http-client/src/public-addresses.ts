@@ -1,11 +1,5 @@
-import { isIP } from 'node:net';
 import type { LookupFunction } from 'node:net';
 import { isOpenAddress, lookupOutside } from '@coffer/sdk';
-
-/** @throws Error for a private address in the place of a name */
-export function refusePrivate(host: string, allowed: readonly string[]): void {
-  if (isIP(host) !== 0 && !isOpenAddress(host, allowed)) throw noneFor(host);
-}
 
 /**
  * The `lookup` of connections that may go to public addresses alone. What it finds is what is connected to: a name

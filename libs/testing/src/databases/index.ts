@@ -13,6 +13,7 @@ export * from './run-pebble.ts';
 export * from './run-pgbouncer.ts';
 export * from './run-moto.ts';
 export * from './run-postgresql.ts';
+export * from './run-proxy.ts';
 export * from './run-rabbitmq.ts';
 export * from './run-redis.ts';
 export * from './run-slapd.ts';

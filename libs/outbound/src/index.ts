@@ -1,0 +1,10 @@
+export { bareHost, hostAndPort } from './host.ts';
+export { outboundAgent } from './outbound-agent.ts';
+export type { OutboundAgentOptions } from './outbound-agent.ts';
+export { DIRECT, fixedProxy, proxyFromEnvironment } from './proxy-settings.ts';
+export type { ProxySettings } from './proxy-settings.ts';
+export { retryAfterMs, withRetries } from './retry.ts';
+export type { RetryPolicy } from './retry.ts';
+export { tlsClientOptions, trustAnchors } from './tls-client.ts';
+export type { TlsClientSettings } from './tls-client.ts';
+export { USER_AGENT } from './user-agent.ts';

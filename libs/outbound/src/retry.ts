@@ -1,0 +1,54 @@
+import type { IncomingHttpHeaders } from 'node:http';
+import { setTimeout as delay } from 'node:timers/promises';
+import { systemClock, systemRandom } from '@coffer/kernel';
+
+export interface RetryPolicy {
+  /** Attempts after the first. Use 0 for a request that is not safe to repeat. */
+  readonly retriesMax: number;
+  /** For all attempts together. A retry that could not start within it is not made. */
+  readonly timeoutMs: number;
+  /** Ends a wait between attempts. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+interface Response {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+}
+
+const BACKOFF_MS = 100;
+const BACKOFF_MS_MAX = 5000;
+const TRANSIENT_STATUSES = new Set([429, 502, 503, 504]);
+const TRANSIENT_CODES = new Set(['ECONNRESET', 'ECONNREFUSED', 'EPIPE', 'ETIMEDOUT', 'EAI_AGAIN']);
+
+/** The wait that a `Retry-After` header asks for, in seconds or as a date. @returns undefined if it is malformed */
+export function retryAfterMs(header: string | undefined, nowMs: number): number | undefined {
+  const text = header?.trim() ?? '';
+  if (/^\d+$/.test(text)) return Number(text) * 1000;
+  const dateMs = text.endsWith(' GMT') ? Date.parse(text) : Number.NaN;
+  return Number.isNaN(dateMs) ? undefined : Math.max(0, dateMs - nowMs);
+}
+
+/**
+ * Repeats a request after a broken connection and after status 429, 502, 503 or 504, with exponential backoff and
+ * jitter, and never sooner than `Retry-After` asks.
+ *
+ * @returns the last response, whatever its status
+ * @throws what the last attempt threw; an `AbortError` if the signal ends a wait
+ */
+export async function withRetries<T extends Response>(attempt: () => Promise<T>, policy: RetryPolicy): Promise<T> {
+  const deadlineMs = systemClock.monotonicMs() + policy.timeoutMs;
+  for (let retries = 0; ; retries++) {
+    const backoffMs = Math.min(BACKOFF_MS * 2 ** retries, BACKOFF_MS_MAX);
+    let waitMs = backoffMs + systemRandom.below(backoffMs);
+    const isLast = (): boolean => retries >= policy.retriesMax || systemClock.monotonicMs() + waitMs >= deadlineMs;
+    try {
+      const response = await attempt();
+      waitMs = Math.max(waitMs, retryAfterMs(response.headers['retry-after'], systemClock.nowMs()) ?? 0);
+      if (!TRANSIENT_STATUSES.has(response.status) || isLast()) return response;
+    } catch (error) {
+      if (!TRANSIENT_CODES.has((error as NodeJS.ErrnoException).code ?? '') || isLast()) throw error;
+    }
+    await delay(waitMs, undefined, { signal: policy.signal });
+  }
+}
