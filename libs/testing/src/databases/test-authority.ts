@@ -57,6 +57,25 @@ export class TestAuthority {
     return new TestAuthority(keys, await keyPem(keys), certificate);
   }
 
+  /** An intermediate CA whose root is discarded: `caFile` holds a certificate that is not self-signed. */
+  static async intermediate(): Promise<TestAuthority> {
+    const generate = () => webcrypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']);
+    const [rootKeys, keys] = await Promise.all([generate(), generate()]);
+    const certificate = await x509.X509CertificateGenerator.create({
+      ...validity(),
+      issuer: 'CN=Root CA of a test',
+      subject: 'CN=Intermediate CA of a test',
+      signingAlgorithm: ALGORITHM,
+      publicKey: keys.publicKey,
+      signingKey: rootKeys.privateKey,
+      extensions: [
+        new x509.BasicConstraintsExtension(true, 0, true),
+        new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign | x509.KeyUsageFlags.cRLSign, true),
+      ],
+    });
+    return new TestAuthority(keys, await keyPem(keys), certificate);
+  }
+
   /** For servers and clients alike. @param host a DNS name or, of digits and dots, an address */
   async issue(commonName: string, host = '127.0.0.1'): Promise<CertificateFiles & ServerTls> {
     const keys = await webcrypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']);
