@@ -85,11 +85,9 @@ export class ServerProcess {
   }
 }
 
-/** The environment without settings that would reach into a server or a client, but for those that say by which fronts and threads servers answer. */
+/** The environment without settings that would reach into a server or a client. */
 export function cleanEnvironment() {
-  return Object.fromEntries(
-    Object.entries(process.env).filter(([name]) => !/^(VAULT|BAO|COFFER)_(?!(LEAN_FRONT|READER_THREADS)$)/.test(name)),
-  );
+  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(VAULT|BAO|COFFER)_/.test(name)));
 }
 
 /** A development server, ready to serve. @returns {Promise<{url, token, process, stop(): Promise<void>}>} */

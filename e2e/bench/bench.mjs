@@ -11,7 +11,6 @@
  *   BENCH_ONLY='KV 2 read,…'    some kinds of requests only (`kinds.mjs`), and neither starts nor failing over; `revocations` (`revocations.mjs`);
  *                               `TLS`, `mixed`, `audit`: the usual kinds among these by TLS, beside writes, with a file audit device
  *   BENCH_NODES=1               no cluster of three
- *   COFFER_READER_THREADS=2     our nodes always have so many reader threads; two or more draft writes
  *   BENCH_USERS=10000           so many are revoked
  */
 import { execFileSync } from 'node:child_process';

@@ -1,4 +1,4 @@
-/** A client whose requests come in one piece, on one connection, with the same headers: threads may draft its writes. */
+/** A client that sends all its writes on one connection, and never retries. */
 import { connect } from 'node:net';
 
 export class SteadyClient {

@@ -6,8 +6,7 @@ import { RawConnection, rawRequest, requestText } from './raw-http.mjs';
 
 let server;
 before(async () => {
-  // two of three connections come by a reader thread
-  server = await startDevServer({ env: { COFFER_READER_THREADS: '2' } });
+  server = await startDevServer();
 });
 after(() => server?.stop());
 afterEach(async () => {

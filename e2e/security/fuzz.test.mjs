@@ -114,8 +114,7 @@ describe('a server that is sent anything', () => {
 
   before(async () => {
     folder = mkdtempSync(join(tmpdir(), 'coffer-fuzz-'));
-    // two of three connections come by a reader thread
-    server = await startDevServer({ token: ROOT, env: { COFFER_READER_THREADS: '2' } });
+    server = await startDevServer({ token: ROOT });
     const root = { token: ROOT };
     await call(server.url, 'POST', 'sys/auth/userpass', { ...root, body: { type: 'userpass' } });
     await call(server.url, 'POST', 'sys/auth/approle', { ...root, body: { type: 'approle' } });

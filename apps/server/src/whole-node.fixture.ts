@@ -2,7 +2,7 @@ import 'reflect-metadata';
 import { NestFactory } from '@nestjs/core';
 import type { Located } from '@coffer/core-api';
 import { Pipeline, RequestsInFlight } from '@coffer/core-pipeline';
-import type { Question, Rendered } from '@coffer/core-pipeline';
+import type { Rendered } from '@coffer/core-pipeline';
 import { Secret, silentLog, systemClock, systemRandom } from '@coffer/kernel';
 import type { Clock, MaybePromise } from '@coffer/kernel';
 import { Metrics } from '@coffer/metrics';
@@ -21,17 +21,8 @@ export interface WholeNode {
   readonly node: CofferNode;
   readonly rootToken: string;
   readonly pipeline: Pipeline;
-  /**
-   * @param token '' for none
-   * @param question where the request may be asked again
-   */
-  readonly handle: (
-    located: Located,
-    token: string,
-    operation: Operation,
-    data: Data,
-    question?: Question,
-  ) => MaybePromise<Rendered>;
+  /** @param token '' for none */
+  readonly handle: (located: Located, token: string, operation: Operation, data: Data) => MaybePromise<Rendered>;
   /** For `afterAll`. */
   readonly close: () => Promise<void>;
 }
@@ -75,7 +66,7 @@ export async function wholeNode(
     node,
     rootToken,
     pipeline,
-    handle: (located, token, operation, data, question) => {
+    handle: (located, token, operation, data) => {
       const request: Request = {
         id: systemRandom.uuid(),
         operation,
@@ -83,13 +74,13 @@ export async function wholeNode(
         data: Object.assign(Object.create(null) as Record<string, unknown>, data),
         token: token === '' ? undefined : new Secret(token),
         headers: {},
-        connection: { remoteAddress: question?.peer ?? '127.0.0.1', remotePort: 1 },
+        connection: { remoteAddress: '127.0.0.1', remotePort: 1 },
         deadlineMs: clock.monotonicMs() + 60_000,
         signal: NEVER_ABORTED,
         noForwarding: false,
         allowStale: false,
       };
-      return pipeline.handle(request, question);
+      return pipeline.handle(request);
     },
     close: async () => {
       await node.close();

@@ -17,13 +17,13 @@ import type {
 } from '@coffer/storage';
 import { KEY_USAGE_KEY, RESTORED_KEY, isBarrierKey } from './barrier-keys.ts';
 import { BarrierError } from './barrier.ts';
-import type { Barrier, KeyStatus, LentKey, ValueWrap } from './barrier.ts';
+import type { Barrier, KeyStatus, ValueWrap } from './barrier.ts';
 import { ABSENT } from './cached-value.ts';
 import type { CachedValue } from './cached-value.ts';
-import { isWrappedEnvelope, sealEnvelope, termOf } from './envelope.ts';
+import { isWrappedEnvelope } from './envelope.ts';
 import { KeyHolder } from './key-holder.ts';
 import type { StoredKeys } from './key-holder.ts';
-import { decrypt, newestKey, sealedOp } from './open-keys.ts';
+import { decrypt, sealedOp } from './open-keys.ts';
 import type { OpenKeys } from './open-keys.ts';
 import { ValueCache } from './value-cache.ts';
 import type { CacheFigures } from './value-cache.ts';
@@ -167,22 +167,7 @@ export class AesGcmBarrier implements Barrier {
     return this.#keys.derive(purpose, length);
   }
 
-  lendKey(prefix: string): LentKey | undefined {
-    const { keyring } = this.#keys.open();
-    return this.#deps.othersWrite === true || this.#wrap?.covers(prefix) ? undefined : newestKey(keyring);
-  }
-
   // ---- reading
-
-  envelopeOf(key: string): MaybePromise<Uint8Array | undefined> {
-    return whenReady(this.#deps.backend.get(key), (envelope) => {
-      const { keyring } = this.#keys.open();
-      if (!envelope || termOf(envelope) === keyring.newest.term || isWrappedEnvelope(envelope)) return envelope;
-      // It does not use up the key, as in `refuseSize`.
-      const { term, cipherKey } = newestKey(keyring);
-      return sealEnvelope(term, cipherKey, key, decrypt(keyring, key, envelope), this.#deps.random);
-    });
-  }
 
   get(key: string): MaybePromise<Uint8Array | undefined> {
     const cached = this.#cache.find(key);
@@ -262,8 +247,8 @@ export class AesGcmBarrier implements Barrier {
     return this.#deps.backend.readBarrier(signal);
   }
 
-  epochForWrite(requests?: number): Epoch | undefined {
-    return this.#deps.backend.epochForWrite?.(requests);
+  epochForWrite(): Epoch | undefined {
+    return this.#deps.backend.epochForWrite?.();
   }
 
   appliedIndex(): number {
@@ -334,10 +319,6 @@ export class AesGcmBarrier implements Barrier {
     return ops.map((op) => {
       if (isBarrierKey(op.key)) throw new StorageError('conflict', 'this key belongs to the barrier');
       if (op.kind === 'delete') return op;
-      if (op.isSealed) {
-        if (termOf(op.value) === keyring.newest.term && !wrap?.covers(op.key)) return op;
-        throw new StorageError('conflict', 'a value was encrypted in another way than counts now; nothing was written');
-      }
       if (!wrap?.covers(op.key)) return sealedOp(keyring, op.key, op.value, random);
       return sealedOp(keyring, op.key, wrap.wrap(op.key, op.value), random, true);
     });

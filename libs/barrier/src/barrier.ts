@@ -1,4 +1,3 @@
-import type { KeyObject } from 'node:crypto';
 import type { Backend } from '@coffer/storage';
 import type { MaybePromise, Secret } from '@coffer/kernel';
 
@@ -11,14 +10,6 @@ export interface KeyStatus {
    * these.
    */
   readonly encryptions: number;
-}
-
-/**
- * The newest data key, for another thread of this process. Its bytes are overwritten when no thread has it any more.
- */
-export interface LentKey {
-  readonly term: number;
-  readonly cipherKey: KeyObject;
 }
 
 /**
@@ -41,19 +32,6 @@ export interface Barrier extends Backend {
    * key services guard it. What was written before is wrapped when it is written again.
    */
   wrapBelow(prefix: string): void;
-  /**
-   * For who opens and seals envelopes below a prefix by himself (`Transaction.putSealed`).
-   *
-   * @returns undefined where the seal wraps values there, or the store does not answer at once
-   * @throws BarrierError `sealed`
-   */
-  lendKey(prefix: string): LentKey | undefined;
-  /**
-   * The value of a key as an envelope that the lent key opens, unless the seal wraps it. It must not leave the process.
-   *
-   * @throws StorageError; BarrierError `sealed`, `corrupt`
-   */
-  envelopeOf(key: string): MaybePromise<Uint8Array | undefined>;
   /** Writes a new keyring for a new cluster. Leaves the barrier sealed. @throws BarrierError `initialized` */
   initialize(rootKey: Secret<Uint8Array>): Promise<void>;
   /** @throws BarrierError `wrong-key`, `not-initialized` */

@@ -3,7 +3,6 @@ import type { Random } from '@coffer/kernel';
 import type { WriteOp } from '@coffer/storage';
 import { KEYRING_KEY } from './barrier-keys.ts';
 import { BarrierError } from './barrier.ts';
-import type { LentKey } from './barrier.ts';
 import { openEnvelope, sealEnvelope, termOf } from './envelope.ts';
 import type { KeyUsage } from './key-usage.ts';
 import { Keyring } from './keyring.ts';
@@ -39,14 +38,6 @@ export function decrypt(keyring: Keyring, key: string, envelope: Uint8Array): Ui
   throw new BarrierError('corrupt', `the value of "${key}" was encrypted under an unknown key`);
 }
 
-/** @throws BarrierError `sealed` */
-export function newestKey(keyring: Keyring): LentKey {
-  const { term } = keyring.newest;
-  const cipherKey = keyring.cipherKey(term);
-  assert(cipherKey !== undefined, 'a keyring holds its newest key');
-  return { term, cipherKey };
-}
-
 /** Writes a value under the newest key. @param isWrapped see `sealEnvelope` */
 export function sealedOp(
   keyring: Keyring,
@@ -55,7 +46,9 @@ export function sealedOp(
   random: Random,
   isWrapped = false,
 ): WriteOp {
-  const { term, cipherKey } = newestKey(keyring);
+  const { term } = keyring.newest;
+  const cipherKey = keyring.cipherKey(term);
+  assert(cipherKey !== undefined, 'a keyring holds its newest key');
   return { kind: 'put', key, value: sealEnvelope(term, cipherKey, key, plaintext, random, isWrapped) };
 }
 

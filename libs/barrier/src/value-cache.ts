@@ -76,9 +76,7 @@ export class ValueCache {
    * @returns for `endWrite`
    */
   beginWrite(ops: readonly WriteOp[]): readonly WriteOp[] {
-    const wanted = ops.filter(
-      (op) => !(op.kind === 'put' && op.isSealed) && (this.#keepsAllWrites || this.#values.get(op.key) !== undefined),
-    );
+    const wanted = ops.filter((op) => this.#keepsAllWrites || this.#values.get(op.key) !== undefined);
     this.#own.begin(wanted);
     return wanted;
   }

@@ -1,13 +1,10 @@
 import { once } from 'node:events';
 import { Socket, connect } from 'node:net';
-import { assert } from '@coffer/kernel';
 import type { Secret } from '@coffer/kernel';
 import type { Rendered } from '@coffer/core-pipeline';
 import { AbandonedRequests } from './abandoned-requests.ts';
 import { BodyBudget } from './body-budget.ts';
 import type { CorsRules } from './cors.ts';
-import { LeanExchange } from './lean-exchange.ts';
-import { readPlainHead } from './plain-head.ts';
 import { ask, closeServers, serve } from './serving.fixture.ts';
 
 /** One small request takes a little more than that, in bytes. */
@@ -92,16 +89,6 @@ describe('requests whose clients have hung up', () => {
       expect(refused(write('a'))).toBe('writes of this caller');
     },
   );
-
-  it('count by their bodies on the lean front, too', async () => {
-    const { abandon, refused } = world();
-    const body = new Uint8Array(ONE / 4);
-    const text = 'PUT /v1/kv/a HTTP/1.1\r\nHost: x\r\nX-Vault-Token: a\r\nContent-Length: 8192\r\n\r\n';
-    const head = readPlainHead(text, body.length);
-    assert(head !== undefined, 'it is plain');
-    await abandon(new LeanExchange(new Socket(), head, body, undefined as never, undefined as never));
-    expect(refused(write('a'))).toBe('writes of this caller');
-  });
 
   it.each(['resolve', 'reject'] as const)('count once, until their work ends by %s', async (end) => {
     const { requests, work, abandon, refused } = world();

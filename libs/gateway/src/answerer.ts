@@ -5,18 +5,5 @@ export type { Rendered };
 /** What a `RequestHandler` asks: the pipeline, or something before it. */
 export type Answerer = Pick<
   Pipeline,
-  | 'handle'
-  | 'drafts'
-  | 'answerAgain'
-  | 'hasNewest'
-  | 'findFree'
-  | 'record'
-  | 'answeredFreely'
-  | 'bodyForm'
-  | 'wellKnown'
-  | 'wantsClientCertificates'
-  | 'sealed'
-  | 'isKnown'
-  | 'saltedIdAtOnce'
-  | 'vouchFor'
+  'handle' | 'bodyForm' | 'wellKnown' | 'wantsClientCertificates' | 'sealed' | 'isKnown' | 'saltedIdAtOnce' | 'vouchFor'
 >;

@@ -41,7 +41,6 @@ export class Arrivals {
   readonly #room: FairRoom;
   readonly #secured: boolean;
   readonly #sockets = new Set<Socket>();
-  #gone: (() => void) | undefined;
   /** A socket with TLS wraps the accepted one, and shares its name; a plain one is the accepted one. */
   readonly #byIdentity = new Map<Socket | string, Arrival>();
 
@@ -51,10 +50,6 @@ export class Arrivals {
     this.#secured = secured;
   }
 
-  get count(): number {
-    return this.#sockets.size;
-  }
-
   accept(socket: Socket): void {
     const identity = this.#identityOf(socket);
     const arrival = new Arrival(this.#room, socket);
@@ -62,7 +57,6 @@ export class Arrivals {
     this.#byIdentity.set(identity, arrival);
     socket.once('close', () => {
       this.#sockets.delete(socket);
-      if (this.#sockets.size === 0) this.#gone?.();
       this.#byIdentity.delete(identity);
     });
   }
@@ -70,12 +64,6 @@ export class Arrivals {
   /** How the socket that HTTP comes by was accepted; undefined if it is closed by now. */
   of(socket: Socket): Arrival | undefined {
     return this.#byIdentity.get(this.#identityOf(socket));
-  }
-
-  /** Resolves when no connection is left. */
-  whenGone(): Promise<void> {
-    if (this.#sockets.size === 0) return Promise.resolve();
-    return new Promise((resolve) => (this.#gone = resolve));
   }
 
   destroyAll(): void {

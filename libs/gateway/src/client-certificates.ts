@@ -2,7 +2,6 @@ import { X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { shownCertificates } from '@coffer/handshakes';
-import { RelayedSocket } from './readers/relayed-socket.ts';
 
 /** Authorities need two or three. */
 export const CERTIFICATES_MAX = 10;
@@ -16,7 +15,6 @@ const shown = new WeakMap<Socket, readonly string[]>();
  * @returns undefined where the client showed none
  */
 export function certificatesOf(socket: Socket): readonly string[] | undefined {
-  if (socket instanceof RelayedSocket) return socket.certificates?.length ? socket.certificates : undefined;
   if (!(socket instanceof TLSSocket)) return undefined;
   let found = shown.get(socket);
   if (!found) {
@@ -43,7 +41,6 @@ export function certificateSerialOf(socket: Socket): string | undefined {
 
 /** Whether the handshake was from a time when no certificates were wanted. */
 export function wasNeverAsked(socket: Socket): boolean {
-  if (socket instanceof RelayedSocket) return socket.isSecured && socket.certificates === undefined;
   // A client that was asked and has none is not authorized for that reason.
   return socket instanceof TLSSocket && !socket.authorized && !socket.authorizationError;
 }

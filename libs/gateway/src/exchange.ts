@@ -1,8 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Socket } from 'node:net';
-import type { MaybePromise } from '@coffer/kernel';
 import type { BodyStream } from '@coffer/sdk';
-import type { Licensable, Rendered } from '@coffer/core-pipeline';
+import type { Rendered } from '@coffer/core-pipeline';
 import type { BodyLimits, LargeBodies } from './read-body.ts';
 
 /** An answer as it goes to the client. */
@@ -15,10 +14,6 @@ export interface Answer {
   readonly length: number;
   /** The connection ends with it. */
   readonly isLast: boolean;
-  /** Gets all of the text, if the next one who asks the same may have the same but for date and id. */
-  readonly learn?: ((text: string) => void) | undefined;
-  /** Of a write that other threads might draft the next time. */
-  readonly makeLicence?: Licensable['makeLicence'] | undefined;
 }
 
 /**
@@ -32,16 +27,11 @@ export interface Exchange {
   /** Names in lower case. */
   readonly headers: IncomingHttpHeaders;
   readonly socket: Socket;
-  /**
-   * All that came of a read, where another one with the same bytes asks the same. Undefined where the front does not
-   * have it.
-   */
-  readonly question: string | undefined;
   /** Of the body that it holds or has handed out whole. */
   readonly bodyBytes: number;
 
   /** The whole body. @throws RequestError as `readBody` */
-  body(limits: BodyLimits, large: LargeBodies): MaybePromise<Uint8Array>;
+  body(limits: BodyLimits, large: LargeBodies): Promise<Uint8Array>;
 
   /** The body as it comes in. */
   bodyStream(): BodyStream;

@@ -47,27 +47,6 @@ export class IncomingBody implements BodyStream {
   }
 }
 
-/** A body that has come in with its head. */
-export class WholeBody implements BodyStream {
-  readonly #bytes: Uint8Array;
-  #begun = false;
-
-  constructor(bytes: Uint8Array) {
-    this.#bytes = bytes;
-  }
-
-  get begun(): boolean {
-    return this.#begun;
-  }
-
-  /** @throws RequestError `standby` where it was read before */
-  async *[Symbol.asyncIterator](): AsyncGenerator<Uint8Array> {
-    if (this.#begun) throw alreadyRead();
-    this.#begun = true;
-    if (this.#bytes.length > 0) yield this.#bytes;
-  }
-}
-
 function alreadyRead(): RequestError {
   return new RequestError('standby', 'the active node changed while the body came in: send the request again', {
     retryAfterSeconds: 1,

@@ -5,8 +5,6 @@ export * from './json-body.ts';
 export * from './listener.ts';
 export type * from './listener-options.ts';
 export * from './open-connections.ts';
-export { copiesDescriptors } from './readers/copy-descriptor.ts';
-export * from './readers/reader-threads.ts';
 export { answerRefusal } from './refusals.ts';
 export * from './request-handler.ts';
 export * from './request-path.ts';

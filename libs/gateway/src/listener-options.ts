@@ -19,6 +19,4 @@ export interface ListenerOptions extends Place {
   readonly responseHeaders?: ResponseHeaders;
   /** Undefined: connections are taken as they come. */
   readonly proxyProtocol?: ProxyProtocolRules;
-  /** Whether plain requests are read and answered without `node:http`. */
-  readonly leanFront?: boolean;
 }

@@ -6,27 +6,16 @@ import { createServer as createNetServer } from 'node:net';
 import type { Server as NetServer, Socket } from 'node:net';
 import { Handshakes, ONE_PIECE } from '@coffer/handshakes';
 import { LONGEST_TIMER_MS, clientNetwork, systemClock } from '@coffer/kernel';
-import type { MaybePromise } from '@coffer/kernel';
 import { Arrivals } from './arrivals.ts';
-import type { MountReads } from './free-answers.ts';
-import { wasNeverAsked } from './client-certificates.ts';
 import { FrontLimits } from './front-limits.ts';
 import { drain } from './incoming-body.ts';
 import { HEAD_BYTES_MAX } from '@coffer/kernel/message-framer';
 import type { Doubt } from '@coffer/kernel/message-framer';
-import { LeanConnection } from './lean-connection.ts';
 import { listen } from './listen.ts';
 import type { ListenerOptions } from './listener-options.ts';
 import { OpenConnections } from './open-connections.ts';
 import { writePiecewise } from './piecewise-writes.ts';
 import { ProxyFront } from './proxy-front.ts';
-import { DraftedWrites } from './readers/drafted-writes.ts';
-import type { Taught } from './readers/lessons.ts';
-import type { TlsSettings } from './readers/messages.ts';
-import { Moves } from './readers/moves.ts';
-import type { Relief } from './readers/moves.ts';
-import type { SharedListener } from './readers/reader-threads.ts';
-import { RelayedSocket } from './readers/relayed-socket.ts';
 import { MISSING_HOST, UNKNOWN_EXPECTATION, answerRefusal, refusal } from './refusals.ts';
 import type { RequestHandler } from './request-handler.ts';
 import { isApiTarget } from './request-path.ts';
@@ -41,23 +30,17 @@ const CHECK_MS = 1000;
 const SILENCE_MS_MAX = 60_000;
 
 /** One address on which the API is served. */
-export class Listener implements SharedListener {
-  /** Takes a connection that is paused, and of which nothing was read. */
-  readonly accept: (socket: Socket) => void;
-  readonly writes: DraftedWrites;
+export class Listener {
   readonly #server: Server;
   /** The same, but that it asks clients for certificates; undefined where that is never, or always, done. */
   readonly #asking: Server | undefined;
   readonly #options: ListenerOptions;
-  /** As it is now; undefined: plain HTTP. */
-  #tls: ServerOptions | undefined;
   /** Accepts connections, and reads nothing: the HTTP server gets them when strangers may be read. */
   readonly #acceptor: NetServer;
   /** Undefined: plain HTTP. */
   readonly #handshakes: Handshakes | undefined;
   readonly #arrivals: Arrivals;
   readonly #connections = new OpenConnections();
-  readonly #moves: Moves;
   readonly #limits: FrontLimits;
   readonly #handler: RequestHandler;
 
@@ -69,14 +52,11 @@ export class Listener implements SharedListener {
     this.#options = options;
     this.#handler = handler;
     this.#limits = limits;
-    const { turns } = limits;
-    const keepAliveSeconds = this.#keepAliveSeconds;
-    this.writes = new DraftedWrites({ handler, connections: this.#connections, turns, keepAliveSeconds });
     this.#arrivals = new Arrivals(limits.connections, options.tls !== undefined);
     const serve = this.#connections.admitted((message, response, client) => {
       if (options.writeTimeoutMs > 0) endAfter(response, options.writeTimeoutMs);
       if (message.headers.host === undefined && message.httpVersion === '1.1') answerRefusal(response, MISSING_HOST);
-      else if (isApiTarget(message.url ?? '')) handler.handle(message, response, client);
+      else if (isApiTarget(message.url ?? '')) this.#serveApi(message, response, client);
       else {
         response.setHeader(STRICT_TRANSPORT.name, STRICT_TRANSPORT.value);
         options.responseHeaders?.addTo(response);
@@ -89,7 +69,6 @@ export class Listener implements SharedListener {
       }
     });
     const tls = options.tls && withTicketKeys(options.tls);
-    this.#tls = tls;
     this.#server = this.#createServer(serve, tls);
     if (tls && !tls.requestCert && handler.mayAskForCertificates)
       this.#asking = this.#createServer(serve, askingFor(tls));
@@ -99,26 +78,15 @@ export class Listener implements SharedListener {
     const front =
       options.proxyProtocol &&
       new ProxyFront((socket) => this.#handOn(socket), options.proxyProtocol, options.headerTimeoutMs);
-    this.accept = (socket) => {
+    const accept = (socket: Socket): void => {
       limits.turns.arrived();
       this.#arrivals.accept(socket);
       this.#whenHeard(socket, () => (front ? front.accept(socket) : this.#handOn(socket)));
     };
-    const enter = (socket: Socket, former: Socket): void => {
-      // Before it tells that it is closed: on a full node another client would give way.
-      this.#arrivals.of(former)?.place.leave();
-      this.#arrivals.accept(socket);
-      this.#handOn(socket);
-      if (this.#connections.of(former)?.trusted) this.#connections.of(socket)?.trust();
-    };
-    this.#moves = new Moves({ isSecure: tls !== undefined, isAudited: () => handler.repeats.areRecorded, enter });
     // A client may close its half after the request; TLS has an end of its own.
     const sockets = { pauseOnConnect: true, allowHalfOpen: !options.tls, highWaterMark: ONE_PIECE };
-    this.#acceptor = createNetServer(sockets, (socket) => this.accept(this.#moves.deal(socket)));
-    for (const server of this.#servers) {
-      const listen = options.leanFront ? takeListeners(server, this.#event) : undefined;
-      server.on(this.#event, (socket: Socket) => this.#enter(socket, front, listen));
-    }
+    this.#acceptor = createNetServer(sockets, accept);
+    for (const server of this.#servers) server.on(this.#event, (socket: Socket) => this.#enter(socket, front));
   }
 
   /** Of a connection on which HTTP comes next. */
@@ -126,13 +94,9 @@ export class Listener implements SharedListener {
     return this.#options.tls ? 'secureConnection' : 'connection';
   }
 
-  /** Whether `#asking` has the next connection, or its like in a reader thread. */
+  /** Whether `#asking` has the next connection. */
   get #asksForCertificates(): boolean {
     return this.#asking !== undefined && this.#handler.wantsCertificates;
-  }
-
-  get #keepAliveSeconds(): number {
-    return Math.floor(this.#options.idleTimeoutMs / 1000);
   }
 
   get #servers(): readonly Server[] {
@@ -158,6 +122,8 @@ export class Listener implements SharedListener {
       ? createHttpsServer({ ...limits, handshakeTimeout: options.headerTimeoutMs, ...withOneHandshake(tls) }, serve)
       : createHttpServer(limits, serve);
     if (tls) this.#limits.certificates.open(server);
+    // Otherwise Node ends a half-closed connection before its last request has begun: `#enter` does it a little later.
+    Object.assign(server, { httpAllowHalfOpen: true });
     server.timeout = SILENCE_MS_MAX;
     server.on('timeout', (socket: Socket) => {
       // While an answer is worked on, the client is silent with good reason.
@@ -186,6 +152,15 @@ export class Listener implements SharedListener {
     return server;
   }
 
+  /** Requests of authenticated connections begin in batches. The work of others is timed in the turn that it got. */
+  #serveApi(message: IncomingMessage, response: ServerResponse, turnstile: Turnstile): void {
+    const serve = (): void => {
+      if (!turnstile.socket.destroyed) this.#handler.handle(message, response, turnstile);
+    };
+    if (turnstile.trusted) this.#limits.waves.join(turnstile.household, serve);
+    else serve();
+  }
+
   #shakeHands(socket: Socket): void {
     const asking = this.#asksForCertificates ? this.#asking : undefined;
     this.#limits.certificates.shakeHands(socket, asking ?? this.#server);
@@ -205,21 +180,15 @@ export class Listener implements SharedListener {
 
   /** A connection on which HTTP or TLS comes next. */
   #handOn(socket: Socket): void {
-    if (this.#handshakes && socket instanceof RelayedSocket)
-      socket.secure(this.#asksForCertificates, () => this.#server.emit(this.#event, socket));
-    else if (this.#handshakes) this.#handshakes.accept(socket);
+    if (this.#handshakes) this.#handshakes.accept(socket);
     else {
       this.#server.emit('connection', socket);
       socket.resume();
     }
   }
 
-  /**
-   * A connection that speaks HTTP from now on.
-   *
-   * @param listen has the HTTP server listen to it; undefined: that does so by now
-   */
-  #enter(socket: Socket, front: ProxyFront | undefined, listen: ((socket: Socket) => void) | undefined): void {
+  /** A connection that speaks HTTP from now on. */
+  #enter(socket: Socket, front: ProxyFront | undefined): void {
     const arrival = this.#arrivals.of(socket);
     if (!arrival) {
       socket.destroy();
@@ -235,37 +204,12 @@ export class Listener implements SharedListener {
     const { turns, intake, bodies } = this.#limits;
     const backlog = bodies.backlog(socket);
     socket.once('close', () => backlog.leave());
-    const shortWay = listen && this.#shortWay(socket, listen);
-    const relay = socket instanceof RelayedSocket ? socket : undefined;
-    if (relay ?? this.#options.tls) writePiecewise(socket, bodies.backlog(socket));
+    if (this.#options.tls) writePiecewise(socket, bodies.backlog(socket));
     const { place } = arrival;
-    this.#connections.add(new Turnstile(socket, { turns, intake, place, backlog, refuse, shortWay, relay }));
+    this.#connections.add(new Turnstile(socket, { turns, intake, place, backlog, refuse }));
+    // After the batch that its last request may wait for.
+    socket.once('end', () => setImmediate(() => socket.end()));
     socket.setNoDelay(true);
-  }
-
-  #shortWay(socket: Socket, listen: (socket: Socket) => void): LeanConnection {
-    const means = { ...this.#handler.means, keepAliveSeconds: this.#keepAliveSeconds };
-    return new LeanConnection(socket, this.#options, means, {
-      knownAnswer: (text, turnstile) => {
-        // Its next answer may be the last one on its connection.
-        if (!turnstile.trusted || this.#connections.leaving) return undefined;
-        if (this.#handler.wantsCertificates && wasNeverAsked(socket)) return undefined;
-        return this.#handler.repeats.knownAnswer(text, socket);
-      },
-      serve: (exchange, turnstile) => {
-        if (!this.#connections.admit(turnstile, exchange)) return;
-        // Strangers' work is measured in the turn that it was given.
-        if (!turnstile.trusted) this.#handler.serve(exchange, turnstile);
-        else
-          this.#limits.waves.join(turnstile.household, () => {
-            if (!socket.destroyed) this.#handler.serve(exchange, turnstile);
-          });
-      },
-      listen: () => listen(socket),
-      tooLate: () => this.#refuse(socket, 'ERR_HTTP_REQUEST_TIMEOUT'),
-      mayDraft: () => this.#moves.relief?.drafts === true,
-      watch: this.#moves.watch(socket),
-    });
   }
 
   /** Answers bytes that are no request, and ends the connection. */
@@ -277,51 +221,6 @@ export class Listener implements SharedListener {
     // Destroyed behind it: who sends a byte a minute does not close its end either.
     if (socket.writable && !begun) socket.end(refusal(code), () => socket.destroy());
     else socket.destroy();
-  }
-
-  giveAgain(socket: Socket, taught: Taught): MaybePromise<string | undefined> {
-    const turnstile = this.#connections.of(socket);
-    // Its next answer may be the last one on its connection.
-    if (!turnstile || this.#connections.leaving) return undefined;
-    turnstile.sending();
-    return this.#handler.repeats.allow(taught, socket);
-  }
-
-  mayGiveFree(): MaybePromise<boolean> {
-    return !this.#connections.leaving && this.#handler.repeats.hasNewest();
-  }
-
-  gaveFree(socket: Socket): void {
-    const turnstile = this.#connections.of(socket);
-    // The question had a good token in it.
-    turnstile?.trust();
-    // The thread tells a little later: the next request may be under way.
-    if (turnstile?.rests) turnstile.sending();
-  }
-
-  countFree(reads: readonly MountReads[]): void {
-    this.#handler.repeats.countFree(reads, true);
-  }
-
-  isBusy(socket: Socket): boolean {
-    return this.#connections.of(socket)?.rests === false;
-  }
-
-  /**
-   * Not where proxies speak before TLS: a thread makes handshakes, and does not read what comes before them. Nor at a
-   * Unix socket: threads know connections by their addresses.
-   */
-  relieveBy(relief: Relief): void {
-    const { tls, proxyProtocol, socket } = this.#options;
-    if (!socket && !(tls && proxyProtocol)) this.#moves.relief = relief;
-  }
-
-  get connectionCount(): number {
-    return this.#arrivals.count;
-  }
-
-  get secure(): TlsSettings | undefined {
-    return this.#tls && { tls: this.#tls, handshakeTimeoutMs: this.#options.headerTimeoutMs };
   }
 
   /** The port, once it listens (useful where it was 0). */
@@ -342,7 +241,6 @@ export class Listener implements SharedListener {
     const { reloadTls } = this.#options;
     if (!reloadTls) return;
     const tls = withTicketKeys(reloadTls());
-    this.#tls = tls;
     if (this.#server instanceof HttpsServer) this.#server.setSecureContext(withOneHandshake(tls));
     if (this.#asking instanceof HttpsServer) this.#asking.setSecureContext(withOneHandshake(askingFor(tls)));
   }
@@ -362,23 +260,12 @@ export class Listener implements SharedListener {
     const closed = new Promise((resolve) => this.#acceptor.close(resolve));
     this.#connections.closeResting();
     await closed;
-    // Those of reader threads are not the acceptor's.
-    await this.#arrivals.whenGone();
     clearTimeout(timer);
     for (const server of this.#servers) server.close();
   }
 }
 
 const wantsWebSocket = ({ headers }: IncomingMessage): boolean => headers.upgrade?.toLowerCase() === 'websocket';
-
-/** Takes an HTTP server's own listeners off. @returns what has it listen to a connection after all */
-function takeListeners(server: Server, event: 'secureConnection' | 'connection'): (socket: Socket) => void {
-  const listeners = server.listeners(event) as ((socket: Socket) => void)[];
-  for (const listener of listeners) server.off(event, listener);
-  return (socket) => {
-    for (const listener of listeners) listener.call(server, socket);
-  };
-}
 
 /** A client that reads too slowly loses its connection. */
 function endAfter(response: ServerResponse, ms: number): void {

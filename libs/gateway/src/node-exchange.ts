@@ -20,7 +20,6 @@ export interface ExchangeMeans {
 
 /** A request that came by `node:http`. */
 export class NodeExchange implements Exchange {
-  readonly question = undefined;
   bodyBytes = 0;
   readonly #message: IncomingMessage;
   readonly #response: ServerResponse;

@@ -1,7 +1,9 @@
 import { ServerResponse } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
-import type { PendingAnswer, Serve, ServeClient, Turnstile } from './turnstile.ts';
+import type { Serve, Turnstile } from './turnstile.ts';
+
+type ServeAdmitted = (message: IncomingMessage, response: ServerResponse, turnstile: Turnstile) => void;
 
 /**
  * The HTTP connections of a listener. When it is about to close, each client is told with its next answer to go
@@ -14,11 +16,6 @@ export class OpenConnections {
 
   get count(): number {
     return this.#bySocket.size;
-  }
-
-  /** Each answer is the last one on its connection. */
-  get leaving(): boolean {
-    return this.#leaving;
   }
 
   add(turnstile: Turnstile): void {
@@ -36,10 +33,11 @@ export class OpenConnections {
   }
 
   /** Has messages of `node:http` served that come through their connection's turnstile. */
-  admitted(serve: ServeClient): Serve {
+  admitted(serve: ServeAdmitted): Serve {
     return (message, response) => {
       const turnstile = this.#bySocket.get(message.socket);
-      if (!turnstile || !this.admit(turnstile, response)) return;
+      if (!turnstile?.admit(response)) return;
+      if (this.#leaving) response.shouldKeepAlive = false;
       response.on('prefinish', () => turnstile.sending());
       response.on('close', () => turnstile.over());
       serve(message, response, turnstile);
@@ -50,7 +48,7 @@ export class OpenConnections {
    * Has messages served whose clients ask for another protocol. Node does not read such a connection any more: whatever
    * the answer is, it is the last one.
    */
-  upgraded(serve: (message: IncomingMessage, response: ServerResponse, turnstile: Turnstile) => void) {
+  upgraded(serve: ServeAdmitted) {
     return (message: IncomingMessage, socket: Socket): void => {
       // An error closes it, too. Node has taken its own listener off.
       socket.on('error', () => undefined);
@@ -68,13 +66,6 @@ export class OpenConnections {
       });
       serve(message, response, turnstile);
     };
-  }
-
-  /** @returns as `Turnstile.admit` */
-  admit(turnstile: Turnstile, answer: PendingAnswer): boolean {
-    if (!turnstile.admit(answer)) return false;
-    if (this.#leaving) answer.shouldKeepAlive = false;
-    return true;
   }
 
   /** Ends connections on which nothing is asked. */

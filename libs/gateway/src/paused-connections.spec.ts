@@ -4,7 +4,6 @@ import type { Socket } from 'node:net';
 import { connect as connectSecurely } from 'node:tls';
 import { certify } from '@coffer/testing/certificates';
 import { open } from './open-listener.fixture.ts';
-import { RelayedSocket } from './readers/relayed-socket.ts';
 
 const turn = (): Promise<void> => new Promise((next) => setTimeout(next, 2));
 const GET = 'GET /v1/x HTTP/1.1\r\nHost: x\r\n\r\n';
@@ -26,22 +25,5 @@ describe('a connection whose request waits for its answer', () => {
     }
     expect(served.bytesRead - GET.length).toBeLessThan(CRUMBS / 2);
     client.destroy();
-  });
-
-  it('asks a reader thread for no more of them', async () => {
-    const ends = { remoteAddress: '', remotePort: 0, localAddress: '', localPort: 0 };
-    const tell = ([kind]: readonly unknown[]): void => {
-      if (kind === 'read') setImmediate(() => socket.heard(Uint8Array.of(71)));
-    };
-    const socket: RelayedSocket = new RelayedSocket(1, ends, {
-      tell,
-      teach: () => undefined,
-      grant: () => undefined,
-      isRetired: () => false,
-    });
-    socket.read(0);
-    for (let count = 0; count < 10; count++) await turn();
-    expect(socket.bytesRead).toBe(1);
-    socket.destroy();
   });
 });

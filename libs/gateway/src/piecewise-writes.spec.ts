@@ -7,7 +7,6 @@ import { certify } from '@coffer/testing/certificates';
 import { FrontLimits } from './front-limits.ts';
 import { Listener } from './listener.ts';
 import { BASE, opened } from './open-listener.fixture.ts';
-import { readerBeside } from './readers/beside.fixture.ts';
 import type { RequestHandler } from './request-handler.ts';
 
 const FILE = randomBytes(24 << 20);
@@ -16,11 +15,9 @@ const turn = (): Promise<void> => new Promise((next) => setTimeout(next, 5));
 const sumOf = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex');
 
 describe.each([
-  ['plain', false, false],
-  ['with TLS', true, false],
-  ['by a reader thread', false, true],
-  ['with TLS by a reader thread', true, true],
-])('a large page, %s', (_, isSecure, isRelayed) => {
+  ['plain', false],
+  ['with TLS', true],
+])('a large page, %s', (_, isSecure) => {
   async function open() {
     const { certPem: cert, keyPem: key } = await certify('CN=localhost');
     const limits = new FrontLimits();
@@ -28,7 +25,7 @@ describe.each([
     const listener = new Listener({} as RequestHandler, (_, response) => response.end(FILE), options, limits);
     await listener.open();
     opened.push(listener);
-    const { port } = isRelayed ? await readerBeside(listener, listener.secure) : listener;
+    const { port } = listener;
     const ask = (): Socket => {
       const place = { port, host: '127.0.0.1' };
       const socket = isSecure ? connectSecurely({ ...place, rejectUnauthorized: false }) : connect(place);
@@ -42,7 +39,7 @@ describe.each([
     const { bodies, ask } = await open();
     const clients = Array.from({ length: 8 }, ask);
     // Four copies of one piece for each, beside the heads.
-    const copiesBytes = isSecure || isRelayed ? 4 * 64 * 1024 : 0;
+    const copiesBytes = isSecure ? 4 * 64 * 1024 : 0;
     while (bodies.bytes < clients.length * (FILE.length + copiesBytes)) await turn();
     expect(bodies.bytes).toBeLessThan(clients.length * (FILE.length + copiesBytes + 1024));
     for (const client of clients) client.destroy();

@@ -3,7 +3,7 @@ import type { Holding } from './body-budget.ts';
 
 /** Smaller pieces would slow down snapshots: each takes a turn of the event loop. */
 const PIECE_BYTES = 64 * 1024;
-/** What TLS keeps of a piece until it is taken, as measured. The way through a reader thread keeps fewer. */
+/** What TLS keeps of a piece until it is taken, as measured. */
 const COPIES = 4;
 /** What streams tell of bytes; its types do not know it. A socket ends the process at any other word. */
 const AS_BYTES = 'buffer' as BufferEncoding;
@@ -15,8 +15,8 @@ interface Written {
 }
 
 /**
- * For sockets that copy all that they are given: those with TLS, and those of reader threads. From now on this one gets
- * a piece of a large write when its client has taken the last one.
+ * For TLS sockets, which copy all that they are given. From now on this one gets a
+ * piece of a large write when its client has taken the last one.
  *
  * @param holding counts the copies of the piece that is under way
  */

@@ -6,7 +6,6 @@ import { DEFAULT_JSON_LIMITS, NEVER_ABORTED, ROOT_NAMESPACE, RequestError, badRe
 import type { BodyStream, Connection, Operation, Request } from '@coffer/sdk';
 import type { Located, Meter, Namespaces } from '@coffer/core-api';
 import { render } from '@coffer/core-pipeline';
-import type { GivenAgain, Licensable } from '@coffer/core-pipeline';
 import { answerHeaders } from './answer-head.ts';
 import type { Answerer, Rendered } from './answerer.ts';
 import { BodyBudget } from './body-budget.ts';
@@ -25,9 +24,7 @@ import type { ListenerRules } from './listener-rules.ts';
 import { NodeExchange } from './node-exchange.ts';
 import type { ExchangeMeans } from './node-exchange.ts';
 import { hasFieldsInBody, operationOf } from './operation-of.ts';
-import { RelayedSocket } from './readers/relayed-socket.ts';
 import { answerRedacted, isRedactable } from './redaction.ts';
-import { Repeats } from './repeats.ts';
 import { measureBody } from './request-data.ts';
 import { headerText, saysWhere, tokenOf, whereOf, withoutToken, wrapTtlOf } from './request-headers.ts';
 import { redirectTo } from './redirect.ts';
@@ -89,7 +86,6 @@ type Target = Located & Pick<ParsedTarget, 'query'>;
 export class RequestHandler {
   /** What exchanges need. */
   readonly means: ExchangeMeans;
-  readonly repeats: Repeats;
   readonly deps: HandlerDeps;
   readonly options: HandlerOptions;
   /** The senders of requests whose connections had shown no good token then. */
@@ -99,7 +95,6 @@ export class RequestHandler {
     this.deps = deps;
     this.means = { clock: deps.clock, log: deps.log, bodies: deps.bodies ?? new BodyBudget() };
     this.options = options;
-    this.repeats = new Repeats(deps, options.verifiesCertificates === true);
   }
 
   /** As `serve`, for a request that came by `node:http`. */
@@ -169,7 +164,7 @@ export class RequestHandler {
   #serve(exchange: Exchange, more = NO_HEADERS): void {
     let done: MaybePromise<Rendered>;
     try {
-      done = whenReady(this.repeats.answer(exchange), (again) => again ?? this.#answer(exchange));
+      done = this.#answer(exchange);
     } catch (error) {
       this.#send(exchange, this.#refused(error), more);
       return;
@@ -302,9 +297,7 @@ export class RequestHandler {
     };
     const holdsKeys = pipeline.sealed;
     const done =
-      redacts && isRedactable(request)
-        ? answerRedacted(pipeline, request, redacts)
-        : pipeline.handle(request, this.repeats.questionOf(exchange));
+      redacts && isRedactable(request) ? answerRedacted(pipeline, request, redacts) : pipeline.handle(request);
     if (!body || !holdsKeys) return done;
     return whenReady(done, (rendered) => {
       // Shares come to a sealed node, and freed memory keeps its bytes until something else needs the place.
@@ -346,7 +339,7 @@ export class RequestHandler {
     return decision.address;
   }
 
-  #send(exchange: Exchange, rendered: Rendered | GivenAgain | Licensable, more = NO_HEADERS): void {
+  #send(exchange: Exchange, rendered: Rendered, more = NO_HEADERS): void {
     const { status } = rendered;
     const body = leanBody(rendered.body);
     this.deps.meter?.count('core.response_status_code', statusLabels(status));
@@ -356,16 +349,12 @@ export class RequestHandler {
       body === undefined || streamed ? 0 : typeof body === 'string' ? Buffer.byteLength(body) : body.length;
     const headers = answerHeaders(rendered, exchange.headers['x-vault-namespace'], this.options.responseHeaders, more);
     if (status !== 204 && !streamed) headers.push('content-length', String(length));
-    const learn = 'kept' in rendered ? this.repeats.learner(exchange, rendered) : undefined;
-    const makeLicence = 'makeLicence' in rendered ? rendered.makeLicence : undefined;
     exchange.answer({
       status,
       headers,
       body,
       length,
       isLast: this.isLast(exchange.socket, status),
-      learn,
-      makeLicence,
     });
   }
 
@@ -373,11 +362,7 @@ export class RequestHandler {
   isLast(socket: Socket, status: number): boolean {
     // Behind a balancer the next connection leads to a node that serves.
     // So does it where a client may want to log in by a certificate, and was not asked for one.
-    return (
-      (status === 503 && this.deps.pipeline.sealed) ||
-      (this.wantsCertificates && wasNeverAsked(socket)) ||
-      (socket instanceof RelayedSocket && socket.isLeaving)
-    );
+    return (status === 503 && this.deps.pipeline.sealed) || (this.wantsCertificates && wasNeverAsked(socket));
   }
 }
 

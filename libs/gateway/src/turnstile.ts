@@ -22,27 +22,6 @@ export interface Client {
 /** Answers one message of a client. */
 export type ServeClient = (message: IncomingMessage, response: ServerResponse, client: Client) => void;
 
-/** An answer that is under way, as far as its connection has to know. */
-export interface PendingAnswer {
-  readonly headersSent: boolean;
-  readonly writableEnded: boolean;
-  /** False: it is the last one on its connection. */
-  shouldKeepAlive: boolean;
-}
-
-/** Answers plain messages without Node's parser. */
-export interface ShortWay {
-  /**
-   * Takes a message that has come whole, in one piece.
-   *
-   * @param headBytes of its head, with the empty line
-   * @returns false where it is not plain: then it is for Node's parser
-   */
-  take(message: Buffer, headBytes: number, turnstile: Turnstile): boolean;
-  /** Has Node's HTTP server listen to the connection, if it does not yet. */
-  leave(): void;
-}
-
 /** What a connection needs of its listener. */
 export interface TurnstileMeans {
   readonly turns: LoopTurns;
@@ -53,10 +32,6 @@ export interface TurnstileMeans {
   readonly backlog: Holding;
   /** Answers bytes that are no message, and ends the connection. */
   readonly refuse: (doubt: Doubt) => void;
-  /** Undefined: Node's HTTP server listens to the connection, and gets all messages. */
-  readonly shortWay?: ShortWay | undefined;
-  /** The reader thread that reads the connection, if one does. */
-  readonly relay?: { trust(): void } | undefined;
 }
 
 /**
@@ -78,15 +53,15 @@ export class Turnstile implements Client {
   readonly socket: Socket;
   readonly #means: TurnstileMeans;
   readonly #hear = (chunk: Buffer): void => this.#arrived(chunk);
-  /** Those of Node's HTTP server; undefined while it does not listen. */
-  #parsers: readonly ((chunk: Buffer) => void)[] | undefined;
+  /** The `data` listeners of Node's HTTP server. */
+  readonly #parsers: readonly ((chunk: Buffer) => void)[];
   readonly #framer = new MessageFramer();
   /** The first letters of a message whose method is not all there yet. */
   #crumb: Buffer | undefined;
   /** The latest message has reached the parser, and the parser has handed it out. */
   #served = true;
   /** The answer that is under way. */
-  #answer: PendingAnswer | undefined;
+  #answer: ServerResponse | undefined;
   #leave: (() => void) | undefined;
   #trusted = false;
   #line: 'none' | 'waits' | 'called' = 'none';
@@ -102,30 +77,14 @@ export class Turnstile implements Client {
   /** Its message asked for more all the same, and the socket holds that. */
   #heldWhileMute = false;
 
-  /** @param socket one that an HTTP server has just begun to listen to, or does when `shortWay` says so */
+  /** @param socket one that an HTTP server has just begun to listen to */
   constructor(socket: Socket, means: TurnstileMeans) {
     this.socket = socket;
     this.#means = means;
-    if (means.shortWay) socket.on('data', this.#hear);
-    else this.#parsers = this.#takeParsers();
-  }
-
-  #takeParsers(): readonly ((chunk: Buffer) => void)[] {
-    const { socket } = this;
-    const parsers = socket.listeners('data') as ((chunk: Buffer) => void)[];
-    for (const parser of parsers) socket.off('data', parser);
+    this.#parsers = socket.listeners('data') as ((chunk: Buffer) => void)[];
+    for (const parser of this.#parsers) socket.off('data', parser);
     // Node reads the connection below JavaScript until somebody else wants to hear it.
     socket.on('data', this.#hear);
-    return parsers;
-  }
-
-  #parse(chunk: Buffer): void {
-    if (!this.#parsers) {
-      this.socket.off('data', this.#hear);
-      this.#means.shortWay?.leave();
-      this.#parsers = this.#takeParsers();
-    }
-    for (const parser of this.#parsers) parser.call(this.socket, chunk);
   }
 
   get trusted(): boolean {
@@ -138,10 +97,7 @@ export class Turnstile implements Client {
   }
 
   trust(): void {
-    if (!this.#trusted) {
-      this.#means.relay?.trust();
-      this.#means.backlog.trust();
-    }
+    if (!this.#trusted) this.#means.backlog.trust();
     this.#trusted = true;
     this.#means.place.trust();
     this.#unmute();
@@ -167,7 +123,7 @@ export class Turnstile implements Client {
     this.#leave?.();
   }
 
-  get answer(): PendingAnswer | undefined {
+  get answer(): ServerResponse | undefined {
     return this.#answer;
   }
 
@@ -176,18 +132,13 @@ export class Turnstile implements Client {
     return this.#framer.between && this.#framer.fieldBytes > 0 && this.#served && !this.#answer;
   }
 
-  /** Whether the next byte begins a message, and none came before the last one was answered. */
-  get isClear(): boolean {
-    return this.rests && this.#crumb === undefined;
-  }
-
   /**
-   * A message that was handed out, by the parser or by the short way.
+   * A message that the parser has handed out.
    *
    * @returns false where the parser found more messages than there are: it is not to be served, and the connection is
    * gone
    */
-  admit(answer: PendingAnswer): boolean {
+  admit(answer: ServerResponse): boolean {
     if (this.#served) {
       this.socket.destroy();
       return false;
@@ -195,29 +146,6 @@ export class Turnstile implements Client {
     this.#served = true;
     this.#answer = answer;
     return true;
-  }
-
-  /**
-   * For a message that a reader thread has, and whose bytes do not come here. `vacate` ends it.
-   *
-   * @returns false where another one is under way, or the connection is ending
-   */
-  occupy(): boolean {
-    if (!this.isClear || !this.socket.writable) return false;
-    this.#answer = { headersSent: false, writableEnded: false, shouldKeepAlive: true };
-    this.working();
-    return true;
-  }
-
-  vacate(): void {
-    if (this.socket.destroyed) return;
-    this.sending();
-    this.over();
-  }
-
-  /** The answer that was admitted will not come: another is admitted in its place, at once. */
-  takeBack(): void {
-    this.#served = false;
   }
 
   /** All of the answer is on its way. From now on the client is waited for again: it may not take it. */
@@ -306,18 +234,15 @@ export class Turnstile implements Client {
     }
     const message = taken === chunk.length ? chunk : chunk.subarray(0, taken);
     this.#unreadBytes = 0;
-    if (isNew && this.#framer.between) this.#hand(message, true);
-    else if (this.#framer.between && !this.#means.turns.begin(this.#trusted)) this.#holdBack(message);
-    else this.#hand(message, false);
+    if (!isNew && this.#framer.between && !this.#means.turns.begin(this.#trusted)) this.#holdBack(message);
+    else this.#hand(message);
     if (taken < chunk.length) this.#keep(chunk.subarray(taken));
     else this.#hold();
   }
 
-  /** @param isWhole from its first byte to its last */
-  #hand(message: Buffer, isWhole: boolean): void {
-    const { turns, shortWay } = this.#means;
-    turns.time(this.#trusted, () => {
-      if (!isWhole || !shortWay?.take(message, this.#framer.fieldBytes, this)) this.#parse(message);
+  #hand(message: Buffer): void {
+    this.#means.turns.time(this.#trusted, () => {
+      for (const parser of this.#parsers) parser.call(this.socket, message);
     });
     // The parser has copied what it needs: tokens and key shares are not left in freed memory.
     discard(message);
@@ -336,7 +261,7 @@ export class Turnstile implements Client {
         discard(message);
         return;
       }
-      this.#hand(message, false);
+      this.#hand(message);
       if (this.#unreadBytes === 0) socket.resume();
       // What came behind it waits for the answer, which may have been given before all had come.
       else if (!this.#answer) this.#queue();
@@ -346,10 +271,9 @@ export class Turnstile implements Client {
   /** Counts what the connection has sent and nobody has answered yet; bodies count for themselves. */
   #hold(): void {
     if (this.#leave) return;
-    const { backlog, relay } = this.#means;
+    const { backlog } = this.#means;
     const isOver = this.#framer.between && !this.#answer;
-    // The socket in a reader thread holds as much again.
-    const unreadBytes = (this.#heldWhileMute ? UNREAD_BYTES : this.#unreadBytes) * (relay ? 2 : 1);
+    const unreadBytes = this.#heldWhileMute ? UNREAD_BYTES : this.#unreadBytes;
     const bytes = unreadBytes + (isOver ? 0 : this.#framer.fieldBytes * COPIES_OF_HEAD);
     if (bytes !== backlog.bytes) backlog.change(bytes);
   }

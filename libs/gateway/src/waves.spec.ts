@@ -13,7 +13,7 @@ import { RequestHandler } from './request-handler.ts';
 
 const get = (path: string): string => `GET /v1/${path} HTTP/1.1\r\nHost: x\r\n\r\n`;
 
-/** A lean front before a pipeline that answers with the path, and gives a token at `login`. */
+/** A listener before a pipeline that answers with the path, and gives a token at `login`. */
 async function open() {
   const limits = new FrontLimits();
   const served: string[] = [];
@@ -21,13 +21,13 @@ async function open() {
     served.push(path);
     return { status: 200, headers: {}, body: `<${path}>`, ...(path === 'login' ? { givesToken: true } : {}) };
   };
-  const pipeline = { handle, answerAgain: () => undefined, findFree: () => undefined } as unknown as Pipeline;
+  const pipeline = { handle } as unknown as Pipeline;
   const namespaces: Namespaces = { resolve: (_, path) => ({ namespace: { id: 'root', path: '' }, path }) };
   const handler = new RequestHandler(
     { pipeline, namespaces, clock: systemClock, random: systemRandom, log: silentLog },
     { bodyBytesMax: 100, bodyTimeoutMs: 0, requestDurationMsMax: 90_000 },
   );
-  const listener = new Listener(handler, () => undefined, { ...BASE, leanFront: true }, limits);
+  const listener = new Listener(handler, () => undefined, BASE, limits);
   await listener.open();
   opened.push(listener);
   return { limits, served, socket: connect({ port: listener.port, host: '127.0.0.1' }) };
@@ -38,7 +38,7 @@ async function ask(socket: Socket, path: string): Promise<void> {
   await once(socket, 'data');
 }
 
-describe('requests on the lean front', () => {
+describe('requests', () => {
   it('join waves once their client was given a token, and not before', async () => {
     const { limits, socket } = await open();
     const join = jest.spyOn(limits.waves, 'join');

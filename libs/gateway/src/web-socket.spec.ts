@@ -12,7 +12,6 @@ import { WebSocket } from 'ws';
 import { FrontLimits } from './front-limits.ts';
 import { Listener } from './listener.ts';
 import { BASE, opened } from './open-listener.fixture.ts';
-import { readerBeside } from './readers/beside.fixture.ts';
 import { RequestHandler } from './request-handler.ts';
 
 /** Without a key. */
@@ -51,11 +50,9 @@ function messagesOf(...first: readonly string[]) {
   return { body, end, closed: closed.promise };
 }
 
-async function serve(handle: (request: Request) => MaybePromise<Rendered>, leanFront = true, limits?: FrontLimits) {
+async function serve(handle: (request: Request) => MaybePromise<Rendered>, limits?: FrontLimits) {
   const pipeline = {
     handle,
-    answerAgain: () => undefined,
-    findFree: () => undefined,
     isKnown: () => Promise.resolve(true),
     saltedIdAtOnce: () => undefined,
   };
@@ -70,7 +67,7 @@ async function serve(handle: (request: Request) => MaybePromise<Rendered>, leanF
     },
     { bodyBytesMax: 100, bodyTimeoutMs: 0, requestDurationMsMax: 90_000 },
   );
-  const listener = new Listener(handler, (_, response) => response.end(), { ...BASE, leanFront }, limits);
+  const listener = new Listener(handler, (_, response) => response.end(), BASE, limits);
   await listener.open();
   opened.push(listener);
   return listener;
@@ -86,23 +83,13 @@ const next = (socket: WebSocket): Promise<{ readonly text: string; readonly isBi
 const closing = (socket: WebSocket): Promise<number> => new Promise((resolve) => socket.once('close', resolve));
 
 describe('a WebSocket', () => {
-  it.each([true, false])('gets each piece of the answer as a message (lean front: %j)', async (leanFront) => {
+  it('gets each piece of the answer as a message', async () => {
     const { body, end } = messagesOf('one');
-    const listener = await serve(() => ({ status: 101, headers: JSON_TYPE, body }), leanFront);
+    const listener = await serve(() => ({ status: 101, headers: JSON_TYPE, body }));
     const socket = socketAt(listener);
     expect(await next(socket)).toEqual({ text: 'one', isBinary: false });
     end();
     expect(await closing(socket)).toBe(1005);
-  });
-
-  it('may come by a reader thread', async () => {
-    const { body, closed } = messagesOf('one');
-    const beside = await readerBeside(await serve(() => ({ status: 101, headers: JSON_TYPE, body })));
-    const socket = socketAt(beside);
-    expect(await next(socket)).toEqual({ text: 'one', isBinary: false });
-    socket.terminate();
-    await closed;
-    beside.link.retire();
   });
 
   it.each([true, false])('stays only if it answers the very ping (does: %s)', async (autoPong) => {
@@ -130,11 +117,7 @@ describe('a WebSocket', () => {
   ])('on a full node %s', async (_, isOver) => {
     const all = Array.from({ length: 4 }, () => messagesOf('one'));
     const bodies = all.map(({ body }) => body);
-    const listener = await serve(
-      () => ({ status: 101, headers: JSON_TYPE, body: bodies.pop() }),
-      true,
-      new FrontLimits(4),
-    );
+    const listener = await serve(() => ({ status: 101, headers: JSON_TYPE, body: bodies.pop() }), new FrontLimits(4));
     const sockets = all.map(() => socketAt(listener));
     await Promise.all(sockets.map(next));
     for (const socket of sockets) socket.pause();
@@ -156,7 +139,7 @@ describe('a WebSocket', () => {
 
   it('is counted with its head for as long as it lasts, and outlasts what strangers hold', async () => {
     const [{ body }, limits] = [messagesOf('one'), new FrontLimits()];
-    const { port } = await serve(() => ({ status: 101, headers: JSON_TYPE, body }), true, limits);
+    const { port } = await serve(() => ({ status: 101, headers: JSON_TYPE, body }), limits);
     const socket = new WebSocket(`ws://127.0.0.1:${String(port)}/v1/sys/events?a=${'b'.repeat(10_000)}`, {
       headers: { 'x-vault-token': 't' },
     });
@@ -212,13 +195,13 @@ describe('a WebSocket', () => {
     await closed;
   });
 
-  it.each([true, false])('may be given up before it is answered (lean front: %j)', async (leanFront) => {
+  it('may be given up before it is answered', async () => {
     const answer = Promise.withResolvers<Rendered>();
     const asked = Promise.withResolvers<void>();
     const listener = await serve(() => {
       asked.resolve();
       return answer.promise;
-    }, leanFront);
+    });
     const socket = connect(listener.port, '127.0.0.1');
     socket.write(ASKING);
     await asked.promise;

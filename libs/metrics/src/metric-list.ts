@@ -178,8 +178,8 @@ export const GAUGES = {
 /** Counts since the start of the process. All without labels are there from the start, at 0. */
 export const COUNTERS = {
   'core.response_status_code': { help: 'Answers by their status.', labels: ['code', 'type'] },
-  'core.reader_answers': { help: 'Answers that reader threads gave.' },
-  'core.drafted_writes': { help: 'Writes that reader threads drafted and answered.' },
+  'core.reader_answers': { help: 'Retired: always 0.' },
+  'core.drafted_writes': { help: 'Retired: always 0.' },
   'audit.log_request_failure': { help: 'Requests that no audit device recorded.' },
   'audit.log_response_failure': { help: 'Answers that no audit device recorded.' },
   'audit.log_failure': { help: 'Entries that no audit device took.' },

@@ -350,7 +350,6 @@ export class CofferNode implements NodeOperations, NodeStatus {
 
   /** The barrier sealed itself: the node follows, unless the whole state was replaced, which says more. */
   #sealLost(): void {
-    this.#life.current?.answers.outdate();
     this.#turns
       .take(async () => {
         await Promise.resolve();

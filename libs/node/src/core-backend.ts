@@ -15,7 +15,7 @@ export function coreBackend(backend: Backend): Backend {
     write: (batch) => workForCore(() => backend.write(batch)),
     refuseSize: (ops) => backend.refuseSize(ops),
     readBarrier: (signal) => workForCore(() => backend.readBarrier(signal)),
-    epochForWrite: (requests) => backend.epochForWrite?.(requests),
+    epochForWrite: () => backend.epochForWrite?.(),
     subscribe: (listener) => backend.subscribe(listener),
     appliedIndex: () => backend.appliedIndex(),
     close: () => backend.close(),

@@ -60,13 +60,6 @@ export interface NodeParts {
   readonly logStreams?: LogStreams;
   /** Imports that people watch; left out where nobody can. */
   readonly importJobs?: ImportJobs;
-  /**
-   * Called by unsealing, by sealing, and when another state is served in the place of the former one.
-   *
-   * @param changes what threads see of changes of the state (`KeptAnswers.memory`), the same each time; undefined:
-   *   the node is sealed
-   */
-  readonly serving?: (changes: SharedArrayBuffer | undefined) => void;
   /** Called after each unsealing. */
   readonly unsealed?: () => void;
   /** The configuration has requests that a new cluster makes first. */

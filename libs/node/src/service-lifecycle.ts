@@ -37,8 +37,6 @@ export class ServiceLifecycle {
   #services: NodeServices | undefined;
   #info: ClusterInfo | undefined;
   #activeEpoch: number | undefined;
-  /** One for all services of the node, one after the other: reader threads outlast a restore. */
-  #changes: SharedArrayBuffer | undefined;
 
   constructor(deps: ServiceLifecycleDeps) {
     this.#deps = deps;
@@ -138,7 +136,6 @@ export class ServiceLifecycle {
       builtIn,
       barrier,
       offLoop,
-      changes: this.#changes,
       activeNode: this.#calls,
       otherNodes: this.#calls,
       clusterId: () => this.#info?.id ?? '',
@@ -152,8 +149,6 @@ export class ServiceLifecycle {
       throw error;
     }
     this.#services = services;
-    this.#changes = services.answers.memory;
-    parts.serving?.(this.#changes);
     await this.follow();
   }
 
@@ -166,10 +161,6 @@ export class ServiceLifecycle {
 
   async #end(services: NodeServices | undefined): Promise<void> {
     this.#activeEpoch = undefined;
-    services?.answers.close();
-    services?.records.close();
-    // Otherwise another state follows, or sealing and this once more.
-    if (this.#deps.barrier.sealed) this.#deps.parts.serving?.(undefined);
     this.#deps.resigned();
     this.#deps.snapshots()?.schedules.stop();
     this.formats.stop();

@@ -4,7 +4,7 @@ import { JudgedTransactor } from '@coffer/core-api';
 import type { ActiveNode, BuiltInMount, NodeLockout, OtherNodes, PluginSource } from '@coffer/core-api';
 import { makeParts } from '@coffer/core-parts';
 import type { PartSequence, PartServices } from '@coffer/core-parts';
-import { KeptAnswers, SharedRecords, StateTokens } from '@coffer/core-pipeline';
+import { StateTokens } from '@coffer/core-pipeline';
 import type { CoreServices } from '@coffer/core-pipeline';
 import { OptimisticTransactor } from '@coffer/storage';
 import type { HaCoordinator } from '@coffer/storage';
@@ -29,15 +29,11 @@ export interface ServiceDeps {
   readonly log: Log;
   readonly meter: Meter;
   readonly offLoop: OffLoopPools;
-  /** `KeptAnswers.memory` of the node's former services, if it had any. */
-  readonly changes: SharedArrayBuffer | undefined;
   /** See `NodeParts.othersWrite`. */
   readonly othersWrite?: boolean;
   readonly systemTtl: { readonly defaultSeconds: number; readonly maxSeconds: number };
   readonly auditLogFolders: readonly string[];
   readonly reservedFolders?: readonly ReservedFolder[] | undefined;
-  /** See `NodeParts.cacheBytesMax`. */
-  readonly cacheBytesMax: number;
   /** See `PartSettings.namespacesUseNodeIdentity`; left out: no. */
   readonly namespacesUseNodeIdentity?: boolean;
   /** The time from the expiry of an irrevocable lease until it is removed; undefined: never. */
@@ -53,19 +49,12 @@ export interface NodeServices extends PartServices, Omit<CoreServices, keyof Par
 }
 
 const STATE_KEY_BYTES = 32;
-/** Answers that are kept, for some thousand questions; fewer where less than that is to be cached at all. */
-const ANSWERS_BYTES_MAX = 16 * 1024 * 1024;
-/** Records that reader threads draft writes from: of some 15,000 secrets with ten small versions each. */
-const RECORDS_BYTES_MAX = 24 * 1024 * 1024;
 
 /** Makes the services of a node that was just unsealed. Nothing runs yet. */
 export function makeServices(deps: ServiceDeps): NodeServices {
   const { barrier, ha, offLoop, clusterId } = deps;
   const transactor = new OptimisticTransactor(barrier, ha);
   const stateTokens = new StateTokens(barrier.derive('state-index', STATE_KEY_BYTES).reveal(), clusterId);
-  const answersBytesMax = Math.min(ANSWERS_BYTES_MAX, deps.cacheBytesMax);
-  const answers = new KeptAnswers(barrier, ha, deps.clock, answersBytesMax, deps.changes);
-  const records = new SharedRecords(barrier, Math.min(RECORDS_BYTES_MAX, deps.cacheBytesMax));
   const { services, stages, sequence } = makeParts({
     barrier,
     transactor: new JudgedTransactor(transactor),
@@ -94,7 +83,6 @@ export function makeServices(deps: ServiceDeps): NodeServices {
     activeNode: deps.activeNode,
     otherNodes: deps.otherNodes,
     isActive: () => ha.state().role === 'active',
-    outdateAnswers: (mount) => answers.outdate(mount),
   });
   return {
     ...services,
@@ -103,8 +91,6 @@ export function makeServices(deps: ServiceDeps): NodeServices {
     barrier,
     transactor,
     stateTokens,
-    answers,
-    records,
     offLoop: offLoop.requests,
   };
 }

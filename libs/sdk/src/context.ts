@@ -70,11 +70,7 @@ export interface RequestContext {
    * and the like. In `renew` it judges from the lease's issue on, and `ttlSeconds` is 0 where nothing is left.
    */
   leaseTerms(terms: Pick<GrantTerms, 'ttlSeconds' | 'maxTtlSeconds'>): LeaseEnd;
-  /**
-   * Says until when the answer of a read holds if nothing is written: in milliseconds since 1970, or `Infinity`. The
-   * node may then give it again without asking the handler, until something changes that was read by `view`. It has to
-   * follow from that, the request, the mount and the caller alone. Of several the earliest counts.
-   */
+  /** @deprecated Has no effect: responses are not cached. */
   validUntil(endMs: number): void;
   /**
    * For logins that learn only from a server outside whose password they try: a directory finds one user by several

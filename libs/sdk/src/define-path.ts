@@ -16,8 +16,7 @@ const DECLARED: readonly DeclaredOperation[] = ['read', 'head', 'update', 'patch
  *       name) },
  *     });
  *
- * @throws AssertionFailure for a help text, a header's name or a draft that is not well-formed: at start, not when
- *   serving
+ * @throws AssertionFailure for a help text or a header's name that is not well-formed: at start, not when serving
  */
 export function definePath<E, const F extends Fields>(pattern: string, spec: PathSpec<E, F>): PathDeclaration<E> {
   assert(spec.help.synopsis !== '', `path ${pattern} has a synopsis`);
@@ -29,11 +28,6 @@ export function definePath<E, const F extends Fields>(pattern: string, spec: Pat
   const operations: Partial<Record<Operation, OperationDeclaration<E, Fields>>> = {};
   for (const operation of DECLARED) {
     const declared = spec[operation];
-    if (declared?.draft) {
-      const isPlain = operation === 'update' && declared.onlyStores === true && !spec.rawBody && !spec.streamedBody;
-      assert(isPlain, `the draft of ${pattern} is of an update that only stores, with a body of JSON`);
-      assert(Object.is(declared.handler, declared.draft.handler), `the draft of ${pattern} has its handler`);
-    }
     // The handler's precise field types are checked where it is declared; the table forgets them.
     if (declared) operations[operation] = declared as unknown as OperationDeclaration<E, Fields>;
   }

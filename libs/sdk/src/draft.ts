@@ -4,21 +4,18 @@ import type { MountContext, SystemView } from './engine.ts';
 import type { Request } from './request.ts';
 import type { Response } from './response.ts';
 
-/** An engine, as far as another thread has it. */
+/** The part of an engine that a `DraftHandler` uses. */
 export interface DraftEngine {
   readonly mount: Pick<MountContext, 'options' | 'events'> & { readonly system: Pick<SystemView, 'dataFormat'> };
 }
 
-/** A run of a handler, as far as another thread has it. Its view lists nothing, and reads only `Draftable.reads`. */
+/** The part of a `RequestContext` that a `DraftHandler` uses. */
 export interface DraftContext extends Pick<RequestContext, 'view' | 'nowMs'> {
   readonly request: Pick<Request, 'data'>;
   readonly caller?: Pick<Caller, 'displayName' | 'entityId'> | undefined;
 }
 
-/**
- * A handler that needs so little. Its writes, events and answer follow from its arguments alone, and it gives a promise
- * only where one of them does (`whenReady`).
- */
+/** The handler of a `Draftable`. It is an ordinary handler with narrower arguments. */
 export type DraftHandler<V> = (
   engine: DraftEngine,
   fields: V,
@@ -26,21 +23,8 @@ export type DraftHandler<V> = (
 ) => MaybePromise<Pick<Response, 'data' | 'warnings'> | undefined>;
 
 /**
- * Lets a reader thread run the handler of an `update` (docs/design/drafts.md). It stands in a module `*.work.ts`, which
- * exports it as `draft` and imports little: each thread loads it. Where the handler throws there, the main thread runs
- * it again and answers. The path's one parameter takes its rest (`notes/:name*`) as it is written, and no
- * other path begins alike.
- *
- * @example
- *     // write-note.work.ts
- *     export const draft: Draftable<{ name: string }> = {
- *       module: import.meta.url,
- *       reads: ({ name = '' }) => [notes.key(name)],
- *       handler: (engine, { name }, { view, request }) => …,
- *     };
- *
- *     // in the path
- *     update: { summary: 'Write a note', onlyStores: true, handler: draft.handler, draft },
+ * Accepted as `draft` of an operation, and ignored. The types of this file remain so that engines that declare a draft
+ * still compile. New engines declare only a `handler`.
  */
 export interface Draftable<V = never> {
   /** `import.meta.url` */

@@ -30,7 +30,7 @@ export interface OperationDeclaration<E, F extends Fields> {
    * no answer before it is shown.
    */
   readonly onlyStores?: true;
-  /** Of an `update` that `onlyStores`: its handler, for other threads. */
+  /** @deprecated Has no effect: `handler` serves every request. */
   readonly draft?: Draftable;
   /** Statuses that it can answer, with the shape of the answer, for OpenAPI and the contract suite. */
   readonly responses?: Readonly<Record<number, { readonly description: string; readonly fields?: Fields }>>;

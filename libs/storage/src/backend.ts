@@ -39,8 +39,6 @@ export type WriteOp =
       readonly kind: 'put';
       readonly key: string;
       readonly value: Uint8Array;
-      /** For the barrier: see `Transaction.putSealed`. */
-      readonly isSealed?: true;
     }
   | { readonly kind: 'delete'; readonly key: string };
 
@@ -100,10 +98,8 @@ export interface Backend extends Reader {
    * is active under it still. Until one of the two, nothing that was read may be told or acted on.
    *
    * Undefined, or left out: ask `readBarrier` first.
-   *
-   * @param requests how many clients' writes make up this one; left out: 1. It tells how busy the node is.
    */
-  epochForWrite?(requests?: number): Epoch | undefined;
+  epochForWrite?(): Epoch | undefined;
   /** Tells what is applied, on the active node and on standbys. Returns the function that ends it. */
   subscribe(listener: AppliedListener): () => void;
   /** The index of the newest batch that is visible here. */

@@ -34,12 +34,6 @@ export interface HaCoordinator {
   /** Called after each change, in order. Returns the function that ends it. */
   onChange(listener: (state: HaState) => void): () => void;
   /**
-   * Tells at once, and in the turn of each change, whether this node is active and no other has a copy of the state:
-   * then nothing newer than its own can be seen anywhere. Returns the function that ends it. Left out where there may
-   * always be others.
-   */
-  followAlone?(listener: (isAlone: boolean) => void): () => void;
-  /**
    * Gives the lead to the best standby, if there is one; resolves when this node is no longer active or no other could
    * take over (then it stays active).
    */

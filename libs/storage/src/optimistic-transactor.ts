@@ -62,11 +62,6 @@ export class OptimisticTransactor implements Transactor {
     this.#unsubscribe();
   }
 
-  /** Whether a transaction that read the key now would have to wait for others before it could write. */
-  isContended(key: string): boolean {
-    return this.#onTheirWay.has(key) || this.#queues.has(key);
-  }
-
   run<T>(body: Body<T>): Promise<T> {
     try {
       return Promise.resolve(this.attempt(body));

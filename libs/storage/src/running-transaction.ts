@@ -1,4 +1,4 @@
-import { assert, isPromise, loopShare, whenReady } from '@coffer/kernel';
+import { isPromise, loopShare, whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { Backend, KeyRange, ListOptions, WriteOp } from './backend.ts';
 import { inRange } from './change-record.ts';
@@ -27,8 +27,6 @@ export class RunningTransaction implements Transaction {
   #ranges: ReadRange[] | undefined;
   /** Undefined: deleted. */
   #written: Map<string, Uint8Array | undefined> | undefined;
-  /** Keys of `#written` whose values are envelopes. */
-  #sealed: Set<string> | undefined;
   #reads = 0;
 
   constructor(backend: ParsingBackend, epoch: number | undefined) {
@@ -48,10 +46,6 @@ export class RunningTransaction implements Transaction {
     return this.#ranges ?? NOTHING;
   }
 
-  get listed(): boolean {
-    return this.#ranges !== undefined;
-  }
-
   /** How often it asked the store. */
   get reads(): number {
     return this.#reads;
@@ -61,20 +55,20 @@ export class RunningTransaction implements Transaction {
     const ops: WriteOp[] = [];
     for (const [key, value] of this.#written ?? NOTHING) {
       if (value === undefined) ops.push({ kind: 'delete', key });
-      else ops.push(this.#sealed?.has(key) ? { kind: 'put', key, value, isSealed: true } : { kind: 'put', key, value });
+      else ops.push({ kind: 'put', key, value });
     }
     return ops;
   }
 
   get(key: string): MaybePromise<Uint8Array | undefined> {
-    if (this.#written?.has(key)) return this.#own(key);
+    if (this.#written?.has(key)) return this.#written.get(key);
     const turn = this.#noteKey(key);
     return turn ? turn.then(() => this.#backend.get(key)) : this.#backend.get(key);
   }
 
   getParsed<T>(key: string, parse: (bytes: Uint8Array) => T): MaybePromise<T | undefined> {
     if (this.#written?.has(key)) {
-      const own = this.#own(key);
+      const own = this.#written.get(key);
       return own === undefined ? undefined : parse(own);
     }
     const turn = this.#noteKey(key);
@@ -135,24 +129,7 @@ export class RunningTransaction implements Transaction {
   }
 
   put(key: string, value: Uint8Array): void {
-    // Its plaintext would pass for an envelope.
-    assert(!this.#sealed?.has(key), 'a sealed value is the last of its key');
     (this.#written ??= new Map()).set(key, value);
-  }
-
-  putSealed(key: string, envelope: Uint8Array): void {
-    this.put(key, envelope);
-    (this.#sealed ??= new Set()).add(key);
-  }
-
-  dependOn(key: string): void {
-    this.#reads++;
-    (this.#keysRead ??= []).push(key);
-  }
-
-  #own(key: string): Uint8Array | undefined {
-    assert(!this.#sealed?.has(key), 'a sealed value is not read again');
-    return this.#written?.get(key);
   }
 
   delete(key: string): void {
@@ -172,7 +149,8 @@ export class RunningTransaction implements Transaction {
 
   /** @returns what to wait for before the key is read, if anything */
   #noteKey(key: string): Promise<void> | undefined {
-    this.dependOn(key);
+    this.#reads++;
+    (this.#keysRead ??= []).push(key);
     return this.#reads % READS_IN_A_ROW === 0 ? loopShare() : undefined;
   }
 

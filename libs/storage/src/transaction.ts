@@ -14,13 +14,6 @@ export interface Transaction extends Reader {
   put(key: string, value: Uint8Array): void;
   delete(key: string): void;
   /**
-   * As `put`, for a value that was encrypted under `Barrier.lendKey`. The transaction must not read or write that key
-   * again. Its commit fails with `conflict` where the barrier would encrypt otherwise by now.
-   */
-  putSealed(key: string, envelope: Uint8Array): void;
-  /** Counts a key as read: for who has made sure, within the transaction, that he knows its value. */
-  dependOn(key: string): void;
-  /**
    * Runs `body`, and takes back what it wrote: for previews.
    *
    * @throws StorageError `too-large` where the store would not take it
@@ -28,10 +21,6 @@ export interface Transaction extends Reader {
   rehearse(body: () => Promise<void>): Promise<void>;
   /** Whether anything would be written. */
   readonly dirty: boolean;
-  /** Keys that were read so far, but for own writes. */
-  readonly keysRead: readonly string[];
-  /** Whether it was looked which keys there are. */
-  readonly listed: boolean;
 }
 
 /** Runs functions as serializable transactions on a store. */

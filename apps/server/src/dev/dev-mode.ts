@@ -5,7 +5,6 @@ import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { writeAnew } from '../process/private-files.ts';
 import { auditPlaces } from '../settings/audit-places.ts';
 import { lockoutSettings } from '../settings/lockout-settings.ts';
-import { readerSettings } from '../settings/reader-settings.ts';
 import {
   BODY_BYTES_MAX,
   BODY_TIMEOUT_MS,
@@ -31,9 +30,7 @@ export interface DevOptions {
   readonly tls?: { readonly cert: string; readonly key: string; readonly caFile: string };
   readonly logLevel: LogLevel;
   /** As `ServerFlags`. */
-  readonly leanFront?: boolean;
-  /** As `ServerFlags`. */
-  readonly readerThreads?: number | undefined;
+  readonly warnings?: readonly string[];
   readonly seeds: readonly SeedRequest[];
   /** Where data is kept for the next start; left out, it is in memory alone. */
   readonly kept?: { readonly folder: string; readonly storage: StorageSettings };
@@ -50,7 +47,6 @@ export function devSettings(options: DevOptions): ServerSettings {
       headerTimeoutMs: 10_000,
       writeTimeoutMs: 0,
       idleTimeoutMs: 300_000,
-      leanFront: options.leanFront ?? true,
       ...(tls ? { tls: { cert: tls.cert, key: tls.key, minVersion: 'TLSv1.2' } } : {}),
     },
     handler: {
@@ -76,7 +72,6 @@ export function devSettings(options: DevOptions): ServerSettings {
     defaultLeaseTtlSeconds: DEFAULT_LEASE_TTL_SECONDS,
     maxLeaseTtlSeconds: DEFAULT_LEASE_TTL_SECONDS,
     cacheBytesMax: DEFAULT_CACHE_BYTES,
-    readerThreads: readerSettings(options.readerThreads),
     rawStorageEndpoint: true,
     ...auditPlaces({ storage: kept?.storage ?? { kind: 'inmem' } }),
     userLockout: lockoutSettings(undefined, process.env),
@@ -87,7 +82,7 @@ export function devSettings(options: DevOptions): ServerSettings {
       listeners: [{ type: 'tcp', config: { address: `${host}:${String(port)}` } }],
     },
     notes: [],
-    cautions: [],
+    cautions: options.warnings ?? [],
   };
 }
 

@@ -41,31 +41,6 @@ export class SessionAnswers implements Answerer {
     return whenReady(this.#pipeline.handle(asked), (rendered) => this.#answered(request, rendered));
   }
 
-  get drafts(): Answerer['drafts'] {
-    return this.#pipeline.drafts;
-  }
-
-  /** None is kept: the same cookie may stand for a session that has ended. */
-  answerAgain(): undefined {
-    return undefined;
-  }
-
-  hasNewest(): false {
-    return false;
-  }
-
-  findFree(): undefined {
-    return undefined;
-  }
-
-  record(...asked: Parameters<Answerer['record']>): MaybePromise<void> {
-    return this.#pipeline.record(...asked);
-  }
-
-  answeredFreely(): void {
-    // Nothing is, where no answer is kept.
-  }
-
   #answered(request: Request, rendered: Rendered): Rendered {
     const { body, status, headers } = rendered;
     if (status !== 200 || (typeof body !== 'string' && !(body instanceof Uint8Array))) return rendered;

@@ -10,8 +10,4 @@ describe('the connections that a node takes', () => {
   ])('are so many that %d descriptors also do for its storage and its mounts', (descriptors, connections) => {
     expect(connectionsWithin(descriptors)).toBe(connections);
   });
-
-  it('are fewer beside reader threads, and never none', () => {
-    expect([0, 1, 2, 99].map((threads) => connectionsWithin(400, threads))).toEqual([200, 152, 104, 50]);
-  });
 });

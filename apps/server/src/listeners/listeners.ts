@@ -3,7 +3,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import type { BeforeApplicationShutdown, OnModuleInit } from '@nestjs/common';
 import { LazyModuleLoader } from '@nestjs/core';
 import { Pipeline, RequestsInFlight } from '@coffer/core-pipeline';
-import { FrontLimits, Listener, ReaderThreads, RequestHandler } from '@coffer/gateway';
+import { FrontLimits, Listener, RequestHandler } from '@coffer/gateway';
 import type { HandlerOptions } from '@coffer/gateway';
 import { sleep, systemClock, systemRandom } from '@coffer/kernel';
 import type { CancelTimer, Log } from '@coffer/kernel';
@@ -59,7 +59,6 @@ interface OwnListener {
 @Injectable()
 export class Listeners implements OnModuleInit, BeforeApplicationShutdown {
   readonly #own: readonly OwnListener[];
-  readonly #readers: ReaderThreads;
   readonly #node: NodeLifecycle;
   readonly #inFlight: RequestsInFlight;
   readonly #log: Log;
@@ -76,12 +75,10 @@ export class Listeners implements OnModuleInit, BeforeApplicationShutdown {
     @Inject(RequestsInFlight) inFlight: RequestsInFlight,
     @Inject(LazyModuleLoader) modules: LazyModuleLoader,
     @Inject(Metrics) meter: Metrics,
-    @Inject(ReaderThreads) readers: ReaderThreads,
     @Inject(WatchedImports) imports: WatchedImports,
     @Inject(FrontLimits) limits: FrontLimits,
   ) {
     this.opens = settings.opens ?? [];
-    this.#readers = readers;
     this.#node = lifecycle;
     this.#inFlight = inFlight;
     this.#log = log;
@@ -122,7 +119,6 @@ export class Listeners implements OnModuleInit, BeforeApplicationShutdown {
   /** @throws NodeJS.ErrnoException for an address in use, … */
   async onModuleInit(): Promise<void> {
     for (const { listener } of this.#own) await listener.open();
-    this.#readers.relieve(this.#own.map(({ listener }) => listener));
     for (const own of this.#own) this.#tellOfCertificates(own);
     this.#stopLooking = systemClock.every(LOOK_AT_FILES_MS, () => this.#own.forEach((own) => this.#takeNewFiles(own)));
   }
@@ -134,7 +130,6 @@ export class Listeners implements OnModuleInit, BeforeApplicationShutdown {
 
   #reload(own: OwnListener): void {
     own.listener.reloadTls();
-    this.#readers.renewTls(own.listener);
     this.#tellOfCertificates(own);
   }
 
@@ -161,7 +156,7 @@ export class Listeners implements OnModuleInit, BeforeApplicationShutdown {
     // Without another node there is nowhere to go: to wait would only make the end longer.
     if (this.#node.hasSuccessor) await Promise.all(all.map((listener) => listener.sendAway(SEND_AWAY_MS)));
     const giveUpMs = systemClock.monotonicMs() + GRACE_MS;
-    await Promise.all([this.#readers.end(), ...all.map((listener) => listener.close(GRACE_MS))]);
+    await Promise.all(all.map((listener) => listener.close(GRACE_MS)));
     while (this.#inFlight.size > 0 && systemClock.monotonicMs() < giveUpMs) await sleep(systemClock, LOOK_MS);
     const { size: count } = this.#inFlight;
     if (count > 0) this.#log.warn('requests did not end in time and are given up', { count });

@@ -7,8 +7,6 @@ import { Metrics } from '@coffer/metrics';
 import { BodyStreams, ClusterForwarder, CofferNode, serveForwarded } from '@coffer/node';
 import { LOG } from '../logging/logging.module.ts';
 import { NodeModule } from '../node/node.module.ts';
-import { SETTINGS } from '../settings/settings.ts';
-import type { ServerSettings } from '../settings/settings.ts';
 import { STORE } from '../storage/store.ts';
 import type { Store } from '../storage/store.ts';
 import { TelemetryModule } from '../telemetry/telemetry.module.ts';
@@ -19,11 +17,7 @@ import { connectionsMax } from './connection-room.ts';
 @Module({
   imports: [NodeModule, TelemetryModule],
   providers: [
-    {
-      provide: FrontLimits,
-      inject: [SETTINGS],
-      useFactory: ({ readerThreads }: ServerSettings) => new FrontLimits(connectionsMax(readerThreads.count)),
-    },
+    { provide: FrontLimits, useFactory: () => new FrontLimits(connectionsMax()) },
     {
       provide: Pipeline,
       inject: [LOG, STORE, CofferNode, RequestsInFlight, Telemetry, Metrics, FrontLimits],

@@ -2,7 +2,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Module } from '@nestjs/common';
 import { RequestsInFlight } from '@coffer/core-pipeline';
-import { ReaderThreads, draftsWrites, startReader } from '@coffer/gateway';
 import { systemClock, systemRandom } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import { Metrics } from '@coffer/metrics';
@@ -13,7 +12,6 @@ import { LogLevels } from '../logging/log-levels.ts';
 import { LogMonitors } from '../logging/log-monitors.ts';
 import { LOG } from '../logging/logging.module.ts';
 import { PLUGINS } from '../plugins.ts';
-import { keepThreadHeapsSmall } from '../process/thread-heaps.ts';
 import { SETTINGS } from '../settings/settings.ts';
 import type { ServerSettings } from '../settings/settings.ts';
 import { StorageModule } from '../storage/storage.module.ts';
@@ -33,7 +31,6 @@ const FOLDER_NAME_LENGTH = 16;
     RequestsInFlight,
     Unsealings,
     { provide: WatchedImports, inject: [SETTINGS, LOG], useFactory: makeWatchedImports },
-    { provide: ReaderThreads, inject: [SETTINGS, LOG], useFactory: makeReaderThreads },
     {
       provide: CofferNode,
       inject: [
@@ -46,14 +43,13 @@ const FOLDER_NAME_LENGTH = 16;
         RequestsInFlight,
         Metrics,
         Unsealings,
-        ReaderThreads,
         WatchedImports,
       ],
       useFactory: makeNode,
     },
     NodeLifecycle,
   ],
-  exports: [StorageModule, RequestsInFlight, Unsealings, ReaderThreads, WatchedImports, CofferNode, NodeLifecycle],
+  exports: [StorageModule, RequestsInFlight, Unsealings, WatchedImports, CofferNode, NodeLifecycle],
 })
 export class NodeModule {}
 
@@ -66,14 +62,6 @@ function makeWatchedImports({ storage }: ServerSettings, log: Log): WatchedImpor
   return new WatchedImports({ folder, clock: systemClock, log: log.named('import') });
 }
 
-function makeReaderThreads({ readerThreads }: ServerSettings, log: Log): ReaderThreads {
-  const start: typeof startReader = (task) => {
-    keepThreadHeapsSmall(draftsWrites(readerThreads));
-    return startReader(task);
-  };
-  return new ReaderThreads(readerThreads, { clock: systemClock, log: log.named('http'), start });
-}
-
 function makeNode(
   settings: ServerSettings,
   log: Log,
@@ -84,7 +72,6 @@ function makeNode(
   inFlight: RequestsInFlight,
   meter: Metrics,
   unsealings: Unsealings,
-  readers: ReaderThreads,
   importJobs: WatchedImports,
 ): CofferNode {
   return new CofferNode({
@@ -110,7 +97,6 @@ function makeNode(
     logStreams,
     importJobs,
     unsealed: unsealings.tell,
-    serving: (changes) => readers.follow(changes),
     hasSeeds: (settings.seeds ?? []).length > 0,
     inFlight,
     meter,

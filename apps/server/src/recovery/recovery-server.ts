@@ -43,7 +43,7 @@ export class RecoveryServer implements OnModuleInit, OnApplicationShutdown {
     this.#log = log;
     this.#logFile = logFile;
     this.#node = new RecoveryNode({ ...store, ...means, seals, wrapsNothing, log, meter });
-    const limits = new FrontLimits(connectionsMax(0));
+    const limits = new FrontLimits(connectionsMax());
     const deps: HandlerDeps = {
       ...means,
       pipeline: new RecoveryPipeline(this.#node, { inFlight, clock: systemClock, log: log.named('core') }),

@@ -19,7 +19,6 @@ export function listenerSettings(
   listener: ListenerConfig,
   config: ServerConfig,
   storage: StorageSettings,
-  leanFront: boolean,
 ): ListenerSettings {
   const { tls, socket, jsonDepthMax: depthMax, jsonSizes: sizes } = listener;
   const storableBytesMax = storage.kind === 'raft' ? bodyBytesOf(storage.entryBytesMax) : Number.POSITIVE_INFINITY;
@@ -33,7 +32,6 @@ export function listenerSettings(
       headerTimeoutMs: (listener.readHeaderTimeoutSeconds ?? 10) * 1000,
       writeTimeoutMs: (listener.writeTimeoutSeconds ?? 0) * 1000,
       idleTimeoutMs: (listener.idleTimeoutSeconds ?? 300) * 1000,
-      leanFront,
       ...(certificate ? { tls: certificate.used, reloadTls: () => certificate.renew() } : {}),
       ...(listener.proxyProtocol ? { proxyProtocol: listener.proxyProtocol } : {}),
       ...(responseHeaders ? { responseHeaders } : {}),

@@ -75,15 +75,6 @@ api_addr = "http://127.0.0.1:8200"`,
   expect(JSON.stringify(sanitized)).not.toContain('canary');
 });
 
-it('reader threads are always there where the configuration says how many', () => {
-  const of = (ofThreads: string): unknown => settingsOf('', `}\n${ofThreads}\ntelemetry {`).readerThreads;
-  expect([of(''), of('reader_threads = 0'), of('reader_threads = 3')]).toMatchObject([
-    { isStanding: false },
-    { count: 0 },
-    { count: 3, isStanding: true },
-  ]);
-});
-
 describe('the largest body', () => {
   it.each([
     ['', '', 3_211_264],

@@ -12,7 +12,6 @@ import { fileText } from './listener-tls.ts';
 import { registrationSettings } from './consul-settings.ts';
 import { podRegistrationSettings } from './kubernetes-settings.ts';
 import { lockoutSettings } from './lockout-settings.ts';
-import { readerSettings } from './reader-settings.ts';
 import { remoteSettings } from './remote-settings.ts';
 import { sealEntropy, sealSettings } from './seal-settings.ts';
 import { telemetrySettings } from './telemetry-settings.ts';
@@ -40,7 +39,7 @@ const ENTRY_BYTES_MAX = 1024 * 1024;
 
 /** The flags that count beside files. */
 export type LoadFlags = Pick<ServerFlags, 'configPaths'> &
-  Partial<Pick<ServerFlags, 'logLevel' | 'logFormat' | 'logFile' | 'logRotation' | 'leanFront' | 'readerThreads'>>;
+  Partial<Pick<ServerFlags, 'logLevel' | 'logFormat' | 'logFile' | 'logRotation' | 'warnings'>>;
 
 /** @throws ConfigError, FlagError */
 export function loadSettings(flags: LoadFlags, env: Environment = process.env): ServerSettings {
@@ -51,7 +50,7 @@ export function loadSettings(flags: LoadFlags, env: Environment = process.env): 
   const addresses = advertisedAddresses(config, env);
   const storage = storageSettings(config, env);
   const logFile = flags.logFile ?? config.logFile;
-  const cautions = config.notes.flatMap((note) => cautionOf(note) ?? []);
+  const cautions = [...(flags.warnings ?? []), ...config.notes.flatMap((note) => cautionOf(note) ?? [])];
   const registration =
     config.registration ?? (config.storage.kind === 'consul' ? config.storage.registration : undefined);
   const seals = sealSettings(config.seals, env, (caution) => cautions.push(caution));
@@ -62,7 +61,7 @@ export function loadSettings(flags: LoadFlags, env: Environment = process.env): 
     seals,
     ...(config.entropy ? { entropy: sealEntropy(config.entropy, seals) } : {}),
     wrapsNothing: config.sealWrapDisabled ?? false,
-    listeners: config.listeners.map((listener) => listenerSettings(listener, config, storage, flags.leanFront ?? true)),
+    listeners: config.listeners.map((listener) => listenerSettings(listener, config, storage)),
     opens: config.opens ?? [],
     ...addresses,
     clusterName: config.clusterName,
@@ -72,7 +71,6 @@ export function loadSettings(flags: LoadFlags, env: Environment = process.env): 
     ...(logFile === undefined ? {} : { logFile: logFileSettings(logFile, { ...config, ...flags.logRotation }) }),
     defaultLeaseTtlSeconds: config.defaultLeaseTtlSeconds || DEFAULT_LEASE_TTL_SECONDS,
     maxLeaseTtlSeconds: config.maxLeaseTtlSeconds || DEFAULT_LEASE_TTL_SECONDS,
-    readerThreads: readerSettings(flags.readerThreads ?? config.readerThreads),
     cacheBytesMax: config.cacheDisabled ? 1 : DEFAULT_CACHE_BYTES,
     rawStorageEndpoint: config.rawStorageEndpoint,
     ...auditPlaces({ ...config, storage, configPaths: flags.configPaths }),

@@ -29,16 +29,8 @@ describe('flags of a server', () => {
     expect(() => parseServerFlags(['-x'], {})).toThrow('flag provided but not defined: -x');
   });
 
-  it('leave the lean front on, unless the environment says otherwise in so many words', () => {
-    const isOn = (text?: string): boolean => parseServerFlags([], { COFFER_LEAN_FRONT: text }).leanFront;
-    expect([isOn(), isOn(''), isOn('true'), isOn('false')]).toEqual([true, true, true, false]);
-    expect(() => isOn('off')).toThrow('COFFER_LEAN_FRONT: expected true or false');
-  });
-
-  it('take the number of reader threads from the environment', () => {
-    const threads = (text?: string): unknown => parseServerFlags([], { COFFER_READER_THREADS: text }).readerThreads;
-    expect([threads(), threads(''), threads('0'), threads('3')]).toEqual([undefined, undefined, 0, 3]);
-    for (const text of ['-1', '100', 'two', '1.5'])
-      expect(() => threads(text)).toThrow('COFFER_READER_THREADS: expected 0 to 99');
+  it.each(['COFFER_LEAN_FRONT', 'COFFER_READER_THREADS'])('accept the retired %s, with a warning', (name) => {
+    expect(parseServerFlags([], { [name]: '0' }).warnings).toEqual([expect.stringContaining(`${name} is retired`)]);
+    expect(parseServerFlags([], { [name]: '' }).warnings).toEqual([]);
   });
 });

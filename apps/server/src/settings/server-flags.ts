@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { LOG_LEVELS, parseDurationSeconds, parseTruth } from '@coffer/kernel';
+import { LOG_LEVELS, parseDurationSeconds } from '@coffer/kernel';
 import type { LogLevel } from '@coffer/kernel';
 import type { RotationMembers } from '../logging/log-file.ts';
 
@@ -27,11 +27,11 @@ export interface ServerFlags {
   readonly test: boolean;
   /** Serve nothing but `sys/raw`, for repairs. */
   readonly recovery: boolean;
-  /** Whether plain requests are read and answered without `node:http`. */
-  readonly leanFront: boolean;
-  /** Threads that accept connections beside the main one; undefined: as the configuration says. */
-  readonly readerThreads: number | undefined;
+  /** For the log at start: retired environment variables that are set. */
+  readonly warnings: readonly string[];
 }
+
+const RETIRED_VARIABLES: readonly string[] = ['COFFER_LEAN_FRONT', 'COFFER_READER_THREADS'];
 
 /** A flag that does not fit. */
 export class FlagError extends Error {
@@ -109,8 +109,9 @@ export function parseServerFlags(
     logRotation: rotationOf(text),
     test: is('test'),
     recovery: is('recovery'),
-    leanFront: truthOf('COFFER_LEAN_FRONT', env.COFFER_LEAN_FRONT) ?? true,
-    readerThreads: threadsOf('COFFER_READER_THREADS', env.COFFER_READER_THREADS),
+    warnings: RETIRED_VARIABLES.filter((name) => env[name]).map(
+      (name) => `environment variable ${name} is retired and has no effect: remove it`,
+    ),
   };
 }
 
@@ -139,19 +140,6 @@ function rotationOf(text: (name: string) => string | undefined): RotationMembers
     ...(seconds === undefined ? {} : { logRotateSeconds: seconds }),
     ...(files === undefined ? {} : { logRotateMaxFiles: files }),
   };
-}
-
-function truthOf(name: string, text: string | undefined): boolean | undefined {
-  if (text === undefined || text === '') return undefined;
-  const truth = parseTruth(text);
-  if (truth === undefined) throw new FlagError(`${name}: expected true or false`);
-  return truth;
-}
-
-function threadsOf(name: string, text: string | undefined): number | undefined {
-  if (text === undefined || text === '') return undefined;
-  if (!/^\d{1,2}$/.test(text)) throw new FlagError(`${name}: expected 0 to 99`);
-  return Number(text);
 }
 
 function levelOf(text: string | undefined): LogLevel | undefined {

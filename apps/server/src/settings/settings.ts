@@ -1,6 +1,6 @@
 import type { Finding, ListenerOpening, SeedRequest } from '@coffer/config';
 import type { JoinSource } from '@coffer/cluster';
-import type { ListenerOptions, HandlerOptions, ReaderSettings } from '@coffer/gateway';
+import type { ListenerOptions, HandlerOptions } from '@coffer/gateway';
 import type { LogLevel } from '@coffer/kernel';
 import type { MetricsOptions } from '@coffer/metrics';
 import type { ConfiguredSeal, NodeParts, SealEntropy } from '@coffer/node';
@@ -78,7 +78,6 @@ export interface ServerSettings {
   readonly defaultLeaseTtlSeconds: number;
   readonly maxLeaseTtlSeconds: number;
   readonly cacheBytesMax: number;
-  readonly readerThreads: ReaderSettings;
   readonly rawStorageEndpoint: boolean;
   /** Files of audit devices that requests enable lie below these. */
   readonly auditLogFolders: readonly string[];

@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import { Inject, Injectable } from '@nestjs/common';
 import type { OnApplicationShutdown } from '@nestjs/common';
 import { prefixOf } from '@coffer/core-api';
-import type { AnsweredRequest, AnsweredAlike, RequestObserver } from '@coffer/core-pipeline';
+import type { AnsweredRequest, RequestObserver } from '@coffer/core-pipeline';
 import { statusLabels } from '@coffer/gateway';
 import { systemClock, systemRandom } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
@@ -22,8 +22,6 @@ import { StatsdSender } from './statsd-sender.ts';
 /** Times requests, and sends what is measured to the collectors that are configured. */
 @Injectable()
 export class Telemetry implements RequestObserver, OnApplicationShutdown {
-  /** Collectors get a time, or a span, for each request. */
-  readonly hearsEach: boolean;
   readonly #metrics: Metrics;
   readonly #otlp: OtlpSender | undefined;
   readonly #ends: (() => void)[];
@@ -38,7 +36,6 @@ export class Telemetry implements RequestObserver, OnApplicationShutdown {
     this.#metrics = metrics;
     for (const status of new Set([200, 204, ...Object.values(ERRORS).map(({ status }) => status)]))
       metrics.begin('core.response_status_code', statusLabels(status));
-    this.hearsEach = receivers?.otlp !== undefined || (receivers?.statsd ?? []).length > 0;
     this.#ends = [watchGarbage(metrics), timeLeads(ha, systemClock, metrics), () => metrics.close()];
     const figures = (): ReturnType<typeof node.introspection.figures> => node.introspection.figures();
     const own = log.named('telemetry');
@@ -66,16 +63,6 @@ export class Telemetry implements RequestObserver, OnApplicationShutdown {
       this.#metrics.took('route.{operation}.{mount}', tookMs, { operation, mount: path });
     }
     this.#otlp?.span(spanOf(answered, systemClock.nowMs(), systemRandom));
-  }
-
-  answeredAlike({ mount, operation, status, byReaders, times, tookMs }: AnsweredAlike): void {
-    const meter = this.#metrics.times(times);
-    meter.count('core.response_status_code', statusLabels(status));
-    if (byReaders) meter.count(operation === 'read' ? 'core.reader_answers' : 'core.drafted_writes');
-    meter.took('core.handle_request', tookMs);
-    if (!mount) return;
-    const path = mount.namespace.path + prefixOf(mount);
-    meter.took('route.{operation}.{mount}', tookMs, { operation, mount: path });
   }
 
   onApplicationShutdown(): void {

@@ -5,7 +5,7 @@ import type { LogIndex } from 'raft-ts';
  * waits for a read round, but cannot tell what becomes of one in its log. That is paid only where rounds are dear.
  */
 
-/** A cluster is busy where this many entries are committed at once, or as many requests make up the next one. */
+/** A cluster is busy where this many entries are committed at once. */
 const BUSY_WRITES_MIN = 4;
 /** It counts as busy for so long afterwards, in milliseconds. */
 const BUSY_MS = 25;
@@ -14,7 +14,6 @@ const BUSY_MS = 25;
 export class CommitFlow {
   /** No other node has heard of a higher commit index from this one. */
   #told: LogIndex = 0;
-  #appliedAtMs = -Infinity;
   #busyAtMs = -Infinity;
 
   /** Messages are about to leave that tell this commit index. */
@@ -24,14 +23,11 @@ export class CommitFlow {
 
   /** @param nowMs by the monotonic clock */
   applied(entries: number, nowMs: number): void {
-    this.#appliedAtMs = nowMs;
     if (entries >= BUSY_WRITES_MIN) this.#busyAtMs = nowMs;
   }
 
-  /** @param nowMs by the monotonic clock @param requests see `Backend.epochForWrite` */
-  sparesRound(applied: LogIndex, nowMs: number, requests: number): boolean {
-    // From the last commit on, not from now: only that shows that the followers are there.
-    if (requests >= BUSY_WRITES_MIN) this.#busyAtMs = this.#appliedAtMs;
+  /** @param nowMs by the monotonic clock */
+  sparesRound(applied: LogIndex, nowMs: number): boolean {
     // A follower may show what it has heard of: a write that begins after that must be judged by it.
     const hasAllThatWasTold = this.#told <= applied;
     return hasAllThatWasTold && nowMs - this.#busyAtMs < BUSY_MS;

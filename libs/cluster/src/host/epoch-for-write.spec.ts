@@ -39,17 +39,6 @@ it('a cluster that is not busy names none: its writes can be refused for sure wh
   expect(cluster.leader().epochForWrite?.()).toBeUndefined();
 });
 
-it('a write for many requests makes a cluster busy, from its last commit on', async () => {
-  await cluster.of('a', 'b', 'c');
-  const leader = cluster.leader();
-  stoppedAtMs = systemClock.monotonicMs() + 26;
-  await put(leader, 'k', 'v');
-  const named = [3, 4, 1].map((requests) => leader.epochForWrite?.(requests));
-  expect(named).toEqual([undefined, epochOf(leader), epochOf(leader)]);
-  stoppedAtMs += 26;
-  expect(leader.epochForWrite?.(4)).toBeUndefined();
-});
-
 it('a node that is alone names none: its barrier costs nothing', async () => {
   const node = await cluster.bootstrap('a');
   await writeWhileTimeStands(node);

@@ -23,8 +23,6 @@ export class HaRole {
   readonly #listeners = new Set<(state: HaState) => void>();
   #state: HaState = { role: 'standby' };
   #activeTerm: Term = 0;
-  readonly #aloneListeners = new Set<(isAlone: boolean) => void>();
-  #isAlone = false;
 
   constructor(meet: MeetNode, clock: Clock, log: Log) {
     this.#clock = clock;
@@ -49,19 +47,6 @@ export class HaRole {
   onChange(listener: (state: HaState) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
-  }
-
-  /** See `HaCoordinator.followAlone`. */
-  followAlone(listener: (isAlone: boolean) => void): () => void {
-    this.#aloneListeners.add(listener);
-    listener(this.#isAlone);
-    return () => this.#aloneListeners.delete(listener);
-  }
-
-  setAlone(isAlone: boolean): void {
-    if (isAlone === this.#isAlone) return;
-    this.#isAlone = isAlone;
-    for (const listener of this.#aloneListeners) listener(isAlone);
   }
 
   becomeActive(term: Term): void {

@@ -47,19 +47,6 @@ describe('the only voter', () => {
     expect(stale).toBe(0);
   });
 
-  it('says that it is alone until another has a copy, with a vote or without one', async () => {
-    const a = await cluster.bootstrap('a');
-    const told: boolean[] = [];
-    const end = a.followAlone?.((isAlone) => told.push(isAlone));
-    await cluster.join('b', true);
-    expect(told).toEqual([true, false]);
-    await a.removePeer('b');
-    expect(told).toEqual([true, false, true]);
-    await a.disconnect();
-    end?.();
-    expect(told).toEqual([true, false, true, false]);
-  });
-
   it('leads again though it was killed as soon as the other was removed', async () => {
     await cluster.of('a', 'b');
     const last = cluster.leader().self.nodeId;

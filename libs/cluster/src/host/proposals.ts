@@ -40,11 +40,11 @@ export class Proposals {
   }
 
   /** See `Backend.epochForWrite`; docs/design/standbys.md has the argument. */
-  epochForWrite(requests: number): Epoch | undefined {
+  epochForWrite(): Epoch | undefined {
     const session = this.#node.session();
     // The barrier of a node that is alone costs nothing.
     if (!session || session.newest) return undefined;
-    return session.driver.sparesRound(requests) && this.#node.isActive() ? this.#node.activeTerm() : undefined;
+    return session.driver.sparesRound() && this.#node.isActive() ? this.#node.activeTerm() : undefined;
   }
 
   /** See `Backend.refuseSize`. */

@@ -50,7 +50,7 @@ export class RaftBackend implements RaftNode {
   readonly self: NodeAddress;
   readonly forward: ForwardChannel;
   readonly refuseSize: RaftNode['refuseSize'] = (ops) => this.#proposals.refuseSize(ops);
-  readonly epochForWrite = (requests = 1): number | undefined => this.#proposals.epochForWrite(requests);
+  readonly epochForWrite = (): number | undefined => this.#proposals.epochForWrite();
   readonly #parts: RaftNodeParts;
   readonly #timing: Timing;
   readonly #log: Log;
@@ -195,10 +195,6 @@ export class RaftBackend implements RaftNode {
 
   onChange(listener: (state: HaState) => void): () => void {
     return this.#role.onChange(listener);
-  }
-
-  followAlone(listener: (isAlone: boolean) => void): () => void {
-    return this.#role.followAlone(listener);
   }
 
   async stepDown(): Promise<void> {

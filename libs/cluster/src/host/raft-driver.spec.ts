@@ -135,13 +135,13 @@ describe('a driver whose disk takes its time', () => {
     const { driver, asks, writeEnds } = driverOnSlowDisk(first, 'leader');
     driver.wake();
     await turn();
-    expect(driver.sparesRound(1)).toBe(true);
+    expect(driver.sparesRound()).toBe(true);
     asks({ hardState: { ...hardState, commit: 5 }, committed: [entry(5)], entries: [entry(5)] });
     await turn();
-    expect(driver.sparesRound(1)).toBe(false);
+    expect(driver.sparesRound()).toBe(false);
     writeEnds();
     await turn();
-    expect(driver.sparesRound(1)).toBe(true);
+    expect(driver.sparesRound()).toBe(true);
     driver.halt();
   });
 });

@@ -95,8 +95,8 @@ export class RaftDriver {
   }
 
   /** See `CommitFlow`. */
-  sparesRound(requests: number): boolean {
-    return this.#flow.sparesRound(this.#disk.applied, this.#clock.monotonicMs(), requests);
+  sparesRound(): boolean {
+    return this.#flow.sparesRound(this.#disk.applied, this.#clock.monotonicMs());
   }
 
   /** For how long the present write has been under way, in milliseconds. */

@@ -355,8 +355,6 @@ export class RaftSession {
   #decides(isActive: boolean): void {
     const { members } = this.#host.disk;
     this.#alone = isActive && isOnly(members, this.#self);
-    // Members without a vote may show what is committed and not applied here.
-    this.#host.role.setAlone(this.#alone && members.list.length === 1);
   }
 
   #membersChanged(): void {

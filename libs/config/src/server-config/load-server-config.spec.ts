@@ -109,10 +109,10 @@ describe('the top of a file', () => {
     expect(top(`${name} = false`).namespacesUseNodeIdentity).toBe(false);
   });
 
-  it('has as many reader threads as it says', () => {
-    expect(top('reader_threads = 2')).toMatchObject({ readerThreads: 2, notes: [] });
-    expect(top('ui = true').readerThreads).toBeUndefined();
-    expect(() => top('reader_threads = 100')).toThrow('reader_threads');
+  it('accepts the retired reader_threads, with a note', () => {
+    expect(top('reader_threads = 2').notes).toMatchObject([
+      { key: 'reader_threads', kind: 'not-in-effect', reason: expect.stringContaining('retired') },
+    ]);
   });
 
   it('notes with their place what is unknown, and what is known and does nothing', () => {

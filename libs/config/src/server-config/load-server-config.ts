@@ -99,6 +99,7 @@ function combine(files: readonly ParsedFile[]): ServerConfig {
     });
     notes.push(...telemetry.notes, ...lockout.notes, ...notesOfRegistration, ...notesOfSwitches);
     notes.push(...reader.notInEffect(TOP_NOT_IN_EFFECT));
+    notes.push(...reader.withoutEffect('reader_threads', 'it is retired, since one thread serves all requests'));
     // Memory is never locked here: only the wish to do it has no effect.
     if (reader.bool('disable_mlock') === false) notes.push(...reader.notInEffect({ disable_mlock: 'bool' }));
     if (reader.has('storage')) notes.push(...reader.notInEffect({ backend: 'block' }));
@@ -153,7 +154,6 @@ function readTop(reader: BlockReader): Partial<TopLevel> {
     ...optional('maxLeaseTtlSeconds', reader.duration('max_lease_ttl')),
     ...optional('maxRequestDurationSeconds', reader.duration('default_max_request_duration')),
     ...optional('cacheDisabled', reader.bool('disable_cache')),
-    ...optional('readerThreads', reader.int('reader_threads', { min: 0, max: 99 })),
     ...optional('sealWrapDisabled', reader.bool('disable_sealwrap')),
     ...optional('rawStorageEndpoint', reader.bool('raw_storage_endpoint')),
     ...optional('pidFile', reader.text('pid_file')),

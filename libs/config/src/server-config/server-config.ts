@@ -296,8 +296,6 @@ export interface ServerConfig {
   readonly maxLeaseTtlSeconds?: number;
   readonly maxRequestDurationSeconds?: number;
   readonly cacheDisabled: boolean;
-  /** `reader_threads`: 0 to 99. */
-  readonly readerThreads?: number;
   readonly rawStorageEndpoint: boolean;
   readonly pidFile?: string;
   /**

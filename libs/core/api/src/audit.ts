@@ -1,5 +1,5 @@
 import type { MaybePromise } from '@coffer/kernel';
-import type { Connection, Request, Response, TokenAuth } from '@coffer/sdk';
+import type { Request, Response, TokenAuth } from '@coffer/sdk';
 import type { AuditDeviceRecord } from './cluster-record.ts';
 import type { MountEntry } from './mount-table.ts';
 import type { Decision } from './policies.ts';
@@ -46,14 +46,6 @@ export interface AuditEvent {
   readonly notes?: unknown[];
 }
 
-/** All that differs between the requests that get the same answer. */
-export interface Asking {
-  readonly id: string;
-  readonly connection: Pick<Connection, 'remotePort' | 'certificateSerial'>;
-  /** Milliseconds since 1970. */
-  readonly atMs: number;
-}
-
 /**
  * Writes to all audit devices. Resolves at once where there is none. Where there are some, resolves as soon as one has
  * the line; rejects when all failed, and then the request is not served.
@@ -64,12 +56,6 @@ export interface AuditBroker {
   readonly works: boolean;
   request(event: AuditEvent): MaybePromise<void>;
   response(event: AuditEvent): MaybePromise<void>;
-  /**
-   * Both entries of an answer that is given again.
-   *
-   * @param event that of the first answer; the same object each time, so that its JSON is made once
-   */
-  again(event: AuditEvent, asking: Asking): MaybePromise<void>;
 }
 
 /** What audit devices keep on this node. */

@@ -10,8 +10,6 @@ export interface EventSender {
    * where somebody begins to listen meanwhile.
    */
   send(tx: Transaction, from: MountEntry, event: MountEvent): MaybePromise<void>;
-  /** False: `send` would write nothing. The transaction runs again where somebody begins to listen meanwhile. */
-  isHeard(tx: Transaction): MaybePromise<boolean>;
   /** Removes the webhooks of a namespace that is gone. */
   forgetNamespace(tx: Transaction, path: string): MaybePromise<void>;
 }

@@ -58,11 +58,4 @@ export interface PartContext {
   readonly otherNodes: OtherNodes;
   /** Whether this node leads. */
   readonly isActive: () => boolean;
-  /**
-   * Ends all answers that were kept to be given again. To be called in the turn in which something takes effect that
-   * requests are judged by, where that is later than its write became visible.
-   *
-   * @param mount accessor of the one whose answers end; all if left out
-   */
-  readonly outdateAnswers: (mount?: string) => void;
 }

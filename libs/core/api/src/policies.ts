@@ -51,13 +51,6 @@ export interface Acl {
     data: JsonObject,
     wrapTtlSeconds: number | undefined,
   ): Decision;
-  /**
-   * True only if `decide` allows `create` and `update` of each entry below a folder, whatever is sent, without wrapping
-   * or approval. It may be false though they do.
-   *
-   * @param folder in one mount, with a slash at its end
-   */
-  grantsEachWriteBelow(namespace: NamespaceRef, folder: string): boolean;
   /** Sorted; `['deny']` if none, `['root']` for root. */
   capabilities(namespace: NamespaceRef, path: string): readonly Capability[];
   /** Whether events of a type may be heard that are about a path: `subscribe`, and its `subscribe_event_types`. */

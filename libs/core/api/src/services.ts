@@ -95,8 +95,6 @@ export interface NewLease extends LeasePlace {
 
 /** Limits of requests and leases. */
 export interface Quotas {
-  /** Whether a rate limit may count any request. Kept answers end when this changes. */
-  readonly limitsRequests: boolean;
   /** Removes the limits of a namespace that is gone. */
   forgetNamespace(tx: Transaction, path: string): MaybePromise<void>;
   /** Has the limits of a mount be in the namespace that it has moved to. */

@@ -36,16 +36,6 @@ const answers: readonly Partial<AuditEvent>[] = [
 ];
 
 describe('AuditService', () => {
-  it('outdates what was answered without it, on each node, once it records', async () => {
-    const { node, enable, outdated } = await started();
-    const other = node();
-    await other.audit.start();
-    expect([outdated, other.outdated]).toEqual([[], []]);
-    await enable('one');
-    await settled();
-    expect([outdated, other.outdated]).toEqual([[true], [true]]);
-  });
-
   it('shows no secret in any line, and where it must, its hash', async () => {
     const { audit, device, enable } = await started();
     await enable('one');

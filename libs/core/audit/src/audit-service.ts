@@ -4,7 +4,6 @@ import { badRequest } from '@coffer/sdk';
 import type { AuditDevice, AuditDeviceContext } from '@coffer/sdk';
 import { CLUSTER_RECORD, encodeJson } from '@coffer/core-api';
 import type {
-  Asking,
   AuditBroker,
   AuditDeviceRecord,
   AuditEvent,
@@ -27,7 +26,6 @@ import {
 } from './audit-records.ts';
 import type { AuditedHeaders, StoredDevices } from './audit-records.ts';
 import { checkOptions } from './device-options.ts';
-import type { EntryFormatter } from './entry-formatter.ts';
 import type { EntryType } from './entry-group.ts';
 import { EntryWaits } from './entry-waits.ts';
 import { Digests } from './hasher.ts';
@@ -46,8 +44,6 @@ export interface AuditServiceDeps {
   readonly random: Random;
   readonly log: Log;
   readonly meter?: Meter;
-  /** Called when requests are recorded by one device more. */
-  readonly outdateAnswers?: () => void;
 }
 
 /** Waits before a device that does not work is tried again: the first, doubled up to the longest. */
@@ -154,24 +150,13 @@ export class AuditService implements AuditBroker, AuditLogs {
     return this.#writeOnce('response', event);
   }
 
-  again(event: AuditEvent, asking: Asking): MaybePromise<void> {
-    if (!this.enabled) return;
-    const [digests, begunMs] = [new Digests(), this.#deps.clock.monotonicMs()];
-    const write = (type: EntryType): Promise<void> =>
-      this.#write(type, begunMs, (formatter) => formatter.formatAgain(type, event, asking, this.#headers, digests));
-    const [request, response] = [write('request'), write('response')];
-    return request === response ? response : Promise.all([request, response]).then(() => undefined);
-  }
-
   #writeOnce(type: EntryType, event: AuditEvent): MaybePromise<void> {
     if (!this.enabled) return;
     const [digests, begunMs] = [new Digests(), this.#deps.clock.monotonicMs()];
-    return this.#write(type, begunMs, (formatter) => formatter.format(type, event, this.#headers, digests));
-  }
-
-  #write(type: EntryType, begunMs: number, format: (formatter: EntryFormatter) => string): Promise<void> {
     const devices = [...this.#devices.values()];
-    const written = devices.map((device) => device.write(type, begunMs, format));
+    const written = devices.map((device) =>
+      device.write(type, begunMs, (formatter) => formatter.format(type, event, this.#headers, digests)),
+    );
     return this.#waits.recorded(type, begunMs, devices, written);
   }
 
@@ -205,7 +190,7 @@ export class AuditService implements AuditBroker, AuditLogs {
         await device.close();
         throw error;
       }
-      this.#recordBy(clean, device);
+      this.#devices.set(clean, device);
     });
     return warnings;
   }
@@ -309,13 +294,8 @@ export class AuditService implements AuditBroker, AuditLogs {
         device.openLater(error);
       }
       // Not before: requests would be refused until it is open.
-      this.#recordBy(path, device);
+      this.#devices.set(path, device);
     }
-  }
-
-  #recordBy(path: string, device: OpenDevice): void {
-    this.#devices.set(path, device);
-    this.#deps.outdateAnswers?.();
   }
 
   /**

@@ -103,8 +103,6 @@ export function world() {
         return Promise.resolve(device);
       },
     };
-    /** Whether there was a device, each time that answers were outdated. */
-    const outdated: boolean[] = [];
     /** How often each metric was counted or timed. */
     const measured: Record<string, number> = {};
     const times = (count: number): Omit<Meter, 'times'> => {
@@ -121,14 +119,13 @@ export function world() {
       random: systemRandom,
       log,
       meter: { ...times(1), times },
-      outdateAnswers: () => outdated.push(audit.enabled),
     });
     const device = (name: string): FakeDevice => {
       const found = devices.get(name);
       if (!found) throw new Error(`no device ${name}`);
       return found;
     };
-    return { audit, device, devices, broken, told, holdOpening, outdated, measured };
+    return { audit, device, devices, broken, told, holdOpening, measured };
   };
   return { store, clock, transactor, node, tamper };
 }

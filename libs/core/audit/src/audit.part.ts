@@ -6,7 +6,7 @@ import { auditPaths } from './audit.path.ts';
 export const audit = definePart({
   name: 'audit',
   needs: [],
-  create: ({ barrier, transactor, plugins, clock, random, log, meter, settings, outdateAnswers }) =>
+  create: ({ barrier, transactor, plugins, clock, random, log, meter, settings }) =>
     new AuditService({
       backend: barrier,
       transactor,
@@ -18,7 +18,6 @@ export const audit = definePart({
       random,
       log: log.named('audit'),
       meter,
-      outdateAnswers,
     }),
   start: (service) => service.start(),
   activate: (service) => service.activate(),

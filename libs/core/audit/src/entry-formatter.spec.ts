@@ -1,7 +1,7 @@
 import type { AuditEvent, TokenEntry } from '@coffer/core-api';
 import { event, started } from './audit-world.fixture.ts';
 
-it('gives an answer that is given again the lines that it would have alone', async () => {
+it('writes the time, id, port and certificate serial number of each request', async () => {
   const { audit, enable, device } = await started();
   await enable('a');
   const sent = event({ response: { data: { value: 'x' } } });
@@ -18,11 +18,8 @@ it('gives an answer that is given again the lines that it would have alone', asy
       request: { id: 'req-2', remote_port: 4321, client_certificate_serial_number: '77' },
     })),
   );
-  await audit.again(sent, { id: 'other', connection: { remotePort: 1, certificateSerial: '5' }, atMs: 0 });
-  await audit.again(sent, asking);
-  expect(device('a').lines.splice(0).slice(2)).toEqual(alone);
   await audit.setHeader('x-audited', false);
-  await audit.again(sent, asking);
+  await audit.request(sent);
   expect(device('a').lines.join()).toContain('x-audited');
 });
 

@@ -1,5 +1,5 @@
 import { prefixOf, runningVersion, shownType } from '@coffer/core-api';
-import type { Asking, AuditEvent, MountEntry } from '@coffer/core-api';
+import type { AuditEvent, MountEntry } from '@coffer/core-api';
 import { isoTime } from '@coffer/kernel';
 import { isStreamed } from '@coffer/sdk';
 import type { NamespaceRef, Request, Response } from '@coffer/sdk';
@@ -38,15 +38,8 @@ interface Asked {
   readonly of: Request;
   readonly headers: AuditedHeaders;
   readonly auth: string;
-  /** The members of `request` that follow those of its `Asking`. */
+  /** The members of `request` that follow its id, port and certificate serial number. */
   readonly request: string;
-}
-
-/** A line but for its `Asking`. */
-interface Form {
-  /** From the end of the time to the request's id. */
-  readonly middle: string;
-  readonly end: string;
 }
 
 /** Members of `request`, each with a comma before it, and the first ones of `response`. */
@@ -63,9 +56,6 @@ export class EntryFormatter {
   readonly #options: FormatterOptions;
   readonly #callers: CallerTexts;
   readonly #mounts = new WeakMap<MountEntry, MountTexts>();
-  #repeated = new WeakMap<AuditEvent, Readonly<Record<EntryType, Form>>>();
-  /** Those that `#repeated` was made with. */
-  #headers: AuditedHeaders = {};
 
   constructor(options: FormatterOptions) {
     this.#options = options;
@@ -75,35 +65,20 @@ export class EntryFormatter {
   /** @param digests shared by all devices that get the event */
   format(type: EntryType, event: AuditEvent, headers: AuditedHeaders, digests: Digests): string {
     const { request } = event;
-    this.#follow(headers);
     const data = this.#dataFor(event, digests);
-    const asked = (type === 'response' ? this.#askedBefore(event) : undefined) ?? this.#askedOf(event, data);
+    const asked =
+      (type === 'response' ? this.#askedBefore(event, headers) : undefined) ?? this.#askedOf(event, headers, data);
     if (type === 'request') event.notes?.push(asked);
     const auth = type === 'response' ? this.#callers.atEnd(event, asked.auth, data) : asked.auth;
-    const form = { middle: middleOf(type, auth), end: asked.request + this.#endOf(type, event, data) };
-    return lineOf(form, { id: request.id, connection: request.connection, atMs: event.atMs });
-  }
-
-  /** @param event the same object for each time that its answer is given */
-  formatAgain(type: EntryType, event: AuditEvent, asking: Asking, headers: AuditedHeaders, digests: Digests): string {
-    this.#follow(headers);
-    let forms = this.#repeated.get(event);
-    if (!forms) {
-      const data = this.#dataFor(event, digests);
-      const { auth, request } = this.#askedOf(event, data);
-      const formOf = (of: EntryType): Form => ({
-        middle: inOnePiece(middleOf(of, auth)),
-        end: inOnePiece(request + this.#endOf(of, event, data)),
-      });
-      this.#repeated.set(event, (forms = { request: formOf('request'), response: formOf('response') }));
-    }
-    return lineOf(forms[type], asking);
-  }
-
-  #follow(headers: AuditedHeaders): void {
-    if (headers === this.#headers) return;
-    this.#headers = headers;
-    this.#repeated = new WeakMap();
+    const { remotePort, certificateSerial: serial } = request.connection;
+    // Nodes make ids and serial numbers themselves: they need no escapes.
+    return (
+      `{"time":"${isoTime(event.atMs)}","type":"${type}","auth":${auth}` +
+      `,"request":{"id":"${request.id}","remote_port":${String(remotePort)}` +
+      (serial === undefined ? '' : `,"client_certificate_serial_number":"${serial}"`) +
+      asked.request +
+      this.#endOf(type, event, data)
+    );
   }
 
   #dataFor({ token }: AuditEvent, digests: Digests): ShownData {
@@ -111,13 +86,13 @@ export class EntryFormatter {
     return new ShownData(hasher, digests, raw, token ? MEMBERS_MAX : MEMBERS_MAX_OF_STRANGERS);
   }
 
-  #askedBefore({ notes, request }: AuditEvent): Asked | undefined {
+  #askedBefore({ notes, request }: AuditEvent, audited: AuditedHeaders): Asked | undefined {
     return (notes as readonly Asked[] | undefined)?.findLast(
-      ({ by, of, headers }) => by === this && of === request && headers === this.#headers,
+      ({ by, of, headers }) => by === this && of === request && headers === audited,
     );
   }
 
-  #askedOf(event: AuditEvent, data: ShownData): Asked {
+  #askedOf(event: AuditEvent, headers: AuditedHeaders, data: ShownData): Asked {
     const { request } = event;
     const { auth, inRequest } = this.#callers.of(event, data);
     const fields = data.fields(request.data, shownNames(event.publicRequestKeys, event), event.requestNames);
@@ -126,9 +101,9 @@ export class EntryFormatter {
       member('data', fields === '{}' ? undefined : fields) +
       `,"remote_address":${inertText(request.connection.remoteAddress)}` +
       member('wrap_ttl', request.wrapTtlSeconds?.toString()) +
-      member('headers', headersOf(request, this.#headers, data));
+      member('headers', headersOf(request, headers, data));
     const members = this.#mountOf(event, data).request + inRequest + own;
-    return { by: this, of: request, headers: this.#headers, auth, request: members };
+    return { by: this, of: request, headers, auth, request: members };
   }
 
   /** All that follows the members of the request. */
@@ -220,18 +195,6 @@ export class EntryFormatter {
     );
   }
 }
-
-const middleOf = (type: EntryType, auth: string): string => `","type":"${type}","auth":${auth},"request":{"id":"`;
-
-/** Nodes make ids and serial numbers themselves: they need no escapes. */
-function lineOf({ middle, end }: Form, { id, connection, atMs }: Asking): string {
-  const { remotePort, certificateSerial: serial } = connection;
-  const rest = serial === undefined ? end : `,"client_certificate_serial_number":"${serial}"${end}`;
-  return `{"time":"${isoTime(atMs)}${middle}${id}","remote_port":${String(remotePort)}${rest}`;
-}
-
-/** V8 keeps a text as the pieces that it was put together from, and would collect them for each write. */
-const inOnePiece = (text: string): string => Buffer.from(text).toString();
 
 const namespaceOf = ({ id, path }: NamespaceRef): string =>
   `,"namespace":{"id":${inertText(id)}${member('path', path === '' ? undefined : inertText(path))}}`;

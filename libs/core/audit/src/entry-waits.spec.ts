@@ -1,7 +1,5 @@
 import { event, settled, started } from './audit-world.fixture.ts';
 
-const asking = { id: 'again', connection: { remotePort: 1 }, atMs: 0 };
-
 /** Three entries of requests and two of answers wait for one write. */
 async function waiting() {
   const all = await started();
@@ -9,7 +7,9 @@ async function waiting() {
   await all.enable('a');
   const write = Promise.withResolvers<undefined>();
   all.device('a').together = write.promise;
-  const waits = [audit.request(event()), audit.again(event(), asking), audit.again(event(), asking)];
+  const waits = (['request', 'request', 'response', 'request', 'response'] as const).map((type) =>
+    audit[type](event()),
+  );
   return { ...all, write, waits };
 }
 
@@ -48,14 +48,4 @@ describe('entries that a device writes together', () => {
     await clock.advance(60_000);
     expect([audit.works, measured['audit.log_request']]).toEqual([true, 4]);
   });
-});
-
-it('refuses an answer that is given again where only one of its entries is written', async () => {
-  const { audit, enable, device } = await started();
-  await enable('a');
-  for (const failing of ['request', 'response']) {
-    device('a').write = (line) =>
-      line.includes(`"type":"${failing}"`) ? Promise.reject(new Error('too long')) : Promise.resolve();
-    await expect(audit.again(event(), asking)).rejects.toThrow('no audit device took the line');
-  }
 });

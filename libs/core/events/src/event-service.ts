@@ -104,13 +104,6 @@ export class EventService implements EventSender {
     });
   }
 
-  isHeard(tx: Transaction): MaybePromise<boolean> {
-    return whenReady(
-      readListeners(tx),
-      ({ subscribedUntilMs, webhooks }) => subscribedUntilMs > this.#deps.clock.nowMs() || webhooks.length > 0,
-    );
-  }
-
   forgetNamespace(tx: Transaction, path: string): MaybePromise<void> {
     return whenReady(readListeners(tx), ({ webhooks }) => {
       const left = webhooks.filter(({ namespace }) => namespace.path !== path);

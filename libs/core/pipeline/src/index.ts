@@ -1,12 +1,5 @@
-export type { Basis } from './change-table.ts';
 export * from './classify-error.ts';
-export type { DraftDesk, Drafted, Settled } from './drafts/draft-desk.ts';
-export type { Draft, DraftTerms } from './drafts/drafter.ts';
-export type { Licence, Licensable } from './drafts/licence.ts';
-export * from './drafts/shared-records.ts';
 export * from './forward-failure.ts';
-export type { AskedAgain, GivenAgain } from './answer-again.ts';
-export * from './kept-answers.ts';
 export * from './forward-slots.ts';
 export * from './node-status.ts';
 export * from './outcome.ts';

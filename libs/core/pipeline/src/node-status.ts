@@ -3,7 +3,6 @@ import type {
   Activity,
   AuditBroker,
   Authorizer,
-  EventSender,
   Identity,
   LeaseManager,
   Lockout,
@@ -19,16 +18,14 @@ import type {
   Wrapping,
 } from '@coffer/core-api';
 import type { Barrier } from '@coffer/barrier';
-import type { OptimisticTransactor, Transactor } from '@coffer/storage';
+import type { Transactor } from '@coffer/storage';
 import type { MaybePromise } from '@coffer/kernel';
-import type { SharedRecords } from './drafts/shared-records.ts';
-import type { KeptAnswers } from './kept-answers.ts';
 import type { StateTokens } from './state-tokens.ts';
 
 /** The services of an unsealed node; made at unsealing, dropped at sealing. */
 export interface CoreServices {
   readonly barrier: Barrier;
-  readonly transactor: Transactor & Pick<OptimisticTransactor, 'isContended'>;
+  readonly transactor: Transactor;
   readonly router: Router;
   readonly namespaces: NamespaceTree;
   readonly mounts: Pick<Mounts, 'awaken'>;
@@ -42,11 +39,8 @@ export interface CoreServices {
   readonly audit: AuditBroker;
   readonly lockout: Lockout;
   readonly receipts: Receipts;
-  readonly quotas: Pick<Quotas, 'limitsRequests' | 'judgeFoundRole' | 'roleForLease' | 'refuseKnownFull'>;
+  readonly quotas: Pick<Quotas, 'judgeFoundRole' | 'roleForLease' | 'refuseKnownFull'>;
   readonly stateTokens: StateTokens;
-  readonly answers: KeptAnswers;
-  readonly records: SharedRecords;
-  readonly events: Pick<EventSender, 'isHeard'>;
   /** What parts of the core do with every request. */
   readonly stages: PartStages;
   /** For work that requests need (`RequestContext.offLoop`). */

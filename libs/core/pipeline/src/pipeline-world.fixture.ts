@@ -19,7 +19,6 @@ import { TestStore } from '@coffer/testing';
 import { ForwardSlots } from './forward-slots.ts';
 import type { CoreServices, NodeStatus } from './node-status.ts';
 import type { Rendered } from './outcome.ts';
-import { KeptAnswers } from './kept-answers.ts';
 import { Pipeline } from './pipeline.ts';
 import { RequestsInFlight } from './requests-in-flight.ts';
 import { StateTokens } from './state-tokens.ts';
@@ -179,7 +178,6 @@ export function world() {
       appliedIndex: () => state.applied,
     },
     stateTokens: new StateTokens(Buffer.from('key'), () => 'c1'),
-    answers: new KeptAnswers(store, {}, clock, 1_000_000),
     stages: {},
     transactor,
     receipts: new ReceiptService({ backend: store, transactor, clock, random: systemRandom, log: silentLog }),
@@ -193,7 +191,6 @@ export function world() {
         return made.get(raw.reveal());
       },
       byAccessor: (accessor: string) => made.get(accessor),
-      keysOf: ({ saltedId }: TokenEntry) => [`sys/token/id/${saltedId}`],
       stillGood: () => state.good,
       spendUseFirst: () => {
         spent.push('use');
@@ -338,6 +335,7 @@ export function world() {
     router,
     timers,
     looks,
+    mountOf,
     setMount,
     seen,
     sentOn,

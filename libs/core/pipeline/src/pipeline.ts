@@ -1,29 +1,23 @@
-import { AssertionFailure, LogGate, assert, isPromise, whenReady } from '@coffer/kernel';
+import { AssertionFailure, LogGate, isPromise, whenReady } from '@coffer/kernel';
 import type { MaybePromise, Secret } from '@coffer/kernel';
 import { BarrierError } from '@coffer/barrier';
-import type { Asking, BodyForm, Located } from '@coffer/core-api';
+import type { BodyForm, Located } from '@coffer/core-api';
 import { wellKnownPath } from '@coffer/core-mounts';
 import { RequestError } from '@coffer/sdk';
 import type { NamespaceRef, Request } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
-import { answerAgain, freedomOf, hasNewest } from './answer-again.ts';
-import type { AskedAgain, GivenAgain } from './answer-again.ts';
 import type { HaState } from '@coffer/storage';
 import { classify } from './classify-error.ts';
-import { DraftDesk } from './drafts/draft-desk.ts';
-import { licenceOf } from './drafts/licence.ts';
-import type { Licensable } from './drafts/licence.ts';
 import { ForwardPlaces } from './forward-places.ts';
 import type { ForwardSlots } from './forward-slots.ts';
 import { endTrial, isTriedOut } from './end-trial.ts';
-import type { KeptAnswer, Question } from './kept-answers.ts';
 import { LIFECYCLE } from './lifecycle.ts';
 import type { Outcome, Rendered } from './outcome.ts';
 import { isPassing } from './passing.ts';
 import { redirectTo } from './redirect.ts';
 import { doReleased } from './released-request.ts';
 import { render } from './render.ts';
-import type { AnsweredAlike, RequestObserver } from './request-observer.ts';
+import type { RequestObserver } from './request-observer.ts';
 import type { InFlight, RequestsInFlight } from './requests-in-flight.ts';
 import { runStages } from './run-stages.ts';
 import type { Passage, Unanswered } from './run-stages.ts';
@@ -31,7 +25,6 @@ import type { Run } from './run.ts';
 import { isRead } from './runs-where.ts';
 import { Sending, isUnanswered } from './sending.ts';
 import type { StageContext } from './stage.ts';
-import { auditAgain } from './stages/audit.stage.ts';
 import { isKnownAgain } from './stages/recall.stage.ts';
 import { isKnown, refuseLargeAtOpenPath, saltedIdAtOnce, vouchFor } from './vouching.ts';
 import { WaitingRoom } from './waiting-room.ts';
@@ -58,8 +51,6 @@ const LEADER_WAIT_MS_MAX = 10_000;
  * moves meanwhile and nothing was written, through the whole way again.
  */
 export class Pipeline {
-  /** For writes that other threads draft. */
-  readonly drafts: DraftDesk;
   readonly #context: StageContext;
   readonly #forwarder: RequestForwarder;
   readonly #slots: ForwardSlots | undefined;
@@ -76,59 +67,11 @@ export class Pipeline {
     this.#slots = slots;
     this.#inFlight = inFlight;
     this.#strangersFailures = new LogGate(context.clock);
-    const failed = (request: Request, error: unknown): Rendered => this.#failed(request, { kind: 'failure', error });
-    this.drafts = new DraftDesk({ ...context, inFlight, observer, failed });
   }
 
-  /**
-   * Never rejects: every failure is an answer.
-   *
-   * @param question for `answerAgain`, where the request may be asked again: the answer is a `GivenAgain` where it was
-   *   kept. That to a write may be `Licensable`.
-   */
-  handle(request: Request, question?: Question): MaybePromise<Rendered> {
-    return this.#through(request, (passage) => this.#again(request, passage), question);
-  }
-
-  /** See `answerAgain`. */
-  answerAgain(asked: AskedAgain): MaybePromise<GivenAgain | undefined> {
-    return answerAgain(asked, this.#context, this.#observer);
-  }
-
-  /**
-   * A kept answer that holds by the state here. Where it `isFreeOnceRecorded`, and the node `hasNewest` before, it may
-   * be given as soon as `record` is done; otherwise ask `answerAgain`.
-   */
-  findFree(question: Question): KeptAnswer | undefined {
-    const services = this.#context.node.services();
-    if (!services || this.#observer?.hearsEach || !services.audit.works) return undefined;
-    return services.answers.find(question);
-  }
-
-  /**
-   * Has audit devices record what `findFree` has found in this turn; without any there is no promise.
-   *
-   * @throws RequestError `audit-failed`
-   */
-  record(kept: KeptAnswer, asking: Asking): MaybePromise<void> {
-    const services = this.#context.node.services();
-    assert(services !== undefined, 'a node that has found an answer is unsealed');
-    return auditAgain(kept, services, asking);
-  }
-
-  /** Whether answers may be given again now whose basis holds; see `GivenAgain.isFree`. */
-  hasNewest(): MaybePromise<boolean> {
-    return hasNewest(this.#context);
-  }
-
-  /**
-   * Counts reads that were answered so.
-   *
-   * @param accessor of their mount
-   */
-  answeredFreely(accessor: string, reads: Pick<AnsweredAlike, 'byReaders' | 'times' | 'tookMs'>): void {
-    const mount = this.#context.node.services()?.router.byAccessor(accessor)?.entry;
-    this.#observer?.answeredAlike({ mount, operation: 'read', status: 200, ...reads });
+  /** Never rejects: every failure is an answer. */
+  handle(request: Request): MaybePromise<Rendered> {
+    return this.#through(request, (passage) => this.#again(request, passage));
   }
 
   /**
@@ -146,27 +89,15 @@ export class Pipeline {
   #through<T extends Rendered | undefined>(
     request: Request,
     unanswered: (passage: Unanswered) => MaybePromise<T>,
-    question?: Question,
   ): MaybePromise<Rendered | T> {
-    const answers = this.#context.node.services()?.answers;
-    // Before anything is read.
-    const since = answers?.now ?? 0n;
     const flight = this.#inFlight.add(request, this.#context.clock.nowMs());
     const begunMs = this.#context.clock.monotonicMs();
     const run = this.#newRun(request);
     const answer = (passage: Passage): MaybePromise<Rendered | T> => {
       if (!isAnswer(passage)) return this.#untilDone(flight, begunMs, run, unanswered(passage));
       const rendered = withHeaders(run, this.#render(request, passage));
-      const isAnswered = question && passage.kind === 'answered';
-      const kept = isAnswered ? answers?.keep(question, since, run, passage, rendered) : undefined;
       this.#done(flight, begunMs, run, rendered);
-      if (run.declared?.draft && passage.kind === 'answered' && !this.#observer?.hearsEach) {
-        const licensable: Licensable = { ...rendered, makeLicence: () => licenceOf(run, since, passage, rendered) };
-        return licensable;
-      }
-      if (!kept || !run.services) return rendered;
-      const again: GivenAgain = { ...rendered, kept, ...freedomOf(run.services, run.isCounted, this.#observer) };
-      return again;
+      return rendered;
     };
     const passage = this.#pass(run);
     return isPromise(passage) ? passage.then(answer) : answer(passage);

@@ -56,8 +56,6 @@ export interface Run {
   /** `create` told from `update`. */
   operation: Operation;
   decision?: Decision;
-  /** When the first of the rules ends that the decision may rest on, in milliseconds since 1970. */
-  allowedUntilMs?: number;
   /** Of others, for a request that was held until they approved it. */
   readonly authorizations?: readonly Authorization[];
   /** The request that this one was sent for: it is done next, and answers. */
@@ -70,12 +68,6 @@ export interface Run {
   headers?: Readonly<Record<string, string>> | undefined;
   /** The request goes the whole way again: it was counted before. */
   readonly isRepeated?: true;
-  /** Until when the answer holds if nothing is written, in milliseconds since 1970; undefined: nobody knows. */
-  validUntilMs?: number | undefined;
-  /** What such an answer was made from: all that was read of the store for it, but for what says who asks. */
-  keysRead?: readonly string[] | undefined;
-  /** A limit of requests has counted it. */
-  isCounted?: boolean;
   /** Of a login, by the limit of the role that it has found: it counts once, however often its transaction runs. */
   roleJudged?: Promise<void>;
   /** See `AuditEvent.notes`. */

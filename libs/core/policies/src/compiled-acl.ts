@@ -5,7 +5,6 @@ import { foldName, foldPath } from '@coffer/sdk';
 import type { Fields, FoldedPlaces, JsonObject, NamespaceRef, Operation } from '@coffer/sdk';
 import { AddressKeys, ruleAt } from './client-address.ts';
 import { allControlGroups, approvalFor, tellsWritesApart } from './control-group.ts';
-import { grantsEachWriteBelow } from './each-write.ts';
 import { parameterFault, restrictsParameters } from './parameters.ts';
 import { ruleBytes } from './rule-bytes.ts';
 import { RuleTable } from './rule-table.ts';
@@ -251,11 +250,6 @@ export class CompiledAcl implements Acl {
 
   #parameterFault(permission: Permission, namespace: NamespaceRef, path: string, data: JsonObject): string | undefined {
     return parameterFault(permission, data, fieldsAt(this.#router, namespace, path));
-  }
-
-  grantsEachWriteBelow(namespace: NamespaceRef, folder: string): boolean {
-    this.#refresh();
-    return !this.#router.foldsNames(namespace, folder) && grantsEachWriteBelow(this.#written, namespace.path + folder);
   }
 
   capabilities(namespace: NamespaceRef, asked: string): readonly Capability[] {

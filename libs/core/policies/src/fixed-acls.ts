@@ -4,7 +4,6 @@ import { refusal } from './compiled-acl.ts';
 /** What the root policy grants: everything. */
 export const ROOT_ACL: Acl = {
   decide: () => ROOT_DECISION,
-  grantsEachWriteBelow: () => true,
   capabilities: () => ['root'],
   maySubscribe: () => true,
   touches: () => true,
@@ -15,7 +14,6 @@ export const ROOT_ACL: Acl = {
 /** What a token may do whose entity is disabled or gone: nothing, whatever its policies grant. */
 export const BARRED_ACL: Acl = {
   decide: () => refusal('the entity of the token is disabled or gone'),
-  grantsEachWriteBelow: () => false,
   capabilities: () => ['deny'],
   maySubscribe: () => false,
   touches: () => false,

@@ -41,10 +41,6 @@ export class JointAcl implements Acl {
     };
   }
 
-  grantsEachWriteBelow(namespace: NamespaceRef, folder: string): boolean {
-    return this.#all.every((acl) => acl.grantsEachWriteBelow(namespace, folder));
-  }
-
   capabilities(namespace: NamespaceRef, path: string): readonly Capability[] {
     const sets = this.#all.map((acl) => acl.capabilities(namespace, path)).filter((set) => !set.includes('root'));
     const [first = ['root'], ...others] = sets;

@@ -51,8 +51,6 @@ export interface QuotaServiceDeps {
   readonly random: Random;
   readonly log: Log;
   readonly meter?: Meter;
-  /** Called when other rules count. */
-  readonly outdateAnswers?: () => void;
 }
 
 /** What requests are judged by. Replaced as a whole when something is written. */
@@ -121,7 +119,6 @@ export class QuotaService implements Quotas {
         if (this.#reading !== reading) return;
         this.#rules = rules;
         this.#reading = undefined;
-        this.#deps.outdateAnswers?.();
       },
       (error: unknown) => {
         if (this.#reading !== reading) return;
@@ -151,10 +148,6 @@ export class QuotaService implements Quotas {
   }
 
   // ---- requests
-
-  get limitsRequests(): boolean {
-    return this.#reading !== undefined || !this.#rules.limits.isEmpty;
-  }
 
   /** Counts a request of a client. @returns undefined where no limit is for it */
   judge(asked: RoutedRequest): MaybePromise<PartVerdict | undefined> {

@@ -39,15 +39,6 @@ function routerWith(...prefixes: string[]): MountRouter {
 const found = (router: MountRouter, path: string): string | undefined => router.mount(ROOT_NAMESPACE, path)?.prefix;
 
 describe('MountRouter', () => {
-  it('tells of each mount that comes or goes, once it is found or is not', () => {
-    const seen: unknown[] = [];
-    const router: MountRouter = new MountRouter(() => seen.push(found(router, 'kv/a')));
-    const kv = mount('kv/', 'a');
-    router.add(kv);
-    router.remove(kv);
-    expect(seen).toEqual(['kv/', undefined]);
-  });
-
   it('finds mounts at whole segments only', () => {
     const router = routerWith('kv/', 'team/a/kv/', 'auth/userpass/');
     expect(

@@ -36,12 +36,6 @@ export class MountRouter implements Router {
   #longestPrefix = 0;
   /** Accessors of the mounts that look at the certificates of clients. Asked for each connection. */
   readonly #wantCertificates = new Set<string>();
-  readonly #changed: (accessor: string) => void;
-
-  /** @param changed called with the accessor of each mount that is added or removed */
-  constructor(changed: (accessor: string) => void = () => undefined) {
-    this.#changed = changed;
-  }
 
   add(mount: LiveMount): void {
     const { entry, prefix } = mount;
@@ -52,7 +46,6 @@ export class MountRouter implements Router {
     this.#byAccessor.set(entry.accessor, mount);
     if (compiled(mount.type).wantsCertificates) this.#wantCertificates.add(entry.accessor);
     else this.#wantCertificates.delete(entry.accessor);
-    this.#changed(entry.accessor);
   }
 
   remove(mount: LiveMount): void {
@@ -60,7 +53,6 @@ export class MountRouter implements Router {
     const prefixes = this.#byNamespace.get(entry.namespace.id);
     if (prefixes?.get(prefix)?.entry.uuid === entry.uuid) prefixes.delete(prefix);
     if (prefixes?.size === 0) this.#byNamespace.delete(entry.namespace.id);
-    this.#changed(entry.accessor);
     const known = this.#byAccessor.get(entry.accessor);
     if (known?.prefix !== prefix || known.entry.namespace.id !== entry.namespace.id) return;
     this.#byAccessor.delete(entry.accessor);

@@ -113,10 +113,6 @@ export function alwaysActive(self: NodeAddress, sinceMs: number): HaCoordinator 
     self,
     state: () => state,
     onChange: () => () => undefined,
-    followAlone: (listener) => {
-      listener(true);
-      return () => undefined;
-    },
     stepDown: () => Promise.resolve(),
   };
 }

@@ -66,8 +66,7 @@ function filesOfSecret(names) {
     'README.md': readme(names, `The secrets engine \`${name}\`: keeps one value under each name.`, [
       ['items.path.ts', 'writes, reads and lists items'],
     ]),
-    'src/items.path.ts': `import { whenReady } from '@coffer/kernel';
-import { badRequest, collection, definePath, field, listPath } from '@coffer/sdk';
+    'src/items.path.ts': `import { badRequest, collection, definePath, field, listPath } from '@coffer/sdk';
 
 /** What is kept under a name. */
 interface Item {
@@ -87,8 +86,10 @@ export const itemPath = definePath('items/:name', {
   exists: (_: null, { name }, { view }) => items.has(view, name),
   read: {
     summary: 'Read an item',
-    handler: (_: null, { name }, { view }) =>
-      whenReady(items.get(view, name), (item) => item && { data: { value: item.value } }),
+    handler: async (_: null, { name }, { view }) => {
+      const item = await items.get(view, name);
+      return item && { data: { value: item.value } };
+    },
   },
   update: {
     summary: 'Write an item',
@@ -183,7 +184,7 @@ Configuration:
 };
 `,
     'src/roles.path.ts': `import { createHmac } from 'node:crypto';
-import { equalInConstantTime, whenReady } from '@coffer/kernel';
+import { equalInConstantTime } from '@coffer/kernel';
 import {
   RequestError,
   applyTokenFields,
@@ -222,11 +223,10 @@ export const rolePath = definePath('roles/:name', {
   exists: (_: MountContext, { name }, { view }) => roles.has(view, name),
   read: {
     summary: 'A role, without its secret',
-    handler: (_: MountContext, { name }, { view }) =>
-      whenReady(
-        roles.get(view, name),
-        (role): Response | undefined => role && { data: describeTokenParameters(role.parameters) },
-      ),
+    handler: async (_: MountContext, { name }, { view }): Promise<Response | undefined> => {
+      const role = await roles.get(view, name);
+      return role && { data: describeTokenParameters(role.parameters) };
+    },
   },
   update: {
     summary: 'Make or change a role',

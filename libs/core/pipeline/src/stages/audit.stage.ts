@@ -2,8 +2,7 @@ import { isPromise, onceForEach } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { EngineType, ErrorCode, PathDeclaration } from '@coffer/sdk';
-import type { Asking, AuditEvent, AuditedNames } from '@coffer/core-api';
-import type { KeptAnswer } from '../kept-answers.ts';
+import type { AuditEvent, AuditedNames } from '@coffer/core-api';
 import type { CoreServices } from '../node-status.ts';
 import type { Answered, Outcome } from '../outcome.ts';
 import type { Run } from '../run.ts';
@@ -92,18 +91,6 @@ export function auditResponse(
   if (!isRecorded(run, services) || outcome.kind === 'relayed') return;
   const event = outcome.kind === 'failed' ? eventOfFailure(run, atMs, outcome.error) : eventOf(run, atMs, outcome);
   return guarded(services.audit.response(event));
-}
-
-const eventOfKept = onceForEach(({ run, outcome }: KeptAnswer) => eventOf(run, run.nowMs, outcome));
-
-/**
- * Both entries of an answer that is given again. Nothing happens between them, so that devices get them together.
- *
- * @throws RequestError `audit-failed`
- */
-export function auditAgain(kept: KeptAnswer, services: CoreServices, asking: Asking): MaybePromise<void> {
-  if (!isRecorded(kept.run, services)) return;
-  return guarded(services.audit.again(eventOfKept(kept), asking));
 }
 
 function textOf(error: RequestError): string {

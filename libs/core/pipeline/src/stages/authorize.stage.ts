@@ -52,8 +52,6 @@ export function authorize(run: Run, services: CoreServices): MaybePromise<void> 
 function judge(run: Run, acl: Acl, operation: Operation): Decision {
   const { request, token, path } = run;
   if (!token) throw denied(run);
-  // Before the decision: a rule that ends meanwhile may have allowed it.
-  run.allowedUntilMs = acl.validUntilMs;
   const principal = { token, acl, connection: request.connection };
   return decide(principal, accessOf(run, operation), path !== undefined && needsSudo(path, operation));
 }

@@ -31,7 +31,6 @@ function follow(run: Run, services: CoreServices, verdict: PartVerdict, { log }:
 }
 
 function note(run: Run, verdict: PartVerdict): void {
-  run.isCounted = true;
   verdict.told?.();
   if (verdict.headers) run.headers = { ...run.headers, ...verdict.headers };
 }

@@ -40,9 +40,7 @@ export function contextFor(run: Run, transaction: Transaction, warnings: string[
     offLoop: (work, ...args) => offLoop(run, work, args),
     outside: (intent, work) => outside(run, intent, work),
     leaseTerms: (terms) => leaseTerms(run, terms),
-    validUntil: (endMs) => {
-      run.validUntilMs = Math.min(run.validUntilMs ?? endMs, endMs);
-    },
+    validUntil: () => undefined,
     account: run.loginAttempt?.account,
     transaction,
     mount,
@@ -128,7 +126,6 @@ function serveNow(run: Run, services: CoreServices): MaybePromise<Answered> {
     run.outside?.beginRun();
     // Another run of the same transaction may have refused the write.
     if (decision) run.decision = decision;
-    run.validUntilMs = run.keysRead = undefined;
     const answered = whenReady(refuseGone(run, services, transaction), () =>
       whenReady(judgeToken(run, services, transaction), () => handle(run, services, transaction)),
     );
@@ -187,8 +184,6 @@ function handle(run: Run, services: CoreServices, transaction: Transaction): May
     whenReady(judgeRead(run, services, transaction, answered), () => answered);
   return whenReady(whenReady(handled, allowed), (answered) => {
     noteKept(run, services, transaction);
-    if (run.validUntilMs !== undefined && !transaction.dirty && !transaction.listed)
-      run.keysRead = transaction.keysRead;
     const response = withAllowedHeaders(route.mount, answered, run.path);
     // On the active node a change waits for those who are within.
     if (transaction.epoch === undefined && run.pass !== undefined) route.mount.gate?.confirm(run.pass);

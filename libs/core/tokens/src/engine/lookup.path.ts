@@ -1,6 +1,5 @@
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
-import { coreContext } from '@coffer/core-api';
 import type { TokenEntry } from '@coffer/core-api';
 import type { TokenEngineDeps } from './deps.ts';
 import { findByAccessor, findToken, ownToken } from './find-token.ts';
@@ -57,12 +56,6 @@ async function describe(
  */
 const issueTime = ({ createdMs }: TokenEntry): string => new Date(createdMs).toISOString().replace('Z', '001Z');
 
-/** When the caller's token has a whole second less to live: then it is told another `ttl`. */
-function endOfTtlMs(context: RequestContext): number {
-  const { expiresMs = 0 } = coreContext(context).token ?? {};
-  return expiresMs === 0 ? Number.POSITIVE_INFINITY : context.nowMs + 1 + ((expiresMs - context.nowMs - 1) % 1000);
-}
-
 export function lookupPaths(deps: TokenEngineDeps): readonly PathDeclaration<null>[] {
   const byText = async (text: string, context: RequestContext): Promise<Response> => {
     const wanted = text === '' ? ownToken(context) : text;
@@ -78,11 +71,7 @@ export function lookupPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
   const lookupSelf = {
     summary: 'The own token',
     runs: 'any' as const,
-    handler: async (_: null, _fields: object, context: RequestContext): Promise<Response> => {
-      const response = await byText('', context);
-      context.validUntil(endOfTtlMs(context));
-      return response;
-    },
+    handler: (_: null, _fields: object, context: RequestContext): Promise<Response> => byText('', context),
   };
   return [
     definePath('lookup', {

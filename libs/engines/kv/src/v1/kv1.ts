@@ -1,14 +1,22 @@
-import { coerce, coerceFields, definePath, field, isRawJson, listResponse, pageFields, pageOf } from '@coffer/sdk';
+import {
+  badRequest,
+  coerce,
+  coerceFields,
+  definePath,
+  field,
+  isRawJson,
+  listResponse,
+  pageFields,
+  pageOf,
+} from '@coffer/sdk';
 import type { EngineType, MountContext, Page, Response } from '@coffer/sdk';
-import { whenReady } from '@coffer/kernel';
-import type { MaybePromise } from '@coffer/kernel';
 import { folderOf } from '../folder-of.ts';
+import { refuseFolder } from '../refuse-folder.ts';
 import { isPaged, scanBelow } from '../scan-below.ts';
 import { scanResponse } from '../scan-response.ts';
 import { entryRecords } from './entry-records.ts';
 import type { Entry } from './entry-records.ts';
 import { kv1Secrets } from './secret-tree.ts';
-import { draft } from './write-entry.work.ts';
 
 /** KV version 1: values as they are, the last one only. */
 export interface Kv1 {
@@ -41,26 +49,33 @@ const entryPath = definePath(':path*', {
   exists: (_: Kv1, { path }, { view }) => entryRecords.has(view, path),
   read: {
     summary: 'Read a secret',
-    handler: ({ mount }: Kv1, { path }, context): MaybePromise<Response | undefined> =>
-      whenReady(entryRecords.get(context.view, path), (entry) => {
-        if (!entry) return undefined;
-        context.validUntil(Number.POSITIVE_INFINITY);
-        return { data: entry, lease: { id: '', durationSeconds: hintOf(entry, mount), renewable: false } };
-      }),
+    handler: async ({ mount }: Kv1, { path }, { view }): Promise<Response | undefined> => {
+      const entry = await entryRecords.get(view, path);
+      return entry && { data: entry, lease: { id: '', durationSeconds: hintOf(entry, mount), renewable: false } };
+    },
   },
-  update: { summary: 'Write a secret', onlyStores: true, handler: draft.handler, draft },
+  update: {
+    summary: 'Write a secret',
+    onlyStores: true,
+    handler: async ({ mount }: Kv1, { path }, { view, request }): Promise<undefined> => {
+      refuseFolder(path);
+      if (Object.keys(request.data).length === 0) throw badRequest('missing data fields');
+      entryRecords.put(view, path, request.data);
+      await mount.events.send(view, { type: 'kv-v1/write', path, dataPath: path, modified: true });
+    },
+  },
   delete: {
     summary: 'Delete a secret',
     onlyStores: true,
-    handler: ({ mount }: Kv1, { path }, { view }): MaybePromise<undefined> => {
+    handler: async ({ mount }: Kv1, { path }, { view }): Promise<undefined> => {
       entryRecords.delete(view, path);
-      return whenReady(mount.events.send(view, { type: 'kv-v1/delete', path, modified: true }), () => undefined);
+      await mount.events.send(view, { type: 'kv-v1/delete', path, modified: true });
     },
   },
   list: {
     summary: 'List the secrets of a folder',
-    handler: (_: Kv1, { path, ...page }, { view }) =>
-      whenReady(entryRecords.list(view, folderOf(path), pageIn(page)), (keys) => listResponse(keys)),
+    handler: async (_: Kv1, { path, ...page }, { view }) =>
+      listResponse(await entryRecords.list(view, folderOf(path), pageIn(page))),
   },
   scan: {
     summary: 'List all secrets below a folder',

@@ -1,8 +1,8 @@
-import type { DraftContext, RequestContext } from '@coffer/sdk';
+import type { RequestContext } from '@coffer/sdk';
 import type { Author, KeyRecord, VersionRecord } from './records.ts';
 
 /** Undefined where nobody asked: an upgrade writes by itself. */
-export function authorOf({ caller }: DraftContext, operation: Author['operation']): Author | undefined {
+export function authorOf({ caller }: RequestContext, operation: Author['operation']): Author | undefined {
   return caller && { actor: caller.displayName, client_id: caller.entityId, operation };
 }
 

@@ -1,5 +1,3 @@
-import { whenReady } from '@coffer/kernel';
-import type { MaybePromise } from '@coffer/kernel';
 import { RequestError, definePath, field } from '@coffer/sdk';
 import type { ReadableView, Response } from '@coffer/sdk';
 import { refuseFolder } from '../refuse-folder.ts';
@@ -8,37 +6,32 @@ import { checkAndSet, warningsOfOptions } from './check-and-set.ts';
 import { elsewhere } from './elsewhere.ts';
 import type { Kv2 } from './kv2.ts';
 import { mergePatch } from './merge-patch.ts';
-import { configOf, isGone, keyRecords, versionData, versionOf } from './records.ts';
+import { configOf, isGone, keyRecords, newKey, versionData, versionOf } from './records.ts';
 import type { KeyRecord, VersionData } from './records.ts';
 import { sentData } from './sent-data.ts';
 import { tellNewest } from './tell.ts';
 import { getData } from './version-store.ts';
-import { draft } from './write-data.work.ts';
 import { inNewestForm, writeVersion } from './write-version.ts';
 
 /**
  * A version, or the newest for 0 and below: its number, its key and its data; `data` is undefined where it may not be
  * shown.
  */
-export function readVersion(
+export async function readVersion(
   view: ReadableView,
   path: string,
   version: number,
   nowMs: number,
-): MaybePromise<
-  { readonly key: KeyRecord; readonly version: number; readonly data: VersionData | undefined } | undefined
-> {
-  return whenReady(keyRecords.get(view, path), (key) => {
-    if (!key) return undefined;
-    const wanted = version <= 0 ? key.currentVersion : version;
-    const record = versionOf(key, wanted);
-    if (!record) return undefined;
-    if (isGone(record, nowMs)) return { key, version: wanted, data: undefined };
-    return whenReady(getData(view, path, record), (data) => {
-      if (data === undefined) throw new RequestError('internal', 'the data of a version is missing');
-      return { key, version: wanted, data };
-    });
-  });
+): Promise<{ readonly key: KeyRecord; readonly version: number; readonly data: VersionData | undefined } | undefined> {
+  const key = await keyRecords.get(view, path);
+  if (!key) return undefined;
+  const wanted = version <= 0 ? key.currentVersion : version;
+  const record = versionOf(key, wanted);
+  if (!record) return undefined;
+  if (isGone(record, nowMs)) return { key, version: wanted, data: undefined };
+  const data = await getData(view, path, record);
+  if (data === undefined) throw new RequestError('internal', 'the data of a version is missing');
+  return { key, version: wanted, data };
 }
 
 export const dataPath = definePath('data/:path*', {
@@ -56,17 +49,31 @@ export const dataPath = definePath('data/:path*', {
   exists: (_: Kv2, { path }, { view }) => keyRecords.has(view, path),
   read: {
     summary: 'Read a version',
-    handler: (_: Kv2, { path, version }, context): MaybePromise<Response | undefined> =>
-      whenReady(readVersion(context.view, path, version, context.nowMs), (found) => {
-        if (!found) return undefined;
-        const metadata = versionData(found.key, found.version);
-        if (found.data === undefined) return { status: 404, data: { data: null, metadata } };
-        context.validUntil(versionOf(found.key, found.version)?.deletedMs || Number.POSITIVE_INFINITY);
-        return { data: { data: found.data, metadata } };
-      }),
+    handler: async (_: Kv2, { path, version }, { view, nowMs }): Promise<Response | undefined> => {
+      const found = await readVersion(view, path, version, nowMs);
+      if (!found) return undefined;
+      const metadata = versionData(found.key, found.version);
+      if (found.data === undefined) return { status: 404, data: { data: null, metadata } };
+      return { data: { data: found.data, metadata } };
+    },
   },
   list: { summary: 'Tells where the list is', handler: (_: Kv2, { path }) => elsewhere(path, 'metadata', 'lists') },
-  update: { summary: 'Write a new version', onlyStores: true, handler: draft.handler, draft },
+  update: {
+    summary: 'Write a new version',
+    onlyStores: true,
+    handler: async (engine: Kv2, { path, options }, context): Promise<Response> => {
+      const { view, nowMs } = context;
+      refuseFolder(path);
+      const data = sentData(context);
+      const config = await configOf(engine, view);
+      const key = await keyRecords.get(view, path);
+      checkAndSet(options, config, key);
+      const before = await inNewestForm(engine.mount, view, key ?? newKey(nowMs));
+      const after = writeVersion(view, path, before, config, data, nowMs, authorOf(context, key ? 'update' : 'create'));
+      await tellNewest(engine, view, 'data-write', path, after);
+      return { data: versionData(after, after.currentVersion), ...warningsOfOptions(options) };
+    },
+  },
   patch: {
     summary: 'Merge into the newest version (RFC 7396)',
     onlyStores: true,

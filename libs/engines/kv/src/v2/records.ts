@@ -1,8 +1,9 @@
 import { isoTime, whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { collection, singleton } from '@coffer/sdk';
-import type { Collection, DraftEngine, ReadableView } from '@coffer/sdk';
+import type { Collection, ReadableView } from '@coffer/sdk';
 import { keyText, parseKey } from './key-record.codec.ts';
+import type { Kv2 } from './kv2.ts';
 
 /** Without a limit of its own, a key keeps so many versions. */
 export const DEFAULT_VERSIONS_MAX = 10;
@@ -70,7 +71,7 @@ export type VersionData = Readonly<Record<string, unknown>> | null;
 export const configRecord = singleton<Kv2Config>('config');
 
 /** Until somebody writes them, the settings are those of the mount's options. */
-export const configOf = ({ mount }: DraftEngine, view: ReadableView): MaybePromise<Kv2Config> =>
+export const configOf = ({ mount }: Kv2, view: ReadableView): MaybePromise<Kv2Config> =>
   whenReady(configRecord.get(view), (config) => config ?? firstConfig(mount.options()));
 
 const firstConfig = (options: Readonly<Record<string, string>>): Kv2Config =>

@@ -1,9 +1,9 @@
 import { badRequest } from '@coffer/sdk';
-import type { DraftContext } from '@coffer/sdk';
+import type { RequestContext } from '@coffer/sdk';
 import type { VersionData } from './records.ts';
 
 /** The `data` member as it was sent: `null` is not the same as nothing. @throws RequestError */
-export function sentData({ request }: Pick<DraftContext, 'request'>): VersionData {
+export function sentData({ request }: RequestContext): VersionData {
   const data = Object.hasOwn(request.data, 'data') ? request.data.data : undefined;
   if (data === undefined) throw badRequest('no data provided');
   // an empty list is a map of nothing, as Go decodes it

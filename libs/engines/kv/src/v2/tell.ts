@@ -1,5 +1,5 @@
 import type { MaybePromise } from '@coffer/kernel';
-import type { DraftEngine, StorageView } from '@coffer/sdk';
+import type { StorageView } from '@coffer/sdk';
 import type { Kv2 } from './kv2.ts';
 import type { KeyRecord } from './records.ts';
 
@@ -8,7 +8,7 @@ const LISTS = { delete: 'deleted_versions', undelete: 'undeleted_versions', dest
 
 /** A version was added, or the newest one deleted. */
 export function tellNewest(
-  { mount }: DraftEngine,
+  { mount }: Kv2,
   view: StorageView,
   operation: 'data-write' | 'data-patch' | 'data-delete',
   path: string,

@@ -1,21 +1,13 @@
-import { whenReady } from '@coffer/kernel';
-import type { MaybePromise } from '@coffer/kernel';
-import type { DraftEngine, StorageView } from '@coffer/sdk';
+import type { MountContext, StorageView } from '@coffer/sdk';
 import { PACKED_FROM_FORMAT } from './key-record.codec.ts';
 import { DEFAULT_VERSIONS_MAX, deletionMs, keyRecords } from './records.ts';
 import type { Author, KeyRecord, Kv2Config, VersionData } from './records.ts';
 import { deleteData, fitsInside, putData } from './version-store.ts';
 
 /** A key in the form in which it is to be written: packed, once all nodes read that. */
-export function inNewestForm(
-  { system }: DraftEngine['mount'],
-  view: StorageView,
-  key: KeyRecord,
-): MaybePromise<KeyRecord> {
+export async function inNewestForm({ system }: MountContext, view: StorageView, key: KeyRecord): Promise<KeyRecord> {
   if (key.isPacked) return key;
-  return whenReady(system.dataFormat(view), (format) =>
-    format < PACKED_FROM_FORMAT ? key : { ...key, isPacked: true },
-  );
+  return (await system.dataFormat(view)) < PACKED_FROM_FORMAT ? key : { ...key, isPacked: true };
 }
 
 /** Adds a version to a key and lets the oldest fall off; data and metadata of those that do are deleted. */

@@ -1,12 +1,7 @@
-/**
- * Writes that reader threads draft (docs/design/drafts.md): clients cannot tell them from others, none is lost or made
- * twice, and none gets past what would stop another write.
- */
+/** Writes on connections that stay open: none is lost or made twice, and each is authorized anew. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
 import { after, afterEach, before, describe, it } from 'node:test';
-import { load, requestText } from '../bench/wrk.mjs';
 import { Cluster } from '../cluster.mjs';
 import { nowNs } from '../chaos/clock.mjs';
 import { eventually, pause } from '../program.mjs';
@@ -18,8 +13,8 @@ let cluster;
 let mounts = 0;
 const clients = [];
 
-async function start(nodes, settings = 'reader_threads = 2\n') {
-  cluster = await Cluster.start({ nodes, settings });
+async function start(nodes) {
+  cluster = await Cluster.start({ nodes });
 }
 const stop = () => cluster?.stop();
 afterEach(() => clients.splice(0).forEach((client) => client.end()));
@@ -38,11 +33,6 @@ async function tokenFor(kv, more = '') {
   return (await cluster.must('POST', 'auth/token/create', { policies: [kv] })).auth.client_token;
 }
 
-async function drafted(node) {
-  const { body } = await cluster.request(node, 'GET', 'sys/metrics?format=prometheus');
-  return Number(/^vault_core_drafted_writes(?:\{[^}]*\})? (\d+)/m.exec(body)?.[1]);
-}
-
 function clientOf(node, token = cluster.token, more = '') {
   const client = new SteadyClient(node, token, more);
   clients.push(client);
@@ -51,80 +41,21 @@ function clientOf(node, token = cluster.token, more = '') {
 
 const SECRET = { data: { a: 'b' } };
 
-/** Writes until a thread drafts that. */
-async function untilDrafted(client, path) {
-  const node = await cluster.active();
-  await eventually('a write is drafted', async () => {
-    for (let count = 0; count < 8; count++) assert.ok([200, 204].includes((await client.write(path, SECRET)).status));
-    const before = await drafted(node);
-    await client.write(path, SECRET);
-    return (await drafted(node)) > before;
-  });
+/** Writes a few times, so that the connection is authenticated and every cache on the way is filled. */
+async function warmUp(client, path) {
+  for (let count = 0; count < 3; count++) assert.ok([200, 204].includes((await client.write(path, SECRET)).status));
   return client;
 }
 
-const drafting = async (path, token, more) => untilDrafted(clientOf(await cluster.active(), token, more), path);
+const warmClient = async (path, token, more) => warmUp(clientOf(await cluster.active(), token, more), path);
 
-/** All of an answer that does not change from time to time, or from mount to mount. */
-const lasting = ({ head, text }) =>
-  (head + text)
-    .replace(/^(date|x-vault-index|content-length): .*$/gim, '$1')
-    .replace(/"request_id":"[^"]{36}"|\d{4}-\d\d-\d\dT[\d:.]+Z|kv-\d+/g, '');
-
-/** Writes of all kinds, by name and body. */
-const VARIOUS = [
-  ...Array.from({ length: 12 }, (_, count) => ['many', { data: { count, text: 'ä€𝄞'.repeat(count * 4) } }]),
-  ['numbers', '{"data":{"large":12345678901234567890,"exact":1.50,"__proto__":1,"half":"\\ud800"}}'],
-  ['a%20b/%C3%A4', SECRET],
-  ['a%2Fb', SECRET],
-  ['described', SECRET],
-  ...[0, 0, 1, '2', 'x'].map((cas) => ['counted', { ...SECRET, options: { cas } }]),
-  ...[{}, { data: null }, { data: [] }, { data: 'text' }, { ...SECRET, more: 1 }, { ...SECRET, path: 'other' }].map(
-    (body) => ['odd', body],
-  ),
-  ...['', '[]', '{"data":', `${'{"data":'.repeat(600)}1${'}'.repeat(600)}`, Buffer.from([0x7b, 0xff])].map((body) => [
-    'bad',
-    body,
-  ]),
-  ...['', 'folder/', 'a//b', 'a/../b', 'a%00', '%ff', 'a?help=1', 'a?x=1'].map((name) => [name, SECRET]),
-  ['large', { data: { a: 'x'.repeat(17_000) } }],
-];
-
-describe('a write that is drafted', () => {
+describe('a write on a connection that has written before', () => {
   before(() => start(1));
   after(stop);
 
-  for (const [version, folder] of [
-    ['1', ''],
-    ['2', 'data/'],
-  ])
-    it(`has the answer and the effect of one that goes the whole way, in KV ${version}`, async () => {
-      const [node] = cluster.nodes;
-      const [ours, theirs] = [await mount(version), await mount(version)];
-      if (version === '2')
-        for (const kv of [ours, theirs])
-          await cluster.must('POST', `${kv}/metadata/described`, { custom_metadata: { ü: '€' } });
-      const client = await drafting(`${ours}/${folder}first`);
-      // With this header a write gets no licence.
-      const other = clientOf(node, cluster.token, 'X-Vault-Inconsistent: allow-stale\r\n');
-      const before = await drafted(node);
-      for (const [name, body] of VARIOUS) {
-        const answers = [await client.write(`${ours}/${folder}${name}`, body)];
-        answers.push(await other.write(`${theirs}/${folder}${name}`, body));
-        assert.equal(lasting(answers[0]), lasting(answers[1]), name);
-      }
-      assert.ok((await drafted(node)) >= before + 18);
-      const read = async (path) =>
-        lasting({ head: '', text: JSON.stringify((await cluster.request(node, 'GET', path)).body) });
-      const versions = version === '2' ? [2, 3, 11].map((number) => `data/many?version=${number}`) : [];
-      const names = ['many', 'numbers', 'a%20b/%C3%A4', 'a/b', 'odd'].map((name) => folder + name);
-      for (const path of [...names, ...versions, 'metadata/many', 'metadata/counted'])
-        assert.equal(await read(`${ours}/${path}`), await read(`${theirs}/${path}`), path);
-    });
-
   it('stays in its order among requests that are sent at once', async () => {
     const path = `${await mount()}/data/a`;
-    const client = await drafting(path);
+    const client = await warmClient(path);
     const first = (await client.write(path, SECRET)).data.version;
     for (let count = 0; count < 40; count++) {
       client.send(client.request(path, SECRET));
@@ -138,8 +69,8 @@ describe('a write that is drafted', () => {
     const whole = await mount('2', 'team/');
     const kv = whole.slice('team/'.length);
     const [byHeader, byPath] = [
-      await drafting(`${kv}/data/a`, cluster.token, 'X-Vault-Namespace: team\r\n'),
-      await drafting(`${whole}/data/b`),
+      await warmClient(`${kv}/data/a`, cluster.token, 'X-Vault-Namespace: team\r\n'),
+      await warmClient(`${whole}/data/b`),
     ];
     assert.match((await byHeader.write(`${kv}/data/c`, SECRET)).head, /x-vault-namespace: team/);
     assert.equal((await byPath.write(`${whole}/data/c`, SECRET)).data.version, 2);
@@ -150,7 +81,7 @@ describe('a write that is drafted', () => {
 
   it('gets past no rule beside its folder', async () => {
     const kv = await mount();
-    const client = await drafting(
+    const client = await warmClient(
       `${kv}/data/own/a`,
       await tokenFor(kv, `path "${kv}/data/other*" { capabilities = ["deny"] }`),
     );
@@ -169,14 +100,14 @@ describe('a write that is drafted', () => {
     it(`is refused from the moment that ${what}`, async () => {
       const kv = await mount();
       const token = await tokenFor(kv);
-      const client = await drafting(`${kv}/data/a`, token);
+      const client = await warmClient(`${kv}/data/a`, token);
       await change(kv, token);
       assert.equal((await client.write(`${kv}/data/a`, SECRET)).status, status);
     });
 
   it('is counted by a rate limit from the moment that there is one', async () => {
     const kv = await mount();
-    const client = await drafting(`${kv}/data/a`);
+    const client = await warmClient(`${kv}/data/a`);
     await cluster.must('POST', 'sys/quotas/rate-limit/few', { path: `${kv}/data/b`, rate: 2, interval: '1h' });
     for (let count = 0; count < 20; count++) await client.write(`${kv}/data/a`, SECRET);
     const statuses = [];
@@ -187,7 +118,7 @@ describe('a write that is drafted', () => {
 
   it('is recorded from the moment that there is an audit device', async () => {
     const path = `${await mount()}/data/a`;
-    const client = await drafting(path);
+    const client = await warmClient(path);
     const file = `${cluster.folder}/audit.log`;
     await cluster.must('PUT', 'sys/audit/file', { type: 'file', options: { file_path: file } });
     for (let count = 0; count < 20; count++) await client.write(path, SECRET);
@@ -203,7 +134,7 @@ describe('a write that is drafted', () => {
     const heard = [];
     socket.onmessage = ({ data }) => heard.push(JSON.parse(data).data.event.metadata);
     await eventually('it is subscribed', () => socket.readyState === WebSocket.OPEN);
-    const client = await drafting(`${kv}/data/a`);
+    const client = await warmClient(`${kv}/data/a`);
     const { version } = (await client.write(`${kv}/data/a`, SECRET)).data;
     await eventually('all events are heard', () => heard.length === version);
     socket.close();
@@ -214,76 +145,37 @@ describe('a write that is drafted', () => {
     const [node] = cluster.nodes;
     const kv = await mount();
     const path = `${kv}/data/a`;
-    // Each draft reads it, and none writes it under the new key.
+    // Each write reads it, and none stores it under the new key.
     await cluster.must('POST', `${kv}/config`, { max_versions: 5 });
-    const client = await drafting(path);
+    const client = await warmClient(path);
     await cluster.must('POST', 'sys/rotate', {});
-    await untilDrafted(client, path);
+    await warmUp(client, path);
     const { version } = (await client.write(path, SECRET)).data;
     const archive = await save(cluster, node);
     await client.write(path, SECRET);
     assert.equal((await restore(cluster, node, archive)).status, 204);
     assert.equal((await client.write(path, SECRET)).data.version, version + 1);
-    await untilDrafted(client, path);
+    await warmUp(client, path);
     await cluster.must('PUT', 'sys/seal');
     assert.ok([0, 503].includes((await client.write(path, SECRET)).status));
     await cluster.unseal(node);
     await cluster.ready();
-    await drafting(path);
+    await warmClient(path);
   });
 });
 
-describe('a node with one reader thread', () => {
-  before(() => start(1, 'reader_threads = 1\n'));
-  after(stop);
-
-  it('drafts nothing', async () => {
-    const path = `${await mount()}/data/a`;
-    for (const client of [1, 2, 3].map(() => clientOf(cluster.nodes[0])))
-      for (let count = 0; count < 50; count++) assert.equal((await client.write(path, SECRET)).status, 200);
-    assert.equal(await drafted(cluster.nodes[0]), 0);
-  });
-});
-
-// A machine with one core starts no reader thread.
-describe('a node without a setting for reader threads', { skip: availableParallelism() < 2 }, () => {
-  /** Rests as long as the work took. So the node is busy for half of its time at most, however slow the machine is. */
-  async function calmly(work) {
-    const begunMs = performance.now();
-    await work();
-    await pause(20 + performance.now() - begunMs);
-  }
-
-  // The node's first look at its load reaches back to its start.
-  before(() => calmly(() => start(1, '')));
-  after(stop);
-
-  it('drafts under a load of writes, and not before', async () => {
-    const [kv, [node], { token }] = [await mount(), cluster.nodes, cluster];
-    const client = clientOf(node);
-    for (let count = 0; count < 70; count++)
-      await calmly(async () => assert.equal((await client.write(`${kv}/data/calm`, SECRET)).status, 200));
-    assert.equal(await drafted(node), 0);
-    const write = (_, index) => requestText('POST', `${kv}/data/k${index}`, { token, body: SECRET });
-    const requests = Array.from({ length: 1000 }, write);
-    const until = eventually('writes are drafted', async () => (await drafted(node)) > 1000);
-    await Promise.all([until, load({ port: node.apiPort, requests, seconds: 600, connections: 128, until })]);
-  });
-});
-
-describe('writes that the leader of three drafts', () => {
+describe('writes at the leader of three nodes', () => {
   before(() => start(3));
   after(stop);
 
   it('are linearizable with reads and writes at all nodes', async () => {
     const kv = await mount('1');
-    const active = await cluster.active();
     const writers = [
-      await drafting(`${kv}/first`),
-      await drafting(`${kv}/first`),
+      await warmClient(`${kv}/first`),
+      await warmClient(`${kv}/first`),
       clientOf((await cluster.standbys())[0]),
     ];
-    const [operations, before] = [[], await drafted(active)];
+    const operations = [];
     let writing = writers.length;
     const write = async (writer, client) => {
       for (let count = 0; count < 100; count++) {
@@ -310,7 +202,6 @@ describe('writes that the leader of three drafts', () => {
     await Promise.all([...writers.map(write), ...cluster.nodes.map(read)]);
     const result = checkLinearizable(registerModel, operations);
     assert.equal(result.verdict, 'linearizable', result.offence && printOffence(result.offence));
-    assert.ok((await drafted(active)) > before + 50);
   });
 
   /**
@@ -324,12 +215,11 @@ describe('writes that the leader of three drafts', () => {
     await cluster.must('POST', `${kv}/config`, { max_versions: 1000 });
     const active = await cluster.active();
     const writers = [];
-    while (writers.length < 12) writers.push(await drafting(`${kv}/data/first-${writers.length}`));
-    const [writes, before] = [[], await drafted(active)];
+    while (writers.length < 12) writers.push(await warmClient(`${kv}/data/first-${writers.length}`));
+    const writes = [];
     let hasHappened = false;
     const write = async (writer, index) => {
       for (let count = 0, after = 0; after < 5; count++, after += Number(hasHappened)) {
-        // Records with many more versions are too large for a draft.
         const [name, value] = [`k${(index + count) % 6}-${Math.floor(count / 50)}`, `${index}-${count}`];
         const answer = await writer.write(`${kv}/data/${name}`, { data: { value } });
         writes.push({ name, value, ...answer });
@@ -337,7 +227,7 @@ describe('writes that the leader of three drafts', () => {
       }
     };
     const all = Promise.all(writers.map(write));
-    await eventually('writes are drafted', async () => (await drafted(active)) > before + 100);
+    await eventually('writes are under way', () => writes.length > 100);
     await happen(active);
     hasHappened = true;
     await all;

@@ -1,5 +1,4 @@
-import { connect } from 'node:net';
-import type { Socket } from 'node:net';
+import { Socket, connect } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { jest } from '@jest/globals';
 import { silentLog, systemClock, systemRandom } from '@coffer/kernel';
@@ -11,8 +10,6 @@ import { BodyBudget } from './body-budget.ts';
 import { Listener } from './listener.ts';
 import type { ListenerOptions } from './listener-options.ts';
 import { BASE, talk } from './open-listener.fixture.ts';
-import { readerBeside } from './readers/beside.fixture.ts';
-import type { ReaderBeside } from './readers/beside.fixture.ts';
 import { RequestHandler } from './request-handler.ts';
 import { ResponseHeaders } from './response-headers.ts';
 
@@ -45,23 +42,17 @@ function answerTo({ operation, path, data, headers, token, connection }: Request
 
 interface Front {
   readonly listener: Listener;
-  /** Its own, and that of a reader beside it. */
-  readonly ports: readonly number[];
-  /** Of requests that came by `node:http`. */
-  readonly byNode: jest.Mock<RequestHandler['handle']>;
   readonly isKnown: jest.Mock<() => Promise<boolean>>;
 }
 
 const fronts: Front[] = [];
-const readers: ReaderBeside[] = [];
 afterEach(async () => {
-  for (const { link } of readers.splice(0)) link.retire();
   await Promise.all(fronts.splice(0).map(({ listener }) => listener.close(0)));
 });
 
-async function openOne(
-  options: Partial<ListenerOptions>,
-  handle: (request: Request) => unknown,
+async function open(
+  options: Partial<ListenerOptions> = {},
+  handle: (request: Request) => unknown = answerTo,
   bodies = new BodyBudget(),
 ): Promise<Front> {
   const isKnown = jest.fn(() => Promise.resolve(true));
@@ -73,8 +64,6 @@ async function openOne(
     saltedIdAtOnce: () => undefined,
     vouchFor: () => Promise.resolve(),
     handle,
-    answerAgain: () => undefined,
-    findFree: () => undefined,
   } as unknown as Pipeline;
   const namespaces = { resolve: (path: string, rest: string) => ({ namespace: { id: path, path }, path: rest }) };
   const responseHeaders = new ResponseHeaders({ default: { 'x-all': 'a' }, '4xx': { 'x-refused': 'b' } });
@@ -89,37 +78,17 @@ async function openOne(
     },
     { bodyBytesMax: 2000, bodyTimeoutMs: 0, requestDurationMsMax: 90_000, responseHeaders },
   );
-  const byNode = jest.fn(handler.handle.bind(handler));
-  handler.handle = byNode;
   const listener = new Listener(handler, (_, response) => response.end('page'), { ...BASE, ...options });
   await listener.open();
-  const beside = options.leanFront && !options.tls ? [await readerBeside(listener)] : [];
-  readers.push(...beside);
-  const ports = [listener.port, ...beside.map(({ port }) => port)];
-  const front = { listener, ports, byNode, isKnown };
+  const front = { listener, isKnown };
   fronts.push(front);
   return front;
 }
 
-/** The lean front, and `node:http` alone. */
-const openBoth = (
-  options: Partial<ListenerOptions> = {},
-  handle: (request: Request) => unknown = answerTo,
-): Promise<readonly [Front, Front]> =>
-  Promise.all([openOne({ ...options, leanFront: true }, handle), openOne(options, handle)]);
-
 const withoutDate = (heard: string): string => heard.replaceAll(/^Date: .*$/gm, 'Date');
 
-/** What both say to the same bytes, also where a reader passes them on. */
-const hearBoth = (both: readonly Front[], sent: readonly (string | Buffer)[]): Promise<readonly string[]> =>
-  Promise.all(
-    both.map(async ({ ports }) => {
-      const [heard = '', ...relayed] = await Promise.all(ports.map((port) => talk(port, sent)));
-      for (const other of relayed)
-        expect([sent.join(''), withoutDate(other)]).toEqual([sent.join(''), withoutDate(heard)]);
-      return withoutDate(heard);
-    }),
-  );
+const hear = async ({ listener }: Front, sent: readonly (string | Buffer)[]): Promise<string> =>
+  withoutDate(await talk(listener.port, sent));
 
 const HOST = 'Host: x\r\n';
 const get = (path: string, more = ''): string => `GET /v1/${path} HTTP/1.1\r\n${HOST}${more}\r\n`;
@@ -127,7 +96,7 @@ const post = (path: string, body: string, more = ''): string =>
   `POST /v1/${path} HTTP/1.1\r\n${HOST}${more}Content-Length: ${String(Buffer.byteLength(body))}\r\n\r\n${body}`;
 const END = get('end', 'Connection: close\r\n');
 
-/** What the lean front answers itself. */
+/** Each gets one response, and its connection stays open. */
 const PLAIN: readonly string[] = [
   get('a'),
   get('a?list=true&x=%20'),
@@ -155,7 +124,7 @@ const PLAIN: readonly string[] = [
   post('a', '{}').replace('POST', 'PATCH'),
 ];
 
-/** What it leaves to `node:http`, or what nobody takes. */
+/** Unusual or malformed requests. */
 const ODD: readonly string[] = [
   get('odd'),
   get('a').replace('/v1/', '/ui/'),
@@ -218,40 +187,42 @@ function numbers(seed: number): (below: number) => number {
   };
 }
 
-describe('both fronts', () => {
-  it('say the same to plain requests, one by one and behind one another', async () => {
-    const both = await openBoth();
+describe('raw requests', () => {
+  it('get the same responses one by one and pipelined', async () => {
+    const front = await open();
+    const last = await hear(front, [END]);
+    let singly = '';
     for (const text of PLAIN) {
-      const [lean, node] = await hearBoth(both, [text + END]);
-      expect(lean).toBe(node);
-      expect(lean).toMatch(/"path":"end"[^]*$/);
+      const heard = await hear(front, [text + END]);
+      expect([
+        text,
+        heard.match(/^HTTP\/1\.1 \d{3} |(?<=[^\n])HTTP\/1\.1 \d{3} /gm)?.length,
+        heard.endsWith(last),
+      ]).toEqual([text, 2, true]);
+      singly += heard.slice(0, -last.length);
     }
-    const [lean, node] = await hearBoth(both, [PLAIN.join('') + END]);
-    expect(lean).toBe(node);
-    expect(both[0].byNode).not.toHaveBeenCalled();
-    expect(both[1].byNode).toHaveBeenCalledTimes(PLAIN.length * 3 + 1);
+    expect(await hear(front, [PLAIN.join('') + END])).toBe(singly + last);
   });
 
-  it('say the same to what is odd or broken, also behind and before plain requests', async () => {
-    const both = await openBoth();
+  it('that are malformed do not disturb the response before them', async () => {
+    const front = await open();
+    const first = (await hear(front, [get('a') + END])).split(/(?=HTTP\/1\.1 )/)[0] ?? '';
+    expect(first).toContain('"path":"a"');
     for (const text of ODD) {
-      const [lean, node] = await hearBoth(both, [get('a') + text + END]);
-      expect([text, lean]).toEqual([text, node]);
-      expect(lean).toContain('"path":"a"');
+      const heard = await hear(front, [get('a') + text + END]);
+      expect([text, heard.slice(0, first.length)]).toEqual([text, first]);
     }
   });
 
-  it('say the same to the same bytes, cut anywhere', async () => {
+  it('get the same responses wherever their bytes are cut', async () => {
     const next = numbers(1);
-    // One byte that is another may leave a request without its end: then both wait for that.
-    const both = await openBoth({ headerTimeoutMs: 4000, idleTimeoutMs: 4000 });
+    const front = await open();
     // The connection of a request without a reader for its body ends or goes on as the body is late or not.
-    const all = [...PLAIN, ...ODD].filter((text) => !text.includes('b'.repeat(2000)) && !text.endsWith('abc'));
+    const all = PLAIN.filter((text) => !text.includes('b'.repeat(2000)) && !/^(PATCH|POST \/v1\/streamed)/.test(text));
     const heard = Array.from({ length: 100 }, async () => {
       const text = Array.from({ length: 1 + next(5) }, () => all[next(all.length)]).join('') + END;
-      const bytes = Buffer.from(changed(text, next), 'latin1');
-      const [lean, node] = await hearBoth(both, cutUp(bytes, next));
-      expect([bytes.toString('latin1'), lean]).toEqual([bytes.toString('latin1'), node]);
+      const bytes = Buffer.from(text);
+      expect([text, await hear(front, cutUp(bytes, next))]).toEqual([text, await hear(front, [bytes])]);
     });
     await Promise.all(heard);
   });
@@ -267,13 +238,6 @@ function cutUp(bytes: Buffer, next: (below: number) => number): readonly Buffer[
   return pieces;
 }
 
-/** Now and then with one byte that is another. */
-function changed(text: string, next: (below: number) => number): string {
-  if (next(3) > 0) return text;
-  const at = next(text.length);
-  return text.slice(0, at) + String.fromCharCode(next(2) === 0 ? next(256) : 32 + next(95)) + text.slice(at + 1);
-}
-
 /** Opens a connection, and collects what it hears. */
 function dial(port: number): { readonly socket: Socket; readonly heard: () => string; readonly ended: Promise<void> } {
   const socket = connect({ port, host: '127.0.0.1', noDelay: true });
@@ -286,31 +250,24 @@ async function until(holds: () => boolean): Promise<void> {
   while (!holds()) await new Promise((next) => setTimeout(next, 1));
 }
 
-describe('a connection on the lean front', () => {
+describe('a connection', () => {
   it('may have TLS, and the address that a proxy tells', async () => {
     const { certPem: cert, keyPem: key } = await certify('CN=server');
     const proxyProtocol = { behavior: 'use_always', authorizedAddrs: [] } as const;
-    const [lean, node] = await openBoth({ proxyProtocol, tls: { cert, key } });
-    const [first, second] = await Promise.all(
-      [lean, node].map(async ({ listener }) => {
-        const { socket } = dial(listener.port);
-        socket.write('PROXY TCP4 10.1.2.3 192.168.0.1 12345 443\r\n');
-        const secured = connectTls({ socket, rejectUnauthorized: false });
-        let heard = '';
-        secured
-          .on('data', (chunk: Buffer) => (heard += chunk.toString('latin1')))
-          .write(get('a') + post('late', '{}') + END);
-        await new Promise((resolve) => secured.on('close', resolve));
-        return withoutDate(heard);
-      }),
-    );
-    expect(first).toBe(second);
-    expect(first?.match(/"from":"10\.1\.2\.3"/g)).toHaveLength(3);
-    expect(lean.byNode).not.toHaveBeenCalled();
+    const { listener } = await open({ proxyProtocol, tls: { cert, key } });
+    const { socket } = dial(listener.port);
+    socket.write('PROXY TCP4 10.1.2.3 192.168.0.1 12345 443\r\n');
+    const secured = connectTls({ socket, rejectUnauthorized: false });
+    let heard = '';
+    secured
+      .on('data', (chunk: Buffer) => (heard += chunk.toString('latin1')))
+      .write(get('a') + post('late', '{}') + END);
+    await new Promise((resolve) => secured.on('close', resolve));
+    expect(heard.match(/"from":"10\.1\.2\.3"/g)).toHaveLength(3);
   });
 
   it('is no stranger any more once it has shown a good token', async () => {
-    const [{ listener, isKnown }] = await openBoth();
+    const { listener, isKnown } = await open();
     const { socket, heard } = dial(listener.port);
     const ask = async (more: string, count: number): Promise<void> => {
       socket.write(get('a', more));
@@ -326,14 +283,11 @@ describe('a connection on the lean front', () => {
     socket.destroy();
   });
 
-  it('ends when its client asks nothing in time, as it does with node:http', async () => {
-    const both = await openBoth({ headerTimeoutMs: 300, idleTimeoutMs: 300 });
-    const [lean, node] = await hearBoth(both, []);
-    expect(lean).toMatch(/^HTTP\/1\.1 408 /);
-    expect(lean).toBe(node);
-    expect((await hearBoth(both, [get('a')]))[0]).toMatch(/^HTTP\/1\.1 200 /);
-    // The head that does not come to an end is for `node:http`.
-    expect((await hearBoth(both, [get('a'), get('a').slice(0, -2)]))[0]).toMatch(/200 OK[^]* 408 /);
+  it('ends when its client asks nothing in time', async () => {
+    const front = await open({ headerTimeoutMs: 300, idleTimeoutMs: 300 });
+    expect(await hear(front, [])).toMatch(/^HTTP\/1\.1 408 /);
+    expect(await hear(front, [get('a')])).toMatch(/^HTTP\/1\.1 200 /);
+    expect(await hear(front, [get('a'), get('a').slice(0, -2)])).toMatch(/200 OK[^]* 408 /);
   });
 
   it('gives up an answer that takes too long, and tells its handler that the client is gone', async () => {
@@ -342,14 +296,34 @@ describe('a connection on the lean front', () => {
       given = signal;
       return new Promise(() => undefined);
     };
-    const [{ listener }] = await openBoth({ writeTimeoutMs: 20 }, never);
+    const { listener } = await open({ writeTimeoutMs: 20 }, never);
     expect(await talk(listener.port, [post('a', '{}')])).toBe('');
     await until(() => given?.aborted === true);
   });
 
+  it('outlasts the idle timeout while its streamed response has nothing to send', async () => {
+    const more = Promise.withResolvers<undefined>();
+    async function* quiet(): AsyncGenerator<Uint8Array> {
+      yield Buffer.from('one');
+      await more.promise;
+      yield Buffer.from('two');
+    }
+    const timeouts = jest.spyOn(Socket.prototype, 'setTimeout');
+    const { listener } = await open({}, () => ({ status: 200, headers: {}, body: quiet() }));
+    const { socket, heard, ended } = dial(listener.port);
+    socket.write(END);
+    await until(() => heard().includes('one'));
+    const served = (timeouts.mock.contexts as Socket[]).find(({ localPort }) => localPort === listener.port);
+    timeouts.mockRestore();
+    expect(served?.emit('timeout')).toBe(true);
+    more.resolve(undefined);
+    await ended;
+    expect(heard()).toContain('two');
+  });
+
   it('tells its client to go elsewhere, and closes when nothing is asked', async () => {
     let finish = (): void => undefined;
-    const [{ listener }] = await openBoth({}, (request) =>
+    const { listener } = await open({}, (request) =>
       request.path === 'wait'
         ? new Promise((resolve) => (finish = () => resolve(answerTo(request))))
         : answerTo(request),
@@ -371,8 +345,8 @@ describe('a connection on the lean front', () => {
     const asked: string[] = [];
     const body = 'x'.repeat(20_000_000);
     const bodies = new BodyBudget(50_000_000);
-    const { listener } = await openOne(
-      { leanFront: true },
+    const { listener } = await open(
+      {},
       ({ path }) => {
         asked.push(path);
         return { status: 200, headers: {}, body };
