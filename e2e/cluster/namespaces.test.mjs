@@ -123,10 +123,10 @@ describe('namespaces in a cluster of three', () => {
     const [standby] = await cluster.standbys();
     await ask(standby, 'PUT', 'sys/namespaces/large', {});
     await ask(standby, 'POST', 'large/sys/mounts/kv', { type: 'kv' });
-    for (const name of ['a', 'b', 'c'])
-      await ask(standby, 'PUT', `large/kv/from/${name}`, { text: 'x'.repeat(400_000) });
+    // Just fits under its own name, and not under a much longer one.
+    await ask(standby, 'PUT', 'large/kv/from/a', { text: 'x'.repeat(1024 * 1024 - 1000) });
     for (const isPreview of [true, false]) {
-      const body = { from: 'kv/from/', to: 'kv/to/', dry_run: isPreview };
+      const body = { from: 'kv/from/', to: `kv/${'t'.repeat(2000)}/`, dry_run: isPreview };
       const answer = await cluster.request(standby, 'POST', 'large/sys/secrets/copy', { body });
       assert.equal(answer.status, 413, `dry_run=${isPreview}`);
       assert.match(answer.body.errors[0], /max_entry_size/);

@@ -27,10 +27,10 @@ import { valueOfNull } from './zero-value.ts';
  */
 
 /**
- * Texts of a list, unless the field says otherwise: such lists are compared with each other, which costs the product of
- * their lengths.
+ * Texts of a list, unless the field says otherwise: Vault's default `max_json_array_element_count`. A field whose items
+ * are each compared with a list of patterns sets a lower limit.
  */
-const ITEMS_MAX = 2000;
+const ITEMS_MAX = 10_000;
 /**
  * Characters of a list that comes as one text, and of a number or duration: longer ones are none, and take long to
  * read.
@@ -245,9 +245,7 @@ function asInnerText(name: string, item: unknown): string {
   return item === null ? '' : asText(name, sentText(item));
 }
 
-/** Blocks of addresses are found by their sizes, however many there are. */
-const itemsMaxOf = ({ itemsMax, spelling }: Field<unknown>): number =>
-  itemsMax ?? (spelling === 'cidr' ? 5 * ITEMS_MAX : ITEMS_MAX);
+const itemsMaxOf = ({ itemsMax }: Field<unknown>): number => itemsMax ?? ITEMS_MAX;
 
 const tooMany = (name: string, itemsMax: number): RequestError =>
   badRequest(

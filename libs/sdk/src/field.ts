@@ -75,7 +75,7 @@ export interface FieldOptions<D> {
    * there, too.
    */
   readonly alsoIn?: string;
-  /** How many texts a list may have; 2,000 if left out, of blocks of addresses 10,000. */
+  /** How many texts a list may have; 10,000 if left out. */
   readonly itemsMax?: number;
   /** Groups of values that do the same: who denies one denies the others. Who allows one allows no other. */
   readonly sameValues?: readonly (readonly unknown[])[];

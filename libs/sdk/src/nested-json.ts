@@ -8,7 +8,10 @@ export interface JsonLimits {
   readonly membersMax: number;
 }
 
-export const DEFAULT_JSON_LIMITS: JsonLimits = { depthMax: 300, membersMax: 50_000 };
+export const DEFAULT_JSON_LIMITS: JsonLimits = { depthMax: 300, membersMax: 500_000 };
+
+/** Of JSON within one text field. A body may hold many such texts. */
+const NESTED_MEMBERS_MAX = 50_000;
 
 const QUOTE = 0x22;
 const COMMA = 0x2c;
@@ -37,7 +40,7 @@ export function parseNestedJson(text: string): unknown {
  */
 export function refuseLargeJson(text: string): void {
   if (!isTooMuch(text)) return;
-  const [members, levels] = [String(DEFAULT_JSON_LIMITS.membersMax), String(DEFAULT_JSON_LIMITS.depthMax)];
+  const [members, levels] = [String(NESTED_MEMBERS_MAX), String(DEFAULT_JSON_LIMITS.depthMax)];
   throw badRequest(`JSON in a text: expected at most ${members} members and ${levels} levels of nesting`);
 }
 
@@ -49,9 +52,9 @@ function isTooMuch(text: string): boolean {
     if (code === QUOTE) {
       for (at++; at < text.length && text.charCodeAt(at) !== QUOTE; at++) if (text.charCodeAt(at) === BACKSLASH) at++;
     } else if (code === 0x7b || code === 0x5b) {
-      if (++depth > DEFAULT_JSON_LIMITS.depthMax || ++members > DEFAULT_JSON_LIMITS.membersMax) return true;
+      if (++depth > DEFAULT_JSON_LIMITS.depthMax || ++members > NESTED_MEMBERS_MAX) return true;
     } else if (code === 0x7d || code === 0x5d) depth--;
-    else if (code === COMMA && ++members > DEFAULT_JSON_LIMITS.membersMax) return true;
+    else if (code === COMMA && ++members > NESTED_MEMBERS_MAX) return true;
   }
   return false;
 }

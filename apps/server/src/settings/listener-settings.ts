@@ -8,12 +8,6 @@ import { splitAddress } from './server-flags.ts';
 import { BODY_BYTES_MAX, BODY_TIMEOUT_MS, REQUEST_DURATION_MS } from './settings.ts';
 import type { ListenerSettings, StorageSettings } from './settings.ts';
 
-/**
- * The largest body whose contents may fit into an entry: as escapes (`\ud83d\ude00`), JSON takes three times as many
- * bytes. A larger one would be read, sent on and encrypted before it is refused, and hold up others for seconds.
- */
-const bodyBytesOf = (entryBytesMax: number): number => 3 * entryBytesMax + 64 * 1024;
-
 /** One listener, ready to be opened. @throws ConfigError for certificates that cannot be used */
 export function listenerSettings(
   listener: ListenerConfig,
@@ -21,7 +15,6 @@ export function listenerSettings(
   storage: StorageSettings,
 ): ListenerSettings {
   const { tls, socket, jsonDepthMax: depthMax, jsonSizes: sizes } = listener;
-  const storableBytesMax = storage.kind === 'raft' ? bodyBytesOf(storage.entryBytesMax) : Number.POSITIVE_INFINITY;
   const certificate = tls && new RenewableTls(listener.address, tls);
   const responseHeaders = responseHeadersOf(listener, config, storage);
   const bytesMax = listener.requestBytesMax ?? BODY_BYTES_MAX;
@@ -37,7 +30,7 @@ export function listenerSettings(
       ...(responseHeaders ? { responseHeaders } : {}),
     },
     handler: {
-      bodyBytesMax: Math.min(storableBytesMax, bytesMax <= 0 ? Number.POSITIVE_INFINITY : bytesMax),
+      bodyBytesMax: bytesMax <= 0 ? Number.POSITIVE_INFINITY : bytesMax,
       bodyTimeoutMs: listener.readTimeoutSeconds === undefined ? BODY_TIMEOUT_MS : listener.readTimeoutSeconds * 1000,
       requestDurationMsMax: durationSeconds ? durationSeconds * 1000 : REQUEST_DURATION_MS,
       ...(listener.forwardedFor ? { forwardedFor: listener.forwardedFor } : {}),
@@ -51,7 +44,14 @@ export function listenerSettings(
       ...(responseHeaders ? { responseHeaders } : {}),
       ...(depthMax === undefined && !sizes
         ? {}
-        : { jsonLimits: { ...DEFAULT_JSON_LIMITS, ...optional('depthMax', depthMax), ...optional('sizes', sizes) } }),
+        : {
+            jsonLimits: {
+              depthMax: depthMax ?? DEFAULT_JSON_LIMITS.depthMax,
+              // Each member is at least one token.
+              membersMax: Math.max(DEFAULT_JSON_LIMITS.membersMax, sizes?.tokensMax ?? 0),
+              ...optional('sizes', sizes),
+            },
+          }),
     },
     ...optional('closes', listener.closes),
     ...(certificate && {

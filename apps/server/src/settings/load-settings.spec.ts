@@ -77,14 +77,19 @@ api_addr = "http://127.0.0.1:8200"`,
 
 describe('the largest body', () => {
   it.each([
-    ['', '', 3_211_264],
-    ['max_entry_size = 2097152', '', 6_356_992],
-    ['max_entry_size = 67108864', '', 33_554_432],
+    ['', '', 33_554_432],
+    ['max_entry_size = 2097152', '', 33_554_432],
     ['', 'max_request_size = 1000', 1000],
-    ['', 'max_request_size = -1', 3_211_264],
-  ])('with %j and %j is %s: no more can be stored', (ofStorage, ofListener, bodyBytesMax) => {
+    ['', 'max_request_size = -1', Number.POSITIVE_INFINITY],
+  ])('with %j and %j is %s', (ofStorage, ofListener, bodyBytesMax) => {
     expect(settingsOf(ofStorage, ofListener).listeners[0]?.handler).toMatchObject({ bodyBytesMax });
   });
+});
+
+it('accepts as many JSON members as max_json_token allows tokens', () => {
+  const membersMaxOf = (tokens: number): number | undefined =>
+    settingsOf('', `max_json_token = ${String(tokens)}`).listeners[0]?.handler.jsonLimits?.membersMax;
+  expect([1000, 2_000_000].map(membersMaxOf)).toEqual([500_000, 2_000_000]);
 });
 
 describe('the length of the log', () => {

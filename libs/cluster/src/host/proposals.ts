@@ -5,6 +5,12 @@ import { notActive } from './node-errors.ts';
 import type { PendingWrites } from './pending-writes.ts';
 import type { RaftSession } from './raft-session.ts';
 
+/**
+ * The largest batch, unless `max_entry_size` is larger. A batch is one log entry and so one message, of which every
+ * release accepts 64 MiB. Changing the members of a group writes about 800 bytes for each.
+ */
+const BATCH_BYTES_MAX = 32 << 20;
+
 export interface ProposingNode {
   readonly writes: PendingWrites;
   readonly entryBytesMax: number;
@@ -35,8 +41,8 @@ export class Proposals {
     const refusal = this.#refusal(batch);
     if (refusal !== undefined) return Promise.reject(refusal);
     const data = encodeBatch(batch.ops);
-    const tooLarge = this.#refuseEntry(data);
-    return tooLarge ? Promise.reject(tooLarge) : this.#queue(data, batch.epoch);
+    const oversize = this.#refuseEntry(batch.ops, data);
+    return oversize ? Promise.reject(oversize) : this.#queue(data, batch.epoch);
   }
 
   /** See `Backend.epochForWrite`; docs/design/standbys.md has the argument. */
@@ -49,14 +55,20 @@ export class Proposals {
 
   /** See `Backend.refuseSize`. */
   refuseSize(ops: readonly WriteOp[]): StorageError | undefined {
-    return refuseKeys(ops) ?? this.#refuseEntry(encodeBatch(ops));
+    return refuseKeys(ops) ?? this.#refuseEntry(ops, encodeBatch(ops));
   }
 
-  #refuseEntry({ length }: Uint8Array): StorageError | undefined {
+  /** `max_entry_size` limits each record, as in Vault, where each is an entry of its own. */
+  #refuseEntry(ops: readonly WriteOp[], { length }: Uint8Array): StorageError | undefined {
     const { entryBytesMax } = this.#node;
     if (length <= entryBytesMax) return undefined;
-    const text = `the write has ${String(length)} bytes: expected at most ${String(entryBytesMax)} (max_entry_size)`;
-    return new StorageError('too-large', `${text}; nothing was written`);
+    for (const op of ops) {
+      const bytes = op.kind === 'put' ? Buffer.byteLength(op.key) + op.value.length : 0;
+      if (bytes > entryBytesMax) return tooLarge(bytes, `${String(entryBytesMax)} (max_entry_size)`);
+    }
+    const batchBytesMax = Math.max(BATCH_BYTES_MAX, entryBytesMax);
+    if (length <= batchBytesMax) return undefined;
+    return tooLarge(length, `${String(batchBytesMax)} in one transaction, so make the change in several requests`);
   }
 
   /** An entry of the node's own. @throws StorageError `not-active` */
@@ -82,3 +94,6 @@ export class Proposals {
     return refuseKeys(batch.ops);
   }
 }
+
+const tooLarge = (bytes: number, limit: string): StorageError =>
+  new StorageError('too-large', `the write has ${String(bytes)} bytes: expected at most ${limit}; nothing was written`);

@@ -89,6 +89,18 @@ describe('a cluster of one node', () => {
     expect(await node.write({ epoch, ops: [op('ü'.repeat(4096))] })).toBeDefined();
   });
 
+  it('limits each value by max_entry_size, and a batch to 32 MiB', async () => {
+    const node = await cluster.bootstrap('a');
+    const batch = (count: number): WriteOp[] =>
+      Array.from({ length: count }, (_, at) => ({ kind: 'put', key: String(at), value: new Uint8Array(1_000_000) }));
+    const tooLarge = { code: 'too-large', message: expect.stringContaining('at most 33554432') };
+    expect(node.refuseSize(batch(34))).toMatchObject(tooLarge);
+    await expect(node.write({ epoch: epochOf(node), ops: batch(34) })).rejects.toMatchObject(tooLarge);
+    expect(await node.list('')).toEqual([]);
+    await node.write({ epoch: epochOf(node), ops: batch(9) });
+    expect(await node.list('')).toHaveLength(9);
+  });
+
   it('tells its roles in order, and takes no part while sealed', async () => {
     const node = await cluster.open('a');
     const states: HaState['role'][] = [];

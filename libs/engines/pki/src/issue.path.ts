@@ -25,6 +25,9 @@ import { validityFor, withinIssuer } from './validity.ts';
 import type { TimeWish } from './validity.ts';
 import { withoutEffect } from './without-effect.ts';
 
+/** Each name is compared with all patterns of the role. A certificate of 64 KiB holds hardly more. */
+const NAMES = { itemsMax: 2000 };
+
 /** Leases have whole seconds, and end up to so much before their certificates. */
 const ENDING_MS = 2000;
 
@@ -40,12 +43,12 @@ export const certificateSecret = defineSecretType('certificate', {
 
 export const subjectFields = {
   common_name: field.string('The name.'),
-  alt_names: field.commaStrings('Further names, and mail addresses.'),
+  alt_names: field.commaStrings('Further names, and mail addresses.', NAMES),
   ip_sans: field.commaStrings('Addresses.'),
-  uri_sans: field.commaStrings('URIs.'),
-  other_sans: field.commaStrings('Names of other kinds, as OID;UTF8:text.'),
+  uri_sans: field.commaStrings('URIs.', NAMES),
+  other_sans: field.commaStrings('Names of other kinds, as OID;UTF8:text.', NAMES),
   serial_number: field.string('Serial number of the subject, not of the certificate.'),
-  user_ids: field.commaStrings('User ids of the subject.'),
+  user_ids: field.commaStrings('User ids of the subject.', NAMES),
   exclude_cn_from_sans: field.bool('The common name stands in the subject alone.'),
 };
 

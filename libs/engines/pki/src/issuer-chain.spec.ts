@@ -23,12 +23,12 @@ describe('chains of issuers', () => {
     expect(await engine.list('issuers')).toEqual([]);
   });
 
-  it('take a hundred certificates at a time, each once', async () => {
+  it('take 500 certificates at a time, each once', async () => {
     const { certPem } = await certify('CN=root', { authority: true });
-    await expect(engine.update('issuers/import/cert', { pem_bundle: certPem.repeat(101) })).rejects.toThrow(
-      'pem_bundle: expected at most 100 certificates',
+    await expect(engine.update('issuers/import/cert', { pem_bundle: certPem.repeat(501) })).rejects.toThrow(
+      'pem_bundle: expected at most 500 certificates',
     );
-    await engine.update('issuers/import/cert', { pem_bundle: certPem.repeat(100) });
+    await engine.update('issuers/import/cert', { pem_bundle: certPem.repeat(500) });
     expect(await engine.list('issuers')).toHaveLength(1);
   });
 

@@ -6,7 +6,7 @@ import type { PemBlock } from '@coffer/x509';
 const PEM_LENGTH_MIN = 75;
 
 /** Keys, or certificates, of one bundle. */
-const BUNDLED_MAX = 100;
+const BUNDLED_MAX = 500;
 
 const CERTIFICATE_LABELS = ['CERTIFICATE', 'X509 CERTIFICATE'];
 /** Other programs write these beside keys and certificates. */

@@ -15,6 +15,9 @@ import type { FieldValues, PathDeclaration, RequestContext, Response, TokenParam
 import { roles } from './role.ts';
 import type { TokenRole } from './role.ts';
 
+/** Each is compared with every policy of a new token. */
+const GLOBS_MAX = 2000;
+
 const roleFields = {
   role_name: field.name('Name of the role.', { word: true }),
   allowed_policies: field.commaStrings('Policies that tokens may have; without, any that the caller has.', {
@@ -25,9 +28,11 @@ const roleFields = {
     spelling: 'policy-name',
     newerName: 'allowed_policies',
     opaque: true,
+    itemsMax: GLOBS_MAX,
   }),
   disallowed_policies_glob: field.commaStrings('As disallowed_policies; * stands for any text.', {
     spelling: 'policy-name',
+    itemsMax: GLOBS_MAX,
   }),
   allowed_entity_aliases: field.commaStrings('Aliases that a caller may name as entity_alias.', { spelling: 'folded' }),
   orphan: field.bool('Makes tokens without a parent.'),
