@@ -105,9 +105,12 @@ export function definePasswordChange<E extends { readonly mount: MountContext },
     try {
       if (!isDone) await change(engine, { ...former, nextPassword: password }, { name, password, signal });
     } catch (error) {
-      if (error instanceof RequestError && error.code === 'bad-request')
+      if (!(error instanceof RequestError && error.code === 'bad-request')) throw error;
+      // An earlier attempt may have arrived late, so that this one was rejected as a reuse.
+      if (begun === undefined || !(await isSet(engine, former, { name, password, signal }))) {
         await edit(engine, name, (record) => ({ ...record, nextPassword: undefined }));
-      throw error;
+        throw error;
+      }
     }
     await edit(engine, name, async (record, view) => ({
       ...(await keep(engine, record, { name, password, former, view })),

@@ -16,6 +16,8 @@ function lock() {
     fault: undefined as Error | undefined,
     takes: true,
     remembers: false,
+    /** Applied just before the next change. */
+    delayed: undefined as string | undefined,
   };
   let made = 0;
   const changing = definePasswordChange('lock', {
@@ -24,6 +26,7 @@ function lock() {
     change: async (_: { readonly mount: MountContext }, { password: present, nextPassword }, { password }) => {
       server.asked.push(password);
       await Promise.resolve();
+      server.password = server.delayed ?? server.password;
       if (server.remembers && server.password === password) throw badRequest('it is the present one');
       if (server.password !== present && server.password !== nextPassword) throw new Error('locked out');
       if (server.takes) server.password = password;
@@ -66,6 +69,16 @@ describe('a password that is changed outside', () => {
     await Promise.all([engine.update('rotate'), engine.update('rotate'), engine.update('rotate')]);
     expect(server.asked).toEqual(['made-1', 'made-2', 'made-3']);
     expect(await stored()).toEqual({ password: server.password });
+    await engine.close();
+  });
+
+  it('is kept where a retry is rejected because the first attempt arrived late', async () => {
+    const { server, engine, stored } = await opened();
+    Object.assign(server, { fault: new RequestError('internal', 'timeout'), takes: false, remembers: true });
+    await expect(engine.update('rotate')).rejects.toThrow('timeout');
+    server.delayed = 'made-1';
+    await engine.clock.advance(60_000);
+    expect(await stored()).toEqual({ password: 'made-1' });
     await engine.close();
   });
 
