@@ -1,6 +1,4 @@
 import { RequestError } from '@coffer/sdk';
-import type { Connection } from './connection.ts';
-import type { Database } from './database.ts';
 import type { PasswordChange } from './driver/database-driver.ts';
 
 interface Change extends PasswordChange {
@@ -17,14 +15,9 @@ interface Change extends PasswordChange {
  * @throws RequestError `bad-request` only where the former password is right
  */
 export async function changePassword(
-  database: Database,
-  dbName: string,
-  connection: Connection,
+  set: (change: PasswordChange) => Promise<void>,
   { former, ...change }: Change,
-  signal: AbortSignal,
 ): Promise<void> {
-  const set = (one: PasswordChange): Promise<void> =>
-    database.ask(dbName, connection, signal, (driver, until) => driver.changePassword(one, until));
   const refusal = await refusalOf(set(change));
   if (!refusal) return;
   if (former === '') throw refusal;

@@ -144,7 +144,10 @@ function connectionOf(fields: Fields, before: Connection | undefined): Connectio
     throw badRequest(`plugin_version: there is only the one that is built in, not "${fields.plugin_version}"`);
   const details = detailsOf(fields, before?.details ?? {});
   // New credentials end a rotation that hung.
-  const isTold = fields.password !== undefined || fields.username !== undefined || fields.connection_url !== undefined;
+  const isTold =
+    fields.password !== undefined ||
+    details.username !== before?.details.username ||
+    fields.connection_url?.includes('{{password}}') === false;
   const rotation = rotationOf(fields, before?.rotation);
   if (details.self_managed && (details.username || details.password))
     throw badRequest('self_managed goes without username and password');

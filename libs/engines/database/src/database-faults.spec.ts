@@ -231,6 +231,36 @@ describe('the database engine, when something goes wrong', () => {
     await engine.read('creds/app');
   });
 
+  it.each([
+    ['sets none', 'SELECT 1'],
+    ['sets another', `ALTER ROLE "{{name}}" PASSWORD '{{password}}-typo'`],
+  ])('keeps the old root password where the rotation statement %s', async (username, statement) => {
+    const engine = await world.open();
+    await world.run(`CREATE ROLE "${username}" CREATEROLE LOGIN PASSWORD 'old-pw'`);
+    const login = { username, password: 'old-pw', max_idle_connections: -1 };
+    await engine.update('config/pg', { ...login, root_rotation_statements: statement });
+    await expect(engine.update('rotate-root/pg')).rejects.toMatchObject({
+      status: 400,
+      message: expect.stringContaining('the old password was restored') as string,
+    });
+    expect(await world.letsIn(username, 'old-pw')).toBe(true);
+    expect((await connections.get(engine.mount.view, 'pg'))?.nextPassword).toBeUndefined();
+    await engine.read('creds/app');
+  });
+
+  it('keeps both root passwords while neither can be verified, also when the same URL is written', async () => {
+    const engine = await world.open();
+    await world.run(`CREATE ROLE barred SUPERUSER LOGIN PASSWORD 'barred-pw'`);
+    const root_rotation_statements = `ALTER ROLE "{{name}}" NOLOGIN PASSWORD '{{password}}'`;
+    await engine.update('config/pg', { username: 'barred', password: 'barred-pw', root_rotation_statements });
+    await expect(engine.update('rotate-root/pg')).rejects.toMatchObject({ status: 500 });
+    const { details, nextPassword = '' } = (await connections.get(engine.mount.view, 'pg')) ?? {};
+    expect(details?.password).toBe('barred-pw');
+    await world.run(`ALTER ROLE barred LOGIN PASSWORD '${nextPassword}'`);
+    await engine.update('config/pg', { connection_url: world.url, username: 'barred' });
+    await engine.read('creds/app');
+  });
+
   it('changes no password that it could not use', async () => {
     const engine = await world.open();
     const written = world.url.replace('{{username}}:{{password}}', 'steward:steward-pw');

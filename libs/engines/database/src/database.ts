@@ -4,7 +4,7 @@ import type { MountContext } from '@coffer/sdk';
 import { driverTypeOf, settingsOf } from './connection.ts';
 import type { Connection } from './connection.ts';
 import { DatabaseFailure, LATEST_MS } from './driver/database-driver.ts';
-import type { ConnectionSettings, DatabaseDriver } from './driver/database-driver.ts';
+import type { ConnectionSettings, DatabaseDriver, PasswordChange } from './driver/database-driver.ts';
 import { timedDriver } from './driver/timed-driver.ts';
 import { BegunUsers } from './begun-users.ts';
 
@@ -88,14 +88,35 @@ export class Database {
 
   /** Whether a user gets in by a password now. @throws RequestError where the database does not say */
   async letsIn(connection: Connection, username: string, password: string, signal: AbortSignal): Promise<boolean> {
-    const details = { ...connection.details, username, password };
     try {
-      const other = { ...connection, details, nextPassword: undefined };
-      await this.#askAnew(other, signal, (driver, until) => driver.verify(until));
+      await this.logIn(connection, username, password, signal);
       return true;
     } catch (error) {
       if (isNotLetIn(error)) return false;
       throw error;
+    }
+  }
+
+  /** Logs in on a new connection, with this password only. @throws RequestError */
+  logIn(connection: Connection, username: string, password: string, signal: AbortSignal): Promise<void> {
+    const other = { ...connection, details: { ...connection.details, username, password }, nextPassword: undefined };
+    return this.#askAnew(other, signal, (driver, until) => driver.verify(until));
+  }
+
+  /** Changes passwords in one session, which outlives a change of its own user's password. @throws RequestError */
+  async inOneSession(
+    connection: Connection,
+    signal: AbortSignal,
+    work: (set: (change: PasswordChange) => Promise<void>) => Promise<void>,
+  ): Promise<void> {
+    const pool = { max_open_connections: 1, max_idle_connections: 1, max_connection_lifetime: '' };
+    const driver = await this.#limited(signal, () =>
+      this.#make({ ...connection, details: { ...connection.details, ...pool } }),
+    );
+    try {
+      await work((change) => this.#limited(signal, (until) => driver.changePassword(change, until)));
+    } finally {
+      driver.close();
     }
   }
 

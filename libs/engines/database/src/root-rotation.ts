@@ -1,7 +1,7 @@
 import { hasMissedWindow, nextRotationMs } from '@coffer/schedule';
-import { definePasswordChange, defineTask, statementsOf } from '@coffer/sdk';
+import { definePasswordChange, defineTask } from '@coffer/sdk';
 import type { StorageView } from '@coffer/sdk';
-import { changePassword } from './change-password.ts';
+import { changeRootPassword } from './change-root-password.ts';
 import { connections, rootUserOf } from './connection.ts';
 import type { Connection } from './connection.ts';
 import { newPassword } from './credential.ts';
@@ -36,11 +36,7 @@ export const rootPassword = definePasswordChange('connection-password', {
   records: connections,
   make: (database: Database, connection) => newPassword(database, connection),
   // A session that begins meanwhile gets in by either password.
-  change: (database, connection, { name, password, signal }) => {
-    const { username, password: former } = rootUserOf(connection);
-    const statements = statementsOf(connection.rotationStatements);
-    return changePassword(database, name, connection, { name: username, password, former, statements }, signal);
-  },
+  change: (database, connection, { password, signal }) => changeRootPassword(database, connection, password, signal),
   isSet: (database, connection, { password, signal }) =>
     database.letsIn(connection, rootUserOf(connection).username, password, signal),
   keep: async (database, connection, { name, password, former, view }) => {

@@ -5,6 +5,7 @@ import { connectionForRole, connectionNamed } from './connection.ts';
 import type { Connection } from './connection.ts';
 import { newPassword } from './credential.ts';
 import type { Database } from './database.ts';
+import type { PasswordChange } from './driver/database-driver.ts';
 import { staticRoles } from './static-role.ts';
 import type { StaticRole } from './static-role.ts';
 
@@ -37,5 +38,7 @@ export function setPassword(
     statements: statementsOf(rotationStatements),
     ...(connection.details.self_managed ? { ownPassword: former } : {}),
   };
-  return changePassword(database, dbName, connection, change, signal);
+  const set = (one: PasswordChange): Promise<void> =>
+    database.ask(dbName, connection, signal, (driver, until) => driver.changePassword(one, until));
+  return changePassword(set, change);
 }
