@@ -1,4 +1,4 @@
-import { changedPeople, describePeople, peopleFields } from '@coffer/ldap-client';
+import { changedPeople, describePeople, peopleFields, withDefaultTimeouts } from '@coffer/ldap-client';
 import { definePath } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import { peopleConfig } from './config.ts';
@@ -20,8 +20,8 @@ export const directoryConfigPath = definePath('config/ldap', {
   },
   update: {
     summary: 'Change the configuration',
-    handler: async (_: Kerberos, sent, { view, warn }): Promise<undefined> => {
-      const config = changedPeople(sent, await peopleConfig.get(view));
+    handler: async (_: Kerberos, sent, { view, warn, request }): Promise<undefined> => {
+      const config = changedPeople(withDefaultTimeouts(sent, request.data), await peopleConfig.get(view));
       if (sent.password_policy || (sent.schema && config.schema !== 'openldap'))
         warn('"schema" and "password_policy" have no effect: this auth method does not rotate bindpass');
       peopleConfig.put(view, config);

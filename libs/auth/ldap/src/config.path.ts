@@ -1,4 +1,4 @@
-import { changedPeople, describePeople, peopleFields } from '@coffer/ldap-client';
+import { changedPeople, describePeople, peopleFields, withDefaultTimeouts } from '@coffer/ldap-client';
 import type { PeopleConfig } from '@coffer/ldap-client';
 import { badRequest, definePath, describeUnscheduledRotation, field, unscheduledRotationFields } from '@coffer/sdk';
 import type { FieldValues, Response } from '@coffer/sdk';
@@ -53,8 +53,8 @@ export const configPath = definePath('config', {
   },
   update: {
     summary: 'Change the configuration',
-    handler: async (_: Ldap, sent, { view }): Promise<Response | undefined> => {
-      const config = changedConfig(sent, await configOf(view));
+    handler: async (_: Ldap, sent, { view, request }): Promise<Response | undefined> => {
+      const config = changedConfig(withDefaultTimeouts(sent, request.data), await configOf(view));
       configs.put(view, CONFIG, config);
       const warnings = warningsOf(config);
       return warnings.length > 0 ? { warnings } : undefined;

@@ -391,3 +391,12 @@ describe('a user who had too many wrong passwords', () => {
     expect(tried).not.toHaveBeenCalled();
   });
 });
+
+it('resets a timeout that is sent as null to its default', async () => {
+  const engine = await open();
+  await engine.update('config', { connection_timeout: 5, request_timeout: 6 });
+  await engine.update('config', { connection_timeout: null });
+  expect((await engine.read('config'))?.data).toMatchObject({ connection_timeout: 30, request_timeout: 6 });
+  await engine.update('config', { request_timeout: null });
+  expect((await engine.read('config'))?.data).toMatchObject({ connection_timeout: 30, request_timeout: 90 });
+});

@@ -1,4 +1,4 @@
-import { Directory, DirectoryError, beforeDeadline } from '@coffer/ldap-client';
+import { Directory, DirectoryError, beforeDeadline, rotateBindPassword, withBindPassword } from '@coffer/ldap-client';
 import { RequestError, badRequest, deadlineOf, definePasswordChange, definePath } from '@coffer/sdk';
 import { CONFIG, configOf, configs } from './config.ts';
 import type { LdapConfig } from './config.ts';
@@ -9,14 +9,14 @@ async function ask<T>(
   { mount }: Ldap,
   { directory: settings, rotationUrl }: LdapConfig,
   signal: AbortSignal,
-  work: (directory: Directory) => Promise<T>,
+  work: (directory: Directory, signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   try {
     return await beforeDeadline(mount.clock, { signal, deadlineMs: deadlineOf(signal) }, async (limited) => {
       const directory = await Directory.connect({ ...settings, url: rotationUrl || settings.url }, limited);
       const leave = directory.follow(limited);
       try {
-        return await work(directory);
+        return await work(directory, limited);
       } finally {
         leave();
         directory.close();
@@ -34,11 +34,12 @@ export const servicePassword = definePasswordChange('bind-password', {
   records: configs,
   make: ({ mount }: Ldap, { search }) => mount.system.generatePassword(search.password_policy || undefined),
   change: (ldap, config, { password, signal }) =>
-    ask(ldap, config, signal, async (directory) => {
-      const { bindDn, bindPassword } = config.directory;
+    ask(ldap, config, signal, async (directory, limited) => {
+      const { directory: settings, schema } = config;
+      const { bindDn, bindPassword } = settings;
       // Either may be the present one.
       if (!(await directory.letsIn(bindDn, bindPassword))) await directory.bind(bindDn, password);
-      await directory.setPassword(bindDn, password, config.schema);
+      await rotateBindPassword(directory, { settings, name: bindDn, schema }, password, limited);
     }),
   isSet: (ldap, config, { password, signal }) =>
     ask(ldap, config, signal, async (directory) => {
@@ -48,11 +49,7 @@ export const servicePassword = definePasswordChange('bind-password', {
       await directory.bind(bindDn, bindPassword);
       return false;
     }),
-  keep: (_, config, { password, former }) =>
-    // Somebody may have named another user meanwhile, who has another password.
-    config.directory.bindDn === former.directory.bindDn
-      ? { ...config, directory: { ...config.directory, bindPassword: password } }
-      : config,
+  keep: ({ mount }, config, { password, former }) => withBindPassword(config, former, password, mount.clock.nowMs()),
 });
 
 export const rotateRootPath = definePath('config/rotate-root', {

@@ -1,4 +1,4 @@
-import { escapeFilterValue, partsOfDn, passwordChanges } from '@coffer/ldap-client';
+import { escapeFilterValue } from '@coffer/ldap-client';
 import type { Directory } from '@coffer/ldap-client';
 import { badRequest, defineIntent } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
@@ -20,7 +20,7 @@ async function dnOf(directory: Directory, config: Config, account: Account): Pro
 }
 
 /** The name of an account's entry, as the directory has it. @throws RequestError */
-async function entryOf(directory: Directory, { search }: Config, { username, dn }: Account): Promise<string> {
+export async function entryOf(directory: Directory, { search }: Config, { username, dn }: Account): Promise<string> {
   const found = await directory.search({
     ...(dn === ''
       ? { base: search.userdn, filter: `(${search.userattr}=${escapeFilterValue(username)})` }
@@ -38,10 +38,7 @@ async function entryOf(directory: Directory, { search }: Config, { username, dn 
 /** Sets a password in the directory alone. @throws RequestError */
 export function setPassword(ldap: Ldap, account: Account, password: string, signal: AbortSignal): Promise<void> {
   return ldap.ask(signal, async (directory, config) => {
-    await directory.modify(
-      await dnOf(directory, config, account),
-      passwordChanges(config.schema, password, config.credentialType),
-    );
+    await directory.setPassword(await dnOf(directory, config, account), password, config.schema, config.credentialType);
   });
 }
 
@@ -50,12 +47,6 @@ export function letsIn(ldap: Ldap, account: Account, password: string, signal: A
   return ldap.ask(signal, async (directory, config) =>
     directory.letsIn(await dnOf(directory, config, account), password),
   );
-}
-
-/** The account of binddn, which may be a name of Active Directory. */
-export function ownAccount({ directory: { bindDn }, search: { upndomain } }: Config): Account {
-  const username = upndomain === '' ? bindDn : `${bindDn}@${upndomain}`;
-  return { username, dn: partsOfDn(bindDn) ? bindDn : '' };
 }
 
 /** The former password was never known here, so there is none to go back to: the operator is told. */
@@ -90,7 +81,7 @@ export async function takeOver(
       await refuseManaged(mount.view, username, dn);
       if (keepsPassword) return { dn, password: '' };
       await begin({ username });
-      await directory.modify(dn, passwordChanges(config.schema, password, config.credentialType));
+      await directory.setPassword(dn, password, config.schema, config.credentialType);
       return { dn, password };
     });
   });

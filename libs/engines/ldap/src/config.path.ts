@@ -3,8 +3,10 @@ import {
   describeDirectory,
   directoryFields,
   directorySettings,
+  rotationState,
   searchFields,
   searchSettings,
+  withDefaultTimeouts,
 } from '@coffer/ldap-client';
 import type { Schema } from '@coffer/ldap-client';
 import { badRequest, definePath, describeUnscheduledRotation, field, unscheduledRotationFields } from '@coffer/sdk';
@@ -81,23 +83,20 @@ export const configPath = definePath('config', {
   },
   update: {
     summary: 'Change the configuration',
-    handler: async (_: Ldap, sent, { view, warn }): Promise<undefined> => {
+    handler: async (_: Ldap, sent, { view, warn, request }): Promise<undefined> => {
       const before = await configs.get(view, CONFIG);
       const schema = sent.schema === undefined ? (before?.schema ?? 'openldap') : schemaOf(sent.schema);
       const search = searchSettings(sent, before?.search);
       const config: Config = {
         ...before,
-        directory: directorySettings(sent, before?.directory),
+        directory: directorySettings(withDefaultTimeouts(sent, request.data), before?.directory),
         search: before || sent.userattr ? search : { ...search, userattr: USER_ATTRIBUTES[schema] },
         schema,
         credentialType: credentialTypeOf(sent.credential_type ?? before?.credentialType ?? ''),
         rotationIsDisabled: sent.disable_automated_rotation ?? before?.rotationIsDisabled ?? false,
         passwordLength: sent.length ?? before?.passwordLength ?? 0,
         skipsImportRotation: sent.skip_static_role_import_rotation ?? before?.skipsImportRotation ?? false,
-        // The operator has told the present password, or another user.
-        ...(sent.binddn === undefined && sent.bindpass === undefined && sent.url === undefined
-          ? {}
-          : { nextPassword: undefined, formerPassword: undefined, changedMs: undefined }),
+        ...rotationState(sent, before),
       };
       if (config.search.password_policy !== '' && config.passwordLength > 0)
         throw badRequest("cannot set both 'password_policy' and 'length'");

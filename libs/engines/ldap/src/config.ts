@@ -1,14 +1,13 @@
-import type { DirectorySettings, Schema, SearchSettings } from '@coffer/ldap-client';
+import type { RotatingConfig, Schema, SearchSettings } from '@coffer/ldap-client';
 import { badRequest, collection } from '@coffer/sdk';
-import type { ChangingPassword, MountContext, ReadableView } from '@coffer/sdk';
+import type { MountContext, ReadableView } from '@coffer/sdk';
 
 /** What RACF is given: a password, or a password phrase. */
 export const CREDENTIAL_TYPES = ['password', 'phrase'] as const;
 export type CredentialType = (typeof CREDENTIAL_TYPES)[number];
 
 /** Where the directory is, as whom to change it, and how its users are found. */
-export interface Config extends ChangingPassword {
-  readonly directory: DirectorySettings;
+export interface Config extends RotatingConfig {
   readonly search: SearchSettings;
   readonly schema: Schema;
   /** `password` if absent. */
@@ -18,9 +17,6 @@ export interface Config extends ChangingPassword {
   /** Of passwords that are made here; 0: as the policy says. */
   readonly passwordLength: number;
   readonly skipsImportRotation: boolean;
-  /** Of binddn, before its last change: not all servers of a directory may know the new one yet. Secret. */
-  readonly formerPassword?: string | undefined;
-  readonly changedMs?: number | undefined;
 }
 
 export const configs = collection<Config>('');
@@ -32,6 +28,10 @@ export async function configOf(view: ReadableView): Promise<Config> {
   if (!found) throw badRequest('the config is currently unset: write config first');
   return found;
 }
+
+/** The name with which binddn binds. */
+export const bindNameOf = ({ directory: { bindDn }, search: { upndomain } }: Config): string =>
+  upndomain === '' ? bindDn : `${bindDn}@${upndomain}`;
 
 /** A new password, as the configuration wants it. @throws RequestError for a policy that is not there */
 export async function newPassword(mount: MountContext, { search, passwordLength }: Config): Promise<string> {

@@ -3,6 +3,7 @@ import { describeEngine, openEngine } from '@coffer/testing';
 import type { EngineOptions, OpenEngine } from '@coffer/testing';
 import { SLAPD_ADMIN, runSlapd } from '@coffer/testing/databases';
 import type { RunningSlapd } from '@coffer/testing/databases';
+import { CONFIG, configOf, configs } from './config.ts';
 import { LdapEngine } from './ldap.engine.ts';
 import { staticRoles } from './static-role.ts';
 
@@ -386,6 +387,26 @@ describe('the configuration of the directory', () => {
     await expect(engine.update('config', { url: 'ldap://other.example' })).rejects.toThrow('bindpass');
   });
 
+  it('restores the password of binddn where the new one does not bind', async () => {
+    // OpenLDAP takes it for a hash.
+    const engine = await open({ system: { generatePassword: () => Promise.resolve('{SSHA}abcd') } });
+    await asked(SLAPD_ADMIN.dn, SLAPD_ADMIN.password, (directory) => directory.setPassword(dn('steward'), 'known'));
+    await engine.update('config', { binddn: dn('steward'), bindpass: 'known' });
+    await expect(engine.update('rotate-root')).rejects.toThrow('the old password was restored');
+    expect(await letsIn(dn('steward'), 'known')).toBe(true);
+    expect(await engine.update('check')).toBeUndefined();
+  });
+
+  it('keeps the new password of an unfinished rotation when the same url and binddn are written', async () => {
+    const engine = await open();
+    await engine.update('config', { bindpass: 'former' });
+    await engine.mount.transact(async (view) =>
+      configs.put(view, CONFIG, { ...(await configOf(view)), nextPassword: SLAPD_ADMIN.password }),
+    );
+    await engine.update('config', { url: address(), binddn: SLAPD_ADMIN.dn });
+    expect(await engine.update('check')).toBeUndefined();
+  });
+
   it('is told where the directory is away or does not let binddn in', async () => {
     const engine = await open();
     await engine.update('role/temp', TEMP);
@@ -395,4 +416,13 @@ describe('the configuration of the directory', () => {
     await expect(engine.read('creds/temp')).rejects.toMatchObject({ code: 'outside-failed' });
     await expect(engine.update('config', { schema: 'other' })).rejects.toThrow('Supported schemas');
   });
+});
+
+it('resets a timeout that is sent as null to its default', async () => {
+  const engine = await open();
+  await engine.update('config', { connection_timeout: 5, request_timeout: 6 });
+  await engine.update('config', { connection_timeout: null });
+  expect((await engine.read('config'))?.data).toMatchObject({ connection_timeout: 30, request_timeout: 6 });
+  await engine.update('config', { request_timeout: null });
+  expect((await engine.read('config'))?.data).toMatchObject({ connection_timeout: 30, request_timeout: 90 });
 });

@@ -1,12 +1,9 @@
 import { BoundedCache } from '@coffer/kernel';
-import { Directory, DirectoryError, DownServers, beforeDeadline } from '@coffer/ldap-client';
+import { Directory, DirectoryError, DownServers, beforeDeadline, bindPasswords } from '@coffer/ldap-client';
 import { RequestError, deadlineOf } from '@coffer/sdk';
 import type { MountContext } from '@coffer/sdk';
-import { configOf } from './config.ts';
+import { bindNameOf, configOf } from './config.ts';
 import type { Config } from './config.ts';
-
-/** How long servers of a directory may take to know a new password of binddn, in milliseconds. */
-const SPREADING_MS = 600_000;
 
 /**
  * Results of RFC 4511 that may be others next time: time limit, administrative limit, busy, unavailable, and what no
@@ -39,7 +36,7 @@ export class Ldap {
    */
   async ask<T>(
     signal: AbortSignal,
-    work: (directory: Directory, config: Config) => Promise<T>,
+    work: (directory: Directory, config: Config, signal: AbortSignal) => Promise<T>,
     deadlineMs = deadlineOf(signal),
   ): Promise<T> {
     const config = await configOf(this.mount.view);
@@ -51,7 +48,7 @@ export class Ldap {
         );
         const leave = directory.follow(limited);
         try {
-          return await work(directory, config);
+          return await work(directory, config, until);
         } finally {
           leave();
           directory.close();
@@ -63,16 +60,10 @@ export class Ldap {
   }
 
   async #bind(directory: Directory, config: Config): Promise<void> {
-    const { bindDn, bindPassword } = config.directory;
-    const { upndomain } = config.search;
-    const isRecent = (config.changedMs ?? 0) > this.mount.clock.nowMs() - SPREADING_MS;
-    const others = [config.nextPassword, isRecent ? config.formerPassword : undefined];
-    const passwords = [bindPassword, ...others.filter((one) => one !== undefined)];
-    const user = upndomain === '' ? bindDn : `${bindDn}@${upndomain}`;
     let refusal: DirectoryError | undefined;
-    for (const password of passwords) {
+    for (const password of bindPasswords(config, this.mount.clock.nowMs())) {
       try {
-        await directory.bind(user, password);
+        await directory.bind(bindNameOf(config), password);
         return;
       } catch (error) {
         if (!(error instanceof DirectoryError && error.isRefusal)) throw error;

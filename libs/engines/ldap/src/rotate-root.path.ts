@@ -1,24 +1,23 @@
+import { rotateBindPassword, withBindPassword } from '@coffer/ldap-client';
 import { badRequest, definePasswordChange, definePath } from '@coffer/sdk';
-import { letsIn, ownAccount, setPassword } from './account-password.ts';
-import { CONFIG, configOf, configs, newPassword } from './config.ts';
+import { entryOf } from './account-password.ts';
+import { CONFIG, bindNameOf, configOf, configs, newPassword } from './config.ts';
 import type { Ldap } from './ldap.ts';
 
 /** The password of binddn, which nobody else knows. */
 export const bindPassword = definePasswordChange('bind-password', {
   records: configs,
   make: ({ mount }: Ldap, config) => newPassword(mount, config),
-  change: (ldap, config, { password, signal }) => setPassword(ldap, ownAccount(config), password, signal),
-  isSet: (ldap, config, { password, signal }) => letsIn(ldap, ownAccount(config), password, signal),
-  keep: ({ mount }, config, { password, former }) =>
-    // Somebody may have named another user meanwhile, who has another password.
-    config.directory.bindDn === former.directory.bindDn
-      ? {
-          ...config,
-          directory: { ...config.directory, bindPassword: password },
-          formerPassword: former.directory.bindPassword,
-          changedMs: mount.clock.nowMs(),
-        }
-      : config,
+  change: (ldap, config, { password, signal }) =>
+    ldap.ask(signal, (directory, _, limited) => {
+      const { directory: settings, schema, credentialType: kind } = config;
+      const name = bindNameOf(config);
+      const findDn = (): Promise<string> => entryOf(directory, config, { username: name, dn: '' });
+      return rotateBindPassword(directory, { settings, name, schema, kind, findDn }, password, limited);
+    }),
+  isSet: (ldap, config, { password, signal }) =>
+    ldap.ask(signal, (directory) => directory.letsIn(bindNameOf(config), password)),
+  keep: ({ mount }, config, { password, former }) => withBindPassword(config, former, password, mount.clock.nowMs()),
 });
 
 export const rotateRootPath = definePath('rotate-root', {

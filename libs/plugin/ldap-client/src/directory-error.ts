@@ -5,6 +5,8 @@ const NETWORK_ERROR = 200;
 const FILTER_ERROR = 201;
 const NO_SUCH_OBJECT = 32;
 const INVALID_CREDENTIALS = 49;
+const REFERRAL = 10;
+const INSUFFICIENT_ACCESS = 50;
 
 /** A directory that refuses, or that cannot be asked. The text names the code, and no passwords. */
 export class DirectoryError extends Error {
@@ -43,6 +45,16 @@ export class DirectoryError extends Error {
     return this.code === NO_SUCH_OBJECT;
   }
 
+  /** Whether the bound user lacks the right. */
+  get isDenied(): boolean {
+    return this.code === INSUFFICIENT_ACCESS;
+  }
+
+  /** Whether the bound user cannot read the entry at this server. Active Directory reports a hidden one as missing. */
+  get isUnreadableEntry(): boolean {
+    return this.isMissingEntry || this.isDenied || this.code === REFERRAL;
+  }
+
   /** Whether a bind was refused for its name or its password. */
   get isRefusal(): boolean {
     return this.code === INVALID_CREDENTIALS;
@@ -54,7 +66,7 @@ const messageOf = (code: number, title: string, text: string): string =>
 
 /** `InvalidCredentialsError` is "Invalid Credentials". */
 function titleOf({ code, name }: ResultCodeError): string {
-  if (code === 10) return 'Referral';
+  if (code === REFERRAL) return 'Referral';
   // These two are called errors by the protocol itself.
   return (code <= 2 ? name : name.replace(/Error$/, ''))
     .replaceAll(/([a-z])(?=[A-Z])/g, '$1 ')

@@ -75,6 +75,18 @@ const DEFAULTS: DirectorySettings = {
   requestTimeoutSeconds: 90,
 };
 
+/** The fields, with the default in place of each timeout that is null in the request's body. */
+export function withDefaultTimeouts<F extends FieldValues<typeof directoryFields>>(
+  sent: F,
+  body: Readonly<Record<string, unknown>>,
+): F {
+  return {
+    ...sent,
+    ...(body.connection_timeout === null && { connection_timeout: DEFAULTS.connectionTimeoutSeconds }),
+    ...(body.request_timeout === null && { request_timeout: DEFAULTS.requestTimeoutSeconds }),
+  };
+}
+
 /** The former settings, with the fields that were sent in place of them. @throws RequestError `bad-request` */
 export function directorySettings(
   sent: FieldValues<typeof directoryFields>,

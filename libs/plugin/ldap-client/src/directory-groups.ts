@@ -41,7 +41,7 @@ async function entries(inquiry: Inquiry, userDn: string): Promise<readonly Direc
 }
 
 /** Active Directory tells all groups of a user, nested ones too, by their numbers. */
-async function tokenGroups({ config, directory }: Inquiry, userDn: string): Promise<readonly DirectoryEntry[]> {
+async function tokenGroups({ config, directory, mount }: Inquiry, userDn: string): Promise<readonly DirectoryEntry[]> {
   const only = { filter: '(objectClass=*)', isBaseOnly: true, dereference: config.search.dereference_aliases };
   const [user] = await directory.search({
     ...only,
@@ -50,9 +50,16 @@ async function tokenGroups({ config, directory }: Inquiry, userDn: string): Prom
     binary: ['tokenGroups'],
   });
   const sids = (user?.bytes('tokenGroups') ?? []).map(sidText);
-  const found = await Promise.all(
-    sids.map((sid) => directory.search({ ...only, base: `<SID=${sid}>`, attributes: ['1.1'] })),
-  );
+  const skipped: string[] = [];
+  const lookUp = (sid: string): Promise<readonly DirectoryEntry[]> =>
+    directory.search({ ...only, base: `<SID=${sid}>`, attributes: ['1.1'] }).catch((error: unknown) => {
+      // Hidden from the account that searches, or in another domain. Any other failure fails the login.
+      if (!(error instanceof DirectoryError && error.isUnreadableEntry)) throw error;
+      skipped.push(sid);
+      return [];
+    });
+  const found = await Promise.all(sids.map(lookUp));
+  if (skipped.length > 0) mount.log.warn('skipped token groups that cannot be read', { user: userDn, sids: skipped });
   return found.flat();
 }
 

@@ -4,6 +4,7 @@ import { Attribute, Change, Client, FilterParser, PagedResultsControl, SearchReq
 import type { Entry, Filter, SearchResult } from 'ldapts';
 import { systemClock } from '@coffer/kernel';
 import type { CancelTimer } from '@coffer/kernel';
+import { isActiveDirectory } from './active-directory.ts';
 import { OUT_OF_TIME } from './before-deadline.ts';
 import { DirectoryError } from './directory-error.ts';
 import { urlsOf } from './directory-fields.ts';
@@ -11,8 +12,9 @@ import type { DirectorySettings } from './directory-fields.ts';
 import { DownServers } from './down-servers.ts';
 import { MessageStream } from './message-stream.ts';
 import { passwordChanges } from './password-changes.ts';
-import type { Schema } from './password-changes.ts';
+import type { PasswordKind, Schema } from './password-changes.ts';
 import { openSocket } from './open-socket.ts';
+import { withAllRanges } from './ranged-values.ts';
 import './whole-values.ts';
 
 /** The code of a failure to connect to any server. */
@@ -179,6 +181,17 @@ export class Directory {
   }
 
   async search(search: DirectorySearch): Promise<readonly DirectoryEntry[]> {
+    const entries: DirectoryEntry[] = [];
+    for (const entry of await this.#search(search)) {
+      const only = { base: entry.dn, filter: '(objectClass=*)', isBaseOnly: true };
+      const read = async (name: string): Promise<Entry | undefined> =>
+        (await this.#search({ ...only, attributes: [name] }))[0];
+      entries.push(entryOf(await withAllRanges(entry, read)));
+    }
+    return entries;
+  }
+
+  async #search(search: DirectorySearch): Promise<readonly Entry[]> {
     const { pageSize = 0 } = search;
     const page = pageSize > 0 ? new PagedResultsControl({ value: { size: pageSize } }) : undefined;
     const request = new SearchRequest({
@@ -200,12 +213,16 @@ export class Directory {
       await this.#client['_ensureConnected']();
       await this.#client['_sendSearch'](request, found, page !== undefined, pageSize, page);
     });
-    return found.searchEntries.map(entryOf);
+    return found.searchEntries;
   }
 
-  /** Sets a password, which the directory hashes if it is set up so. */
-  async setPassword(dn: string, password: string, schema: Schema = 'openldap'): Promise<void> {
-    await this.modify(dn, passwordChanges(schema, password));
+  /**
+   * Sets a password, which the directory hashes if it is set up so. Active Directory is detected: there `userPassword`
+   * is an ordinary attribute that other users can read.
+   */
+  async setPassword(dn: string, password: string, schema: Schema = 'openldap', kind?: PasswordKind): Promise<void> {
+    const actual = schema === 'openldap' && (await isActiveDirectory(this)) ? 'ad' : schema;
+    await this.modify(dn, passwordChanges(actual, password, kind));
   }
 
   /** Changes attributes of an entry, all or none. */

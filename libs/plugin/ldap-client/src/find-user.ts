@@ -1,4 +1,5 @@
 import { badRequest } from '@coffer/sdk';
+import { bindPasswords } from './bind-password.ts';
 import { DirectoryError } from './directory-error.ts';
 import type { DirectoryEntry } from './directory.ts';
 import { escapeDnValue, escapeFilterValue } from './escape.ts';
@@ -23,19 +24,19 @@ export const hasServiceUser = ({ directory }: PeopleConfig): boolean =>
 /** Whether users are looked for; if not, their names are composed. */
 export const isSearched = (config: PeopleConfig): boolean => config.search.discoverdn || hasServiceUser(config);
 
-/** While its password is being changed, either may be right. @throws DirectoryError */
-export async function bindServiceUser({ config, directory }: Inquiry): Promise<void> {
-  const { bindDn, bindPassword } = config.directory;
-  try {
-    await directory.become(bindDn, bindPassword).catch((error: unknown) => {
-      const { nextPassword } = config;
-      if (nextPassword === undefined || !(error instanceof DirectoryError && error.isRefusal)) throw error;
-      return directory.become(bindDn, nextPassword);
-    });
-  } catch (error) {
-    if (!(error instanceof DirectoryError) || !refusesUser(error)) throw error;
-    // No failure of the user, who must not be locked out for it.
-    throw new DirectoryError(error.code, 'ldap operation failed: failed to bind with the BindDN user', error);
+/** During and shortly after a rotation, a server may have another of its passwords. @throws DirectoryError */
+export async function bindServiceUser({ config, directory, mount }: Inquiry): Promise<void> {
+  const passwords = bindPasswords(config, mount.clock.nowMs());
+  for (const [at, password] of passwords.entries()) {
+    try {
+      await directory.become(config.directory.bindDn, password);
+      return;
+    } catch (error) {
+      if (!(error instanceof DirectoryError) || !refusesUser(error)) throw error;
+      if (error.isRefusal && at < passwords.length - 1) continue;
+      // No failure of the user, who must not be locked out for it.
+      throw new DirectoryError(error.code, 'ldap operation failed: failed to bind with the BindDN user', error);
+    }
   }
 }
 

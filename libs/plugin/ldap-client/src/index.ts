@@ -3,7 +3,13 @@ export type { AttributeChange, AttributeValues, Dereference, DirectoryEntry, Dir
 export { DirectoryPool } from './directory-pool.ts';
 export { DownServers } from './down-servers.ts';
 export { DirectoryError } from './directory-error.ts';
-export { describeDirectory, directoryFields, directoryServer, directorySettings } from './directory-fields.ts';
+export {
+  describeDirectory,
+  directoryFields,
+  directoryServer,
+  directorySettings,
+  withDefaultTimeouts,
+} from './directory-fields.ts';
 export type { DirectorySettings } from './directory-fields.ts';
 export { SEARCH_DEFAULTS, USER_FILTER, searchFields, searchSettings } from './search-fields.ts';
 export type { SearchSettings } from './search-fields.ts';
@@ -24,5 +30,7 @@ export {
 } from './find-user.ts';
 export { groupsOf } from './directory-groups.ts';
 export { beforeDeadline } from './before-deadline.ts';
-export { SCHEMAS, passwordChanges } from './password-changes.ts';
+export { bindPasswords, rotateBindPassword, rotationState, withBindPassword } from './bind-password.ts';
+export type { RotatingConfig } from './bind-password.ts';
+export { SCHEMAS } from './password-changes.ts';
 export type { Schema } from './password-changes.ts';

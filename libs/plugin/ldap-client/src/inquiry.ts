@@ -4,7 +4,7 @@ import type { PeopleConfig } from './people-config.ts';
 
 /** One user who logs in, on the way through the directory. */
 export interface Inquiry {
-  readonly mount: Pick<MountContext, 'clock' | 'random'>;
+  readonly mount: Pick<MountContext, 'clock' | 'log' | 'random'>;
   readonly config: PeopleConfig;
   readonly directory: Directory;
   readonly name: string;

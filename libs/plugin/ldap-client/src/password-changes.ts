@@ -4,11 +4,17 @@ import type { AttributeChange } from './directory.ts';
 export const SCHEMAS = ['openldap', 'racf', 'ad'] as const;
 export type Schema = (typeof SCHEMAS)[number];
 
+/** RACF has both. */
+export type PasswordKind = 'password' | 'phrase';
+
+/** In quotes and UTF-16: https://learn.microsoft.com/openspecs/windows_protocols/ms-adts/6e803168-f140-4d23-b2d3-c3a8ab5917d2 */
+export const unicodePassword = (password: string): Buffer => Buffer.from(`"${password}"`, 'utf16le');
+
 /** Where a directory keeps passwords, and in which form. */
 export function passwordChanges(
   schema: Schema,
   password: string,
-  kind: 'password' | 'phrase' = 'password',
+  kind: PasswordKind = 'password',
 ): readonly AttributeChange[] {
   const replace = (attribute: string, value: string | Buffer): AttributeChange => ({
     operation: 'replace',
@@ -24,7 +30,6 @@ export function passwordChanges(
         replace('racfAttributes', 'noexpired'),
       ];
     case 'ad':
-      // In quotes and UTF-16: https://learn.microsoft.com/openspecs/windows_protocols/ms-adts/6e803168-f140-4d23-b2d3-c3a8ab5917d2
-      return [replace('unicodePwd', Buffer.from(`"${password}"`, 'utf16le'))];
+      return [replace('unicodePwd', unicodePassword(password))];
   }
 }

@@ -6,9 +6,10 @@ import {
   field,
   tokenFields,
 } from '@coffer/sdk';
-import type { ChangingPassword, FieldValues, TokenParameters } from '@coffer/sdk';
+import type { FieldValues, TokenParameters } from '@coffer/sdk';
+import { rotationState } from './bind-password.ts';
+import type { RotatingConfig } from './bind-password.ts';
 import { describeDirectory, directoryFields, directorySettings } from './directory-fields.ts';
-import type { DirectorySettings } from './directory-fields.ts';
 import { checkFilterTemplate } from './filter-template.ts';
 import { SCHEMAS } from './password-changes.ts';
 import type { Schema } from './password-changes.ts';
@@ -27,8 +28,7 @@ export const peopleFields = {
 };
 
 /** How a mount asks its directory, and what its tokens are like. */
-export interface PeopleConfig extends ChangingPassword {
-  readonly directory: DirectorySettings;
+export interface PeopleConfig extends RotatingConfig {
   readonly search: SearchSettings;
   readonly parameters: TokenParameters;
   /** Missing in older records, which mean `openldap`. */
@@ -48,8 +48,6 @@ export function changedPeople(
   sent: FieldValues<typeof peopleFields>,
   before: PeopleConfig = DEFAULT_PEOPLE,
 ): PeopleConfig {
-  // A password that was being set is of no use to another user, and the operator has told the present one.
-  const isTold = sent.binddn !== undefined || sent.bindpass !== undefined || sent.url !== undefined;
   const directory = directorySettings(sent, before.directory);
   const search = searchSettings(sent, before.search);
   checkFilterTemplate('userfilter', search.userfilter);
@@ -58,7 +56,7 @@ export function changedPeople(
   const wanted = (sent.schema ?? before.schema) || 'openldap';
   const schema = SCHEMAS.find((each) => each === wanted);
   if (!schema) throw badRequest(`schema: expected one of ${SCHEMAS.join(', ')}`);
-  return { directory, search, parameters, schema, nextPassword: isTold ? undefined : before.nextPassword };
+  return { directory, search, parameters, schema, ...rotationState(sent, before) };
 }
 
 /** The same fields, without passwords, as reading the configuration shows them. */

@@ -16,6 +16,7 @@ export * from './run-postgresql.ts';
 export * from './run-proxy.ts';
 export * from './run-rabbitmq.ts';
 export * from './run-redis.ts';
+export * from './run-samba.ts';
 export * from './run-slapd.ts';
 export * from './server-program.ts';
 export * from './test-authority.ts';

@@ -1,0 +1,97 @@
+import { jest } from '@jest/globals';
+import { Directory, DirectoryError } from '@coffer/ldap-client';
+import { openEngine } from '@coffer/testing';
+import type { EngineOptions, OpenEngine } from '@coffer/testing';
+import { runSlapd } from '@coffer/testing/databases';
+import type { RunningSlapd } from '@coffer/testing/databases';
+import { CONFIG, configOf, configs } from './config.ts';
+import { LDIF, SCHEMA } from './directory.fixture.ts';
+import { LdapMethod } from './ldap.engine.ts';
+
+const PEOPLE = 'ou=people,dc=example,dc=com';
+/** Ordinary attributes here: writing them succeeds and changes no password. */
+const RACF = ['racfPassword', 'racfAttributes'].map(
+  (name, at) =>
+    `attributetype ( 1.3.6.1.4.1.32473.${String(at + 1)} NAME '${name}' SYNTAX 1.3.6.1.4.1.1466.115.121.1.15 )`,
+);
+
+describe('rotate-root', () => {
+  let slapd: RunningSlapd;
+  const engines: OpenEngine[] = [];
+
+  beforeAll(async () => {
+    const databaseSettings = ['access to attrs=racfPassword,racfAttributes by self write'];
+    slapd = await runSlapd({ ldif: LDIF, settings: [...SCHEMA, ...RACF], databaseSettings });
+  });
+  afterAll(() => slapd.program.remove());
+  afterEach(async () => {
+    jest.restoreAllMocks();
+    for (const engine of engines.splice(0)) await engine.close();
+  });
+
+  const place = (uid: string) => ({ url: `ldap://127.0.0.1:${String(slapd.port)}`, binddn: `uid=${uid},${PEOPLE}` });
+
+  async function open(uid: string, more: object = {}, options: EngineOptions = {}): Promise<OpenEngine> {
+    const engine = await openEngine(new LdapMethod(), { kind: 'auth', ...options });
+    engines.push(engine);
+    await engine.update('config', { ...place(uid), bindpass: `${uid}-pw`, userdn: PEOPLE, userattr: 'uid', ...more });
+    return engine;
+  }
+  const login = async (engine: OpenEngine): Promise<string | undefined> =>
+    (await engine.update('login/ann', { password: 'ann-pw' }))?.login?.displayName;
+
+  it('keeps the old password where the change succeeds without effect', async () => {
+    const engine = await open('carl', { schema: 'racf' });
+    await expect(engine.update('config/rotate-root')).rejects.toThrow('cannot bind with the new password');
+    expect(await login(engine)).toBe('ann');
+  });
+
+  it('restores the old password where neither binds after the change', async () => {
+    // OpenLDAP takes it for a hash.
+    const engine = await open('bob', {}, { system: { generatePassword: () => Promise.resolve('{SSHA}abcd') } });
+    await expect(engine.update('config/rotate-root')).rejects.toThrow('the old password was restored');
+    expect(await login(engine)).toBe('ann');
+    expect((await configOf(engine.mount.view)).nextPassword).toBeUndefined();
+  });
+
+  it('keeps both passwords where the directory is busy after the change, and finishes on the next leader', async () => {
+    const engine = await open('zoe');
+    const { modify } = Directory.prototype;
+    jest.spyOn(Directory.prototype, 'modify').mockImplementation(async function (this: Directory, ...args) {
+      await modify.apply(this, args);
+      jest.spyOn(Directory.prototype, 'bind').mockRejectedValue(new DirectoryError(51, 'Busy'));
+    });
+    await expect(engine.update('config/rotate-root')).rejects.toMatchObject({ code: 'outside-failed' });
+    jest.restoreAllMocks();
+    // As Terraform writes it.
+    await engine.update('config', place('zoe'));
+    const next = await engine.takenOver();
+    engines.push(next);
+    expect(await login(next)).toBe('ann');
+    await next.update('config/rotate-root');
+    expect((await configOf(next.mount.view)).nextPassword).toBeUndefined();
+    expect(await login(next)).toBe('ann');
+  });
+
+  it('binds with the old password for ten minutes at a replica that lacks the new one', async () => {
+    const engine = await open('temp');
+    await engine.update('config/rotate-root');
+    const { directory: settings } = await configOf(engine.mount.view);
+    const directory = await Directory.connect(settings, new AbortController().signal);
+    await directory.bind(settings.bindDn, settings.bindPassword);
+    await directory.setPassword(settings.bindDn, 'temp-pw');
+    directory.close();
+    expect(await login(engine)).toBe('ann');
+    await engine.clock.advance(601_000);
+    await expect(login(engine)).rejects.toThrow('failed to bind with the BindDN user');
+  });
+
+  it('forgets the other passwords when bindpass is written', async () => {
+    const engine = await open('two');
+    await engine.mount.transact(async (view) =>
+      configs.put(view, CONFIG, { ...(await configOf(view)), nextPassword: 'secret-1', formerPassword: 'secret-2' }),
+    );
+    await engine.update('config', { url: 'ldap://127.0.0.1:1', bindpass: 'other' });
+    expect(JSON.stringify(await configOf(engine.mount.view))).not.toContain('secret-');
+  });
+});
