@@ -46,6 +46,7 @@ import { oidcRoles } from './oidc/records.ts';
 import type { OidcRole } from './oidc/records.ts';
 import type { IndexReader, ParsedReader } from './reader.ts';
 import type { StoredAlias, StoredEntity } from './records.ts';
+import { disabledFormerOwner, isDisabledByOperator } from './scim/former-logins.ts';
 import { scimClients } from './scim/records.ts';
 import { Sweeper } from './sweeper.ts';
 import { upgradeEntities } from './upgrade-entities.ts';
@@ -91,7 +92,7 @@ export class IdentityService implements Identity {
   constructor(deps: IdentityServiceDeps) {
     this.#deps = deps;
     this.#memberships = new KnownMemberships(deps.backend);
-    this.#sweeper = new Sweeper({ ...deps, removeEntity: (tx, entity) => this.remove(tx, entity) });
+    this.#sweeper = new Sweeper({ ...deps, removeEntity: (tx, entity) => this.removeUser(tx, entity) });
     this.#keyRotation = new KeyRotation(deps);
     this.#issuers = new KnownRecords(
       issuerProfiles,
@@ -152,7 +153,10 @@ export class IdentityService implements Identity {
     const metadata = claim.metadata ?? null;
     const known = await this.findAlias(tx, namespace.id, mountAccessor, claim.name);
     if (!known) {
-      const user = await this.#userWithoutAlias(tx, mountAccessor, claim.name, namespace);
+      const login = { mountAccessor, name: this.spelled(mountAccessor, claim.name) };
+      const user =
+        (await disabledFormerOwner(tx, namespace.id, login)) ??
+        (await this.#userWithoutAlias(tx, mountAccessor, claim.name, namespace));
       if (user?.disabled) return { id: user.id, disabled: true };
       const entity = user ?? this.newEntity(namespace);
       const more = { metadata, ...(customMetadata && { customMetadata }) };
@@ -198,6 +202,17 @@ export class IdentityService implements Identity {
   async remove(tx: Transaction, entity: StoredEntity): Promise<void> {
     await this.#deps.secondFactor().forget(tx, entity.namespaceId, idsOfEntity(entity));
     await deleteEntity(tx, entity);
+  }
+
+  /**
+   * Removes a user of a directory. One that an operator disabled loses groups and MFA keys, but stays with its aliases:
+   * otherwise the next login would create an enabled entity.
+   */
+  async removeUser(tx: Transaction, entity: StoredEntity): Promise<void> {
+    await this.remove(tx, entity);
+    const { scim, ...rest } = entity;
+    if (scim && isDisabledByOperator(entity))
+      await putEntity(tx, { ...rest, groupIds: [], mergedIds: [], formerScimClientId: scim.clientId });
   }
 
   /** Ids of the MFA methods of which an entity has a key. */

@@ -42,6 +42,8 @@ export interface StoredEntity extends WithPolicies {
   readonly mergedIds?: readonly string[];
   /** Of those that a directory brought. */
   readonly scim?: ScimMark;
+  /** The directory that deleted it while an operator had it disabled. */
+  readonly formerScimClientId?: string;
   readonly createdMs: number;
   readonly updatedMs: number;
   /** Grows with each change; part of cache keys. */

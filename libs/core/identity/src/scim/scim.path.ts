@@ -40,7 +40,7 @@ const users: ResourceKind<StoredEntity, UserValues, typeof userFields> = {
   valuesOf: (_, __, entity) => valuesOfUser(entity),
   patched: patchedUser,
   save: saveUser,
-  remove: ({ service }, tx, entity) => service().remove(tx, entity),
+  remove: ({ service }, tx, entity) => service().removeUser(tx, entity),
   describe: describeUser,
 };
 

@@ -12,6 +12,7 @@ import type { StoredAlias, StoredEntity } from '../records.ts';
 import { METADATA, USER, selected } from './attributes.ts';
 import type { Resource, Wanted } from './attributes.ts';
 import { locationOf, metaOf } from './directory.ts';
+import { disabledFormerOwner, isDisabledByOperator, recordFormerLogins } from './former-logins.ts';
 import { booleanOf, textOf, textsIn } from './patches.ts';
 import type { Patch } from './patches.ts';
 import { scimUsers } from './records.ts';
@@ -78,7 +79,7 @@ export async function saveUser(
   const known = before ?? (await adopted(deps, client, userName, context));
   const start = known ?? deps.service().newEntity(context.request.namespace);
   await refuseTaken(tx, client, values, start);
-  const isBarred = start.disabled && !start.scim?.isInactive;
+  const isBarred = isDisabledByOperator(start);
   const entity: StoredEntity = {
     ...changedEntity(start, { name: userName, metadata, policies: undefined, disabled: isBarred || !active }, context),
     aliases: await aliasesOf(deps, client, userName, start, context),
@@ -90,20 +91,22 @@ export async function saveUser(
   };
   await putEntity(tx, entity, known);
   scimUsers.enter(tx, entity, known);
+  recordFormerLogins(tx, start, entity);
   return entity;
 }
 
-/** Somebody who was here before the directory. */
+/** Somebody who was here before the directory, or whom it deleted while an operator had them disabled. */
 async function adopted(
   { service }: IdentityPathDeps,
-  { adoptsUsers, aliasMountAccessor }: ScimClient,
+  { id, adoptsUsers, aliasMountAccessor }: ScimClient,
   userName: string,
   context: RequestContext,
 ): Promise<StoredEntity | undefined> {
-  if (!adoptsUsers) return undefined;
   const tx = transactionOf(context);
   const { id: namespaceId } = context.request.namespace;
   const named = await entityByName(tx, namespaceId, userName);
+  if (named?.disabled && !named.scim && named.formerScimClientId === id) return named;
+  if (!adoptsUsers) return undefined;
   const found =
     named ??
     (aliasMountAccessor === ''
@@ -150,12 +153,16 @@ async function aliasesOf(
     const text = `userName: the login "${userName}" is that of the entity ${holder.entity.id}`;
     throw taken(adoptsUsers || holder.entity.scim ? text : `${text}; ${ADOPTION}`);
   }
+  const login = { mountAccessor: accessor, name: service().spelled(accessor, userName) };
+  const former = await disabledFormerOwner(transactionOf(context), namespaceId, login);
+  if (former && former.id !== id && isDisabledByOperator(former))
+    throw taken(`userName: the login "${userName}" was that of the entity ${former.id}, which an operator disabled`);
   const own = aliases.find(({ mountAccessor }) => mountAccessor === accessor);
   if (!own) return [...aliases, service().newAlias(accessor, userName, {})];
   const renamed = {
     ...own,
     displayName: userName,
-    name: service().spelled(accessor, userName),
+    name: login.name,
     updatedMs: context.nowMs,
   };
   return aliases.map((alias) => (alias === own ? renamed : alias));

@@ -1,0 +1,39 @@
+import { createHash } from 'node:crypto';
+import type { Transaction } from '@coffer/storage';
+import { entityOfToken } from '../entities.ts';
+import { NamedRecords } from '../named-records.ts';
+import type { StoredAlias, StoredEntity } from '../records.ts';
+
+/** `name` is in the auth method's spelling. */
+type Login = Pick<StoredAlias, 'mountAccessor' | 'name'>;
+
+/** Entity ids by the names that a directory took from disabled users. The auth method may still accept those names. */
+const formerLogins = new NamedRecords<string>('scim/former-login');
+
+const recordName = ({ mountAccessor, name }: Login): string =>
+  createHash('sha256').update(`${mountAccessor}/${name}`).digest('hex');
+
+/** Disabled by an operator, which no directory can undo. */
+export const isDisabledByOperator = ({ disabled, scim }: StoredEntity): boolean => disabled && !scim?.isInactive;
+
+/** Records the alias names that a disabled user loses by a change. */
+export function recordFormerLogins(tx: Transaction, before: StoredEntity, after: StoredEntity): void {
+  if (!after.disabled) return;
+  for (const alias of before.aliases)
+    if (!after.aliases.some(({ id, name }) => id === alias.id && name === alias.name))
+      formerLogins.put(tx, after.namespaceId, recordName(alias), after.id);
+}
+
+/** The entity that lost this name, while it is still disabled. A record that no longer applies is deleted. */
+export async function disabledFormerOwner(
+  tx: Transaction,
+  namespaceId: string,
+  login: Login,
+): Promise<StoredEntity | undefined> {
+  const id = await formerLogins.get(tx, namespaceId, recordName(login));
+  if (id === undefined) return undefined;
+  const entity = await entityOfToken(tx, id);
+  if (entity?.disabled) return entity;
+  formerLogins.delete(tx, namespaceId, recordName(login));
+  return undefined;
+}
