@@ -79,7 +79,7 @@ describe('sys/control-group', () => {
       ttlSecondsMax: 3600,
       apiAddress: '',
       policies,
-      namespaces: {} as never,
+      authorizer: { requireOpen: () => undefined } as never,
     });
     const request = { operation: 'read', path: 'kv/a', namespace: team, connection: {} } as unknown as Request;
     const byAccessor = (accessor: string) => transactor.run((tx) => tokens.inTransaction(tx, accessor.slice(1)));

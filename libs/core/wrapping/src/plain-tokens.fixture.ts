@@ -15,7 +15,6 @@ export function plainTokens() {
       tx.put(`token/${text}`, encoder.encode(JSON.stringify(entry)));
       return { token: new Secret(text), entry };
     },
-    lookup: (): TokenEntry | undefined => undefined,
     spendUse: () => ({ allowed: true, last: false }),
     saltedIdOf: (token: Secret<string>) => token.reveal(),
     inTransaction: (tx: Transaction, id: string) =>

@@ -1,11 +1,11 @@
 import { Secret, equalInConstantTime, parseExactJson, withEndSlash, withoutEndSlashes } from '@coffer/kernel';
 import type { Clock, MaybePromise } from '@coffer/kernel';
-import { ROOT_NAMESPACE, RequestError, badRequest, isAllowedFrom } from '@coffer/sdk';
+import { RequestError, badRequest } from '@coffer/sdk';
 import type { Request, Response, WrapInfo } from '@coffer/sdk';
 import { encodeJson, isApproved, placeOfId } from '@coffer/core-api';
 import type {
+  Authorizer,
   HeldRequest,
-  NamespaceTree,
   TokenBelongings,
   TokenEntry,
   TokenStore,
@@ -19,8 +19,8 @@ import type { ApprovalDeps } from './valid-approvals.ts';
 import { isJwt, packToken, unpackToken } from './wrapping-jwt.ts';
 
 export interface WrappingServiceDeps extends ApprovalDeps {
-  readonly tokens: TokenTaker & Pick<TokenStore, 'lookup' | 'spendUse'>;
-  readonly namespaces: Pick<NamespaceTree, 'refuseClosed'>;
+  readonly tokens: TokenTaker & Pick<TokenStore, 'spendUse'>;
+  readonly authorizer: Pick<Authorizer, 'authenticate' | 'authorize' | 'requireOpen'>;
   readonly clock: Clock;
   /**
    * How long a wrapping token lives at most, whatever is asked for: nothing else ends it before its answer is taken.
@@ -118,7 +118,7 @@ export class WrappingService implements Wrapping, TokenBelongings {
     const found = await this.#find(tx, token);
     const { namespace } = found.entry;
     if (!namespace.path.startsWith(connection.chrootNamespace ?? '')) throw invalid();
-    if (namespace.id !== ROOT_NAMESPACE.id) await this.#deps.namespaces.refuseClosed({ namespace, path });
+    await this.#deps.authorizer.requireOpen({ namespace, path });
     return found;
   }
 
@@ -130,7 +130,7 @@ export class WrappingService implements Wrapping, TokenBelongings {
    */
   async mayTake(tx: Transaction, sent: string, request: Request): Promise<FoundWrapping> {
     refuseEmptyToken(request);
-    const { tokens, policies } = this.#deps;
+    const { tokens, authorizer } = this.#deps;
     const own = request.token;
     if (sent === '') {
       if (!own) throw new RequestError('missing-token', 'error validating wrapping token: token is empty');
@@ -141,15 +141,17 @@ export class WrappingService implements Wrapping, TokenBelongings {
     const found = await this.find(tx, new Secret(sent), request);
     if (!own) throw new RequestError('missing-token');
     if (equalInConstantTime(own.reveal(), sent)) return found;
-    const entry = await tokens.lookup(own);
-    if (!entry) throw new RequestError('invalid-token');
-    if (!isAllowedFrom(request.connection.remoteAddress, entry.boundCidrs)) throw new RequestError('permission-denied');
-    // As in Vault, by the rules of the caller's own namespace, wherever the answer was wrapped.
-    const acl = await policies.aclFor(entry, request.connection.remoteAddress);
-    const decision = acl.decide(entry.namespace, request.path, 'update', request.data, request.wrapTtlSeconds);
-    if (!decision.allowed || decision.controlGroup) throw new RequestError('permission-denied');
+    const token = await authorizer.authenticate({ request }, tx);
+    // As in Vault, by the policies of the caller's own namespace, wherever the response was wrapped. That may be above
+    // the listener's chroot, within which `find` has kept the wrapping token.
+    const connection = { ...request.connection, chrootNamespace: '' };
+    await authorizer.authorize(
+      { request: { ...request, connection }, token },
+      { ...request, namespace: token.namespace },
+      tx,
+    );
     // The path is open to wrapping tokens that are spent already, so the pipeline counts no use here.
-    const { allowed } = await tokens.spendUse(tx, entry);
+    const { allowed } = await tokens.spendUse(tx, token);
     if (!allowed) throw new RequestError('invalid-token');
     return found;
   }
@@ -186,7 +188,7 @@ export class WrappingService implements Wrapping, TokenBelongings {
     });
   }
 
-  /** The request that a token stands for, and where it is kept. @throws RequestError `bad-request` */
+  /** The request that a token stands for, and where it is kept. @throws RequestError `bad-request`, `locked` */
   async heldBy(
     tx: Transaction,
     entry: TokenEntry | undefined,
@@ -194,6 +196,7 @@ export class WrappingService implements Wrapping, TokenBelongings {
     const key = wrappedKey(entry?.saltedId ?? '');
     const wrapped = entry?.wrapping ? await tx.getParsed(key, parseWrapped) : undefined;
     if (!wrapped?.held) throw badRequest('invalid accessor: expected that of a request that waits for approval');
+    await this.#deps.authorizer.requireOpen(wrapped.held);
     return { key, wrapped: { ...wrapped, held: wrapped.held } };
   }
 

@@ -1,7 +1,7 @@
 import { Secret } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
-import { servedPaths } from '@coffer/core-api';
+import { Authorizer, servedPaths } from '@coffer/core-api';
 import type { Acl, TokenEntry } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
 import { ManualClock, TestStore, askPaths, outcomeOf } from '@coffer/testing';
@@ -20,17 +20,27 @@ function world() {
   const tokens = {
     ...plainTokens(),
     lookup: (token: Secret<string>) =>
-      token.reveal() === 'caller' ? ({ saltedId: 'caller', boundCidrs: state.boundCidrs } as TokenEntry) : undefined,
+      token.reveal() === 'caller'
+        ? ({ saltedId: 'caller', namespace: ROOT_NAMESPACE, boundCidrs: state.boundCidrs } as TokenEntry)
+        : undefined,
     spendUse: (_: Transaction, entry: TokenEntry) => {
       spent.push(entry.saltedId);
       return { allowed: state.usesLeft, last: false };
     },
   };
+  const policies = { aclFor: () => ({ decide: () => ({ allowed: state.allowed }) }) as unknown as Acl };
+  const authorizer = new Authorizer({
+    tokens: () => ({ ...tokens, stillGood: () => true }),
+    policies: () => policies,
+    namespaces: () => ({ byId: () => ROOT_NAMESPACE, refuseClosed: () => undefined }),
+    router: () => ({ route: () => undefined }),
+    transactor,
+  });
   const service = new WrappingService({
     tokens,
-    policies: { aclFor: () => ({ decide: () => ({ allowed: state.allowed }) }) as unknown as Acl },
+    policies,
     identity: { entity: () => undefined, isBarred: () => true },
-    namespaces: { refuseClosed: () => undefined },
+    authorizer,
     clock: new ManualClock(),
     ttlSecondsMax: 3600,
     apiAddress: API,

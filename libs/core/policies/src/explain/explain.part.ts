@@ -5,8 +5,8 @@ import { Explainer } from './explainer.ts';
 /** Tells why a request is allowed or refused. */
 export const explanations = definePart({
   name: 'explanations',
-  needs: ['tokens', 'policies', 'router', 'namespaces'],
-  create: ({ tokens, policies, router, namespaces, clock }) =>
-    new Explainer({ tokens, policies, router, namespaces, clock }),
+  needs: ['tokens', 'policies', 'router', 'namespaces', 'authorizer'],
+  create: ({ tokens, policies, router, namespaces, authorizer, clock }) =>
+    new Explainer({ tokens, policies, router, namespaces, authorizer, clock }),
   paths: explainPaths,
 });

@@ -97,7 +97,18 @@ async function world() {
   ];
   const tokens = { byAccessor: (accessor: string) => all.find((one) => one.accessor === accessor) };
   const { ask } = askPaths(
-    servedPaths(explainPaths, () => new Explainer({ tokens, policies, router, namespaces, clock })),
+    servedPaths(
+      explainPaths,
+      () =>
+        new Explainer({
+          tokens,
+          policies,
+          router,
+          namespaces: { ...namespaces, byId: () => undefined },
+          authorizer: { requireOpen: () => undefined },
+          clock,
+        }),
+    ),
     transactor,
   );
   return async (who: string, data: Readonly<Record<string, unknown>>): Promise<unknown> => {

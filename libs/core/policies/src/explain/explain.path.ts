@@ -47,7 +47,7 @@ export const explainPaths: readonly PathDeclaration<Explainer>[] = [
           wrapTtlSeconds: fields.wrap_ttl,
           address: addressOf(fields.client_address, remoteAddress),
         };
-        const asker = { token, acl };
+        const asker = { token, acl, connection: request.connection };
         const { accessor, policies = [], entity_id: entityId } = fields;
         const told = await (accessor
           ? explainer.other(asker, accessor, asked)

@@ -1,7 +1,16 @@
-import { PLACEHOLDER, RequestError, badRequest, isAllowedFrom } from '@coffer/sdk';
+import { PLACEHOLDER, ROOT_NAMESPACE, RequestError, badRequest, isAllowedFrom } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
-import { isWithin } from '@coffer/core-api';
-import type { Acl, Namespaces, PolicyStore, SilentRule, TokenEntry, TokenStore } from '@coffer/core-api';
+import { decide, isWithin, namespaceIdOf, needsSudo, permits } from '@coffer/core-api';
+import type {
+  Authorizer,
+  Located,
+  NamespaceTree,
+  PolicyStore,
+  Principal,
+  SilentRule,
+  TokenEntry,
+  TokenStore,
+} from '@coffer/core-api';
 import type { Clock } from '@coffer/kernel';
 import { CompiledAcl } from '../compiled-acl.ts';
 import type { NameRouter } from '../compiled-acl.ts';
@@ -19,7 +28,8 @@ export interface ExplainerDeps {
   readonly tokens: Pick<TokenStore, 'byAccessor'>;
   readonly policies: Pick<PolicyStore, 'aclFor' | 'get' | 'namesOf' | 'silentRules'>;
   readonly router: NameRouter;
-  readonly namespaces: Namespaces;
+  readonly namespaces: Pick<NamespaceTree, 'resolve' | 'byId'>;
+  readonly authorizer: Pick<Authorizer, 'requireOpen'>;
   readonly clock: Clock;
 }
 
@@ -36,7 +46,7 @@ export interface ToldRule {
 
 export interface Told {
   readonly allowed: boolean;
-  readonly reason: Reason | 'root' | 'entity-disabled' | 'agent';
+  readonly reason: Reason | 'root' | 'entity-disabled' | 'agent' | 'namespace';
   readonly message: string;
   readonly rules: readonly ToldRule[];
   /** Of a refused request. */
@@ -50,25 +60,15 @@ export interface Told {
 /** A request, or several that differ by their operation: all are to be allowed. */
 export type AskedOf = Omit<Asked, 'operation'> & { readonly operations: readonly Asked['operation'][] };
 
-/** The token that asks: it limits what is told. */
-export interface Asker {
-  readonly token: TokenEntry;
-  readonly acl: Acl;
-}
-
-function may(acl: Acl, namespace: NamespaceRef, path: string, operation: 'read' | 'update', data = {}): boolean {
-  const { allowed, controlGroup } = acl.decide(namespace, path, operation, data, undefined);
-  return allowed && !controlGroup;
-}
-
 const mayReadIn =
-  (acl: Acl, namespace: NamespaceRef) =>
+  (asker: Principal, namespace: NamespaceRef) =>
   (policy: string): boolean =>
-    may(acl, namespace, `sys/policies/acl/${policy}`, 'read');
+    permits(asker, { namespace, path: `sys/policies/acl/${policy}`, operation: 'read' });
 
 /** @throws RequestError `permission-denied` */
-function refuseStranger(acl: Acl, asked: AskedOf, data: object): void {
-  if (!may(acl, asked.namespace, 'sys/capabilities-accessor', 'update', { ...data, paths: [asked.path] }))
+function refuseStranger(asker: Principal, { namespace, path }: AskedOf, sent: object): void {
+  const data = { ...sent, paths: [path] };
+  if (!permits(asker, { namespace, path: 'sys/capabilities-accessor', operation: 'update', data }))
     throw new RequestError('permission-denied', 'of other tokens this tells who may use sys/capabilities-accessor');
 }
 
@@ -81,7 +81,7 @@ export class Explainer {
   }
 
   /** What the asker's own token may do. Its policies are told whole: it is judged by them. */
-  own({ token }: Asker, asked: AskedOf): Promise<Told> {
+  own({ token }: Principal, asked: AskedOf): Promise<Told> {
     return this.#explain(token, asked, () => true);
   }
 
@@ -91,22 +91,42 @@ export class Explainer {
    *
    * @throws RequestError `permission-denied`, `bad-request`
    */
-  async other({ acl }: Asker, accessor: string, asked: AskedOf): Promise<Told> {
-    refuseStranger(acl, asked, { accessor });
+  async other(asker: Principal, accessor: string, asked: AskedOf): Promise<Told> {
+    refuseStranger(asker, asked, { accessor });
     const entry = await this.#deps.tokens.byAccessor(accessor);
     if (!entry || !isWithin(entry.namespace, asked.namespace)) throw badRequest('invalid accessor');
-    return this.#explain(entry, asked, mayReadIn(acl, entry.namespace));
+    return this.#explain(entry, asked, mayReadIn(asker, entry.namespace));
   }
 
   /**
    * The same of a token that is known by its policies and its entity, as an audit log names them: there its accessor is
    * a hash, and the token may have ended.
    *
-   * @throws RequestError `permission-denied`
+   * @throws RequestError `permission-denied`, `bad-request`
    */
-  async like({ acl }: Asker, likeness: TokenLikeness, asked: AskedOf): Promise<Told> {
-    refuseStranger(acl, asked, {});
-    return this.#explain(tokenLike(likeness, asked.namespace), asked, mayReadIn(acl, asked.namespace));
+  async like(asker: Principal, likeness: TokenLikeness, asked: AskedOf): Promise<Told> {
+    refuseStranger(asker, asked, {});
+    // By the id alone: the response is the same whether or not another tenant has such an entity.
+    const home = await this.#homeOf(likeness.entityId);
+    if (likeness.entityId !== '' && !(home && isWithin(home, asked.namespace)))
+      throw badRequest('entity_id: expected an entity of this namespace, or of one below it');
+    return this.#explain(tokenLike(likeness, asked.namespace), asked, mayReadIn(asker, asked.namespace));
+  }
+
+  async #homeOf(entityId: string): Promise<NamespaceRef | undefined> {
+    const id = namespaceIdOf(entityId);
+    return id === ROOT_NAMESPACE.id ? ROOT_NAMESPACE : this.#deps.namespaces.byId(id);
+  }
+
+  /** Why the namespace of the path, or that of the token, serves no request; undefined where both do. */
+  async #closed({ namespace }: TokenEntry, located: Located): Promise<string | undefined> {
+    try {
+      for (const place of [located, { ...located, namespace }]) await this.#deps.authorizer.requireOpen(place);
+      return undefined;
+    } catch (error) {
+      if (error instanceof RequestError && (error.code === 'locked' || error.code === 'no-route')) return error.message;
+      throw error;
+    }
   }
 
   async #explain(entry: TokenEntry, request: AskedOf, mayRead: (policy: string) => boolean): Promise<Told> {
@@ -115,12 +135,17 @@ export class Explainer {
     const sent = { ...request, ...(await namespaces.resolve(request.namespace.path, request.path)) };
     const { operations, ...common } = sent;
     const refused = (reason: Told['reason'], message: string): Told => ({ allowed: false, reason, message, rules: [] });
+    const closed = await this.#closed(entry, sent);
+    if (closed !== undefined) return refused('namespace', closed);
     if (!isAllowedFrom(sent.address, entry.boundCidrs))
       return refused('client-address', `the token is good for clients at ${entry.boundCidrs.join(', ')} only`);
     const acl = await policies.aclFor(entry, sent.address);
     if (!(acl instanceof CompiledAcl)) {
-      const { namespace, path, data, wrapTtlSeconds } = sent;
-      const decisions = operations.map((operation) => acl.decide(namespace, path, operation, data, wrapTtlSeconds));
+      const principal = { token: entry, acl, connection: {} };
+      const declared = router.route(sent.namespace, sent.path)?.path;
+      const decisions = operations.map((operation) =>
+        decide(principal, { ...common, operation }, declared !== undefined && needsSudo(declared, operation)),
+      );
       const decision = decisions.find(({ allowed }) => !allowed) ?? decisions[0];
       if (!decision) throw badRequest('operation: expected one');
       const { allowed, reason: message } = decision;
