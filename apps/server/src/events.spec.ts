@@ -206,7 +206,7 @@ describe('events', () => {
       [{ url: 'https://example.com', filter: 'operation matches "a"' }, '\\"matches\\" is not served here'],
       [{ url: 'https://example.com', ca_pem: 'ca.pem' }, 'ca_pem: expected certificates in PEM'],
       [{ url: 'https://example.com', event_types: [] }, 'event_types: expected one at least'],
-      [{ url: `https://example.com/${'a'.repeat(4096)}` }, 'expected at most 4096 bytes for all fields together'],
+      [{ url: `https://example.com/${'a'.repeat(32_768)}` }, 'expected at most 32768 bytes for all fields together'],
     ])('refuse %j', async (data, text) => {
       const { status, text: told } = await ask('update', 'sys/events/webhooks/wrong', data);
       expect([status, told]).toEqual([400, expect.stringContaining(text)]);

@@ -23,6 +23,7 @@ export * from './authorizer.ts';
 export * from './client-id.ts';
 export * from './shown-mount.ts';
 export * from './services.ts';
+export * from './tenant-cache.ts';
 export * from './tokens.ts';
 export * from './second-factor.ts';
 export * from './core-context.ts';

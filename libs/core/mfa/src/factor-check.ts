@@ -10,6 +10,8 @@ export interface FactorCheckDeps {
   readonly tx: Transaction;
   readonly config: MfaConfig;
   readonly guesses: Guesses;
+  /** Of the login; see `tenantOf`. */
+  readonly tenant: string;
   /** Its own id, then those of entities that were merged into it. */
   readonly entityIds: readonly string[];
   readonly requestId: string;
@@ -49,7 +51,7 @@ export class FactorCheck {
     const { tx, guesses } = this.#deps;
     for (const [methodId, key] of this.#accepted) {
       writeKey(tx, methodId, this.#entityId, key);
-      guesses.forget(`${methodId}/${this.#entityId}`);
+      guesses.forget(this.#deps.tenant, `${methodId}/${this.#entityId}`);
     }
   }
 
@@ -92,14 +94,14 @@ export class FactorCheck {
 
   /** Counts the code and looks at it, in one turn. */
   #look(method: TotpMethod, key: EnrolledKey): string | undefined {
-    const { guesses, requestId, nowMs } = this.#deps;
+    const { guesses, tenant, requestId, nowMs } = this.#deps;
     const code = onlyCode(this.#codesOf(method) ?? []);
     if (code?.length !== key.digits || !/^\d+$/.test(code)) return WRONG;
     const step = stepOf(code, decodeBase32(key.key) ?? new Uint8Array(), key, nowMs, key.skewSteps);
     // Used, or older than one that was: no guess.
     if (step !== undefined && step <= key.lastStep) return WRONG;
     const max = method.attemptsMax;
-    const waitSeconds = guesses.count(`${method.id}/${this.#entityId}`, requestId, max, key.periodSeconds);
+    const waitSeconds = guesses.count(tenant, `${method.id}/${this.#entityId}`, requestId, max, key.periodSeconds);
     if (waitSeconds > 0)
       return `maximum TOTP validation attempts ${String(max + 1)} exceeded the allowed attempts ${String(max)}. Please try again in ${String(waitSeconds)} seconds`;
     if (step === undefined) return WRONG;

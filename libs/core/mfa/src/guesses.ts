@@ -1,4 +1,4 @@
-import { BoundedCache } from '@coffer/kernel';
+import { TenantCache } from '@coffer/core-api';
 import type { Clock } from '@coffer/kernel';
 import { FORGET_FAILURES_MS, pauseMsAfter } from '@coffer/totp';
 
@@ -22,7 +22,7 @@ const NONE: Tally = { failures: 0, lastMs: 0, pausedUntilMs: 0, requestIds: [] }
  */
 export class Guesses {
   readonly #clock: Clock;
-  readonly #tallies = new BoundedCache<string, Tally>(KEYS_MAX);
+  readonly #tallies = new TenantCache<Tally>(KEYS_MAX);
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -31,17 +31,18 @@ export class Guesses {
   /**
    * Counts a code. A request counts once, however often its transaction runs.
    *
+   * @param tenant see `tenantOf`: a tenant's wrong codes evict no count of another
    * @param periodSeconds how long a code is shown
    * @returns for how many more seconds no code counts, right or wrong; 0 where this one does
    */
-  count(key: string, requestId: string, max: number, periodSeconds: number): number {
+  count(tenant: string, key: string, requestId: string, max: number, periodSeconds: number): number {
     const nowMs = this.#clock.monotonicMs();
-    const known = this.#tallies.get(key);
+    const known = this.#tallies.get(tenant, key);
     const tally = known && nowMs - known.lastMs < FORGET_FAILURES_MS ? known : NONE;
     if (tally.requestIds.includes(requestId)) return 0;
     if (tally.pausedUntilMs > nowMs) return Math.ceil((tally.pausedUntilMs - nowMs) / 1000);
     const failures = tally.failures + 1;
-    this.#tallies.set(key, {
+    this.#tallies.set(tenant, key, {
       failures,
       lastMs: nowMs,
       pausedUntilMs: nowMs + pauseMsAfter(failures, max, periodSeconds),
@@ -51,7 +52,7 @@ export class Guesses {
   }
 
   /** A code was right: earlier failures are forgotten. */
-  forget(key: string): void {
-    this.#tallies.delete(key);
+  forget(tenant: string, key: string): void {
+    this.#tallies.delete(tenant, key);
   }
 }

@@ -1,4 +1,4 @@
-import { coreContext, idIn, namespaceIdOf } from '@coffer/core-api';
+import { tenantOf, coreContext, idIn, namespaceIdOf } from '@coffer/core-api';
 import { whenReady } from '@coffer/kernel';
 import type { MaybePromise, Random } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
@@ -107,6 +107,7 @@ export class MfaService implements SecondFactor {
       tx,
       config,
       guesses: this.#guesses,
+      tenant: tenantOf(proven.mount.namespace),
       entityIds: ids.own,
       requestId,
       shown,

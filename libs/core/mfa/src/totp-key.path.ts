@@ -1,5 +1,5 @@
 import { coreContext } from '@coffer/core-api';
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { keyForUser } from './enrolment.ts';
 import type { MfaService } from './mfa-service.ts';
@@ -29,6 +29,9 @@ async function generate(
 ): Promise<Response> {
   const method = await methodOf(service, methodId, context);
   if (!entityId) throw badRequest('missing entityID');
+  // The key outlives the agent's token, and is the person's second factor at every login.
+  if (context.caller?.actsForAnother)
+    throw new RequestError('permission-denied', 'an agent gets no TOTP key while it acts for a person');
   const enrolled = await service.enrol(coreContext(context).transaction, context.request.namespace, method, entityId);
   if (enrolled) return keyForUser(method, enrolled.key, enrolled.entity, context);
   context.warn(`Entity already has a secret for MFA method "${method.name}"`);

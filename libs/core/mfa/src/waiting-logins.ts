@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { DueIndex, EMPTY, encodeJson, parseFrozen } from '@coffer/core-api';
+import { DueIndex, EMPTY, encodeJson, parseFrozen, tenantOf } from '@coffer/core-api';
 import type { ProvenLogin } from '@coffer/core-api';
 import { equalInConstantTime } from '@coffer/kernel';
 import type { Random } from '@coffer/kernel';
@@ -45,15 +45,15 @@ export async function findWaiting(tx: Transaction, id: string, nowMs: number): P
   return login && equalInConstantTime(login.id, id) ? login : undefined;
 }
 
-/** Has a login wait. Where its entity has no place left, the one goes that has waited longest. */
+/** Has a login wait. Where its entity has no place left, it evicts the oldest login of the tenant that holds most. */
 export async function addWaiting(
   tx: Transaction,
   proven: ProvenLogin,
   random: Random,
   nowMs: number,
 ): Promise<WaitingLogin> {
-  const share = shareOf(proven.entityId);
-  const place = await freePlace(tx, share, share + DIGITS.charAt(random.below(DIGITS.length)), nowMs);
+  const first = shareOf(proven.entityId) + DIGITS.charAt(random.below(DIGITS.length));
+  const place = await freePlace(tx, first, tenantOf(proven.mount.namespace), nowMs);
   // An error is nothing that can be stored. It is the auth method's wording for what was not wrong.
   const { refusal: _, ...login } = proven.login;
   void _;
@@ -68,16 +68,22 @@ export async function addWaiting(
 }
 
 /** @param first is looked at before the others, which would be in each other's way if all logins looked at all */
-async function freePlace(tx: Transaction, share: string, first: string, nowMs: number): Promise<string> {
-  let oldest = await readPlace(tx, first, nowMs);
-  if (!oldest) return first;
+async function freePlace(tx: Transaction, first: string, tenant: string, nowMs: number): Promise<string> {
+  if (!(await readPlace(tx, first, nowMs))) return first;
+  const held: WaitingLogin[] = [];
   for (const digit of DIGITS) {
-    const login = await readPlace(tx, share + digit, nowMs);
-    if (!login) return share + digit;
-    if (login.expiresMs < oldest.expiresMs) oldest = login;
+    const place = first.slice(0, -1) + digit;
+    const login = await readPlace(tx, place, nowMs);
+    if (!login) return place;
+    held.push(login);
   }
-  return placeOf(oldest.id);
+  const tenants = [tenant, ...held.map(tenantOfLogin)];
+  const weight = (login: WaitingLogin): number => tenants.filter((one) => one === tenantOfLogin(login)).length;
+  const [evicted] = held.sort((a, b) => weight(b) - weight(a) || a.expiresMs - b.expiresMs);
+  return evicted ? placeOf(evicted.id) : first;
 }
+
+const tenantOfLogin = ({ proven }: WaitingLogin): string => tenantOf(proven.mount.namespace);
 
 /** Writes a login in its place, whoever had that. */
 export async function putWaiting(tx: Transaction, login: WaitingLogin): Promise<void> {

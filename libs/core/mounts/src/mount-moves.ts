@@ -1,5 +1,6 @@
 import type { Clock, MaybePromise } from '@coffer/kernel';
-import { encodeJson, parseFrozen } from '@coffer/core-api';
+import { encodeJson, parseFrozen, tenantOf } from '@coffer/core-api';
+import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { Transactor } from '@coffer/storage';
 import type { ParsingReader } from '@coffer/core-api';
 import { MOVE_RECORDS } from './mount-record.ts';
@@ -19,9 +20,12 @@ export interface MoveRecord {
   readonly endedMs?: number;
 }
 
-/** For so long, and so many of them, outcomes are kept. */
+/** For so long, and so many of each tenant, outcomes are kept. */
 const KEPT_MS = 24 * 60 * 60 * 1000;
 const KEPT_MAX = 1000;
+
+const tenantOfMove = ({ namespaceIds: [id = ROOT_NAMESPACE.id] = [], sourceMount }: MoveRecord): string =>
+  id === ROOT_NAMESPACE.id ? '' : tenantOf({ path: sourceMount });
 
 /** What is remembered of moves: their outcome, for who asks, and which of them a crash cut off. */
 export class MountMoves {
@@ -52,7 +56,9 @@ export class MountMoves {
     await this.put({ ...record, status, endedMs: nowMs });
     const ended = (await this.#all()).filter((other) => other.status !== 'in-progress');
     const newestFirst = ended.sort((a, b) => (b.endedMs ?? 0) - (a.endedMs ?? 0));
-    const old = newestFirst.filter(({ endedMs = 0 }, at) => at >= KEPT_MAX || endedMs <= nowMs - KEPT_MS);
+    const old = [...Map.groupBy(newestFirst, tenantOfMove).values()].flatMap((own) =>
+      own.filter(({ endedMs = 0 }, at) => at >= KEPT_MAX || endedMs <= nowMs - KEPT_MS),
+    );
     if (old.length === 0) return;
     await this.#transactor.run((transaction) => {
       for (const { id } of old) transaction.delete(MOVE_RECORDS + id);

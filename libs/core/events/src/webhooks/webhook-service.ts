@@ -1,3 +1,4 @@
+import { tenantOf } from '@coffer/core-api';
 import { SerialQueue, whenReady } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
@@ -27,12 +28,17 @@ export interface WebhookServiceDeps {
 const RESTS =
   'it rests, since the state was restored from another cluster, which sends the same: write the webhook anew to have this one send, too';
 
-/** Each costs a look at each event, and all of them are one record. */
-const WEBHOOKS_MAX = 200;
-/** Of them those of one namespace. The root has room for as many, however many others have. */
-const NAMESPACE_MAX = 20;
-/** With its URL, patterns and certificates. */
-const WEBHOOK_BYTES_MAX = 4096;
+/** Each webhook is matched against each event, and all of them are one record. */
+const SLOTS_MAX = 200;
+/** Of one top-level namespace with those below it. As many are reserved for the root. */
+const TENANT_SLOTS_MAX = 20;
+/** A webhook takes one slot for each so many bytes of its URL, patterns and certificates. */
+const SLOT_BYTES = 4096;
+const WEBHOOK_BYTES_MAX = 8 * SLOT_BYTES;
+
+const bytesOf = (webhook: Webhook): number => Buffer.byteLength(JSON.stringify(webhook));
+const slotsOf = (webhooks: readonly Webhook[]): number =>
+  webhooks.reduce((sum, webhook) => sum + Math.ceil(bytesOf(webhook) / SLOT_BYTES), 0);
 
 const isSame = (a: Pick<Webhook, 'namespace' | 'name'>, namespace: Pick<NamespaceRef, 'path'>, name: string): boolean =>
   a.namespace.path === namespace.path && a.name === name;
@@ -126,20 +132,24 @@ export class WebhookService {
   async write(tx: Transaction, written: Omit<Webhook, 'cluster'>): Promise<void> {
     const cluster = this.#deps.ownClusterId();
     const webhook: Webhook = { ...written, ...(cluster === undefined ? {} : { cluster }) };
-    const bytes = Buffer.byteLength(JSON.stringify(webhook));
+    const bytes = bytesOf(webhook);
     if (bytes > WEBHOOK_BYTES_MAX)
       throw badRequest(
         `expected at most ${String(WEBHOOK_BYTES_MAX)} bytes for all fields together, found ${String(bytes)}`,
       );
     return changeListeners(tx, ({ webhooks }) => {
       const others = webhooks.filter((other) => !isSame(other, webhook.namespace, webhook.name));
-      const beside = others.filter(({ namespace }) => namespace.path === webhook.namespace.path).length;
-      const max = webhook.namespace.path === '' ? WEBHOOKS_MAX : WEBHOOKS_MAX - NAMESPACE_MAX;
-      if (others.length >= max || beside >= NAMESPACE_MAX)
+      const after = [...others, webhook];
+      const tenant = tenantOf(webhook.namespace);
+      const own = slotsOf(after.filter(({ namespace }) => tenantOf(namespace) === tenant));
+      const all = slotsOf(after);
+      const max = tenant === '' ? SLOTS_MAX : SLOTS_MAX - TENANT_SLOTS_MAX;
+      // A tenant that has more from an older release can still change them.
+      if (all > slotsOf(webhooks) && (all > max || own > TENANT_SLOTS_MAX))
         throw badRequest(
-          `expected at most ${String(NAMESPACE_MAX)} webhooks in a namespace, and ${String(max)} in all`,
+          `expected at most ${String(TENANT_SLOTS_MAX)} webhooks in a top-level namespace and those below it, and ${String(max)} in all; a webhook counts once for each ${String(SLOT_BYTES)} bytes`,
         );
-      return { webhooks: [...others, webhook] };
+      return { webhooks: after };
     });
   }
 

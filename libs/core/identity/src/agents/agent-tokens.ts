@@ -1,3 +1,4 @@
+import { TenantCache, tenantOf } from '@coffer/core-api';
 import type { ShownBy, TokenEntry, TokenLimit } from '@coffer/core-api';
 import { httpClient } from '@coffer/http-client';
 import type { HttpClient } from '@coffer/http-client';
@@ -5,7 +6,7 @@ import { InvalidJwt, checkClaims, fixedKeys, publicKeyOf, remoteKeys, verifyJwt 
 import type { Claims, KeySource, SigningAlgorithm } from '@coffer/jwt-keys';
 import type { Clock, Log } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
-import type { Asker, NamespaceRef } from '@coffer/sdk';
+import type { NamespaceRef } from '@coffer/sdk';
 import type { KnownRecords } from '../known-records.ts';
 import type { IndexReader } from '../reader.ts';
 import { rulesOfDetails } from './details.ts';
@@ -56,7 +57,7 @@ const textIn = (claims: unknown, name: string): string => {
 export class AgentTokens {
   readonly #deps: AgentTokensDeps;
   /** By the revision of a profile. */
-  readonly #open = new Map<string, OpenKeys>();
+  readonly #open = new TenantCache<OpenKeys>(OPEN_MAX, ({ client }) => client?.close());
   #toldFailure: RequestError | undefined;
 
   constructor(deps: AgentTokensDeps) {
@@ -64,7 +65,6 @@ export class AgentTokens {
   }
 
   close(): void {
-    for (const { client } of this.#open.values()) client?.close();
     this.#open.clear();
   }
 
@@ -84,10 +84,11 @@ export class AgentTokens {
     return this.#judged(claims, profile, { saltedId, namespace });
   }
 
-  async #checked(token: string, profile: IssuerProfile, asker: Asker): Promise<Claims | undefined> {
+  async #checked(token: string, profile: IssuerProfile, asker: ShownBy): Promise<Claims | undefined> {
     const { audiences, algorithms, leewaySeconds } = profile;
     try {
-      const claims = await verifyJwt(token, this.#keysOf(profile), algorithms as readonly SigningAlgorithm[], asker);
+      const keys = this.#keysOf(tenantOf(asker.namespace), profile);
+      const claims = await verifyJwt(token, keys, algorithms as readonly SigningAlgorithm[], asker);
       // `null` and 0 are no end either, and an entry with 0 would be good for ever.
       if (!(Number(claims.exp) > 0)) throw new InvalidJwt('the token has no end (exp)');
       const leeway = { clockSkewLeewaySeconds: leewaySeconds === 0 ? -1 : leewaySeconds };
@@ -166,17 +167,15 @@ export class AgentTokens {
     return agent;
   }
 
-  #keysOf({ revision, jwksUri, jwksCaPem, publicKeys }: IssuerProfile): KeySource {
-    const known = this.#open.get(revision);
+  #keysOf(tenant: string, { revision, jwksUri, jwksCaPem, publicKeys }: IssuerProfile): KeySource {
+    const known = this.#open.get(tenant, revision);
     if (known) return known.keys;
-    // Those of former revisions, or of profiles that are gone.
-    if (this.#open.size >= OPEN_MAX) this.close();
     const client = jwksUri === '' ? undefined : httpClient({ caPem: jwksCaPem });
     const { clock, log } = this.#deps;
     const keys = client
       ? remoteKeys({ url: () => jwksUri, client, clock, log })
       : fixedKeys(publicKeys.map(({ id, pem }) => ({ ...publicKeyOf(pem), id })));
-    this.#open.set(revision, { keys, client });
+    this.#open.set(tenant, revision, { keys, client });
     return keys;
   }
 }

@@ -58,7 +58,7 @@ describe('the token of an agent', () => {
       displayName: 'agent-Bot',
       metadata: { agent: 'Bot', agent_id: agentId, issuer: ISSUER, subject: 'bot-id' },
       expiresMs: clock.nowMs() + 60_000,
-      limits: [{ text: '{"path":[{"secret/data/a":{"capabilities":["read"]}}]}', entityId: bot }],
+      limits: [{ text: '{"path":[{"secret/data/a":{"capabilities":["read","recover"]}}]}', entityId: bot }],
     });
   });
 

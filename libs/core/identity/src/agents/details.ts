@@ -1,9 +1,6 @@
 import { RequestError } from '@coffer/sdk';
 
 const TYPE = 'vault:path_access';
-/** What policies can grant here; Vault has more. */
-const CAPABILITIES = new Set(['create', 'read', 'update', 'patch', 'delete', 'list', 'sudo', 'subscribe', 'deny']);
-const RESTRICTIONS = ['allowed_parameters', 'denied_parameters', 'required_parameters'];
 
 /**
  * What a token is for (`authorization_details`, RFC 9396), as the text of a policy: it says the same, and is judged
@@ -16,13 +13,12 @@ export function rulesOfDetails(details: unknown): string | undefined {
   if (details === undefined) return undefined;
   if (!Array.isArray(details)) throw refusal();
   const path = details.flatMap((each: unknown) => {
-    const detail = (each ?? {}) as Readonly<Record<string, unknown>>;
+    const { type, path: pattern, ...rule } = (each ?? {}) as Readonly<Record<string, unknown>>;
     // Others are for other servers.
-    if (detail.type !== TYPE) return [];
-    if (typeof detail.path !== 'string' || !Array.isArray(detail.capabilities)) throw refusal();
-    const capabilities = detail.capabilities.filter((name: unknown) => CAPABILITIES.has(String(name)));
-    const restrictions = RESTRICTIONS.flatMap((name) => (detail[name] === undefined ? [] : [[name, detail[name]]]));
-    return [{ [detail.path]: { capabilities, ...(Object.fromEntries(restrictions) as object) } }];
+    if (type !== TYPE) return [];
+    if (typeof pattern !== 'string' || !Array.isArray(rule.capabilities)) throw refusal();
+    // Every member goes to the policy parser, which enforces it or rejects the token.
+    return [{ [pattern]: Object.fromEntries(Object.entries(rule).filter(([, value]) => value !== null)) }];
   });
   return JSON.stringify({ path });
 }
