@@ -24,10 +24,10 @@ export class Caller {
   }
 
   send(node, method, path, options = {}) {
-    const { staleReads, token } = this.#round;
+    const { staleReads, token, patient } = this.#round;
     const headers = { ...options.headers };
     if (staleReads && method === 'GET') headers['X-Vault-Inconsistent'] = 'allow-stale';
-    return ask(node, method, path, { token, ...options, headers });
+    return ask(node, method, path, { token, ...(patient ? { timeoutMs: 60_000 } : {}), ...options, headers });
   }
 
   record(client, node, model, input, send, read) {

@@ -52,8 +52,9 @@ export class ChaosCluster {
    * @param {string[]} options.command
    * @param {{program: import('../../libs/testing/dist/databases/index.js').ServerProgram, storage: string} | undefined} options.database
    *   one that the nodes share in the place of raft, and how they are told of it
+   * @param {boolean} options.proxiesDatabase whether the links to the database can be cut, too
    */
-  static async start({ tmpfs, trailingLogs, authorityTtl, command = serverCommand(), database }) {
+  static async start({ tmpfs, trailingLogs, authorityTtl, command = serverCommand(), database, proxiesDatabase }) {
     const cluster = new ChaosCluster(mkdtempSync(join(tmpdir(), 'coffer-chaos-')));
     cluster.command = command;
     cluster.trailingLogs = trailingLogs;
@@ -61,6 +62,7 @@ export class ChaosCluster {
     cluster.database = database?.program;
     cluster.storage = database?.storage;
     try {
+      if (database && proxiesDatabase) await cluster.#proxyDatabase();
       await cluster.#prepare(tmpfs);
       for (const node of [...cluster.nodes, cluster.guest]) cluster.#keepers.push(cluster.#keep(node));
       await cluster.#initialise();
@@ -70,6 +72,13 @@ export class ChaosCluster {
       throw error;
     }
     return cluster;
+  }
+
+  async #proxyDatabase() {
+    const [address, target] = /127\.0\.0\.1:(\d+)/.exec(this.storage);
+    const port = await freePort();
+    await this.network.front('database', port, Number(target), () => undefined);
+    this.storage = this.storage.replace(address, `127.0.0.1:${port}`);
   }
 
   async #prepare(tmpfs) {

@@ -41,6 +41,7 @@ export async function mountForClients(request) {
  * @param {object} round.random
  * @param {{path: string, value: string}[]} round.ledger what was acknowledged once and never changed again
  * @param {boolean} round.staleReads asks for reads that may be stale, to see that the harness notices
+ * @param {boolean} round.patient eight clients of KV 1 alone, which wait for each response as long as Vault's do
  */
 export class Clients {
   #round;
@@ -65,7 +66,8 @@ export class Clients {
       [1, (client) => this.#ledger(client)],
       ...this.#others.flatMap((each) => each.kinds()),
     ];
-    for (const [count, work] of kinds)
+    const patient = [[8, (client) => this.#registers(client)]];
+    for (const [count, work] of this.#round.patient ? patient : kinds)
       for (let index = 0; index < count; index++) this.#running.push(work(this.#caller.client()));
   }
 

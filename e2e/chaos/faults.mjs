@@ -238,6 +238,15 @@ const KINDS = {
     await hold();
     set('pass');
   },
+  'cut-directions': withLeader(async ({ cluster, target, directions, link, note, hold }) => {
+    const [standby, other] = cluster.nodes.filter((node) => node !== target);
+    const ids = { leader: target.id, standby: standby.id, other: other.id, database: 'database' };
+    const cut = directions.map(([from, to]) => [ids[from], ids[to]]);
+    note(`${link} ${cut.map((ends) => ends.join('>')).join(' ')}`);
+    for (const [from, to] of cut) cluster.network.set(from, to, { mode: link });
+    await hold();
+    for (const [from, to] of cut) cluster.network.set(from, to, { mode: 'pass' });
+  }),
   'delay-links': withNode(async ({ cluster, target, delayMs, note, hold }) => {
     note(`delay links of ${target.id} by ${delayMs} ms`);
     const set = (link) => cluster.network.setAround(target.id, cluster.nodes, link);

@@ -19,6 +19,8 @@ export class History {
   surprises = [];
   /** When good writes were acknowledged, in nanoseconds. */
   goodWrites = [];
+  /** The longest that a client waited for a call to end, in milliseconds. */
+  longestCallMs = 0;
   counts = { ok: 0, refused: 0, unknown: 0 };
   /** How often each reason of a refusal or an unknown outcome was met. */
   reasons = new Map();
@@ -41,6 +43,7 @@ export class History {
     const start = nowNs();
     const answer = await send();
     const end = nowNs();
+    this.longestCallMs = Math.max(this.longestCallMs, (end - start) / 1e6);
     if (answer.outcome !== 'answered') {
       this.counts[answer.outcome]++;
       const reason = `${answer.outcome}: ${answer.why}`;

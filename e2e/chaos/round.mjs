@@ -24,6 +24,7 @@ export async function runRound({
   roundMs,
   faults: count,
   staleReads,
+  patient,
   plan: given,
 }) {
   const plan = given ?? planRound(seed, { roundMs, faults: count, only, each, offers });
@@ -39,6 +40,7 @@ export async function runRound({
     random,
     ledger,
     staleReads,
+    patient,
   });
   const startedMs = performance.now();
   const startedNs = nowNs();
@@ -69,10 +71,16 @@ export async function runRound({
   const remarks = cluster.remarks();
   if (remarks.length > 0)
     lines.push(`    ${remarks.length} remarks in the logs, the first: ${remarks[0].slice(0, 400)}`);
-  const alone = plan.length === 1 && plan[0].kind === 'kill-leader';
-  const gapMs = alone ? longestGapMs(history.goodWrites, startedNs + 300e6, workedNs) : undefined;
-  if (gapMs !== undefined) lines.push(`  longest gap in good writes: ${Math.round(gapMs)} ms`);
-  return { lines, problems, undecided, checked, counts: history.counts, operations: history.operations, gapMs };
+  const { counts, operations, longestCallMs } = history;
+  // Only a fault that was alone in its round can be blamed.
+  const gap = plan.length === 1 && {
+    fault: plan[0].name ?? plan[0].kind,
+    gapMs: longestGapMs(history.goodWrites, startedNs + 300e6, workedNs),
+    longestCallMs,
+    ...counts,
+  };
+  if (gap) lines.push(`  longest gap in good writes: ${Math.round(gap.gapMs)} ms`);
+  return { lines, problems, undecided, checked, counts, operations, gap };
 }
 
 /** Ends what still acts, and waits until the cluster is whole. */

@@ -17,6 +17,8 @@
  *   --authority-ttl=5s  how old the authority of the cluster port gets; 30 days if left out
  *   --failures=FOLDER   where logs and histories of failed rounds are kept (default: the system's folder for temporary files)
  *   --storage=raft      or postgresql, etcd, consul, dynamodb: what the nodes keep their data in
+ *   --gaps              each kind of partition alone for 7 s, under eight clients; --faults takes parts of their names,
+ *                       --rounds how often each is run (default 1)
  *   --stale-reads       clients read what may be stale, which has to be found: the run must fail
  */
 import { execFileSync } from 'node:child_process';
@@ -25,6 +27,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { whatTheMachineOffers } from './faults.mjs';
+import { partitionPlans } from './partitions.mjs';
 import { FAULTS, shortForm } from './plan.mjs';
 import { ChaosCluster } from './chaos-cluster.mjs';
 import { Clients, mountForClients } from './clients.mjs';
@@ -38,11 +41,12 @@ import { SeededRandom } from '../../libs/testing/dist/sim/seeded-random.js';
 
 const { values: options } = parseArgs({
   options: {
-    rounds: { type: 'string', default: '200' },
+    rounds: { type: 'string' },
+    gaps: { type: 'boolean', default: false },
     short: { type: 'boolean', default: false },
     minutes: { type: 'string' },
     seed: { type: 'string' },
-    'round-ms': { type: 'string', default: '4000' },
+    'round-ms': { type: 'string' },
     faults: { type: 'string', default: '' },
     each: { type: 'string', default: '' },
     'faults-per-round': { type: 'string' },
@@ -84,7 +88,12 @@ const ofDatabase = options.storage === 'dynamodb' ? ['database'] : ['database', 
 const offers = runDatabase ? new Set(ofDatabase) : whatTheMachineOffers(scratch).add('members');
 rmSync(scratch, { recursive: true });
 const families = options.short ? shortForm(offers) : undefined;
-const rounds = families?.length ?? (Number(options.rounds) || Infinity);
+const roundMs = Number(options['round-ms'] ?? (options.gaps ? 8500 : 4000));
+const partitions = options.gaps
+  ? partitionPlans({ hasDatabase: runDatabase !== undefined, forMs: roundMs - 1500, only })
+  : undefined;
+const rounds =
+  families?.length ?? (Number(options.rounds ?? (partitions ? 1 : 200)) || Infinity) * (partitions?.length ?? 1);
 for (const [kind, { needs }] of Object.entries(FAULTS))
   if (!runDatabase && needs !== undefined && !needs.endsWith('database') && !offers.has(needs))
     console.log(`skipped: ${kind} (this machine does not let us use ${needs})`);
@@ -104,6 +113,7 @@ async function newCluster(seed) {
     trailingLogs,
     authorityTtl: options['authority-ttl'],
     database: await runDatabase?.(),
+    proxiesDatabase: options.gaps,
   });
   ledger = [];
   const active = await cluster.active(30_000);
@@ -137,6 +147,20 @@ function keep(seed, round) {
   return folder;
 }
 
+/** A line for each kind of fault that was alone in a round. */
+function printGaps() {
+  const row = (name, ...figures) =>
+    console.log(name.padEnd(46) + figures.map((each) => `${each}`.padStart(14)).join(''));
+  row('gap in good writes, in ms', 'rounds', 'median', 'longest', 'longest call', 'refused', 'unknown');
+  for (const [fault, ofFault] of Map.groupBy(gaps, (gap) => gap.fault)) {
+    const sorted = (name) => ofFault.map((gap) => Math.round(gap[name])).sort((a, b) => a - b);
+    const sum = (name) => ofFault.reduce((total, gap) => total + gap[name], 0);
+    const gapsMs = sorted('gapMs');
+    const medianMs = gapsMs[Math.floor(gapsMs.length / 2)];
+    row(fault, gapsMs.length, medianMs, gapsMs.at(-1), sorted('longestCallMs').at(-1), sum('refused'), sum('unknown'));
+  }
+}
+
 console.log(`seed ${firstSeed}; each round can be run again by --seed=SEED --rounds=1`);
 try {
   for (let index = 0; index < rounds && performance.now() < endMs; index++) {
@@ -149,7 +173,9 @@ try {
       only: families?.[index] ?? only,
       each: kindsOf(options.each),
       offers,
-      roundMs: Number(options['round-ms']),
+      roundMs,
+      plan: partitions?.[index % partitions.length],
+      patient: options.gaps,
       faults: options['faults-per-round'] === undefined ? undefined : Number(options['faults-per-round']),
       staleReads: options['stale-reads'],
     });
@@ -157,7 +183,7 @@ try {
     totals.operations += round.checked;
     totals.undecided += round.undecided.length;
     for (const name of ['ok', 'refused', 'unknown']) totals[name] += round.counts[name];
-    if (round.gapMs !== undefined) gaps.push(round.gapMs);
+    if (round.gap) gaps.push(round.gap);
     console.log(round.lines.join('\n'));
     for (const line of round.undecided) console.log(`  ${line}`);
     const failed = round.problems.length > 0;
@@ -183,12 +209,7 @@ try {
   await cluster?.stop({ keepData: true });
 }
 
-gaps.sort((a, b) => a - b);
-const at = (share) => Math.round(gaps[Math.min(gaps.length - 1, Math.floor(gaps.length * share))]);
-if (gaps.length > 0)
-  console.log(
-    `longest gap in good writes for each kill -9 of the leader alone (${gaps.length}): median ${at(0.5)} ms, 90 % ${at(0.9)} ms, longest ${at(1)} ms`,
-  );
+if (gaps.length > 0) printGaps();
 console.log(
   `${totals.rounds} rounds, ${totals.operations} operations checked; ${totals.ok} calls answered, ${totals.refused} refused, ${totals.unknown} of unknown outcome; ${totals.undecided} keys undecided`,
 );
