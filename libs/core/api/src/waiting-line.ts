@@ -55,9 +55,10 @@ export class WaitingLine<T, W = undefined> {
    * Resolves with what is given in turn.
    *
    * @param client left out for the node's own work
+   * @param key who takes turns; by default the client's network
    * @throws RequestError 503 where too many wait, or the client has waited for too long; 504 where it went away
    */
-  wait(wanted: W, client?: Client): Promise<T> {
+  wait(wanted: W, client?: Client, key?: string): Promise<T> {
     const signal = client?.signal;
     if (signal?.aborted) return Promise.reject(new RequestError('gateway-timeout'));
     const { promise, resolve, reject } = Promise.withResolvers<T>();
@@ -75,7 +76,7 @@ export class WaitingLine<T, W = undefined> {
       signal?.removeEventListener('abort', giveUp);
     };
     const waiter: Waiter<T, W> = {
-      client: client ? clientNetwork(client.connection.remoteAddress) : OWN,
+      client: key ?? (client ? clientNetwork(client.connection.remoteAddress) : OWN),
       wanted,
       take: (thing) => {
         settle();

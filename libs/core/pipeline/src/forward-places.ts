@@ -1,60 +1,123 @@
 import { clientNetwork } from '@coffer/kernel';
 import { LOGINS_WAITING, WaitingLine } from '@coffer/core-api';
 import type { Request } from '@coffer/sdk';
+import type { Rendered } from './outcome.ts';
 
-/**
- * Logins and requests of strangers that are with the active node at a time. They wait there for their turn; so they are
- * fewer than the requests that a standby forwards at a time (256), and others always get through.
- */
-const PLACES = 192;
-/**
- * Logins of one client: the active node is kept busy by fewer, and who floods it holds no places that others need. What
- * else a client asks may take long, and many programs may share its address.
- */
-const LOGINS_OF_CLIENT = 16;
+/** What a group of requests may have in flight at the active node. */
+interface Limit {
+  readonly requests: number;
+  /** Of bodies and expected responses. A single larger request goes alone. */
+  readonly bytes: number;
+}
 
-/** Lets logins and strangers wait on the standby, where clients take turns. */
+const MIB = 1024 * 1024;
+/** The connection carries 256 requests at a time: the rest is for the cluster's own calls. */
+const ALL: Limit = { requests: 240, bytes: Infinity };
+/** Logins and requests without a known token. They queue again at the active node, so others must get past them. */
+const UNAUTHENTICATED: Limit = { requests: 192, bytes: Infinity };
+/** Logins of one client address. Its other requests are not limited by address: many programs may share one. */
+const LOGINS_OF_CLIENT: Limit = { requests: 16, bytes: Infinity };
+/** A top-level namespace with all below it, or the root namespace by itself. */
+const TENANT: Limit = { requests: 192, bytes: 32 * MIB };
+const TOKEN: Limit = { requests: 64, bytes: 8 * MIB };
+
+const TOO_MANY = 'too many requests wait; try again';
+
+/** The groups that a request counts in, by name. The narrowest is the first. */
+type Groups = readonly (readonly [name: string, limit: Limit])[];
+
+interface Usage {
+  requests: number;
+  bytes: number;
+  /** The size of the group's last response, which the next ones are expected to have. */
+  responseBytes: number;
+}
+
+interface Claim {
+  readonly groups: Groups;
+  readonly bodyBytes: number;
+  /** What it is counted with while it has a slot. */
+  bytes: number;
+}
+
+/** Shares the slots for forwarded requests among clients, tokens and tenants. The rest take turns on the standby. */
 export class ForwardPlaces {
-  /** Logins by client; none is 0. */
-  readonly #logins = new Map<string, number>();
-  #all = 0;
-  /** By whose login it is; undefined for other requests. */
-  readonly #line = new WaitingLine<undefined, string | undefined>(LOGINS_WAITING, 'too many requests wait; try again');
+  /** Of groups with requests in flight. */
+  readonly #usage = new Map<string, Usage>();
+  /** Separate, so that a flood without tokens pushes out no request that has one. */
+  readonly #byAddress = new WaitingLine<undefined, Claim>(LOGINS_WAITING, TOO_MANY);
+  readonly #byToken = new WaitingLine<undefined, Claim>({ ...LOGINS_WAITING, lengthMax: 4096 }, TOO_MANY);
+  readonly #lines = [this.#byAddress, this.#byToken];
 
   /**
    * @throws what `forward` throws; RequestError 503 where too many wait, or for too long; 504 where the client went
    * away
    */
-  async run<T>(request: Request, isLogin: boolean, forward: () => Promise<T>): Promise<T> {
-    const { remoteAddress, isStranger } = request.connection;
-    if (!isLogin && !isStranger) return forward();
-    const client = isLogin ? clientNetwork(remoteAddress) : undefined;
-    if (!this.#take(client)) await this.#line.wait(client, request);
+  async run(request: Request, isLogin: boolean, forward: () => Promise<Rendered>): Promise<Rendered> {
+    const token = isLogin || request.connection.isStranger ? undefined : (request.token?.reveal() ?? '');
+    const claim: Claim = {
+      groups: groupsOf(request, isLogin, token),
+      bodyBytes: request.rawBody?.length ?? 0,
+      bytes: 0,
+    };
+    if (!this.#take(claim)) await (token === undefined ? this.#byAddress : this.#byToken).wait(claim, request, token);
+    let response: Rendered | undefined;
     try {
-      return await forward();
+      response = await forward();
+      return response;
     } finally {
-      this.#leave(client);
-      this.#line.give(undefined, (next) => this.#take(next));
+      this.#release(claim, response);
     }
   }
 
-  /** @returns whether there was a place */
-  #take(client: string | undefined): boolean {
-    if (this.#all >= PLACES) return false;
-    if (client !== undefined) {
-      const own = this.#logins.get(client) ?? 0;
-      if (own >= LOGINS_OF_CLIENT) return false;
-      this.#logins.set(client, own + 1);
+  /** @returns whether there was a slot */
+  #take(claim: Claim): boolean {
+    const { groups, bodyBytes } = claim;
+    const bytes = bodyBytes + (this.#usage.get(groups[0]?.[0] ?? '')?.responseBytes ?? 0);
+    for (const [name, limit] of groups) {
+      const usage = this.#usage.get(name);
+      if (usage?.requests && (usage.requests >= limit.requests || usage.bytes + bytes > limit.bytes)) return false;
     }
-    this.#all++;
+    claim.bytes = bytes;
+    for (const [name] of groups) {
+      const usage = this.#usage.get(name) ?? { requests: 0, bytes: 0, responseBytes: 0 };
+      usage.requests++;
+      usage.bytes += bytes;
+      this.#usage.set(name, usage);
+    }
     return true;
   }
 
-  #leave(client: string | undefined): void {
-    this.#all--;
-    if (client === undefined) return;
-    const own = (this.#logins.get(client) ?? 0) - 1;
-    if (own > 0) this.#logins.set(client, own);
-    else this.#logins.delete(client);
+  #release({ groups, bytes }: Claim, response: Rendered | undefined): void {
+    for (const [name] of groups) {
+      const usage = this.#usage.get(name);
+      if (!usage) continue;
+      usage.requests--;
+      usage.bytes -= bytes;
+      if (response) usage.responseBytes = sizeOf(response);
+    }
+    // The two lines take turns, too.
+    for (const line of this.#lines.reverse()) while (line.give(undefined, (next) => this.#take(next)));
+    for (const [name] of groups) if (this.#usage.get(name)?.requests === 0) this.#usage.delete(name);
   }
+}
+
+/** @param token undefined for logins, and for requests without a known one */
+function groupsOf({ connection, namespace }: Request, isLogin: boolean, token: string | undefined): Groups {
+  if (token !== undefined)
+    return [
+      [`token ${token}`, TOKEN],
+      [`tenant ${namespace.path.split('/', 1).join()}`, TENANT],
+      ['all', ALL],
+    ];
+  const shared: Groups = [
+    ['unauthenticated', UNAUTHENTICATED],
+    ['all', ALL],
+  ];
+  return isLogin ? [[`login ${clientNetwork(connection.remoteAddress)}`, LOGINS_OF_CLIENT], ...shared] : shared;
+}
+
+/** A streamed body comes in calls of its own, piece by piece. */
+function sizeOf({ body }: Rendered): number {
+  return typeof body === 'string' || body instanceof Uint8Array ? body.length : 0;
 }
