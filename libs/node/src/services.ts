@@ -54,7 +54,11 @@ const STATE_KEY_BYTES = 32;
 export function makeServices(deps: ServiceDeps): NodeServices {
   const { barrier, ha, offLoop, clusterId } = deps;
   const transactor = new OptimisticTransactor(barrier, ha);
-  const stateTokens = new StateTokens(barrier.derive('state-index', STATE_KEY_BYTES).reveal(), clusterId);
+  const stateTokens = new StateTokens(
+    barrier.derive('state-index', STATE_KEY_BYTES).reveal(),
+    clusterId,
+    deps.ownClusterId,
+  );
   const { services, stages, sequence } = makeParts({
     barrier,
     transactor: new JudgedTransactor(transactor),

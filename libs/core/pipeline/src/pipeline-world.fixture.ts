@@ -56,6 +56,7 @@ export function world() {
     nowMs: 0,
     applied: 7,
     leaderKnown: true,
+    isCutOff: false,
     leader: 'n2',
     auditFails: new Set<string>(),
     knowsTime: true,
@@ -177,7 +178,11 @@ export function world() {
       readBarrier: () => void order.push('barrier'),
       appliedIndex: () => state.applied,
     },
-    stateTokens: new StateTokens(Buffer.from('key'), () => 'c1'),
+    stateTokens: new StateTokens(
+      Buffer.from('key'),
+      () => 'c1',
+      () => 'c0',
+    ),
     stages: {},
     transactor,
     receipts: new ReceiptService({ backend: store, transactor, clock, random: systemRandom, log: silentLog }),
@@ -275,7 +280,10 @@ export function world() {
         role: state.role,
         epoch: 1,
         sinceMs: 0,
-        ...(state.leaderKnown ? { leader: { nodeId: state.leader, apiAddress: 'https://active:8200' } } : {}),
+        ...(state.isCutOff ? { isCutOff: true } : {}),
+        ...(state.leaderKnown && !state.isCutOff
+          ? { leader: { nodeId: state.leader, apiAddress: 'https://active:8200' } }
+          : {}),
       }) as HaState,
     knowsTime: () => state.knowsTime,
     haChange: (waitMs) => {

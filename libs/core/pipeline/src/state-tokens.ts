@@ -13,10 +13,13 @@ const TEXT_LENGTH_MAX = 512;
 export class StateTokens {
   readonly #hmac: KeyedHash;
   readonly #clusterId: () => string;
+  readonly #ownClusterId: () => string | undefined;
   /** Writes of one group share an index. */
   #latest: { readonly index: number; readonly text: string } | undefined;
 
-  constructor(key: Uint8Array, clusterId: () => string) {
+  /** @param ownClusterId the id that the cluster was initialised with: a restore brings the id and key of another */
+  constructor(key: Uint8Array, clusterId: () => string, ownClusterId: () => string | undefined = clusterId) {
+    this.#ownClusterId = ownClusterId;
     this.#hmac = new KeyedHash(key);
     this.#clusterId = clusterId;
   }
@@ -29,7 +32,10 @@ export class StateTokens {
     return text;
   }
 
-  /** @throws RequestError `bad-request` for what this cluster did not issue */
+  /**
+   * @returns Infinity for a value from before a restore, which no state here can be compared with
+   * @throws RequestError `bad-request` for what this cluster did not issue
+   */
   indexOf(text: string): number {
     if (text.length > TEXT_LENGTH_MAX) throw malformed();
     const whole = Buffer.from(text, 'base64').toString('latin1');
@@ -37,6 +43,8 @@ export class StateTokens {
     const state = whole.slice(0, Math.max(end, 0));
     const [, clusterId, index] = FORM.exec(state) ?? [];
     if (index === undefined) throw malformed();
+    // Its key is gone, so it cannot be verified. It gets its sender nothing but the newest state.
+    if (clusterId !== this.#clusterId() && clusterId === this.#ownClusterId()) return Infinity;
     if (clusterId !== this.#clusterId() || !equalInConstantTime(whole.slice(end + 1), this.#hmac.hex(state)))
       throw badRequest('X-Vault-Index: this cluster has not issued it');
     return Number(index);

@@ -1,7 +1,6 @@
-import { whenReady } from '@coffer/kernel';
 import type { Clock, MaybePromise } from '@coffer/kernel';
 import { NEVER_ABORTED, RequestError } from '@coffer/sdk';
-import type { Request } from '@coffer/sdk';
+import { StorageError } from '@coffer/storage';
 import { assumeLead } from '../assumed-lead.ts';
 import type { CoreServices, NodeStatus } from '../node-status.ts';
 import type { Run } from '../run.ts';
@@ -10,13 +9,15 @@ import type { StageContext } from '../stage.ts';
 import { forward } from '../step.ts';
 import type { Step } from '../step.ts';
 
-/** How long a read waits for the state that it must see, in milliseconds, within its own deadline. */
-const WAIT_MS_MAX = 5000;
-const LOOK_MS = 5;
+/** How long `X-Vault-Inconsistent: fail` waits for the leader to confirm the state, in milliseconds. */
+const CONFIRM_MS_MAX = 250;
 
 /**
  * Waits until this node has all that was acknowledged before, and what the client knows of (`X-Vault-Index`).
  * A plain write may leave it to its commit to show that.
+ *
+ * The read barrier covers every index that this log has issued. One that is still higher after it is from before a
+ * restore or a recovery: it is never waited for, since clients keep the highest index that they have seen.
  *
  * @throws StorageError where no leader is known; RequestError `bad-request`, `precondition-failed` for an index
  */
@@ -28,13 +29,9 @@ export function awaitState(run: Run, services: CoreServices, { node, clock }: St
   const signal = request.signal === NEVER_ABORTED ? undefined : request.signal;
   const barrier = (): MaybePromise<void> => (mayBeStale(run, node) ? undefined : services.barrier.readBarrier(signal));
   if (requiredState === undefined) return assumeLead(run, services, node) ? undefined : barrier();
-  const index = services.stateTokens.indexOf(requiredState);
-  if (request.whenBehind !== undefined && isBehind(services, index)) {
-    if (request.whenBehind === 'forward' && node.ha().role !== 'active')
-      return forward('its client knows a newer state');
-    throw new RequestError('precondition-failed', 'required index state not present');
-  }
-  return whenReady(barrier(), () => untilReached(services, index, request, clock));
+  if (services.stateTokens.indexOf(requiredState) <= services.barrier.appliedIndex()) return barrier();
+  if (request.whenBehind === undefined || node.ha().role === 'active') return services.barrier.readBarrier(signal);
+  return request.whenBehind === 'forward' ? forward('its client knows a newer state') : confirmSoon(services, clock);
 }
 
 /**
@@ -49,27 +46,16 @@ function mayBeStale({ request, declared, path }: Run, node: NodeStatus): boolean
   return ha.role === 'active' || ha.leader !== undefined;
 }
 
-/** Whether the state here lacks what was written up to an index. */
-function isBehind(services: CoreServices, index: number): boolean {
-  return services.barrier.appliedIndex() < index;
-}
-
-/** Waits until the state here has it. @throws RequestError `precondition-failed` if that takes too long */
-function untilReached(services: CoreServices, index: number, request: Request, clock: Clock): MaybePromise<void> {
-  const { barrier } = services;
-  if (barrier.appliedIndex() >= index) return undefined;
-  const waitMs = Math.max(0, Math.min(WAIT_MS_MAX, request.deadlineMs - clock.monotonicMs()));
-  return new Promise((resolve, reject) => {
-    const end = (): void => {
-      stop();
-      cancel();
-      if (barrier.appliedIndex() >= index) resolve();
-      else reject(new RequestError('precondition-failed', 'required index state not present'));
-    };
-    // Looked at rather than told: entries that change no key count, too, and nobody is told of those.
-    const stop = clock.every(LOOK_MS, () => {
-      if (barrier.appliedIndex() >= index) end();
-    });
-    const cancel = clock.after(waitMs, end);
-  });
+/** @throws RequestError `precondition-failed` unless the read barrier is passed soon */
+async function confirmSoon({ barrier }: CoreServices, clock: Clock): Promise<void> {
+  const missing = new RequestError('precondition-failed', 'required index state not present');
+  const late = Promise.withResolvers<never>();
+  const cancel = clock.after(CONFIRM_MS_MAX, () => late.reject(missing));
+  try {
+    await Promise.race([barrier.readBarrier(), late.promise]);
+  } catch (error) {
+    throw error instanceof StorageError ? missing : error;
+  } finally {
+    cancel();
+  }
 }
