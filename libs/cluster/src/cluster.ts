@@ -61,12 +61,19 @@ export interface ForwardChannel {
     deadlineMs?: number,
   ): Promise<Uint8Array>;
   /**
+   * As `call`, for a few bytes, on a connection of its own: it never waits behind the requests of clients.
+   *
+   * @throws ForwardError
+   */
+  probe(to: NodeAddress, kind: string, payload: Uint8Array): Promise<Uint8Array>;
+  /**
    * Gives up what waits for answers of other nodes than one (`unanswered`, or `unreachable` where it was not sent yet).
    * A node that hangs, or is cut off, does not even close its connections.
    *
+   * @param nodeId undefined: of all nodes
    * @param kind of the calls; others go on
    */
-  turnTo(nodeId: string, kind: string): void;
+  turnTo(nodeId: string | undefined, kind: string): void;
   /**
    * What a node says of itself over mutual TLS: its certificate proves that it is the node of this id.
    *
@@ -300,6 +307,8 @@ export interface RaftHealth {
    * leader meanwhile: one that has not proved who it is gets no requests.
    */
   readonly unservedMs: number;
+  /** See `HaState.isCutOff`. */
+  readonly isCutOff?: true;
   /** How far its clock is ahead of the median of the members' clocks, in milliseconds; 0 while that is not known. */
   readonly clockSkewMs: number;
   /** Whether that is more than tokens and leases can bear. */

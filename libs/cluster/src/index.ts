@@ -8,6 +8,7 @@ export { ClockWatch } from './host/clock-watch.ts';
 export { inspectFolder } from './host/inspect-folder.ts';
 export type { ClockWatchHost } from './host/clock-watch.ts';
 export type { Echo, EchoFacts } from './host/echoes.ts';
+export { PeerReports, Probes } from './host/probes.ts';
 export type { RaftWatch } from './host/raft-times.ts';
 export * from './join/index.ts';
 export * from './membership.ts';

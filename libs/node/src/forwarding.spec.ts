@@ -54,6 +54,14 @@ const requestWith = (slot: ForwardSlot | undefined): Request => ({
 
 const SLOT: ForwardSlot = { node: 'n2', place: 0, session: 's', number: 1 };
 
+it('a standby that is cut off gives up all requests that it has forwarded', () => {
+  const { calls, lead } = standby();
+  lead({ role: 'standby' });
+  expect(calls).toEqual([]);
+  lead({ role: 'standby', isCutOff: true });
+  expect(calls).toEqual(['no request/again but to undefined', 'no request but to undefined']);
+});
+
 describe('a request that can be sent again', () => {
   it('says so to the active node, and others do not', async () => {
     const { calls, forward } = standby('request', 'request/again');

@@ -48,6 +48,8 @@ export class ClusterForwarder implements RequestForwarder {
     ha.onChange((state) => {
       const leader = state.role === 'active' ? ha.self : state.leader;
       if (leader) channel?.turnTo(leader.nodeId, AGAIN);
+      else if (state.role === 'standby' && state.isCutOff)
+        for (const kind of [AGAIN, KIND]) channel?.turnTo(undefined, kind);
       this.#older = undefined;
     });
   }

@@ -32,6 +32,7 @@ describe('what is wrong with the storage', () => {
   });
 
   it('is that no requests can be served, though raft hears a leader', () => {
+    expect(storageTrouble({ ...well, isCutOff: true })?.status).toBe('no-leader');
     expect(storageTrouble({ ...well, unservedMs: 6000 })?.status).toBe('no-leader');
   });
 });

@@ -15,7 +15,7 @@ export function storageTrouble(health: RaftHealth): StorageTrouble | undefined {
     case 'ok':
       if (health.clockWrong)
         return { status: 'clock', text: 'the clock of this node differs from those of the others' };
-      return health.running && health.unservedMs > UNSERVED_MS_MAX
+      return health.running && (health.isCutOff || health.unservedMs > UNSERVED_MS_MAX)
         ? { status: 'no-leader', text: 'no active node is known: the others are down, sealed or out of reach' }
         : undefined;
     case 'stuck':

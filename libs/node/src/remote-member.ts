@@ -16,6 +16,7 @@ import type { ProofKey } from './proof-key.ts';
 import type { StandbyList } from './standby-list.ts';
 import { TLS_RECORD } from './cluster-tls.ts';
 import type { AuthorityTimes } from './cluster-tls.ts';
+import { CONTACT_TICK_MS, DatabaseContact } from './database-contact.ts';
 import { EMPTIED, SLOW_ANSWER_MS, remoteTrouble } from './remote-trouble.ts';
 
 export interface RemoteMemberDeps {
@@ -35,12 +36,12 @@ export interface RemoteMemberDeps {
 /** To know who is active, after unsealing. */
 const SETTLE_MS_MAX = 15_000;
 const LOOK_AGAIN_MS = 100;
-/** How often the watch over the clock is given its turn. */
-const CLOCK_LOOK_MS = 100;
 
 /** A node's part among those that share a database: election while unsealed, and the port for forwarded requests. */
 export class RemoteMember implements ClusterPart {
   readonly #deps: RemoteMemberDeps;
+  /** Undefined where no other node uses the storage. */
+  readonly #contact: DatabaseContact | undefined;
   #authority: ClusterAuthority | undefined;
   #stopWatching: CancelTimer | undefined;
   /** When an active node was last known, while this one takes part. */
@@ -49,6 +50,13 @@ export class RemoteMember implements ClusterPart {
 
   constructor(deps: RemoteMemberDeps) {
     this.#deps = deps;
+    const { backend, port, log } = deps;
+    const host = {
+      leader: () => backend.ha.claimedLeader,
+      responses: () => backend.responses,
+      renewals: () => backend.ha.renewalsSeen,
+    };
+    this.#contact = port && new DatabaseContact(host, port.forward, log);
     deps.backend.subscribe(({ everything }) => {
       if (everything && deps.backend.wentBack) void this.#lookForKeyring();
     });
@@ -116,18 +124,31 @@ export class RemoteMember implements ClusterPart {
   async #takePart(): Promise<void> {
     const { backend, clocks, clock } = this.#deps;
     this.#leaderAtMs = clock.monotonicMs();
+    this.#contact?.reset();
     const look = (): void => {
       clocks.tend();
+      this.#watchContact();
       this.#deps.standbys?.tend();
       const { ha } = backend;
       // With a slow database the lock names holders that lose it at once, or cannot be read.
       const isLed = ha.isServed && (backend.answerMs() < SLOW_ANSWER_MS || ha.isSteady);
       if (isLed) this.#leaderAtMs = clock.monotonicMs();
     };
-    this.#stopWatching ??= clock.every(CLOCK_LOOK_MS, look);
+    this.#stopWatching ??= clock.every(CONTACT_TICK_MS, look);
     look();
     backend.ha.start();
     await this.#settled();
+  }
+
+  #watchContact(): void {
+    const { backend } = this.#deps;
+    const contact = this.#contact;
+    if (!contact) return;
+    contact.tick();
+    // While its lease holds, the database may come back in time.
+    const lacksDatabase = backend.ha.state().role !== 'active' && contact.lacksDatabase;
+    backend.ha.setCutOff(lacksDatabase || contact.lacksLeader);
+    if (lacksDatabase) backend.abandonCalls();
   }
 
   /** Data of a storage for one node alone may come without an authority: then the active node makes one. */
@@ -148,6 +169,7 @@ export class RemoteMember implements ClusterPart {
     this.#authority = undefined;
     this.#stopWatching?.();
     this.#stopWatching = undefined;
+    this.#deps.backend.ha.setCutOff(false);
     await this.#deps.backend.ha.stop();
     this.#deps.proofs.drop();
     await this.#deps.port?.close();
@@ -162,12 +184,16 @@ export class RemoteMember implements ClusterPart {
 
   trouble(): StorageTrouble | undefined {
     const { backend, clocks, clock } = this.#deps;
+    const state = backend.ha.state();
+    const isCutOff = state.role === 'standby' && state.isCutOff === true;
     return remoteTrouble({
       silentMs: backend.silentMs(),
       answerMs: backend.answerMs(),
       takesPart: this.#stopWatching !== undefined,
       clockWrong: clocks.wrong,
       leaderlessMs: clock.monotonicMs() - this.#leaderAtMs,
+      lacksDatabase: isCutOff && this.#contact?.lacksDatabase === true,
+      lacksLeader: isCutOff,
       electionFails: backend.ha.fails,
       refusesWrites: backend.refusesWrites,
       dataFailsMs: backend.dataFailsMs(),

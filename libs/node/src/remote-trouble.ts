@@ -11,6 +11,9 @@ export interface RemoteCondition {
   readonly clockWrong: boolean;
   /** For how long no node was known to be active. */
   readonly leaderlessMs: number;
+  /** The node is cut off from the database, or else from the active node; see `DatabaseContact`. */
+  readonly lacksDatabase?: boolean;
+  readonly lacksLeader?: boolean;
   /** The last attempt to take the lead, or to see who has it, failed. */
   readonly electionFails: boolean;
   readonly refusesWrites: boolean;
@@ -44,7 +47,7 @@ export function remoteTrouble(found: RemoteCondition): StorageTrouble | undefine
       status: 'slow',
       text: 'the database answers too slowly for a node to stay active, or to be known as such',
     };
-  if (found.silentMs > SILENT_MS_MAX)
+  if (found.silentMs > SILENT_MS_MAX || found.lacksDatabase)
     return {
       status: 'failed',
       text: 'the database does not answer in time: the node comes back by itself when it does',
@@ -56,7 +59,7 @@ export function remoteTrouble(found: RemoteCondition): StorageTrouble | undefine
     return { status: 'failed', text: 'the database answers, but serves no data: see the log of this node' };
   if (isLeaderless && found.electionFails)
     return { status: 'failed', text: 'the database refuses the election of an active node: see the log of this node' };
-  if (isLeaderless)
+  if (isLeaderless || found.lacksLeader)
     return { status: 'no-leader', text: 'no active node is known: the others are down, sealed or out of reach' };
   if (found.refusesWrites)
     return { status: 'read-only', text: 'the database refuses every write: see the log of this node', serves: true };

@@ -13,8 +13,11 @@ export interface NodeAddress {
 export type HaState =
   /** May write under `epoch`; its state holds every earlier acknowledged write. */
   | { readonly role: 'active'; readonly epoch: Epoch; readonly sinceMs: number }
-  /** Another node is active: `leader`, where one has proved that it is a node of this cluster. */
-  | { readonly role: 'standby'; readonly leader?: NodeAddress };
+  /**
+   * Another node is active: `leader`, where one has proved that it is a node of this cluster. With `isCutOff` there is
+   * no `leader`, and waiting will bring none: a partition keeps this node from it, or from the storage.
+   */
+  | { readonly role: 'standby'; readonly leader?: NodeAddress; readonly isCutOff?: true };
 
 /**
  * Says whether this node may write. Raft answers from its log; a store without election (inmem) is always active;

@@ -1,5 +1,5 @@
 import type { CancelTimer, Clock, Log } from '@coffer/kernel';
-import type { NodeAddress } from './ha.ts';
+import type { HaState, NodeAddress } from './ha.ts';
 
 /**
  * Connects to a node and resolves to what it says of itself, once its certificate has proved that it is that node.
@@ -34,6 +34,7 @@ export class ProvenLeader {
   #claimed: NodeAddress | undefined;
   #address: NodeAddress | undefined;
   #isMet = false;
+  #isCutOff = false;
   #attempt: AbortController | undefined;
   #cancelAgain: CancelTimer | undefined;
 
@@ -54,6 +55,28 @@ export class ProvenLeader {
   /** Whether a record names a leader, proven or not. */
   get isClaimed(): boolean {
     return this.#claimed !== undefined;
+  }
+
+  /** The node that a record names, at its proven address where there is one. Nothing secret may be sent to it. */
+  get claimed(): NodeAddress | undefined {
+    return this.#address ?? this.#claimed;
+  }
+
+  /** See `HaState.isCutOff`. Logs each change. */
+  setCutOff(isCutOff: boolean): void {
+    if (isCutOff === this.#isCutOff) return;
+    this.#isCutOff = isCutOff;
+    if (isCutOff) this.#parts.log.warn('this node is cut off: it rejects requests that need the cluster');
+    else this.#parts.log.info('this node is no longer cut off');
+  }
+
+  /** @returns what a standby is by now; undefined where that is still `state` */
+  standbyAfter(state: HaState): HaState | undefined {
+    if (state.role === 'active') return undefined;
+    if (this.#isCutOff) return state.isCutOff ? undefined : { role: 'standby', isCutOff: true };
+    const leader = this.#address;
+    if (!state.isCutOff && sameAddress(state.leader, leader)) return undefined;
+    return leader === undefined ? { role: 'standby' } : { role: 'standby', leader };
   }
 
   /** What the storage says now of who leads. */

@@ -69,6 +69,7 @@ export class FakeTransport implements Transport {
       }
       return handler(payload, this.nodeId, signal);
     },
+    probe: (to, kind, payload) => this.forward.call(to, kind, payload, new AbortController().signal),
     turnTo: () => undefined,
     meet: async ({ nodeId }) => {
       const target = this.#network.find(nodeId);

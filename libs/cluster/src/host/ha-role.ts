@@ -1,5 +1,5 @@
 import type { Clock, Log } from '@coffer/kernel';
-import { ProvenLeader, sameAddress } from '@coffer/storage';
+import { ProvenLeader } from '@coffer/storage';
 import type { HaState, MeetNode, NodeAddress } from '@coffer/storage';
 import type { Term } from 'raft-ts';
 
@@ -71,10 +71,15 @@ export class HaRole {
     this.#followLeader();
   }
 
+  /** See `HaState.isCutOff`. */
+  setCutOff(isCutOff: boolean): void {
+    this.#leader.setCutOff(isCutOff);
+    this.#followLeader();
+  }
+
   #followLeader(): void {
-    const leader = this.#leader.address;
-    if (this.#state.role === 'active' || sameAddress(this.#state.leader, leader)) return;
-    this.#set(leader === undefined ? { role: 'standby' } : { role: 'standby', leader });
+    const state = this.#leader.standbyAfter(this.#state);
+    if (state) this.#set(state);
   }
 
   #set(state: HaState): void {

@@ -41,6 +41,7 @@ class World {
     const forward: ForwardChannel = {
       serve: () => undefined,
       call: () => Promise.reject(new Error('nobody is there')),
+      probe: () => Promise.reject(new Error('nobody is there')),
       turnTo: () => undefined,
       meet: () => Promise.reject(new Error('nobody is there')),
     };

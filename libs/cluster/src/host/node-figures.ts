@@ -1,4 +1,4 @@
-import type { StorageError } from '@coffer/storage';
+import type { HaState, StorageError } from '@coffer/storage';
 import type { RaftHealth, RaftNodeStatus } from '../cluster.ts';
 import type { DiskIdentity } from '../disk/identity.ts';
 import type { LevelDisk } from '../disk/level-disk.ts';
@@ -79,10 +79,11 @@ export function nodeHealth(parts: {
   readonly session: RaftSession | undefined;
   readonly failure: StorageError | undefined;
   readonly removed: boolean;
+  readonly role: HaState;
   readonly identity: DiskIdentity | undefined;
   readonly clocks: Pick<ClockWatch, 'skewMs' | 'wrong'>;
 }): RaftHealth {
-  const { session, failure, removed, identity, clocks } = parts;
+  const { session, failure, removed, role, identity, clocks } = parts;
   const left = identity?.diverged === true ? 'diverged' : identity?.outdated === true ? 'outdated' : undefined;
   const diskError = failure?.message ?? (left && LEFT_OUT[left]);
   return {
@@ -93,6 +94,7 @@ export function nodeHealth(parts: {
     leaderKnown: session !== undefined && session.driver.standing.leader !== 0,
     leaderlessMs: session?.leaderlessMs() ?? 0,
     unservedMs: session?.unservedMs() ?? 0,
+    ...(role.role === 'standby' && role.isCutOff ? { isCutOff: true } : {}),
     removed,
     clockSkewMs: session === undefined ? 0 : clocks.skewMs,
     clockWrong: session !== undefined && clocks.wrong,

@@ -4,6 +4,7 @@ import { encodeAnnounce } from '../disk/payload.codec.ts';
 import { ClockWatch } from './clock-watch.ts';
 import type { DiskKeeper } from './disk-keeper.ts';
 import type { HaRole } from './ha-role.ts';
+import { LeaderContact } from './leader-contact.ts';
 import { MembershipManager } from './membership-manager.ts';
 import { notActive } from './node-errors.ts';
 import type { Proposals } from './proposals.ts';
@@ -28,12 +29,13 @@ export interface KeptNode {
   readonly renumber: (peer: PeerId) => Promise<void>;
 }
 
-/** What a node looks after while it takes part: members, clocks, the quorum, its own number, and restores. */
+/** What a node looks after while it takes part: members, clocks, quorum, leader contact, its number, and restores. */
 export class NodeUpkeep {
   readonly members: MembershipManager;
   readonly clocks: ClockWatch;
   readonly renumbering: Renumbering;
   readonly restores: RestoreRunner;
+  readonly contact: LeaderContact;
   readonly #quorum: QuorumWatch;
 
   constructor(node: KeptNode) {
@@ -41,6 +43,17 @@ export class NodeUpkeep {
     const { forward } = transport;
     this.members = membersOf(node, (peer) => this.members.mayLead(peer));
     this.clocks = clocksOf(node);
+    this.contact = new LeaderContact(
+      {
+        tickMs: node.tickMs,
+        selfPeer: () => selfPeer(node.keeper),
+        leader: () => node.session()?.driver.standing.leader ?? 0,
+        members: () => node.keeper.found?.members,
+      },
+      forward,
+      clock,
+      log,
+    );
     const leaderlessMs = (): number => node.session()?.leaderlessMs() ?? 0;
     this.#quorum = new QuorumWatch({ leaderlessMs, autopilot: () => this.members.autopilot() }, clock, log);
     this.restores = new RestoreRunner({
@@ -71,6 +84,7 @@ export class NodeUpkeep {
     this.members.tend();
     this.clocks.tend();
     this.#quorum.tend();
+    this.contact.tick();
     this.restores.tend();
   }
 }

@@ -324,6 +324,7 @@ export class RaftBackend implements RaftNode {
       session: this.#session,
       failure: this.#keeper.failure,
       removed,
+      role: this.#role.state,
       identity: this.#keeper.found?.identity,
       clocks: this.#upkeep.clocks,
     });
@@ -341,7 +342,9 @@ export class RaftBackend implements RaftNode {
 
   /** Takes part from now on, if it does not already. */
   #run(): void {
-    this.#session ??= new RaftSession({
+    if (this.#session !== undefined) return;
+    this.#upkeep.contact.reset();
+    this.#session = new RaftSession({
       parts: this.#parts,
       disk: this.#opened(),
       timing: this.#timing,
@@ -354,6 +357,7 @@ export class RaftBackend implements RaftNode {
       appliedListeners: this.#appliedListeners,
       stateBytes: () => this.#keeper.sizes?.stateBytes,
       knowsTime: () => this.#upkeep.clocks.knowsTime,
+      isCutOff: () => this.#upkeep.contact.isCutOff,
       removed: () => this.#belonging.removed(),
       outdated: () => this.#belonging.leftOut('outdated'),
       diverged: () => this.#belonging.leftOut('diverged'),

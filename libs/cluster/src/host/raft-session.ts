@@ -56,6 +56,8 @@ export interface SessionHost {
   stateBytes(): number | undefined;
   /** Whether this node's clock agrees with others: it is not active before. */
   knowsTime(): boolean;
+  /** See `LeaderContact`. */
+  isCutOff(): boolean;
   /** With each tick, after raft's. */
   tick(): void;
   /** The disk failed: `RaftSession.fail` is to be called. */
@@ -210,6 +212,7 @@ export class RaftSession {
   async stop(): Promise<void> {
     await this.driver.stop();
     this.#becomeStandby(undefined, 'stopped');
+    this.#host.role.setCutOff(false);
     this.#host.writes.abandon(notActive);
     this.#host.reads.abandon(noLeader);
   }
@@ -376,7 +379,18 @@ export class RaftSession {
     writes.expire(this.#clock.monotonicMs());
     reads.tick();
     this.#host.tick();
+    this.#watchContact();
     conditions.notice();
+  }
+
+  /** Reads fail with the next tick rather than at once, so that callers who retry in a loop do not spin. */
+  #watchContact(): void {
+    const { role, writes, reads } = this.#host;
+    const isCutOff = this.#host.isCutOff();
+    role.setCutOff(isCutOff);
+    if (!isCutOff) return;
+    writes.abandon(notActive);
+    reads.abandon(noLeader);
   }
 
   /** A leader whose disk hangs sends no heartbeats, so the others elect someone else: it should not claim otherwise. */

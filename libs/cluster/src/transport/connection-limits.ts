@@ -3,6 +3,8 @@ import type { Protocol } from './frame.ts';
 
 /** A node needs one connection for each protocol; the former one may not be known to be dead yet. */
 const PER_NODE_MAX = 2;
+/** For forwarding it needs one more, for its probes. */
+const FORWARDING_MAX = 3;
 /** Nodes that this one does not know as members, all together: a leader that it has yet to learn of. */
 const STRANGERS_MAX = 8;
 
@@ -18,7 +20,8 @@ export class ConnectionLimits {
     connection: Connection,
     caller: { readonly nodeId: string; readonly protocol: Protocol; readonly member: boolean },
   ): void {
-    this.#add(`${caller.protocol} ${caller.nodeId}`, connection, PER_NODE_MAX);
+    const max = caller.protocol === 'coffer-forward/1' ? FORWARDING_MAX : PER_NODE_MAX;
+    this.#add(`${caller.protocol} ${caller.nodeId}`, connection, max);
     if (!caller.member) this.#add('', connection, STRANGERS_MAX);
   }
 

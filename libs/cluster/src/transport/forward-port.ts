@@ -19,6 +19,8 @@ interface Open {
   readonly listener: ClusterListener;
   /** By node id, the latest last. */
   readonly links: Map<string, ForwardLink>;
+  /** See `ForwardChannel.probe`. */
+  readonly probes: Map<string, ForwardLink>;
 }
 
 /** Former active nodes that calls may still be on the way to. */
@@ -46,6 +48,7 @@ export class ForwardPort {
         this.#handlers.set(kind, handler);
       },
       call: async (to, kind, payload, signal, deadlineMs) => this.#link(to).call(kind, payload, signal, deadlineMs),
+      probe: async (to, kind, payload) => this.#link(to, 'probes').call(kind, payload, new AbortController().signal),
       turnTo: (nodeId, kind) => {
         for (const [id, link] of this.#open?.links ?? []) if (id !== nodeId) link.giveUp(kind);
       },
@@ -90,7 +93,7 @@ export class ForwardPort {
     );
     await listener.listen(listenAddress);
     identity.start(() => listener.renew());
-    this.#open = { identity, means, listener, links: new Map() };
+    this.#open = { identity, means, listener, links: new Map(), probes: new Map() };
   }
 
   /** Other authorities, and a new certificate of the first, while open; connections go on. */
@@ -103,23 +106,24 @@ export class ForwardPort {
     if (open === undefined) return;
     this.#open = undefined;
     open.identity.stop();
-    for (const link of open.links.values()) link.close();
+    for (const link of [...open.links.values(), ...open.probes.values()]) link.close();
     await open.listener.close();
   }
 
   /** @throws ForwardError while it is closed */
-  #link(to: NodeAddress): ForwardLink {
+  #link(to: NodeAddress, use: 'links' | 'probes' = 'links'): ForwardLink {
     const open = this.#open;
     if (open === undefined) throw new ForwardError('unreachable', 'the cluster port is closed');
-    const known = open.links.get(to.nodeId);
+    const links = open[use];
+    const known = links.get(to.nodeId);
     if (known?.target.clusterAddress === to.clusterAddress) return known;
     known?.close();
     const link = new ForwardLink(to, open.means);
-    open.links.set(to.nodeId, link);
-    const [oldest] = open.links.keys();
-    if (open.links.size > LINKS_MAX && oldest !== undefined) {
-      open.links.get(oldest)?.close();
-      open.links.delete(oldest);
+    links.set(to.nodeId, link);
+    const [oldest] = links.keys();
+    if (links.size > LINKS_MAX && oldest !== undefined) {
+      links.get(oldest)?.close();
+      links.delete(oldest);
     }
     return link;
   }

@@ -36,6 +36,8 @@ interface Open {
   readonly listener: ClusterListener;
   readonly links: Map<PeerId, RaftLink>;
   readonly forwards: Map<string, ForwardLink>;
+  /** See `ForwardChannel.probe`. */
+  readonly probes: Map<string, ForwardLink>;
   readonly sending: Set<SnapshotSender>;
   /** The snapshot that arrives from a node; a later one takes its place. */
   readonly receiving: Map<string, Connection>;
@@ -76,6 +78,7 @@ export class TlsTransport implements Transport {
         this.#handlers.set(kind, handler);
       },
       call: async (to, kind, payload, signal, deadlineMs) => this.#link(to).call(kind, payload, signal, deadlineMs),
+      probe: async (to, kind, payload) => this.#link(to, 'probes').call(kind, payload, new AbortController().signal),
       turnTo: (nodeId, kind) => {
         for (const [id, link] of this.#open?.forwards ?? []) if (id !== nodeId) link.giveUp(kind);
       },
@@ -124,6 +127,7 @@ export class TlsTransport implements Transport {
       listener,
       links: new Map(),
       forwards: new Map(),
+      probes: new Map(),
       sending: new Set(),
       receiving: new Map(),
     };
@@ -136,7 +140,7 @@ export class TlsTransport implements Transport {
     this.#open = undefined;
     open.identity.stop();
     for (const link of open.links.values()) link.close();
-    for (const link of open.forwards.values()) link.close();
+    for (const link of [...open.forwards.values(), ...open.probes.values()]) link.close();
     for (const sender of open.sending) sender.abort();
     await open.listener.close();
   }
@@ -212,11 +216,12 @@ export class TlsTransport implements Transport {
       open.links.delete(peer);
       if (now === undefined) open.listener.drop(link.target.nodeId);
     }
-    for (const [nodeId, link] of open.forwards) {
-      if (!this.#peers.isRemoved(nodeId)) continue;
-      link.close();
-      open.forwards.delete(nodeId);
-    }
+    for (const links of [open.forwards, open.probes])
+      for (const [nodeId, link] of links) {
+        if (!this.#peers.isRemoved(nodeId)) continue;
+        link.close();
+        links.delete(nodeId);
+      }
     for (const [peer, address] of wanted) {
       if (address.nodeId === open.identity.nodeId || open.links.has(peer)) continue;
       const link = new RaftLink(address, this.#options.codec.encode, open.means, this.#log, {
@@ -318,15 +323,15 @@ export class TlsTransport implements Transport {
   }
 
   /** @throws ForwardError while it is closed */
-  #link(to: NodeAddress): ForwardLink {
+  #link(to: NodeAddress, use: 'forwards' | 'probes' = 'forwards'): ForwardLink {
     const open = this.#open;
     if (open === undefined) throw new ForwardError('unreachable', 'the cluster port is closed');
     const target = this.#book.best(to);
-    const known = open.forwards.get(to.nodeId);
+    const known = open[use].get(to.nodeId);
     if (known?.target.clusterAddress === target.clusterAddress) return known;
     known?.close();
     const link = new ForwardLink(target, open.means);
-    open.forwards.set(to.nodeId, link);
+    open[use].set(to.nodeId, link);
     return link;
   }
 }

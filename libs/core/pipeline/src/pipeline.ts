@@ -239,6 +239,7 @@ export class Pipeline {
       const isFinal = passage.kind === 'failure' && !isPassing(passage.error) && !isUnanswered(passage.error);
       if (isFinal || sending.isSuspect || clock.monotonicMs() >= giveUpMs || signal.aborted)
         return this.#failed(sending.request, sending.lastWord(passage, node.ha().role === 'active'));
+      if (isCutOff(node.ha())) return this.#failed(sending.request, sending.lastWord(cutOff(), false));
       try {
         if (!hasMoved(passage, ha, node.ha())) await this.#untilHaChange(sending.request, giveUpMs);
       } catch (error) {
@@ -311,6 +312,14 @@ function belongsElsewhere(passage: Unanswered): boolean {
   if (passage.kind === 'forward') return true;
   if (passage.error instanceof BarrierError) return passage.error.code === 'unopened';
   return passage.error instanceof StorageError && passage.error.code === 'not-active';
+}
+
+const isCutOff = (ha: HaState): boolean => ha.role === 'standby' && ha.isCutOff === true;
+
+/** For a request that has had no effect. */
+function cutOff(): Unanswered {
+  const text = 'this node is cut off from the active node or the storage; try again, or try another node';
+  return { kind: 'failure', error: new RequestError('standby', text, { retryAfterSeconds: 1 }) };
 }
 
 /** Whether the answer was lost because another node leads by now: then there is nothing to wait for. */

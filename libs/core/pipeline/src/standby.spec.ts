@@ -1,5 +1,7 @@
+import { jest } from '@jest/globals';
 import { BarrierError } from '@coffer/barrier';
 import { nowhere } from '@coffer/core-api';
+import { StorageError } from '@coffer/storage';
 import { ForwardFailure } from './forward-failure.ts';
 import { StateTokens } from './state-tokens.ts';
 import { SECRET_CAUSE, world } from './pipeline-world.fixture.ts';
@@ -198,6 +200,18 @@ describe('Pipeline on a standby', () => {
     expect(order[0]).toBe('barrier');
   });
 
+  it('responds 503 without waiting while it is cut off, and releases the requests that wait', async () => {
+    const { ask, order, state } = world();
+    state.role = 'standby';
+    state.forward = () => Promise.reject(new ForwardFailure('unsent', SECRET_CAUSE));
+    state.haChange = () => Promise.resolve(void ((state.isCutOff = true), (state.nowMs += 200)));
+    for (const waits of [1, 0]) {
+      const { status, headers, text } = await ask({ operation: 'update' });
+      expect([status, headers['retry-after'], text]).toEqual([503, '1', expect.stringContaining('is cut off')]);
+      expect(order.splice(0).filter((step) => step === 'waited')).toHaveLength(waits);
+    }
+  });
+
   it('keeps only so many waiting while there is no leader, and tells the others to come again', async () => {
     const { pipeline, request, state } = world();
     state.role = 'standby';
@@ -275,37 +289,40 @@ describe('a read after a write', () => {
     expect(w.order).not.toContain('forwarded');
   });
 
-  it('fails or is sent on at once, if it says so', async () => {
+  it('is sent on at once, or fails unless the leader confirms the state soon, if it says so', async () => {
     const w = world();
     const requiredState = await written(w, 8);
     w.state.role = 'standby';
-    expect(await w.ask({ requiredState, whenBehind: 'fail' })).toMatchObject({
-      status: 412,
-      text: '{"errors":["required index state not present"]}\n',
-    });
     expect((await w.ask({ requiredState, whenBehind: 'forward' })).text).toBe('forwarded');
-    w.state.role = 'active';
-    expect((await w.ask({ requiredState, whenBehind: 'forward' })).status).toBe(412);
+    const failed = { status: 412, text: '{"errors":["required index state not present"]}\n' };
+    jest.spyOn(w.services.barrier, 'readBarrier').mockReturnValueOnce(new Promise(() => undefined));
+    const unconfirmed = w.ask({ requiredState, whenBehind: 'fail' });
+    w.timers.at(-1)?.run();
+    expect(await unconfirmed).toMatchObject(failed);
+    jest.spyOn(w.services.barrier, 'readBarrier').mockRejectedValueOnce(new StorageError('no-leader', 'cut off'));
+    expect(await w.ask({ requiredState, whenBehind: 'fail' })).toMatchObject(failed);
   });
 
-  it('waits until the state is there, and not for ever', async () => {
+  it('asks the leader where the state is not there, though the client accepts stale reads', async () => {
     const w = world();
     const requiredState = await written(w, 8);
     w.state.role = 'standby';
     w.order.splice(0);
-    const arrives = w.ask({ requiredState, allowStale: true });
-    const [look] = w.looks;
-    look?.();
-    expect(w.order).not.toContain('identified');
-    w.state.applied = 8;
-    look?.();
-    expect((await arrives).status).toBe(200);
-    w.state.applied = 7;
-    const never = w.ask({ requiredState, allowStale: true });
-    expect(w.timers.at(-1)?.atMs).toBe(5000);
-    w.timers.at(-1)?.run();
-    expect((await never).status).toBe(412);
-    expect(w.looks.size).toBe(0);
+    void w.ask({ requiredState, allowStale: true });
+    expect(w.order[0]).toBe('barrier');
+  });
+
+  it.each([
+    ['an index that this log has not reached', new StateTokens(Buffer.from('key'), () => 'c1').issue(78)],
+    ['the state that this cluster had before', new StateTokens(Buffer.from('former'), () => 'c0').issue(3)],
+  ])('is served after a restore, from the newest state, with %s', async (_, requiredState) => {
+    const w = world();
+    for (const role of ['standby', 'active'] as const)
+      for (const more of [{ whenBehind: 'fail' }, { whenBehind: 'forward' }, {}, { allowStale: true }] as const) {
+        w.state.role = role;
+        expect((await w.ask({ requiredState, ...more })).status).toBe(200);
+        expect(['barrier', 'forwarded']).toContain(w.order.splice(0)[0]);
+      }
   });
 
   it.each(['', 'nonsense', Buffer.from('v1:c1:9:9:00').toString('base64'), 'a'.repeat(600)])(

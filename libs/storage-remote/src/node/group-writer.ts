@@ -54,6 +54,7 @@ export class GroupWriter {
   #reign: Reign | undefined;
   #running: Promise<void> | undefined;
   #underWay: Promise<boolean> | undefined;
+  #abandon: (() => void) | undefined;
   #groups = 0;
 
   constructor(parts: GroupWriterParts) {
@@ -75,6 +76,11 @@ export class GroupWriter {
   end(): void {
     this.#reign = undefined;
     for (const { reject } of this.#queue.splice(0)) reject(notActive());
+  }
+
+  /** After `end`: the batches under way fail as in doubt now. Their group is still followed to its end. */
+  abandon(): void {
+    if (this.#reign === undefined) this.#abandon?.();
   }
 
   /** Until nothing is on its way. */
@@ -141,7 +147,12 @@ export class GroupWriter {
     };
     const { promise, resolve: over } = Promise.withResolvers<boolean>();
     this.#underWay = promise;
+    this.#abandon = (): void => {
+      over(false);
+      for (const { reject } of waiting) reject(inDoubt());
+    };
     const failure = await this.#commit(group);
+    this.#abandon = undefined;
     if (!failure) feed.tell(group.after + 1, group.batches);
     this.#underWay = undefined;
     over(!failure);
@@ -171,7 +182,7 @@ export class GroupWriter {
         log.warn('the storage cannot be reached, or its answer was lost: asking again', { error });
         if (clock.monotonicMs() > untilMs || (error instanceof StorageError && error.code === 'closed')) {
           this.#lose(group.epoch, 'the storage cannot be reached');
-          return new StorageError('in-doubt', 'the storage did not say whether a batch was written', { cause: error });
+          return inDoubt({ cause: error });
         }
         await sleep(clock, ASK_AGAIN_MS);
       }
@@ -215,6 +226,8 @@ export class GroupWriter {
 /** Whether a refusal may be for one of several batches. */
 const mayBeOne = ({ code }: StorageError, { batches }: Group): boolean => code === 'too-large' && batches.length > 1;
 
+const inDoubt = (options?: ErrorOptions): StorageError =>
+  new StorageError('in-doubt', 'the storage did not say whether a batch was written', options);
 const notActive = (): StorageError => new StorageError('not-active', 'this node is not the active one');
 const epochLost = (): StorageError =>
   new StorageError('epoch-lost', 'this was judged under an epoch that is over; nothing was written');

@@ -1,5 +1,5 @@
 import type { CancelTimer } from '@coffer/kernel';
-import { ProvenLeader, sameAddress } from '@coffer/storage';
+import { ProvenLeader } from '@coffer/storage';
 import type { Epoch, HaCoordinator, HaState, NodeAddress } from '@coffer/storage';
 import { Unreachable } from '../remote-store.ts';
 import type { FoundLock, LockHolder, LockStore } from '../remote-store.ts';
@@ -63,6 +63,8 @@ export class LockElection implements HaCoordinator {
   #cancel: CancelTimer | undefined;
   #busy: Promise<void> | undefined;
   #complained = false;
+  #responses = 0;
+  #renewalsSeen = 0;
 
   constructor(parts: ElectionParts) {
     this.#parts = parts;
@@ -115,6 +117,27 @@ export class LockElection implements HaCoordinator {
   /** Whether the last look at the lock, or the attempt to take it, failed. */
   get fails(): boolean {
     return this.#complained;
+  }
+
+  /** See `ProvenLeader.claimed`. */
+  get claimedLeader(): NodeAddress | undefined {
+    return this.#leader.claimed;
+  }
+
+  /** How often the lock was read or renewed. */
+  get responses(): number {
+    return this.#responses;
+  }
+
+  /** How often another node was seen to take or renew the lock. */
+  get renewalsSeen(): number {
+    return this.#renewalsSeen;
+  }
+
+  /** See `HaState.isCutOff`. */
+  setCutOff(isCutOff: boolean): void {
+    this.#leader.setCutOff(isCutOff);
+    this.#follow();
   }
 
   /** Whether nobody else can have become active by now: reads need not ask. */
@@ -268,6 +291,7 @@ export class LockElection implements HaCoordinator {
     const sentMs = clock.monotonicMs();
     const beat = holding.beat + 1;
     const mark = await lock.write({ epoch: holding.epoch, beat, holder: this.#holder() }, holding.mark);
+    this.#responses++;
     if (mark !== undefined) {
       holding.beat = beat;
       holding.mark = mark;
@@ -287,6 +311,7 @@ export class LockElection implements HaCoordinator {
     const { lock, clock } = this.#parts;
     if (!lock) return this.#take(undefined);
     const found = await this.#watch.read(lock);
+    this.#responses++;
     const holder = found?.record.holder;
     const isFree = await isLockFree(found?.record, { ...this.#parts, session: this.#session, taken: this.#taken });
     const nowMs = clock.monotonicMs();
@@ -294,6 +319,7 @@ export class LockElection implements HaCoordinator {
       if (holder === undefined) this.#stand(undefined);
       if (nowMs >= this.#notBeforeMs && this.#fitness.mayTake()) await this.#take(found);
     } else if (this.#watch.hasChanged(found, nowMs)) {
+      this.#renewalsSeen++;
       this.#fitness.taken();
       this.#stand(holder?.address);
     } else if (this.#watch.silentMs(nowMs) >= (holder?.leaseMs ?? LEASE_MS)) {
@@ -369,9 +395,8 @@ export class LockElection implements HaCoordinator {
   }
 
   #follow(): void {
-    const leader = this.#leader.address;
-    if (this.#state.role === 'active' || sameAddress(this.#state.leader, leader)) return;
-    this.#become(leader === undefined ? { role: 'standby' } : { role: 'standby', leader });
+    const state = this.#leader.standbyAfter(this.#state);
+    if (state) this.#become(state);
   }
 
   #become(state: HaState): void {

@@ -297,3 +297,20 @@ describe('a standby', () => {
     expect(await outcome(leaves, 6000)).toMatchObject({ code: 'deadline' });
   });
 });
+
+it('a node that is cut off from the database fails its reads and the write under way, and recovers', async () => {
+  const answered = Promise.withResolvers<undefined>();
+  database.answersHeld = answered.promise;
+  const write = put('k');
+  await clock.advance(50);
+  database.away = true;
+  await clock.advance(LEASE_MS);
+  const ended = Promise.allSettled([write, active.get('k'), active.readBarrier()]);
+  active.abandonCalls();
+  expect(await ended).toMatchObject(['in-doubt', 'no-leader', 'no-leader'].map((code) => ({ reason: { code } })));
+  database.away = false;
+  answered.resolve(undefined);
+  await clock.advance(LEASE_MS);
+  expect(await outcome(put('l'), 1000)).toBe('done');
+  expect([...database.values.keys()]).toEqual(['k', 'l']);
+});

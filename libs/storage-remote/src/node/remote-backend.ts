@@ -1,3 +1,4 @@
+import { sleep } from '@coffer/kernel';
 import type { CancelTimer, Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
 import type {
@@ -76,6 +77,9 @@ export class RemoteBackend implements Backend {
   #answerMs = 0;
   #askedMs: number | undefined;
   #closed = false;
+  #responses = 0;
+  /** Rejects each read that waits for the store. */
+  readonly #reads = new Set<(error: StorageError) => void>();
 
   constructor(parts: RemoteBackendParts) {
     const { store, clock, log, lock } = parts;
@@ -159,6 +163,17 @@ export class RemoteBackend implements Backend {
     return Math.max(this.#answerMs, waitingMs);
   }
 
+  /** How often the database has responded to a read, or about the lock. */
+  get responses(): number {
+    return this.#responses + this.ha.responses;
+  }
+
+  /** On a standby that is cut off from the database: fails the reads that wait for it, and the group under way. */
+  abandonCalls(): void {
+    for (const reject of this.#reads) reject(new StorageError('no-leader', 'the storage cannot be reached'));
+    this.#writer.abandon();
+  }
+
   /** See `DataWatch.failingMs`. */
   dataFailsMs(): number {
     return this.#data.failingMs();
@@ -188,17 +203,26 @@ export class RemoteBackend implements Backend {
   async #patiently<T>(ask: () => Promise<T>, signal?: AbortSignal): Promise<T> {
     const { clock } = this.#parts;
     const untilMs = clock.monotonicMs() + READ_MS_MAX;
-    for (;;) {
-      this.#refuseClosed();
-      try {
-        return await ask();
-      } catch (error) {
-        if (!(error instanceof Unreachable)) throw error;
-        if (signal?.aborted) throw new StorageError('deadline', 'the request ended before the storage answered');
-        if (clock.monotonicMs() >= untilMs)
-          throw new StorageError('no-leader', 'the storage cannot be reached', { cause: error });
-        await new Promise<void>((resolve) => void clock.after(ASK_AGAIN_MS, resolve));
+    const abandoned = Promise.withResolvers<never>();
+    this.#refuseClosed();
+    this.#reads.add(abandoned.reject);
+    try {
+      for (;;) {
+        try {
+          const result = await Promise.race([ask(), abandoned.promise]);
+          this.#responses++;
+          return result;
+        } catch (error) {
+          if (!(error instanceof Unreachable)) throw error;
+          if (signal?.aborted) throw new StorageError('deadline', 'the request ended before the storage answered');
+          if (clock.monotonicMs() >= untilMs)
+            throw new StorageError('no-leader', 'the storage cannot be reached', { cause: error });
+        }
+        await Promise.race([sleep(clock, ASK_AGAIN_MS), abandoned.promise]);
+        this.#refuseClosed();
       }
+    } finally {
+      this.#reads.delete(abandoned.reject);
     }
   }
 
