@@ -5,5 +5,13 @@ export type { Rendered };
 /** What a `RequestHandler` asks: the pipeline, or something before it. */
 export type Answerer = Pick<
   Pipeline,
-  'handle' | 'bodyForm' | 'wellKnown' | 'wantsClientCertificates' | 'sealed' | 'isKnown' | 'saltedIdAtOnce' | 'vouchFor'
+  | 'handle'
+  | 'auditRejected'
+  | 'bodyForm'
+  | 'wellKnown'
+  | 'wantsClientCertificates'
+  | 'sealed'
+  | 'isKnown'
+  | 'saltedIdAtOnce'
+  | 'vouchFor'
 >;

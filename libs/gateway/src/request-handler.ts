@@ -27,6 +27,7 @@ import { hasFieldsInBody, operationOf } from './operation-of.ts';
 import { answerRedacted, isRedactable } from './redaction.ts';
 import { measureBody } from './request-data.ts';
 import { headerText, saysWhere, tokenOf, whereOf, withoutToken, wrapTtlOf } from './request-headers.ts';
+import { rejectedRequest } from './rejected-request.ts';
 import { redirectTo } from './redirect.ts';
 import type { BodyJsonLimits } from './request-data.ts';
 import { WELL_KNOWN, parseTarget } from './request-path.ts';
@@ -156,7 +157,7 @@ export class RequestHandler {
         if (rendered) this.#send(exchange, rendered, heard);
         else this.#serve(exchange, heard);
       },
-      (error: unknown) => this.#send(exchange, this.#refused(error)),
+      (error: unknown) => this.#reject(exchange, error),
     );
   }
 
@@ -166,7 +167,7 @@ export class RequestHandler {
     try {
       done = this.#answer(exchange);
     } catch (error) {
-      this.#send(exchange, this.#refused(error), more);
+      this.#reject(exchange, error, more);
       return;
     }
     if (!isPromise(done)) this.#send(exchange, done, more);
@@ -174,18 +175,26 @@ export class RequestHandler {
       this.means.bodies.abandoned.follow(exchange, done, this.deps.pipeline);
       done.then(
         (rendered) => this.#send(exchange, rendered, more),
-        (error: unknown) => this.#send(exchange, this.#refused(error), more),
+        (error: unknown) => this.#reject(exchange, error, more),
       );
     }
   }
 
-  #refused(error: unknown): Rendered {
+  /** Responds to a request that has not reached the pipeline, once that is audited. */
+  #reject(exchange: Exchange, error: unknown, more = NO_HEADERS): void {
     if (error instanceof AssertionFailure) throw error;
     const told = error instanceof RequestError ? error : new RequestError('internal', undefined, { cause: error });
     // What is expected to fail now and then writes no line: a stranger could have it written without end.
     if (told.code === 'internal')
       this.deps.log.error('a request failed before it was understood', { cause: told.cause });
-    return renderFailure(told);
+    const { pipeline, log } = this.deps;
+    void rejectedRequest(exchange, this.deps, this.options)
+      .then((request) => pipeline.auditRejected(request, told))
+      .catch((cause: unknown) => {
+        if (cause instanceof AssertionFailure) throw cause;
+        log.debug('a rejected request could not be audited', { error: cause });
+      })
+      .then(() => this.#send(exchange, renderFailure(told), more));
   }
 
   #answer(exchange: Exchange): MaybePromise<Rendered> {

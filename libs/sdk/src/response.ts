@@ -7,6 +7,8 @@ export interface RawResponse {
   readonly contentType: string;
   /** What is streamed is sent piece by piece, no faster than it is taken; a failure breaks the connection off. */
   readonly body: Uint8Array | string | AsyncIterable<Uint8Array>;
+  /** The streamed body has no last piece, like a log: where the client loses its authorization, it ends normally. */
+  readonly endless?: boolean;
   readonly headers?: Readonly<Record<string, string>>;
 }
 

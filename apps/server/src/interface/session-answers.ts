@@ -3,7 +3,7 @@ import type { MaybePromise, Secret } from '@coffer/kernel';
 import type { Answerer } from '@coffer/gateway';
 import type { BodyForm, Located } from '@coffer/core-api';
 import type { Rendered } from '@coffer/core-pipeline';
-import type { NamespaceRef, Request } from '@coffer/sdk';
+import type { NamespaceRef, Request, RequestError } from '@coffer/sdk';
 import type { BrowserSession, SessionCookies } from './session-cookies.ts';
 import { HALF_HEADER, SESSION_HEADER, placeOf } from './own-page.ts';
 
@@ -69,6 +69,10 @@ export class SessionAnswers implements Answerer {
     const half = this.#cookies.newHalf();
     const cookie = this.#cookies.seal(session, placeOf(request.headers), half);
     return cookie === undefined ? {} : { 'set-cookie': cookie, [HALF_HEADER]: half };
+  }
+
+  auditRejected(request: Request, error: RequestError): Promise<void> {
+    return this.#pipeline.auditRejected(request, error);
   }
 
   bodyForm(namespace: NamespaceRef, path: string): BodyForm {

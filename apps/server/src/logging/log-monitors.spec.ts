@@ -42,6 +42,13 @@ describe('who reads the log along', () => {
     expect(monitors.wants(5)).toBe(false);
   });
 
+  it('frees the place of a stream that nobody begins to read', async () => {
+    const { clock, monitors } = world();
+    monitors.open('info', 'standard');
+    await clock.advance(30_000);
+    expect(monitors.wants(5)).toBe(false);
+  });
+
   it('loses lines that it does not take, and hears now and then that the connection lives', async () => {
     const { clock, monitors, log } = world();
     const reader = monitors.open('info', 'standard')[Symbol.asyncIterator]();

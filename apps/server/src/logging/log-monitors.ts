@@ -1,9 +1,12 @@
 import { LOG_LEVELS } from '@coffer/kernel';
 import type { CancelTimer, Clock, LogLevel } from '@coffer/kernel';
+import { RequestError } from '@coffer/sdk';
 import type { LogFormat } from './line-log.ts';
 
 /** Lines that wait for a slow reader; more are dropped, as in Vault. */
 const WAITING_MAX = 1000;
+/** Open streams of all clients together: each line is formatted and buffered for each of them. */
+const STREAMS_MAX = 64;
 /** After so long without a line an empty one is sent: connections that say nothing are given up. */
 const SILENCE_MS_MAX = 30_000;
 
@@ -27,6 +30,8 @@ class Monitor implements AsyncIterableIterator<Uint8Array> {
     this.format = format;
     this.#clock = clock;
     this.#closed = closed;
+    // The request may fail after its handler has run. Then nobody reads the stream, and nobody would close it.
+    this.#cancel = clock.after(SILENCE_MS_MAX, () => void this.return());
   }
 
   take(line: string): void {
@@ -37,6 +42,7 @@ class Monitor implements AsyncIterableIterator<Uint8Array> {
   next(): Promise<Piece> {
     return new Promise((resolve) => {
       this.#reader = resolve;
+      this.#cancel?.();
       this.#cancel = this.#clock.after(SILENCE_MS_MAX, () => this.take('\n'));
       this.#serve();
     });
@@ -85,7 +91,10 @@ export class LogMonitors {
     for (const monitor of this.#open) if (weight >= monitor.weight) monitor.take(lineIn(monitor.format));
   }
 
+  /** @throws RequestError `quota-exceeded` */
   open(level: LogLevel, format: LogFormat): AsyncIterable<Uint8Array> {
+    if (this.#open.size >= STREAMS_MAX)
+      throw new RequestError('quota-exceeded', `too many open log streams: this node allows ${String(STREAMS_MAX)}`);
     const monitor = new Monitor(LOG_LEVELS.indexOf(level), format, this.#clock, (closed) => this.#open.delete(closed));
     this.#open.add(monitor);
     return monitor;

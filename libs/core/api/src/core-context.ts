@@ -1,7 +1,8 @@
-import { badRequest } from '@coffer/sdk';
+import { RequestError, badRequest } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { HeldRequest } from './approvals.ts';
+import type { Authorized } from './authorizer.ts';
 import type { LiveMount } from './mount-table.ts';
 import type { Acl } from './policies.ts';
 import type { TokenEntry } from './tokens.ts';
@@ -18,6 +19,8 @@ export interface CoreRequestContext extends RequestContext {
   /** The caller's token and rules; undefined on unauthenticated paths. */
   readonly token?: TokenEntry | undefined;
   readonly acl?: Acl | undefined;
+  /** See `reauthorize`; undefined where no client asks. */
+  readonly reauthorize?: () => Promise<Authorized>;
   /** Has a request done that was held until others approved it; its answer takes the place of this one. */
   readonly release?: (held: HeldRequest) => void;
   /** The handler refuses for the caller's rules: the answer tells where to ask for the reason, if the caller may. */
@@ -27,6 +30,15 @@ export interface CoreRequestContext extends RequestContext {
 /** The core's view of a context. */
 export function coreContext(context: RequestContext): CoreRequestContext {
   return context as CoreRequestContext;
+}
+
+/**
+ * Authorizes the request again, with its parameters and approvals. For a handler that has waited.
+ *
+ * @throws RequestError as `Authorizer.authorize`
+ */
+export function reauthorize(context: RequestContext): Promise<Authorized> {
+  return coreContext(context).reauthorize?.() ?? Promise.reject(new RequestError('permission-denied'));
 }
 
 /** Whether the caller has a root token. */

@@ -97,7 +97,7 @@ export class EntryFormatter {
     const { auth, inRequest } = this.#callers.of(event, data);
     const fields = data.fields(request.data, shownNames(event.publicRequestKeys, event), event.requestNames);
     const own =
-      `,"operation":"${event.operation}"${namespaceOf(request.namespace)},"path":${inertText(data.path(request.path))}` +
+      `,"operation":"${event.operation}"${namespaceOf(request.namespace, data)},"path":${inertText(data.path(request.path))}` +
       member('data', fields === '{}' ? undefined : fields) +
       `,"remote_address":${inertText(request.connection.remoteAddress)}` +
       member('wrap_ttl', request.wrapTtlSeconds?.toString()) +
@@ -196,8 +196,8 @@ export class EntryFormatter {
   }
 }
 
-const namespaceOf = ({ id, path }: NamespaceRef): string =>
-  `,"namespace":{"id":${inertText(id)}${member('path', path === '' ? undefined : inertText(path))}}`;
+const namespaceOf = ({ id, path }: NamespaceRef, data: ShownData): string =>
+  `,"namespace":{"id":${inertText(id)}${member('path', path === '' ? undefined : inertText(data.path(path)))}}`;
 
 const shownNames = (clear: readonly string[], { secretNames }: AuditEvent): ShownNames => ({
   clear: clear.length === 0 ? NONE_SHOWN.clear : new Set(clear),

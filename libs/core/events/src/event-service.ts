@@ -73,7 +73,6 @@ export class EventService implements EventSender {
       this.#subscribers.applied(batch);
       this.#log.applied(batch);
     });
-    this.#subscribers.start();
     this.#audience.start();
   }
 

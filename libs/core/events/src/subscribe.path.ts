@@ -1,4 +1,4 @@
-import { coreContext } from '@coffer/core-api';
+import { coreContext, reauthorize } from '@coffer/core-api';
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import type { EventService } from './event-service.ts';
@@ -33,10 +33,16 @@ export const subscribePath = definePath('events/subscribe/:event_type+', {
       if (String(request.headers.upgrade).toLowerCase() !== 'websocket')
         throw badRequest('expected a WebSocket: events are sent as they happen');
       const { remoteAddress: address } = request.connection;
-      const asker = { token, address, namespace: request.namespace, path: request.path, selection };
+      const asker = {
+        token,
+        address,
+        namespace: request.namespace,
+        selection,
+        reauthorize: () => reauthorize(context),
+      };
       const body = await events.subscribe(asker, json ? 'json' : 'message', request.signal);
       const contentType = json ? 'application/json' : 'application/octet-stream';
-      return { raw: { status: 101, contentType, body } };
+      return { raw: { status: 101, contentType, body, endless: true } };
     },
   },
 });

@@ -1,9 +1,9 @@
-import { silentLog, systemClock } from '@coffer/kernel';
-import { ROOT_NAMESPACE } from '@coffer/sdk';
+import { silentLog } from '@coffer/kernel';
+import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
 import { LiveEvent } from './live-event.ts';
 import { missedEvent } from './notice.ts';
 import { Subscribers } from './subscribers.ts';
-import type { Asker, SubscribersDeps } from './subscribers.ts';
+import type { Asker } from './subscribers.ts';
 import type { Subscription } from './subscription.ts';
 
 /** Counts as some 400 KB. */
@@ -16,19 +16,19 @@ function eventOf(id: string, count = 0, path = LONG): LiveEvent {
 
 function world() {
   const token = { isGood: true };
-  const acl = { maySubscribe: () => true, decide: () => ({ allowed: true }) };
+  const reauthorize = (): Promise<object> =>
+    token.isGood
+      ? Promise.resolve({ acl: { maySubscribe: () => true } })
+      : Promise.reject(new RequestError('invalid-token'));
   const subscribers = new Subscribers({
-    transactor: { attempt: (work: () => unknown) => work() },
-    tokens: () => ({ keysOf: () => ['token'], stillGood: () => token.isGood }),
-    policies: () => ({ aclFor: () => acl }),
-    namespaces: () => ({ refuseClosed: () => undefined }),
-    clock: systemClock,
+    authorizer: () => ({ requireOpen: () => undefined }),
+    tokens: () => ({ keysOf: () => [] }),
     log: silentLog,
-  } as unknown as SubscribersDeps);
+  });
   /** To the events with this id. */
   const subscribe = (address: string, wanted: string): Subscription => {
     const selection = { has: ({ id }: { id: string }) => id === wanted };
-    return subscribers.add({ token: { entityId: '' }, address, selection } as unknown as Asker, {
+    return subscribers.add({ token: { entityId: '' }, address, selection, reauthorize } as unknown as Asker, {
       wordsOf: ({ record }) => Buffer.from(`${record.id} ${String(record.metadata.count)}`),
       noticeOf: (count) => eventOf('missed', count, ''),
     });
@@ -67,8 +67,8 @@ describe('events that wait for slow subscribers', () => {
     const subscription = subscribe('10.0.0.1', 'a');
     await tell('a', 2);
     token.isGood = false;
-    subscribers.applied({ keys: ['token'], index: 1 });
-    while (subscribers.count > 0) await new Promise(setImmediate);
+    await tell('a', 1);
+    expect(subscribers.count).toBe(0);
     expect((await subscription.next()).done).toBe(true);
   });
 });

@@ -1,9 +1,9 @@
 import { clientNetwork, loopShare } from '@coffer/kernel';
-import type { CancelTimer, Clock, Log } from '@coffer/kernel';
-import type { NamespaceTree, PolicyStore, TokenEntry, TokenStore } from '@coffer/core-api';
+import type { Log } from '@coffer/kernel';
+import type { Authorized, Authorizer, TokenEntry, TokenStore } from '@coffer/core-api';
 import { RequestError } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
-import type { AppliedBatch, Transactor } from '@coffer/storage';
+import type { AppliedBatch } from '@coffer/storage';
 import { Backlog } from './backlog.ts';
 import { judgedPathOf } from './event-record.ts';
 import type { LiveEvent } from './live-event.ts';
@@ -16,8 +16,8 @@ export interface Asker {
   readonly token: TokenEntry;
   readonly address: string;
   readonly namespace: NamespaceRef;
-  /** The path that was asked: the token's policies have to grant it for as long as it lasts. */
-  readonly path: string;
+  /** Authorizes the request that opened the subscription again. @throws RequestError as `Authorizer.authorize` */
+  readonly reauthorize: () => Promise<Authorized>;
   readonly selection: Selection;
 }
 
@@ -26,43 +26,30 @@ interface Subscriber extends Asker {
 }
 
 export interface SubscribersDeps {
-  readonly transactor: Transactor;
-  readonly tokens: () => Pick<TokenStore, 'keysOf' | 'stillGood'>;
-  readonly policies: () => Pick<PolicyStore, 'aclFor'>;
-  readonly namespaces: () => Pick<NamespaceTree, 'refuseClosed'>;
-  readonly clock: Clock;
+  readonly authorizer: () => Pick<Authorizer, 'requireOpen'>;
+  readonly tokens: () => Pick<TokenStore, 'keysOf'>;
   readonly log: Log;
 }
 
 /** All of a node, and of them those of one holder. */
 const SUBSCRIBERS_MAX = 4000;
 const HOLDER_MAX = 1000;
-/** How often all are judged again, in milliseconds: time ends tokens, and operators lock namespaces. */
-const REVIEW_MS = 5000;
 /** Each has a filter of his own: after so many others of the event loop have their turn. */
 const LOOKS_IN_A_ROW = 64;
 
-/** Those who hear of events at this node. What they may hear is judged for each event. */
+/** Those who hear of events at this node. Each is authorized again for each event. */
 export class Subscribers {
   readonly #deps: SubscribersDeps;
   readonly #all = new Set<Subscriber>();
   /** By the keys that say whether their tokens are good. */
   readonly #byKey = new Map<string, Set<Subscriber>>();
-  /** Those who are being judged again, and whether they stay: until then they hear nothing more. */
-  readonly #judged = new Map<Subscriber, Promise<boolean>>();
   readonly #backlog = new Backlog();
-  #stopReviews: CancelTimer | undefined;
 
   constructor(deps: SubscribersDeps) {
     this.#deps = deps;
   }
 
-  start(): void {
-    this.#stopReviews = this.#deps.clock.every(REVIEW_MS, () => this.#review(this.#all));
-  }
-
   stop(): void {
-    this.#stopReviews?.();
     for (const { subscription } of [...this.#all]) subscription.end();
   }
 
@@ -106,13 +93,14 @@ export class Subscribers {
     }
   }
 
-  /** Called with each batch, before anybody hears of what is behind it. */
+  /** Closes the subscriptions of a revoked token at once. The pipeline notices all other changes within a second. */
   applied({ keys }: AppliedBatch): void {
-    if (this.#byKey.size === 0) return;
-    for (const key of keys) {
-      const touched = this.#byKey.get(key);
-      if (touched) this.#review(touched);
-    }
+    for (const key of keys)
+      for (const { reauthorize, subscription } of this.#byKey.get(key) ?? [])
+        // After the caches have heard of the batch.
+        Promise.resolve()
+          .then(reauthorize)
+          .catch(() => subscription.cut());
   }
 
   /** Tells an event to those who want it and may hear it. Never rejects. */
@@ -127,16 +115,28 @@ export class Subscribers {
   }
 
   async #tell(subscriber: Subscriber, event: LiveEvent): Promise<void> {
-    const { record } = event;
-    const { subscription, token, address } = subscriber;
+    const { namespace, type } = event.record;
+    const { subscription } = subscriber;
     try {
-      if ((await this.#judged.get(subscriber)) === false) return;
-      const acl = await this.#deps.policies().aclFor(token, address);
-      if (acl.maySubscribe(record.namespace, judgedPathOf(record), record.type)) subscription.take(event);
+      const path = judgedPathOf(event.record);
+      const { acl } = await subscriber.reauthorize();
+      if (acl.maySubscribe(namespace, path, type) && (await this.#isOpen(namespace, path))) subscription.take(event);
       if (this.#backlog.isFull) this.#makeRoom();
     } catch (error) {
-      this.#deps.log.warn('whether a subscriber may hear of an event could not be judged', { error });
+      if (error instanceof RequestError) return subscription.cut();
+      this.#deps.log.warn('a subscriber could not be authorized for an event', { error });
       subscription.miss(1);
+    }
+  }
+
+  /** An event may come from a namespace below the subscriber's, which has a lock of its own. */
+  async #isOpen(namespace: NamespaceRef, path: string): Promise<boolean> {
+    try {
+      await this.#deps.authorizer().requireOpen({ namespace, path });
+      return true;
+    } catch (error) {
+      if (error instanceof RequestError) return false;
+      throw error;
     }
   }
 
@@ -154,37 +154,6 @@ export class Subscribers {
 
   miss(count: number): void {
     for (const { subscription } of this.#all) subscription.miss(count);
-  }
-
-  /** Ends the subscriptions whose tokens are good no more, or may not subscribe. */
-  #review(subscribers: Iterable<Subscriber>): void {
-    for (const subscriber of subscribers) {
-      const judged = this.#isWelcome(subscriber).catch((error: unknown) => {
-        this.#deps.log.warn('a subscriber could not be judged, and is sent away', { error });
-        return false;
-      });
-      this.#judged.set(subscriber, judged);
-      void judged.then((isWelcome) => {
-        if (this.#judged.get(subscriber) === judged) this.#judged.delete(subscriber);
-        if (!isWelcome) subscriber.subscription.cut();
-      });
-    }
-  }
-
-  async #isWelcome({ token, address, namespace, path }: Subscriber): Promise<boolean> {
-    const { transactor, tokens, policies, namespaces } = this.#deps;
-    // All others have to hear first of what was written.
-    await Promise.resolve();
-    if (!(await transactor.attempt((tx) => tokens().stillGood(tx, token)))) return false;
-    const acl = await policies().aclFor(token, address);
-    if (!acl.decide(namespace, path, 'read', {}, undefined).allowed) return false;
-    try {
-      await namespaces().refuseClosed({ namespace, path });
-      return true;
-    } catch (error) {
-      if (error instanceof RequestError) return false;
-      throw error;
-    }
   }
 }
 

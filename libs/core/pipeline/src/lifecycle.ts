@@ -7,6 +7,7 @@ import { auditAnswer, auditFailure } from './stages/audit-answer.stage.ts';
 import { auditBefore } from './stages/audit-request.stage.ts';
 import { authorizeCaller } from './stages/authorize.stage.ts';
 import { logInFor, mayDelegate } from './stages/delegated-login.ts';
+import { auditEarlyRejection, auditUncountedRejection } from './stages/early-rejection.ts';
 import { toActiveNode } from './stages/forward.stage.ts';
 import { identifyCaller } from './stages/identify.stage.ts';
 import { locate, refuseUnknown, refuseWriteToFolder, tryTypeFields } from './stages/locate.stage.ts';
@@ -24,14 +25,14 @@ import type { Step } from './step.ts';
  * answer. A stage lets the request go on, answers it, or gives it to the active node.
  */
 export const LIFECYCLE: readonly Stage[] = [
-  { name: 'locate', run: locate },
+  { name: 'locate', run: locate, failed: auditUncountedRejection },
   ofPart('rate-limit'),
-  { name: 'sealed', run: answerWhileSealed },
-  { name: 'folder', run: refuseWriteToFolder },
+  { name: 'sealed', run: answerWhileSealed, failed: auditEarlyRejection },
+  { name: 'folder', run: refuseWriteToFolder, failed: auditEarlyRejection },
   { name: 'forward', run: toActiveNode },
-  { name: 'state', run: unsealed(awaitState) },
-  { name: 'recall', run: unsealed(recall) },
-  { name: 'namespace', run: unsealed(refuseClosedNamespace) },
+  { name: 'state', run: unsealed(awaitState), failed: auditEarlyRejection },
+  { name: 'recall', run: unsealed(recall), failed: auditEarlyRejection },
+  { name: 'namespace', run: unsealed(refuseClosedNamespace), failed: auditEarlyRejection },
   {
     name: 'identify',
     run: unsealed(identify),

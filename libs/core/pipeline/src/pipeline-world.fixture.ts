@@ -329,6 +329,7 @@ export function world() {
   return {
     acl,
     node,
+    clock,
     ask,
     order,
     events,

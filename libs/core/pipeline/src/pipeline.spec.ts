@@ -163,7 +163,7 @@ describe('Pipeline', () => {
         const { status } = await pipeline.handle(withoutToken(request({ operation, path: 'kv/item/' })));
         expect(status).toBe(400);
       }
-      expect(order).toEqual([]);
+      expect(new Set(order)).toEqual(new Set(['audit-request', 'audit-response']));
       expect((await pipeline.handle(request({ operation: 'delete', path: 'kv/none/' }))).status).toBe(404);
     });
 

@@ -25,6 +25,7 @@ import type { Run } from './run.ts';
 import { isRead } from './runs-where.ts';
 import { Sending, isUnanswered } from './sending.ts';
 import type { StageContext } from './stage.ts';
+import { auditUncountedRejection } from './stages/early-rejection.ts';
 import { isKnownAgain } from './stages/recall.stage.ts';
 import { isKnown, refuseLargeAtOpenPath, saltedIdAtOnce, vouchFor } from './vouching.ts';
 import { WaitingRoom } from './waiting-room.ts';
@@ -144,6 +145,20 @@ export class Pipeline {
 
   #newRun(request: Request): Run {
     return { request, nowMs: this.#context.clock.nowMs(), warnings: [], operation: request.operation };
+  }
+
+  /** Audits a request that was rejected before it reached the pipeline. Resolves also if no device works. */
+  async auditRejected(request: Request, error: RequestError): Promise<void> {
+    const services = this.#context.node.services();
+    if (!services) return;
+    const route = services.router.route(request.namespace, request.path);
+    const run: Run = {
+      ...this.#newRun(request),
+      services,
+      ...(route && { route }),
+      ...(route?.path && { path: route.path }),
+    };
+    await auditUncountedRejection(run, error, this.#context);
   }
 
   /** How a path wants the body of writes. */

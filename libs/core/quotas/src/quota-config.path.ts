@@ -6,9 +6,12 @@ import type { QuotaService } from './quota-service.ts';
 /** `sys/quotas/config`. A write replaces all settings, as in Vault: what is left out is off or empty afterwards. */
 export const quotaConfigPath: PathDeclaration<QuotaService> = definePath('quotas/config', {
   fields: {
-    enable_rate_limit_audit_logging: field.bool('Whether audit devices hear of requests that a limit refuses.', {
-      default: false,
-    }),
+    enable_rate_limit_audit_logging: field.bool(
+      'Whether each request that a rate limit rejects is audited; otherwise one for each quota every 10 s.',
+      {
+        default: false,
+      },
+    ),
     enable_rate_limit_response_headers: field.bool('Whether answers say what a client may still send.', {
       default: false,
     }),

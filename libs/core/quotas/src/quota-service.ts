@@ -1,4 +1,4 @@
-import { isPromise, whenReady } from '@coffer/kernel';
+import { LogGate, isPromise, whenReady } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { askEngine, encodeJson } from '@coffer/core-api';
 import type {
@@ -80,6 +80,8 @@ export class QuotaService implements Quotas {
   readonly leaseLimits: StoredQuotas<LeaseLimit>;
   readonly leaseQuotas: LeaseQuotas;
   readonly #deps: QuotaServiceDeps;
+  /** Without `enable_rate_limit_audit_logging`: picks the rejections that are audited all the same. */
+  readonly #auditSamples: LogGate;
   #rules = rulesOf(DEFAULT_CONFIG, new QuotaTable([]), []);
   /** Rules that were written and are not read yet: requests wait for them. */
   #reading: Promise<void> | undefined;
@@ -88,6 +90,7 @@ export class QuotaService implements Quotas {
 
   constructor(deps: QuotaServiceDeps) {
     this.#deps = deps;
+    this.#auditSamples = new LogGate(deps.clock);
     this.places = new QuotaPlaces(deps);
     this.rateLimits = new StoredQuotas(this.places, `${QUOTAS}rate-limit/`, parseRateLimit);
     this.leaseLimits = new StoredQuotas(this.places, `${QUOTAS}lease-count/`, parseLeaseLimit, (tx, limit) => {
@@ -184,7 +187,8 @@ export class QuotaService implements Quotas {
 
   #count({ request }: RoutedRequest, running: RunningLimit, entityId: string): PartVerdict | undefined {
     const room = running.take(request.connection.remoteAddress, entityId, this.#deps.clock.monotonicMs());
-    const { enable_rate_limit_audit_logging: recorded, enable_rate_limit_response_headers: shown } = this.#rules.config;
+    const { enable_rate_limit_audit_logging: auditsEach, enable_rate_limit_response_headers: shown } =
+      this.#rules.config;
     if (room.isAllowed && !shown) return COUNTED;
     const resetSeconds = String(Math.floor(room.resetMs / 1000));
     const headers = {
@@ -198,6 +202,7 @@ export class QuotaService implements Quotas {
     const { name } = running.limit;
     const text = `request path "${request.namespace.path}${request.path}": rate limit quota exceeded: "${name}"`;
     const note = (): void => this.#deps.meter?.count('quota.rate_limit.violation', { name });
+    const recorded = auditsEach || this.#auditSamples.opens(name);
     return { ...told, refusal: new RequestError('quota-exceeded', text), recorded, told: note };
   }
 

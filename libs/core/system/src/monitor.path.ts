@@ -4,7 +4,7 @@ import type { PathDeclaration, Response } from '@coffer/sdk';
 
 /** The log of this node, as it is written. */
 export interface LogStreams {
-  /** @returns lines until the reader ends it */
+  /** @returns lines until the reader ends it @throws RequestError `quota-exceeded` where too many are open */
   open(level: LogLevel, format: 'standard' | 'json'): AsyncIterable<Uint8Array>;
 }
 
@@ -32,7 +32,12 @@ export function monitorPaths(streams: LogStreams): readonly PathDeclaration<unkn
           if (format !== 'standard' && format !== 'json')
             throw badRequest(`unknown log format "${format}": expected "standard" or "json"`);
           return {
-            raw: { status: 200, contentType: 'text/plain; charset=utf-8', body: streams.open(level, format) },
+            raw: {
+              status: 200,
+              contentType: 'text/plain; charset=utf-8',
+              body: streams.open(level, format),
+              endless: true,
+            },
           };
         },
       },

@@ -1,4 +1,5 @@
 import { asFolder } from '@coffer/kernel';
+import { reauthorize } from '@coffer/core-api';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 import type { EntryFilter } from './entry-filter.ts';
@@ -44,11 +45,14 @@ export const logSearchPaths: readonly PathDeclaration<LogSearch>[] = [
     sudo: true,
     update: {
       summary: 'Search the audit log',
-      handler: async (service: LogSearch, fields, { request }): Promise<Response> => {
+      handler: async (service: LogSearch, fields, context): Promise<Response> => {
+        const { request } = context;
         const { limit, accessor, value, device, cursor } = fields;
         if (limit < 1 || limit > LIMIT_MAX) throw badRequest(`limit must be from 1 to ${String(LIMIT_MAX)}`);
         const question = { accessor, value, device, cursor, limit, filter: filterOf(fields) };
-        return described(await service.search(question, request.namespace, request));
+        const found = await service.search(question, request.namespace, request);
+        await reauthorize(context);
+        return described(found);
       },
     },
   }),

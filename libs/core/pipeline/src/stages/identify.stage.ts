@@ -53,7 +53,11 @@ function noteShownToken(run: Run, services: CoreServices): MaybePromise<void> {
 }
 
 /** An entry of the audit names all policies that counted. */
-function noteIdentityPolicies(run: Run, token: TokenEntry, { audit, identity }: CoreServices): MaybePromise<void> {
+export function noteIdentityPolicies(
+  run: Run,
+  token: TokenEntry,
+  { audit, identity }: CoreServices,
+): MaybePromise<void> {
   if (!audit.enabled || token.entityId === '' || token.noIdentityPolicies) return;
   return whenReady(identity.policiesOf(token.entityId, token.namespace), (policies) => {
     run.identityPolicies = policies;

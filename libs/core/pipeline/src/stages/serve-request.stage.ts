@@ -6,18 +6,20 @@ import { confirmLead } from '../assumed-lead.ts';
 import type { CoreServices } from '../node-status.ts';
 import type { Outcome } from '../outcome.ts';
 import type { Run } from '../run.ts';
+import type { StageContext } from '../stage.ts';
 import type { Step } from '../step.ts';
 import { isRecorded } from './audit.stage.ts';
 import { hold } from './hold.stage.ts';
 import { judgedAtItsEnd } from './judged-body.ts';
 import { asBefore } from './recall.stage.ts';
 import { serveLogin } from './lockout.stage.ts';
+import { guardLongResponse } from './long-response.ts';
 import { serve } from './serve.stage.ts';
 import { forOneUse } from './use.stage.ts';
 
 /** Serves the request. Where audit devices record it, its client gets the answer after them. @throws as the handler */
-export function serveRequest(run: Run, services: CoreServices): MaybePromise<Step> {
-  const served = serveAsAsked(run, services);
+export function serveRequest(run: Run, services: CoreServices, context: StageContext): MaybePromise<Step> {
+  const served = serveAsAsked(run, services, context);
   if (!isRecorded(run, services)) return served;
   return whenReady(served, (outcome) => {
     run.outcome = outcome;
@@ -25,8 +27,9 @@ export function serveRequest(run: Run, services: CoreServices): MaybePromise<Ste
   });
 }
 
-function serveAsAsked(run: Run, services: CoreServices): MaybePromise<Outcome> {
-  if (run.assumedLead && !isOneTransaction(run)) return whenReady(confirmLead(run), () => serveAsAsked(run, services));
+function serveAsAsked(run: Run, services: CoreServices, context: StageContext): MaybePromise<Outcome> {
+  if (run.assumedLead && !isOneTransaction(run))
+    return whenReady(confirmLead(run), () => serveAsAsked(run, services, context));
   if (run.receipt?.former) return asBefore(run.receipt.former);
   if (run.request.operation === 'help') return help(run);
   if (run.path?.login) return serveLogin(run, services);
@@ -35,7 +38,9 @@ function serveAsAsked(run: Run, services: CoreServices): MaybePromise<Outcome> {
     return forOneUse(run, services, () => hold(run, services, controlGroup));
   const { bodyStream } = run.request;
   if (bodyStream) run.request = { ...run.request, bodyStream: judgedAtItsEnd(run, services, bodyStream) };
-  return forOneUse(run, services, () => serve(run, services));
+  return forOneUse(run, services, () =>
+    whenReady(serve(run, services), (outcome) => guardLongResponse(run, services, context, outcome)),
+  );
 }
 
 /** Whether the handler's transaction is all that the request does. */

@@ -18,6 +18,7 @@ import { noteKept } from './home.ts';
 import { refuseGone } from './namespace.stage.ts';
 import { hasEnded, judgeRead, judgeToken, permitted } from './judged-writes.ts';
 import { limitFoundRole } from './part.stage.ts';
+import { reauthorize } from './reauthorize.ts';
 import { keepAnswer } from './recall.stage.ts';
 import { untilStarted } from './start.stage.ts';
 import { refuseLeaseOfLastUse } from './use.stage.ts';
@@ -47,6 +48,7 @@ export function contextFor(run: Run, transaction: Transaction, warnings: string[
     token,
     caller: token && callerOf(run, token, mount),
     acl,
+    reauthorize: () => (run.services ? reauthorize(run, run.services) : Promise.reject(new RequestError('sealed'))),
     release: (held) => {
       run.released = held;
     },

@@ -1,0 +1,201 @@
+import { once } from 'node:events';
+import { closeSync, fstatSync, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
+import { Agent, request } from 'node:http';
+import type { IncomingMessage } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { text as textOf } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { CofferNode } from '@coffer/node';
+import { freePort } from '@coffer/testing';
+import { devSettings, prepareDevServer } from '../dev/dev-mode.ts';
+import { devStorage } from '../dev/dev-storage.ts';
+import { startServer } from '../start-server.ts';
+
+export const ROOT_TOKEN = 'root';
+
+/** A request. Without a token, the root token is sent; '' sends none. */
+export interface Call {
+  readonly method?: string;
+  /** Below `/v1/`, unless it starts with a slash. */
+  readonly path: string;
+  readonly token?: string;
+  /** A string is sent as it is, anything else as JSON. */
+  readonly body?: unknown;
+  readonly headers?: Readonly<Record<string, string>>;
+  /** The client's address, in 127.0.0.0/8. */
+  readonly from?: string;
+}
+
+export interface Reply {
+  readonly status: number;
+  readonly headers: IncomingMessage['headers'];
+  readonly text: string;
+}
+
+/** The members of a successful response that tests read. */
+export interface Envelope {
+  readonly data: Readonly<Record<string, string>>;
+  readonly auth: { readonly client_token: string; readonly accessor: string; readonly entity_id: string };
+  readonly wrap_info: { readonly token: string; readonly accessor: string };
+}
+
+export interface AuditEntry {
+  readonly type: 'request' | 'response';
+  readonly error?: string;
+  readonly auth: { readonly display_name?: string; readonly policy_results?: { readonly allowed: boolean } };
+  readonly request: {
+    readonly operation: string;
+    readonly path: string;
+    readonly namespace: { readonly path?: string };
+    readonly remote_address: string;
+    readonly headers?: Readonly<Record<string, readonly string[]>>;
+  };
+}
+
+/** A response that is still being received. */
+export interface OpenStream {
+  readonly received: () => string;
+  readonly isClosed: () => boolean;
+  readonly close: () => void;
+}
+
+/** Audit entries show it, so that a test finds those of one request. */
+export const LABEL_HEADER = 'x-test-label';
+
+/** Waits until `isDone`. @throws Error after 20 s */
+export async function until(what: string, isDone: () => boolean | Promise<boolean>): Promise<void> {
+  for (let tries = 0; !(await isDone()); tries++) {
+    if (tries === 1000) throw new Error(`timed out waiting until ${what}`);
+    await sleep(20);
+  }
+}
+
+/** The whole server in this process: Raft storage, all plugins, the web interface and a file audit device. */
+export class TestServer {
+  readonly node: CofferNode;
+  readonly unsealKey: string;
+  readonly #port: number;
+  readonly #folder: string;
+  readonly #stop: () => Promise<void>;
+  readonly #agent = new Agent({ keepAlive: true, maxFreeSockets: 32 });
+  readonly #entries = new Map<string, AuditEntry[]>();
+  #auditOffset = 0;
+
+  private constructor(node: CofferNode, unsealKey: string, port: number, folder: string, stop: () => Promise<void>) {
+    this.node = node;
+    this.unsealKey = unsealKey;
+    this.#port = port;
+    this.#folder = folder;
+    this.#stop = stop;
+  }
+
+  static async start(): Promise<TestServer> {
+    const folder = mkdtempSync(join(tmpdir(), 'coffer-access-'));
+    const data = join(folder, 'data');
+    const options = {
+      ...{ rootTokenId: ROOT_TOKEN, host: '127.0.0.1', port: await freePort(), logLevel: 'off' as const, seeds: [] },
+      ...{ noStoreToken: true, noKv: true, kvV1: false, kept: { folder, storage: devStorage(data) } },
+    };
+    const settings = devSettings(options);
+    // A development server opens `sys/metrics` to everyone.
+    const listeners = settings.listeners.map((each) => ({ ...each, handler: { ...each.handler, opens: [] } }));
+    const application = await startServer({ ...settings, listeners });
+    const node = application.get(CofferNode);
+    const { unsealKey } = await prepareDevServer(node, options);
+    const server = new TestServer(node, unsealKey, options.port, folder, () => application.close());
+    await server.write(`sys/config/auditing/request-headers/${LABEL_HEADER}`, { hmac: false });
+    await server.write('sys/audit/file', { type: 'file', options: { file_path: join(folder, 'audit.log') } });
+    return server;
+  }
+
+  async stop(): Promise<void> {
+    this.#agent.destroy();
+    await this.#stop();
+    rmSync(this.#folder, { recursive: true });
+  }
+
+  /** Resolves when the head of the response has arrived. */
+  async begin({ method = 'GET', path, token = ROOT_TOKEN, body, headers, from }: Call): Promise<IncomingMessage> {
+    const sent = request({
+      host: '127.0.0.1',
+      port: this.#port,
+      agent: this.#agent,
+      method,
+      path: path.startsWith('/') ? path : `/v1/${path}`,
+      headers: { ...(token === '' ? {} : { 'x-vault-token': token }), ...headers },
+      ...(from === undefined ? {} : { localAddress: from }),
+    });
+    sent.end(typeof body === 'string' || body instanceof Uint8Array ? body : JSON.stringify(body));
+    const [response] = (await once(sent, 'response')) as [IncomingMessage];
+    // The server may close the connection after its response, while the body is still being sent.
+    sent.on('error', (error) => response.destroy(error));
+    return response;
+  }
+
+  async call(call: Call): Promise<Reply> {
+    const response = await this.begin(call);
+    return { status: response.statusCode ?? 0, headers: response.headers, text: await textOf(response) };
+  }
+
+  /** @throws Error unless the request succeeds */
+  async must(call: Call): Promise<Envelope> {
+    const { status, text } = await this.call(call);
+    if (status >= 300) throw new Error(`${call.method ?? 'GET'} ${call.path}: ${String(status)} ${text}`);
+    return JSON.parse(text || '{}') as Envelope;
+  }
+
+  /** A write that must succeed. */
+  write(path: string, body: object = {}, token = ROOT_TOKEN): Promise<Envelope> {
+    return this.must({ method: 'POST', path, body, token });
+  }
+
+  /** @throws Error unless the server responds with 200 */
+  async stream(call: Call): Promise<OpenStream> {
+    const response = await this.begin(call);
+    if (response.statusCode !== 200) throw new Error(`${call.path}: ${await textOf(response)}`);
+    let received = '';
+    response.on('data', (chunk: Buffer) => (received += chunk.toString()));
+    return { received: () => received, isClosed: () => response.closed, close: () => response.destroy() };
+  }
+
+  /** @throws Error unless the server accepts the WebSocket */
+  async subscribe({ path, token = ROOT_TOKEN, headers }: Call): Promise<OpenStream> {
+    const url = `ws://127.0.0.1:${String(this.#port)}/v1/${path}`;
+    const socket = new WebSocket(url, { headers: { 'x-vault-token': token, ...headers } });
+    let received = '';
+    socket.onmessage = ({ data }) => (received += String(data));
+    await new Promise((resolve, reject) => {
+      socket.onopen = resolve;
+      socket.onerror = () => reject(new Error(`${path}: the WebSocket was rejected`));
+    });
+    return {
+      received: () => received,
+      isClosed: () => socket.readyState === socket.CLOSED,
+      close: () => socket.close(),
+    };
+  }
+
+  /** The audit entries of the requests that carried a label. */
+  audited(label: string): readonly AuditEntry[] {
+    for (const line of this.#newAuditLines()) {
+      const entry = JSON.parse(line) as AuditEntry;
+      const own = entry.request.headers?.[LABEL_HEADER]?.[0];
+      if (own !== undefined) this.#entries.set(own, [...(this.#entries.get(own) ?? []), entry]);
+    }
+    return this.#entries.get(label) ?? [];
+  }
+
+  #newAuditLines(): readonly string[] {
+    const file = openSync(join(this.#folder, 'audit.log'), 'r');
+    try {
+      const bytes = Buffer.alloc(fstatSync(file).size - this.#auditOffset);
+      readSync(file, bytes, 0, bytes.length, this.#auditOffset);
+      const whole = bytes.subarray(0, bytes.lastIndexOf('\n') + 1);
+      this.#auditOffset += whole.length;
+      return whole.toString().split('\n').slice(0, -1);
+    } finally {
+      closeSync(file);
+    }
+  }
+}
