@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
+import { recordsOf } from './dns-records.ts';
 import { hostOf } from './identifiers.ts';
-import { resolverFor } from './outside-addresses.ts';
 import { AcmeProblem } from './problem.ts';
 import { authorizationText } from './proof.ts';
 import type { ProofCheck } from './proof.ts';
@@ -9,7 +9,7 @@ import type { ProofCheck } from './proof.ts';
 export const checkDns: ProofCheck = async (proof, config, signal) => {
   const name = `_acme-challenge.${hostOf(proof.identifier)}`;
   const expected = createHash('sha256').update(authorizationText(proof)).digest('base64url');
-  const records = await textsAt(name, () => resolverFor(config, signal).resolveTxt(name));
+  const records = await textsAt(name, config.dns_resolver, signal);
   if (!records.includes(expected))
     throw new AcmeProblem(
       'incorrectResponse',
@@ -17,9 +17,9 @@ export const checkDns: ProofCheck = async (proof, config, signal) => {
     );
 };
 
-async function textsAt(name: string, ask: () => Promise<readonly (readonly string[])[]>): Promise<readonly string[]> {
+async function textsAt(name: string, resolver: string, signal: AbortSignal): Promise<readonly string[]> {
   try {
-    return (await ask()).map((parts) => parts.join(''));
+    return await recordsOf(name, 'TXT', resolver, signal);
   } catch (error) {
     const { code = 'no answer' } = error as NodeJS.ErrnoException;
     throw new AcmeProblem('dns', `no TXT record was found at ${name}: ${code}`, { cause: error });

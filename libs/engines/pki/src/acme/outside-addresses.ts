@@ -1,11 +1,8 @@
-import { Resolver } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { inCidrs, isAllowedFrom, isOpenAddress } from '@coffer/sdk';
 import type { AcmeConfig } from './acme-config.ts';
+import { recordsOf } from './dns-records.ts';
 import { AcmeProblem } from './problem.ts';
-
-/** How long a name server has for an answer, and how often it is asked. */
-const PATIENCE = { timeout: 2500, tries: 2 };
 
 /** Where names and addresses of strangers are looked for. */
 export type OutsideRules = Pick<AcmeConfig, 'allowed_internal_addresses' | 'dns_resolver'> &
@@ -14,15 +11,6 @@ export type OutsideRules = Pick<AcmeConfig, 'allowed_internal_addresses' | 'dns_
 const isInRanges = (address: string, rules: OutsideRules): boolean =>
   isAllowedFrom(address, rules.challenge_permitted_ip_ranges ?? []) &&
   !inCidrs(address, rules.challenge_excluded_ip_ranges ?? []);
-
-/** Asks the operator's name server, or those of the system, until the signal. */
-export function resolverFor({ dns_resolver: server }: OutsideRules, signal: AbortSignal): Resolver {
-  signal.throwIfAborted();
-  const resolver = new Resolver(PATIENCE);
-  if (server !== '') resolver.setServers([server]);
-  signal.addEventListener('abort', () => resolver.cancel(), { once: true });
-  return resolver;
-}
 
 /**
  * Where a host is that a client named. Clients do not hear whether a name is unknown or at a private address, nor at
@@ -49,7 +37,8 @@ export async function addressOf(host: string, config: OutsideRules, signal: Abor
 
 /** Not by the system's own way, which takes a thread for as long as a stranger's name server is silent. */
 async function addressesOf(host: string, config: OutsideRules, signal: AbortSignal): Promise<readonly string[]> {
-  const resolver = resolverFor(config, signal);
-  const answers = await Promise.allSettled([resolver.resolve4(host), resolver.resolve6(host)]);
+  signal.throwIfAborted();
+  const types = ['A', 'AAAA'] as const;
+  const answers = await Promise.allSettled(types.map((type) => recordsOf(host, type, config.dns_resolver, signal)));
   return answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []));
 }
