@@ -1,5 +1,5 @@
-import { readJson, readJsonList } from '@coffer/http-client';
-import type { HttpClient } from '@coffer/http-client';
+import { membersIn, readJson, readJsonList } from '@coffer/http-client';
+import type { HttpAnswer, HttpClient } from '@coffer/http-client';
 import { RequestError } from '@coffer/sdk';
 
 const GITHUB = 'https://api.github.com/';
@@ -52,11 +52,7 @@ export class GithubApi {
     const organizations = await this.#all<Organization>('user/orgs', token, signal);
     if (!organizations?.some(({ id }) => id === organizationId)) return undefined;
     const teams = await this.#all<Team>('user/teams', token, signal);
-    if (!teams)
-      throw new RequestError(
-        'outside-failed',
-        'GitHub tells no teams: the token lacks read:org, or has asked too often',
-      );
+    if (!teams) throw new RequestError('outside-failed', 'GitHub tells no teams: the token lacks read:org');
     const own = teams.filter(({ organization }) => organization?.id === organizationId);
     const names = own.flatMap(({ name, slug }) => [name, slug]).filter((name) => typeof name === 'string');
     return { login: user.login, teams: [...new Set(names)] };
@@ -70,7 +66,7 @@ export class GithubApi {
 
   /**
    * A whole list, and never a part of it: teams may deny something, or need a second factor. The owner of a token can
-   * use up its questions, which GitHub answers with 403, and join any number of teams elsewhere.
+   * exceed its rate limit, and join any number of teams elsewhere.
    *
    * @returns undefined where the token is not good for it
    */
@@ -91,13 +87,29 @@ export class GithubApi {
     throw new RequestError('outside-failed', `GitHub's ${path}: expected fewer than ${String(PAGE * PAGES_MAX)}`);
   }
 
-  #ask(path: string, token: string | undefined, signal: AbortSignal) {
+  /** @throws GithubRateLimit */
+  async #ask(path: string, token: string | undefined, signal: AbortSignal): Promise<HttpAnswer> {
     const headers = {
       accept: 'application/vnd.github+json',
-      // GitHub answers nobody without a name.
-      'user-agent': 'coffer',
       ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
     };
-    return this.#client.send({ url: this.#base + path, headers, signal });
+    const response = await this.#client.send({ url: this.#base + path, headers, signal, followsRedirects: true });
+    if (isRateLimited(response)) throw new GithubRateLimit();
+    return response;
   }
+}
+
+/** The token, or the server's address, has used up its requests. It says nothing about the token's validity. */
+export class GithubRateLimit extends RequestError {
+  constructor() {
+    super('outside-failed', "GitHub's API rate limit is exceeded: try again later");
+  }
+}
+
+/** GitHub also uses 403 for a missing scope. A secondary rate limit may be named in the message alone. */
+function isRateLimited(response: HttpAnswer): boolean {
+  const { status, headers } = response;
+  if (status !== 403) return status === 429;
+  const hasHeader = headers['x-ratelimit-remaining'] === '0' || headers['retry-after'] !== undefined;
+  return hasHeader || /rate limit/i.test(String(membersIn(response)['message']));
 }

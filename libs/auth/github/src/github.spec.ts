@@ -29,6 +29,8 @@ class StandIn {
   isDown = false;
   /** What it says of teams in the place of the truth. */
   teamsAnswer: readonly [number, unknown] | undefined;
+  /** The status and headers of a rate limit on one path. */
+  limit: { path: string; status: number; headers: Record<string, string>; message: string } | undefined;
   readonly #server: Server;
   url = '';
 
@@ -36,6 +38,10 @@ class StandIn {
     this.#server = createServer((request, response) => {
       const { pathname, searchParams } = new URL(request.url ?? '', 'http://github');
       this.asked.push(pathname);
+      if (pathname === `/api/v3/${String(this.limit?.path)}` && this.limit) {
+        response.writeHead(this.limit.status, this.limit.headers).end(JSON.stringify({ message: this.limit.message }));
+        return;
+      }
       const [status, body] = this.isDown ? [502, 'at 10.0.0.1'] : this.#answer(pathname, searchParams, request.headers);
       response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
     });
@@ -140,6 +146,24 @@ describe('logins with tokens of GitHub', () => {
     github.teamsAnswer = [status, body];
     await expect(engine.update('login', { token: 'ann-token' })).rejects.toMatchObject({ code: 'outside-failed' });
     await expect(engine.renewLogin(answer)).rejects.toMatchObject({ code: 'outside-failed' });
+  });
+
+  it.each([
+    ['user', 403, { 'x-ratelimit-remaining': '0' }, 'Forbidden'],
+    ['user/orgs', 403, { 'retry-after': '60' }, 'Forbidden'],
+    ['user/orgs', 403, {}, 'You have exceeded a secondary rate limit.'],
+    ['user/teams', 429, { 'retry-after': '60' }, 'Too many requests'],
+  ])('name the rate limit that %s reports by %d and %j', async (path, status, headers, message) => {
+    const engine = await mounted();
+    const response = await engine.update('login', { token: 'ann-token' });
+    github.limit = { path, status, headers, message };
+    const limited = { code: 'outside-failed', message: expect.stringContaining('rate limit') as string };
+    try {
+      await expect(engine.update('login', { token: 'ann-token' })).rejects.toMatchObject(limited);
+      await expect(engine.renewLogin(response)).rejects.toMatchObject(limited);
+    } finally {
+      github.limit = undefined;
+    }
   });
 
   it('end with the membership', async () => {

@@ -3,7 +3,7 @@ import { AskedOnce, Complaints, PasswordSeal } from '@coffer/outside-login';
 import { FairTurns, badRequest, failedWith } from '@coffer/sdk';
 import type { MountContext, Request, RequestError } from '@coffer/sdk';
 import type { Config } from './config.ts';
-import { GithubApi } from './github-api.ts';
+import { GithubApi, GithubRateLimit } from './github-api.ts';
 import type { Member } from './github-api.ts';
 
 /** Logins of strangers for whom GitHub is asked at a time, and for how long others wait. */
@@ -30,13 +30,19 @@ export class Github {
   /** The owner of a token, who is in the organization. @throws RequestError */
   async memberBy(request: Request, config: Config, token: string): Promise<Member> {
     const { organizationId, baseUrl } = config;
-    const member = await this.#members.ask(request, { config, token }, () =>
-      this.#turns.take(request, WAIT_SECONDS, () =>
-        this.#complaints.asked('GitHub cannot be asked about the owner of the token', () =>
-          new GithubApi(this.#client, baseUrl).member(token, organizationId, request.signal),
+    const member = await this.#members
+      .ask(request, { config, token }, () =>
+        this.#turns.take(request, WAIT_SECONDS, () =>
+          this.#complaints.asked('GitHub cannot be asked about the owner of the token', () =>
+            new GithubApi(this.#client, baseUrl).member(token, organizationId, request.signal),
+          ),
         ),
-      ),
-    );
+      )
+      .catch((error: unknown) => {
+        // Other failures are only logged: they may name internal hosts.
+        const { cause } = error as Error;
+        throw cause instanceof GithubRateLimit ? cause : error;
+      });
     if (!member) throw refusal();
     return member;
   }
