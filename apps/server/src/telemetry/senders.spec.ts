@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 import { createServer as createTcpServer } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
-import { hostname } from 'node:os';
+import { hostname, networkInterfaces } from 'node:os';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { silentLog, systemClock } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
@@ -197,4 +197,32 @@ describe('OpenTelemetry', () => {
     expect(askedAt).toEqual([1, 2, 3, 4]);
     expect(failures).toEqual(['telemetry cannot be sent', ...Array(3).fill('telemetry still cannot be sent')]);
   });
+});
+
+describe('StatsD over IPv6', () => {
+  const hasIpv6 = Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === '::1'));
+
+  (hasIpv6 ? it : it.skip)(
+    'receives datagrams',
+    async () => {
+      const server = createSocket('udp6').bind(0, '::1');
+      await once(server, 'listening');
+      const receiver = {
+        dialect: 'statsd',
+        host: '::1',
+        port: server.address().port,
+        isNamed: false,
+        tags: [],
+      } as const;
+      const { clock, round } = rounds();
+      const sender = new StatsdSender(receiver, metrics, figures, clock, silentLog);
+      ends.push(
+        () => sender.close(),
+        () => server.close(),
+      );
+      round(1000);
+      expect(String(await once(server, 'message'))).toMatch(/^vault\.core\.unsealed\S*:1\|g$/m);
+    },
+    10_000,
+  );
 });

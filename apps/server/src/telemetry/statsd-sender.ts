@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import type { CancelTimer, Clock, Log } from '@coffer/kernel';
 import { StatsdLines } from '@coffer/metrics';
 import type { Figures, Metrics, StatsdDialect } from '@coffer/metrics';
-import { lookupOutside } from '@coffer/sdk';
+import { addressOutside } from '@coffer/sdk';
 import { tcpTransport, udpTransport } from './statsd-transport.ts';
 import type { StatsdTransport } from './statsd-transport.ts';
 
@@ -63,7 +63,7 @@ export class StatsdSender {
   async #send(): Promise<void> {
     const lines = [...this.#lines.durations()];
     if (this.#round++ % ROUNDS_BETWEEN_VALUES === 0) {
-      this.#address = await addressOf(this.#to.host);
+      this.#address = (await addressOutside(this.#to.host)).address;
       lines.push(...this.#lines.values(this.#figures(), (name) => this.#nameOfGauge(name)));
     }
     if (this.#address === '') return;
@@ -85,16 +85,6 @@ export class StatsdSender {
     if (!this.#isFailing) this.#log.warn('metrics cannot be sent', { to: dialect, host, error });
     this.#isFailing = true;
   }
-}
-
-/** @throws NodeJS.ErrnoException where the name has no address */
-function addressOf(host: string): Promise<string> {
-  return new Promise((resolve, reject) => {
-    lookupOutside(host, { family: 4 }, (error, address) => {
-      if (error) reject(error);
-      else resolve(address as string);
-    });
-  });
 }
 
 /** Whole lines, as many as fit into each datagram. */

@@ -1,5 +1,6 @@
 import { createSocket } from 'node:dgram';
-import { connect } from 'node:net';
+import type { SocketType, Socket as UdpSocket } from 'node:dgram';
+import { connect, isIPv6 } from 'node:net';
 import type { Socket } from 'node:net';
 
 /** Carries lines of the StatsD protocol. */
@@ -11,9 +12,22 @@ export interface StatsdTransport {
 /** What a slow receiver has not taken yet, in bytes. Metrics beyond it are dropped. */
 const BACKLOG_BYTES_MAX = 1024 * 1024;
 
-/** Datagrams, for StatsD and DogStatsD. */
-export const udpTransport = (failed: (error: Error) => void): StatsdTransport =>
-  createSocket('udp4').unref().on('error', failed);
+/** Datagrams, for StatsD and DogStatsD. A socket is opened for each address family on first use. */
+export function udpTransport(failed: (error: Error) => void): StatsdTransport {
+  const sockets: Partial<Record<SocketType, UdpSocket>> = {};
+  let isClosed = false;
+  return {
+    send(text, port, address, done) {
+      if (isClosed) return;
+      const type = isIPv6(address) ? 'udp6' : 'udp4';
+      (sockets[type] ??= createSocket(type).unref().on('error', failed)).send(text, port, address, done);
+    },
+    close() {
+      isClosed = true;
+      for (const socket of Object.values(sockets)) socket.close();
+    },
+  };
+}
 
 /** One connection, for statsite. After a failure, the next lines open a new one. */
 export function tcpTransport(failed: (error: Error) => void): StatsdTransport {
