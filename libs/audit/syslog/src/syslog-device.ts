@@ -46,6 +46,8 @@ export class SyslogDevice implements AuditDevice {
     try {
       device.#socket = openDatagram(path, 'connect');
     } catch (error) {
+      if (codeOf(error) === 'ENOTSUP')
+        throw badRequest('the syslog audit device needs Linux: use a file or socket device');
       throw badRequest(`no system log takes lines at ${path} (${String(codeOf(error))}): start one, such as rsyslogd`);
     }
     return device;

@@ -51,9 +51,13 @@ function systemError(syscall: string, path: string): Error {
  * the receiver's queue is full, or empty.
  *
  * @returns a file descriptor
- * @throws Error with the `code` of the system, such as `ENOENT`
+ * @throws Error with the `code` of the system, such as `ENOENT`; `ENOTSUP` on another system than Linux
  */
 export function openDatagram(path: string, call: keyof typeof calls): number {
+  if (process.platform !== 'linux') {
+    const message = `Unix datagram sockets are supported on Linux only, not on ${process.platform}`;
+    throw Object.assign(new Error(message), { code: 'ENOTSUP' });
+  }
   const address = addressOf(path);
   const opened = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | constants.O_NONBLOCK, 0);
   if (opened < 0) throw systemError('socket', path);
