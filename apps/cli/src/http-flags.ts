@@ -1,6 +1,7 @@
 import { parseTruth, readPemFile } from '@coffer/kernel';
 import type { ClientSettings } from '@coffer/api-client';
 import { existsSync } from 'node:fs';
+import { fixedProxy, proxyFromEnvironment } from '@coffer/outbound';
 import { durationText } from './flags.ts';
 import type { FlagSpec, FlagValues } from './flags.ts';
 import { DurationError, parseDuration } from './go-duration.ts';
@@ -138,12 +139,11 @@ const nameOf = (env: Environment, name: string): string => (env[`COFFER_${name}`
 
 /** One for all requests, or what other programs read from the environment. */
 function proxyOf(env: Environment): ClientSettings['proxy'] {
-  const proxy = fromEnvironment(env, 'PROXY_ADDR') ?? fromEnvironment(env, 'HTTP_PROXY');
-  if (proxy !== undefined) return { HTTP_PROXY: proxy, HTTPS_PROXY: proxy };
-  const names = ['HTTP_PROXY', 'HTTPS_PROXY', 'NO_PROXY'];
-  const found = names.map((name) => [name, env[name] || env[name.toLowerCase()]] as const);
-  const given = Object.fromEntries(found.filter(([, value]) => value)) as Record<string, string>;
-  return given.HTTP_PROXY || given.HTTPS_PROXY ? { NO_PROXY: '127.0.0.1,::1,localhost', ...given } : undefined;
+  for (const name of ['PROXY_ADDR', 'HTTP_PROXY']) {
+    const url = fromEnvironment(env, name);
+    if (url !== undefined) return fixedProxy(url, nameOf(env, name));
+  }
+  return proxyFromEnvironment(env);
 }
 
 const TIMEOUT_MS = 60_000;

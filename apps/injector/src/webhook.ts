@@ -1,6 +1,6 @@
 import { createServer } from 'node:https';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { systemClock } from '@coffer/kernel';
+import { listenHost, systemClock } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import { judge, readReview } from './admission.ts';
 import type { InjectorSettings } from './inject.ts';
@@ -48,7 +48,7 @@ export async function openWebhook(
     });
   });
   await new Promise<void>((resolve, reject) => {
-    server.once('error', reject).listen(Number(port), host || undefined, resolve);
+    server.once('error', reject).listen(Number(port), listenHost(host), resolve);
   });
   return {
     renew: (next) => server.setSecureContext(next),

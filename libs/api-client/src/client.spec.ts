@@ -253,3 +253,28 @@ describe('the API client', () => {
     );
   });
 });
+
+describe('retries', () => {
+  const retrying = (timeoutMs = 60_000) => new ApiClient({ address, skipVerify: false, timeoutMs, retriesMax: 1 });
+
+  it('repeat a request that was rate limited, but not a health check of a standby', async () => {
+    answer = (response) => response.writeHead(seen.length === 1 ? 429 : 204, { 'retry-after': '0' }).end();
+    expect((await retrying().sendRaw({ method: 'PUT', path: 'kv/a' })).status).toBe(204);
+    seen = [];
+    expect((await retrying().sendRaw({ method: 'GET', path: 'sys/health' })).status).toBe(429);
+  });
+
+  it('are not made where Retry-After is longer than the timeout', async () => {
+    answer = (response) => response.writeHead(503, { 'retry-after': '3600' }).end();
+    expect((await retrying().sendRaw({ method: 'GET', path: 'kv/a' })).status).toBe(503);
+    expect(seen).toHaveLength(1);
+  });
+});
+
+it('sends a User-Agent unless one is set', async () => {
+  answer = (response) => response.end();
+  const settings = { address, skipVerify: false, timeoutMs: 60_000, retriesMax: 0 };
+  await new ApiClient(settings).send({ method: 'GET', path: 'a' });
+  await new ApiClient({ ...settings, headers: [['user-agent', 'mine']] }).send({ method: 'GET', path: 'a' });
+  expect(seen.map(({ headers }) => headers['user-agent'])).toEqual(['Coffer', 'mine']);
+});

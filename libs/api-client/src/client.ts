@@ -1,6 +1,8 @@
 import type { IncomingMessage } from 'node:http';
 import { posix } from 'node:path';
-import { FairRoom, jsonObjectIn } from '@coffer/kernel';
+import { FairRoom, jsonObjectIn, systemClock } from '@coffer/kernel';
+import { retryAfterMs } from '@coffer/outbound';
+import type { ProxySettings } from '@coffer/outbound';
 import { ApiError, ConnectionError } from './api-error.ts';
 import type { ApiResponse, DeniedOperation } from './api-error.ts';
 import type { Receiver } from './receive-messages.ts';
@@ -22,8 +24,8 @@ export interface ClientSettings {
   readonly clientCertFile?: string | undefined;
   readonly clientKeyFile?: string | undefined;
   readonly tlsServerName?: string | undefined;
-  /** Proxies by the names that the environment has for them: `HTTP_PROXY`, `HTTPS_PROXY`, `NO_PROXY`. */
-  readonly proxy?: Readonly<Record<string, string>> | undefined;
+  /** Default: the proxy variables of the process. */
+  readonly proxy?: ProxySettings | undefined;
   readonly skipVerify: boolean;
   /** For a whole answer, or for silence while a file moves; 0 waits for ever. */
   readonly timeoutMs: number;
@@ -31,7 +33,7 @@ export interface ClientSettings {
   readonly answerBytesMax?: number;
   /** The bytes of all answers that are coming in, for clients that share it. Servers are its addresses. */
   readonly answerRoom?: FairRoom;
-  /** How often a failed request is tried again (412, 5xx except 501, and no connection). */
+  /** How often a failed request is tried again (412, 429, 5xx except 501, and no connection). */
   readonly retriesMax: number;
   readonly headers?: readonly (readonly [string, string])[];
   /** Credentials of second factors, `method:code`, one a header. */
@@ -87,6 +89,8 @@ const REDIRECTS_MAX = 1;
 const SWITCHED = 101;
 const RETRY_WAIT_MS_MIN = 1000;
 const RETRY_WAIT_MS_MAX = 1500;
+/** The longest `Retry-After` that a client without a timeout waits for. */
+const RETRY_AFTER_MS_MAX = 60_000;
 /** Vault's clients wrap these for five minutes if nothing else is asked for. */
 const WRAPPED_BY_DEFAULT = 'sys/wrapping/wrap';
 
@@ -177,19 +181,20 @@ export class ApiClient {
     if (/[^\u0020-\u007e\u00a1-\uffff]/.test(request.token ?? this.settings.token ?? ''))
       throw new ConnectionError('configured Vault token contains non-printable characters and cannot be used');
     for (let attempt = 0; ; attempt++) {
+      let waitMs = Math.min(RETRY_WAIT_MS_MIN * 2 ** attempt, RETRY_WAIT_MS_MAX);
       try {
         const answer = await this.#follow(request, (url) =>
           transmit(this.settings, request, url, this.headers(request)),
         );
-        const again = answer.status === 412 || (answer.status >= 500 && answer.status !== 501);
-        if (!again || attempt >= this.settings.retriesMax) return answer;
+        if (!isTransient(request, answer.status) || attempt >= this.settings.retriesMax) return answer;
+        const askedMs = retryAfterMs(answer.headers['retry-after'], systemClock.nowMs()) ?? 0;
+        if (askedMs > (this.settings.timeoutMs || RETRY_AFTER_MS_MAX)) return answer;
+        waitMs = Math.max(waitMs, askedMs);
       } catch (error) {
         if (!(error instanceof ConnectionError) || !isRetriable(error) || attempt >= this.settings.retriesMax)
           throw error;
       }
-      await new Promise((resolve) =>
-        setTimeout(resolve, Math.min(RETRY_WAIT_MS_MIN * 2 ** attempt, RETRY_WAIT_MS_MAX)),
-      );
+      await new Promise((resolve) => setTimeout(resolve, waitMs));
     }
   }
 
@@ -260,6 +265,10 @@ function deniedOperation(
 /** 429 is how a healthy standby answers about its health, and a refusal elsewhere. */
 const refused = (request: ApiRequest, status: number): boolean =>
   status >= 400 && !(status === 429 && request.path.replace(/^\/+|\/+$/g, '') === 'sys/health');
+
+/** As Vault's clients classify it. */
+const isTransient = (request: ApiRequest, status: number): boolean =>
+  status === 412 || (status === 429 && refused(request, status)) || (status >= 500 && status !== 501);
 
 /** Header values are bytes; a text beyond ASCII goes as UTF-8. */
 const inBytes = (text: string): string => Buffer.from(text, 'utf8').toString('latin1');

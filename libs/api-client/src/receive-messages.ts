@@ -1,4 +1,5 @@
 import type { IncomingMessage } from 'node:http';
+import { USER_AGENT } from '@coffer/outbound';
 import { WebSocket } from 'ws';
 import { ConnectionError } from './api-error.ts';
 import type { ClientSettings, RawAnswer } from './client.ts';
@@ -31,7 +32,7 @@ export async function receiveMessages(
   { onMessage, onOpen, messageBytesMax, signal }: Receiver,
 ): Promise<RawAnswer> {
   const socket = new WebSocket(addressOf(settings, url), {
-    headers: headers as Record<string, string>,
+    headers: { 'User-Agent': USER_AGENT, ...(headers as Record<string, string>) },
     handshakeTimeout: settings.timeoutMs,
     perMessageDeflate: false,
     ...(messageBytesMax !== undefined && { maxPayload: messageBytesMax }),

@@ -3,16 +3,19 @@ import * as http from 'node:http';
 import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { decodePem, heldBytes, normalizePem, readPemFile, refuseUpgrade } from '@coffer/kernel';
+import { decodePem, heldBytes, onceForEach, readPemFile, refuseUpgrade } from '@coffer/kernel';
+import { DIRECT, USER_AGENT, outboundAgent, proxyFromEnvironment, tlsClientOptions } from '@coffer/outbound';
+import type { ProxySettings, TlsClientSettings } from '@coffer/outbound';
 import { ConnectionError } from './api-error.ts';
 import type { ApiRequest, ClientSettings, RawAnswer } from './client.ts';
 
 /** Loaded when first used: TLS takes a third of the time in which a command is done. */
-const protocolOf = (secure: boolean): Pick<typeof http, 'Agent' | 'request'> =>
+const protocolOf = (secure: boolean): Pick<typeof http, 'request'> =>
   secure ? process.getBuiltinModule('node:https') : http;
 
-/** By their protocol and options. They keep connections for the next request. */
-const agents = new Map<string, http.Agent>();
+/** By their proxy settings, then by protocol and options. They keep connections for the next request. */
+const agentsOf = onceForEach<ProxySettings, Map<string, http.Agent>>(() => new Map());
+let processProxy: ProxySettings | undefined;
 
 /**
  * Sends a request once, without following and without trying again.
@@ -32,6 +35,7 @@ export async function transmit(
   const options: RequestOptions = {
     method: request.method,
     headers: {
+      'User-Agent': USER_AGENT,
       ...headers,
       ...(length === undefined ? {} : { 'Content-Length': String(length) }),
       ...closing(settings),
@@ -59,11 +63,14 @@ const closing = ({ disableKeepAlive }: ClientSettings): http.OutgoingHttpHeaders
   disableKeepAlive ? { Connection: 'close' } : {};
 
 /** What a connection to the server needs, whatever is sent. */
-export const connectionOptions = (settings: ClientSettings, secure: boolean): RequestOptions => ({
-  agent: agentFor(settings, secure),
-  ...(secure ? tlsOptions(settings) : {}),
-  ...(settings.address.startsWith('unix://') ? { socketPath: settings.address.slice('unix://'.length) } : {}),
-});
+export function connectionOptions(settings: ClientSettings, secure: boolean): RequestOptions {
+  const tls = secure ? tlsSettings(settings) : undefined;
+  return {
+    agent: agentFor(settings, tls),
+    ...(tls && (tlsClientOptions(tls) as RequestOptions)),
+    ...(settings.address.startsWith('unix://') ? { socketPath: settings.address.slice('unix://'.length) } : {}),
+  };
+}
 
 /**
  * Sends a request as it is, for programs that pass on requests of others, and gives the answer as it comes in.
@@ -99,18 +106,19 @@ export async function openRequest(
   }
 }
 
-/** Through a proxy, if there is one. @throws ConnectionError for a proxy that is no URL */
-function agentFor({ proxy, disableKeepAlive, connectionsMax }: ClientSettings, secure: boolean): http.Agent {
-  for (const name of ['HTTP_PROXY', 'HTTPS_PROXY'])
-    if (proxy?.[name] !== undefined && !URL.canParse(proxy[name]))
-      throw new ConnectionError(`proxyconnect tcp: invalid address "${proxy[name]}"`);
+/** @param tls undefined for plain HTTP */
+function agentFor(settings: ClientSettings, tls: TlsClientSettings | undefined): http.Agent {
+  const { proxy = (processProxy ??= proxyFromEnvironment()), disableKeepAlive, connectionsMax } = settings;
   const options = {
-    keepAlive: !proxy && !disableKeepAlive,
+    keepAlive: !disableKeepAlive,
     ...(connectionsMax ? { maxSockets: connectionsMax } : {}),
-    ...(proxy ? { proxyEnv: proxy } : {}),
+    // As in Vault, the CA for the server also counts for an https:// proxy.
+    proxyCaPem: proxy === DIRECT ? undefined : tls?.caPem,
   };
-  const key = JSON.stringify([secure, options]);
-  const kept = agents.get(key) ?? new (protocolOf(secure).Agent)(options);
+  const protocol = tls ? 'https:' : 'http:';
+  const agents = agentsOf(proxy);
+  const key = JSON.stringify([protocol, options]);
+  const kept = agents.get(key) ?? outboundAgent(protocol, { ...options, proxy });
   agents.set(key, kept);
   return kept;
 }
@@ -207,25 +215,14 @@ function limitTime(outgoing: ClientRequest, request: ApiRequest, timeoutMs: numb
   return { exceeded, stop: () => clearTimeout(timer) };
 }
 
-interface TlsOptions {
-  readonly rejectUnauthorized: boolean;
-  readonly ca?: string | string[];
-  readonly cert?: string;
-  readonly key?: string;
-  readonly servername?: string;
-}
-
-function tlsOptions(settings: ClientSettings): TlsOptions {
+function tlsSettings(settings: ClientSettings): TlsClientSettings {
   const { caCertPem, caCertFile, caPath, clientCertFile, clientKeyFile, tlsServerName, skipVerify } = settings;
-  const ca =
-    (caCertPem && normalizePem(caCertPem)) ??
-    (caCertFile ? readPemFile(caCertFile) : caPath ? folderOfPem(caPath) : undefined);
   return {
-    rejectUnauthorized: !skipVerify,
-    ...(ca === undefined ? {} : { ca }),
-    ...(clientCertFile ? { cert: readPemFile(clientCertFile) } : {}),
-    ...(clientKeyFile ? { key: readPemFile(clientKeyFile) } : {}),
-    ...(tlsServerName ? { servername: tlsServerName } : {}),
+    caPem: caCertPem ?? (caCertFile ? readPemFile(caCertFile) : caPath ? folderOfPem(caPath) : undefined),
+    certPem: clientCertFile && readPemFile(clientCertFile),
+    keyPem: clientKeyFile && readPemFile(clientKeyFile),
+    serverName: tlsServerName,
+    skipVerify,
   };
 }
 
@@ -283,6 +280,7 @@ function reasonOf(error: unknown): string {
   const [one = error] = error.errors ?? [];
   const first = isFailure(one) ? one : error;
   const { code, address, port, message } = first;
+  if (first.syscall === 'proxyconnect') return `proxyconnect tcp: ${message ?? ''}`;
   switch (code) {
     case 'ECONNREFUSED':
       return `dial tcp ${address ?? ''}${port === undefined ? '' : `:${String(port)}`}: connect: connection refused`;

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { chmodSync, chownSync, lstatSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import type { ListenOptions, Server } from 'node:net';
+import { listenHost } from '@coffer/kernel';
 
 /** The file of a Unix socket. What is left out is as the process creates it. */
 export interface SocketFile {
@@ -29,7 +30,7 @@ const OWNER_ONLY_UMASK = 0o177;
  * @throws NodeJS.ErrnoException `EADDRINUSE`, …
  */
 export function listen(server: Server, { host, port, socket }: Place): Promise<void> {
-  return socket ? listenAtFile(server, socket) : bind(server, { host, port });
+  return socket ? listenAtFile(server, socket) : bind(server, { host: listenHost(host), port });
 }
 
 function bind(server: Server, options: ListenOptions): Promise<void> {

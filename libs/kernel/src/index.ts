@@ -21,6 +21,8 @@ export * from './fair-queue.ts';
 export * from './fair-room.ts';
 export * from './fold-name.ts';
 export * from './keyed-hash.ts';
+export * from './listen-host.ts';
+export * from './load-once.ts';
 export * from './local-host.ts';
 export * from './log.ts';
 export * from './log-gate.ts';

@@ -1,3 +1,4 @@
+export { clientTrustAnchors } from './client-ca.ts';
 export { bareHost, hostAndPort } from './host.ts';
 export { outboundAgent } from './outbound-agent.ts';
 export type { OutboundAgentOptions } from './outbound-agent.ts';

@@ -16,7 +16,7 @@ import type { TlsClientSettings } from './tls-client.ts';
 export interface OutboundAgentOptions extends Omit<AgentOptions, 'lookup' | 'proxyEnv'> {
   /** Default: the process's environment. */
   readonly proxy?: ProxySettings | undefined;
-  /** Trust anchors for an `https://` proxy. Default: the system's CAs. */
+  /** Trust anchors for an `https://` proxy, beside the system's CAs. */
   readonly proxyCaPem?: TlsClientSettings['caPem'];
   /**
    * Restricts the targets: it resolves every host, IP literals included, and the connection goes to an address that it
@@ -90,11 +90,11 @@ class Router {
     this.#dialer = dialer;
   }
 
-  /** Addresses a plain HTTP request to its proxy. One that cannot be rewritten is left to a tunnel. */
+  /** Addresses a plain HTTP request to its proxy. Guarded requests and WebSockets are left to a tunnel. */
   forward(request: http.ClientRequest, target: Target): Target {
     const proxy = this.#proxyFor(target);
     if (!proxy || proxy instanceof Error || proxy.protocol === 'socks5:') return target;
-    if (request.headersSent || this.#guardFor(target)) return target;
+    if (request.headersSent || request.hasHeader('upgrade') || this.#guardFor(target)) return target;
     request.path = `http://${hostAndPort(target.host, Number(target.port)).replace(/:80$/, '')}${request.path}`;
     for (const [name, value] of Object.entries(proxyHeaders(proxy))) request.setHeader(name, value);
     return { ...target, forwardedBy: proxy };

@@ -30,7 +30,8 @@ export function connectToProxy(proxy: Proxy, dialer: ProxyDialer, signal: AbortS
     await once(plain, 'connect', { signal });
     if (proxy.protocol !== 'https:') return plain;
     const tls = process.getBuiltinModule('node:tls');
-    const secure = tls.connect({ ...tlsClientOptions({ host, caPem: dialer.caPem }), socket: plain });
+    const caPem = dialer.caPem && tls.getCACertificates().concat(dialer.caPem);
+    const secure = tls.connect({ ...tlsClientOptions({ host, caPem }), socket: plain });
     await once(secure, 'secureConnect', { signal });
     return secure;
   });

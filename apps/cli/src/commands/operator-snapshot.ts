@@ -11,8 +11,6 @@ import { reason } from '../key-values.ts';
 import { table, titledTable } from '../output/table.ts';
 
 const PATH = 'sys/storage/raft/snapshot';
-/** Without it the server takes this program for one that cannot read Vault's layout of a snapshot. */
-const HEADERS = { 'User-Agent': 'coffer' };
 /** A large state is read, or put in its place, for a while without a byte on the line. */
 export const SILENCE_MS_MAX = 15 * 60_000;
 
@@ -74,7 +72,6 @@ const save: Command = {
         client.transfer({
           method: 'GET',
           path: PATH,
-          headers: HEADERS,
           answerFile: partial,
           timeoutMsMin: SILENCE_MS_MAX,
         }),

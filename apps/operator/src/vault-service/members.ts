@@ -1,5 +1,6 @@
 import { ANSWER_BYTES_MAX, ApiClient, ConnectionError } from '@coffer/api-client';
 import type { ClientSettings } from '@coffer/api-client';
+import { DIRECT } from '@coffer/outbound';
 import type { V1Pod } from '@kubernetes/client-node';
 import type { Stored } from '../cluster/cluster.ts';
 import { API_PORT } from './names.ts';
@@ -65,6 +66,7 @@ const settingsOf = (podIp: string, tls: ServerTls | undefined): ClientSettings =
   address: `${tls ? 'https' : 'http'}://${podIp.includes(':') ? `[${podIp}]` : podIp}:${String(API_PORT)}`,
   ...(tls?.caPem && { caCertPem: tls.caPem }),
   tlsServerName: tls?.serverName,
+  proxy: DIRECT,
   skipVerify: false,
   timeoutMs: ASK_MS_MAX,
   answerBytesMax: ANSWER_BYTES_MAX,

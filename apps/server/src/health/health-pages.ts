@@ -1,3 +1,4 @@
+import { loadOnce } from '@coffer/kernel';
 import { ServiceUnavailableException } from '@nestjs/common';
 import type { LazyModuleLoader } from '@nestjs/core';
 import type { NextFunction, Request, RequestHandler, Response } from 'express';
@@ -8,15 +9,16 @@ import type { Probes, ProbedNode } from './probes.ts';
  * first probe, so that a node that nobody probes does not carry it.
  */
 export function healthPages(modules: LazyModuleLoader, node: ProbedNode): RequestHandler {
-  let probes: Promise<Probes> | undefined;
+  const probes = loadOnce(() => loadProbes(modules, node));
   return (request: Request, response: Response, next: NextFunction): void => {
     const kind = request.path === '/health/live' ? 'live' : request.path === '/health/ready' ? 'ready' : undefined;
     if (kind === undefined || (request.method !== 'GET' && request.method !== 'HEAD')) {
       next();
       return;
     }
-    probes ??= loadProbes(modules, node);
-    probes.then((loaded) => answer(loaded, kind, response)).catch(next);
+    probes()
+      .then((loaded) => answer(loaded, kind, response))
+      .catch(next);
   };
 }
 

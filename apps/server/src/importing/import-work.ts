@@ -21,8 +21,15 @@ export interface ImportMeans {
 /** The build puts it beside the server (`apps/cli/src/importer`). */
 const PROGRAM = fileURLToPath(new URL('./importer.mjs', import.meta.url));
 
-/** Of the environment: authorities that the machine knows besides. Keys of seals and storages are not its business. */
-const ENVIRONMENT = ['PATH', 'NODE_OPTIONS', 'NODE_EXTRA_CA_CERTS', 'SSL_CERT_FILE', 'SSL_CERT_DIR'] as const;
+/** Of the environment: the machine's CAs and proxies. Keys of seals and storages are not its business. */
+const ENVIRONMENT = [
+  'PATH',
+  'NODE_OPTIONS',
+  'NODE_EXTRA_CA_CERTS',
+  'SSL_CERT_FILE',
+  'SSL_CERT_DIR',
+  ...['HTTPS_PROXY', 'HTTP_PROXY', 'NO_PROXY'].flatMap((name) => [name, name.toLowerCase()]),
+] as const;
 
 /**
  * The process that works on an import. It has the keys of the source, so it is a process of its own: what it holds is

@@ -1,3 +1,4 @@
+import { loadOnce } from '@coffer/kernel';
 import type { Request, RequestHandler, Response } from 'express';
 import type { PageSettings } from '../pages/pages.ts';
 import type { InterfaceFile, InterfaceFiles } from './built-interface.ts';
@@ -32,16 +33,15 @@ const YEAR = 'public, max-age=31536000, immutable';
 
 /** `/ui/…`: the files of the interface; each address that is no file is one of its screens. */
 export function interfacePages(settings: PageSettings, load: () => Promise<InterfaceFiles>): RequestHandler {
-  let files: Promise<InterfaceFiles> | undefined;
+  const files = loadOnce(load);
   return async (request, response, next) => {
     if (!request.path.startsWith('/ui/') || (request.method !== 'GET' && request.method !== 'HEAD')) {
       next();
       return;
     }
-    files ??= load();
     const name = request.path.slice('/ui/'.length);
     const isAsset = name.startsWith(NAMED_BY_CONTENT);
-    const file = (await files).get(isAsset ? name : 'index.html');
+    const file = (await files()).get(isAsset ? name : 'index.html');
     if (!file) {
       next();
       return;

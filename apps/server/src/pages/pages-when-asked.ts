@@ -1,4 +1,5 @@
 import type { Log } from '@coffer/kernel';
+import { loadOnce } from '@coffer/kernel';
 import type { LazyModuleLoader } from '@nestjs/core';
 import type { ProbedNode } from '../health/probes.ts';
 import type { InterfaceFiles } from '../interface/built-interface.ts';
@@ -17,14 +18,12 @@ export function pagesWhenAsked(
   log: Log,
   files?: () => Promise<InterfaceFiles>,
 ): Serve {
-  let application: Promise<Serve> | undefined;
-  const load = async (): Promise<Serve> => {
+  const application = loadOnce(async (): Promise<Serve> => {
     const { pageApplication } = await import('./page-application.ts');
     return pageApplication(modules, node, files);
-  };
+  });
   return (message, response) => {
-    application ??= load();
-    application
+    application()
       .then((serve) => serve(message, response))
       .catch((error: unknown) => {
         log.error('a page could not be served', { error });

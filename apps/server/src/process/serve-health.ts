@@ -1,4 +1,5 @@
 import { createServer } from 'node:http';
+import { listenHost } from '@coffer/kernel';
 
 /**
  * Answers the probes of Kubernetes: 200 where all is well, else 503.
@@ -15,7 +16,7 @@ export async function serveHealth(address: string, path: string, isWell: () => b
     response.writeHead(isKnown ? (isWell() ? 200 : 503) : 404).end();
   });
   await new Promise<void>((resolve, reject) => {
-    server.once('error', reject).listen(Number(port), host || undefined, resolve);
+    server.once('error', reject).listen(Number(port), listenHost(host), resolve);
   });
   return () =>
     new Promise((resolve) => {

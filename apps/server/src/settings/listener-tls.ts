@@ -4,6 +4,7 @@ import { ConfigError, checkListenerTls } from '@coffer/config';
 import type { Finding, ListenerTls } from '@coffer/config';
 import type { ListenerOptions } from '@coffer/gateway';
 import { readFailureOf, readPemFile, systemClock } from '@coffer/kernel';
+import { clientTrustAnchors } from '@coffer/outbound';
 
 type TlsOptions = NonNullable<ListenerOptions['tls']>;
 
@@ -43,11 +44,12 @@ export class RenewableTls {
 }
 
 /** @throws ConfigError */
-const textsOf = (tls: ListenerTls) => ({
-  cert: fileText(tls.certFile, 'tls_cert_file') ?? '',
-  key: fileText(tls.keyFile, 'tls_key_file') ?? '',
-  ca: fileText(tls.clientCaFile, 'tls_client_ca_file'),
-});
+function textsOf(tls: ListenerTls): { readonly cert: string; readonly key: string; readonly ca: string | undefined } {
+  const cert = fileText(tls.certFile, 'tls_cert_file') ?? '';
+  const key = fileText(tls.keyFile, 'tls_key_file') ?? '';
+  const clientCa = fileText(tls.clientCaFile, 'tls_client_ca_file');
+  return { cert, key, ca: clientCa && clientTrustAnchors(clientCa) };
+}
 
 /**
  * The TLS settings of a listener, with its files read now.

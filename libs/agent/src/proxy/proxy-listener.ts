@@ -2,7 +2,8 @@ import { chmodSync, chownSync, rmSync, statSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http';
 import { ConfigError } from '@coffer/config';
-import { NotTextError, readPemFile } from '@coffer/kernel';
+import { NotTextError, listenHost, readPemFile } from '@coffer/kernel';
+import { clientTrustAnchors } from '@coffer/outbound';
 import type { AgentListenerConfig } from '../config/agent-config.ts';
 import { idOf } from '../files/owner.ts';
 import { renameMethods } from './rename-methods.ts';
@@ -25,7 +26,7 @@ export class ProxyListener {
     if (isUnix) removeOldSocket(address);
     const at = address.lastIndexOf(':');
     const host = address.slice(0, at).replace(/^\[|\]$/g, '');
-    const where = isUnix ? { path: address } : { port: Number(address.slice(at + 1)), ...(host ? { host } : {}) };
+    const where = isUnix ? { path: address } : { port: Number(address.slice(at + 1)), host: listenHost(host) };
     // The socket is there at once, and must not be open to others before its mode is set.
     const mask = process.umask(0o177);
     const listening = new Promise<void>((resolve, reject) => {
@@ -85,7 +86,7 @@ const tlsOptions = (tls: NonNullable<AgentListenerConfig['tls']>) => ({
   minVersion: tls.minVersion,
   ...(tls.maxVersion ? { maxVersion: tls.maxVersion } : {}),
   ...(tls.ciphers ? { ciphers: tls.ciphers } : {}),
-  ...(tls.clientCaFile ? { ca: pemIn(tls.clientCaFile) } : {}),
+  ...(tls.clientCaFile ? { ca: clientTrustAnchors(pemIn(tls.clientCaFile)) } : {}),
   requestCert: tls.clientCertificates === 'required',
   rejectUnauthorized: tls.clientCertificates === 'required',
 });

@@ -10,7 +10,7 @@ export const listsPath = listPath('crls', lists, 'Names the revocation lists.', 
 
 /** @throws RequestError `outside-failed` */
 export async function fetchList({ http }: CertLogins, url: string, signal: AbortSignal): Promise<Uint8Array> {
-  const { status, body } = await http.send({ url, signal });
+  const { status, body } = await http.send({ url, signal, followsRedirects: true });
   if (status !== 200) throw badRequest(`unexpected response code ${String(status)} fetching CRL from ${url}`);
   return body;
 }

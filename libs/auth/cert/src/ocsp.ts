@@ -112,7 +112,7 @@ export class OcspClient {
     const signal = AbortSignal.any([late, ...(request.signal ? [request.signal] : [])]);
     for (let left = retries; ; left--) {
       try {
-        return await this.#http.send({ ...request, signal });
+        return await this.#http.send({ ...request, signal, idempotent: true });
       } catch (error) {
         if (left === 0 || signal.aborted) throw error;
       }

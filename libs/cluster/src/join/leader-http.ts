@@ -1,10 +1,11 @@
 import { request as httpRequest } from 'node:http';
-import type { IncomingMessage } from 'node:http';
+import type { Agent, IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { isIP } from 'node:net';
 import type { LookupFunction } from 'node:net';
-import { normalizePem, parseUrl, refuseUpgrade } from '@coffer/kernel';
+import { parseUrl, refuseUpgrade } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
+import { DIRECT, USER_AGENT, outboundAgent, tlsClientOptions } from '@coffer/outbound';
 import type { JoinTarget } from '../cluster.ts';
 import { JoinError } from './join-error.ts';
 import { fieldsOf } from './join-wire.ts';
@@ -74,19 +75,16 @@ function send(
   return new Promise((resolve, reject) => {
     const request = (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, {
       method: body === undefined ? 'GET' : 'POST',
-      agent: false,
+      agent: agentFor(target, url),
       signal,
       headers: {
         ...(body === undefined
           ? {}
           : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) }),
         'x-vault-request': 'true',
+        'user-agent': USER_AGENT,
       },
       ...(target.address === undefined ? {} : { lookup: always(target.address) }),
-      ...(target.caCertificate === undefined ? {} : { ca: normalizePem(target.caCertificate) }),
-      ...(target.clientCertificate === undefined ? {} : { cert: normalizePem(target.clientCertificate) }),
-      ...(target.clientKey === undefined ? {} : { key: normalizePem(target.clientKey) }),
-      ...(target.tlsServerName === undefined ? {} : { servername: target.tlsServerName }),
     });
     const cancelTimeout = clock.after(TIMEOUT_MS, () => request.destroy(new Error('no answer in time')));
     const fail = (error: Error): void => {
@@ -104,6 +102,13 @@ function send(
     });
     request.end(body);
   });
+}
+
+/** For one request. Cluster traffic never goes through a proxy. */
+function agentFor(target: JoinTarget, url: URL): Agent {
+  if (url.protocol !== 'https:') return outboundAgent('http:', { proxy: DIRECT });
+  const { caCertificate: caPem, clientCertificate: certPem, clientKey: keyPem, tlsServerName: serverName } = target;
+  return outboundAgent('https:', { proxy: DIRECT, ...tlsClientOptions({ caPem, certPem, keyPem, serverName }) });
 }
 
 /** A resolver that knows one address. */

@@ -4,7 +4,7 @@ import type { AddressInfo, Server } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
 import type { Server as TlsServer, TLSSocket } from 'node:tls';
 import { CertificateGate, EvenTurns, Handshakes, ONE_PIECE } from '@coffer/handshakes';
-import { LogGate } from '@coffer/kernel';
+import { LogGate, listenHost } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import type { NodeAddress } from '@coffer/storage';
 import { ConnectionLimits } from './connection-limits.ts';
@@ -101,8 +101,9 @@ export class ClusterListener {
 
   /** @throws the system's error (`EADDRINUSE`, …), or RangeError for a malformed address */
   async listen(listenAddress: string): Promise<void> {
+    const { host, port } = listenEndpoint(listenAddress);
     const listening = once(this.#acceptor, 'listening');
-    this.#acceptor.listen(listenEndpoint(listenAddress));
+    this.#acceptor.listen({ host: listenHost(host), port });
     await listening;
     this.#acceptor.on('error', (error) => this.#log.error('the cluster port failed', { error }));
   }

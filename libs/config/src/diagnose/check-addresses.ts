@@ -1,4 +1,5 @@
 import { createServer } from 'node:net';
+import { listenHost } from '@coffer/kernel';
 import type { ListenerConfig, ServerConfig } from '../server-config/server-config.ts';
 import { codeOf } from '../error-code.ts';
 import { fail, ok, warn } from './finding.ts';
@@ -50,7 +51,10 @@ function checkFree(address: string): Promise<Finding> {
           fail(LISTEN, message, 'Choose an address that this machine has, and a port that the server’s user may use.'),
         );
     });
-    server.listen(hostPort(address), () => server.close(() => resolve(ok(LISTEN, `${address} is free`))));
+    const { host, port } = hostPort(address);
+    server.listen({ host: listenHost(host), port }, () =>
+      server.close(() => resolve(ok(LISTEN, `${address} is free`))),
+    );
   });
 }
 

@@ -108,7 +108,8 @@ export class Authority {
     work: (authority: Authority) => Promise<T>,
   ): Promise<T> {
     const { allowedAddresses: publicBut } = await configOf(mount);
-    const limits = { timeoutMs: TIMEOUT_MS, answerBytesMax: ANSWER_BYTES_MAX };
+    // Orders have a backoff of their own, which keeps to the CA's rate limits.
+    const limits = { timeoutMs: TIMEOUT_MS, answerBytesMax: ANSWER_BYTES_MAX, retriesMax: 0 };
     const http = httpClient({ caPem: account.caBundle, publicBut, ...limits });
     try {
       return await work(new Authority(mount, account, http, signal));

@@ -22,7 +22,7 @@ export interface IssuerMetadata {
  */
 export async function discoverIssuer(url: string, client: HttpClient): Promise<IssuerMetadata> {
   const address = `${url.replace(/\/$/, '')}/.well-known/openid-configuration`;
-  const said = readJson(await client.send({ url: address }), address);
+  const said = readJson(await client.send({ url: address, followsRedirects: true }), address);
   const textOf = (name: string): string | undefined => {
     const value = said[name];
     return typeof value === 'string' && value !== '' ? value : undefined;

@@ -63,7 +63,7 @@ async function fetchKeys(
   url: string,
   client: HttpClient,
 ): Promise<{ readonly set: KeySet; readonly keys: readonly VerificationKey[] }> {
-  const set = readJson(await client.send({ url }), url);
+  const set = readJson(await client.send({ url, followsRedirects: true }), url);
   const keys = keysOfSet(set);
   if (!keys) throw new RequestError('outside-failed', `${url}: the server answered with something else than a key set`);
   return { set, keys };

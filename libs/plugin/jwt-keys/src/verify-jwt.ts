@@ -1,5 +1,5 @@
 import type * as Jose from 'jose';
-import { parseExactJson } from '@coffer/kernel';
+import { loadOnce, parseExactJson } from '@coffer/kernel';
 import { signatureTurns } from '@coffer/sdk';
 import type { Asker, FairTurns } from '@coffer/sdk';
 import { SIGNING_ALGORITHMS, fitsKey, isSigningAlgorithm } from './algorithms.ts';
@@ -16,10 +16,8 @@ export type Claims = Readonly<Record<string, unknown>>;
 /** Longer ones are nobody's: strangers would have them hashed. In characters. */
 const TOKEN_LENGTH_MAX = 64 * 1024;
 
-let library: Promise<typeof Jose> | undefined;
-
 /** Loaded with the first token: it has fifty files, and most nodes see no JWT. */
-const jose = (): Promise<typeof Jose> => (library ??= import('jose'));
+const jose = loadOnce((): Promise<typeof Jose> => import('jose'));
 
 /**
  * Checks who signed a token (JWS in the compact form, RFC 7515), and reads it. Nothing else of it is checked:

@@ -36,13 +36,15 @@ const UNAUTHENTICATED = 16;
 /** Cancelled, unknown, deadline exceeded, out of range (compacted), unavailable: asked again. */
 const PASSING: ReadonlySet<number> = new Set([1, 2, 4, 11, 14]);
 const WATCH_AGAIN_MS = 1000;
+/** The flag is on by default, but etcd 3.4 started with `--config-file` has it off. */
+const GATEWAY_HINT = 'its JSON gateway is off; set "enable-grpc-gateway: true" in the configuration file of etcd';
 
 /** With several addresses a silent one is left before a reader has lost patience, in milliseconds. */
 const ATTEMPT_MS_MAX_OF_SEVERAL = 2000;
 
 /**
- * A client of etcd's JSON gateway, which every etcd serves beside gRPC: no library is needed for the three calls that
- * this program makes.
+ * A client of etcd's JSON gateway, which etcd serves beside gRPC unless `enable-grpc-gateway` is off: no library is
+ * needed for the three calls that this program makes.
  */
 export class EtcdClient {
   readonly #settings: EtcdConnection;
@@ -166,7 +168,8 @@ function answerOf(status: number, text: string): unknown {
   try {
     answer = JSON.parse(text);
   } catch (cause) {
-    throw new Unreachable(`etcd answered with status ${String(status)} and no JSON`, { cause });
+    const hint = status === 404 ? `: ${GATEWAY_HINT}` : '';
+    throw new Unreachable(`etcd answered with status ${String(status)} and no JSON${hint}`, { cause });
   }
   if (status === 200) return answer;
   const { code = -1, message, error } = answer as Failure;

@@ -1,9 +1,10 @@
-import { Agent as HttpAgent, request as httpRequest } from 'node:http';
-import type { ClientRequest, IncomingHttpHeaders, IncomingMessage } from 'node:http';
-import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
+import { request as httpRequest } from 'node:http';
+import type { Agent, ClientRequest, IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import { request as httpsRequest } from 'node:https';
 import type { SecureVersion } from 'node:tls';
 import { refuseUpgrade } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
+import { DIRECT, USER_AGENT, outboundAgent, tlsClientOptions } from '@coffer/outbound';
 import { closedError } from '../closed-error.ts';
 import { Unreachable } from '../remote-store.ts';
 
@@ -30,7 +31,8 @@ export interface HttpAnswer {
   readonly text: string;
 }
 
-const SOCKETS_MAX = 64;
+/** Storage is cluster traffic: it never goes through a proxy. */
+const AGENT_OPTIONS = { keepAlive: true, maxSockets: 64, proxy: DIRECT };
 
 /** The request never left this machine. */
 export class NotSent extends Unreachable {}
@@ -50,8 +52,8 @@ export class HttpTransport {
   readonly #clock: Clock;
   readonly #log: Log;
   readonly #readTls: () => ClientTls;
-  readonly #plain = new HttpAgent({ keepAlive: true, maxSockets: SOCKETS_MAX });
-  readonly #secure: HttpsAgent;
+  readonly #plain = outboundAgent('http:', AGENT_OPTIONS);
+  readonly #secure: Agent;
   #tls: ClientTls = {};
   #closed = false;
 
@@ -64,7 +66,7 @@ export class HttpTransport {
     this.#readTls = readTls;
     this.#clock = clock;
     this.#log = log;
-    this.#secure = new FreshTlsAgent(() => this.#tlsNow());
+    this.#secure = freshTlsAgent(() => this.#tlsNow());
   }
 
   get closed(): boolean {
@@ -115,7 +117,7 @@ export class HttpTransport {
   /** The same for an answer that goes on and on. The caller sends the body, and looks after errors. */
   open(url: URL, question: HttpQuestion, onResponse: (response: IncomingMessage) => void): ClientRequest {
     const { method, headers } = question;
-    const options = { method, ...(headers ? { headers } : {}) };
+    const options = { method, headers: { 'user-agent': USER_AGENT, ...headers } };
     return refuseUpgrade(
       url.protocol === 'https:'
         ? httpsRequest(url, { ...options, agent: this.#secure }, onResponse)
@@ -131,15 +133,13 @@ export class HttpTransport {
 }
 
 /** Takes the certificates of the moment for each connection, and resumes no session that others began. */
-class FreshTlsAgent extends HttpsAgent {
-  readonly #tlsNow: () => ClientTls;
-
-  constructor(tlsNow: () => ClientTls) {
-    super({ keepAlive: true, maxSockets: SOCKETS_MAX, maxCachedSessions: 0, minVersion: 'TLSv1.2' });
-    this.#tlsNow = tlsNow;
-  }
-
-  override createConnection(...[options, callback]: Parameters<HttpsAgent['createConnection']>) {
-    return super.createConnection({ ...options, ...this.#tlsNow() }, callback);
-  }
+function freshTlsAgent(tlsNow: () => ClientTls): Agent {
+  const agent = outboundAgent('https:', { ...AGENT_OPTIONS, maxCachedSessions: 0 });
+  const connect = agent.createConnection.bind(agent);
+  agent.createConnection = (options) => {
+    const { ca: caPem, cert: certPem, key: keyPem, minVersion = 'TLSv1.2', rejectUnauthorized } = tlsNow();
+    const tls = tlsClientOptions({ caPem, certPem, keyPem, skipVerify: rejectUnauthorized === false });
+    return connect({ ...options, ...tls, minVersion } as typeof options);
+  };
+  return agent;
 }

@@ -93,6 +93,7 @@ export class Workspace {
     };
     const assertion = await new SignJWT(claims).setProtectedHeader({ alg: 'RS256', typ: 'JWT' }).sign(key);
     const answer = await this.#client.send({
+      idempotent: true,
       url: TOKEN_URL,
       method: 'POST',
       headers: { 'content-type': 'application/x-www-form-urlencoded' },

@@ -51,5 +51,6 @@ export const graphGroups = (accessToken: string, client: HttpClient): Promise<un
 async function memberObjects(url: URL, accessToken: string, client: HttpClient): Promise<unknown> {
   const headers = { authorization: `Bearer ${accessToken}`, 'content-type': 'application/json' };
   const body = JSON.stringify({ securityEnabledOnly: false });
-  return readJson(await client.send({ url: url.href, method: 'POST', headers, body }), url.host).value;
+  return readJson(await client.send({ url: url.href, method: 'POST', headers, body, idempotent: true }), url.host)
+    .value;
 }
