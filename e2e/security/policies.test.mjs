@@ -87,7 +87,7 @@ describe('requests that others have to approve', () => {
     // One approval is no longer enough: the request waits again.
     await policy('team', held(2));
     assert.ok((await unwrap(first)).wrap_info?.token);
-    await policy('team', 'path "kv/other" { capabilities = ["read"] }');
+    await policy('team', held(1).replace('kv/orders/*', 'kv/other'));
     assert.equal((await unwrap(second)).status, 403);
     await policy('team', held(1));
     await ok('POST', 'auth/token/revoke', { token: people.ann.token });

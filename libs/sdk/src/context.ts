@@ -18,6 +18,12 @@ export interface Caller {
   entity(): MaybePromise<EntityView | undefined>;
   /** An agent that acts for the entity, below a ceiling: it is not to get what proves to be that entity. */
   readonly actsForAnother?: boolean;
+  /**
+   * Whether a `deny` in the caller's policies applies to another path of the mount, for responses that span many paths.
+   *
+   * @param path below the mount
+   */
+  readonly isDenied?: (path: string, operation: Request['operation']) => boolean;
   readonly policies: readonly string[];
   /** To show, not to judge by: who makes a token for another chooses it. */
   readonly metadata: Readonly<Record<string, string>>;

@@ -1,4 +1,5 @@
 import type { MaybePromise } from '@coffer/kernel';
+import type { MountContext } from './engine.ts';
 import type { MountEvent } from './mount-event.ts';
 import type { JsonObject } from './request.ts';
 import type { ReadableView, StorageView } from './storage-view.ts';
@@ -39,6 +40,20 @@ export interface AskedRead extends AskedRequest {
   readonly operation: 'read' | 'update';
 }
 
+/** A secret that is about to be written by a copy, a move or a recovery. */
+export interface ArrivingSecret {
+  readonly mount: MountContext;
+  /** Still holds the secret that is replaced, if any. */
+  readonly view: ReadableView;
+  readonly name: string;
+  readonly secret: WholeSecret;
+  /** `rename` is a move within the mount. A recovery is a `copy`. */
+  readonly kind: 'copy' | 'move' | 'rename';
+  readonly nowMs: number;
+  /** Adds a warning to the response; equal ones are returned once. */
+  readonly warn: (text: string) => void;
+}
+
 /**
  * What a type that keeps secrets by path tells of them, so that the core can find, copy and move them. A secret has a
  * name, such as `app/db`; that of a folder is '' or ends with `/`.
@@ -63,6 +78,8 @@ export interface SecretTree {
   /** Texts that operators attached; left out where there is no such thing. */
   readonly customMetadata?: (view: ReadableView, name: string) => MaybePromise<WholeSecret['customMetadata']>;
   readonly take: (view: ReadableView, name: string) => MaybePromise<WholeSecret | undefined>;
+  /** The secret as the mount's settings let it be stored. Left out: as it is. */
+  readonly admit?: (arriving: ArrivingSecret) => MaybePromise<WholeSecret>;
   /**
    * Writes it in the place of whatever is there.
    *

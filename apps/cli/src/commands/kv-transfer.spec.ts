@@ -1,3 +1,4 @@
+import { ApiError } from '@coffer/api-client';
 import type { ApiRequest, ApiResponse } from '@coffer/api-client';
 import type { CommandContext } from '../command.ts';
 import { parseFlags } from '../flags.ts';
@@ -10,10 +11,14 @@ async function run(...argv: readonly string[]): Promise<readonly [unknown, reado
   const asked: unknown[] = [];
   const send = ({ body }: ApiRequest): Promise<ApiResponse> => {
     asked.push(body);
+    if ((body as { overwrite?: boolean }).overwrite === false)
+      return Promise.reject(
+        new ApiError({ method: 'POST', url: '', status: 400 }, ['"b" is there already'], undefined),
+      );
     return Promise.resolve({ data: { secrets: [{ from: 'a', to: 'b', versions: 1, replaces: 2 }] } });
   };
   const { flags } = parseFlags([...argv], transferFlags);
-  const print = { value: () => false, line: () => undefined };
+  const print = { value: () => false, line: () => undefined, warnings: () => undefined };
   const context = { args: ['a', 'b'], flags, client: { send }, print } as unknown as CommandContext;
   const code = await Promise.resolve(copy?.run(context)).catch((error: Error) => error.message);
   return [code, asked];
@@ -23,7 +28,7 @@ describe('kv copy', () => {
   const preview = { from: 'a', to: 'b', dry_run: true };
 
   it.each<[readonly string[], unknown, readonly unknown[]]>([
-    [[], expect.stringContaining('-force replaces them'), [preview]],
+    [[], expect.stringContaining('-force replaces them'), [{ from: 'a', to: 'b', overwrite: false }, preview]],
     [['-force'], 0, [{ from: 'a', to: 'b', overwrite: true }]],
     [['-dry-run'], 0, [preview]],
     [['-force', '-dry-run'], 0, [preview]],

@@ -1,3 +1,4 @@
+import { ApiError } from '@coffer/api-client';
 import type { Command, CommandContext } from '../command.ts';
 import { CommandError, withErrorPrefix } from '../command-error.ts';
 import { DryClient } from '../dry-run.ts';
@@ -22,13 +23,25 @@ export const transferFlags: readonly FlagSpec[] = [
 
 type Kind = 'copy' | 'move';
 
-async function ask({ args, client }: CommandContext, kind: Kind, more: object): Promise<readonly Transferred[]> {
+async function ask({ args, client, print }: CommandContext, kind: Kind, more: object): Promise<readonly Transferred[]> {
   const [from, to] = args;
-  const answer = await withErrorPrefix(
-    `Error: nothing was ${kind === 'copy' ? 'copied' : 'moved'}`,
-    client.send({ method: 'POST', path: `sys/secrets/${kind}`, body: { from, to, ...more } }),
-  );
+  const answer = await client.send({ method: 'POST', path: `sys/secrets/${kind}`, body: { from, to, ...more } });
+  if (answer) print.warnings(answer);
   return (answer?.data?.secrets ?? []) as readonly Transferred[];
+}
+
+/** Asks for a preview only after a rejection, to show what is in the way: it counts against rate limits, too. */
+async function transfer(context: CommandContext, kind: Kind, overwrite: boolean): Promise<readonly Transferred[]> {
+  try {
+    return await ask(context, kind, { overwrite });
+  } catch (error) {
+    if (overwrite || !(error instanceof ApiError) || error.status !== 400) throw error;
+    const preview = await ask(context, kind, { dry_run: true });
+    const taken = preview.filter(({ replaces }) => replaces !== undefined);
+    if (taken.length === 0) throw error;
+    if (!context.print.value(preview)) showTransferred(context.print, taken);
+    throw new CommandError('Nothing was done: these are there already, and -force replaces them', 2);
+  }
 }
 
 /** A table of what goes where, cut off where it is long. */
@@ -57,19 +70,14 @@ function transferCommand(kind: Kind, verb: string, done: string): Command {
     arguments: { min: 2, max: 2 },
     async run(context) {
       const { client, flags, print } = context;
-      const overwrite = flags.bool('force');
-      const isPreview = flags.bool('dry-run');
+      const failed = `Error: nothing was ${kind === 'copy' ? 'copied' : 'moved'}`;
       // What stands for the request is shown, and not what would be asked before it.
-      if ((isPreview || !overwrite) && !(client instanceof DryClient)) {
-        const preview = await ask(context, kind, { dry_run: true });
-        const taken = preview.filter(({ replaces }) => replaces !== undefined);
-        if (isPreview || taken.length > 0) {
-          if (!print.value(preview)) showTransferred(print, isPreview ? preview : taken);
-          if (isPreview) return 0;
-          throw new CommandError('Nothing was done: these are there already, and -force replaces them', 2);
-        }
+      if (flags.bool('dry-run') && !(client instanceof DryClient)) {
+        const preview = await withErrorPrefix(failed, ask(context, kind, { dry_run: true }));
+        if (!print.value(preview)) showTransferred(print, preview);
+        return 0;
       }
-      const secrets = await ask(context, kind, { overwrite });
+      const secrets = await withErrorPrefix(failed, transfer(context, kind, flags.bool('force')));
       if (!print.value(secrets)) print.line(`Success! ${done}: ${String(secrets.length)}`);
       return 0;
     },

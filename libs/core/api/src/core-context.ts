@@ -1,11 +1,19 @@
 import { RequestError, badRequest } from '@coffer/sdk';
-import type { RequestContext } from '@coffer/sdk';
+import type { Operation, RequestContext } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { HeldRequest } from './approvals.ts';
 import type { Authorized } from './authorizer.ts';
 import type { LiveMount } from './mount-table.ts';
 import type { Acl } from './policies.ts';
 import type { TokenEntry } from './tokens.ts';
+
+/** What a request does at another path than its own, such as to one secret of a copy. */
+export interface IndirectAccess {
+  readonly mount: LiveMount;
+  /** Within the request's namespace. */
+  readonly path: string;
+  readonly operation: Operation;
+}
 
 /**
  * What handlers of the core's own engines (`sys/`, `auth/token/`, `identity/`) get: the pipeline makes every context of
@@ -23,6 +31,13 @@ export interface CoreRequestContext extends RequestContext {
   readonly reauthorize?: () => Promise<Authorized>;
   /** Has a request done that was held until others approved it; its answer takes the place of this one. */
   readonly release?: (held: HeldRequest) => void;
+  /**
+   * Writes an audit request entry for each access, once however often the handler runs. Their response entries are
+   * written with that of the request.
+   *
+   * @throws RequestError `audit-failed`
+   */
+  readonly auditAccesses?: (accesses: readonly IndirectAccess[]) => Promise<void>;
   /** The handler refuses for the caller's rules: the answer tells where to ask for the reason, if the caller may. */
   readonly leadToReason?: () => void;
 }

@@ -53,6 +53,8 @@ export interface Acl {
   ): Decision;
   /** Sorted; `['deny']` if none, `['root']` for root. */
   capabilities(namespace: NamespaceRef, path: string): readonly Capability[];
+  /** Whether the rule that decides is a `deny`; false where no rule matches, or one only lacks the capability. */
+  denies(namespace: NamespaceRef, path: string, operation: Operation): boolean;
   /** Whether events of a type may be heard that are about a path: `subscribe`, and its `subscribe_event_types`. */
   maySubscribe(namespace: NamespaceRef, path: string, eventType: string): boolean;
   /** Whether any rule could grant anything below a prefix (`sys/internal/ui/mounts`). */

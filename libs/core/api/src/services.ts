@@ -110,6 +110,13 @@ export interface Quotas {
   refuseKnownFull(place: LeasePlace): void;
   /** The role of a login, where a quota counts the leases of roles. @param found see `LoginAuth.role` */
   roleForLease(asked: RoutedRequest, found?: string): MaybePromise<string | undefined>;
+  /**
+   * Counts a request against the rate limit of another path of its namespace that it reads or writes. A request counts
+   * once for each limit, including that of its own path.
+   *
+   * @throws RequestError `quota-exceeded`
+   */
+  countAccess(request: Request, path: string): Promise<void>;
   /** Counts a login for the rate limit of the role that it has found, unless that was known when it came. */
   judgeFoundRole(asked: RoutedRequest, role: string): MaybePromise<PartVerdict | undefined>;
 }

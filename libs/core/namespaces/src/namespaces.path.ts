@@ -58,9 +58,20 @@ const listPath: PathDeclaration<NamespaceService> = definePath('namespaces', {
   },
   scan: {
     summary: 'All namespaces below',
-    handler: async (namespaces: NamespaceService, _fields, { request: { namespace } }) => {
+    handler: async (namespaces: NamespaceService, _fields, context) => {
+      const {
+        acl,
+        request: { namespace },
+      } = coreContext(context);
+      // As by LIST, level by level: a namespace is hidden where listing one above it is denied.
+      const isHidden = ({ path: whole }: StoredNamespace): boolean => {
+        const names = whole.slice(namespace.path.length).split('/').slice(0, -2);
+        return names.some((_, at) =>
+          acl?.denies(namespace, `${names.slice(0, at + 1).join('/')}/sys/namespaces/`, 'list'),
+        );
+      };
       const found: StoredNamespace[] = [];
-      for await (const each of namespaces.below(namespace)) found.push(each);
+      for await (const each of namespaces.below(namespace)) if (!isHidden(each)) found.push(each);
       return listed(namespace, found);
     },
   },

@@ -260,6 +260,10 @@ export class CompiledAcl implements Acl {
     return [...permission.capabilities].sort();
   }
 
+  denies(namespace: NamespaceRef, path: string, operation: Operation): boolean {
+    return permissionsOf(this.deciding(namespace, path, operation)).some(({ denied }) => denied);
+  }
+
   maySubscribe(namespace: NamespaceRef, path: string, eventType: string): boolean {
     const permissions = permissionsOf(this.deciding(namespace, path, 'read'));
     return permissions.length > 0 && permissions.every((permission) => letsHear(permission, eventType));

@@ -5,6 +5,7 @@ import { refusal } from './compiled-acl.ts';
 export const ROOT_ACL: Acl = {
   decide: () => ROOT_DECISION,
   capabilities: () => ['root'],
+  denies: () => false,
   maySubscribe: () => true,
   touches: () => true,
   validUntilMs: Number.POSITIVE_INFINITY,
@@ -15,6 +16,7 @@ export const ROOT_ACL: Acl = {
 export const BARRED_ACL: Acl = {
   decide: () => refusal('the entity of the token is disabled or gone'),
   capabilities: () => ['deny'],
+  denies: () => true,
   maySubscribe: () => false,
   touches: () => false,
   validUntilMs: Number.POSITIVE_INFINITY,

@@ -48,6 +48,10 @@ export class JointAcl implements Acl {
     return common.length > 0 ? common : ['deny'];
   }
 
+  denies(namespace: NamespaceRef, path: string, operation: Operation): boolean {
+    return this.#all.some((acl) => acl.denies(namespace, path, operation));
+  }
+
   maySubscribe(namespace: NamespaceRef, path: string, eventType: string): boolean {
     return this.#all.every((acl) => acl.maySubscribe(namespace, path, eventType));
   }

@@ -16,6 +16,7 @@ import type {
   TokenStore,
 } from '@coffer/core-api';
 import { RequestError, coerceFields } from '@coffer/sdk';
+import type { Request } from '@coffer/sdk';
 import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { ExemptPaths } from './exempt-paths.ts';
 import { parseLeaseLimit } from './lease-limit.ts';
@@ -82,6 +83,8 @@ export class QuotaService implements Quotas {
   readonly #deps: QuotaServiceDeps;
   /** Without `enable_rate_limit_audit_logging`: picks the rejections that are audited all the same. */
   readonly #auditSamples: LogGate;
+  /** The limits that have counted a request which reaches other paths than its own. */
+  readonly #counted = new WeakMap<Request, Set<RunningLimit | undefined>>();
   #rules = rulesOf(DEFAULT_CONFIG, new QuotaTable([]), []);
   /** Rules that were written and are not read yet: requests wait for them. */
   #reading: Promise<void> | undefined;
@@ -168,6 +171,25 @@ export class QuotaService implements Quotas {
     const running = this.#rules.limits.find({ ...placeOf(asked), role });
     if (running?.limit.role !== role || !asked.route || this.#isExempt(asked)) return undefined;
     return (await roleOf(asked.route, asked)) === role ? undefined : this.#judgeBy(asked, running);
+  }
+
+  async countAccess(request: Request, path: string): Promise<void> {
+    if (this.#rules.limits.isEmpty) return;
+    const at = (where: string): RoutedRequest => {
+      const route = this.#deps.router.route(request.namespace, where);
+      return { request: { ...request, path: where }, ...(route && { route }) };
+    };
+    const limitOf = (asked: RoutedRequest): RunningLimit | undefined =>
+      this.#isExempt(asked) ? undefined : this.#rules.limits.find(placeOf(asked));
+    const counted = this.#counted.get(request) ?? new Set([limitOf(at(request.path))]);
+    this.#counted.set(request, counted);
+    const asked = at(path);
+    const running = limitOf(asked);
+    if (counted.has(running)) return;
+    const verdict = await this.#judgeBy(asked, running);
+    verdict?.told?.();
+    if (verdict?.refusal) throw verdict.refusal;
+    counted.add(running);
   }
 
   #isExempt({ request: { namespace, path } }: RoutedRequest): boolean {

@@ -1,6 +1,6 @@
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, ReadableView, Response } from '@coffer/sdk';
-import { ReadOnlyMountView, coreContext, hasSudo } from '@coffer/core-api';
+import { ReadOnlyMountView, coreContext } from '@coffer/core-api';
 import type { CoreRequestContext } from '@coffer/core-api';
 import { InmemBackend } from '@coffer/storage';
 import type { Transaction } from '@coffer/storage';
@@ -61,17 +61,17 @@ async function recover(
   { pieces, keep }: IncomingArchive,
   { path, to, overwrite, isPreview }: Asked,
 ): Promise<Response> {
-  const asked = await placeOf(service, core, 'path', path);
+  const asked = await service.transactor.run((transaction) => placeOf(service, { ...core, transaction }, 'path', path));
   const records = await snapshots.recordsIn(pieces, mayBeOf(asked), keep);
   const snapshot = await viewOf(records, asked.mount.storagePrefix);
+  const warnings = new Set<string>();
   const write = async (transaction: Transaction): ReturnType<typeof transfer> => {
-    const now = { ...core, transaction };
+    const now = { ...core, transaction, warn: (text: string) => void warnings.add(text) };
     const places = [await placeOf(service, now, 'path', path), await placeOf(service, now, 'to', to)] as const;
-    const wish = { kind: 'copy', snapshot, overwrite, isPreview, isTrusted: hasSudo(core), nowMs: core.nowMs } as const;
-    return transfer(...places, wish);
+    return transfer(service, now, ...places, { kind: 'copy', snapshot, overwrite, isPreview });
   };
   const secrets = await service.recoveries.take(core.request, () => service.transactor.run(write));
-  return { data: { dry_run: isPreview, secrets } };
+  return { data: { dry_run: isPreview, secrets }, warnings: [...warnings] };
 }
 
 /** `sys/secrets/recover`; only where there are snapshots. */

@@ -23,15 +23,14 @@ export const searchPath: PathDeclaration<SecretsService> = definePath('secrets/s
   optionalToken: true,
   read: {
     summary: 'Find secrets',
-    handler: async ({ router, metadata }: SecretsService, fields, context): Promise<Response> => {
-      const { acl, token } = coreContext(context);
-      if (!acl || !token || !isWithin(context.request.namespace, token.namespace))
-        throw new RequestError('permission-denied');
+    handler: async (service: SecretsService, fields, context): Promise<Response> => {
+      const { token } = coreContext(context);
+      if (!token || !isWithin(context.request.namespace, token.namespace)) throw new RequestError('permission-denied');
       const { text, custom_metadata: customMetadata = {}, path, after, limit } = fields;
       if (limit < 1 || limit > LIMIT_MAX) throw badRequest(`limit must be from 1 to ${String(LIMIT_MAX)}`);
       const folder = path === '' || path.endsWith('/') ? path : `${path}/`;
       const wanted = { text, customMetadata, folder, after, limit };
-      const found = await search(router, acl, context.request.namespace, wanted, metadata);
+      const found = await search(service, coreContext(context), wanted);
       const known = found.filter((secret) => secret.customMetadata !== null);
       const info = known.map((secret) => [secret.path, { custom_metadata: secret.customMetadata }]);
       return {

@@ -1,7 +1,9 @@
 import { Needle, loopShare } from '@coffer/kernel';
-import type { Acl, Router } from '@coffer/core-api';
-import type { NamespaceRef, WholeSecret } from '@coffer/sdk';
+import type { CoreRequestContext, Principal } from '@coffer/core-api';
+import { RequestError } from '@coffer/sdk';
+import type { WholeSecret } from '@coffer/sdk';
 import type { KnownMetadata } from './known-metadata.ts';
+import type { SecretsService } from './secrets-service.ts';
 import { Sight } from './sight.ts';
 import type { Reach } from './sight.ts';
 
@@ -34,14 +36,14 @@ export interface FoundSecret {
  * know of. Nothing is read of what its rules do not reach.
  */
 export async function search(
-  router: Pick<Router, 'all'>,
-  acl: Acl,
-  namespace: NamespaceRef,
+  service: SecretsService,
+  context: CoreRequestContext,
   wanted: Wanted,
-  known: KnownMetadata,
 ): Promise<readonly FoundSecret[]> {
+  const { namespace } = context.request;
   const found: FoundSecret[] = [];
-  const mounts = router.all(namespace).toSorted((one, other) => (one.prefix < other.prefix ? -1 : 1));
+  const mounts = service.router.all(namespace).toSorted((one, other) => (one.prefix < other.prefix ? -1 : 1));
+  const principalNow = (): Promise<Principal> => service.principalOf(context);
   for (const mount of mounts) {
     const tree = mount.type.secrets;
     if (!tree || mount.entry.tainted || mount.unavailable !== undefined) continue;
@@ -49,30 +51,43 @@ export async function search(
     const { folder, after } = wanted;
     const isBehind = prefix < after && !after.startsWith(prefix);
     if (isBehind || !(prefix.startsWith(folder) || folder.startsWith(prefix))) continue;
-    if (!acl.touches(namespace, prefix)) continue;
-    const reach = { acl, namespace, mount, tree };
-    await searchMount(reach, folder.slice(prefix.length), after.startsWith(prefix) ? after.slice(prefix.length) : '', {
-      wanted,
-      found,
-      known,
-    });
+    if (!(await principalNow()).acl.touches(namespace, prefix)) continue;
+    try {
+      await service.quotas().countAccess(context.request, prefix + tree.listPath(folder.slice(prefix.length)));
+    } catch (error) {
+      // One mount's rate limit does not fail a search of all mounts.
+      if (folder.startsWith(prefix) || !(error instanceof RequestError) || error.code !== 'quota-exceeded') throw error;
+      context.warn(`${prefix} was not searched: ${error.message}`);
+      continue;
+    }
+    const begin = after.startsWith(prefix) ? after.slice(prefix.length) : '';
+    const shared = { wanted, found, known: service.metadata, principalNow };
+    await searchMount({ namespace, mount, tree }, folder.slice(prefix.length), begin, shared);
     if (found.length >= wanted.limit) break;
   }
   return found;
 }
 
+/** What the mounts of one search share. */
+interface Searching {
+  readonly wanted: Wanted;
+  readonly found: FoundSecret[];
+  readonly known: KnownMetadata;
+  /** Asked for each page of keys. */
+  readonly principalNow: () => Promise<Principal>;
+}
+
 async function searchMount(
-  reach: Reach,
+  reach: Omit<Reach, 'principal'>,
   folder: string,
   after: string,
-  { wanted, found, known }: { readonly wanted: Wanted; readonly found: FoundSecret[]; readonly known: KnownMetadata },
+  { wanted, found, known, principalNow }: Searching,
 ): Promise<void> {
   const { mount, tree } = reach;
   const texts = Object.entries(wanted.customMetadata);
   if (texts.length > 0 && !tree.customMetadata) return;
   const textsOf = texts.length > 0 ? await known.of(mount, tree) : undefined;
   const { view } = mount.context;
-  const sight = new Sight(reach);
   const to = `${tree.prefix + folder}\u{10ffff}`;
   const text = new Needle(wanted.text.toLowerCase());
   const isWanted = (name: string): boolean =>
@@ -80,6 +95,7 @@ async function searchMount(
   let from = after === '' ? tree.prefix + folder : `${tree.prefix + after}\u0000`;
   for (let limit = FIRST_PAGE; ;) {
     const keys = await view.keys({ from, to, limit });
+    const sight = new Sight({ ...reach, principal: await principalNow() });
     let hidden: string | undefined;
     for (const key of keys) {
       const turn = loopShare();

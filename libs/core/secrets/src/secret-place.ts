@@ -34,14 +34,20 @@ function refuseStrange(field: string, path: string): void {
  * @throws RequestError `bad-request`; `permission-denied` for who may do nothing there, whatever is mounted
  */
 export async function placeOf(
-  { router, mounts }: SecretsService,
-  { acl, request: { namespace }, transaction }: CoreRequestContext,
+  service: SecretsService,
+  context: CoreRequestContext,
   field: string,
   path: string,
 ): Promise<SecretPlace> {
   refuseStrange(field, path);
+  const { router, mounts } = service;
+  const {
+    request: { namespace },
+    transaction,
+  } = context;
+  const principal = await service.principalOf(context);
   const mount = router.mount(namespace, path) ?? router.mount(namespace, `${path}/`);
-  if (!acl?.touches(namespace, mount?.prefix ?? path)) throw new RequestError('permission-denied');
+  if (!principal.acl.touches(namespace, mount?.prefix ?? path)) throw new RequestError('permission-denied');
   const tree = mount?.type.secrets;
   if (!mount || !tree)
     throw badRequest(`${field} "${path}" is in no mount of this namespace that keeps secrets by path`);
@@ -50,5 +56,5 @@ export async function placeOf(
   if (!(await mounts().stillServes(transaction, mount.entry)))
     throw new RequestError('no-route', `no handler for route "${path}". route entry not found.`);
   const view = new MountView(transaction, mount.storagePrefix);
-  return { acl, namespace, mount, tree, view, transaction, name: path.slice(mount.prefix.length) };
+  return { principal, namespace, mount, tree, view, transaction, name: path.slice(mount.prefix.length) };
 }

@@ -1,5 +1,5 @@
 import { OneAtATime } from '@coffer/core-api';
-import type { Mounts, Router } from '@coffer/core-api';
+import type { Authorizer, CoreRequestContext, Mounts, Principal, Quotas, Router } from '@coffer/core-api';
 import type { Clock } from '@coffer/kernel';
 import type { Backend, Transactor } from '@coffer/storage';
 import { ArchiveRoom } from './archive-room.ts';
@@ -12,6 +12,8 @@ export interface SecretsServiceDeps {
   readonly backend: Pick<Backend, 'subscribe'>;
   readonly router: Router;
   readonly mounts: () => Pick<Mounts, 'stillServes'>;
+  readonly authorizer: Authorizer;
+  readonly quotas: () => Pick<Quotas, 'countAccess'>;
   readonly transactor: Transactor;
   readonly clock: Clock;
 }
@@ -22,6 +24,8 @@ export class SecretsService {
   readonly mounts: SecretsServiceDeps['mounts'];
   readonly transactor: Transactor;
   readonly metadata: KnownMetadata;
+  readonly quotas: SecretsServiceDeps['quotas'];
+  readonly #authorizer: Authorizer;
   readonly transfers = new OneAtATime(TOO_MANY);
   readonly archives = new ArchiveRoom();
   /** Transfers out of snapshots whose archives have come in. */
@@ -29,12 +33,25 @@ export class SecretsService {
   readonly #backend: SecretsServiceDeps['backend'];
   #unsubscribe: (() => void) | undefined;
 
-  constructor({ backend, router, mounts, transactor, clock }: SecretsServiceDeps) {
+  constructor({ backend, router, mounts, authorizer, quotas, transactor, clock }: SecretsServiceDeps) {
     this.#backend = backend;
     this.router = router;
     this.mounts = mounts;
+    this.#authorizer = authorizer;
+    this.quotas = quotas;
     this.transactor = transactor;
     this.metadata = new KnownMetadata(clock);
+  }
+
+  /**
+   * The caller and its policies as of now: these requests wait in line, and take long.
+   *
+   * @throws RequestError as `Authorizer.authorize`
+   */
+  async principalOf(context: CoreRequestContext): Promise<Principal> {
+    const { request, transaction } = context;
+    await this.#authorizer.requireOpen(request);
+    return this.#authorizer.principalOf(await this.#authorizer.authenticate(context, transaction), request);
   }
 
   start(): void {

@@ -6,8 +6,8 @@ import { transferPaths } from './transfer.path.ts';
 /** Finds, copies and moves secrets, wherever they are. */
 export const secrets = definePart({
   name: 'secrets',
-  needs: ['router'],
-  uses: ['mounts'],
+  needs: ['router', 'authorizer'],
+  uses: ['mounts', 'quotas'],
   create: ({ barrier, ...context }) => new SecretsService({ ...context, backend: barrier }),
   start: (service) => service.start(),
   stop: (service) => service.stop(),

@@ -1,11 +1,12 @@
-import type { Acl, LiveMount } from '@coffer/core-api';
+import { permits } from '@coffer/core-api';
+import type { LiveMount, Principal } from '@coffer/core-api';
 import type { NamespaceRef, Operation, SecretTree } from '@coffer/sdk';
 
 const NO_DATA = Object.freeze({});
 
 /** A mount that keeps secrets by path, with the caller's rights there. */
 export interface Reach {
-  readonly acl: Acl;
+  readonly principal: Principal;
   readonly namespace: NamespaceRef;
   readonly mount: LiveMount;
   readonly tree: SecretTree;
@@ -13,13 +14,12 @@ export interface Reach {
 
 /** Whether the caller may do something at once. What others have to approve it may not. */
 export function allows(
-  { acl, namespace, mount }: Reach,
+  { principal, namespace, mount }: Reach,
   path: string,
   operation: Operation,
   data: Readonly<Record<string, unknown>> = NO_DATA,
 ): boolean {
-  const decision = acl.decide(namespace, mount.prefix + path, operation, data, undefined);
-  return decision.allowed && !decision.controlGroup;
+  return permits(principal, { namespace, path: mount.prefix + path, operation, data });
 }
 
 export const folderOf = (name: string): string => name.slice(0, name.lastIndexOf('/') + 1);
@@ -69,9 +69,9 @@ export class Sight {
   }
 
   #touches(folder: string): boolean {
-    const { acl, namespace, mount, tree } = this.#reach;
+    const { principal, namespace, mount, tree } = this.#reach;
     return [tree.listPath(folder), ...tree.readPaths(folder)].some((path) =>
-      acl.touches(namespace, mount.prefix + path),
+      principal.acl.touches(namespace, mount.prefix + path),
     );
   }
 }

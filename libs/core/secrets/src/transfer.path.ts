@@ -1,7 +1,8 @@
 import { definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
-import { coreContext, hasSudo } from '@coffer/core-api';
+import { coreContext } from '@coffer/core-api';
 import { placeOf } from './secret-place.ts';
+import type { SecretPlace } from './secret-place.ts';
 import type { SecretsService } from './secrets-service.ts';
 import { transfer } from './transfer.ts';
 
@@ -27,11 +28,16 @@ function transferPath(kind: 'copy' | 'move', summary: string): PathDeclaration<S
       summary,
       handler: async (service: SecretsService, fields, context): Promise<Response> => {
         const core = coreContext(context);
-        const from = await placeOf(service, core, 'from', fields.from);
-        const to = await placeOf(service, core, 'to', fields.to);
+        const places = async (): Promise<readonly [SecretPlace, SecretPlace]> => [
+          await placeOf(service, core, 'from', fields.from),
+          await placeOf(service, core, 'to', fields.to),
+        ];
+        // Bad requests are rejected before they wait. After the wait, rights may have changed.
+        await places();
         const { overwrite, dry_run: isPreview } = fields;
-        const wish = { kind, overwrite, isPreview, isTrusted: hasSudo(context), nowMs: context.nowMs };
-        const secrets = await service.transfers.take(context.request, () => transfer(from, to, wish));
+        const secrets = await service.transfers.take(context.request, async () =>
+          transfer(service, core, ...(await places()), { kind, overwrite, isPreview }),
+        );
         return { data: { dry_run: isPreview, secrets } };
       },
     },

@@ -1,7 +1,10 @@
+import { reauthorize } from '@coffer/core-api';
+import type { Authorized, CoreRequestContext, IndirectAccess } from '@coffer/core-api';
 import { loopShare } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
-import type { ReadableView, WholeSecret } from '@coffer/sdk';
+import type { Operation, ReadableView, WholeSecret } from '@coffer/sdk';
 import type { SecretPlace } from './secret-place.ts';
+import type { SecretsService } from './secrets-service.ts';
 import { Sight, allows, folderOf } from './sight.ts';
 
 /** What one request moves at most: it is one batch of the store, which every node takes at once. */
@@ -16,9 +19,6 @@ export interface Wish {
   readonly overwrite: boolean;
   /** Tells what would be done, and does nothing. */
   readonly isPreview: boolean;
-  /** The caller need not be one who may read the secrets: it is trusted with them. */
-  readonly isTrusted: boolean;
-  readonly nowMs: number;
 }
 
 /** A secret on its way. */
@@ -34,6 +34,8 @@ interface Piece {
   readonly name: string;
   readonly target: string;
   readonly secret: WholeSecret;
+  /** As the destination's settings let it be stored. */
+  readonly admitted: WholeSecret;
   /** Versions of the secret that is there already, whose data is not kept meanwhile. Undefined where there is none. */
   readonly replaces: number | undefined;
 }
@@ -42,42 +44,119 @@ interface Piece {
 const NOTHING: WholeSecret = { versions: [], customMetadata: null };
 
 /**
- * Copies or moves a secret, or all below a folder, with versions and metadata, in the request's transaction.
+ * Copies or moves a secret, or all below a folder, with versions and metadata, in the request's transaction. Each
+ * secret is authorized, counted against rate limits and audited by its own paths.
  *
- * @throws RequestError `permission-denied`; `not-found`; `bad-request` for what cannot be done; `too-large`
+ * @throws RequestError `permission-denied`; `not-found`; `bad-request` for what cannot be done; `too-large`;
+ *   `quota-exceeded`; `audit-failed`
  */
-export async function transfer(from: SecretPlace, to: SecretPlace, wish: Wish): Promise<readonly Transferred[]> {
+export async function transfer(
+  service: SecretsService,
+  context: CoreRequestContext,
+  from: SecretPlace,
+  to: SecretPlace,
+  wish: Wish,
+): Promise<readonly Transferred[]> {
+  const { request, nowMs } = context;
+  const count = (path: string): Promise<void> => service.quotas().countAccess(request, path);
+  const warnings = new Set<string>();
+  const arrival = {
+    mount: to.mount.context,
+    view: to.view,
+    kind: wish.kind === 'move' && from.mount.entry.accessor === to.mount.entry.accessor ? 'rename' : wish.kind,
+    nowMs,
+    warn: (text: string) => void warnings.add(text),
+  } as const;
   const pieces: Piece[] = [];
   let characters = 0;
+  if (isFolder(from.name)) await count(from.mount.prefix + from.tree.listPath(from.name));
+  const terms = termsOf(await reauthorize(context), context, wish);
   for (const [name, target] of await namesOf(from, to, wish)) {
     const turn = loopShare();
     if (turn) await turn;
-    const secret = await from.tree.take(wish.snapshot ?? from.view, name);
     const replaces = (await to.tree.take(to.view, target))?.versions.length;
-    refuseWithoutRight(from, to, wish, { name, target, secret: secret ?? NOTHING, replaces });
+    for (const { path } of accessesOf(from, to, wish, { name, target, replaces })) await count(path);
+    const secret = await from.tree.take(wish.snapshot ?? from.view, name);
+    refuseWithoutRight(from, to, terms, { name, target, secret: secret ?? NOTHING, replaces });
     if (!secret) throw new RequestError('not-found', `there is no secret "${from.mount.prefix + name}"`);
     characters += JSON.stringify(secret).length;
     if (characters > CHARACTERS_MAX)
       throw new RequestError('too-large', `these secrets have more than ${String(CHARACTERS_MAX)} bytes: take fewer`);
-    pieces.push({ name, target, secret, replaces });
+    const admitted = (await to.tree.admit?.({ ...arrival, name: target, secret })) ?? secret;
+    pieces.push({ name, target, secret, admitted, replaces });
   }
   const taken = pieces.find(({ replaces }) => replaces !== undefined);
   if (taken && !wish.overwrite && !wish.isPreview)
     throw badRequest(
       `"${to.mount.prefix + taken.target}" is there already: overwrite replaces it with all its versions`,
     );
+  if (!wish.isPreview) await context.auditAccesses?.(pieces.flatMap((piece) => accessesOf(from, to, wish, piece)));
+  await authorizeAgain(context, from, to, wish, pieces);
+  for (const warning of warnings) context.warn(warning);
   const write = async (): Promise<void> => {
     // All were read before: the places of some may be the old ones of others.
     if (wish.kind === 'move') for (const { name } of pieces) await takeAway(from, name);
-    for (const { target, secret } of pieces) await put(to, target, secret, wish);
+    for (const { target, admitted } of pieces) await put(to, target, admitted, nowMs);
   };
   await (wish.isPreview ? to.transaction.rehearse(write) : write());
-  return pieces.map(({ name, target, secret, replaces }) => ({
+  return pieces.map(({ name, target, admitted, replaces }) => ({
     from: from.mount.prefix + name,
     to: to.mount.prefix + target,
-    versions: secret.versions.length,
+    versions: admitted.versions.length,
     ...(replaces === undefined ? {} : { replaces }),
   }));
+}
+
+const isFolder = (name: string): boolean => name === '' || name.endsWith('/');
+
+/** The plain requests that one secret's transfer stands for. */
+function accessesOf(
+  from: SecretPlace,
+  to: SecretPlace,
+  { kind }: Wish,
+  { name, target, replaces }: Pick<Piece, 'name' | 'target' | 'replaces'>,
+): readonly IndirectAccess[] {
+  const at = ({ mount }: SecretPlace, path: string, operation: Operation): IndirectAccess => ({
+    mount,
+    path: mount.prefix + path,
+    operation,
+  });
+  return [
+    at(from, from.tree.readPaths(name)[0], 'read'),
+    ...(kind === 'move' ? [at(from, from.tree.deletePath(name), 'delete')] : []),
+    at(to, to.tree.readPaths(target)[0], replaces === undefined ? 'create' : 'update'),
+  ];
+}
+
+/** What the authorization of each secret depends on. */
+interface Terms {
+  readonly kind: Wish['kind'];
+  /** The caller has `sudo` on the request's path, and need not be able to read the secrets. */
+  readonly isTrusted: boolean;
+  readonly nowMs: number;
+}
+
+const termsOf = ({ decision }: Authorized, { nowMs }: CoreRequestContext, { kind }: Wish): Terms => ({
+  kind,
+  isTrusted: decision.sudo || decision.root,
+  nowMs,
+});
+
+/** Reading and auditing a large folder takes seconds, in which rights may end. @throws RequestError 403 */
+async function authorizeAgain(
+  context: CoreRequestContext,
+  from: SecretPlace,
+  to: SecretPlace,
+  wish: Wish,
+  pieces: readonly Piece[],
+): Promise<void> {
+  const principal = await reauthorize(context);
+  const terms = termsOf(principal, context, wish);
+  for (const piece of pieces) {
+    const turn = loopShare();
+    if (turn) await turn;
+    refuseWithoutRight({ ...from, principal }, { ...to, principal }, terms, piece);
+  }
 }
 
 /** Names in the one place, and those that they get in the other. @throws RequestError `bad-request`, `not-found` */
@@ -87,8 +166,7 @@ async function namesOf(
   { snapshot }: Wish,
 ): Promise<readonly (readonly [string, string])[]> {
   const isSameMount = !snapshot && from.mount.entry.accessor === to.mount.entry.accessor;
-  const isFolder = from.name === '' || from.name.endsWith('/');
-  if (!isFolder) {
+  if (!isFolder(from.name)) {
     const isInto = to.name === '' || to.name.endsWith('/');
     const target = isInto ? to.name + from.name.slice(folderOf(from.name).length) : to.name;
     if (isSameMount && target === from.name) throw badRequest('from and to are the same secret');
@@ -117,13 +195,13 @@ async function namesOf(
  *
  * @throws RequestError `permission-denied`
  */
-function refuseWithoutRight(from: SecretPlace, to: SecretPlace, wish: Wish, piece: Piece): void {
+function refuseWithoutRight(from: SecretPlace, to: SecretPlace, terms: Terms, piece: Omit<Piece, 'admitted'>): void {
   const { name, target, secret, replaces } = piece;
   const mayRead = from.tree
-    .reads(name, secret, wish.nowMs)
+    .reads(name, secret, terms.nowMs)
     .every(({ operation, path, data }) => allows(from, path, operation, data));
   const mayDelete = allows(from, from.tree.deletePath(name), 'delete');
-  const mayTake = mayRead ? wish.kind === 'copy' || mayDelete : wish.isTrusted && mayDelete;
+  const mayTake = mayRead ? terms.kind === 'copy' || mayDelete : terms.isTrusted && mayDelete;
   const operation = replaces === undefined ? 'create' : 'update';
   const mayWrite =
     to.tree.writes(target, secret).every(({ path, data }) => allows(to, path, operation, data)) &&
@@ -136,9 +214,9 @@ async function takeAway({ tree, view, mount }: SecretPlace, name: string): Promi
   await mount.context.events.send(view, { type: tree.events.removed, path: tree.deletePath(name), modified: true });
 }
 
-async function put(to: SecretPlace, target: string, secret: WholeSecret, wish: Wish): Promise<void> {
+async function put(to: SecretPlace, target: string, secret: WholeSecret, nowMs: number): Promise<void> {
   await to.tree.remove(to.view, target);
-  await to.tree.put(to.view, target, secret, wish.nowMs);
+  await to.tree.put(to.view, target, secret, nowMs);
   const [path] = to.tree.readPaths(target);
   await to.mount.context.events.send(to.view, { type: to.tree.events.written, path, dataPath: path, modified: true });
 }

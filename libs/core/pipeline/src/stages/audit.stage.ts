@@ -2,7 +2,7 @@ import { isPromise, onceForEach } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { EngineType, ErrorCode, PathDeclaration } from '@coffer/sdk';
-import type { AuditEvent, AuditedNames } from '@coffer/core-api';
+import type { AuditEvent, AuditedNames, IndirectAccess } from '@coffer/core-api';
 import type { CoreServices } from '../node-status.ts';
 import type { Answered, Outcome } from '../outcome.ts';
 import type { Run } from '../run.ts';
@@ -90,7 +90,51 @@ export function auditResponse(
 ): MaybePromise<void> {
   if (!isRecorded(run, services) || outcome.kind === 'relayed') return;
   const event = outcome.kind === 'failed' ? eventOfFailure(run, atMs, outcome.error) : eventOf(run, atMs, outcome);
-  return guarded(services.audit.response(event));
+  const accesses = auditedAccesses.get(run);
+  if (!accesses) return guarded(services.audit.response(event));
+  return writeAccesses([...accesses.values()], event, (each) => services.audit.response(each)).then(() =>
+    guarded(services.audit.response(event)),
+  );
+}
+
+/** The accesses of a request that have their request entries, by operation and path. */
+const auditedAccesses = new WeakMap<Run, Map<string, IndirectAccess>>();
+/** Devices reject entries while too many wait. */
+const ACCESSES_AT_ONCE = 250;
+
+/** See `CoreRequestContext.auditAccesses`. */
+export async function auditAccesses(run: Run, accesses: readonly IndirectAccess[]): Promise<void> {
+  const { services } = run;
+  if (!isRecorded(run, services)) return;
+  const known = auditedAccesses.get(run) ?? new Map<string, IndirectAccess>();
+  const keyOf = ({ operation, path }: IndirectAccess): string => `${operation} ${path}`;
+  const fresh = accesses.filter((access) => !known.has(keyOf(access)));
+  await writeAccesses(fresh, eventOf(run, run.nowMs), (each) => services.audit.request(each));
+  for (const access of fresh) known.set(keyOf(access), access);
+  auditedAccesses.set(run, known);
+}
+
+/** @param whole the request's own event, whose id, caller and error the accesses share */
+async function writeAccesses(
+  accesses: readonly IndirectAccess[],
+  whole: AuditEvent,
+  write: (event: AuditEvent) => MaybePromise<void>,
+): Promise<void> {
+  const eventFor = ({ mount, path, operation }: IndirectAccess): AuditEvent => ({
+    ...whole,
+    request: { ...whole.request, path, operation, data: {} },
+    operation,
+    mount: mount.entry,
+    isBuiltIn: false,
+    decision: undefined,
+    response: undefined,
+    warnings: undefined,
+    notes: [],
+  });
+  for (let at = 0; at < accesses.length; at += ACCESSES_AT_ONCE)
+    await Promise.all(
+      accesses.slice(at, at + ACCESSES_AT_ONCE).map(async (access) => guarded(write(eventFor(access)))),
+    );
 }
 
 function textOf(error: RequestError): string {

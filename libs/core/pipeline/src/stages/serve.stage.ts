@@ -12,6 +12,7 @@ import type { Answered } from '../outcome.ts';
 import type { CoreServices } from '../node-status.ts';
 import { endingOutside, leaseTerms, outside } from '../outside.ts';
 import type { Run } from '../run.ts';
+import { auditAccesses } from './audit.stage.ts';
 import { cubbyholeResponse, unwrapsByCubbyhole } from './cubbyhole-unwrap.ts';
 import { leadToReason } from './explained-refusal.ts';
 import { noteKept } from './home.ts';
@@ -52,6 +53,7 @@ export function contextFor(run: Run, transaction: Transaction, warnings: string[
     release: (held) => {
       run.released = held;
     },
+    auditAccesses: (accesses) => auditAccesses(run, accesses),
     leadToReason: () => {
       leadToReason(run);
     },
@@ -78,13 +80,14 @@ function requestFor({ request, path }: Run, mount: LiveMount): Request {
   return seen;
 }
 
-function callerOf({ services }: Run, token: TokenEntry, mount: LiveMount): Caller {
+function callerOf({ services, acl, request }: Run, token: TokenEntry, mount: LiveMount): Caller {
   return {
     accessor: token.accessor,
     displayName: token.displayName,
     entityId: token.entityId,
     entity: () => services?.identity.entityOf(token),
     actsForAnother: token.limits?.some(({ entityId }) => entityId !== token.entityId) ?? false,
+    isDenied: (path, operation) => acl?.denies(request.namespace, mount.prefix + path, operation) ?? true,
     policies: token.policies,
     metadata: token.metadata ?? {},
     tokenType: token.type,

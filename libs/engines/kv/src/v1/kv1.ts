@@ -13,6 +13,7 @@ import type { EngineType, MountContext, Page, Response } from '@coffer/sdk';
 import { folderOf } from '../folder-of.ts';
 import { refuseFolder } from '../refuse-folder.ts';
 import { isPaged, scanBelow } from '../scan-below.ts';
+import { notDenied } from '../scan-filter.ts';
 import { scanResponse } from '../scan-response.ts';
 import { entryRecords } from './entry-records.ts';
 import type { Entry } from './entry-records.ts';
@@ -79,9 +80,10 @@ const entryPath = definePath(':path*', {
   },
   scan: {
     summary: 'List all secrets below a folder',
-    handler: async (_: Kv1, { path, ...sent }, { view }) => {
-      const page = pageIn(sent);
-      return scanResponse(await scanBelow(view, entryRecords.key(folderOf(path)), page), isPaged(page));
+    handler: async (_: Kv1, { path, ...sent }, context) => {
+      const [folder, page] = [folderOf(path), pageIn(sent)];
+      const names = await scanBelow(context.view, entryRecords.key(folder), page, notDenied(context, folder));
+      return scanResponse(names, isPaged(page));
     },
   },
 });

@@ -3,6 +3,7 @@ import { RequestError, badRequest, definePath, field, listResponse, pageFields, 
 import type { Page, ReadableView, RequestContext, Response } from '@coffer/sdk';
 import { folderOf } from '../folder-of.ts';
 import { isPaged, scanBelow } from '../scan-below.ts';
+import { notDenied } from '../scan-filter.ts';
 import { scanResponse } from '../scan-response.ts';
 import { describeAuthor, lastAuthorOf } from './author.ts';
 import { checkAndSetMetadata } from './check-and-set.ts';
@@ -197,7 +198,8 @@ export const metadataPath = definePath('metadata/:path*', {
     summary: 'List all secrets below a folder',
     handler: async (_: Kv2, sent, context) => {
       const [folder, page] = [folderOf(sent.path), pageOf(sent)];
-      const scan = (each: Page) => scanBelow(context.view, keyRecords.key(folder), each);
+      const isShown = notDenied(context, `metadata/${folder}`);
+      const scan = (each: Page) => scanBelow(context.view, keyRecords.key(folder), each, isShown);
       const names = await (sent.exclude_deleted ? withoutDeleted(context, folder, page, scan) : scan(page));
       return scanResponse(names, isPaged(sent));
     },
@@ -215,14 +217,19 @@ function patchedCustom(context: RequestContext, key: KeyRecord): KeyRecord['cust
 
 const detailedFields = { path: field.name('A folder.'), ...pageFields };
 
+/** A `deny` on either route to a secret's metadata holds for this one. */
+const showsDetails = (context: RequestContext, folder: string): ((name: string) => boolean) =>
+  notDenied(context, `metadata/${folder}`, `detailed-metadata/${folder}`);
+
 async function details(
   view: ReadableView,
   folder: string,
   names: readonly string[],
+  isShown: (name: string) => boolean = () => true,
 ): Promise<Readonly<Record<string, unknown>>> {
   const info: [string, unknown][] = [];
   for (const name of names) {
-    const key = name.endsWith('/') ? undefined : await keyRecords.get(view, folder + name);
+    const key = name.endsWith('/') || !isShown(name) ? undefined : await keyRecords.get(view, folder + name);
     info.push([name, key ? keyData(key) : {}]);
   }
   return Object.fromEntries(info);
@@ -233,17 +240,17 @@ export const detailedMetadataPath = definePath('detailed-metadata/:path*', {
   help: { synopsis: 'Lists secrets together with their metadata.' },
   list: {
     summary: 'List the secrets of a folder, with metadata',
-    handler: async (_: Kv2, { path, ...page }, { view }) => {
-      const folder = folderOf(path);
+    handler: async (_: Kv2, { path, ...page }, context) => {
+      const [folder, { view }] = [folderOf(path), context];
       const names = await keyRecords.list(view, folder, pageOf(page));
-      return listResponse(names, await details(view, folder, names));
+      return listResponse(names, await details(view, folder, names, showsDetails(context, folder)));
     },
   },
   scan: {
     summary: 'List all secrets below a folder, with metadata',
-    handler: async (_: Kv2, { path, ...page }, { view }) => {
-      const folder = folderOf(path);
-      const names = await scanBelow(view, keyRecords.key(folder), pageOf(page));
+    handler: async (_: Kv2, { path, ...page }, context) => {
+      const [folder, { view }] = [folderOf(path), context];
+      const names = await scanBelow(view, keyRecords.key(folder), pageOf(page), showsDetails(context, folder));
       return scanResponse(names, isPaged(page), await details(view, folder, names));
     },
   },

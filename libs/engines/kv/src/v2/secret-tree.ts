@@ -1,5 +1,6 @@
 import { whenReady } from '@coffer/kernel';
-import type { AskedRead, ReadableView, SecretTree, SecretVersion, WholeSecret } from '@coffer/sdk';
+import type { AskedRead, AskedRequest, ReadableView, SecretTree, SecretVersion, WholeSecret } from '@coffer/sdk';
+import { admit } from './admit.ts';
 import { keyRecords, newKey } from './records.ts';
 import type { Author, KeyRecord, VersionRecord } from './records.ts';
 import { deleteData, getData, putData } from './version-store.ts';
@@ -60,6 +61,22 @@ function reads(name: string, { versions }: WholeSecret, nowMs: number): readonly
   ];
 }
 
+function writes(name: string, { versions, customMetadata, settings }: WholeSecret): readonly AskedRequest[] {
+  const { maxVersions, casRequired, metadataCasRequired, deleteVersionAfterSeconds } = (settings ??
+    {}) as Partial<KeyRecord>;
+  const metadata = {
+    ...(customMetadata && { custom_metadata: customMetadata }),
+    ...(maxVersions ? { max_versions: maxVersions } : {}),
+    ...(casRequired && { cas_required: true }),
+    ...(metadataCasRequired && { metadata_cas_required: true }),
+    ...(deleteVersionAfterSeconds ? { delete_version_after: `${String(deleteVersionAfterSeconds)}s` } : {}),
+  };
+  return [
+    { path: `data/${name}`, data: { data: versions.at(-1)?.data ?? null, options: {} } },
+    ...(Object.keys(metadata).length > 0 ? [{ path: `metadata/${name}`, data: metadata }] : []),
+  ];
+}
+
 /** Version 2: each name has a record of its own, and one for each version that does not lie in it. */
 export const kv2Secrets: SecretTree = {
   prefix: keyRecords.prefix,
@@ -68,10 +85,8 @@ export const kv2Secrets: SecretTree = {
   reads,
   deletePath: (name) => `metadata/${name}`,
   events: { written: 'kv-v2/data-write', removed: 'kv-v2/metadata-delete' },
-  writes: (name, { versions, customMetadata }) => [
-    { path: `data/${name}`, data: { data: versions.at(-1)?.data ?? null, options: {} } },
-    ...(customMetadata ? [{ path: `metadata/${name}`, data: { custom_metadata: customMetadata } }] : []),
-  ],
+  writes,
+  admit,
   customMetadata: (view, name) => whenReady(keyRecords.get(view, name), (key) => key?.customMetadata ?? null),
   take,
   put: (view, name, { versions, customMetadata, settings }, nowMs) => {
