@@ -8,13 +8,21 @@ import { Cluster, call } from '../cluster.mjs';
 import { eventually } from '../program.mjs';
 import { save, restore } from './snapshots.mjs';
 
+async function indexOfWrite(cluster, path, body = { a: 'b' }) {
+  const { headers } = await cluster.request(cluster.nodes[0], 'PUT', path, { body });
+  return headers.get('x-vault-index');
+}
+
 describe('a snapshot of another cluster', () => {
   let old;
   let archive;
+  /** `X-Vault-Index` of the old cluster, higher than any index of a new one. */
+  let oldIndex;
   before(async () => {
     old = await Cluster.start({ nodes: 1 });
     await old.request(old.nodes[0], 'POST', 'sys/mounts/kv', { body: { type: 'kv' } });
     await old.request(old.nodes[0], 'PUT', 'kv/a', { body: { value: 'of the old cluster' } });
+    for (let count = 0; count < 100; count++) oldIndex = await indexOfWrite(old, 'kv/often');
     const schedule = { interval: '1h', retain: 1, storage_type: 'local', path_prefix: join(old.folder, 'kept') };
     await old.request(old.nodes[0], 'POST', schedulePath('config'), { body: schedule });
     await eventually('a scheduled snapshot', () => Promise.resolve(kept().length === 1));
@@ -46,6 +54,7 @@ describe('a snapshot of another cluster', () => {
       const cluster = await Cluster.start({ nodes });
       try {
         const node = cluster.nodes.at(-1);
+        const ownIndex = await indexOfWrite(cluster, 'cubbyhole/before');
         const refused = await restore(cluster, node, archive);
         assert.equal(refused.status, 400);
         assert.match(refused.text, /different set of unseal keys; use the snapshot-force API/);
@@ -65,6 +74,11 @@ describe('a snapshot of another cluster', () => {
         assert.equal((await cluster.request(node, 'GET', 'sys/key-status')).body.data.term, 2);
         for (const each of cluster.nodes) {
           assert.equal((await cluster.request(each, 'GET', 'kv/a')).body.data.value, 'of the old cluster');
+          for (const index of [oldIndex, ownIndex])
+            for (const inconsistent of ['', 'allow-stale', 'forward-active-node']) {
+              const headers = { 'X-Vault-Index': index, ...(inconsistent && { 'X-Vault-Inconsistent': inconsistent }) };
+              assert.equal((await cluster.request(each, 'GET', 'kv/a', { headers })).status, 200);
+            }
           assert.equal((await cluster.request(each, 'PUT', `kv/${each.id}`, { body: { a: 'b' } })).status, 204);
         }
         const { body } = await cluster.request(node, 'GET', 'sys/storage/raft/configuration');

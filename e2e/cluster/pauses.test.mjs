@@ -1,11 +1,13 @@
 /**
  * The active node stops for a while (SIGSTOP), as a machine does that is moved or has no processor, or is cut off from
  * the others. Its connections stay open. Clients notice a pause, and nothing else: each write is done once, and is
- * answered. When it is back, it judges nothing by the state that it had.
+ * answered. When it is back, it judges nothing by the state that it had. Only a node that has been cut off for over a
+ * second responds 503, and its clients try again.
  *
  *   COFFER_PAUSES_LONG=1   20 times each, and the gaps in good writes judged
  */
 import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
 import { after, before, describe, it } from 'node:test';
 import { must } from '../call.mjs';
 import { ChaosCluster } from '../chaos/chaos-cluster.mjs';
@@ -15,6 +17,15 @@ const LONG = Boolean(process.env.COFFER_PAUSES_LONG);
 const TIMES = LONG ? 20 : 2;
 const WRITERS = 30;
 
+/** A write that is repeated for as long as it gets 503. Its key makes it take effect once. */
+function writeUntilServed(cluster, node, path, options) {
+  const headers = { 'Idempotency-Key': randomUUID() };
+  return eventually(`${path} is served`, async () => {
+    const response = await cluster.request(node, 'POST', path, { ...options, headers });
+    return response.status !== 503 && response;
+  });
+}
+
 /** Writers of a key each, whose version tells how often it was written. */
 class Writers {
   failures = [];
@@ -23,13 +34,13 @@ class Writers {
   #stopped = false;
   #running;
 
-  constructor(cluster, nodes, round) {
+  constructor(send, nodes, round) {
     this.#running = Promise.all(
       Array.from({ length: WRITERS }, async (_, writer) => {
         const node = nodes[writer % nodes.length];
         const path = `kv2/data/round-${round}-${writer}`;
         for (let version = 1; !this.#stopped; version++) {
-          const { status, body } = await cluster.request(node, 'POST', path, { body: { data: { version } } });
+          const { status, body } = await send(node, path, { body: { data: { version } } });
           if (status !== 200 || body.data.version !== version) {
             this.failures.push(`${path}: ${status} ${JSON.stringify(body)} in the place of version ${version}`);
             return;
@@ -95,11 +106,15 @@ const tokenOf = async (node, name) => (await post(node, 'auth/token/create', { p
 async function oneAbsence(begin, round) {
   const active = await cluster.active(30_000);
   const other = cluster.nodes.find((node) => node !== active);
+  const send = (node, path, options) =>
+    begin === cutOff && node === active
+      ? writeUntilServed(cluster, node, path, options)
+      : cluster.request(node, 'POST', path, options);
   const write = async (token, key) =>
-    (await cluster.request(active, 'POST', `kv2/data/${round}-${key}`, { token, body: { data: {} } })).status;
+    (await send(active, `kv2/data/${round}-${key}`, { token, body: { data: {} } })).status;
   await allow(active, 'narrowed', 'create');
   const narrowed = await tokenOf(active, 'narrowed');
-  const writers = new Writers(cluster, cluster.nodes, round);
+  const writers = new Writers(send, cluster.nodes, round);
   let end, gapMs, late;
   try {
     await writers.goOn();

@@ -73,7 +73,7 @@ describe('autopilot', () => {
     await put(next, 'k', 'w');
     cluster.network.heal();
     const back = cluster.nodes.get('a1')?.node as RaftNode;
-    await until(() => read(back, 'k') !== undefined && back.state().role === 'standby');
+    await until(() => back.health().leaderKnown && back.health().isCutOff === undefined);
     await back.readBarrier();
     expect(await read(back, 'k')).toBe('w');
     await until(() => next.membership.autopilot()?.healthy === true);

@@ -390,7 +390,7 @@ export class RaftSession {
     role.setCutOff(isCutOff);
     if (!isCutOff) return;
     writes.abandon(notActive);
-    reads.abandon(noLeader);
+    reads.abandon(() => new StorageError('no-leader', 'this node is cut off from the leader'));
   }
 
   /** A leader whose disk hangs sends no heartbeats, so the others elect someone else: it should not claim otherwise. */

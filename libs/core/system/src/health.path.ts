@@ -16,7 +16,7 @@ const codes = {
   drsecondarycode: field.string('Status of a disaster recovery secondary.'),
   performancestandbycode: field.string('Status of a performance standby.'),
   removedcode: field.string('Status of a node that was removed from its cluster.'),
-  haunhealthycode: field.string('Status of a node whose disk fails, or that has not known an active node for seconds.'),
+  haunhealthycode: field.string('Status of a node whose disk fails, that is cut off, or that knows no active node.'),
 };
 
 /** @throws RequestError for what is no number, whether it is used or not */
