@@ -1,6 +1,6 @@
 import type { AutopilotSettings, AutopilotState } from '@coffer/storage';
 import type { MemberTraits } from './disk/members.ts';
-import type { Echo, EchoFacts } from './host/echoes.ts';
+import type { Echo, EchoFacts } from './host/members/echoes.ts';
 
 /** Why members cannot be changed as asked; the message is for the operator. */
 export class MembershipError extends Error {

@@ -1,9 +1,9 @@
 import type { Clock, Log, Random } from '@coffer/kernel';
 import { createRaft } from 'raft-ts';
 import type { ClusterConfig, RaftNode, Transport } from './cluster.ts';
-import type { AskMembers } from './host/member-survey.ts';
+import type { AskMembers } from './host/recovery/member-survey.ts';
 import { RaftBackend } from './host/raft-backend.ts';
-import type { RaftWatch } from './host/raft-times.ts';
+import type { RaftWatch } from './host/driver/raft-times.ts';
 
 /** A node on the project's own raft core. Nothing is read or written before `open`. */
 export function openRaftNode(parts: {

@@ -36,8 +36,7 @@ import { LogAge } from './log-age.ts';
 import { JoinRequests } from './join-requests.ts';
 import { autopilotReadings, diskFault, raftReadings, statusReport, storageTrouble } from './raft-figures.ts';
 import type { Restore } from './restoring.ts';
-import { isFirstNode } from './first-node.ts';
-import { refuseSecondCluster } from './second-cluster.ts';
+import { isFirstNode, refuseSecondCluster } from './first-node.ts';
 
 export interface ClusterMemberDeps {
   readonly raft: RaftNode;

@@ -1,6 +1,7 @@
 import type { Clock } from '@coffer/kernel';
 import { JoinError, askWhereabouts } from '@coffer/cluster';
-import type { JoinSource, JoinTargets } from '@coffer/cluster';
+import type { JoinSource, JoinTargets, JoinTarget } from '@coffer/cluster';
+import { badRequest } from '@coffer/sdk';
 
 /**
  * Whether this node is to begin the cluster of its `retry_join`, without anybody: all nodes there answer, none belongs
@@ -21,5 +22,44 @@ export async function isFirstNode(
   } catch (error) {
     if (error instanceof JoinError) return false;
     throw error;
+  }
+}
+
+/** There is no process yet: as while the first node of a cluster is set up before the others. */
+const NOBODY_THERE: ReadonlySet<unknown> = new Set([
+  'ECONNREFUSED',
+  'ENOTFOUND',
+  'EAI_AGAIN',
+  'EHOSTUNREACH',
+  'ENETUNREACH',
+]);
+
+/**
+ * Refuses to begin a cluster on a node whose `retry_join` leads to one, or to nodes that cannot be asked: what keeps
+ * the node from joining (another certificate authority, say) would otherwise end in two clusters with different keys.
+ *
+ * @throws RequestError `bad-request`, which says what to do
+ */
+export async function refuseSecondCluster(configured: JoinTargets, clock: Clock): Promise<void> {
+  const reasons = await Promise.all((await configured.now()).map((target) => reasonToJoin(target, clock)));
+  const reason = reasons.find((some) => some !== undefined);
+  if (reason === undefined) return;
+  throw badRequest(
+    `${reason}. This node is to join the cluster of its retry_join. For a new cluster, take retry_join out of its configuration and restart it`,
+  );
+}
+
+async function reasonToJoin(target: JoinTarget, clock: Clock): Promise<string | undefined> {
+  const { leaderApiAddress: address } = target;
+  try {
+    const { clusterId } = await askWhereabouts(target, clock);
+    return clusterId === ''
+      ? undefined
+      : `${address} belongs to a cluster: unseal that, then this node with the same keys`;
+  } catch (error) {
+    if (!(error instanceof JoinError)) throw error;
+    const { cause } = error;
+    if (cause instanceof Error && 'code' in cause && NOBODY_THERE.has(cause.code)) return undefined;
+    return `${address} cannot be asked whether there is a cluster (${error.message})`;
   }
 }

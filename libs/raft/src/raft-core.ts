@@ -17,6 +17,7 @@ import type {
   RaftStatus,
   Ready,
   RestoredState,
+  PeerProgress,
 } from './raft.ts';
 import { expireForwardedReads, handleReadIndex, handleReadIndexReply, readIndex } from './read-index.ts';
 import {
@@ -34,7 +35,6 @@ import { isRetiring, retireWhenKnown } from './retirement.ts';
 import { becomeFollower } from './roles.ts';
 import { handleSnapshot, reportSnapshot, reportUnreachable, snapshotFailed, snapshotInstalled } from './snapshots.ts';
 import { isSoundMessage } from './sound-message.ts';
-import { standingOf, statusOf } from './status.ts';
 import { abortTransfer, transferLeadership } from './transfer.ts';
 
 /** A `Ready` holds at most about so many bytes of committed entries; the next one has more. */
@@ -372,3 +372,25 @@ class RaftCore implements Raft {
 
 /** Makes a core: the one way to get one. See `Raft` for how to drive it. */
 export const createRaft: CreateRaft = (config, restored, log) => new RaftCore(config, restored, log);
+
+/** A picture of the core as it is now. */
+function statusOf(core: CoreState): RaftStatus {
+  return { ...standingOf(core), progress: progressOf(core) };
+}
+
+function standingOf(core: CoreState): RaftStanding {
+  const { id, publicRole: role, term, vote, leader, log, membership, transferee } = core;
+  const { commit, applied, lastIndex } = log;
+  return { id, role, term, vote, leader, commit, applied, lastIndex, membership, transferee };
+}
+
+function progressOf(core: CoreState): PeerProgress[] {
+  const { now, config, id } = core;
+  const found: PeerProgress[] = [];
+  for (const [peer, { match, next, state, window, learner, heardAt }] of core.progress) {
+    const silentTicks = peer === id ? 0 : now - heardAt;
+    const recentlyActive = silentTicks < config.electionTicks;
+    found.push({ peer, match, next, state, inflight: window.count, recentlyActive, learner, silentTicks });
+  }
+  return found.sort((a, b) => a.peer - b.peer);
+}

@@ -5,7 +5,7 @@ import { jest } from '@jest/globals';
 import { AbstractLevel } from 'abstract-level';
 import { ClassicLevel } from 'classic-level';
 import type { Entry } from 'raft-ts';
-import { replayLocally } from '../host/replay.ts';
+import { replayLocally } from '../host/storage/replay.ts';
 import { LevelDisk } from './level-disk.ts';
 import { encodeBatch, encodeRestore } from './payload.codec.ts';
 import type { RestoreStep } from './restore.codec.ts';

@@ -1,8 +1,7 @@
 import { assert } from '@coffer/kernel';
 import { type StorageError, type KeyRange, type ListOptions, type WriteOp } from '@coffer/storage';
 import { NOBODY } from 'raft-ts';
-import type { HardState, LogIndex, PeerId, SnapshotMeta, Term } from 'raft-ts';
-import type { DiskChange } from './disk-change.ts';
+import type { HardState, LogIndex, PeerId, SnapshotMeta, Term, Entry } from 'raft-ts';
 import { afterLoss, dropMemberChanges } from './lost-majority.ts';
 import type { Durable } from './durable.ts';
 import { IDENTITY_KEY, MEMBERS_KEY, META_KEY } from './disk-keys.ts';
@@ -21,6 +20,14 @@ import { SpaceKeeper } from './space-keeper.ts';
 import { StagedState } from './staged-state.ts';
 import { below, generationKeys, statePrefix, unreachableStates, type KeyInterval } from './state-roots.ts';
 import { StateView } from './state-view.ts';
+
+/** What one batch makes durable. */
+export interface DiskChange {
+  readonly entries: readonly Entry[];
+  readonly hardState?: HardState;
+  /** Entries up to here are no longer needed. */
+  readonly cutUpTo?: LogIndex;
+}
 
 /**
  * The disk of a node: one LevelDB with log, vote, members and state. What was applied lies in memory (`PresentState`)

@@ -1,12 +1,11 @@
 import type { AppliedBatch } from '@coffer/storage';
+import { jest } from '@jest/globals';
 import type { RaftNode } from '../cluster.ts';
-import type { DiskChange } from '../disk/disk-change.ts';
+import type { DiskChange } from '../disk/level-disk.ts';
 import { MEMBERS_KEY } from '../disk/disk-keys.ts';
 import { LevelDisk } from '../disk/level-disk.ts';
 import { openLevel } from '../disk/open-level.ts';
 import { epochOf, impatientClock, put, read, TestCluster, tls, until } from './test-cluster.fixture.ts';
-
-import { jest } from '@jest/globals';
 
 let cluster: TestCluster;
 

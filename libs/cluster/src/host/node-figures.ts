@@ -2,9 +2,9 @@ import type { HaState, StorageError } from '@coffer/storage';
 import type { RaftHealth, RaftNodeStatus } from '../cluster.ts';
 import type { DiskIdentity } from '../disk/identity.ts';
 import type { LevelDisk } from '../disk/level-disk.ts';
-import type { ClockWatch } from './clock-watch.ts';
-import type { DiskSizes } from './disk-sizes.ts';
-import type { PendingWrites } from './pending-writes.ts';
+import type { ClockWatch } from './clocks/clock-watch.ts';
+import type { DiskSizes } from './storage/disk-sizes.ts';
+import type { PendingWrites } from './requests/pending-writes.ts';
 import type { RaftSession } from './raft-session.ts';
 
 /** Counts since the start of the process; the driver adds to them. */

@@ -1,18 +1,18 @@
 import type { NodeAddress } from '@coffer/storage';
 import type { PeerId } from 'raft-ts';
 import { encodeAnnounce } from '../disk/payload.codec.ts';
-import { ClockWatch } from './clock-watch.ts';
-import type { DiskKeeper } from './disk-keeper.ts';
-import type { HaRole } from './ha-role.ts';
-import { LeaderContact } from './leader-contact.ts';
-import { MembershipManager } from './membership-manager.ts';
+import { ClockWatch } from './clocks/clock-watch.ts';
+import type { DiskKeeper } from './storage/disk-keeper.ts';
+import type { HaRole } from './leadership/ha-role.ts';
+import { LeaderContact } from './leadership/leader-contact.ts';
+import { MembershipManager } from './members/membership-manager.ts';
 import { notActive } from './node-errors.ts';
-import type { Proposals } from './proposals.ts';
-import { QuorumWatch } from './quorum-watch.ts';
+import type { Proposals } from './requests/proposals.ts';
+import { QuorumWatch } from './leadership/quorum-watch.ts';
 import { isOnly } from '../disk/members.ts';
 import type { RaftNodeParts, RaftSession } from './raft-session.ts';
-import { Renumbering } from './renumbering.ts';
-import { RestoreRunner } from './restore-runner.ts';
+import { Renumbering } from './members/renumbering.ts';
+import { RestoreRunner } from './snapshots/restore-runner.ts';
 
 /** The node that is looked after. */
 export interface KeptNode {

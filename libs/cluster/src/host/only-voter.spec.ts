@@ -1,6 +1,6 @@
 import { cp, rename, rm } from 'node:fs/promises';
 import { jest } from '@jest/globals';
-import type { DiskChange } from '../disk/disk-change.ts';
+import type { DiskChange } from '../disk/level-disk.ts';
 import { LevelDisk } from '../disk/level-disk.ts';
 import { put, TestCluster, until } from './test-cluster.fixture.ts';
 

@@ -24,24 +24,24 @@ import type {
 import type { LevelDisk } from '../disk/level-disk.ts';
 import type { StateRecord } from '../disk/restore.codec.ts';
 import type { ClusterMembership } from '../membership.ts';
-import { Belonging } from './belonging.ts';
+import { Belonging } from './members/belonging.ts';
 import { ClusterLinks } from './cluster-links.ts';
 import { Conditions } from './conditions.ts';
-import { DiskKeeper } from './disk-keeper.ts';
-import { NO_SIZES } from './disk-sizes.ts';
-import { HaRole } from './ha-role.ts';
-import { LeaderHints } from './leader-hints.ts';
+import { DiskKeeper } from './storage/disk-keeper.ts';
+import { NO_SIZES } from './storage/disk-sizes.ts';
+import { HaRole } from './leadership/ha-role.ts';
+import { LeaderHints } from './leadership/leader-hints.ts';
 import { noLeader, removedError } from './node-errors.ts';
 import { nodeHealth, nodeStatus, noFigures } from './node-figures.ts';
 import { NodeUpkeep } from './node-upkeep.ts';
-import { PendingWrites } from './pending-writes.ts';
-import { Proposals } from './proposals.ts';
+import { PendingWrites } from './requests/pending-writes.ts';
+import { Proposals } from './requests/proposals.ts';
 import { isOnly } from '../disk/members.ts';
 import { RaftSession, type RaftNodeParts } from './raft-session.ts';
-import { ReadRounds } from './read-rounds.ts';
-import { recoverFromPeersFile } from './peers-file.ts';
-import { stateSnapshot } from './state-snapshot.ts';
+import { ReadRounds } from './requests/read-rounds.ts';
+import { recoverFromPeersFile } from './recovery/peers-file.ts';
 import { timing, type Timing } from './timing.ts';
+import { encodeSnapshot } from '../disk/snapshot.codec.ts';
 
 /** One node's replicated store on LevelDB; see `RaftNode`. */
 export class RaftBackend implements RaftNode {
@@ -391,4 +391,25 @@ export class RaftBackend implements RaftNode {
   #opened(): LevelDisk {
     return this.#keeper.disk;
   }
+}
+
+/** The state as it is on disk, without a restore that may be under way in it. @throws StorageError `not-active` */
+async function stateSnapshot(disk: LevelDisk, peers: readonly PeerInfo[]): Promise<StateSnapshot> {
+  const view = disk.view();
+  const { applied, appliedTerm, term } = view.meta;
+  if (applied === 0) {
+    await view.close();
+    throw new StorageError('not-active', 'there is no state yet');
+  }
+  const clusterId = disk.identity?.clusterId ?? '';
+  const header = { clusterId, index: applied, term: appliedTerm, leaderTerm: term, members: view.members };
+  return {
+    clusterId,
+    index: applied,
+    term: appliedTerm,
+    peers,
+    contents: () => encodeSnapshot(header, view.pages()),
+    pages: () => view.pages(),
+    close: () => view.close(),
+  };
 }

@@ -6,17 +6,16 @@ import type { LevelDisk } from '../disk/level-disk.ts';
 import { isOnly } from '../disk/members.ts';
 import type { ClusterLinks } from './cluster-links.ts';
 import type { Conditions } from './conditions.ts';
-import type { HaRole, LeadEnd } from './ha-role.ts';
+import type { HaRole, LeadEnd } from './leadership/ha-role.ts';
 import type { CommitFigures } from './node-figures.ts';
 import { notActive, noLeader } from './node-errors.ts';
-import { watchPauses } from './pauses.ts';
-import type { RecoveryParts } from './peers-file.ts';
-import type { PendingWrites } from './pending-writes.ts';
-import type { DriverHooks, Standing } from './driver-hooks.ts';
-import { RaftDriver } from './raft-driver.ts';
-import type { RaftWatch } from './raft-times.ts';
-import type { ReadRounds } from './read-rounds.ts';
-import { SnapshotExchange } from './snapshot-exchange.ts';
+import type { RecoveryParts } from './recovery/peers-file.ts';
+import type { PendingWrites } from './requests/pending-writes.ts';
+import type { DriverHooks, Standing } from './driver/raft-driver.ts';
+import { RaftDriver } from './driver/raft-driver.ts';
+import type { RaftWatch } from './driver/raft-times.ts';
+import type { ReadRounds } from './requests/read-rounds.ts';
+import { SnapshotExchange } from './snapshots/snapshot-exchange.ts';
 import { ELECTION_TICKS, HEARTBEAT_TICKS, type Timing } from './timing.ts';
 
 /** The bytes of one append, and of one group of proposals. */
@@ -406,4 +405,22 @@ export class RaftSession {
       this.#log.warn('the disk works again');
     }
   }
+}
+
+/**
+ * A process that is paused, or gets no processor, finds its disk stuck and its clock wrong afterwards. The log names
+ * the pause, so that nobody looks at disk and clock first.
+ *
+ * @returns `tick`, which first tells of a pause that is long enough for that
+ */
+function watchPauses(clock: Clock, log: Log, { stuckMs }: Timing, tick: () => void): () => void {
+  let tickedMs = clock.monotonicMs();
+  return () => {
+    const nowMs = clock.monotonicMs();
+    const pauseMs = Math.round(nowMs - tickedMs);
+    tickedMs = nowMs;
+    if (pauseMs > stuckMs)
+      log.warn('this process stood still: it was paused, had no processor, or was busy', { pauseMs });
+    tick();
+  };
 }

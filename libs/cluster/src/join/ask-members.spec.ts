@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { systemClock } from '@coffer/kernel';
-import { objectionsTo } from '../host/member-survey.ts';
+import { objectionsTo } from '../host/recovery/member-survey.ts';
 import { askMembers } from './ask-members.ts';
 
 const servers: Server[] = [];

@@ -1,7 +1,7 @@
 import type { Clock } from '@coffer/kernel';
 import type { NodeAddress } from '@coffer/storage';
 import type { JoinTarget } from '../cluster.ts';
-import type { Survey, Witness } from '../host/member-survey.ts';
+import type { Survey, Witness } from '../host/recovery/member-survey.ts';
 import { JoinError } from './join-error.ts';
 import { askWhereabouts } from './whereabouts.ts';
 

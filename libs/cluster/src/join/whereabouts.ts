@@ -1,7 +1,7 @@
 import { within } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import type { JoinTarget } from '../cluster.ts';
-import type { LogEnd } from '../host/member-survey.ts';
+import type { LogEnd } from '../host/recovery/member-survey.ts';
 import { JoinError } from './join-error.ts';
 import { fieldsOf, text } from './join-wire.ts';
 import { askNode } from './leader-http.ts';
