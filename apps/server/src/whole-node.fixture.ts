@@ -4,7 +4,7 @@ import type { Located } from '@coffer/core-api';
 import { Pipeline, RequestsInFlight } from '@coffer/core-pipeline';
 import type { Rendered } from '@coffer/core-pipeline';
 import { Secret, silentLog, systemClock, systemRandom } from '@coffer/kernel';
-import type { Clock, MaybePromise } from '@coffer/kernel';
+import type { Clock } from '@coffer/kernel';
 import { Metrics } from '@coffer/metrics';
 import { CofferNode } from '@coffer/node';
 import { NEVER_ABORTED } from '@coffer/sdk';
@@ -22,7 +22,7 @@ export interface WholeNode {
   readonly rootToken: string;
   readonly pipeline: Pipeline;
   /** @param token '' for none */
-  readonly handle: (located: Located, token: string, operation: Operation, data: Data) => MaybePromise<Rendered>;
+  readonly handle: (located: Located, token: string, operation: Operation, data: Data) => Promise<Rendered>;
   /** For `afterAll`. */
   readonly close: () => Promise<void>;
 }

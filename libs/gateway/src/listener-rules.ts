@@ -1,5 +1,3 @@
-import { whenReady } from '@coffer/kernel';
-import type { MaybePromise } from '@coffer/kernel';
 import { namespacePathOf } from '@coffer/core-api';
 import type { Located, Namespaces } from '@coffer/core-api';
 import { ROOT_NAMESPACE, RequestError, badRequest } from '@coffer/sdk';
@@ -27,32 +25,28 @@ const REPLICATION_STATUS = /^sys\/replication\/(?:dr\/|performance\/)?status\/?$
  *
  * @throws RequestError `bad-request` for a token that is too long; `not-found` for a hidden path; `sealed`
  */
-export function locateWithin(
+export async function locateWithin(
   { chrootNamespace, tokenBytesMax, hidesReplicationStatus }: ListenerRules,
   namespaces: Namespaces,
   { headers }: Pick<Exchange, 'headers'>,
   path: string,
-): MaybePromise<Located> {
+): Promise<Located> {
   if (tokenBytesMax !== undefined && (tokenOf(headers)?.length ?? 0) > tokenBytesMax)
     throw badRequest(`authentication token exceeds maximum allowed header size of ${String(tokenBytesMax)} bytes`);
   const header = headerText(headers['x-vault-namespace']) ?? '';
   const located =
     chrootNamespace === undefined
-      ? namespaces.resolve(header, path)
-      : locateInChroot(namespaces, chrootNamespace + namespacePathOf(header), path);
-  if (!hidesReplicationStatus) return located;
-  return whenReady(located, (place) => {
-    if (REPLICATION_STATUS.test(place.path)) throw new RequestError('not-found');
-    return place;
-  });
+      ? await namespaces.resolve(header, path)
+      : await locateInChroot(namespaces, chrootNamespace + namespacePathOf(header), path);
+  if (hidesReplicationStatus && REPLICATION_STATUS.test(located.path)) throw new RequestError('not-found');
+  return located;
 }
 
-function locateInChroot(namespaces: Namespaces, named: string, path: string): MaybePromise<Located> {
+async function locateInChroot(namespaces: Namespaces, named: string, path: string): Promise<Located> {
   if (STATUS_PATHS.has(path)) return { namespace: ROOT_NAMESPACE, path };
-  return whenReady(namespaces.resolve(named, path), (place) => {
-    // A sealed node knows no namespaces, and would serve `sys/init` and `sys/unseal` as the root's.
-    if (place.namespace.id === ROOT_NAMESPACE.id) throw new RequestError('sealed');
-    if (HA_STATUS.test(place.path)) throw new RequestError('unsupported-path');
-    return place;
-  });
+  const place = await namespaces.resolve(named, path);
+  // A sealed node knows no namespaces, and would serve `sys/init` and `sys/unseal` as the root's.
+  if (place.namespace.id === ROOT_NAMESPACE.id) throw new RequestError('sealed');
+  if (HA_STATUS.test(place.path)) throw new RequestError('unsupported-path');
+  return place;
 }

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import { AssertionFailure, Secret, isPromise, whenReady } from '@coffer/kernel';
-import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
+import { AssertionFailure, Secret } from '@coffer/kernel';
+import type { Clock, Log, Random } from '@coffer/kernel';
 import { DEFAULT_JSON_LIMITS, NEVER_ABORTED, ROOT_NAMESPACE, RequestError, badRequest, isStreamed } from '@coffer/sdk';
 import type { BodyStream, Connection, Operation, Request } from '@coffer/sdk';
 import type { Located, Meter, Namespaces } from '@coffer/core-api';
@@ -69,10 +69,10 @@ export interface HandlerDeps {
   readonly meter?: Meter;
 }
 
-/** Operations that have a body. */
-
 const EMPTY = Object.freeze(Object.create(null) as Record<string, unknown>);
 const NO_HEADERS: Rendered['headers'] = EMPTY as Rendered['headers'];
+
+const PREFLIGHT: Rendered = { status: 200, headers: { 'cache-control': 'no-store' }, body: undefined };
 
 /** A body, as it came and as it is read. */
 interface Body {
@@ -116,9 +116,7 @@ export class RequestHandler {
       return;
     }
     if (client && !client.trusted) this.#getToKnow(exchange, client);
-    const { origin } = exchange.headers;
-    if (this.deps.cors && origin) this.#serveToPage(exchange, this.deps.cors, origin);
-    else this.#serve(exchange);
+    void this.#respond(exchange);
   }
 
   /** After an answer to who brought a token, until one was good; never in the way of a request. */
@@ -140,64 +138,49 @@ export class RequestHandler {
     judge().catch((error: unknown) => this.deps.log.debug('a connection stays a stranger', { error }));
   }
 
-  #serveToPage(exchange: Exchange, cors: CorsRules, origin: string): void {
-    let heard = NO_HEADERS;
-    const judge = async (): Promise<Rendered | undefined> => {
-      const verdict = await cors.judge(origin);
-      if (verdict === undefined) return undefined;
-      const requested = headerText(exchange.headers['access-control-request-method']);
-      const { headers, preflight } = corsAnswer(verdict, origin, exchange.method, requested);
-      heard = headers;
-      return preflight ? { status: 200, headers: { 'cache-control': 'no-store' }, body: undefined } : undefined;
-    };
-    const judged = judge();
-    this.means.bodies.abandoned.follow(exchange, judged, this.deps.pipeline);
-    judged.then(
-      (rendered) => {
-        if (rendered) this.#send(exchange, rendered, heard);
-        else this.#serve(exchange, heard);
-      },
-      (error: unknown) => this.#reject(exchange, error),
-    );
+  async #respond(exchange: Exchange): Promise<void> {
+    const work = this.#responseTo(exchange);
+    this.means.bodies.abandoned.follow(exchange, work, this.deps.pipeline);
+    const { rendered, corsHeaders } = await work;
+    this.#send(exchange, rendered, corsHeaders);
   }
 
-  /** @param more headers for the answer, whatever that is */
-  #serve(exchange: Exchange, more = NO_HEADERS): void {
-    let done: MaybePromise<Rendered>;
+  async #responseTo(
+    exchange: Exchange,
+  ): Promise<{ readonly rendered: Rendered; readonly corsHeaders: Rendered['headers'] }> {
+    let corsHeaders = NO_HEADERS;
     try {
-      done = this.#answer(exchange);
+      const { origin } = exchange.headers;
+      const verdict = origin ? await this.deps.cors?.judge(origin) : undefined;
+      if (origin && verdict !== undefined) {
+        const requested = headerText(exchange.headers['access-control-request-method']);
+        const { headers, preflight } = corsAnswer(verdict, origin, exchange.method, requested);
+        corsHeaders = headers;
+        if (preflight) return { rendered: PREFLIGHT, corsHeaders };
+      }
+      return { rendered: await this.#answer(exchange), corsHeaders };
     } catch (error) {
-      this.#reject(exchange, error, more);
-      return;
-    }
-    if (!isPromise(done)) this.#send(exchange, done, more);
-    else {
-      this.means.bodies.abandoned.follow(exchange, done, this.deps.pipeline);
-      done.then(
-        (rendered) => this.#send(exchange, rendered, more),
-        (error: unknown) => this.#reject(exchange, error, more),
-      );
+      return { rendered: await this.#reject(exchange, error), corsHeaders };
     }
   }
 
-  /** Responds to a request that has not reached the pipeline, once that is audited. */
-  #reject(exchange: Exchange, error: unknown, more = NO_HEADERS): void {
-    if (error instanceof AssertionFailure) throw error;
-    const told = error instanceof RequestError ? error : new RequestError('internal', undefined, { cause: error });
-    // What is expected to fail now and then writes no line: a stranger could have it written without end.
-    if (told.code === 'internal')
-      this.deps.log.error('a request failed before it was understood', { cause: told.cause });
+  /** The response to a request that has not reached the pipeline, once that is audited. */
+  async #reject(exchange: Exchange, thrown: unknown): Promise<Rendered> {
+    if (thrown instanceof AssertionFailure) throw thrown;
     const { pipeline, log } = this.deps;
-    void rejectedRequest(exchange, this.deps, this.options)
-      .then((request) => pipeline.auditRejected(request, told))
-      .catch((cause: unknown) => {
-        if (cause instanceof AssertionFailure) throw cause;
-        log.debug('a rejected request could not be audited', { error: cause });
-      })
-      .then(() => this.#send(exchange, renderFailure(told), more));
+    const error = thrown instanceof RequestError ? thrown : new RequestError('internal', undefined, { cause: thrown });
+    // What is expected to fail now and then writes no line: anybody could have it written without end.
+    if (error.code === 'internal') log.error('a request failed before it was understood', { cause: error.cause });
+    try {
+      await pipeline.auditRejected(await rejectedRequest(exchange, this.deps, this.options), error);
+    } catch (cause) {
+      if (cause instanceof AssertionFailure) throw cause;
+      log.debug('a rejected request could not be audited', { error: cause });
+    }
+    return renderFailure(error);
   }
 
-  #answer(exchange: Exchange): MaybePromise<Rendered> {
+  async #answer(exchange: Exchange): Promise<Rendered> {
     const target = parseTarget(exchange.target);
     if (target.redirect !== undefined) return redirectTo(target.redirect, exchange.method);
     const operation = operationOf(exchange.method, target);
@@ -205,8 +188,8 @@ export class RequestHandler {
     // A list is of a folder, whose path ends with a slash: policies are written for that.
     const isList = operation === 'list' || operation === 'scan';
     const path = isList && target.path !== '' && !target.path.endsWith('/') ? `${target.path}/` : target.path;
-    const located = locateWithin(this.options, this.deps.namespaces, exchange, path);
-    return whenReady(located, (place) => this.#answerAt(exchange, { ...place, query: target.query }, operation));
+    const located = await locateWithin(this.options, this.deps.namespaces, exchange, path);
+    return this.#answerAt(exchange, { ...located, query: target.query }, operation);
   }
 
   async #answerWellKnown(exchange: Exchange, { path: name, query }: ParsedTarget, does: Operation): Promise<Rendered> {
@@ -216,7 +199,7 @@ export class RequestHandler {
     return this.#answerAt(exchange, { namespace: ROOT_NAMESPACE, path, query }, does);
   }
 
-  #answerAt(exchange: Exchange, target: Target, operation: Operation): MaybePromise<Rendered> {
+  async #answerAt(exchange: Exchange, target: Target, operation: Operation): Promise<Rendered> {
     if (!hasFieldsInBody(operation, target.path, exchange.headers))
       return this.#run(exchange, target, operation, undefined);
     const form = this.deps.pipeline.bodyForm(target.namespace, target.path);
@@ -226,18 +209,15 @@ export class RequestHandler {
       this.#trustIfKnown(exchange);
       return this.#run(exchange, target, operation, undefined, exchange.bodyStream());
     }
-    return whenReady(this.#collect(exchange, target), (body) => {
-      if (form === 'raw') return this.#run(exchange, target, operation, { bytes: body, data: EMPTY });
-      const limits = this.options.jsonLimits ?? DEFAULT_JSON_LIMITS;
-      const measured = measureBody(exchange, body, limits, form === 'any-patch');
-      const run = (): MaybePromise<Rendered> =>
-        this.#run(exchange, target, operation, { bytes: body, data: measured.parse() });
-      if (measured.members <= GUEST_MEMBERS_MAX) return run();
-      return this.#unlessGuest(exchange, tooManyMembersForGuest()).then(run);
-    });
+    const body = await this.#collect(exchange, target);
+    if (form === 'raw') return this.#run(exchange, target, operation, { bytes: body, data: EMPTY });
+    const limits = this.options.jsonLimits ?? DEFAULT_JSON_LIMITS;
+    const measured = measureBody(exchange, body, limits, form === 'any-patch');
+    if (measured.members > GUEST_MEMBERS_MAX) await this.#unlessGuest(exchange, tooManyMembersForGuest());
+    return this.#run(exchange, target, operation, { bytes: body, data: measured.parse() });
   }
 
-  #collect(exchange: Exchange, target: Target): MaybePromise<Uint8Array> {
+  #collect(exchange: Exchange, target: Target): Promise<Uint8Array> {
     const fromBytes = guestBodyBytesMax(this.deps.pipeline.sealed);
     const permit = (): Promise<void> => this.#unlessGuest(exchange, bodyTooLargeForGuest(fromBytes), target);
     return exchange.body(this.options, { fromBytes, permit });
@@ -259,13 +239,13 @@ export class RequestHandler {
     }
   }
 
-  #run(
+  async #run(
     exchange: Exchange,
     target: Target,
     operation: Operation,
     body: Body | undefined,
     bodyStream?: BodyStream,
-  ): MaybePromise<Rendered> {
+  ): Promise<Rendered> {
     const { headers } = exchange;
     const { clock, random, pipeline } = this.deps;
     const { chrootNamespace, redacts } = this.options;
@@ -305,14 +285,11 @@ export class RequestHandler {
       slot: undefined,
     };
     const holdsKeys = pipeline.sealed;
-    const done =
-      redacts && isRedactable(request) ? answerRedacted(pipeline, request, redacts) : pipeline.handle(request);
-    if (!body || !holdsKeys) return done;
-    return whenReady(done, (rendered) => {
-      // Shares come to a sealed node, and freed memory keeps its bytes until something else needs the place.
-      body.bytes.fill(0);
-      return rendered;
-    });
+    const isRedacted = redacts && isRedactable(request);
+    const rendered = await (isRedacted ? answerRedacted(pipeline, request, redacts) : pipeline.handle(request));
+    // Shares come to a sealed node, and freed memory keeps its bytes until something else needs the place.
+    if (holdsKeys) body?.bytes.fill(0);
+    return rendered;
   }
 
   /** Whether the clients of new connections are to be asked for certificates. */

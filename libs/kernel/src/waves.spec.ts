@@ -1,5 +1,5 @@
 import { systemClock } from './clock.ts';
-import { Waves, isInWave } from './waves.ts';
+import { Waves } from './waves.ts';
 
 const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
@@ -33,19 +33,6 @@ describe('waves', () => {
     expect(begun).toEqual([]);
     await nextTurn();
     expect(begun).toEqual(['a1', 'b1', 'a2']);
-  });
-
-  it.each([
-    [1, false],
-    [2, true],
-  ])('of %d have their members give way to each other: %s', async (count, givesWay) => {
-    const waves = new Waves();
-    const seen: boolean[] = [];
-    for (let member = 0; member < count; member++)
-      waves.join('a', () => void Promise.resolve().then(() => seen.push(isInWave())));
-    await nextTurn();
-    expect(seen).toEqual(Array.from({ length: count }, () => givesWay));
-    expect(isInWave()).toBe(false);
   });
 
   it('leave the loop to others after 32 members', async () => {

@@ -9,18 +9,11 @@ const WAVE_MS_MAX = 8;
 /** Of what the dearest wave cost, so much still counts after each cheaper one. */
 const COST_KEPT = 0.8;
 
-let isUnderWay = false;
-
-/**
- * Whether several requests are worked on in step just now. Each gives way to the others then, by one promise, before a
- * large piece of code: all of them run that piece while it is in the processor's caches.
- */
-export const isInWave = (): boolean => isUnderWay;
-
 /**
  * Begins the requests together that came in one turn of the event loop. The code of a request is larger than the
  * processor's caches: one request after the other loads all of it anew, and costs up to twice as much (cohort
- * scheduling; Larus and Parkes 2002). No request waits for others to come.
+ * scheduling; Larus and Parkes 2002). Each `await` then lets the others of the batch catch up. No request waits for
+ * others to come.
  */
 export class Waves {
   readonly #clock: Clock;
@@ -54,7 +47,6 @@ export class Waves {
       const fitting = Math.max(1, Math.floor(WAVE_MS_MAX / this.#dearestMs));
       members = Math.min(this.#waiting.length, MEMBERS_MAX, fitting);
       beganMs = this.#clock.monotonicMs();
-      isUnderWay = members > 1;
       for (let count = 0; count < members; count++) this.#waiting.shift()?.();
     });
     // Between the two Node runs all promises that the members settle: that is most of their work.
@@ -62,7 +54,6 @@ export class Waves {
   }
 
   #end(eachMs: number): void {
-    isUnderWay = false;
     this.#dearestMs = Math.max(eachMs, this.#dearestMs * COST_KEPT);
     this.#scheduled = false;
     if (this.#waiting.length > 0) this.#schedule();

@@ -113,7 +113,7 @@ describe('requests that standbys send here', () => {
     const begun: string[] = [];
     const handleForwarded = ({ id }: Request) => {
       begun.push(id);
-      return { status: 204, headers: {}, body: undefined };
+      return Promise.resolve({ status: 204, headers: {}, body: undefined });
     };
     serveForwarded(channel, { handleForwarded }, systemClock, {} as BodyStreams, new FrontLimits());
     const ask = (id: string, isStranger: boolean, signal = NEVER_ABORTED): Promise<unknown> => {

@@ -1,4 +1,4 @@
-import { clientNetwork, isPromise } from '@coffer/kernel';
+import { clientNetwork } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import { ForwardError } from '@coffer/cluster';
 import type { ForwardChannel, ForwardErrorCode } from '@coffer/cluster';
@@ -129,8 +129,7 @@ export function serveForwarded(
     } else if (!turns.begin(false)) await new Promise<void>((go) => turns.wait(false, address, go));
     signal.throwIfAborted();
     const exchange = exchangeWith(streams, from, signal);
-    const rendered = pipeline.handleForwarded(arrived.read(signal, exchange, from));
-    const answer = isPromise(rendered) ? await rendered : rendered;
+    const answer = await pipeline.handleForwarded(arrived.read(signal, exchange, from));
     return encodeAnswer(answer ?? { status: NOT_ACTIVE, headers: {}, body: undefined }, exchange);
   };
   channel.serve(KIND, serve);

@@ -77,6 +77,7 @@ export interface RequestContext {
    */
   leaseTerms(terms: Pick<GrantTerms, 'ttlSeconds' | 'maxTtlSeconds'>): LeaseEnd;
   /** @deprecated Has no effect: responses are not cached. */
+  // eslint-disable-next-line tidy/unread-member -- existing engines call it
   validUntil(endMs: number): void;
   /**
    * For logins that learn only from a server outside whose password they try: a directory finds one user by several

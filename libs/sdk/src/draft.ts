@@ -1,3 +1,4 @@
+/* eslint-disable tidy/unread-member -- existing engines declare these */
 import type { MaybePromise } from '@coffer/kernel';
 import type { Caller, RequestContext } from './context.ts';
 import type { MountContext, SystemView } from './engine.ts';

@@ -31,6 +31,7 @@ export interface OperationDeclaration<E, F extends Fields> {
    */
   readonly onlyStores?: true;
   /** @deprecated Has no effect: `handler` serves every request. */
+  // eslint-disable-next-line tidy/unread-member -- existing engines declare it
   readonly draft?: Draftable;
   /** Statuses that it can answer, with the shape of the answer, for OpenAPI and the contract suite. */
   readonly responses?: Readonly<Record<number, { readonly description: string; readonly fields?: Fields }>>;

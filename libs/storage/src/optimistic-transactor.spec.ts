@@ -1,4 +1,3 @@
-import { Waves } from '@coffer/kernel';
 import { StorageError } from './backend.ts';
 import type { AppliedListener, WriteBatch, WriteResult } from './backend.ts';
 import { InmemBackend } from './inmem/inmem-backend.ts';
@@ -113,12 +112,6 @@ describe('a transaction', () => {
     expect(await transactor.run((tx) => tx.list('a/'))).toEqual(['2', '3']);
   });
 
-  it('answers at once where nothing has to wait', () => {
-    const transactor = new OptimisticTransactor(new Store(), ACTIVE);
-    expect(transactor.attempt((tx) => tx.get('a'))).toBeUndefined();
-    expect(transactor.attempt(() => 7)).toBe(7);
-  });
-
   it('writes nothing when it fails, and says why', async () => {
     const store = new Store();
     const transactor = new OptimisticTransactor(store, ACTIVE);
@@ -160,7 +153,7 @@ describe('transactions at once', () => {
     expect(await transactor.run(async (tx) => text(await tx.get('counter')))).toBe('1000');
   });
 
-  it('of a wave all run before one commits, and lose no update', async () => {
+  it('that begin together all run before one commits, and lose no update', async () => {
     const store = new Store();
     const transactor = new OptimisticTransactor(store, ACTIVE);
     const read: number[] = [];
@@ -169,11 +162,9 @@ describe('transactions at once', () => {
       read.push(count);
       tx.put('counter', bytes(count + 1));
     };
-    const waves = new Waves();
-    await Promise.all([1, 2, 3].map(() => new Promise((done) => waves.join('', () => done(transactor.run(add))))));
+    await Promise.all([1, 2, 3].map(() => transactor.run(add)));
     expect(read.slice(0, 3)).toEqual([0, 0, 0]);
     expect(text(store.get('counter'))).toBe('3');
-    await turns(1);
   });
 
   it('refuse write skew: two who each see the other on duty cannot both leave', async () => {

@@ -1,4 +1,3 @@
-import { isInWave, isPromise } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { StorageError } from './backend.ts';
 import { ChangeRecord, inRange } from './change-record.ts';
@@ -9,13 +8,6 @@ import { ATTEMPTS_MAX } from './transaction.ts';
 import type { Transaction, Transactor } from './transaction.ts';
 
 type Body<T> = (tx: Transaction) => MaybePromise<T>;
-
-interface Attempt<T> {
-  readonly tx: RunningTransaction;
-  /** The state that its first read saw, or a newer one. */
-  readonly began: number;
-  readonly result: MaybePromise<T>;
-}
 
 /** What a transaction is overtaken on that began longer ago than changes are remembered. */
 const ANYTHING = '';
@@ -62,85 +54,53 @@ export class OptimisticTransactor implements Transactor {
     this.#unsubscribe();
   }
 
-  run<T>(body: Body<T>): Promise<T> {
-    try {
-      return Promise.resolve(this.attempt(body));
-    } catch (error) {
-      return Promise.reject(error as Error);
-    }
-  }
-
-  attempt<T>(body: Body<T>): MaybePromise<T> {
-    const attempt = this.#begin(body);
-    const { tx, began, result } = attempt;
-    // A body that waited for nothing ran within one turn: no other batch was applied meanwhile.
-    const isCurrent = !isPromise(result) && began === this.#changes.now;
-    if (isCurrent && !tx.dirty) {
-      this.#changes.end();
-      return result;
-    }
-    // In a wave all run their bodies first, then all commit.
-    if (isCurrent && !isInWave() && this.#mustWait(tx, false) === undefined) {
-      this.#changes.end();
-      return this.#commit(tx).then(() => result);
-    }
-    return this.#finish(attempt, body);
-  }
-
-  #begin<T>(body: Body<T>): Attempt<T> {
-    if (this.#closed) throw closed();
-    const state = this.#ha.state();
-    const tx = new RunningTransaction(this.#backend, state.role === 'active' ? state.epoch : undefined);
-    const began = this.#changes.begin();
-    try {
-      return { tx, began, result: body(tx) };
-    } catch (error) {
-      this.#changes.end();
-      throw error;
-    }
-  }
-
-  async #finish<T>(first: Attempt<T>, body: Body<T>): Promise<T> {
-    let attempt = first;
+  async run<T>(body: Body<T>): Promise<T> {
     let leave: (() => void) | undefined;
     try {
       for (let count = 1; ; count++) {
-        const contended = await this.#settle(attempt, leave !== undefined);
-        if (contended === undefined) return await attempt.result;
+        const attempt = await this.#attempt(body, leave !== undefined);
+        if ('result' in attempt) return attempt.result;
         if (count >= ATTEMPTS_MAX) throw new StorageError('conflict', 'a transaction was overtaken too often');
-        leave ??= await this.#queue(contended);
+        leave ??= await this.#queue(attempt.contended);
         // How the other's commit ends is its own business.
-        await this.#onTheirWay.get(contended)?.then(nothing, nothing);
-        attempt = this.#begin(body);
+        await this.#onTheirWay.get(attempt.contended)?.then(nothing, nothing);
       }
     } finally {
       leave?.();
     }
   }
 
-  /** Commits; or tells the key on which it was overtaken. */
-  async #settle(attempt: Attempt<unknown>, isItsTurn: boolean): Promise<string | undefined> {
-    const { tx, result } = attempt;
-    let failure: { readonly error: unknown } | undefined;
+  /** Runs the body once and commits; or names the key on which it was overtaken. */
+  async #attempt<T>(
+    body: Body<T>,
+    isItsTurn: boolean,
+  ): Promise<{ readonly result: T } | { readonly contended: string }> {
+    if (this.#closed) throw closed();
+    const state = this.#ha.state();
+    const tx = new RunningTransaction(this.#backend, state.role === 'active' ? state.epoch : undefined);
+    // The state that its first read sees, or an older one.
+    const began = this.#changes.begin();
+    let ended: { readonly result: T } | { readonly error: unknown };
     try {
-      await result;
+      ended = { result: await body(tx) };
     } catch (error) {
-      failure = { error };
+      ended = { error };
     }
-    // From here to the store's `write` nothing is awaited: what was judged is what is written.
-    const overtaken = this.#overtaken(attempt);
+    // From here to the store's `write` nothing is awaited: what was validated is what is written.
+    const overtaken = this.#overtaken(tx, began);
     this.#changes.end();
     if (this.#closed && (tx.dirty || tx.reads > 0)) throw closed();
-    if (overtaken !== undefined) return overtaken;
+    if (overtaken !== undefined) return { contended: overtaken };
     // Only now: it may have failed over a state that never was.
-    if (failure) throw failure.error;
-    if (!tx.dirty) return undefined;
+    if ('error' in ended) throw ended.error;
+    if (!tx.dirty) return ended;
     const contended = this.#mustWait(tx, isItsTurn);
-    if (contended === undefined) await this.#commit(tx);
-    return contended;
+    if (contended !== undefined) return { contended };
+    await this.#commit(tx);
+    return ended;
   }
 
-  #overtaken({ tx, began }: Attempt<unknown>): string | undefined {
+  #overtaken(tx: RunningTransaction, began: number): string | undefined {
     if (began === this.#changes.now || tx.reads === 0) return undefined;
     // A single read is of one state by itself.
     if (tx.reads === 1 && !tx.dirty) return undefined;
@@ -161,19 +121,17 @@ export class OptimisticTransactor implements Transactor {
     return tx.keysRead.find((key) => this.#queues.has(key));
   }
 
-  #commit(tx: RunningTransaction): Promise<void> {
+  async #commit(tx: RunningTransaction): Promise<void> {
     const { epoch } = tx;
-    if (epoch === undefined) return Promise.reject(new StorageError('not-active', 'only the active node writes'));
+    if (epoch === undefined) throw new StorageError('not-active', 'only the active node writes');
     const ops = tx.ops();
     const written = this.#backend.write({ ops, epoch });
     for (const { key } of ops) this.#onTheirWay.set(key, written);
-    const over = (): void => {
+    try {
+      await written;
+    } finally {
       for (const { key } of ops) if (this.#onTheirWay.get(key) === written) this.#onTheirWay.delete(key);
-    };
-    return written.then(over, (error: unknown) => {
-      over();
-      throw error;
-    });
+    }
   }
 
   /**

@@ -34,8 +34,6 @@ export interface Transactor {
    * standby
    */
   run<T>(body: (tx: Transaction) => MaybePromise<T>): Promise<T>;
-  /** As `run`, but answers at once where neither reading nor writing had to wait: the hot path of reads. */
-  attempt<T>(body: (tx: Transaction) => MaybePromise<T>): MaybePromise<T>;
 }
 
 export const ATTEMPTS_MAX = 64;

@@ -1,5 +1,4 @@
-import { whenReady } from '@coffer/kernel';
-import type { MaybePromise, Secret } from '@coffer/kernel';
+import type { Secret } from '@coffer/kernel';
 import type { Answerer } from '@coffer/gateway';
 import type { BodyForm, Located } from '@coffer/core-api';
 import type { Rendered } from '@coffer/core-pipeline';
@@ -34,11 +33,11 @@ export class SessionAnswers implements Answerer {
     this.#cookies = cookies;
   }
 
-  handle(request: Request): MaybePromise<Rendered> {
+  async handle(request: Request): Promise<Rendered> {
     const isTrial = request.headers[SESSION_HEADER] === 'try';
     // Wrapped, the answer would bring the page its own token, or that of a login that is only tried out.
     const asked = isTrial || tellsOfCaller(request) ? { ...request, isTrial, wrapTtlSeconds: undefined } : request;
-    return whenReady(this.#pipeline.handle(asked), (rendered) => this.#answered(request, rendered));
+    return this.#answered(request, await this.#pipeline.handle(asked));
   }
 
   #answered(request: Request, rendered: Rendered): Rendered {

@@ -1,5 +1,3 @@
-import { whenReady } from '@coffer/kernel';
-import type { MaybePromise } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError, isAllowedFrom } from '@coffer/sdk';
 import type { Connection, JsonObject, Operation, Request } from '@coffer/sdk';
 import type { Transaction, Transactor } from '@coffer/storage';
@@ -88,19 +86,18 @@ export class Authorizer {
   }
 
   /** @throws RequestError `sealed`; `no-route` for a namespace that is gone; `locked` */
-  requireOpen(located: Located): MaybePromise<void> {
+  async requireOpen(located: Located): Promise<void> {
     if (this.#isSealed) throw new RequestError('sealed');
-    if (located.namespace.id !== ROOT_NAMESPACE.id) return this.#deps.namespaces().refuseClosed(located);
+    if (located.namespace.id !== ROOT_NAMESPACE.id) await this.#deps.namespaces().refuseClosed(located);
   }
 
   /** @throws RequestError `missing-token`, `invalid-token`; `permission-denied` outside of the bound CIDRs */
-  authenticate(credentials: Credentials, tx?: Transaction): MaybePromise<TokenEntry> {
-    return whenReady(this.#currentToken(credentials, tx), (token) => {
-      if (!token) throw new RequestError('invalid-token');
-      if (!isAllowedFrom(credentials.request.connection.remoteAddress, token.boundCidrs))
-        throw new RequestError('permission-denied');
-      return token;
-    });
+  async authenticate(credentials: Credentials, tx?: Transaction): Promise<TokenEntry> {
+    const token = await this.#currentToken(credentials, tx);
+    if (!token) throw new RequestError('invalid-token');
+    if (!isAllowedFrom(credentials.request.connection.remoteAddress, token.boundCidrs))
+      throw new RequestError('permission-denied');
+    return token;
   }
 
   /**
@@ -108,14 +105,13 @@ export class Authorizer {
    *
    * @throws RequestError `invalid-token`, or as `requireOpen`, where the token's own namespace is gone or locked
    */
-  principalOf(token: TokenEntry, request: Credentials['request']): MaybePromise<Principal> {
+  async principalOf(token: TokenEntry, request: Credentials['request']): Promise<Principal> {
     const { connection } = request;
-    return whenReady(this.#requireHome(token, request), () =>
-      whenReady(this.#deps.policies().aclFor(token, connection.remoteAddress), (acl) => ({ token, acl, connection })),
-    );
+    await this.#requireHome(token, request);
+    return { token, acl: await this.#deps.policies().aclFor(token, connection.remoteAddress), connection };
   }
 
-  #currentToken({ request, token }: Credentials, tx: Transaction | undefined): MaybePromise<TokenEntry | undefined> {
+  async #currentToken({ request, token }: Credentials, tx: Transaction | undefined): Promise<TokenEntry | undefined> {
     const tokens = this.#deps.tokens();
     // Nothing is stored of an agent's JWT: issuer, registration and ceiling are found by looking it up again.
     if (!token || token.limits) {
@@ -124,18 +120,17 @@ export class Authorizer {
     }
     // Unlike a look-up, this accepts a token whose last use was spent on the request that is being served.
     const isValid = tx
-      ? tokens.stillGood(tx, token)
-      : this.#deps.transactor.attempt((own) => tokens.stillGood(own, token));
-    return whenReady(isValid, (valid) => (valid ? token : undefined));
+      ? await tokens.stillGood(tx, token)
+      : await this.#deps.transactor.run((own) => tokens.stillGood(own, token));
+    return isValid ? token : undefined;
   }
 
-  #requireHome({ namespace }: TokenEntry, request: Located): MaybePromise<void> {
+  async #requireHome({ namespace }: TokenEntry, request: Located): Promise<void> {
     if (namespace.id === ROOT_NAMESPACE.id) return;
     // A batch token is not stored, so it is not revoked with its namespace.
-    return whenReady(this.#deps.namespaces().byId(namespace.id), (home) => {
-      if (!home) throw new RequestError('invalid-token');
-      return isWithin(request.namespace, home) ? undefined : this.requireOpen({ namespace, path: request.path });
-    });
+    const home = await this.#deps.namespaces().byId(namespace.id);
+    if (!home) throw new RequestError('invalid-token');
+    if (!isWithin(request.namespace, home)) await this.requireOpen({ namespace, path: request.path });
   }
 }
 

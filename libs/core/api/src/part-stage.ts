@@ -9,7 +9,7 @@ export type PartStageName = 'rate-limit';
 export interface RoutedRequest {
   readonly request: Request;
   /** Undefined where nothing is mounted. */
-  readonly route?: Route;
+  readonly route?: Route | undefined;
 }
 
 /** What a part says to a request. */

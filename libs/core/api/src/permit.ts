@@ -72,10 +72,6 @@ export class JudgedTransactor implements Transactor {
   run<T>(body: (tx: Transaction) => MaybePromise<T>): Promise<T> {
     return this.#transactor.run(judged(body));
   }
-
-  attempt<T>(body: (tx: Transaction) => MaybePromise<T>): MaybePromise<T> {
-    return this.#transactor.attempt(judged(body));
-  }
 }
 
 function judged<T>(body: (tx: Transaction) => MaybePromise<T>): (tx: Transaction) => MaybePromise<T> {

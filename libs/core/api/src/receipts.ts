@@ -1,4 +1,3 @@
-import type { MaybePromise } from '@coffer/kernel';
 import type { Request } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 
@@ -32,5 +31,5 @@ export interface Receipts {
    * @returns undefined for a request that does not say by what it would be known again
    * @throws RequestError `bad-request`; StorageError
    */
-  open(request: Request, key?: unknown): MaybePromise<Receipt | undefined>;
+  open(request: Request, key?: unknown): Promise<Receipt | undefined>;
 }

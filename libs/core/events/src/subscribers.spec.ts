@@ -21,7 +21,7 @@ function world() {
       ? Promise.resolve({ acl: { maySubscribe: () => true } })
       : Promise.reject(new RequestError('invalid-token'));
   const subscribers = new Subscribers({
-    authorizer: () => ({ requireOpen: () => undefined }),
+    authorizer: () => ({ requireOpen: () => Promise.resolve() }),
     tokens: () => ({ keysOf: () => [] }),
     log: silentLog,
   });

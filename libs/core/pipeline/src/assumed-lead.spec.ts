@@ -3,9 +3,8 @@ import { RequestError } from '@coffer/sdk';
 import type { DefinedIntent, Request } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import { world } from './pipeline-world.fixture.ts';
-import { runStages } from './run-stages.ts';
-import type { Run } from './run.ts';
-import type { StageContext } from './stage.ts';
+import { settle } from './lifecycle.ts';
+import type { AtLeast, Run } from './run.ts';
 
 const WRITE: Partial<Request> = { operation: 'patch' };
 const LOGIN: Partial<Request> = { operation: 'update', path: 'kv/login/ann', token: undefined };
@@ -189,7 +188,7 @@ describe('a write on a node that takes its lead for granted', () => {
   it('is never tried again where its commit is in doubt', async () => {
     const { ask, depose, order, services } = busy();
     depose();
-    Object.assign(services.transactor, { attempt: () => Promise.reject(new StorageError('in-doubt', 'cut off')) });
+    Object.assign(services.transactor, { run: () => Promise.reject(new StorageError('in-doubt', 'cut off')) });
     expect((await ask(WRITE)).status).toBe(503);
     expect(order).not.toContain('forwarded');
   });
@@ -217,10 +216,6 @@ function refusing(code: 'bad-request' | 'invalid-credentials'): () => never {
 
 it('no stage can answer by a state that was not confirmed', async () => {
   const answered = { kind: 'answered', response: undefined, warnings: [], mountType: 'kv' } as const;
-  for (const step of [answered, Promise.resolve(answered)]) {
-    const run = { assumedLead: {} } as Run;
-    expect(await runStages([{ name: 'new', run: () => step }], run, {} as StageContext)).toMatchObject({
-      kind: 'failure',
-    });
-  }
+  const run = { assumedLead: {} } as AtLeast<Run>;
+  expect(await settle(run, Promise.resolve(answered))).toMatchObject({ kind: 'failure' });
 });

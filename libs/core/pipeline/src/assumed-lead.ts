@@ -1,10 +1,9 @@
-import { AssertionFailure, whenReady } from '@coffer/kernel';
-import type { MaybePromise } from '@coffer/kernel';
+import { AssertionFailure } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
 import type { Epoch, Transaction } from '@coffer/storage';
 import type { CoreServices, NodeStatus } from './node-status.ts';
 import { isPassing } from './passing.ts';
-import type { Run } from './run.ts';
+import type { AtLeast, Run, UnsealedRun } from './run.ts';
 
 /*
  * A write that is committed shows that its node led, so it needs no read barrier before it. Until then the request is
@@ -22,8 +21,9 @@ export interface AssumedLead {
 }
 
 /** @returns whether the request goes on without a read barrier */
-export function assumeLead(run: Run, { barrier }: CoreServices, node: NodeStatus): boolean {
+export function assumeLead(run: UnsealedRun, node: NodeStatus): boolean {
   const { declared, request } = run;
+  const { barrier } = run.services;
   if (!declared?.onlyStores) return false;
   // A request that is sent again may be answered by its receipt, and second factors are checked outside of the store.
   if (request.slot?.again || request.headers['x-vault-mfa'] !== undefined) return false;
@@ -34,12 +34,12 @@ export function assumeLead(run: Run, { barrier }: CoreServices, node: NodeStatus
 }
 
 /** @throws StorageError `epoch-lost` for a transaction whose commit would show another reign than the assumed one */
-export function refuseOtherReign({ assumedLead }: Run, { epoch }: Transaction): void {
+export function refuseOtherReign({ assumedLead }: UnsealedRun, { epoch }: Transaction): void {
   if (assumedLead && epoch !== assumedLead.epoch) throw leadLost();
 }
 
 /** The transaction of the request was written. */
-export function leadShown(run: Run): void {
+export function leadShown(run: AtLeast<Run>): void {
   run.assumedLead = undefined;
 }
 
@@ -48,16 +48,15 @@ export function leadShown(run: Run): void {
  *
  * @throws StorageError `epoch-lost`, on which the request goes the whole way again; as `Backend.readBarrier`
  */
-export function confirmLead(run: Run): MaybePromise<void> {
+export async function confirmLead(run: AtLeast<Run>): Promise<void> {
   const { assumedLead } = run;
-  if (!assumedLead) return undefined;
+  if (!assumedLead) return;
   const { epoch, node, barrier } = assumedLead;
   // Without the client's signal: by hanging up it would keep its refusals from the audit, and from its token's uses.
-  return whenReady(barrier.readBarrier(), () => {
-    const ha = node.ha();
-    if (ha.role !== 'active' || ha.epoch !== epoch) throw leadLost();
-    leadShown(run);
-  });
+  await barrier.readBarrier();
+  const ha = node.ha();
+  if (ha.role !== 'active' || ha.epoch !== epoch) throw leadLost();
+  leadShown(run);
 }
 
 /**
@@ -65,7 +64,7 @@ export function confirmLead(run: Run): MaybePromise<void> {
  *
  * @returns the failure that counts
  */
-export async function confirmedFailure(run: Run, error: unknown): Promise<unknown> {
+export async function confirmedFailure(run: AtLeast<Run>, error: unknown): Promise<unknown> {
   const { headers } = run.assumedLead ?? run;
   // Its write may take effect: no error may take its place on which the request would be tried again.
   const isInDoubt = error instanceof StorageError && error.code === 'in-doubt';

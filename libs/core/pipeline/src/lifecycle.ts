@@ -1,55 +1,174 @@
-import type { MaybePromise } from '@coffer/kernel';
-import type { CoreServices } from './node-status.ts';
-import type { Run } from './run.ts';
-import type { Stage, StageContext } from './stage.ts';
-import { unsealed } from './stage.ts';
-import { auditAnswer, auditFailure } from './stages/audit-answer.stage.ts';
-import { auditBefore } from './stages/audit-request.stage.ts';
+import { Secret, assert } from '@coffer/kernel';
+import { timed } from '@coffer/core-api';
+import type { HeldRequest } from '@coffer/core-api';
+import { RequestError } from '@coffer/sdk';
+import { confirmedFailure } from './assumed-lead.ts';
+import type { Answered, Outcome } from './outcome.ts';
+import { isUnsealed, newRun, withCaller } from './run.ts';
+import type { AtLeast, CallerRun, LocatedRun, Run, UnsealedRun } from './run.ts';
+import { isOutcome } from './stage.ts';
+import type { Forward, Passage, StageContext } from './stage.ts';
+import { auditFailure, auditOutcome, auditRejection, auditStart, isRecorded } from './stages/audit.stage.ts';
 import { authorizeCaller } from './stages/authorize.stage.ts';
 import { logInFor, mayDelegate } from './stages/delegated-login.ts';
 import { auditEarlyRejection, auditUncountedRejection } from './stages/early-rejection.ts';
 import { toActiveNode } from './stages/forward.stage.ts';
-import { identifyCaller } from './stages/identify.stage.ts';
-import { locate, refuseUnknown, refuseWriteToFolder, tryTypeFields } from './stages/locate.stage.ts';
+import { identifyCaller, identifyHolder } from './stages/identify.stage.ts';
+import { locate, refuseWriteToFolder, tryTypeFields } from './stages/locate.stage.ts';
 import { refuseClosedNamespace } from './stages/namespace.stage.ts';
-import { ofPart } from './stages/part.stage.ts';
+import { limitRate } from './stages/rate-limit.stage.ts';
 import { recall } from './stages/recall.stage.ts';
-import { refuse } from './stages/refuse.ts';
+import { checkNodePath, serveSealed } from './stages/sealed.stage.ts';
 import { serveRequest } from './stages/serve-request.stage.ts';
-import { answerWhileSealed } from './stages/sealed.stage.ts';
 import { awaitState } from './stages/state.stage.ts';
-import type { Step } from './step.ts';
 
 /**
- * The way of a request, from its path to its answer: docs/lifecycle.md draws these stages and says what each can
- * answer. A stage lets the request go on, answers it, or gives it to the active node.
+ * Takes a request through all stages, from its path to its outcome. docs/lifecycle.md draws them under the same
+ * numbers. A stage lets the request go on, throws, responds, or hands it to the active node. Never rejects.
  */
-export const LIFECYCLE: readonly Stage[] = [
-  { name: 'locate', run: locate, failed: auditUncountedRejection },
-  ofPart('rate-limit'),
-  { name: 'sealed', run: answerWhileSealed, failed: auditEarlyRejection },
-  { name: 'folder', run: refuseWriteToFolder, failed: auditEarlyRejection },
-  { name: 'forward', run: toActiveNode },
-  { name: 'state', run: unsealed(awaitState), failed: auditEarlyRejection },
-  { name: 'recall', run: unsealed(recall), failed: auditEarlyRejection },
-  { name: 'namespace', run: unsealed(refuseClosedNamespace), failed: auditEarlyRejection },
-  {
-    name: 'identify',
-    run: unsealed(identify),
-    failed: refuse,
-    timedAs: 'core.fetch_acl_and_token',
-    isLarge: true,
-  },
-  { name: 'fields', run: tryTypeFields },
-  { name: 'authorize', run: unsealed(authorizeCaller), failed: refuse, timedAs: 'core.check_token', isLarge: true },
-  { name: 'audit-request', run: unsealed(auditBefore) },
-  { name: 'unknown', run: refuseUnknown, failed: auditFailure },
-  { name: 'serve', run: unsealed(serveRequest), failed: auditFailure, isLarge: true },
-  { name: 'audit-answer', run: auditAnswer },
-];
+export async function runLifecycle(run: AtLeast<Run>, context: StageContext): Promise<Passage> {
+  const passage = await settle(run, admit(run, context));
+  if (run.request.isTrial && passage.kind === 'answered' && passage.auth) return endTrial(run, passage);
+  return run.released && isOutcome(passage) ? serveReleased(run, run.released, context) : passage;
+}
 
-/** A login that stands for the token of a request goes the whole way before it. */
-function identify(run: Run, services: CoreServices, context: StageContext): MaybePromise<Step> {
-  if (!mayDelegate(run)) return identifyCaller(run, services, context);
-  return logInFor(run, services, LIFECYCLE, context).then((step) => step ?? identifyCaller(run, services, context));
+/** The stages before the caller is known. */
+async function admit(received: Run, context: StageContext): Promise<Outcome | Forward> {
+  // 1 locate
+  const run = await locateOrReject(received, context);
+  // 2 rate-limit
+  if (isUnsealed(run)) await limitRate(run, context);
+  try {
+    // 3 sealed
+    const forActiveNode = checkNodePath(run, context);
+    if (forActiveNode) return forActiveNode;
+    if (!isUnsealed(run)) return await serveSealed(run, context);
+    // 4 folder
+    refuseWriteToFolder(run);
+    // 5 forward
+    const forwarded = toActiveNode(run, context);
+    if (forwarded) return forwarded;
+    // 6 state
+    const behind = await awaitState(run, context);
+    if (behind) return behind;
+    // 7 recall
+    const former = await recall(run, context);
+    if (former) return former;
+    // 8 namespace
+    await refuseClosedNamespace(run);
+  } catch (error) {
+    throw await rejectEarly(run, error, context);
+  }
+  return serveCaller(run, context, identify);
+}
+
+async function locateOrReject(run: Run, context: StageContext): Promise<LocatedRun> {
+  try {
+    return await locate(run, context);
+  } catch (error) {
+    await auditUncountedRejection(run.request, error, context);
+    throw error;
+  }
+}
+
+/** @returns the error that the client gets */
+async function rejectEarly(run: LocatedRun, thrown: unknown, context: StageContext): Promise<unknown> {
+  const error = await confirmedFailure(run, thrown);
+  if (isUnsealed(run)) await auditEarlyRejection(run, error, context);
+  return error;
+}
+
+type Identify = (run: CallerRun, context: StageContext) => Promise<Forward | undefined>;
+
+/** The stages that authenticate, authorize, audit and serve. */
+async function serveCaller(
+  admitted: UnsealedRun,
+  context: StageContext,
+  identify: Identify,
+): Promise<Outcome | Forward> {
+  const run = withCaller(admitted);
+  try {
+    // 9 identify
+    const forwarded = await timed(context, 'core.fetch_acl_and_token', () => identify(run, context));
+    if (forwarded) return forwarded;
+    // 10 fields
+    tryTypeFields(run);
+    // 11 authorize
+    await timed(context, 'core.check_token', () => authorizeCaller(run));
+  } catch (error) {
+    throw await auditRejection(run, await confirmedFailure(run, error), context);
+  }
+  // 12 audit-request
+  await auditStart(run, context);
+  // Before the handler, which may enable the first audit device.
+  const isAudited = isRecorded(run, run.services);
+  let outcome: Outcome;
+  try {
+    // 13 unknown
+    // 14 serve
+    outcome = await serveRequest(run, context);
+  } catch (error) {
+    throw await auditFailure(run, await confirmedFailure(run, error), context);
+  }
+  // 15 audit-answer
+  if (isAudited) await auditOutcome(run, outcome, context);
+  return outcome;
+}
+
+/** A login that stands for the token of a request passes all stages before it. */
+async function identify(run: CallerRun, context: StageContext): Promise<Forward | undefined> {
+  const forwarded = mayDelegate(run) ? await logInFor(run, (login) => runLifecycle(login, context)) : undefined;
+  return forwarded ?? identifyCaller(run, context);
+}
+
+/** Turns an error into a `Failure`. Nothing leaves here that rests on leadership that was only assumed. */
+export async function settle(run: AtLeast<Run>, stages: Promise<Outcome | Forward>): Promise<Passage> {
+  try {
+    const passage = await stages;
+    if (!run.assumedLead || passage.kind === 'forward') return passage;
+    return { kind: 'failure', error: new Error('a stage answered by a state that was not confirmed') };
+  } catch (error) {
+    return { kind: 'failure', error: await confirmedFailure(run, error), isUnauthenticated: !run.token };
+  } finally {
+    run.receipt?.end();
+  }
+}
+
+/**
+ * Serves a request that a control group has approved, in the place of the one that unwrapped it. That one was rate
+ * limited and brought to this node. Token and policies are checked again: what the token lost meanwhile is not done.
+ */
+function serveReleased(unwrapping: Run, held: HeldRequest, context: StageContext): Promise<Passage> {
+  const { namespace, path, operation, data, wrapTtlSeconds, authorizations, saltedTokenId } = held;
+  const request = { ...unwrapping.request, namespace, path, operation, data, wrapTtlSeconds, token: undefined };
+  const released = newRun(request, unwrapping.nowMs, { authorizations });
+  const stages = async (): Promise<Outcome | Forward> => {
+    const run = await locateOrReject(released, context);
+    if (!isUnsealed(run)) throw new RequestError('sealed');
+    try {
+      await refuseClosedNamespace(run);
+    } catch (error) {
+      throw await rejectEarly(run, error, context);
+    }
+    return serveCaller(run, context, (caller) => identifyHolder(caller, saltedTokenId));
+  };
+  return settle(released, stages());
+}
+
+/**
+ * Revokes the token of a login that was only tried out. No policy and no limit is asked, which might leave it alive,
+ * and a client that has gone does not stop it.
+ *
+ * @returns the outcome, or the failure where the token may live on
+ */
+async function endTrial({ services }: AtLeast<Run>, answered: Answered): Promise<Passage> {
+  assert(services !== undefined && answered.auth !== undefined, 'a login was served');
+  try {
+    const token = await services.tokens.lookup(new Secret(answered.auth.clientToken));
+    // Nothing is stored of a batch token: it is gone with this response.
+    if (token?.type === 'service') await services.tokens.revokeTree(token.saltedId);
+    return answered;
+  } catch (error) {
+    return { kind: 'failure', error };
+  }
 }

@@ -1,5 +1,5 @@
-import { AssertionFailure, LogGate, isPromise, whenReady } from '@coffer/kernel';
-import type { MaybePromise, Secret } from '@coffer/kernel';
+import { AssertionFailure, LogGate } from '@coffer/kernel';
+import type { Secret } from '@coffer/kernel';
 import { BarrierError } from '@coffer/barrier';
 import type { BodyForm, Located } from '@coffer/core-api';
 import { wellKnownPath } from '@coffer/core-mounts';
@@ -10,21 +10,19 @@ import type { HaState } from '@coffer/storage';
 import { classify } from './classify-error.ts';
 import { ForwardPlaces } from './forward-places.ts';
 import type { ForwardSlots } from './forward-slots.ts';
-import { endTrial, isTriedOut } from './end-trial.ts';
-import { LIFECYCLE } from './lifecycle.ts';
+import { runLifecycle } from './lifecycle.ts';
 import type { Outcome, Rendered } from './outcome.ts';
 import { isPassing } from './passing.ts';
 import { redirectTo } from './redirect.ts';
-import { doReleased } from './released-request.ts';
 import { render } from './render.ts';
 import type { RequestObserver } from './request-observer.ts';
-import type { InFlight, RequestsInFlight } from './requests-in-flight.ts';
-import { runStages } from './run-stages.ts';
-import type { Passage, Unanswered } from './run-stages.ts';
-import type { Run } from './run.ts';
+import type { RequestsInFlight } from './requests-in-flight.ts';
+import { newRun } from './run.ts';
+import type { AtLeast, Run } from './run.ts';
 import { isRead } from './runs-where.ts';
 import { Sending, isUnanswered } from './sending.ts';
-import type { StageContext } from './stage.ts';
+import { isOutcome } from './stage.ts';
+import type { StageContext, Unanswered } from './stage.ts';
 import { auditUncountedRejection } from './stages/early-rejection.ts';
 import { isKnownAgain } from './stages/recall.stage.ts';
 import { isKnown, refuseLargeAtOpenPath, saltedIdAtOnce, vouchFor } from './vouching.ts';
@@ -48,7 +46,7 @@ export interface PipelineDeps extends StageContext {
 const LEADER_WAIT_MS_MAX = 10_000;
 
 /**
- * Takes requests through the stages of `LIFECYCLE`. Immutable requests go through once, forwards; where leadership
+ * Takes requests through the stages of `runLifecycle`. Immutable requests go through once, forwards; where leadership
  * moves meanwhile and nothing was written, through the whole way again.
  */
 export class Pipeline {
@@ -59,7 +57,7 @@ export class Pipeline {
   readonly #inFlight: RequestsInFlight;
   readonly #waiting = new WaitingRoom();
   readonly #forwardPlaces = new ForwardPlaces();
-  readonly #strangersFailures: LogGate;
+  readonly #unauthenticatedFailures: LogGate;
 
   constructor({ forwarder, slots, inFlight, observer, ...context }: PipelineDeps) {
     this.#context = context;
@@ -67,11 +65,11 @@ export class Pipeline {
     this.#forwarder = forwarder;
     this.#slots = slots;
     this.#inFlight = inFlight;
-    this.#strangersFailures = new LogGate(context.clock);
+    this.#unauthenticatedFailures = new LogGate(context.clock);
   }
 
   /** Never rejects: every failure is an answer. */
-  handle(request: Request): MaybePromise<Rendered> {
+  handle(request: Request): Promise<Rendered> {
     return this.#through(request, (passage) => this.#again(request, passage));
   }
 
@@ -79,7 +77,7 @@ export class Pipeline {
    * A request that another node sent here because this one is active. Undefined: it is not, and nothing was done; the
    * sender looks for the active node again.
    */
-  handleForwarded(request: Request): MaybePromise<Rendered | undefined> {
+  handleForwarded(request: Request): Promise<Rendered | undefined> {
     return this.#through(request, (passage) => {
       const isUndone = passage.kind === 'forward' || isPassing(passage.error);
       return isUndone ? undefined : this.#failed(request, passage);
@@ -87,78 +85,40 @@ export class Pipeline {
   }
 
   /** @param unanswered what is done where no stage answered */
-  #through<T extends Rendered | undefined>(
+  async #through<T extends Rendered | undefined>(
     request: Request,
-    unanswered: (passage: Unanswered) => MaybePromise<T>,
-  ): MaybePromise<Rendered | T> {
-    const flight = this.#inFlight.add(request, this.#context.clock.nowMs());
-    const begunMs = this.#context.clock.monotonicMs();
-    const run = this.#newRun(request);
-    const answer = (passage: Passage): MaybePromise<Rendered | T> => {
-      if (!isAnswer(passage)) return this.#untilDone(flight, begunMs, run, unanswered(passage));
-      const rendered = withHeaders(run, this.#render(request, passage));
-      this.#done(flight, begunMs, run, rendered);
-      return rendered;
-    };
-    const passage = this.#pass(run);
-    return isPromise(passage) ? passage.then(answer) : answer(passage);
-  }
-
-  /** The whole way; a request that was held until others approved it is done behind the one that unwrapped it. */
-  #pass(run: Run): MaybePromise<Passage> {
-    return whenReady(runStages(LIFECYCLE, run, this.#context), (passage) => {
-      run.receipt?.end();
-      if (isTriedOut(run, passage)) return endTrial(run, passage);
-      return run.released && isAnswer(passage) ? doReleased(run, run.released, this.#context) : passage;
-    });
-  }
-
-  async #untilDone<T extends Rendered | undefined>(
-    flight: InFlight,
-    begunMs: number,
-    run: Run,
-    answered: MaybePromise<T>,
+    unanswered: (passage: Unanswered) => T | Promise<T>,
   ): Promise<Rendered | T> {
-    let rendered: Rendered | T | undefined;
+    const { clock } = this.#context;
+    const begunMs = clock.monotonicMs();
+    const run = newRun(request, clock.nowMs());
+    const flight = this.#inFlight.add(request, run.nowMs);
     try {
-      rendered = await answered;
-      return rendered && withHeaders(run, rendered);
+      const passage = await runLifecycle(run, this.#context);
+      const rendered = isOutcome(passage) ? this.#render(request, passage) : await unanswered(passage);
+      if (!rendered) return rendered;
+      this.#observe(request, run, rendered.status, clock.monotonicMs() - begunMs);
+      return withHeaders(run, rendered);
     } finally {
-      this.#done(flight, begunMs, run, rendered);
+      this.#inFlight.remove(flight);
     }
   }
 
-  /** @param rendered undefined where another node is to answer */
-  #done(flight: InFlight, begunMs: number, { operation, route, path }: Run, rendered: Rendered | undefined): void {
-    this.#inFlight.remove(flight);
-    if (!rendered) return;
+  #observe(request: Request, { operation, route, path }: AtLeast<Run>, status: number, tookMs: number): void {
     this.#observer?.answered({
-      request: flight.request,
+      request,
       operation,
       mount: route?.mount.entry,
       pattern: path?.pattern,
       isLogin: path?.login === true,
-      status: rendered.status,
-      tookMs: this.#context.clock.monotonicMs() - begunMs,
+      status,
+      tookMs,
     });
   }
 
-  #newRun(request: Request): Run {
-    return { request, nowMs: this.#context.clock.nowMs(), warnings: [], operation: request.operation };
-  }
-
   /** Audits a request that was rejected before it reached the pipeline. Resolves also if no device works. */
-  async auditRejected(request: Request, error: RequestError): Promise<void> {
-    const services = this.#context.node.services();
-    if (!services) return;
-    const route = services.router.route(request.namespace, request.path);
-    const run: Run = {
-      ...this.#newRun(request),
-      services,
-      ...(route && { route }),
-      ...(route?.path && { path: route.path }),
-    };
-    await auditUncountedRejection(run, error, this.#context);
+  auditRejected(request: Request, error: RequestError): Promise<void> {
+    return auditUncountedRejection(request, error, this.#context);
   }
 
   /** How a path wants the body of writes. */
@@ -261,8 +221,8 @@ export class Pipeline {
         passage = { kind: 'failure', error };
         continue;
       }
-      const next = await this.#pass({ ...this.#newRun(sending.request), isRepeated: true });
-      if (isAnswer(next)) return this.#render(sending.request, next);
+      const next = await runLifecycle(newRun(sending.request, clock.nowMs(), { isRepeated: true }), this.#context);
+      if (isOutcome(next)) return this.#render(sending.request, next);
       passage = next;
     }
   }
@@ -304,19 +264,15 @@ export class Pipeline {
   /** Anybody can fail again and again while a login's server or the audit is away: such lines would fill the disk. */
   #isNews({ namespace, path, token }: Request, passage: Unanswered, { code }: RequestError): boolean {
     const route = this.#context.node.services()?.router.route(namespace, path);
-    const isOfStranger = token === undefined || (passage.kind === 'failure' && passage.isOfStranger);
-    if (!isOfStranger && !route?.path?.unauthenticated) return true;
-    return this.#strangersFailures.opens(`${code} ${route?.mount.entry.type ?? ''}`);
+    const isUnauthenticated = token === undefined || (passage.kind === 'failure' && passage.isUnauthenticated);
+    if (!isUnauthenticated && !route?.path?.unauthenticated) return true;
+    return this.#unauthenticatedFailures.opens(`${code} ${route?.mount.entry.type ?? ''}`);
   }
 }
 
 /** Those that stages add to whatever the answer is. */
 function withHeaders({ headers }: Run, rendered: Rendered): Rendered {
   return headers ? { ...rendered, headers: { ...rendered.headers, ...headers } } : rendered;
-}
-
-function isAnswer(passage: Passage): passage is Outcome {
-  return passage.kind !== 'forward' && passage.kind !== 'failure';
 }
 
 /**

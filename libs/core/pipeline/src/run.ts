@@ -22,75 +22,139 @@ import type {
 } from '@coffer/sdk';
 import type { AssumedLead } from './assumed-lead.ts';
 import type { CoreServices } from './node-status.ts';
-import type { Outcome } from './outcome.ts';
 import type { WorkDone } from './work-done.ts';
 
-/** What the stages learn about one request on its way; each sets its own part and reads those before. */
+/*
+ * The state of one request in the pipeline, by phase: Run, LocatedRun, UnsealedRun, CallerRun, ServingRun. It is one
+ * object, to which each phase adds its members. A stage takes the type of its phase, so it cannot read what a later one
+ * finds.
+ */
+
+/** A request as it was received. */
 export interface Run {
-  /** As it came, until `locate` gives its path the one spelling. */
+  /** As it came, until `locate` puts its path into canonical form. */
   request: Request;
-  /** Its path ended with a slash as it came. */
-  isFolder?: true;
   /** Wall-clock milliseconds at the start. */
   readonly nowMs: number;
-  services?: CoreServices;
-  /** A path about the node itself: it is served sealed or not, and however old the node's state is. */
-  aboutNode?: true;
-  /** It was judged without a read barrier, and nothing has made up for that yet. */
-  assumedLead?: AssumedLead | undefined;
-  route?: Route;
-  path?: PathDeclaration<unknown>;
-  declared?: OperationDeclaration<unknown, Fields>;
-  fields?: FieldValues<Fields>;
-  /** Why the fields could not be typed; told to who may use the path. */
-  fieldError?: RequestError;
-  readonly warnings: string[];
-  /** A value that the client sent takes no effect: a write has to say so, even if it has no other response. */
-  dropsInput?: boolean;
-  token?: TokenEntry;
-  /** For audit devices alone: the good token that came to a path which needs none, and may act on it. */
-  shownToken?: TokenEntry;
-  acl?: Acl | undefined;
-  /** Those of the token's entity, where audit devices will ask for them. */
-  identityPolicies?: readonly string[];
-  /** `create` told from `update`. */
+  /** That of the request, until `authorize` tells `create` from `update`. */
   operation: Operation;
-  decision?: Decision;
-  /** Of others, for a request that was held until they approved it. */
-  readonly authorizations?: readonly Authorization[];
-  /** The request that this one was sent for: it is done next, and answers. */
-  released?: HeldRequest;
-  /** A login that counts for lockout. */
-  loginAttempt?: LoginAttempt;
-  /** The token that its login has made. */
-  auth?: TokenAuth | undefined;
-  /** Beside those of the answer, whichever node gives it. */
-  headers?: Readonly<Record<string, string>> | undefined;
-  /** The request goes the whole way again: it was counted before. */
-  readonly isRepeated?: true;
-  /** Of a login, by the limit of the role that it has found: it counts once, however often its transaction runs. */
-  roleJudged?: Promise<void>;
+  readonly warnings: string[];
+  /** Added to the response, whichever node gives it. */
+  headers: Readonly<Record<string, string>> | undefined;
+  /** The request is retried after a change of leader: rate limits have counted it. */
+  readonly isRepeated: boolean;
+  /** The approvals of a request that a control group held. */
+  readonly authorizations: readonly Authorization[] | undefined;
+}
+
+/** After `locate`. A mount, path or operation that does not exist is reported only to an authorized caller. */
+export interface LocatedRun extends Run {
+  /** Undefined: the node is sealed. */
+  readonly services: CoreServices | undefined;
+  /** The path ended with a slash as it came. */
+  readonly isFolder: boolean;
+  route: Route | undefined;
+  readonly path: PathDeclaration<unknown> | undefined;
+  readonly declared: OperationDeclaration<unknown, Fields> | undefined;
+  /** A path about the node itself: it is served sealed or not, and however old the node's state is. */
+  readonly aboutNode: boolean;
+  /** Set by `typeFields`. */
+  fields: FieldValues<Fields> | undefined;
+  /** A value that the client sent takes no effect: a write has to say so, even if it has no other response. */
+  dropsInput: boolean;
+}
+
+/** On an unsealed node. */
+export interface UnsealedRun extends LocatedRun {
+  readonly services: CoreServices;
+  /** Set while the request goes without a read barrier, and nothing has made up for that. */
+  assumedLead?: AssumedLead | undefined;
+  /** The idempotency record of a request that can be sent again. */
+  receipt?: Receipt | undefined;
   /** See `AuditEvent.notes`. */
   auditNotes?: unknown[];
-  /** What the client gets, once the audit devices know. */
-  outcome?: Outcome;
-  workDone?: WorkDone;
-  /** The handler may run. */
-  serving?: true;
-  /** What it does outside of the store. */
-  outside?: OutsideWork;
-  /** The token has paid for this request, or cannot. */
-  isUseSettled?: true;
-  /** The token ends with this request, and its leases with it. */
+}
+
+/** From `identify` on. A path that needs no token has no token, ACL or decision. */
+export interface CallerRun extends UnsealedRun {
+  token: TokenEntry | undefined;
+  acl: Acl | undefined;
+  decision: Decision | undefined;
+  /** For audit devices alone: the valid token that came to a path which needs none, and may act on it. */
+  shownToken: TokenEntry | undefined;
+  /** Those of the token's entity, where audit devices will ask for them. */
+  identityPolicies: readonly string[] | undefined;
+  /** Why the fields are invalid; reported only to an authorized caller. */
+  fieldError: RequestError | undefined;
+  /** A use of the token was spent on this request, or cannot be. */
+  isUseSettled: boolean;
+}
+
+/** Its path exists and its fields are valid: engine code may be called, such as `exists`. */
+export interface RoutedRun extends CallerRun {
+  route: Route;
+  readonly path: PathDeclaration<unknown>;
+  fields: FieldValues<Fields>;
+}
+
+/** Authorized and audited: the handler may run. Each optional member is set when the handler first needs it. */
+export interface ServingRun extends RoutedRun {
+  readonly declared: OperationDeclaration<unknown, Fields>;
+  readonly isServing: true;
+  /** The token expires with this request, and its leases with it. */
   isLastUse?: true;
-  /** Judges what its handler writes by itself. */
+  /** A login that counts for lockout. */
+  loginAttempt?: LoginAttempt;
+  /** The rate limit of a login's role counts it once, however often its transaction runs. */
+  roleLimited?: Promise<void>;
+  /** The token that its login has created. */
+  auth?: TokenAuth | undefined;
+  workDone?: WorkDone;
+  /** Its effects on external systems. */
+  outside?: OutsideWork;
+  /** Authorizes what the handler writes in transactions of its own. */
   permit?: Permit;
-  /** Of a request that can be sent again. */
-  receipt?: Receipt | undefined;
-  /** When a lease of the answer begins: the engine was told its end. */
+  /** When a lease of the response begins: the engine was told its end. */
   leaseFromMs?: number;
-  /** Of the mount's gate. */
-  pass?: number;
+  /** The approved request that this one has unwrapped: it is served next, and gives the response. */
+  released?: HeldRequest;
   /** Work after the commit has begun: the node may have other services, or be sealed, when it is done. */
   afterCommit?: true;
 }
+
+/** A run that is at least in phase `R`, and may be further: for what handles its end, wherever that came. */
+export type AtLeast<R extends Run> = R & { [K in Exclude<keyof ServingRun, keyof R>]?: ServingRun[K] | undefined };
+
+export function newRun(
+  request: Request,
+  nowMs: number,
+  more?: Partial<Pick<Run, 'isRepeated' | 'authorizations'>>,
+): Run {
+  return {
+    request,
+    nowMs,
+    operation: request.operation,
+    warnings: [],
+    headers: undefined,
+    isRepeated: more?.isRepeated ?? false,
+    authorizations: more?.authorizations,
+  };
+}
+
+export const isUnsealed = (run: LocatedRun): run is UnsealedRun => run.services !== undefined;
+
+export const withCaller = (run: UnsealedRun): CallerRun =>
+  Object.assign(run, {
+    token: undefined,
+    acl: undefined,
+    decision: undefined,
+    shownToken: undefined,
+    identityPolicies: undefined,
+    fieldError: undefined,
+    isUseSettled: false,
+  });
+
+export const isRouted = (run: CallerRun): run is RoutedRun =>
+  run.route !== undefined && run.path !== undefined && run.fields !== undefined;
+
+export const isServing = (run: AtLeast<RoutedRun>): run is ServingRun => run.isServing === true;

@@ -2,7 +2,7 @@ import { RequestError } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
 import { ForwardFailure } from './forward-failure.ts';
 import type { ForwardSlots } from './forward-slots.ts';
-import type { Unanswered } from './run-stages.ts';
+import type { Unanswered } from './stage.ts';
 
 /** Whether a request that got no answer may be sent again: the active node would know it. */
 export const isUnanswered = (error: unknown): boolean => error instanceof ForwardFailure && error.kind === 'unanswered';

@@ -1,9 +1,7 @@
-import type { Clock, Log, MaybePromise } from '@coffer/kernel';
+import type { Clock, Log } from '@coffer/kernel';
 import type { Meter } from '@coffer/core-api';
-import { RequestError } from '@coffer/sdk';
-import type { CoreServices, NodeStatus } from './node-status.ts';
-import type { Run } from './run.ts';
-import type { Step } from './step.ts';
+import type { NodeStatus } from './node-status.ts';
+import type { Outcome } from './outcome.ts';
 
 /** What stages may look at beside the request. */
 export interface StageContext {
@@ -13,25 +11,28 @@ export interface StageContext {
   readonly meter?: Meter;
 }
 
-/** One stage of a request's way. */
-export interface Stage {
-  /** As docs/lifecycle.md names it. */
-  readonly name: string;
-  readonly run: (run: Run, context: StageContext) => MaybePromise<Step | void>;
-  /** The metric that tells how long it takes. */
-  readonly timedAs?: 'core.fetch_acl_and_token' | 'core.check_token';
-  /** It has much code: the requests of a wave (`Waves`) wait for each other before it. */
-  readonly isLarge?: true;
-  /** What is done when this stage fails. @returns what the client is told */
-  readonly failed?: (run: Run, error: unknown, context: StageContext) => Promise<unknown>;
+/** The active node has to serve the request. */
+export interface Forward {
+  readonly kind: 'forward';
+  /** For the log, where no active node is found. */
+  readonly reason: string;
 }
 
-/** For stages behind the one that answers for sealed nodes: there are services. */
-export function unsealed<T, A extends readonly unknown[]>(
-  stage: (run: Run, services: CoreServices, ...more: A) => T,
-): (run: Run, ...more: A) => T {
-  return (run, ...more) => {
-    if (!run.services) throw new RequestError('sealed');
-    return stage(run, run.services, ...more);
-  };
+export const forward = (reason: string): Forward => ({ kind: 'forward', reason });
+
+/** A stage threw an error. */
+export interface Failure {
+  readonly kind: 'failure';
+  readonly error: unknown;
+  /** No valid token was found for the request until then, whatever it brought along. */
+  readonly isUnauthenticated?: boolean;
 }
+
+/** How a request ended that has no response yet. */
+export type Unanswered = Forward | Failure;
+
+/** How a request's passage through the stages ended. */
+export type Passage = Outcome | Unanswered;
+
+export const isOutcome = (passage: Passage): passage is Outcome =>
+  passage.kind !== 'forward' && passage.kind !== 'failure';

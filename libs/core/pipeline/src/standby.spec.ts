@@ -297,6 +297,7 @@ describe('a read after a write', () => {
     const failed = { status: 412, text: '{"errors":["required index state not present"]}\n' };
     jest.spyOn(w.services.barrier, 'readBarrier').mockReturnValueOnce(new Promise(() => undefined));
     const unconfirmed = w.ask({ requiredState, whenBehind: 'fail' });
+    await new Promise(setImmediate);
     w.timers.at(-1)?.run();
     expect(await unconfirmed).toMatchObject(failed);
     jest.spyOn(w.services.barrier, 'readBarrier').mockRejectedValueOnce(new StorageError('no-leader', 'cut off'));
@@ -308,7 +309,7 @@ describe('a read after a write', () => {
     const requiredState = await written(w, 8);
     w.state.role = 'standby';
     w.order.splice(0);
-    void w.ask({ requiredState, allowStale: true });
+    await w.ask({ requiredState, allowStale: true });
     expect(w.order[0]).toBe('barrier');
   });
 

@@ -192,9 +192,9 @@ describe('the receipt of a request with a key', () => {
 
   it.each(['short', 'with spaces in the middle', 'x'.repeat(256), ['a'.repeat(20), 'b'.repeat(20)]])(
     'is refused for the key %j',
-    (given) => {
+    async (given) => {
       const { service } = world();
-      expect(() => service.open(request({}), given)).toThrow(/Idempotency-Key: expected/);
+      await expect(service.open(request({}), given)).rejects.toThrow(/Idempotency-Key: expected/);
     },
   );
 
@@ -211,7 +211,7 @@ describe('the receipt of a request with a key', () => {
     service.close();
   });
 
-  it('is not asked for where there is neither key nor place', () => {
-    expect(world().service.open(request({}))).toBeUndefined();
+  it('is not asked for where there is neither key nor place', async () => {
+    expect(await world().service.open(request({}))).toBeUndefined();
   });
 });

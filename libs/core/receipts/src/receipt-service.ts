@@ -1,8 +1,7 @@
 import { openEnvelope, sealEnvelope } from '@coffer/barrier';
 import { DueIndex, DueQueue, EMPTY } from '@coffer/core-api';
 import type { Former, Receipt, Receipts } from '@coffer/core-api';
-import { isPromise, whenReady } from '@coffer/kernel';
-import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
+import type { Clock, Log, Random } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
@@ -67,13 +66,13 @@ export class ReceiptService implements Receipts {
     this.deactivate();
   }
 
-  open(request: Request, key?: unknown): MaybePromise<Receipt | undefined> {
+  async open(request: Request, key?: unknown): Promise<Receipt | undefined> {
     const { slot } = request;
     if (key !== undefined) return this.#inTurn(keyPlace(request, key));
     return slot && this.#inTurn(this.#slots.of(slot));
   }
 
-  #inTurn(place: Place): MaybePromise<Receipt> {
+  async #inTurn(place: Place): Promise<Receipt> {
     const before = this.#underWay.get(place.key);
     const { promise, resolve } = Promise.withResolvers<undefined>();
     this.#underWay.set(place.key, promise);
@@ -81,26 +80,23 @@ export class ReceiptService implements Receipts {
       resolve(undefined);
       if (this.#underWay.get(place.key) === promise) this.#underWay.delete(place.key);
     };
-    const failed = (error: unknown): never => {
+    try {
+      await before;
+      return await this.#receiptAt(place, end);
+    } catch (error) {
       end();
       throw error;
-    };
-    try {
-      const receipt = before ? before.then(() => this.#receiptAt(place, end)) : this.#receiptAt(place, end);
-      return isPromise(receipt) ? receipt.catch(failed) : receipt;
-    } catch (error) {
-      return failed(error);
     }
   }
 
-  #receiptAt(place: Place, end: () => void): MaybePromise<Receipt> {
+  async #receiptAt(place: Place, end: () => void): Promise<Receipt> {
     const atMs = this.#deps.clock.nowMs();
     let epoch: Epoch | undefined;
-    const stored = this.#deps.transactor.attempt((tx) => {
+    const found = await this.#deps.transactor.run((tx) => {
       epoch = tx.epoch;
       return tx.getParsed(place.key, decodeReceipt);
     });
-    return whenReady(stored, (found) => ({
+    return {
       former: found && formerOf(place, found),
       keep: (tx, answer) => {
         // Since then another node may have done the same request.
@@ -108,7 +104,7 @@ export class ReceiptService implements Receipts {
         this.#keep(tx, place, atMs, answer);
       },
       end,
-    }));
+    };
   }
 
   #keep(tx: Transaction, place: Place, atMs: number, answer: object | undefined): void {

@@ -27,7 +27,7 @@ function world() {
     tokens,
     policies: { aclFor: nobodysRules },
     identity: { entity: () => undefined, isBarred: () => true },
-    authorizer: { requireOpen: () => undefined, authenticate: nobodysRules, authorize: nobodysRules },
+    authorizer: { requireOpen: () => Promise.resolve(), authenticate: nobodysRules, authorize: nobodysRules },
     clock,
     ttlSecondsMax: 3600,
     apiAddress: API,

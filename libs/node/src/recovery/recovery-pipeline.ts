@@ -1,6 +1,6 @@
 import { Pipeline, render } from '@coffer/core-pipeline';
 import type { PipelineDeps, Rendered } from '@coffer/core-pipeline';
-import type { MaybePromise, Secret } from '@coffer/kernel';
+import type { Secret } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
 import type { RecoveryNode } from './recovery-node.ts';
@@ -18,7 +18,7 @@ export class RecoveryPipeline extends Pipeline {
     this.#node = node;
   }
 
-  override handle(request: Request): MaybePromise<Rendered> {
+  override async handle(request: Request): Promise<Rendered> {
     const isServed = this.#node.sealedRouter.route(request.namespace, request.path)?.path !== undefined;
     if (isServed && request.operation !== 'help') return super.handle(request);
     return render(request, { kind: 'failed', error: new RequestError('unsupported-path', ONLY_RECOVERY) });

@@ -1,11 +1,18 @@
-import { isPromise, onceForEach } from '@coffer/kernel';
-import type { MaybePromise } from '@coffer/kernel';
+import { AssertionFailure, Secret, onceForEach } from '@coffer/kernel';
+import type { Log } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { EngineType, ErrorCode, PathDeclaration } from '@coffer/sdk';
 import type { AuditEvent, AuditedNames, IndirectAccess } from '@coffer/core-api';
+import { classify, timeUnknown } from '../classify-error.ts';
 import type { CoreServices } from '../node-status.ts';
 import type { Answered, Outcome } from '../outcome.ts';
-import type { Run } from '../run.ts';
+import { isPassing } from '../passing.ts';
+import type { AtLeast, CallerRun, UnsealedRun } from '../run.ts';
+import type { StageContext } from '../stage.ts';
+import { spendUseOfRefused } from './use.stage.ts';
+
+/** Audit entries show as much as is known when the request ends. */
+type AuditedRun = AtLeast<UnsealedRun>;
 
 const NO_NAMES: ReadonlySet<string> = new Set();
 
@@ -29,7 +36,7 @@ const requestNamesOf = onceForEach(({ fields, arbitraryFields = false }: PathDec
 const joined = (some = NO_KEYS, more = NO_KEYS): readonly string[] => (more.length === 0 ? some : [...some, ...more]);
 
 /** Every member is named, so that all events have one form: V8 makes and reads those many times faster. */
-function eventOf(run: Run, atMs: number, answered?: Answered, error?: RequestError): AuditEvent {
+function eventOf(run: AuditedRun, atMs: number, answered?: Answered, error?: RequestError): AuditEvent {
   const { path, route } = run;
   const tuning = route?.mount.entry.tuning;
   return {
@@ -61,7 +68,7 @@ function eventOf(run: Run, atMs: number, answered?: Answered, error?: RequestErr
 const UNANSWERED: ReadonlySet<ErrorCode> = new Set(['unsupported-path', 'unsupported-operation', 'not-found']);
 
 /** As in Vault, the reason is the data of the answer, too. No tuning shows it: it may repeat what a client sent. */
-function eventOfFailure(run: Run, atMs: number, error: RequestError): AuditEvent {
+function eventOfFailure(run: AuditedRun, atMs: number, error: RequestError): AuditEvent {
   const event = eventOf(run, atMs, undefined, error);
   if (error.status >= 500 || UNANSWERED.has(error.code)) return event;
   return { ...event, publicResponseKeys: NO_KEYS, response: { data: { error: event.error } } };
@@ -71,39 +78,37 @@ function eventOfFailure(run: Run, atMs: number, error: RequestError): AuditEvent
  * Whether devices write the request down. What every node tells anybody, sealed or not (health, seal, init), is not
  * recorded, as in Vault: strangers would fill the disk with it, and it must answer when no device works.
  */
-export function isRecorded(run: Run, services: CoreServices | undefined): services is CoreServices {
+export function isRecorded(run: AuditedRun, services: CoreServices | undefined): services is CoreServices {
   return services?.audit.enabled === true && !(run.path?.whileSealed && run.path.unauthenticated);
 }
 
 /** No device writes it: the request is not served. @throws RequestError `audit-failed` */
-export function auditRequest(run: Run, services: CoreServices, error?: RequestError): MaybePromise<void> {
-  if (!isRecorded(run, services)) return;
-  return guarded(services.audit.request(eventOf(run, run.nowMs, undefined, error)));
+export async function auditRequest(run: AuditedRun, error?: RequestError): Promise<void> {
+  if (!isRecorded(run, run.services)) return;
+  await written(run.services.audit.request(eventOf(run, run.nowMs, undefined, error)));
 }
 
 /** @param atMs when the request was over, since 1970 @throws RequestError `audit-failed` */
-export function auditResponse(
-  run: Run,
+export async function auditResponse(
+  run: AuditedRun,
   services: CoreServices | undefined,
   outcome: Outcome,
   atMs: number,
-): MaybePromise<void> {
+): Promise<void> {
   if (!isRecorded(run, services) || outcome.kind === 'relayed') return;
   const event = outcome.kind === 'failed' ? eventOfFailure(run, atMs, outcome.error) : eventOf(run, atMs, outcome);
   const accesses = auditedAccesses.get(run);
-  if (!accesses) return guarded(services.audit.response(event));
-  return writeAccesses([...accesses.values()], event, (each) => services.audit.response(each)).then(() =>
-    guarded(services.audit.response(event)),
-  );
+  if (accesses) await writeAccesses([...accesses.values()], event, (each) => services.audit.response(each));
+  await written(services.audit.response(event));
 }
 
 /** The accesses of a request that have their request entries, by operation and path. */
-const auditedAccesses = new WeakMap<Run, Map<string, IndirectAccess>>();
+const auditedAccesses = new WeakMap<AuditedRun, Map<string, IndirectAccess>>();
 /** Devices reject entries while too many wait. */
 const ACCESSES_AT_ONCE = 250;
 
 /** See `CoreRequestContext.auditAccesses`. */
-export async function auditAccesses(run: Run, accesses: readonly IndirectAccess[]): Promise<void> {
+export async function auditAccesses(run: AuditedRun, accesses: readonly IndirectAccess[]): Promise<void> {
   const { services } = run;
   if (!isRecorded(run, services)) return;
   const known = auditedAccesses.get(run) ?? new Map<string, IndirectAccess>();
@@ -118,7 +123,7 @@ export async function auditAccesses(run: Run, accesses: readonly IndirectAccess[
 async function writeAccesses(
   accesses: readonly IndirectAccess[],
   whole: AuditEvent,
-  write: (event: AuditEvent) => MaybePromise<void>,
+  write: (event: AuditEvent) => Promise<void> | void,
 ): Promise<void> {
   const eventFor = ({ mount, path, operation }: IndirectAccess): AuditEvent => ({
     ...whole,
@@ -132,21 +137,131 @@ async function writeAccesses(
     notes: [],
   });
   for (let at = 0; at < accesses.length; at += ACCESSES_AT_ONCE)
-    await Promise.all(
-      accesses.slice(at, at + ACCESSES_AT_ONCE).map(async (access) => guarded(write(eventFor(access)))),
-    );
+    await Promise.all(accesses.slice(at, at + ACCESSES_AT_ONCE).map((access) => written(write(eventFor(access)))));
 }
 
 function textOf(error: RequestError): string {
   return error.clientTexts.join('; ') || error.code;
 }
 
-/** Entries that are written together have one promise, and share this one, too. */
-const failingAsRequest = onceForEach((written: Promise<void>) =>
-  written.catch((cause: unknown) => {
+async function written(entry: Promise<void> | void): Promise<void> {
+  try {
+    await entry;
+  } catch (cause) {
     throw new RequestError('audit-failed', undefined, { cause });
-  }),
-);
+  }
+}
 
-const guarded = (written: MaybePromise<void>): MaybePromise<void> =>
-  isPromise(written) ? failingAsRequest(written) : undefined;
+/**
+ * Before anything is done. A path that helps where no device works (`serveDespiteAuditFailure`) is served all the same,
+ * and logged.
+ *
+ * @throws RequestError `audit-failed`
+ */
+export async function auditStart(run: CallerRun, { log }: StageContext): Promise<void> {
+  try {
+    await auditRequest(run);
+  } catch (error) {
+    if (!run.path?.serveDespiteAuditFailure) throw error;
+    const { id, path } = run.request;
+    log.error('a request was served unrecorded', { requestId: id, path, accessor: run.token?.accessor, error });
+  }
+}
+
+/**
+ * A refused request is recorded, and spends a use of its token like any other.
+ *
+ * @returns what the client is told
+ * @throws RequestError `audit-failed`
+ */
+export async function auditRejection(run: CallerRun, reason: unknown, { node, clock }: StageContext): Promise<unknown> {
+  const { services } = run;
+  const hasEnded = reason instanceof RequestError && reason.code === 'invalid-token';
+  const error = hasEnded && node.knowsTime?.() === false ? timeUnknown() : reason;
+  if (error instanceof RequestError) {
+    // In one turn: devices take both by one write, and searches know them as one by their standing together.
+    await Promise.all([
+      auditRequest(run, error),
+      auditResponse(run, services, { kind: 'failed', error }, clock.nowMs()),
+    ]);
+    await spendUseOfRefused(run);
+  }
+  return error;
+}
+
+/** What came of the request, before its client hears of it. @throws RequestError `audit-failed` */
+export async function auditOutcome(run: AuditedRun, outcome: Outcome, context: StageContext): Promise<void> {
+  try {
+    await auditResponse(run, auditorsOf(run, context), outcome, context.clock.nowMs());
+  } catch (error) {
+    await unrecorded(run, outcome, error, context.log);
+  }
+}
+
+/**
+ * A failure costs a use of the token, too: the batch that would have taken it was not written. It is recorded.
+ *
+ * @returns what the client is told
+ * @throws RequestError `audit-failed`
+ */
+export async function auditFailure(run: CallerRun, error: unknown, context: StageContext): Promise<unknown> {
+  if (error instanceof RequestError && error.code !== 'invalid-token') await spendUseOfRefused(run);
+  if (error instanceof AssertionFailure) return error;
+  try {
+    const outcome = { kind: 'failed', error: classify(error) } as const;
+    await auditResponse(run, auditorsOf(run, context), outcome, context.clock.nowMs());
+  } catch (cause) {
+    if (!isPassing(error)) throw cause;
+    // The next try is recorded by itself, and may be on a node whose devices work.
+    context.log.warn('the end of a try was not recorded', { requestId: run.request.id, error: cause });
+  }
+  return error;
+}
+
+/** Work after the commit may have put other services in the place of these, or sealed the node. */
+function auditorsOf({ afterCommit, services }: AuditedRun, { node }: StageContext): CoreServices | undefined {
+  return afterCommit ? node.services() : services;
+}
+
+/**
+ * What becomes of an answer that no device could record: what the request has made is taken back, a token, a wrapped
+ * answer and what is in it, a lease. They would live on unseen (CVE-2026-46405).
+ *
+ * @throws the failure, unless the path says that its answer must not be lost
+ */
+async function unrecorded(run: AuditedRun, outcome: Outcome, failure: unknown, log: Log): Promise<void> {
+  const fields = { requestId: run.request.id, path: run.request.path };
+  // That the device fails was said with the request.
+  if (run.path?.serveDespiteAuditFailure) return;
+  if (run.path?.answerDespiteAuditFailure) {
+    log.error('an answer that must not be lost was given unrecorded', { ...fields, error: failure });
+    return;
+  }
+  try {
+    if (outcome.kind === 'answered') await takeBack(run, outcome);
+  } catch (error) {
+    log.error('what an answer that nobody gets had made could not be taken back', { ...fields, error });
+  }
+  throw failure;
+}
+
+async function takeBack(run: AuditedRun, outcome: Answered): Promise<void> {
+  const { auth, response } = outcome;
+  const { tokens, leases } = run.services;
+  const made = [
+    auth && (await tokens.lookup(new Secret(auth.clientToken))),
+    // By its accessor: the token may be packed into a JWT.
+    response?.wrapInfo && (await tokens.byAccessor(response.wrapInfo.accessor)),
+  ];
+  for (const entry of made) {
+    // A renewal answers with the token that was there before.
+    const isNew = entry?.type === 'service' && entry.createdMs >= run.nowMs && entry.lastRenewedMs === 0;
+    if (isNew) await tokens.revokeTree(entry.saltedId);
+  }
+  const wrapped = response?.wrapInfo?.wrappedAccessor;
+  const inner = wrapped === undefined ? undefined : await tokens.byAccessor(wrapped);
+  if (inner && inner.createdMs >= run.nowMs) await tokens.revokeTree(inner.saltedId);
+  const leaseId = response?.lease?.id;
+  const lease = leaseId ? await leases.get(run.request.namespace, leaseId) : undefined;
+  if (lease && lease.issuedMs >= run.nowMs) await leases.revoke(run.request.namespace, lease.id, { sync: false });
+}

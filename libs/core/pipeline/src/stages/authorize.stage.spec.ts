@@ -2,7 +2,7 @@ import type { Decision } from '@coffer/core-api';
 import type { Operation } from '@coffer/sdk';
 import { OptimisticTransactor } from '@coffer/storage';
 import type { CoreServices } from '../node-status.ts';
-import type { Run } from '../run.ts';
+import type { CallerRun } from '../run.ts';
 import { authorize } from './authorize.stage.ts';
 
 const NOBODY = { subscribe: () => () => undefined } as unknown as ConstructorParameters<typeof OptimisticTransactor>[0];
@@ -26,33 +26,32 @@ function writeBy(granted: readonly Operation[], isAudited: boolean) {
     fields: {},
     acl: { decide },
     operation: 'update',
-  } as unknown as Run;
+  } as unknown as CallerRun;
   const transactor = new OptimisticTransactor(NOBODY, { state: () => ({ role: 'active', epoch: 1, sinceMs: 0 }) });
   const services = { audit: { enabled: isAudited }, transactor } as unknown as CoreServices;
-  return { run, services, asked };
+  return { run: { ...run, services }, asked };
 }
 
 describe('authorize', () => {
-  it('does not look whether a thing is there where the rules grant both kinds of writes', () => {
-    const { run, services, asked } = writeBy(['create', 'update'], false);
-    authorize(run, services);
+  it('does not look whether a thing is there where the rules grant both kinds of writes', async () => {
+    const { run, asked } = writeBy(['create', 'update'], false);
+    await authorize(run);
     expect([asked.times, run.decision?.allowed]).toEqual([0, true]);
   });
 
-  it('looks where audit devices write down which it was', () => {
-    const { run, services, asked } = writeBy(['create', 'update'], true);
-    authorize(run, services);
+  it('looks where audit devices write down which it was', async () => {
+    const { run, asked } = writeBy(['create', 'update'], true);
+    await authorize(run);
     expect([asked.times, run.operation]).toEqual([1, 'create']);
   });
 
   it.each([
     ['create', true],
     ['update', false],
-  ] as const)('looks where the rules grant %s alone', (granted, isAllowed) => {
-    const { run, services, asked } = writeBy([granted], false);
-    const judged = (): unknown => authorize(run, services);
-    if (isAllowed) judged();
-    else expect(judged).toThrow(expect.objectContaining({ code: 'permission-denied' }));
+  ] as const)('looks where the rules grant %s alone', async (granted, isAllowed) => {
+    const { run, asked } = writeBy([granted], false);
+    if (isAllowed) await authorize(run);
+    else await expect(authorize(run)).rejects.toMatchObject({ code: 'permission-denied' });
     expect([asked.times, run.decision?.allowed]).toEqual([1, isAllowed]);
   });
 });

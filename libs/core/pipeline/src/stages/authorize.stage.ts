@@ -1,11 +1,9 @@
-import { whenReady } from '@coffer/kernel';
-import type { MaybePromise } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { Operation } from '@coffer/sdk';
 import { decide, needsSudo } from '@coffer/core-api';
 import type { Acl, Decision } from '@coffer/core-api';
-import type { CoreServices } from '../node-status.ts';
-import type { Run } from '../run.ts';
+import { isRouted } from '../run.ts';
+import type { CallerRun } from '../run.ts';
 import { leadToReason } from './explained-refusal.ts';
 import { unlessOpened } from './opened-path.stage.ts';
 import { accessOf } from './reauthorize.ts';
@@ -17,11 +15,10 @@ import { DENIED, whichWrite } from './which-write.ts';
  *
  * @throws RequestError also `bad-request`
  */
-export function authorizeCaller(run: Run, services: CoreServices): MaybePromise<void> {
-  return whenReady(unlessOpened(run, services, authorize), () => {
-    // Where the operation is not there, that is what is wrong.
-    if (run.fieldError && run.declared) throw run.fieldError;
-  });
+export async function authorizeCaller(run: CallerRun): Promise<void> {
+  await unlessOpened(run, authorize);
+  // Where the operation is not there, that is what is wrong.
+  if (run.fieldError && run.declared) throw run.fieldError;
 }
 
 /**
@@ -30,26 +27,25 @@ export function authorizeCaller(run: Run, services: CoreServices): MaybePromise<
  *
  * @throws RequestError `permission-denied`
  */
-export function authorize(run: Run, services: CoreServices): MaybePromise<void> {
+export async function authorize(run: CallerRun): Promise<void> {
   if (run.path?.unauthenticated) return;
-  const either = judgedAsEither(run, services);
+  const either = judgedAsEither(run);
   if (either) {
     settle(run, either);
     return;
   }
-  return whenReady(operationOf(run, services), (operation) => {
-    const { acl } = run;
-    run.operation = operation;
-    if (!acl || (operation === 'help' && !mayBeHelped(run, acl))) throw denied(run);
-    let decision = judge(run, acl, operation);
-    // Without its fields nobody can tell whether the thing exists: either right is enough to hear what is wrong.
-    if (!decision.allowed && run.fieldError && operation === 'update' && run.path?.exists)
-      decision = judge(run, acl, 'create');
-    settle(run, decision);
-  });
+  const operation = await operationOf(run);
+  const { acl } = run;
+  run.operation = operation;
+  if (!acl || (operation === 'help' && !mayBeHelped(run, acl))) throw denied(run);
+  let decision = judge(run, acl, operation);
+  // Without its fields nobody can tell whether the thing exists: either right is enough to hear what is wrong.
+  if (!decision.allowed && run.fieldError && operation === 'update' && run.path?.exists)
+    decision = judge(run, acl, 'create');
+  settle(run, decision);
 }
 
-function judge(run: Run, acl: Acl, operation: Operation): Decision {
+function judge(run: CallerRun, acl: Acl, operation: Operation): Decision {
   const { request, token, path } = run;
   if (!token) throw denied(run);
   const principal = { token, acl, connection: request.connection };
@@ -57,7 +53,7 @@ function judge(run: Run, acl: Acl, operation: Operation): Decision {
 }
 
 /** @throws RequestError `permission-denied` */
-function settle(run: Run, decision: Decision): void {
+function settle(run: CallerRun, decision: Decision): void {
   run.decision = decision;
   if (!decision.allowed) throw denied(run);
 }
@@ -66,15 +62,15 @@ function settle(run: Run, decision: Decision): void {
  * What the rules say of a write that they grant whether or not the thing exists. Nobody looks for it then, unless audit
  * devices write down which of the two it was.
  */
-function judgedAsEither(run: Run, services: CoreServices): Decision | undefined {
-  const { request, path, acl } = run;
+function judgedAsEither(run: CallerRun): Decision | undefined {
+  const { request, path, acl, services } = run;
   if (request.operation !== 'update' || !path?.exists || !acl || services.audit.enabled) return undefined;
   const decision = judge(run, acl, 'update');
   return decision.allowed && decision.onlyAs === undefined ? decision : undefined;
 }
 
 /** The refusal of a request by the caller's rules. */
-function denied(run: Run): RequestError {
+function denied(run: CallerRun): RequestError {
   leadToReason(run);
   return new RequestError('permission-denied', DENIED);
 }
@@ -83,16 +79,13 @@ function denied(run: Run): RequestError {
  * Help is for who may go anywhere in a mount: it would tell others what is mounted. Those of the core are everywhere.
  * Vault helps anybody with a token.
  */
-function mayBeHelped({ route, request }: Run, acl: Acl): boolean {
+function mayBeHelped({ route, request }: CallerRun, acl: Acl): boolean {
   return route?.mount.partOfCore === true || acl.touches(request.namespace, route?.mount.prefix ?? request.path);
 }
 
 /** `create` or `update`, where the path tells them apart. */
-function operationOf(run: Run, services: CoreServices): MaybePromise<Operation> {
-  const { request, path, fields } = run;
-  if (request.operation !== 'update' || !path?.exists || !fields) return request.operation;
-  return services.transactor.attempt((transaction) => {
-    const context = contextFor(run, transaction, []);
-    return context ? whichWrite(run, context) : 'update';
-  });
+async function operationOf(run: CallerRun): Promise<Operation> {
+  const { operation } = run.request;
+  if (operation !== 'update' || !isRouted(run) || !run.path.exists) return operation;
+  return run.services.transactor.run((transaction) => whichWrite(run, contextFor(run, transaction, [])));
 }

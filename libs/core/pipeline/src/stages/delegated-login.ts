@@ -3,19 +3,16 @@ import { ReadOnlyMountView, askEngine, headersFor } from '@coffer/core-api';
 import type { LiveMount } from '@coffer/core-api';
 import { NOT_IN_PATHS, RequestError } from '@coffer/sdk';
 import type { DelegatedLogin, Request } from '@coffer/sdk';
-import { endTrial, isTriedOut } from '../end-trial.ts';
 import type { CoreServices } from '../node-status.ts';
-import { runStages } from '../run-stages.ts';
-import type { Passage } from '../run-stages.ts';
-import type { Run } from '../run.ts';
-import type { Stage, StageContext } from '../stage.ts';
-import type { Forward } from '../step.ts';
+import { newRun } from '../run.ts';
+import type { CallerRun, Run } from '../run.ts';
+import type { Forward, Passage } from '../stage.ts';
 
 /**
  * Whether the path of a request without a token may have a login done in its place. Not for an operation that it lacks:
  * any link makes a browser send a read, and the login of a read goes on when its client has hung up.
  */
-export const mayDelegate = ({ path, declared, request }: Run): boolean =>
+export const mayDelegate = ({ path, declared, request }: CallerRun): boolean =>
   path?.delegatedLogin !== undefined && declared !== undefined && request.token === undefined;
 
 /**
@@ -26,29 +23,22 @@ export const mayDelegate = ({ path, declared, request }: Run): boolean =>
  * @throws RequestError: the path's refusal; what the login fails with where that is not for its client's mistake
  */
 export async function logInFor(
-  run: Run,
-  services: CoreServices,
-  stages: readonly Stage[],
-  context: StageContext,
+  run: CallerRun,
+  runLifecycle: (login: Run) => Promise<Passage>,
 ): Promise<Forward | undefined> {
-  const { request, route, path, nowMs } = run;
+  const { request, route, path, nowMs, services } = run;
   if (!route || route.mount.unavailable !== undefined) return undefined;
   const { mount, captures } = route;
   const view = new ReadOnlyMountView(services.barrier, mount.storagePrefix);
   const seen = { ...request, slot: undefined, headers: headersFor(request, mount, path) };
   const wish = await askEngine(mount, () => path?.delegatedLogin?.(view, captures, seen));
   if (!wish) return undefined;
-  const login: Run = {
-    request: loginRequest(request, mount, wish, services),
-    nowMs,
-    warnings: [],
-    operation: 'update',
-  };
-  const passage = await runStages(stages, login, context);
+  const login = newRun(loginRequest(request, mount, wish, services), nowMs);
+  const passage = await runLifecycle(login);
   if (passage.kind === 'forward') return passage;
   // A quota that refuses the login says when to come again.
   if (passage.kind === 'failure' && login.headers) run.headers = { ...run.headers, ...login.headers };
-  const token = tokenOf(isTriedOut(login, passage) ? await endTrial(login, passage) : passage, wish);
+  const token = tokenOf(passage, wish);
   run.request = { ...request, token };
   return undefined;
 }

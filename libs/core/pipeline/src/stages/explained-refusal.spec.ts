@@ -1,5 +1,5 @@
 import type { NamespaceRef } from '@coffer/sdk';
-import type { Run } from '../run.ts';
+import type { CallerRun } from '../run.ts';
 import { leadToReason } from './explained-refusal.ts';
 
 const [root, payments, dev] = ['', 'payments/', 'payments/dev/'].map((path) => ({ id: `id-${path}`, path }));
@@ -11,7 +11,7 @@ function headerFor(namespace: NamespaceRef | undefined, grantedIn: readonly stri
       allowed: path === 'sys/internal/explain' && grantedIn.includes(at.path),
     }),
   };
-  const run = { request: { namespace }, token: { namespace: home }, acl, headers: { a: 'b' } } as unknown as Run;
+  const run = { request: { namespace }, token: { namespace: home }, acl, headers: { a: 'b' } } as unknown as CallerRun;
   leadToReason(run);
   return run.headers;
 }

@@ -1,5 +1,5 @@
 import { isWithin } from '@coffer/core-api';
-import type { Run } from '../run.ts';
+import type { CallerRun } from '../run.ts';
 
 /** Where a caller can ask for the reason of a refusal, if its rules let it. */
 const EXPLAIN = 'sys/internal/explain';
@@ -8,7 +8,7 @@ const EXPLAIN = 'sys/internal/explain';
  * Adds a header that leads to the reason, for who may ask there: in the namespace of the request, or in that of the
  * token, whose own `default` says so. The body stays as clients know it.
  */
-export function leadToReason(run: Run): void {
+export function leadToReason(run: CallerRun): void {
   const { acl, token, request } = run;
   const home = token && isWithin(request.namespace, token.namespace) ? [token.namespace] : [];
   const at = [request.namespace, ...home].find(

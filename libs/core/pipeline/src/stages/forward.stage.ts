@@ -1,18 +1,17 @@
 import type { NodeStatus } from '../node-status.ts';
-import type { Run } from '../run.ts';
+import type { UnsealedRun } from '../run.ts';
 import { runsWhere } from '../runs-where.ts';
-import type { StageContext } from '../stage.ts';
-import { forward } from '../step.ts';
-import type { Step } from '../step.ts';
+import { forward } from '../stage.ts';
+import type { Forward, StageContext } from '../stage.ts';
 
 /** Gives to the active node what a standby cannot answer, or not for sure. */
-export function toActiveNode(run: Run, { node }: StageContext): Step {
+export function toActiveNode(run: UnsealedRun, { node }: StageContext): Forward | undefined {
   if (run.aboutNode || node.ha().role === 'active') return undefined;
   const reason = reasonToForward(run, node);
   return reason === undefined ? undefined : forward(reason);
 }
 
-function reasonToForward({ declared, route, request, services }: Run, node: NodeStatus): string | undefined {
+function reasonToForward({ declared, route, request, services }: UnsealedRun, node: NodeStatus): string | undefined {
   // What is not mounted here may be mounted already where writes are ordered: this node hears of it in a moment.
   const mount = route?.mount;
   if (!declared || !mount || mount.unavailable !== undefined || mount.behind || mount.entry.tainted)
@@ -22,7 +21,7 @@ function reasonToForward({ declared, route, request, services }: Run, node: Node
   // A wrapped answer is written down, whatever the operation.
   if (request.wrapTtlSeconds !== undefined) return 'its answer is to be wrapped';
   // A standby that can record nothing would refuse what the active node may serve.
-  if (services?.audit.works === false) return 'no audit device works here';
+  if (!services.audit.works) return 'no audit device works here';
   if (request.toActive === true) return 'its client wants that';
   return node.knowsTime?.() === false ? 'this node does not know the time' : undefined;
 }

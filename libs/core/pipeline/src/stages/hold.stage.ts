@@ -1,8 +1,7 @@
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { ControlGroup, HeldRequest } from '@coffer/core-api';
-import type { CoreServices } from '../node-status.ts';
 import type { Answered } from '../outcome.ts';
-import type { Run } from '../run.ts';
+import type { ServingRun } from '../run.ts';
 import { answer } from './wrap.stage.ts';
 
 /**
@@ -11,10 +10,10 @@ import { answer } from './wrap.stage.ts';
  *
  * @throws RequestError `bad-request` for what cannot be kept, `invalid-token`
  */
-export async function hold(run: Run, services: CoreServices, controlGroup: ControlGroup): Promise<Answered> {
-  const { request, token, operation } = run;
+export async function hold(run: ServingRun, controlGroup: ControlGroup): Promise<Answered> {
+  const { request, token, operation, services } = run;
   if (!token) throw new RequestError('permission-denied');
-  if (request.bodyStream || run.path?.rawBody) throw badRequest('a request with such a body cannot wait for approval');
+  if (request.bodyStream || run.path.rawBody) throw badRequest('a request with such a body cannot wait for approval');
   if (token.type === 'batch') throw badRequest('a request of a batch token cannot wait for approval');
   const entity = token.entityId === '' ? undefined : await services.identity.entity(token.entityId);
   // Its sender would be unknown, and could approve it by another token.

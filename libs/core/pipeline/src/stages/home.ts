@@ -1,11 +1,10 @@
-import { whenReady } from '@coffer/kernel';
-import type { MaybePromise } from '@coffer/kernel';
 import { isWithin, namespaceIdOf } from '@coffer/core-api';
+import type { TokenEntry } from '@coffer/core-api';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef, Request } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { CoreServices } from '../node-status.ts';
-import type { Run } from '../run.ts';
+import type { CallerRun, ServingRun } from '../run.ts';
 
 /** About the token that asks: they mean nothing outside of its namespace. */
 const OF_CALLER: ReadonlySet<string> = new Set([
@@ -35,28 +34,27 @@ const text = (value: unknown): string | undefined => (typeof value === 'string' 
  * As in Vault, a token or lease may be named in any namespace above its own: its id tells where it is, and there the
  * request is judged and served.
  */
-export function homeOfNamed({ request }: Run, { namespaces }: CoreServices): MaybePromise<NamespaceRef> {
+export async function homeOfNamed(request: Request, { namespaces }: CoreServices): Promise<NamespaceRef> {
   const { namespace } = request;
   const id = namespaceIdOf(namedId(request) ?? '');
   if (id === ROOT_NAMESPACE.id || id === namespace.id) return namespace;
-  return whenReady(namespaces.byId(id), (home) => (home && isWithin(home, namespace) ? home : namespace));
+  const home = await namespaces.byId(id);
+  return home && isWithin(home, namespace) ? home : namespace;
 }
 
 /** Serves a request about the caller's own token in the namespace of the token. */
-export function goHome(run: Run, { mounts, router }: CoreServices): MaybePromise<void> {
-  const { request, token } = run;
-  if (!token || token.namespace.id === request.namespace.id || !OF_CALLER.has(request.path)) return;
-  const { namespace } = token;
-  return whenReady(mounts.awaken(namespace), () => {
-    const route = router.route(namespace, request.path);
-    if (!route) return;
-    run.request = { ...request, namespace };
-    run.route = route;
-  });
+export async function goHome(run: CallerRun, { namespace }: TokenEntry): Promise<void> {
+  const { request, services } = run;
+  if (namespace.id === request.namespace.id || !OF_CALLER.has(request.path)) return;
+  await services.mounts.awaken(namespace);
+  const route = services.router.route(namespace, request.path);
+  if (!route) return;
+  run.request = { ...request, namespace };
+  run.route = route;
 }
 
 /** What a mount of another namespace keeps for the caller's token is noted with the token: it goes when that does. */
-export function noteKept({ request, route, token }: Run, { tokens }: CoreServices, transaction: Transaction): void {
-  if (!route?.mount.builtIn?.ownedByTokens || !token || !transaction.dirty) return;
-  if (token.namespace.id !== request.namespace.id) tokens.keptIn(transaction, token, request.namespace);
+export function noteKept({ request, route, token, services }: ServingRun, transaction: Transaction): void {
+  if (!route.mount.builtIn?.ownedByTokens || !token || !transaction.dirty) return;
+  if (token.namespace.id !== request.namespace.id) services.tokens.keptIn(transaction, token, request.namespace);
 }

@@ -1,65 +1,62 @@
-import { whenReady } from '@coffer/kernel';
-import type { MaybePromise } from '@coffer/kernel';
-import { isAllowedFrom } from '@coffer/sdk';
+import { RequestError, isAllowedFrom } from '@coffer/sdk';
 import type { TokenEntry } from '@coffer/core-api';
-import type { Run } from '../run.ts';
-import type { CoreServices } from '../node-status.ts';
-import type { StageContext } from '../stage.ts';
-import { forward } from '../step.ts';
-import type { Step } from '../step.ts';
+import type { CallerRun } from '../run.ts';
+import { forward } from '../stage.ts';
+import type { Forward, StageContext } from '../stage.ts';
 import { isRecorded } from './audit.stage.ts';
 import { goHome } from './home.ts';
 import { unlessOpened } from './opened-path.stage.ts';
 import { usesAreCountedElsewhere } from './use.stage.ts';
 
 /** As `identify`; what counts the uses of its token goes where writes are ordered. */
-export function identifyCaller(run: Run, services: CoreServices, { node }: StageContext): MaybePromise<Step> {
-  return whenReady(unlessOpened(run, services, identify), () => {
-    if (run.token === undefined || run.token.numUses === 0 || node.ha().role === 'active') return undefined;
-    if (run.declared?.runs === 'local') {
-      run.isUseSettled = true;
-      throw usesAreCountedElsewhere();
-    }
-    return forward('it spends a use of its token');
-  });
+export async function identifyCaller(run: CallerRun, { node }: StageContext): Promise<Forward | undefined> {
+  await unlessOpened(run, identify);
+  if (run.token === undefined || run.token.numUses === 0 || node.ha().role === 'active') return undefined;
+  if (run.declared?.runs === 'local') {
+    run.isUseSettled = true;
+    throw usesAreCountedElsewhere();
+  }
+  return forward('it spends a use of its token');
+}
+
+/** For a request that a control group held. @throws RequestError `invalid-token`, `permission-denied` */
+export async function identifyHolder(run: CallerRun, saltedId: string): Promise<undefined> {
+  const { tokens, authorizer } = run.services;
+  const token = await tokens.bySaltedId(saltedId);
+  if (!token) throw new RequestError('invalid-token');
+  await admit(run, await authorizer.authenticate({ request: run.request, token }));
 }
 
 /** Authenticates the client and loads its policies. @throws RequestError as `Authorizer.authenticate`, `principalOf` */
-function identify(run: Run, services: CoreServices): MaybePromise<void> {
-  const { request, path } = run;
-  if (path?.unauthenticated && !(path.optionalToken && request.token)) return noteShownToken(run, services);
-  return whenReady(services.authorizer.authenticate({ request }), (token) => admit(run, token, services));
+async function identify(run: CallerRun): Promise<void> {
+  const { request, path, services } = run;
+  if (path?.unauthenticated && !(path.optionalToken && request.token)) await noteShownToken(run);
+  else await admit(run, await services.authorizer.authenticate({ request }));
 }
 
 /** Makes an authenticated token the request's. @throws RequestError as `Authorizer.principalOf` */
-export function admit(run: Run, token: TokenEntry, services: CoreServices): MaybePromise<void> {
+async function admit(run: CallerRun, token: TokenEntry): Promise<void> {
+  const { authorizer, activity } = run.services;
   run.token = token;
-  return whenReady(services.authorizer.principalOf(token, run.request), ({ acl }) => {
-    run.acl = acl;
-    services.activity.used(token, run.nowMs);
-    return whenReady(goHome(run, services), () => noteIdentityPolicies(run, token, services));
-  });
+  run.acl = (await authorizer.principalOf(token, run.request)).acl;
+  activity.used(token, run.nowMs);
+  await goHome(run, token);
+  await noteIdentityPolicies(run, token);
 }
 
 /** The handler that unwraps judges its caller itself, by the token that it sees. The audit must name the caller. */
-function noteShownToken(run: Run, services: CoreServices): MaybePromise<void> {
+async function noteShownToken(run: CallerRun): Promise<void> {
   const { token, connection } = run.request;
-  if (!token || !run.route?.mount.builtIn?.seesToken || !isRecorded(run, services)) return;
-  return whenReady(services.tokens.lookup(token), (entry) => {
-    if (!entry || !isAllowedFrom(connection.remoteAddress, entry.boundCidrs)) return;
-    run.shownToken = entry;
-    return noteIdentityPolicies(run, entry, services);
-  });
+  if (!token || !run.route?.mount.builtIn?.seesToken || !isRecorded(run, run.services)) return;
+  const entry = await run.services.tokens.lookup(token);
+  if (!entry || !isAllowedFrom(connection.remoteAddress, entry.boundCidrs)) return;
+  run.shownToken = entry;
+  await noteIdentityPolicies(run, entry);
 }
 
 /** An entry of the audit names all policies that counted. */
-export function noteIdentityPolicies(
-  run: Run,
-  token: TokenEntry,
-  { audit, identity }: CoreServices,
-): MaybePromise<void> {
+export async function noteIdentityPolicies(run: CallerRun, token: TokenEntry): Promise<void> {
+  const { audit, identity } = run.services;
   if (!audit.enabled || token.entityId === '' || token.noIdentityPolicies) return;
-  return whenReady(identity.policiesOf(token.entityId, token.namespace), (policies) => {
-    run.identityPolicies = policies;
-  });
+  run.identityPolicies = await identity.policiesOf(token.entityId, token.namespace);
 }

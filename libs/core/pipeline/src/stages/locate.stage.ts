@@ -1,11 +1,11 @@
-import { whenReady } from '@coffer/kernel';
-import type { MaybePromise } from '@coffer/kernel';
+import { assert } from '@coffer/kernel';
 import { isNowhere } from '@coffer/core-api';
 import type { Router } from '@coffer/core-api';
 import { ERRORS, ROOT_NAMESPACE, RequestError, badRequest, coerceFields, errorsInAList } from '@coffer/sdk';
 import type { Operation, Request } from '@coffer/sdk';
 import type { CoreServices } from '../node-status.ts';
-import type { Run } from '../run.ts';
+import { isRouted } from '../run.ts';
+import type { CallerRun, LocatedRun, Run, ServingRun } from '../run.ts';
 import { StorageError } from '@coffer/storage';
 import type { StageContext } from '../stage.ts';
 import { refuseLargeForAnybody } from './guest-body.ts';
@@ -14,35 +14,34 @@ import { isOpened } from './opened-path.stage.ts';
 
 /**
  * Finds mount, path and operation, and gives the path its one spelling for all stages behind. What it does not find is
- * told only after the caller is known (`refuse-unknown`), so that a stranger learns nothing of what is mounted.
+ * told only after the caller is known (`requireHandler`), so that a stranger learns nothing of what is mounted.
  *
  * @throws RequestError `unsupported-operation` for a list of what is open to all; `bad-request` for what only the root
  * namespace has; `too-large`
  */
-export function locate(run: Run, { node }: StageContext): MaybePromise<void> {
+export async function locate(run: Run, { node }: StageContext): Promise<LocatedRun> {
   if (node.replacing?.()) throw new StorageError('epoch-lost', 'the state is being replaced; nothing was done');
   const services = node.services();
-  if (!services) return findPath(run, node.sealedRouter);
-  run.services = services;
-  return whenReady(enterNamespace(run, services), () => findPath(run, services.router));
+  if (services) await enterNamespace(run, services);
+  const router = services?.router ?? node.sealedRouter;
+  const located = findPath(run, services, router);
+  checkPath(located, router);
+  return located;
 }
 
 /**
  * Has the mounts of the namespace serve. Where none has the path, the namespace is looked for again: another node may
  * have sent the request here since it knows fewer of them.
  */
-function enterNamespace(run: Run, services: CoreServices): MaybePromise<void> {
+async function enterNamespace(run: Run, services: CoreServices): Promise<void> {
   const { router, namespaces, mounts } = services;
   const { request } = run;
   const isKnown = router.mount(request.namespace, request.path) !== undefined;
-  const located = isKnown ? request : namespaces.resolve(request.namespace.path, request.path);
-  return whenReady(located, ({ namespace, path }) => {
-    if (namespace.id !== request.namespace.id) run.request = { ...request, namespace, path };
-    return whenReady(homeOfNamed(run, services), (home) => {
-      if (home.id !== namespace.id) run.request = { ...run.request, namespace: home };
-      return isNowhere(home) || home.id === ROOT_NAMESPACE.id ? undefined : mounts.awaken(home);
-    });
-  });
+  const { namespace, path } = isKnown ? request : await namespaces.resolve(request.namespace.path, request.path);
+  if (namespace.id !== request.namespace.id) run.request = { ...request, namespace, path };
+  const home = await homeOfNamed(run.request, services);
+  if (home.id !== namespace.id) run.request = { ...run.request, namespace: home };
+  if (!isNowhere(home) && home.id !== ROOT_NAMESPACE.id) await mounts.awaken(home);
 }
 
 /** `trim_request_trailing_slashes`: policies and the audit log see the path without the slash, too. */
@@ -53,26 +52,34 @@ function trimTrailingSlash(run: Run, router: Router): void {
     run.request = { ...run.request, path: path.slice(0, -1) };
 }
 
-function findPath(run: Run, router: Router): void {
+/** Routes the request as it is. Throws nothing. */
+export function findPath(run: Run, services: CoreServices | undefined, router: Router): LocatedRun {
   trimTrailingSlash(run, router);
   const { request } = run;
-  if (request.path.endsWith('/')) run.isFolder = true;
   const route = router.route(request.namespace, request.path);
-  if (!route) return;
-  run.route = route;
-  if (route.spelledPath !== request.path) run.request = { ...request, path: route.spelledPath };
-  if (!route.path) {
-    if (request.operation === 'list' || request.operation === 'scan') refuseListOfOpenPath(request, router);
-    return;
-  }
-  if (route.path.rootNamespaceOnly && request.namespace.id !== ROOT_NAMESPACE.id)
+  if (route && route.spelledPath !== request.path) run.request = { ...request, path: route.spelledPath };
+  let path = route?.path;
+  if (path && isOpened(path.openedToAllBy, request)) path = { ...path, unauthenticated: true, whileSealed: true };
+  const declared = path?.operations[declaredOperation(request.operation)];
+  return Object.assign(run, {
+    services,
+    isFolder: request.path.endsWith('/'),
+    route,
+    path,
+    declared,
+    aboutNode: path?.whileSealed === true && declared !== undefined,
+    fields: undefined,
+    dropsInput: false,
+  });
+}
+
+function checkPath({ request, services, route, path }: LocatedRun, router: Router): void {
+  const isList = request.operation === 'list' || request.operation === 'scan';
+  if (route && !path && isList) refuseListOfOpenPath(request, router);
+  if (path?.rootNamespaceOnly && request.namespace.id !== ROOT_NAMESPACE.id)
     throw badRequest('operation only available in root namespace');
-  const isForAll = isOpened(route.path.openedToAllBy, request);
-  run.path = isForAll ? { ...route.path, unauthenticated: true, whileSealed: true } : route.path;
   // A sealed node has a bound of its own: `sys/init` may bring a PGP key for each share.
-  if (run.path.unauthenticated && run.services) refuseLargeForAnybody(request);
-  const declared = route.path.operations[declaredOperation(request.operation)];
-  if (declared) run.declared = declared;
+  if (path?.unauthenticated && services) refuseLargeForAnybody(request);
 }
 
 /**
@@ -84,7 +91,7 @@ function refuseListOfOpenPath({ namespace, path }: Request, router: Router): voi
 }
 
 /** Types the fields, once it is clear that this node serves the request. @throws RequestError `bad-request` */
-export function typeFields(run: Run): void {
+export function typeFields(run: LocatedRun): void {
   const { path, route, request } = run;
   if (!path || !route) return;
   const typed = coerceFields(path.fields, route.captures, request.data, path.arbitraryFields ?? false);
@@ -94,7 +101,7 @@ export function typeFields(run: Run): void {
 }
 
 /** As `typeFields`, but keeps what is wrong until it is known whether the caller may hear of it. */
-export function tryTypeFields(run: Run): void {
+export function tryTypeFields(run: CallerRun): void {
   if (run.fields) return;
   try {
     typeFields(run);
@@ -109,24 +116,24 @@ export function tryTypeFields(run: Run): void {
  *
  * @throws RequestError `bad-request`
  */
-export function refuseWriteToFolder({ request: { operation }, isFolder, aboutNode }: Run): void {
+export function refuseWriteToFolder({ request: { operation }, isFolder, aboutNode }: LocatedRun): void {
   if (aboutNode) return;
   if ((operation === 'update' || operation === 'patch') && isFolder)
     throw badRequest("cannot write to a path ending in '/'");
 }
 
 /** @throws RequestError for a mount, path or operation that is not there */
-export function refuseUnknown(run: Run): void {
-  const { request, route } = run;
-  // Help comes from the declarations; no handler runs.
-  if (request.operation === 'help' && route) return;
+export function requireHandler(run: CallerRun): ServingRun {
+  const { request, route, declared } = run;
   if (!route) throw new RequestError('no-route', `no handler for route "${request.path}". route entry not found.`);
   if (route.mount.entry.tainted)
     throw new RequestError('no-route', `no handler for route "${request.path}". route entry is tainted.`);
   const { unavailable } = route.mount;
   if (unavailable !== undefined) throw new RequestError('internal', unavailable, { retryAfterSeconds: 1 });
   if (!run.path) throw new RequestError('unsupported-path', UNSUPPORTED_PATH);
-  if (!run.declared) throw new RequestError('unsupported-operation', UNSUPPORTED_OPERATION);
+  if (!declared) throw new RequestError('unsupported-operation', UNSUPPORTED_OPERATION);
+  assert(isRouted(run), 'invalid fields were rejected');
+  return Object.assign(run, { declared, isServing: true as const });
 }
 
 /** As Vault words what a mount does not have. */

@@ -1,9 +1,8 @@
 import { askEngine } from '@coffer/core-api';
 import { RequestError } from '@coffer/sdk';
 import type { ErrorCode } from '@coffer/sdk';
-import type { CoreServices } from '../node-status.ts';
 import type { Outcome } from '../outcome.ts';
-import type { Run } from '../run.ts';
+import type { ServingRun } from '../run.ts';
 import { serve } from './serve.stage.ts';
 
 /** What counts as a failure of the name. */
@@ -14,10 +13,10 @@ const WRONG: ReadonlySet<ErrorCode> = new Set<ErrorCode>(['invalid-credentials',
  *
  * @throws RequestError as the handler and `Lockout.begin`
  */
-export async function serveLogin(run: Run, services: CoreServices): Promise<Outcome> {
-  await begin(run, services);
+export async function serveLogin(run: ServingRun): Promise<Outcome> {
+  await begin(run);
   try {
-    return await serve(run, services);
+    return await serve(run);
   } catch (error) {
     throw await refusalOf(run, error);
   } finally {
@@ -25,9 +24,8 @@ export async function serveLogin(run: Run, services: CoreServices): Promise<Outc
   }
 }
 
-async function begin(run: Run, services: CoreServices): Promise<void> {
-  const { route, fields, request } = run;
-  if (!route || !fields) return;
+async function begin(run: ServingRun): Promise<void> {
+  const { route, fields, request, services } = run;
   const { mount, relativePath } = route;
   const alias = await askEngine(mount, () =>
     mount.type.loginAlias?.(mount.engine, fields, relativePath, mount.context.view),
@@ -38,7 +36,7 @@ async function begin(run: Run, services: CoreServices): Promise<void> {
 }
 
 /** Counts a failure. Of a name that is locked by now wrong credentials are answered as right ones are. */
-async function refusalOf({ loginAttempt }: Run, error: unknown): Promise<unknown> {
+async function refusalOf({ loginAttempt }: ServingRun, error: unknown): Promise<unknown> {
   const isWrong = error instanceof RequestError && WRONG.has(error.code);
   const isLocked = isWrong && (await loginAttempt?.failed());
   return isLocked ? new RequestError('permission-denied') : error;

@@ -1,10 +1,8 @@
-import type { MaybePromise } from '@coffer/kernel';
 import { RequestError, isStreamed } from '@coffer/sdk';
 import { AuthorizedStream } from '../authorized-stream.ts';
 import { classify } from '../classify-error.ts';
-import type { CoreServices } from '../node-status.ts';
 import type { Answered } from '../outcome.ts';
-import type { Run } from '../run.ts';
+import type { ServingRun } from '../run.ts';
 import { runsWhere } from '../runs-where.ts';
 import type { StageContext } from '../stage.ts';
 import { auditRequest, auditResponse } from './audit.stage.ts';
@@ -18,24 +16,21 @@ const SLOW_MS = 1000;
  *
  * @throws RequestError as `Authorizer.authorize`
  */
-export function guardLongResponse(
-  run: Run,
-  services: CoreServices,
-  context: StageContext,
-  outcome: Answered,
-): MaybePromise<Answered> {
+export async function guardLongResponse(run: ServingRun, context: StageContext, outcome: Answered): Promise<Answered> {
   const { response } = outcome;
   // Without a decision the path is open to everyone.
   if (!run.decision) return outcome;
   const { raw } = response ?? {};
-  if (!raw || !isStreamed(raw.body))
-    return isSlowRead(run, outcome, context) ? reauthorize(run, services).then(() => outcome) : outcome;
+  if (!raw || !isStreamed(raw.body)) {
+    if (isSlowRead(run, outcome, context)) await reauthorize(run);
+    return outcome;
+  }
   const { body: source, endless: isEndless = false } = raw;
   // The last use of a token pays for one whole download, though the token is revoked before that begins.
   if (run.isLastUse && !isEndless) return outcome;
   const guard = {
-    authorize: () => reauthorize(run, services),
-    denied: (error: unknown) => auditClosedStream(run, services, context, error),
+    authorize: () => reauthorize(run),
+    denied: (error: unknown) => auditClosedStream(run, context, error),
     isEndless,
     clock: context.clock,
   };
@@ -44,19 +39,18 @@ export function guardLongResponse(
 }
 
 /** What a request has changed or created is reported to its client: the transaction that wrote it checked the token. */
-function isSlowRead({ declared, operation, nowMs }: Run, { response }: Answered, { clock }: StageContext): boolean {
-  const where = runsWhere(declared?.runs, operation);
+function isSlowRead(
+  { declared, operation, nowMs }: ServingRun,
+  { response }: Answered,
+  { clock }: StageContext,
+): boolean {
+  const where = runsWhere(declared.runs, operation);
   const isRead = where === 'any' || (where === 'local' && operation === 'read');
   return isRead && !response?.lease?.id && !response?.wrapInfo && clock.nowMs() - nowMs >= SLOW_MS;
 }
 
 /** Writes a second pair of entries with the id of the request that opened the stream. */
-async function auditClosedStream(
-  opened: Run,
-  services: CoreServices,
-  { clock, log }: StageContext,
-  cause: unknown,
-): Promise<void> {
+async function auditClosedStream(opened: ServingRun, { clock, log }: StageContext, cause: unknown): Promise<void> {
   const fields = { requestId: opened.request.id, path: opened.request.path };
   if (!(cause instanceof RequestError)) log.warn('a stream could not be authorized', { ...fields, error: cause });
   const error = classify(cause);
@@ -64,11 +58,11 @@ async function auditClosedStream(
   if (error.code === 'sealed') return;
   const reason = 'the authorization ended while the response was being sent';
   const decision = { allowed: false, sudo: false, root: false, grantingPolicies: [], reason };
-  const run: Run = { ...opened, nowMs: clock.nowMs(), decision, auditNotes: [] };
+  const run: ServingRun = { ...opened, nowMs: clock.nowMs(), decision, auditNotes: [] };
   try {
     await Promise.all([
-      auditRequest(run, services, error),
-      auditResponse(run, services, { kind: 'failed', error }, run.nowMs),
+      auditRequest(run, error),
+      auditResponse(run, run.services, { kind: 'failed', error }, run.nowMs),
     ]);
   } catch (failure) {
     log.error('the closing of a stream could not be audited', { ...fields, error: failure });

@@ -1,13 +1,10 @@
-import { whenReady } from '@coffer/kernel';
-import type { MaybePromise } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
-import type { CoreServices } from '../node-status.ts';
-import type { Run } from '../run.ts';
+import type { UnsealedRun } from '../run.ts';
 
 /** As Vault does, before it is asked who the client is. @throws RequestError as `Authorizer.requireOpen` */
-export function refuseClosedNamespace({ request, aboutNode }: Run, { authorizer }: CoreServices): MaybePromise<void> {
-  if (!aboutNode) return authorizer.requireOpen(request);
+export async function refuseClosedNamespace({ request, aboutNode, services }: UnsealedRun): Promise<void> {
+  if (!aboutNode) await services.authorizer.requireOpen(request);
 }
 
 /**
@@ -15,13 +12,10 @@ export function refuseClosedNamespace({ request, aboutNode }: Run, { authorizer 
  *
  * @throws RequestError `no-route`
  */
-export function refuseGone(
-  { request: { namespace } }: Pick<Run, 'request'>,
-  { namespaces }: CoreServices,
+export async function refuseGone(
+  { request: { namespace }, services }: UnsealedRun,
   transaction: Transaction,
-): MaybePromise<void> {
-  if (namespace.id === ROOT_NAMESPACE.id) return;
-  return whenReady(namespaces.isThere(transaction, namespace), (isThere) => {
-    if (!isThere) throw new RequestError('no-route', 'namespace not found');
-  });
+): Promise<void> {
+  if (namespace.id !== ROOT_NAMESPACE.id && !(await services.namespaces.isThere(transaction, namespace)))
+    throw new RequestError('no-route', 'namespace not found');
 }

@@ -1,9 +1,6 @@
-import { isPromise } from '@coffer/kernel';
-import type { MaybePromise } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { ListenerOpening, Request } from '@coffer/sdk';
-import type { CoreServices } from '../node-status.ts';
-import type { Run } from '../run.ts';
+import type { CallerRun } from '../run.ts';
 import { refuseLargeForAnybody } from './guest-body.ts';
 
 /** Whether the listener that took a request opens a path to clients without a token. */
@@ -18,24 +15,14 @@ export function isOpened(opening: ListenerOpening | undefined, { connection }: R
  *
  * @throws RequestError as `stage`; `too-large`
  */
-export function unlessOpened(
-  run: Run,
-  services: CoreServices,
-  stage: (run: Run, services: CoreServices) => MaybePromise<void>,
-): MaybePromise<void> {
-  if (!isOpened(run.path?.enabledByListener, run.request)) return stage(run, services);
-  if (run.request.token === undefined) return;
-  const goOnWithoutToken = (error: unknown): void => {
-    if (!(error instanceof RequestError)) throw error;
-    refuseLargeForAnybody(run.request);
-    delete run.token;
-    delete run.acl;
-    delete run.decision;
-  };
+export async function unlessOpened(run: CallerRun, stage: (run: CallerRun) => Promise<void>): Promise<void> {
+  const isOpen = isOpened(run.path?.enabledByListener, run.request);
+  if (isOpen && run.request.token === undefined) return;
   try {
-    const judged = stage(run, services);
-    return isPromise(judged) ? judged.catch(goOnWithoutToken) : judged;
+    await stage(run);
   } catch (error) {
-    goOnWithoutToken(error);
+    if (!isOpen || !(error instanceof RequestError)) throw error;
+    refuseLargeForAnybody(run.request);
+    run.token = run.acl = run.decision = undefined;
   }
 }

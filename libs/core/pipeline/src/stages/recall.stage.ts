@@ -1,17 +1,13 @@
-import { whenReady } from '@coffer/kernel';
-import type { MaybePromise } from '@coffer/kernel';
 import type { Former, Route } from '@coffer/core-api';
 import { RequestError } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
-import type { CoreServices } from '../node-status.ts';
 import type { Answered } from '../outcome.ts';
-import type { Run } from '../run.ts';
+import { withCaller } from '../run.ts';
+import type { UnsealedRun } from '../run.ts';
 import { isRead } from '../runs-where.ts';
 import type { StageContext } from '../stage.ts';
-import type { Step } from '../step.ts';
-import { auditAnswer } from './audit-answer.stage.ts';
-import { auditRequest, auditResponse } from './audit.stage.ts';
+import { auditOutcome, auditRequest, auditResponse } from './audit.stage.ts';
 
 /**
  * Looks whether the request was done already: it may be sent again where its answer was lost. A standby that does so
@@ -20,26 +16,24 @@ import { auditRequest, auditResponse } from './audit.stage.ts';
  *
  * @throws RequestError `in-doubt` for a request that has begun to take effect, `bad-request`
  */
-export function recall(run: Run, services: CoreServices, context: StageContext): MaybePromise<Step> {
+export async function recall(run: UnsealedRun, context: StageContext): Promise<Answered | undefined> {
   const { request, route } = run;
   const { slot } = request;
   const key = keyOf(run);
   if (slot === undefined && key === undefined) return undefined;
   if (!isKnownAgain(request, route) || context.node.ha().role !== 'active') return undefined;
-  return whenReady(services.receipts.open(request, key), (receipt) => {
-    if (!receipt) return undefined;
-    run.receipt = receipt;
-    // Behind a key the answer may be that of an earlier try, when the token was still good.
-    const isOwnTry = slot?.again && key === undefined;
-    return receipt.former && isOwnTry ? answerAgain(run, services, receipt.former, context) : undefined;
-  });
+  run.receipt = await run.services.receipts.open(request, key);
+  const former = run.receipt?.former;
+  // Behind a key the answer may be that of an earlier try, when the token was still good.
+  const isOwnTry = slot?.again && key === undefined;
+  return former && isOwnTry ? replay(run, former, context) : undefined;
 }
 
 /**
  * By what the client knows its write. Logins have none: whoever knew the key would get the token of somebody else, and
  * would show no password or certificate for it.
  */
-function keyOf({ request, path }: Run): unknown {
+function keyOf({ request, path }: UnsealedRun): unknown {
   if (request.token === undefined || path?.unauthenticated || isRead(request.operation)) return undefined;
   return request.headers['idempotency-key'];
 }
@@ -52,17 +46,18 @@ export function isKnownAgain(request: Request, route: Route | undefined): boolea
   return route !== undefined && !route.mount.builtIn?.changesNodes && !request.bodyStream;
 }
 
-async function answerAgain(run: Run, services: CoreServices, former: Former, context: StageContext): Promise<Step> {
-  const { token } = run.request;
-  const entry = token && (await services.tokens.lookup(token));
-  if (entry) run.token = entry;
-  await auditRequest(run, services);
+async function replay(recalled: UnsealedRun, former: Former, context: StageContext): Promise<Answered> {
+  const run = withCaller(recalled);
+  const { request, services } = run;
+  run.token = request.token && (await services.tokens.lookup(request.token));
+  await auditRequest(run);
   if (former.kind === 'unknown')
     await auditResponse(run, services, { kind: 'failed', error: new RequestError('in-doubt') }, context.clock.nowMs());
   const outcome = asBefore(former);
   // What it made is taken back if no device takes the answer: it was made then.
   const atMs = former.kind === 'answered' ? former.atMs : run.nowMs;
-  return auditAnswer({ ...run, nowMs: atMs, outcome }, context);
+  await auditOutcome({ ...run, nowMs: atMs }, outcome, context);
+  return outcome;
 }
 
 /** @throws RequestError `in-doubt` */
@@ -72,7 +67,7 @@ export function asBefore(former: Former): Answered {
 }
 
 /** Notes what a request is answered, in the transaction by which it takes effect. */
-export function keepAnswer({ receipt }: Run, transaction: Transaction, outcome: Answered): void {
+export function keepAnswer({ receipt }: UnsealedRun, transaction: Transaction, outcome: Answered): void {
   if (!receipt || !transaction.dirty) return;
   const { response } = outcome;
   const body = response?.raw?.body;

@@ -3,7 +3,7 @@ import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { LiveMount } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
 import { contextFor } from './serve.stage.ts';
-import type { Run } from '../run.ts';
+import type { RoutedRun } from '../run.ts';
 
 /** What a handler of a mount of this type is shown of the headers and the token. */
 function shown(
@@ -27,9 +27,9 @@ function shown(
     nowMs: 0,
     warnings: [],
     operation: 'read',
-  } as unknown as Run;
-  const request = contextFor(run, {} as Transaction, [])?.request;
-  return { headers: request?.headers, hasToken: request?.token !== undefined };
+  } as unknown as RoutedRun;
+  const request = contextFor(run, {} as Transaction, []).request;
+  return { headers: request.headers, hasToken: request.token !== undefined };
 }
 
 describe('the request that a handler sees', () => {

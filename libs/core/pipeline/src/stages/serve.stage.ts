@@ -1,5 +1,3 @@
-import { whenOver, whenReady } from '@coffer/kernel';
-import type { MaybePromise } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { Caller, LoginAuth, OffLoopWork, Operation, Request, Response } from '@coffer/sdk';
 import type { CoreRequestContext, LiveMount, LoginOutcome, TokenEntry } from '@coffer/core-api';
@@ -9,28 +7,25 @@ import { codesOfHeader } from '@coffer/core-mfa';
 import { stillServes } from '@coffer/core-mounts';
 import { confirmLead, leadShown, refuseOtherReign } from '../assumed-lead.ts';
 import type { Answered } from '../outcome.ts';
-import type { CoreServices } from '../node-status.ts';
-import { endingOutside, leaseTerms, outside } from '../outside.ts';
-import type { Run } from '../run.ts';
+import { leaseTerms, outside } from '../outside.ts';
+import { isServing } from '../run.ts';
+import type { AtLeast, RoutedRun, ServingRun } from '../run.ts';
 import { auditAccesses } from './audit.stage.ts';
-import { cubbyholeResponse, unwrapsByCubbyhole } from './cubbyhole-unwrap.ts';
 import { leadToReason } from './explained-refusal.ts';
 import { noteKept } from './home.ts';
 import { refuseGone } from './namespace.stage.ts';
-import { hasEnded, judgeRead, judgeToken, permitted } from './judged-writes.ts';
-import { limitFoundRole } from './part.stage.ts';
-import { reauthorize } from './reauthorize.ts';
+import { isTokenInvalid, permitted, reauthorize, revalidateRead, revalidateWrite } from './reauthorize.ts';
+import { limitFoundRole } from './rate-limit.stage.ts';
 import { keepAnswer } from './recall.stage.ts';
 import { untilStarted } from './start.stage.ts';
 import { refuseLeaseOfLastUse } from './use.stage.ts';
 import { refuseOtherWrite } from './which-write.ts';
-import { answer, wrapIfAsked, wrapLate } from './wrap.stage.ts';
+import { answer, cubbyholeResponse, unwrapsByCubbyhole, wrapIfAsked, wrapLate } from './wrap.stage.ts';
 import { WorkDone } from '../work-done.ts';
 
 /** What a handler sees of this run, on a transaction. */
-export function contextFor(run: Run, transaction: Transaction, warnings: string[]): CoreRequestContext | undefined {
+export function contextFor(run: AtLeast<RoutedRun>, transaction: Transaction, warnings: string[]): CoreRequestContext {
   const { route, token, acl } = run;
-  if (!route) return undefined;
   const { mount } = route;
   return {
     request: requestFor(run, mount),
@@ -40,7 +35,10 @@ export function contextFor(run: Run, transaction: Transaction, warnings: string[
     nowMs: run.nowMs,
     warn: (text) => void warnings.push(text),
     offLoop: (work, ...args) => offLoop(run, work, args),
-    outside: (intent, work) => outside(run, intent, work),
+    outside: (intent, work) =>
+      isServing(run)
+        ? outside(run, intent, work)
+        : Promise.reject(new RequestError('internal', 'only handlers do something outside')),
     leaseTerms: (terms) => leaseTerms(run, terms),
     validUntil: () => undefined,
     account: run.loginAttempt?.account,
@@ -49,7 +47,7 @@ export function contextFor(run: Run, transaction: Transaction, warnings: string[
     token,
     caller: token && callerOf(run, token, mount),
     acl,
-    reauthorize: () => (run.services ? reauthorize(run, run.services) : Promise.reject(new RequestError('sealed'))),
+    reauthorize: () => reauthorize(run),
     release: (held) => {
       run.released = held;
     },
@@ -60,9 +58,12 @@ export function contextFor(run: Run, transaction: Transaction, warnings: string[
   };
 }
 
-function offLoop<A extends readonly unknown[], T>(run: Run, work: OffLoopWork<A, T>, args: A): Promise<T> {
+function offLoop<A extends readonly unknown[], T>(
+  run: AtLeast<RoutedRun>,
+  work: OffLoopWork<A, T>,
+  args: A,
+): Promise<T> {
   const { services, request, token } = run;
-  if (!services) return Promise.reject(new RequestError('sealed'));
   run.workDone ??= new WorkDone();
   const { connection, signal } = request;
   const client = { connection, signal, hasToken: token !== undefined };
@@ -70,7 +71,7 @@ function offLoop<A extends readonly unknown[], T>(run: Run, work: OffLoopWork<A,
 }
 
 /** An engine sees no client token, and only those headers that are for it. */
-function requestFor({ request, path }: Run, mount: LiveMount): Request {
+function requestFor({ request, path }: RoutedRun, mount: LiveMount): Request {
   if (mount.builtIn?.seesToken) return request;
   // Copied whole and then changed: to leave members out of a copy takes V8 many times as long.
   const seen: { -readonly [Member in keyof Request]: Request[Member] } = { ...request };
@@ -80,12 +81,12 @@ function requestFor({ request, path }: Run, mount: LiveMount): Request {
   return seen;
 }
 
-function callerOf({ services, acl, request }: Run, token: TokenEntry, mount: LiveMount): Caller {
+function callerOf({ services, acl, request }: RoutedRun, token: TokenEntry, mount: LiveMount): Caller {
   return {
     accessor: token.accessor,
     displayName: token.displayName,
     entityId: token.entityId,
-    entity: () => services?.identity.entityOf(token),
+    entity: () => services.identity.entityOf(token),
     actsForAnother: token.limits?.some(({ entityId }) => entityId !== token.entityId) ?? false,
     isDenied: (path, operation) => acl?.denies(request.namespace, mount.prefix + path, operation) ?? true,
     policies: token.policies,
@@ -105,134 +106,123 @@ function callerOf({ services, acl, request }: Run, token: TokenEntry, mount: Liv
  * @throws RequestError as the handler, and as `untilStarted`; StorageError `not-active` where the mount is changed
  * meanwhile
  */
-export function serve(run: Run, services: CoreServices): MaybePromise<Answered> {
-  const mount = run.route?.mount;
-  if (mount?.starting) return untilStarted(mount, run.request, services).then(() => serveWithin(run, services));
-  return serveWithin(run, services);
-}
-
-/** The mount knows of the request until all is written: it is not taken away or changed before. */
-function serveWithin(run: Run, services: CoreServices): MaybePromise<Answered> {
-  const gate = run.route?.mount.gate;
-  if (!gate) return serveNow(run, services);
-  run.pass = gate.enter();
-  return whenOver(
-    () => serveNow(run, services),
-    () => gate.leave(),
-  );
-}
-
-function serveNow(run: Run, services: CoreServices): MaybePromise<Answered> {
-  const { decision } = run;
-  run.serving = true;
-  let done: Answered | undefined;
-  let writes = false;
-  const answerIn = (transaction: Transaction): MaybePromise<Answered> => {
-    run.outside?.beginRun();
-    // Another run of the same transaction may have refused the write.
-    if (decision) run.decision = decision;
-    const answered = whenReady(refuseGone(run, services, transaction), () =>
-      whenReady(judgeToken(run, services, transaction), () => handle(run, services, transaction)),
-    );
-    return whenReady(answered, (outcome) => {
-      if (run.permit?.used && !transaction.dirty) done = outcome;
-      keepAnswer(run, transaction, outcome);
-      writes = transaction.dirty;
-      return outcome;
-    });
-  };
-  const transact = (transaction: Transaction): MaybePromise<Answered> => {
-    refuseOtherReign(run, transaction);
-    writes = false;
-    const former = done;
-    if (!former) return answerIn(transaction);
-    // A request may end its own token, as `revoke-self` does: its work is done then, and nothing is left to be written.
-    return whenReady(hasEnded(run, services, transaction), (ended) => (ended ? former : answerIn(transaction)));
-  };
-  const committed = (outcome: Answered): MaybePromise<Answered> => {
+export async function serve(run: ServingRun): Promise<Answered> {
+  const { mount } = run.route;
+  if (mount.starting) await untilStarted(mount, run.request, run.services);
+  // The mount knows of the request until all is written: it is not taken away or changed before.
+  const pass = mount.gate?.enter();
+  try {
+    const { outcome, hasWritten } = await commit(run, pass);
     run.permit?.use();
-    if (writes) leadShown(run);
-    return whenReady(confirmLead(run), () => afterwards(run, services, outcome));
-  };
-  return endingOutside(run, () => services.transactor.attempt(transact), committed);
+    if (hasWritten) leadShown(run);
+    if (run.assumedLead) await confirmLead(run);
+    const work = outcome.response?.afterCommit;
+    return work ? await afterCommit(run, outcome, work) : outcome;
+  } finally {
+    mount.gate?.leave();
+  }
 }
 
-/** What the handler left to do once its batch was committed. Its answer takes the same way as others. */
-function afterwards(run: Run, services: CoreServices, outcome: Answered): MaybePromise<Answered> {
-  const work = outcome.response?.afterCommit;
-  if (!work) return outcome;
+interface Committed {
+  readonly outcome: Answered;
+  readonly hasWritten: boolean;
+}
+
+/** The handler's transaction. External effects that it did not commit are undone. @param pass of the mount's gate */
+async function commit(run: ServingRun, pass: number | undefined): Promise<Committed> {
+  const { decision } = run;
+  let done: Answered | undefined;
+  const attempt = async (transaction: Transaction): Promise<Committed> => {
+    refuseOtherReign(run, transaction);
+    // A request may end its own token, as `revoke-self` does: its work is done then, and nothing is left to be written.
+    if (done && (await isTokenInvalid(run, transaction))) return { outcome: done, hasWritten: false };
+    run.outside?.beginRun();
+    // An earlier attempt may have denied the write.
+    run.decision = decision;
+    await refuseGone(run, transaction);
+    await revalidateWrite(run, transaction);
+    const outcome = await handle(run, transaction, pass);
+    if (run.permit?.used && !transaction.dirty) done = outcome;
+    keepAnswer(run, transaction, outcome);
+    return { outcome, hasWritten: transaction.dirty };
+  };
+  let committed: Committed | undefined;
+  try {
+    committed = await run.services.transactor.run(attempt);
+    return committed;
+  } finally {
+    run.outside?.end(committed !== undefined);
+  }
+}
+
+/** What the handler left to do once its batch was committed. Its response is wrapped as others are. */
+async function afterCommit(
+  run: ServingRun,
+  outcome: Answered,
+  work: NonNullable<Response['afterCommit']>,
+): Promise<Answered> {
   run.afterCommit = true;
-  const { route } = run;
-  const done = route ? permitted(run, () => askEngine(route.mount, work)) : work();
+  const response = await permitted(run, () => askEngine(run.route.mount, work));
   const lease = outcome.response?.lease;
-  return whenReady(done, (response) => {
-    const warnings = [...outcome.warnings, ...(response?.warnings ?? [])];
-    return wrapLate(run, services, response && lease ? { ...response, lease } : response, warnings);
-  });
+  const warnings = [...outcome.warnings, ...(response?.warnings ?? [])];
+  return wrapLate(run, response && lease ? { ...response, lease } : response, warnings);
 }
 
 const WRITES: ReadonlySet<Operation> = new Set(['create', 'update', 'patch']);
 
-function handle(run: Run, services: CoreServices, transaction: Transaction): MaybePromise<Answered> {
-  const { route, declared, fields } = run;
+async function handle(run: ServingRun, transaction: Transaction, pass: number | undefined): Promise<Answered> {
+  const { declared, fields } = run;
+  const { mount } = run.route;
   const warnings: string[] = [];
   const context = contextFor(run, transaction, warnings);
-  if (!route || !declared || !fields || !context) throw new RequestError('unsupported-path');
-  const judged = refuseOtherWrite(run, context);
+  await refuseOtherWrite(run, context);
   const unwrapping = unwrapsByCubbyhole(run);
-  const handled = whenReady(judged, () =>
-    unwrapping
-      ? cubbyholeResponse(run, services, transaction, unwrapping)
-      : askEngine(route.mount, () => permitted(run, () => declared.handler(route.mount.engine, fields, context))),
-  );
-  const allowed = (answered: Response | undefined): MaybePromise<Response | undefined> =>
-    whenReady(judgeRead(run, services, transaction, answered), () => answered);
-  return whenReady(whenReady(handled, allowed), (answered) => {
-    noteKept(run, services, transaction);
-    const response = withAllowedHeaders(route.mount, answered, run.path);
-    // On the active node a change waits for those who are within.
-    if (transaction.epoch === undefined && run.pass !== undefined) route.mount.gate?.confirm(run.pass);
-    run.outside?.settle(context.view);
-    if (response?.warnings) warnings.push(...response.warnings);
-    if (response || (run.dropsInput && WRITES.has(run.request.operation))) warnings.unshift(...run.warnings);
-    const plain = !response || (!response.login && !response.secret && run.request.wrapTtlSeconds === undefined);
-    if (plain) return answer(run, response, warnings);
-    return finish(run, services, transaction, response, warnings);
-  });
+  const handled = unwrapping
+    ? await cubbyholeResponse(run, transaction, unwrapping)
+    : await askEngine(mount, () => permitted(run, () => declared.handler(mount.engine, fields, context)));
+  await revalidateRead(run, transaction, handled);
+  noteKept(run, transaction);
+  const response = withAllowedHeaders(mount, handled, run.path);
+  // On the active node a change waits for those who are within.
+  if (transaction.epoch === undefined && pass !== undefined) mount.gate?.confirm(pass);
+  run.outside?.settle(context.view);
+  if (response?.warnings) warnings.push(...response.warnings);
+  if (response || (run.dropsInput && WRITES.has(run.request.operation))) warnings.unshift(...run.warnings);
+  const isPlain = !response || (!response.login && !response.secret && run.request.wrapTtlSeconds === undefined);
+  return isPlain ? answer(run, response, warnings) : finish(run, transaction, response, warnings);
 }
 
 /** Token, lease and wrapping of an answer that asks for them. */
 async function finish(
-  run: Run,
-  services: CoreServices,
+  run: ServingRun,
   transaction: Transaction,
   response: Response,
   warnings: string[],
 ): Promise<Answered> {
   let complete: Response = response;
   if (response.login) {
-    const { auth, demand } = await logIn(run, services, transaction, response.login, warnings);
+    const { auth, demand } = await logIn(run, transaction, response.login, warnings);
     // It says nothing that is worth wrapping. The token will be wrapped, if its request asks for that.
     if (demand) return { ...answer(run, undefined, warnings), demand };
     const { login: _, ...rest } = response;
     void _;
     complete = { ...rest, auth };
-  } else if (response.secret) complete = await lease(run, services, transaction, response, warnings);
+  } else if (response.secret) complete = await lease(run, transaction, response, warnings);
   // Another answer takes the place of this one.
   if (complete.afterCommit) return answer(run, complete, warnings);
-  return wrapIfAsked(run, services, transaction, complete, warnings);
+  return wrapIfAsked(run, transaction, complete, warnings);
 }
 
 async function logIn(
-  run: Run,
-  services: CoreServices,
+  run: ServingRun,
   transaction: Transaction,
   login: LoginAuth,
   warnings: string[],
 ): Promise<LoginOutcome> {
-  const mount = run.route?.mount;
+  const { services } = run;
+  const { mount } = run.route;
   if (await run.loginAttempt?.isLocked(transaction)) throw new RequestError('permission-denied');
-  if (!mount || !run.path?.login) throw new RequestError('internal', 'a path that is no login answered with one');
+  if (!run.path.login) throw new RequestError('internal', 'a path that is no login answered with one');
   // Removing a method revokes its tokens. It waits for logins, but not for ever, and would pass by what is written
   // later.
   if (!(await stillServes(transaction, mount.entry)))
@@ -240,7 +230,7 @@ async function logIn(
   const { accessor, path, namespace } = mount.entry;
   const { id: requestId, path: requestPath, connection, headers } = run.request;
   const codes = codesOfHeader(headers['x-vault-mfa']);
-  if (login.role !== undefined) await limitFoundRole(run, services, login.role);
+  if (login.role !== undefined) await limitFoundRole(run, login.role);
   const role = await services.quotas.roleForLease(run, login.role);
   const outcome = await services.tokens.login(
     transaction,
@@ -262,14 +252,13 @@ async function logIn(
 }
 
 async function lease(
-  run: Run,
-  services: CoreServices,
+  run: ServingRun,
   transaction: Transaction,
   response: Response,
   warnings: string[],
 ): Promise<Response> {
-  const { route, token } = run;
-  if (!route || !response.secret) return response;
+  const { route, token, services } = run;
+  if (!response.secret) return response;
   refuseLeaseOfLastUse(run);
   const registered = await services.leases.registerSecret(transaction, response.secret, {
     namespace: run.request.namespace,

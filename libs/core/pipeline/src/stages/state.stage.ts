@@ -1,13 +1,12 @@
-import type { Clock, MaybePromise } from '@coffer/kernel';
+import type { Clock } from '@coffer/kernel';
 import { NEVER_ABORTED, RequestError } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import { assumeLead } from '../assumed-lead.ts';
 import type { CoreServices, NodeStatus } from '../node-status.ts';
-import type { Run } from '../run.ts';
+import type { UnsealedRun } from '../run.ts';
 import { isRead } from '../runs-where.ts';
-import type { StageContext } from '../stage.ts';
-import { forward } from '../step.ts';
-import type { Step } from '../step.ts';
+import { forward } from '../stage.ts';
+import type { Forward, StageContext } from '../stage.ts';
 
 /** How long `X-Vault-Inconsistent: fail` waits for the leader to confirm the state, in milliseconds. */
 const CONFIRM_MS_MAX = 250;
@@ -21,24 +20,27 @@ const CONFIRM_MS_MAX = 250;
  *
  * @throws StorageError where no leader is known; RequestError `bad-request`, `precondition-failed` for an index
  */
-export function awaitState(run: Run, services: CoreServices, { node, clock }: StageContext): MaybePromise<Step | void> {
-  const { request } = run;
-  if (run.aboutNode) return undefined;
-  const { requiredState } = request;
-  // A client that gives up soon by itself is not listened to.
-  const signal = request.signal === NEVER_ABORTED ? undefined : request.signal;
-  const barrier = (): MaybePromise<void> => (mayBeStale(run, node) ? undefined : services.barrier.readBarrier(signal));
-  if (requiredState === undefined) return assumeLead(run, services, node) ? undefined : barrier();
-  if (services.stateTokens.indexOf(requiredState) <= services.barrier.appliedIndex()) return barrier();
-  if (request.whenBehind === undefined || node.ha().role === 'active') return services.barrier.readBarrier(signal);
-  return request.whenBehind === 'forward' ? forward('its client knows a newer state') : confirmSoon(services, clock);
+export async function awaitState(run: UnsealedRun, { node, clock }: StageContext): Promise<Forward | undefined> {
+  const { request, services } = run;
+  const { requiredState, whenBehind } = request;
+  if (run.aboutNode || (requiredState === undefined && assumeLead(run, node))) return undefined;
+  const isBehind =
+    requiredState !== undefined && services.stateTokens.indexOf(requiredState) > services.barrier.appliedIndex();
+  if (isBehind && whenBehind !== undefined && node.ha().role !== 'active') {
+    if (whenBehind === 'forward') return forward('its client knows a newer state');
+    await confirmSoon(services, clock);
+  } else if (isBehind || !mayBeStale(run, node)) {
+    // A client that gives up soon by itself is not listened to.
+    await services.barrier.readBarrier(request.signal === NEVER_ABORTED ? undefined : request.signal);
+  }
+  return undefined;
 }
 
 /**
  * Old state is enough to read about this very node, and for clients that say so; but only while this node hears a
  * leader: one that is cut off would honour revoked tokens for as long as that lasts.
  */
-function mayBeStale({ request, declared, path }: Run, node: NodeStatus): boolean {
+function mayBeStale({ request, declared, path }: UnsealedRun, node: NodeStatus): boolean {
   // A change needs a token that is good by now: who was thrown out must not seal a node that is cut off.
   if (declared?.runs === 'local') return isRead(request.operation) || path?.unauthenticated === true;
   if (!request.allowStale) return false;

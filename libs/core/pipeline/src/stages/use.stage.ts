@@ -1,18 +1,17 @@
-import type { MaybePromise } from '@coffer/kernel';
 import { BarrierError } from '@coffer/barrier';
 import { RequestError, badRequest } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import type { TokenEntry } from '@coffer/core-api';
 import type { CoreServices } from '../node-status.ts';
 import { isPassing } from '../passing.ts';
-import type { Run } from '../run.ts';
+import type { AtLeast, CallerRun, ServingRun } from '../run.ts';
 
 /** The token of a request that costs it a use. */
-const payingToken = ({ token, path }: Run): TokenEntry | undefined =>
+const payingToken = ({ token, path }: CallerRun): TokenEntry | undefined =>
   token && token.numUses > 0 && !path?.keepsUseCount ? token : undefined;
 
 /** A wrapping token at the older way to unwrap. A read that cannot return the response must not destroy it. */
-const readsWrapped = ({ request }: Run, token: TokenEntry): boolean =>
+const readsWrapped = ({ request }: CallerRun, token: TokenEntry): boolean =>
   token.wrapping === true && request.operation === 'read' && request.path === 'cubbyhole/response';
 
 /**
@@ -21,19 +20,12 @@ const readsWrapped = ({ request }: Run, token: TokenEntry): boolean =>
  *
  * @throws RequestError `invalid-token` where no use is left; as `serve`
  */
-export function forOneUse<T>(run: Run, services: CoreServices, serve: () => MaybePromise<T>): MaybePromise<T> {
+export async function forOneUse<T>(run: ServingRun, serve: () => Promise<T>): Promise<T> {
   const token = payingToken(run);
   if (token && readsWrapped(run, token) && token.policies.includes('control-group'))
     throw badRequest('the token stands for a request that needs approval: use sys/wrapping/unwrap');
-  return token ? spendAndServe(run, services, token, serve) : serve();
-}
-
-async function spendAndServe<T>(
-  run: Run,
-  services: CoreServices,
-  token: TokenEntry,
-  serve: () => MaybePromise<T>,
-): Promise<T> {
+  if (!token) return serve();
+  const { services } = run;
   const { allowed, last } = await services.tokens.spendUseFirst(token);
   run.isUseSettled = true;
   if (!allowed) throw new RequestError('invalid-token');
@@ -41,7 +33,7 @@ async function spendAndServe<T>(
   try {
     return await serve();
   } catch (error) {
-    throw last && !run.path?.noopWhileSealed ? explained(error) : error;
+    throw last && !run.path.noopWhileSealed ? explained(error) : error;
   } finally {
     if (last) await endSpent(services, token);
   }
@@ -52,7 +44,7 @@ async function spendAndServe<T>(
  *
  * @throws RequestError `bad-request` with Vault's text
  */
-export function refuseLeaseOfLastUse({ isLastUse }: Run): void {
+export function refuseLeaseOfLastUse({ isLastUse }: AtLeast<CallerRun>): void {
   if (isLastUse)
     throw badRequest(
       'Secret cannot be returned; token had one use left, so leased credentials were immediately revoked.',
@@ -67,11 +59,11 @@ export function usesAreCountedElsewhere(): RequestError {
 }
 
 /** A token with a use limit pays for requests that are refused, too; once, if it has not paid for this one yet. */
-export async function spendUseOfRefused(run: Run, services: CoreServices): Promise<void> {
+export async function spendUseOfRefused(run: CallerRun): Promise<void> {
   const token = payingToken(run);
   if (!token || run.isUseSettled || readsWrapped(run, token)) return;
-  const { last } = await services.tokens.spendUseFirst(token);
-  if (last) await endSpent(services, token);
+  const { last } = await run.services.tokens.spendUseFirst(token);
+  if (last) await endSpent(run.services, token);
 }
 
 /** Where the request has sealed this node, or made another one active, that one finishes what is recorded already. */

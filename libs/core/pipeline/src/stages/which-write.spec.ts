@@ -1,6 +1,6 @@
 import type { RequestContext } from '@coffer/sdk';
 import type { Decision } from '@coffer/core-api';
-import type { Run } from '../run.ts';
+import type { RoutedRun } from '../run.ts';
 import { refuseOtherWrite } from './which-write.ts';
 
 const CONTEXT = {} as RequestContext;
@@ -19,7 +19,7 @@ function runOf(onlyAs: Decision['onlyAs'], isThere: boolean | undefined) {
     fields: {},
     operation: onlyAs ?? 'update',
     decision: onlyAs ? { ...decision, onlyAs } : decision,
-  } as unknown as Run;
+  } as unknown as RoutedRun;
   return { run, asked };
 }
 
@@ -35,20 +35,20 @@ describe('refuseOtherWrite', () => {
     expect(run.decision).toMatchObject({ allowed: false, grantingPolicies: [] });
   });
 
-  it('lets pass what is still the same', () => {
+  it('lets pass what is still the same', async () => {
     for (const [onlyAs, isThere] of [
       ['create', false],
       ['update', true],
     ] as const) {
       const { run, asked } = runOf(onlyAs, isThere);
-      expect(refuseOtherWrite(run, CONTEXT)).toBeUndefined();
+      await refuseOtherWrite(run, CONTEXT);
       expect([asked.times, run.decision?.allowed]).toEqual([1, true]);
     }
   });
 
-  it('asks nothing where the rules do not tell the two apart, or the path does not', () => {
+  it('asks nothing where the rules do not tell the two apart, or the path does not', async () => {
     for (const { run, asked } of [runOf(undefined, true), runOf('create', undefined)]) {
-      expect(refuseOtherWrite(run, CONTEXT)).toBeUndefined();
+      await refuseOtherWrite(run, CONTEXT);
       expect(asked.times).toBe(0);
     }
   });

@@ -1,12 +1,11 @@
-import { isPromise } from '@coffer/kernel';
-import type { MaybePromise } from '@coffer/kernel';
+import type { TokenEntry } from '@coffer/core-api';
 import type { Response } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
-import type { CoreServices } from '../node-status.ts';
 import type { Answered } from '../outcome.ts';
-import type { Run } from '../run.ts';
+import { envelope } from '../render.ts';
+import type { ServingRun } from '../run.ts';
 
-export function answer(run: Run, response: Response | undefined, warnings: readonly string[]): Answered {
+export function answer(run: ServingRun, response: Response | undefined, warnings: readonly string[]): Answered {
   return {
     kind: 'answered',
     response,
@@ -17,17 +16,16 @@ export function answer(run: Run, response: Response | undefined, warnings: reado
 }
 
 /** As in Vault, paths that need no token and wrapping tokens name no type; what is unwrapped names its own mount's. */
-function mountTypeOf({ path, route }: Run, response: Response | undefined): string {
-  if (path?.login || response?.wrapInfo) return '';
+function mountTypeOf({ path, route }: ServingRun, response: Response | undefined): string {
+  if (path.login || response?.wrapInfo) return '';
   // Nor does Vault name the mount where a handler chooses the status, as for a deleted version of a secret.
   if ((response?.status ?? 200) !== 200) return '';
-  return response?.mountType ?? (path?.unauthenticated ? '' : (route?.mount.entry.type ?? ''));
+  return response?.mountType ?? (path.unauthenticated ? '' : route.mount.entry.type);
 }
 
 /** The answer, or what stands for it where the client asked for that. */
 export async function wrapIfAsked(
-  run: Run,
-  services: CoreServices,
+  run: ServingRun,
   transaction: Transaction,
   response: Response,
   warnings: readonly string[],
@@ -37,31 +35,33 @@ export async function wrapIfAsked(
   // What is unwrapped comes in the envelope.
   const { bare, ...enveloped } = response;
   void bare;
-  const wrapInfo = services.wrapping.wrap(
+  const wrapInfo = await run.services.wrapping.wrap(
     transaction,
     { ...enveloped, warnings, mountType: mountTypeOf(run, response) },
     run.request,
     wrapTtl,
     response.auth?.accessor ?? response.wrappedAccessor,
   );
-  return answer(run, { wrapInfo: isPromise(wrapInfo) ? await wrapInfo : wrapInfo }, []);
+  return answer(run, { wrapInfo }, []);
 }
 
 /**
  * The same for an answer that was made after the commit, in a transaction of its own. Where that fails, an answer that
  * must not be lost (`answerDespiteAuditFailure`: new key shares) is given in clear, and says so.
  */
-export function wrapLate(
-  run: Run,
-  services: CoreServices,
+export async function wrapLate(
+  run: ServingRun,
   response: Response | undefined,
   warnings: readonly string[],
-): MaybePromise<Answered> {
+): Promise<Answered> {
   if (!response || run.request.wrapTtlSeconds === undefined || !isWrappable(run, response))
     return answer(run, response, warnings);
-  const wrapped = services.transactor.run((transaction) => wrapIfAsked(run, services, transaction, response, warnings));
-  if (!run.path?.answerDespiteAuditFailure) return wrapped;
-  return wrapped.catch(() => answer(run, response, [...warnings, NOT_WRAPPED]));
+  try {
+    return await run.services.transactor.run((transaction) => wrapIfAsked(run, transaction, response, warnings));
+  } catch (error) {
+    if (!run.path.answerDespiteAuditFailure) throw error;
+    return answer(run, response, [...warnings, NOT_WRAPPED]);
+  }
 }
 
 const NOT_WRAPPED = 'This answer could not be wrapped. It must not be lost, and so it is given in clear.';
@@ -71,7 +71,27 @@ const NOT_WRAPPED = 'This answer could not be wrapped. It must not be lost, and 
  * without end. A wrapping token is proof of nothing. The status does not count: a batch with one bad item is a 400
  * that holds the results of the others. Refusals are thrown, and never come here.
  */
-function isWrappable({ path, token }: Run, { data, auth }: Response): boolean {
-  if (path?.neverWrapped) return false;
+function isWrappable({ path, token }: ServingRun, { data, auth }: Response): boolean {
+  if (path.neverWrapped) return false;
   return auth !== undefined || (data !== undefined && token !== undefined && !token.wrapping);
+}
+
+/** The wrapping token of a request that unwraps the older way, as Spring Vault can: by reading `cubbyhole/response`. */
+export const unwrapsByCubbyhole = ({ token, request, isLastUse }: ServingRun): TokenEntry | undefined =>
+  token?.wrapping && isLastUse && request.operation === 'read' && request.path === 'cubbyhole/response'
+    ? token
+    : undefined;
+
+/** The wrapped response as JSON text, which is how Vault stores it there. The read has spent the token. */
+export async function cubbyholeResponse(
+  run: ServingRun,
+  transaction: Transaction,
+  token: TokenEntry,
+): Promise<Response | undefined> {
+  const wrapped = await run.services.wrapping.responseOf(transaction, token);
+  if (!wrapped) return undefined;
+  return {
+    data: { response: envelope(run.request, answer(run, wrapped, wrapped.warnings ?? [])).trimEnd() },
+    warnings: ['cubbyhole/response is deprecated: use sys/wrapping/unwrap'],
+  };
 }

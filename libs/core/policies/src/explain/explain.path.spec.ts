@@ -105,7 +105,7 @@ async function world() {
           policies,
           router,
           namespaces: { ...namespaces, byId: () => undefined },
-          authorizer: { requireOpen: () => undefined },
+          authorizer: { requireOpen: () => Promise.resolve() },
           clock,
         }),
     ),
