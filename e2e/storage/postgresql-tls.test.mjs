@@ -1,21 +1,25 @@
 /** A database that is reached by TLS alone, and lets in who shows a certificate. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
 import { TestAuthority, runPostgresql } from '../../libs/testing/dist/databases/index.js';
 import { Cluster } from '../cluster.mjs';
+// After the test CA, which loads the metadata API that it needs.
+import * as x509 from '@peculiar/x509';
 
 describe('PostgreSQL by TLS', () => {
   let authority;
   let other;
   let server;
+  let serverFiles;
   let cluster;
   let urlWith;
   before(async () => {
     authority = await TestAuthority.create();
     other = await TestAuthority.create();
-    server = await runPostgresql(undefined, await authority.issue('server'));
+    serverFiles = await authority.issue('server');
+    server = await runPostgresql(undefined, serverFiles);
     const own = await authority.issue('coffer');
     urlWith = ({ caFile = own.caFile, certFile = own.certFile, keyFile = own.keyFile, host = '127.0.0.1' } = {}) =>
       `postgres://coffer@${host}:${server.port}/postgres?sslmode=verify-full&sslrootcert=${caFile}&sslcert=${certFile}&sslkey=${keyFile}`;
@@ -72,6 +76,42 @@ describe('PostgreSQL by TLS', () => {
 
   it('refuses a server whose certificate is for another name', async () => {
     assert.match(await ends(urlWith({ host: 'localhost' })), /the database cannot be reached: .*does not match/);
+  });
+
+  it('rejects a server whose certificate is in the CRL of sslcrl', async () => {
+    const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
+    const crlOf = async ({ privateKey, caFile }, entries) => {
+      const crl = await x509.X509CrlGenerator.create({
+        issuer: new x509.X509Certificate(readFileSync(caFile, 'utf8')).subject,
+        thisUpdate: new Date(Date.now() - 60_000),
+        nextUpdate: new Date(Date.now() + 3_600_000),
+        signingAlgorithm: algorithm,
+        signingKey: await crypto.subtle.importKey(
+          'pkcs8',
+          x509.PemConverter.decodeFirst(privateKey),
+          algorithm,
+          false,
+          ['sign'],
+        ),
+        entries,
+      });
+      return `${x509.PemConverter.encode(crl.rawData, 'X509 CRL')}\n`;
+    };
+    const { serialNumber } = new x509.X509Certificate(readFileSync(serverFiles.certFile, 'utf8'));
+    const unrelated = await TestAuthority.intermediate();
+    const file = join(authority.folder, 'crl.pem');
+    writeFileSync(
+      file,
+      (await crlOf(unrelated, [])) +
+        (await crlOf(authority, [{ serialNumber, revocationDate: new Date(), reason: 1 }])),
+    );
+    unrelated.remove();
+    assert.match(await ends(`${urlWith()}&sslcrl=${file}`), /the database cannot be reached: certificate revoked/);
+  });
+
+  it('warns of a parameter without effect, and rejects one that it cannot enforce', async () => {
+    assert.match(await ends(`${urlWith({ host: 'localhost' })}&search_path=app`), /search_path has no effect/);
+    assert.match(await ends(`${urlWith()}&gssencmode=require`), /connection_url: gssencmode: not supported/);
   });
 
   it('is refused with the certificate of somebody else, and told why', async () => {

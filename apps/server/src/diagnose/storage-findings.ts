@@ -1,5 +1,6 @@
 import { ConfigError } from '@coffer/config';
 import type { Finding, ServerConfig } from '@coffer/config';
+import { StorageError } from '@coffer/storage';
 import { connectionCautions } from '../settings/connection-caution.ts';
 import { discoveryOf } from '../settings/load-settings.ts';
 import { remoteSettings } from '../settings/remote-settings.ts';
@@ -22,10 +23,13 @@ export function storageFindings(
   const cautions: Finding[] = [];
   const mistakes = mistakesIn(name, () => {
     for (const message of connectionCautions(remoteSettings(storage, haStorage, env), env))
-      cautions.push({ name, status: 'warn', message, advice: 'Let the database speak TLS, and verify it.' });
+      cautions.push({ name, status: 'warn', message, advice: adviceFor(message) });
   });
   return [...mistakes, ...cautions];
 }
+
+const adviceFor = (caution: string): string =>
+  caution.startsWith('connection_url:') ? 'Remove the parameter.' : 'Let the database speak TLS, and verify it.';
 
 /** What a step of the start refuses of the configuration. */
 export function mistakesIn(name: string, run: () => void): readonly Finding[] {
@@ -33,7 +37,7 @@ export function mistakesIn(name: string, run: () => void): readonly Finding[] {
     run();
     return [];
   } catch (error) {
-    if (!(error instanceof ConfigError || error instanceof FlagError)) throw error;
+    if (!(error instanceof ConfigError || error instanceof FlagError || error instanceof StorageError)) throw error;
     return [{ name, status: 'fail', message: error.message, advice: 'Correct it, and try again.' }];
   }
 }

@@ -1,4 +1,4 @@
-import { connectionCaution } from './connection-caution.ts';
+import { connectionCaution, connectionCautions } from './connection-caution.ts';
 import type { DatabaseSettings } from './remote-settings.ts';
 
 const postgresql = (connectionUrl: string): DatabaseSettings => ({
@@ -66,4 +66,13 @@ it('knows that the environment may ask for TLS', () => {
   expect(connectionCaution(postgresql('postgres://u@db.example/x'), { PGSSLMODE: 'no-verify' })).toContain(
     'not verified',
   );
+});
+
+it('warns of parameters without effect, and rejects a connection string that is no URL', () => {
+  const cautionsOf = (url: string): readonly string[] =>
+    connectionCautions({ kind: 'remote', data: postgresql(url), lock: undefined }, {});
+  expect(cautionsOf('postgres://u@db.example/x?sslrootcert=system&search_path=canary')).toEqual([
+    'connection_url: search_path has no effect; session settings go into options',
+  ]);
+  expect(() => cautionsOf('host=db password=canary')).toThrow(/^connection_url: NAME=VALUE: not supported/);
 });

@@ -1,15 +1,23 @@
 import { assertNever, isLocalHost, parseUrl } from '@coffer/kernel';
+import { readConnectionUrl } from '@coffer/storage-remote';
 import { parametersOf } from './remote-settings.ts';
 import type { DatabaseSettings, RemoteSettings } from './remote-settings.ts';
 
 const UNVERIFIED: ReadonlySet<string> = new Set(['no-verify', 'prefer', 'require']);
 
-/** What an operator should know of how the databases of a node are reached, each once. */
+/**
+ * What an operator should know of how the databases of a node are reached, each once.
+ *
+ * @throws StorageError for a URL that cannot be used
+ */
 export function connectionCautions(
   { data, lock }: RemoteSettings,
   env: Readonly<Record<string, string | undefined>>,
 ): readonly string[] {
-  return [...new Set([data, lock ?? data])].flatMap((database) => connectionCaution(database, env) ?? []);
+  return [...new Set([data, lock ?? data])].flatMap((database) => [
+    ...[connectionCaution(database, env) ?? []].flat(),
+    ...(database.kind === 'postgresql' ? readConnectionUrl(database.settings.connectionUrl).warnings : []),
+  ]);
 }
 
 /** The same of one database; names no host, user or password. */
@@ -52,10 +60,11 @@ function cautionOfPostgresql(
   connectionUrl: string,
   env: Readonly<Record<string, string | undefined>>,
 ): string | undefined {
-  const parameters = parametersOf(connectionUrl);
+  const parameters = parametersOf(readConnectionUrl(connectionUrl).connectionString);
   const host = parameters.get('host') ?? parseUrl(connectionUrl)?.hostname ?? '';
   if (host === '' || decodeURIComponent(host).startsWith('/') || isLocalHost(host)) return undefined;
-  const mode = parameters.get('sslmode') ?? (parameters.has('ssl') ? 'verify-full' : (env['PGSSLMODE'] ?? 'disable'));
+  const mode =
+    parameters.getAll('sslmode').at(-1) ?? (parameters.has('ssl') ? 'verify-full' : (env['PGSSLMODE'] ?? 'disable'));
   if (mode === 'disable')
     return 'PostgreSQL is reached without TLS: who is on the way can change what is stored (sslmode=verify-full in connection_url)';
   const verified = mode !== 'no-verify' && !(parameters.get('uselibpqcompat') === 'true' && UNVERIFIED.has(mode));

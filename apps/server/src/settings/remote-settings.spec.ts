@@ -49,7 +49,7 @@ it.each([
     expect(settings.data).toMatchObject({ kind: 'postgresql', settings: { connectionUrl, lockTable: 'l' } });
 });
 
-it.each(['sslrootcert', 'sslcert', 'sslkey'])('names a missing file of %s, and no password', (name) => {
+it.each(['sslrootcert', 'sslcert', 'sslkey', 'sslcrl'])('names a missing file of %s, and no password', (name) => {
   const file = join(folder, 'a.pem');
   const connectionUrl = `postgres://user:canary@db/coffer?sslmode=verify-full&${name}=${file}`;
   const said = complaint(() => remoteSettings({ ...postgresql, connectionUrl }, undefined, {}));
@@ -57,6 +57,13 @@ it.each(['sslrootcert', 'sslcert', 'sslkey'])('names a missing file of %s, and n
   expect(said).not.toContain('canary');
   writeFileSync(file, 'x');
   expect(() => remoteSettings({ ...postgresql, connectionUrl }, undefined, {})).not.toThrow();
+});
+
+it('takes sslrootcert=system for no file', () => {
+  const connectionUrl = 'postgres://db/coffer?sslrootcert=system';
+  expect(remoteSettings({ ...postgresql, connectionUrl }, undefined, {}).data).toMatchObject({
+    settings: { connectionUrl },
+  });
 });
 
 it('says what it wants where there is no address', () => {

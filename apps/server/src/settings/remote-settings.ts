@@ -90,8 +90,10 @@ export function parametersOf(connectionUrl: string): URLSearchParams {
  */
 function checkFilesOf(connectionUrl: string, config: PostgresqlConfig): void {
   const parameters = parametersOf(connectionUrl);
-  for (const name of ['sslrootcert', 'sslcert', 'sslkey'])
-    textOf(config.at, `connection_url: ${name}`, parameters.get(name) || undefined);
+  for (const name of ['sslrootcert', 'sslcert', 'sslkey', 'sslcrl']) {
+    const path = parameters.get(name) || undefined;
+    if (name !== 'sslrootcert' || path !== 'system') textOf(config.at, `connection_url: ${name}`, path);
+  }
 }
 
 function etcdSettings(config: EtcdConfig, env: Environment): EtcdSettings {

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { describeRotation, nextRotationMs, rotationOf } from '@coffer/schedule';
 import { badRequest, definePath, field, listPath } from '@coffer/sdk';
 import type { FieldValues, Response } from '@coffer/sdk';
-import { TLS_VERSIONS, connections, driverTypeOf, rootUserOf } from './connection.ts';
+import { TLS_VERSIONS, connections, driverTypeOf, rootUserOf, settingsOf } from './connection.ts';
 import type { Connection, ConnectionDetails } from './connection.ts';
 import type { Database } from './database.ts';
 import { DRIVERS } from './drivers.ts';
@@ -167,6 +167,18 @@ function connectionOf(fields: Fields, before: Connection | undefined): Connectio
   };
 }
 
+function warningsOf(connection: Connection): readonly string[] {
+  const type = driverTypeOf(connection);
+  const url = connection.details.connection_url ?? '';
+  const unused = type.warningsOf?.(settingsOf(connection)) ?? [];
+  if (type.withoutPassword(url) === url) return unused;
+  return [
+    'Password found in connection_url, use a templated url to enable root rotation and prevent read access to password information.',
+    'Without username and password the root credentials cannot be rotated.',
+    ...unused,
+  ];
+}
+
 export const connectionPath = definePath('config/:name', {
   fields: connectionFields,
   help: { synopsis: 'Makes, shows, changes and removes connections to databases.' },
@@ -186,7 +198,6 @@ export const connectionPath = definePath('config/:name', {
       refuseLongTexts(fields);
       const before = await connections.get(view, name);
       const wanted = connectionOf(fields, before);
-      const { withoutPassword } = driverTypeOf(wanted);
       const connection = before && fields.password === undefined ? keepPasswordHere(before, wanted) : wanted;
       await keepRolePasswordsHere(view, name, before, connection);
       newUserName(connection, { DisplayName: '', RoleName: '' }, database.mount);
@@ -194,19 +205,13 @@ export const connectionPath = definePath('config/:name', {
       await refuseStaticUser(view, name, before, connection);
       connections.put(view, name, connection);
       await tell(database, view, 'config-write', 'config', name);
-      const { rotation, rotationIsDisabled, details } = connection;
+      const { rotation, rotationIsDisabled } = connection;
       if (!rotation || rotationIsDisabled) await rootRotation.cancel(database.mount, view, name);
       // The same one goes on: whoever writes a connection each hour would put it off for ever.
       else if (before?.rotationIsDisabled || !isDeepStrictEqual(rotation, before?.rotation))
         await rootRotation.at(database.mount, view, name, nextRotationMs(rotation, nowMs));
-      const url = details.connection_url ?? '';
-      if (withoutPassword(url) === url) return undefined;
-      return {
-        warnings: [
-          'Password found in connection_url, use a templated url to enable root rotation and prevent read access to password information.',
-          'Without username and password the root credentials cannot be rotated.',
-        ],
-      };
+      const warnings = warningsOf(connection);
+      return warnings.length > 0 ? { warnings } : undefined;
     },
   },
   delete: {

@@ -39,6 +39,8 @@ export interface DriverType {
   readonly loginOf: (settings: ConnectionSettings) => Login;
   /** Whether the stored password could get to somebody else. @throws DatabaseFailure `settings` */
   readonly leadsElsewhere: (before: ConnectionSettings, after: ConnectionSettings) => boolean;
+  /** About parameters of `connection_url` that have no effect. @throws DatabaseFailure `settings` */
+  readonly warningsOf?: (settings: ConnectionSettings) => readonly string[];
   /** Client libraries are loaded when the first connection of their kind is used. */
   readonly load: () => Promise<OpenDriver>;
 }
@@ -71,6 +73,7 @@ const mysqlType = (pluginName: string, usernameTemplate: string, usernameBytesMa
     return { user, server: JSON.stringify([host, port, socket]) };
   },
   leadsElsewhere: mysql.leadsElsewhere,
+  warningsOf: (settings) => mysql.dataSource(settings).warnings,
   load: async () => {
     const { MysqlDriver } = await import('./mysql/mysql.driver.ts');
     return (settings, world) => new MysqlDriver(settings, world);
@@ -120,9 +123,10 @@ export const DRIVERS: readonly DriverType[] = [
     withoutPassword,
     loginOf: (settings) => {
       const { user, hosts } = connectionTarget(settings);
-      return { user, server: JSON.stringify(hosts) };
+      return { user, server: JSON.stringify(hosts.map(({ host, port }) => [host, port])) };
     },
     leadsElsewhere,
+    warningsOf: (settings) => connectionTarget(settings).client.warnings,
     load: async () => {
       const { PostgresqlDriver } = await import('./postgresql/postgresql.driver.ts');
       return (settings, world) => new PostgresqlDriver(settings, world);

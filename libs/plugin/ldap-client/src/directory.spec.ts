@@ -50,7 +50,7 @@ const servers: Server[] = [];
 const opened: Directory[] = [];
 
 beforeAll(async () => {
-  authority = await TestAuthority.create();
+  authority = await TestAuthority.intermediate();
   const issued = await authority.issue('directory');
   files = issued;
   slapd = await runSlapd({

@@ -1,8 +1,8 @@
-import { isIP } from 'node:net';
 import type { Socket } from 'node:net';
 import type { ConnectionOptions, SecureVersion } from 'node:tls';
 import { connectToOutside } from '@coffer/handshakes';
-import { normalizePem, parseUrl } from '@coffer/kernel';
+import { parseUrl } from '@coffer/kernel';
+import { bareHost, tlsClientOptions } from '@coffer/outbound';
 import { connectOutside } from '@coffer/sdk';
 import { BerReader, ExtendedRequest, ProtocolOperation, StatusCodeParser } from 'ldapts';
 import type { MessageResponse } from 'ldapts';
@@ -31,7 +31,7 @@ export async function openSocket(url: string, settings: DirectorySettings, signa
   if (target?.protocol !== 'ldap:' && target?.protocol !== 'ldaps:')
     throw DirectoryError.network('expected a URL that begins with ldap:// or ldaps://');
   const isSecure = target.protocol === 'ldaps:';
-  const host = target.hostname.replace(/^\[(.*)\]$/, '$1') || 'localhost';
+  const host = bareHost(target.hostname) || 'localhost';
   const port = Number(target.port) || (isSecure ? 636 : 389);
   const plain = connectOutside({ host, port, noDelay: true });
   const abort = (): void => void plain.destroy(signal.reason as Error);
@@ -54,15 +54,11 @@ export async function openSocket(url: string, settings: DirectorySettings, signa
 }
 
 function tlsOptions(host: string, settings: DirectorySettings): ConnectionOptions {
-  const { certificate, clientCertificate, clientKey, insecureTls } = settings;
+  const { certificate: caPem, clientCertificate: certPem, clientKey: keyPem, insecureTls: skipVerify } = settings;
   return {
-    host,
-    ...(isIP(host) === 0 ? { servername: host } : {}),
+    ...tlsClientOptions({ host, caPem, certPem, keyPem, skipVerify }),
     minVersion: TLS_VERSIONS[settings.tlsMinVersion],
     maxVersion: TLS_VERSIONS[settings.tlsMaxVersion],
-    rejectUnauthorized: !insecureTls,
-    ...(certificate === '' ? {} : { ca: normalizePem(certificate) }),
-    ...(clientCertificate === '' ? {} : { cert: normalizePem(clientCertificate), key: normalizePem(clientKey) }),
   };
 }
 

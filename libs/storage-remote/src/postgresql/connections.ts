@@ -2,6 +2,7 @@ import { StorageError } from '@coffer/storage';
 import type { CancelTimer, Clock, Log } from '@coffer/kernel';
 import type { Client, ClientBase, Pool, QueryResult } from 'pg';
 import { Unreachable } from '../remote-store.ts';
+import { clientClassFor, readConnectionUrl } from './connection-url.ts';
 import { failureOf } from './server-failure.ts';
 
 export interface ConnectionSettings {
@@ -45,16 +46,14 @@ export class Connections {
   /** @throws StorageError if the database cannot be reached or refuses this user */
   async open(): Promise<void> {
     const { Pool: PoolClass } = (await import('pg')).default;
-    const { connectionUrl, parallelMax, idleMax, connectRetries } = this.#settings;
+    const { parallelMax, idleMax, connectRetries } = this.#settings;
     const pool = new PoolClass({
-      connectionString: connectionUrl,
+      ...(await this.#clientOptions()),
       application_name: 'coffer',
       max: parallelMax,
       min: Math.min(idleMax, parallelMax),
       idleTimeoutMillis: IDLE_MS_MAX,
-      connectionTimeoutMillis: CONNECT_MS_MAX,
       query_timeout: QUERY_MS_MAX,
-      keepAlive: true,
       onConnect: (client) => this.#meet(client),
     });
     // A connection that ends while it is idle; the next query takes another one.
@@ -75,6 +74,14 @@ export class Connections {
         await new Promise<void>((resolve) => void this.#clock.after(CONNECT_AGAIN_MS, resolve));
       }
     }
+  }
+
+  async #clientOptions(): Promise<{ readonly Client: typeof Client; readonly connectionTimeoutMillis: number }> {
+    const url = readConnectionUrl(this.#settings.connectionUrl);
+    return {
+      Client: clientClassFor((await import('pg')).default.Client, url),
+      connectionTimeoutMillis: url.client.connectTimeoutSeconds * 1000 || CONNECT_MS_MAX,
+    };
   }
 
   /** A pooler answers for itself when a session begins: the server's own process has another number. */
@@ -120,13 +127,8 @@ export class Connections {
   }
 
   async #listenOnce(channel: string, listener: () => void): Promise<void> {
-    const { Client: ClientClass } = (await import('pg')).default;
-    const client = new ClientClass({
-      connectionString: this.#settings.connectionUrl,
-      application_name: 'coffer listener',
-      connectionTimeoutMillis: CONNECT_MS_MAX,
-      keepAlive: true,
-    });
+    const { Client: ClientClass, connectionTimeoutMillis } = await this.#clientOptions();
+    const client = new ClientClass({ application_name: 'coffer listener', connectionTimeoutMillis });
     client.on('error', (error) => this.#log.debug('the connection that listens ended', { error }));
     client.on('notification', listener);
     try {

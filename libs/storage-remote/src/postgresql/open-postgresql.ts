@@ -5,6 +5,7 @@ import type { ConnectionSettings } from './connections.ts';
 import { PostgresqlLock } from './postgresql-lock.ts';
 import { PostgresqlStore } from './postgresql-store.ts';
 
+export { readConnectionUrl } from './connection-url.ts';
 export { isTableName } from './names.ts';
 
 /** `storage "postgresql"`. */

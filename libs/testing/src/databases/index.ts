@@ -9,6 +9,7 @@ export * from './run-kerberos.ts';
 export * from './run-knot.ts';
 export * from './run-kubernetes.ts';
 export * from './run-mariadb.ts';
+export * from './run-mysql.ts';
 export * from './run-pebble.ts';
 export * from './run-pgbouncer.ts';
 export * from './run-moto.ts';

@@ -1,7 +1,9 @@
+import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ServerTls } from './test-authority.ts';
 import { freePort } from '../free-port.ts';
+import { condaPrograms } from './conda-programs.ts';
 import { makeEmptyData } from './empty-data.ts';
 import { ServerProgram, ownFolder, runToEnd, unprivilegedUser } from './server-program.ts';
 
@@ -14,6 +16,10 @@ export interface RunningPostgresql {
   /** Runs a statement, for what a test needs beside the program. */
   run(sql: string): void;
 }
+
+const INITDB = ['-U', 'coffer', '-A', 'trust', '-E', 'UTF8', '--locale=C', '-N'];
+const PASSWORD_RULES =
+  'local all all trust\nhost all coffer 127.0.0.1/32 trust\nhost all all 127.0.0.1/32 scram-sha-256\n';
 
 /** Debian keeps the server's programs out of the way, by version. */
 function programFolder(): string {
@@ -34,8 +40,7 @@ export async function runPostgresql(port?: number, tls?: ServerTls): Promise<Run
   const user = unprivilegedUser('postgres');
   const folder = ownFolder('postgresql', user);
   const data = join(folder, 'data');
-  const initdb = join(programFolder(), 'initdb');
-  makeEmptyData(data, user, initdb, ['-U', 'coffer', '-A', 'trust', '-E', 'UTF8', '--locale=C', '-N']);
+  makeEmptyData(data, user, join(programFolder(), 'initdb'), INITDB);
   if (tls) writeFileSync(join(data, 'pg_hba.conf'), 'local all all trust\nhostssl all all 127.0.0.1/32 cert\n');
   return serve(folder, port ?? (await freePort()), tls ? tlsSettings(tls.issuedFor(user)) : []);
 }
@@ -45,10 +50,30 @@ export async function runPostgresql(port?: number, tls?: ServerTls): Promise<Run
  */
 export async function runPostgresqlWithPasswords(): Promise<RunningPostgresql> {
   const postgresql = await runPostgresql();
-  const rules = 'local all all trust\nhost all coffer 127.0.0.1/32 trust\nhost all all 127.0.0.1/32 scram-sha-256\n';
-  writeFileSync(join(postgresql.program.folder, 'data', 'pg_hba.conf'), rules);
+  writeFileSync(join(postgresql.program.folder, 'data', 'pg_hba.conf'), PASSWORD_RULES);
   postgresql.run('SELECT pg_reload_conf()');
   return postgresql;
+}
+
+/**
+ * The newest PostgreSQL, from conda-forge, with passwords as in `runPostgresqlWithPasswords`.
+ *
+ * @param tls with it clients may use TLS
+ */
+export async function runNewestPostgresql(tls?: ServerTls): Promise<RunningPostgresql> {
+  let bin = condaPrograms('postgresql', ['postgresql=18']);
+  if (bin === undefined) throw new Error('PostgreSQL 18 is installed with micromamba, which is not in the PATH');
+  const user = unprivilegedUser('postgres');
+  const folder = ownFolder('postgresql', user);
+  // The server's user cannot enter a workspace below /root.
+  if (spawnSync(join(bin, 'postgres'), ['--version'], { ...user, cwd: '/' }).error) {
+    runToEnd('cp', ['-a', `${bin}/../.`, join(folder, 'programs')], undefined);
+    bin = join(folder, 'programs/bin');
+  }
+  const data = join(folder, 'data');
+  runToEnd(join(bin, 'initdb'), ['-D', data, ...INITDB], user);
+  writeFileSync(join(data, 'pg_hba.conf'), PASSWORD_RULES);
+  return serve(folder, await freePort(), tls ? tlsSettings(tls.issuedFor(user)) : [], bin);
 }
 
 /** Starts a replica of a server, which follows it until it is promoted (`SELECT pg_promote()`). */
@@ -61,8 +86,12 @@ export async function runPostgresqlReplica(primary: RunningPostgresql): Promise<
   return serve(folder, await freePort(), []);
 }
 
-async function serve(folder: string, port: number, settings: readonly string[]): Promise<RunningPostgresql> {
-  const bin = programFolder();
+async function serve(
+  folder: string,
+  port: number,
+  settings: readonly string[],
+  bin = programFolder(),
+): Promise<RunningPostgresql> {
   const user = unprivilegedUser('postgres');
   const program = new ServerProgram({
     folder,

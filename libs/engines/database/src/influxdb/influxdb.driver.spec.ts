@@ -24,7 +24,7 @@ describe('the database engine on InfluxDB', () => {
     server.ask(query, { username: String(user?.username), password: String(user?.password) });
 
   beforeAll(async () => {
-    authority = await TestAuthority.create();
+    authority = await TestAuthority.intermediate();
     server = await runInfluxdb(await authority.issue('influxdb'));
     engine = await openEngine(new DatabaseEngine());
     await engine.update('config/series', connection());

@@ -19,7 +19,10 @@ describe('connection strings of MySQL', () => {
         password: 'p@ss/w:rd',
         database: 'app',
         tlsMode: 'skip-verify',
-        connectTimeoutSeconds: 5,
+        allowsPlaintext: false,
+        allowsCleartextPassword: false,
+        connectTimeoutMs: 5000,
+        warnings: [],
         variables: { wait_timeout: '60' },
       },
     );
@@ -65,7 +68,13 @@ describe('connection strings of MySQL', () => {
   it('lead elsewhere by another host or user, or where the server is judged less', () => {
     const before = at('a:b@tcp(x)/?tls=true');
     expect(leadsElsewhere(before, at('a:b@tcp(x)/other?tls=true'))).toBe(false);
-    for (const url of ['a:b@tcp(y)/?tls=true', 'c:b@tcp(x)/?tls=true', 'a:b@tcp(x)/', 'a:b@tcp(x:1)/?tls=true'])
+    for (const url of [
+      'a:b@tcp(y)/?tls=true',
+      'c:b@tcp(x)/?tls=true',
+      'a:b@tcp(x)/',
+      'a:b@tcp(x:1)/?tls=true',
+      'a:b@tcp(x)/?tls=true&allowFallbackToPlaintext=true',
+    ])
       expect(leadsElsewhere(before, at(url))).toBe(true);
     expect(leadsElsewhere(before, { ...before, tlsServerName: 'evil' })).toBe(true);
   });

@@ -1,13 +1,10 @@
-import { parseDurationSeconds } from '@coffer/kernel';
 import { DatabaseFailure, refuseSocket } from '../driver/database-driver.ts';
 import type { ConnectionSettings } from '../driver/database-driver.ts';
-
-/** From the least careful to the most: `tls` of the connection string. */
-export const TLS_MODES = ['false', 'preferred', 'skip-verify', 'true'] as const;
-export type TlsMode = (typeof TLS_MODES)[number];
+import { TLS_MODES, readParameters, wrong } from './dsn-parameters.ts';
+import type { DsnParameters } from './dsn-parameters.ts';
 
 /** Where a connection string leads. */
-export interface DataSource {
+export interface DataSource extends DsnParameters {
   /** A name or an address; undefined for a socket. */
   readonly host: string | undefined;
   readonly port: number;
@@ -17,10 +14,6 @@ export interface DataSource {
   /** Secret. */
   readonly password: string;
   readonly database: string;
-  readonly tlsMode: TlsMode;
-  readonly connectTimeoutSeconds: number;
-  /** Of the session, as `SET` takes them. */
-  readonly variables: Readonly<Record<string, string>>;
 }
 
 type Source = Pick<
@@ -29,19 +22,6 @@ type Source = Pick<
 >;
 
 const PORT = 3306;
-const CONNECT_SECONDS = 10;
-
-/** Parameters of Go's client library that say nothing to a server. */
-const OF_CLIENTS =
-  /^(allowNativePasswords|allowOldPasswords|checkConnLiveness|clientFoundRows|columnsWithAlias|compress|connectionAttributes|interpolateParams|loc|maxAllowedPacket|multiStatements|parseTime|readTimeout|rejectReadOnly|serverPubKey|timeTruncate|writeTimeout|charset|collation)$/;
-
-/**
- * A word, a number or a text of its own. More would be a statement: who writes a connection would run it as the
- * connection's user, whose password he does not know.
- */
-const LITERAL = /^(?:[\w.+-]+|'[^'\\]*'|"[^"\\]*")$/;
-
-const wrong = (text: string): DatabaseFailure => new DatabaseFailure('settings', `connection_url: ${text}`);
 
 /**
  * Reads `USER:PASSWORD@tcp(HOST:PORT)/DATABASE?PARAMETERS`, the form of Go's client library
@@ -69,7 +49,7 @@ export function dataSource(settings: Source): DataSource {
     user: fill(colon === -1 ? credentials : credentials.slice(0, colon)),
     password: colon === -1 ? '' : fill(credentials.slice(colon + 1)),
     database: fill(question === -1 ? rest : rest.slice(0, question)),
-    ...tuningOf(parameters, settings),
+    ...readParameters(parameters, settings),
   };
 }
 
@@ -86,15 +66,28 @@ export function withoutPassword(text: string): string {
 
 /** Whether a password that was meant for one server could get to somebody else by the new settings. */
 export function leadsElsewhere(before: ConnectionSettings, after: ConnectionSettings): boolean {
-  const [former, next] = [dataSource(before), dataSource(after)];
+  const next = dataSource(after);
+  const former = formerSource(before);
+  if (!former) return true;
   return (
     former.host !== next.host ||
     former.port !== next.port ||
     former.socket !== next.socket ||
     former.user !== next.user ||
     TLS_MODES.indexOf(next.tlsMode) < TLS_MODES.indexOf(former.tlsMode) ||
+    (former.tlsMode !== 'false' && !former.allowsPlaintext && next.allowsPlaintext) ||
     (former.tlsMode === 'true' && (before.tlsCa !== after.tlsCa || before.tlsServerName !== after.tlsServerName))
   );
+}
+
+/** Undefined where an earlier version accepted what is rejected now. */
+function formerSource(before: ConnectionSettings): DataSource | undefined {
+  try {
+    return dataSource(before);
+  } catch (error) {
+    if (error instanceof DatabaseFailure) return undefined;
+    throw error;
+  }
 }
 
 function partsOf(text: string): { readonly way: string; readonly credentials: string; readonly rest: string } {
@@ -120,32 +113,4 @@ function placeOf(way: string): Pick<DataSource, 'host' | 'port' | 'socket'> {
   const number = port === undefined ? PORT : Number(port);
   if (name === undefined || number < 1 || number > 65_535) throw wrong('expected tcp(HOST:PORT)');
   return { host: name.replace(/^\[|\]$/g, '') || '127.0.0.1', port: number, socket: undefined };
-}
-
-function tuningOf(
-  parameters: URLSearchParams,
-  { tlsCa, tlsCertificate, skipsTlsVerification }: Source,
-): Pick<DataSource, 'tlsMode' | 'connectTimeoutSeconds' | 'variables'> {
-  const variables: Record<string, string> = {};
-  let tlsMode: TlsMode | undefined;
-  let connectTimeoutSeconds = CONNECT_SECONDS;
-  for (const [name, value] of parameters) {
-    if (name === 'tls') {
-      tlsMode = TLS_MODES.find((mode) => mode === value.toLowerCase());
-      if (tlsMode === undefined) throw wrong(`tls: expected ${TLS_MODES.join(', ')}, got "${value}"`);
-    } else if (name === 'timeout') {
-      connectTimeoutSeconds = parseDurationSeconds(value) ?? 0;
-      if (connectTimeoutSeconds <= 0) throw wrong(`timeout: expected a duration such as 10s, got "${value}"`);
-    } else if (name === 'allowAllFiles' || name === 'allowCleartextPasswords' || name === 'allowFallbackToPlaintext')
-      throw wrong(`${name}: a server could take files or the password by it`);
-    else if (!OF_CLIENTS.test(name)) {
-      if (!/^[A-Za-z_][\w.]*$/.test(name)) throw wrong('expected names of parameters');
-      if (!LITERAL.test(value)) throw wrong(`${name}: expected a word, a number or a text in quotation marks`);
-      variables[name] = value;
-    }
-  }
-  // An authority is given in order to judge the server by it.
-  const isJudged = tlsCa !== '' || tlsCertificate !== '';
-  const careful = skipsTlsVerification ? 'skip-verify' : 'true';
-  return { tlsMode: isJudged ? careful : (tlsMode ?? 'false'), connectTimeoutSeconds, variables };
 }

@@ -84,6 +84,7 @@ describe('the driver for MySQL', () => {
     const connectionUrl = `${settingsFor(server.port).connectionUrl}?tls=skip-verify`;
     await expect(open({ connectionUrl }).verify(signal)).rejects.toThrow('does not support secure connection');
     await open({ connectionUrl: connectionUrl.replace('skip-verify', 'preferred') }).verify(signal);
+    await open({ connectionUrl: `${connectionUrl}&allowFallbackToPlaintext=true` }).verify(signal);
   });
 
   it('sets variables of its sessions', async () => {

@@ -1,4 +1,4 @@
-import { runMariadb } from '@coffer/testing/databases';
+import type { RunningMariadb } from '@coffer/testing/databases';
 import { createConnection } from 'mysql2/promise';
 import type { ConnectionSettings } from '../driver/database-driver.ts';
 import type { DriverUnderTest, ServerUnderTest } from '../driver/driver.contract.fixture.ts';
@@ -24,10 +24,16 @@ export function settingsFor(port: number): ConnectionSettings {
   };
 }
 
-/** Whether MariaDB lets somebody in. */
+/** Whether the server lets somebody in. */
 export async function letsIn(port: number, user: string, password: string): Promise<boolean> {
   try {
-    const connection = await createConnection({ host: '127.0.0.1', port, user, password });
+    const connection = await createConnection({
+      host: '127.0.0.1',
+      port,
+      user,
+      password,
+      allowPublicKeyRetrieval: true,
+    });
     await connection.end();
     return true;
   } catch (error) {
@@ -36,9 +42,9 @@ export async function letsIn(port: number, user: string, password: string): Prom
   }
 }
 
-export const mysqlUnderTest: DriverUnderTest = {
+export const mysqlUnderTest = (start: () => Promise<RunningMariadb>): DriverUnderTest => ({
   start: async (): Promise<ServerUnderTest> => {
-    const { port, program, run } = await runMariadb();
+    const { port, program, run } = await start();
     run(`CREATE USER '${STEWARD.username}'@'%' IDENTIFIED BY '${STEWARD.password}';
       GRANT ALL PRIVILEGES ON *.* TO '${STEWARD.username}'@'%' WITH GRANT OPTION`);
     return {
@@ -52,4 +58,4 @@ export const mysqlUnderTest: DriverUnderTest = {
   open: (settings, world) => new MysqlDriver(settings, world),
   create: [`CREATE USER '{{name}}'@'%' IDENTIFIED BY '{{password}}'; GRANT SELECT ON *.* TO '{{name}}'@'%'`],
   fail: `GRANT nothing TO '{{name}}'@'%'`,
-};
+});

@@ -1,13 +1,11 @@
 import type { Socket } from 'node:net';
-import type { TLSSocket } from 'node:tls';
-import { OutsideSocket } from '@coffer/handshakes';
 import type { CancelTimer, Clock } from '@coffer/kernel';
-import { normalizePem } from '@coffer/kernel';
+import { tlsClientOptions } from '@coffer/outbound';
 import { connectOutside } from '@coffer/sdk';
-import { createConnection } from 'mysql2';
-import type { Connection, ConnectionOptions } from 'mysql2';
+import type { Connection } from 'mysql2';
 import { DatabaseFailure } from '../driver/database-driver.ts';
 import type { ConnectionSettings } from '../driver/database-driver.ts';
+import { createClient } from './create-client.ts';
 import { dataSource } from './data-source.ts';
 import type { DataSource } from './data-source.ts';
 import { CODES, codeOf, textOf } from './server-failure.ts';
@@ -56,6 +54,8 @@ export class Session {
   close(): void {
     this.#isOpen = false;
     this.#connection.destroy();
+    // The library only ends its own side, and would go on reading.
+    this.#socket.destroy();
     this.#giveUp?.(new Error('the connection was closed'));
   }
 
@@ -109,14 +109,14 @@ async function openOne(
   clock: Clock,
   signal: AbortSignal,
 ): Promise<Session> {
-  const modes = source.tlsMode === 'preferred' ? ['skip-verify' as const, 'false' as const] : [source.tlsMode];
-  for (const [index, tlsMode] of modes.entries()) {
+  const modes = new Set([source.tlsMode, ...(source.allowsPlaintext ? ['false' as const] : [])]);
+  for (const tlsMode of modes) {
     try {
       return await connect({ ...source, tlsMode }, settings, clock, signal);
     } catch (error) {
       signal.throwIfAborted();
       // Only a server without TLS is asked again without it.
-      if (index < modes.length - 1 && isWithoutTls(error)) continue;
+      if (source.allowsPlaintext && isWithoutTls(error)) continue;
       const code = codeOf(error);
       const isWrong = code === CODES.accessDenied || code === CODES.accessDeniedWithoutPassword;
       throw new DatabaseFailure(isWrong ? 'not-let-in' : 'unreachable', `ping: ${whyOf(error, source)}`);
@@ -134,28 +134,26 @@ function whyOf(error: unknown, { socket, password }: DataSource): string {
   return socket !== undefined && isOfSystem ? 'no server answers at this socket' : textOf(error, [password]);
 }
 
-/** With TLS, as soon as its handshake begins. */
-const streamOf = (connection: Connection): TLSSocket =>
-  (connection as Connection & { readonly stream: TLSSocket }).stream;
-
 async function connect(
   source: DataSource,
   settings: ConnectionSettings,
   clock: Clock,
   signal: AbortSignal,
 ): Promise<Session> {
-  const { host = '127.0.0.1', port, socket: path, user, password, database, connectTimeoutSeconds } = source;
+  const { host = '127.0.0.1', port, socket: path, user, password, database, tlsMode } = source;
+  const { tlsCa: caPem, tlsCertificate: certPem, privateKey: keyPem, tlsServerName: serverName } = settings;
+  const tls = tlsClientOptions({ host, serverName, caPem, certPem, keyPem, skipVerify: tlsMode !== 'true' });
   const socket = connectOutside(path === undefined ? { host, port } : { path });
-  const guarded = source.tlsMode === 'false' ? undefined : new OutsideSocket(socket, () => streamOf(connection));
-  const connection: Connection = createConnection({
-    stream: guarded ?? socket,
-    // The client library judges the certificate by it.
-    host: settings.tlsServerName || host,
+  const connection = createClient(socket, tlsMode === 'false' ? undefined : tls, {
+    // At a Unix socket the server expects the password as it does over TLS.
+    ...(path === undefined ? {} : { socketPath: path }),
     user,
     password,
     ...(database === '' ? {} : { database }),
-    ...tlsOf(source, settings),
-    connectTimeout: connectTimeoutSeconds * 1000,
+    connectTimeout: source.connectTimeoutMs,
+    // Without TLS, caching_sha2_password encrypts the password with the server's key, which Go's driver fetches too.
+    allowPublicKeyRetrieval: true,
+    enableCleartextPlugin: source.allowsCleartextPassword,
     // A server may not ask for files of this machine.
     flags: ['-LOCAL_FILES'],
     multipleStatements: true,
@@ -175,18 +173,4 @@ async function connect(
   } finally {
     signal.removeEventListener('abort', stop);
   }
-}
-
-function tlsOf({ tlsMode }: DataSource, settings: ConnectionSettings): ConnectionOptions {
-  if (tlsMode === 'false') return {};
-  const { tlsCa: ca, tlsCertificate: cert, privateKey: key } = settings;
-  return {
-    ssl: {
-      ...(ca === '' ? {} : { ca: normalizePem(ca) }),
-      ...(cert === '' ? {} : { cert: normalizePem(cert) }),
-      ...(key === '' ? {} : { key: normalizePem(key) }),
-      rejectUnauthorized: tlsMode === 'true',
-      verifyIdentity: tlsMode === 'true',
-    },
-  };
 }

@@ -18,7 +18,7 @@ describe('connection strings', () => {
       tlsModeGiven: true,
       connectTimeoutSeconds: 10,
       applicationName: 'coffer',
-      sessions: 'any',
+      client: expect.objectContaining({ sessions: 'any', requiresTls: false, warnings: [] }) as unknown,
       tlsFiles: { sslrootcert: '', sslcert: '', sslkey: '' },
       keyPassword: '',
       options: '',

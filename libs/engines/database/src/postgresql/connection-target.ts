@@ -1,3 +1,5 @@
+import { ParameterError, takeClientParameters } from '@coffer/postgresql-client';
+import type { ClientParameters } from '@coffer/postgresql-client';
 import { refuseSocket } from '../driver/database-driver.ts';
 import type { ConnectionSettings } from '../driver/database-driver.ts';
 import { readConnectionString, wrongUrl } from './connection-string.ts';
@@ -7,12 +9,12 @@ import type { Parameters } from './connection-string.ts';
 export const TLS_MODES = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'] as const;
 export type TlsMode = (typeof TLS_MODES)[number];
 
-const SESSIONS = ['any', 'read-write', 'primary'] as const;
-
 export interface Host {
   /** A name, an address, or the folder of a Unix socket. */
   readonly host: string;
   readonly port: number;
+  /** For TLS, where `hostaddr` gives the address. */
+  readonly name?: string;
 }
 
 /** Where a connection string leads. */
@@ -28,7 +30,7 @@ export interface ConnectionTarget {
   readonly tlsModeGiven: boolean;
   readonly connectTimeoutSeconds: number;
   readonly applicationName: string;
-  readonly sessions: (typeof SESSIONS)[number];
+  readonly client: ClientParameters;
   /** Paths on this machine; '' for none. `sslrootcert=system` stands for the system's CAs. */
   readonly tlsFiles: Readonly<Record<'sslrootcert' | 'sslcert' | 'sslkey', string>>;
   /** Of an encrypted key. Secret. */
@@ -78,7 +80,9 @@ export function connectionTarget(
 }
 
 /** How the server is judged, an authority of the connection's own included. */
-export function tlsModeOf({ tlsMode, tlsModeGiven, tlsFiles }: ConnectionTarget, tlsCa: string): TlsMode {
+export function tlsModeOf(target: ConnectionTarget, tlsCa: string): TlsMode {
+  const { tlsModeGiven, tlsFiles, client } = target;
+  const tlsMode = client.requiresTls && ['allow', 'prefer'].includes(target.tlsMode) ? 'require' : target.tlsMode;
   if (tlsFiles.sslrootcert === 'system') return 'verify-full';
   if (tlsCa === '' && tlsFiles.sslrootcert === '') return tlsMode;
   // An authority is given in order to judge the server by it.
@@ -101,23 +105,32 @@ function targetOf(parameters: Parameters): ConnectionTarget {
   const user = take('user');
   const tlsModeGiven = parameters.has('sslmode');
   refuseFiles(parameters);
-  const connectTimeout = take('connect_timeout', '0');
-  if (!/^\d{1,6}$/.test(connectTimeout)) throw wrongUrl('connect_timeout: expected seconds');
+  const client = clientParametersOf(parameters);
+  // As in JDBC, which libpq accepts too.
+  const defaultMode = oneOf('ssl', ['true', 'false'], 'false') === 'true' ? 'require' : 'prefer';
   return {
-    hosts: hostsOf(take('hostaddr', parameters.get('host')), take('port')),
-    database: take('dbname', user),
+    hosts: hostsOf(take('host'), take('hostaddr'), take('port')),
+    database: take('database', take('dbname', user)),
     user,
     password: take('password'),
-    tlsMode: oneOf('sslmode', TLS_MODES, 'prefer'),
+    tlsMode: oneOf('sslmode', TLS_MODES, defaultMode),
     tlsModeGiven,
-    connectTimeoutSeconds: Number(connectTimeout) || CONNECT_SECONDS,
-    applicationName: take('application_name', 'coffer'),
-    sessions: oneOf('target_session_attrs', SESSIONS, 'any'),
+    connectTimeoutSeconds: client.connectTimeoutSeconds || CONNECT_SECONDS,
+    applicationName: take('application_name', take('fallback_application_name', 'coffer')),
+    client,
     tlsFiles: { sslrootcert: take('sslrootcert'), sslcert: take('sslcert'), sslkey: take('sslkey') },
     keyPassword: take('sslpassword'),
     options: take('options'),
     sessionSettings: sessionSettingsOf(parameters),
   };
+}
+
+function clientParametersOf(parameters: Parameters): ClientParameters {
+  try {
+    return takeClientParameters(parameters);
+  } catch (error) {
+    throw error instanceof ParameterError ? wrongUrl(error.message) : error;
+  }
 }
 
 /**
@@ -141,8 +154,9 @@ function refuseFiles(parameters: Parameters): void {
   }
 }
 
-function hostsOf(hosts: string, ports: string): readonly Host[] {
-  const names = hosts.split(',');
+function hostsOf(hosts: string, addresses: string, ports: string): readonly Host[] {
+  const names = (addresses || hosts).split(',');
+  const tlsNames = addresses === '' ? [] : hosts.split(',');
   if (names.length > HOSTS_MAX)
     throw wrongUrl(`expected at most ${String(HOSTS_MAX)} hosts, got ${String(names.length)}`);
   const numbers = ports.split(',');
@@ -152,19 +166,14 @@ function hostsOf(hosts: string, ports: string): readonly Host[] {
     const text = (numbers.length === 1 ? numbers[0] : numbers[index]) ?? '';
     const port = text === '' ? PORT : Number(text);
     if (!Number.isInteger(port) || port < 1 || port > 65_535) throw wrongUrl('port: expected a number of 1 to 65535');
-    return { host: name === '' ? 'localhost' : name, port };
+    const tlsName = tlsNames[index];
+    return { host: name || tlsName || 'localhost', port, ...(tlsName ? { name: tlsName } : {}) };
   });
 }
-
-/** Parameters of client libraries that say nothing to a server. */
-const OF_CLIENTS = ['host', 'sslsni', 'gssencmode', 'channel_binding', 'keepalives', 'fallback_application_name'];
-const OF_CLIENTS_TOO =
-  /^(default_query_exec_mode|statement_cache_capacity|description_cache_capacity|pool_\w+|keepalives_\w+)$/;
 
 function sessionSettingsOf(parameters: Parameters): Readonly<Record<string, string>> {
   const settings: Record<string, string> = {};
   for (const [name, value] of parameters) {
-    if (OF_CLIENTS.includes(name) || OF_CLIENTS_TOO.test(name)) continue;
     if (!/^[A-Za-z_][\w.]*$/.test(name)) throw wrongUrl('expected names of parameters');
     settings[name] = value;
   }

@@ -1,51 +1,22 @@
 import pg from 'pg';
 import type { Client } from 'pg';
-import { isCollision, isRefusal } from './server-failure.ts';
+import { DatabaseFailure } from '../driver/database-driver.ts';
+import { grantsOf, groupsOf, isGranted, otherDatabasesOf, policyRemovals, revocationOf } from './role-grants.ts';
+import { failureOf, isCollision, isRefusal, textOf } from './server-failure.ts';
 
 const { escapeIdentifier } = pg;
 
-/** A row for a role that is there. Most have rights by their groups alone: then the next question is spared. */
-const IS_GRANTED = `
-SELECT EXISTS (
-  SELECT FROM pg_shdepend d
-  WHERE d.refclassid = 'pg_authid'::regclass AND d.refobjid = r.oid AND d.deptype = 'a'
-) AS "isGranted"
-FROM pg_roles r WHERE r.rolname = $1`;
+/** Of each list in an error. */
+const LISTED_MAX = 5;
 
-/** What a role was given in this database, as `REVOKE … ON` names it. */
-const GRANTS = `
-SELECT DISTINCT
-  CASE
-    WHEN d.classid = 'pg_database'::regclass THEN 'DATABASE'
-    WHEN d.classid = 'pg_namespace'::regclass THEN 'SCHEMA'
-    WHEN p.oid IS NOT NULL THEN 'ALL FUNCTIONS IN SCHEMA'
-    WHEN c.relkind = 'S' THEN 'ALL SEQUENCES IN SCHEMA'
-    ELSE 'ALL TABLES IN SCHEMA'
-  END AS kind,
-  (CASE WHEN d.classid = 'pg_database'::regclass THEN b.datname ELSE n.nspname END)::text AS name
-FROM pg_shdepend d
-JOIN pg_database b ON b.datname = current_database()
-LEFT JOIN pg_class c ON d.classid = 'pg_class'::regclass AND c.oid = d.objid
-LEFT JOIN pg_proc p ON d.classid = 'pg_proc'::regclass AND p.oid = d.objid
-LEFT JOIN pg_namespace n ON n.oid = coalesce(c.relnamespace, p.pronamespace, d.objid)
-WHERE d.refclassid = 'pg_authid'::regclass AND d.deptype = 'a'
-  AND d.refobjid = (SELECT oid FROM pg_roles WHERE rolname = $1)
-  AND CASE
-    WHEN d.classid = 'pg_database'::regclass THEN d.objid = b.oid
-    ELSE d.dbid = b.oid AND d.classid IN ('pg_class'::regclass, 'pg_proc'::regclass, 'pg_namespace'::regclass)
-  END`;
+/** Runs `work` in a session with another database of the same server. @throws DatabaseFailure where it gets none */
+export type InDatabase = <T>(database: string, work: (client: Client) => Promise<T>) => Promise<T>;
 
 /** @returns whether there is a role of that name */
 export async function hasRole(client: Client, name: string): Promise<boolean> {
   const { rowCount } = await client.query('SELECT FROM pg_roles WHERE rolname = $1', [name]);
   return rowCount === 1;
 }
-
-/** Groups that a role belongs to. */
-const GROUPS = `
-SELECT g.rolname AS name
-FROM pg_auth_members m JOIN pg_roles g ON g.oid = m.roleid JOIN pg_roles r ON r.oid = m.member
-WHERE r.rolname = $1`;
 
 /**
  * A role cannot be dropped while a transaction of its own is open: whoever holds it could keep it for as long as they
@@ -54,53 +25,91 @@ WHERE r.rolname = $1`;
 export const LOCK_PATIENCE = `SET LOCAL lock_timeout = '3s'`;
 
 /**
- * Takes away what a role was given in this database, then the role. Nothing that it owns is dropped: then the role
- * stays, but is locked out.
+ * Revokes what a role was granted, then drops it. Nothing that it owns is dropped: then the role stays, but is locked
+ * out.
  *
- * @throws the error of the server
+ * @throws the error of the server; DatabaseFailure with what is left of the role
  */
-export async function dropRole(client: Client, name: string): Promise<void> {
-  const found = await client.query<{ readonly isGranted: boolean }>(IS_GRANTED, [name]);
-  const [known] = found.rows;
-  if (!known) return;
-  const role = escapeIdentifier(name);
-  const revocations = known.isGranted ? await revocationsFor(client, name, role) : [];
-  const drop = `DROP ROLE IF EXISTS ${role}`;
-  try {
-    // One message is one transaction.
-    await client.query([LOCK_PATIENCE, ...revocations, drop].join('; '));
-  } catch (error) {
-    if (!isRefusal(error) || isCollision(error)) throw error;
-    await lockOut(client, name);
-    await client.query(`${LOCK_PATIENCE}; ${drop}`);
-  }
+export async function dropRole(client: Client, name: string, inDatabase: InDatabase): Promise<void> {
+  const hasGrants = await isGranted(client, name);
+  if (hasGrants === undefined) return;
+  // Most roles have rights by their groups alone.
+  const grants = hasGrants ? await grantsOf(client, name) : [];
+  // Only together with the role: a restrictive policy must hold for as long as its sessions do.
+  const policies = hasGrants ? await policyRemovals(client, name) : [];
+  const drop = [...policies, `DROP ROLE IF EXISTS ${escapeIdentifier(name)}`];
+  if (!(await rejectionOf(client, ...grants.map((each) => revocationOf(each, name)), ...drop))) return;
+  const problems = await lockOut(client, name, inDatabase);
+  const rejection = await rejectionOf(client, ...drop);
+  if (rejection) throw removalFailure(rejection, problems);
 }
 
 /**
- * Leaves a role without rights in this database, and lets nobody in as it any more. Its sessions go on, and have no
- * more than what everybody may do, and what the role owns.
+ * Lets nobody log in as a role, and revokes as much as this user may. Its sessions go on, with what everybody may do
+ * and what the role owns.
+ *
+ * @returns the server's errors, and what the role still has
  */
-export async function lockOut(client: Client, name: string): Promise<void> {
+export async function lockOut(client: Client, name: string, inDatabase: InDatabase): Promise<readonly string[]> {
   const role = escapeIdentifier(name);
-  const { rows: groups } = await client.query<{ readonly name: string }>(GROUPS, [name]);
-  const statements = [
-    ...groups.map((group) => `REVOKE ${escapeIdentifier(group.name)} FROM ${role}`),
-    ...(await revocationsFor(client, name, role)),
+  const groups = await groupsOf(client, name);
+  const problems = await errorsOf(client, [
     `ALTER ROLE ${role} NOLOGIN`,
-  ];
-  for (const statement of statements) await orNot(client, `${LOCK_PATIENCE}; ${statement}`);
+    ...groups.map((group) => `REVOKE ${escapeIdentifier(group)} FROM ${role} CASCADE`),
+  ]);
+  problems.push(...listed('still a member of', await groupsOf(client, name)), ...(await revokeGrants(client, name)));
+  for (const database of await otherDatabasesOf(client, name)) {
+    const there = await inDatabase(database, (other) => revokeGrants(other, name)).catch((error: unknown) => {
+      if (error instanceof DatabaseFailure) return [error.message];
+      throw error;
+    });
+    problems.push(...listed(`in database "${database}"`, there));
+  }
+  return problems;
 }
 
-async function revocationsFor(client: Client, name: string, role: string): Promise<readonly string[]> {
-  const { rows } = await client.query<{ readonly kind: string; readonly name: string }>(GRANTS, [name]);
-  return rows.map((given) => `REVOKE ALL PRIVILEGES ON ${given.kind} ${escapeIdentifier(given.name)} FROM ${role}`);
+/** The error for a role that could not be dropped. @param problems of `lockOut` */
+export function removalFailure(error: unknown, problems: readonly string[]): DatabaseFailure {
+  const { kind, message } = failureOf(error, 'failed to remove the user', []);
+  return new DatabaseFailure(kind, [message, ...problems].join('; '));
 }
 
-/** As much as this user may take away; what is left keeps the role from being dropped, and the server says so. */
-async function orNot(client: Client, statement: string): Promise<void> {
+async function revokeGrants(client: Client, name: string): Promise<readonly string[]> {
+  const errors: string[] = [];
+  for (const grants of await grantsOf(client, name)) {
+    if (!(await rejectionOf(client, revocationOf(grants, name)))) continue;
+    // One object that this user has no right to fails the statement for all.
+    const singly = grants.objects.map((object) => revocationOf({ ...grants, objects: [object] }, name));
+    errors.push(...(await errorsOf(client, singly)));
+  }
+  // A grant by another grantor stays without an error.
+  const left = (await grantsOf(client, name)).flatMap(({ kind, objects }) => objects.map((one) => `${kind} ${one}`));
+  return [...errors.slice(0, LISTED_MAX), ...listed('not revoked', left)];
+}
+
+function listed(label: string, items: readonly string[]): readonly string[] {
+  if (items.length === 0) return [];
+  const more = items.length > LISTED_MAX ? ` and ${String(items.length - LISTED_MAX)} more` : '';
+  return [`${label}: ${items.slice(0, LISTED_MAX).join(', ')}${more}`];
+}
+
+/** Runs each statement by itself. */
+async function errorsOf(client: Client, statements: readonly string[]): Promise<string[]> {
+  const errors: string[] = [];
+  for (const statement of statements) {
+    const rejection = await rejectionOf(client, statement);
+    if (rejection) errors.push(textOf(rejection, []));
+  }
+  return errors;
+}
+
+/** Runs statements in one transaction. @throws network errors, and collisions, after which the caller begins again */
+async function rejectionOf(client: Client, ...statements: readonly string[]): Promise<Error | undefined> {
   try {
-    await client.query(statement);
+    await client.query([LOCK_PATIENCE, ...statements].join('; '));
+    return undefined;
   } catch (error) {
-    if (!isRefusal(error)) throw error;
+    if (!isRefusal(error) || isCollision(error)) throw error;
+    return error as Error;
   }
 }

@@ -17,6 +17,8 @@ export function leadsElsewhere(before: ConnectionSettings, after: ConnectionSett
   return (
     JSON.stringify(former.hosts) !== JSON.stringify(next.hosts) ||
     former.user !== next.user ||
+    (former.client.channelBinding === 'require' && next.client.channelBinding !== 'require') ||
+    next.client.authMethods.some((method) => !former.client.authMethods.includes(method)) ||
     before.disableEscaping !== after.disableEscaping ||
     TLS_MODES.indexOf(tlsModeOf(next, after.tlsCa)) < formerMode ||
     (formerMode >= TLS_MODES.indexOf('verify-ca') &&

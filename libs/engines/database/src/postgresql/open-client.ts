@@ -1,7 +1,8 @@
-import { checkServerIdentity } from 'node:tls';
 import type { ConnectionOptions, TLSSocket } from 'node:tls';
 import { OutsideSocket } from '@coffer/handshakes';
-import { normalizePem } from '@coffer/kernel';
+import { hostAndPort, tlsClientOptions } from '@coffer/outbound';
+import { restrictAuthentication } from '@coffer/postgresql-client';
+import type { SessionKind } from '@coffer/postgresql-client';
 import { OutsideConnection } from '@coffer/sdk';
 import pg from 'pg';
 import type { Client } from 'pg';
@@ -26,10 +27,19 @@ const WRONG_PASSWORD = '28P01';
  * A session with the first host that lets us in.
  *
  * @param settings with a `nextPassword` both are tried
+ * @param database instead of the one in the connection string
  * @throws DatabaseFailure
  */
-export async function openClient(settings: ConnectionSettings, signal: AbortSignal): Promise<Client> {
-  const target = connectionTarget(settings);
+export async function openClient(
+  settings: ConnectionSettings,
+  signal: AbortSignal,
+  database?: string,
+): Promise<Client> {
+  const targetFor = (password: string): ConnectionTarget => ({
+    ...connectionTarget({ ...settings, password }),
+    ...(database === undefined ? {} : { database }),
+  });
+  const target = targetFor(settings.password);
   if (target.user === '')
     throw new DatabaseFailure(
       'settings',
@@ -40,7 +50,7 @@ export async function openClient(settings: ConnectionSettings, signal: AbortSign
   } catch (error) {
     const { nextPassword } = settings;
     if (nextPassword === undefined || !isNotLetIn(error)) throw error;
-    return openAny(connectionTarget({ ...settings, password: nextPassword }), settings, signal);
+    return openAny(targetFor(nextPassword), settings, signal);
   }
 }
 
@@ -64,18 +74,20 @@ const isNotLetIn = (error: unknown): boolean => error instanceof DatabaseFailure
 async function openAny(target: ConnectionTarget, stored: ConnectionSettings, signal: AbortSignal): Promise<Client> {
   const settings = target.tlsMode === 'disable' ? stored : await withTlsFiles(stored, target);
   const failures: Error[] = [];
-  for (const host of target.hosts) {
+  const { sessions } = target.client;
+  const kinds = sessions === 'prefer-standby' ? (['standby', 'any'] as const) : [sessions];
+  for (const { host, kind } of kinds.flatMap((one) => target.hosts.map((each) => ({ host: each, kind: one })))) {
     for (const tls of tlsChoices(target, tlsModeOf(target, stored.tlsCa), settings, host)) {
       signal.throwIfAborted();
       const client = clientFor(target, host, tls);
       try {
         await connect(client, signal);
-        await refuseReplica(client, target);
+        await checkSessionKind(client, kind);
         return client;
       } catch (error) {
         signal.throwIfAborted();
         closeClient(client);
-        const where = `${host.host}:${String(host.port)}`;
+        const where = hostAndPort(host.host, host.port);
         const why = whyOf(error, host, target);
         const text = `failed to connect to ${where} as "${target.user}", database "${target.database}": ${why}`;
         const isWrong = (error as { readonly code?: unknown }).code === WRONG_PASSWORD;
@@ -129,7 +141,9 @@ function clientFor(target: ConnectionTarget, { host, port }: Host, tls: Connecti
     },
     application_name: target.applicationName,
     connectionTimeoutMillis: target.connectTimeoutSeconds * 1000,
-    keepAlive: true,
+    keepAlive: target.client.keepAlive,
+    keepAliveInitialDelayMillis: target.client.keepAliveIdleSeconds * 1000,
+    sslnegotiation: tls ? target.client.tlsNegotiation : 'postgres',
     ...HASHING,
     options: [
       ...(target.options === '' ? [] : [target.options]),
@@ -139,6 +153,7 @@ function clientFor(target: ConnectionTarget, { host, port }: Host, tls: Connecti
     ].join(' '),
   });
   takeSoundMessages(client);
+  restrictAuthentication(client, target.client);
   limits.set(client, new AnswerLimit(client, { hasTls: tls !== false }));
   // Of a session that ends while nothing is asked of it: the pool sees that it is closed.
   client.on('error', () => void ended.add(client));
@@ -158,29 +173,36 @@ async function connect(client: Client, signal: AbortSignal): Promise<void> {
   }
 }
 
-async function refuseReplica(client: Client, { sessions }: ConnectionTarget): Promise<void> {
-  if (sessions === 'any') return;
-  const { rows } = await client.query<{ readonly replica: boolean }>('SELECT pg_is_in_recovery() AS replica');
-  if (rows[0]?.replica) throw new DatabaseFailure('unreachable', 'it is a replica');
+async function checkSessionKind(client: Client, kind: Exclude<SessionKind, 'prefer-standby'>): Promise<void> {
+  if (kind === 'any') return;
+  const { rows } = await client.query<Readonly<Record<'standby' | 'readOnly', boolean>>>(
+    `SELECT pg_is_in_recovery() AS standby, current_setting('transaction_read_only') = 'on' AS "readOnly"`,
+  );
+  const kinds = [rows[0]?.standby ? 'standby' : 'primary', rows[0]?.readOnly ? 'read-only' : 'read-write'];
+  if (!kinds.includes(kind))
+    throw new DatabaseFailure('unreachable', `it is a ${kinds.join(', ')}, but target_session_attrs=${kind}`);
 }
 
 /** What to try, in this order; false is a connection without TLS. */
 function tlsChoices(
-  { keyPassword }: ConnectionTarget,
+  { keyPassword, client }: ConnectionTarget,
   mode: TlsMode,
   settings: ConnectionSettings,
-  { host }: Host,
+  { host, name: serverName }: Host,
 ): readonly (ConnectionOptions | false)[] {
-  const { tlsCa: ca, tlsCertificate: cert, privateKey: key } = settings;
+  const { tlsCa: caPem, tlsCertificate: certPem, privateKey: keyPem } = settings;
   if (mode === 'disable' || host.startsWith('/')) return [false];
   const tls: ConnectionOptions = {
-    ...(ca === '' ? {} : { ca: normalizePem(ca) }),
-    ...(cert === '' ? {} : { cert: normalizePem(cert) }),
-    ...(key === '' ? {} : { key: normalizePem(key) }),
+    ...tlsClientOptions({
+      host,
+      serverName,
+      caPem,
+      ...(client.sendsCertificate && { certPem, keyPem }),
+      skipVerify: mode !== 'verify-full' && mode !== 'verify-ca',
+    }),
+    ...client.tlsVersions,
     ...(keyPassword === '' ? {} : { passphrase: keyPassword }),
-    rejectUnauthorized: mode === 'verify-full' || mode === 'verify-ca',
-    checkServerIdentity: (_, certificate) =>
-      mode === 'verify-full' ? checkServerIdentity(host, certificate) : undefined,
+    ...(mode === 'verify-full' ? {} : { checkServerIdentity: () => undefined }),
   };
   return mode === 'prefer' || mode === 'allow' ? [tls, false] : [tls];
 }

@@ -13,7 +13,8 @@ import type {
   UserToDelete,
 } from '../driver/database-driver.ts';
 import { connectionTarget } from './connection-target.ts';
-import { LOCK_PATIENCE, dropRole, hasRole, lockOut } from './drop-role.ts';
+import { LOCK_PATIENCE, dropRole, hasRole, lockOut, removalFailure } from './drop-role.ts';
+import type { InDatabase } from './drop-role.ts';
 import { fillStatement } from './fill-statement.ts';
 import type { StatementValues } from './fill-statement.ts';
 import { beginWork, closeClient, isOpen, openClient } from './open-client.ts';
@@ -38,9 +39,9 @@ const SLOW_MS = 1000;
 
 /** By the server's own clock. */
 async function transactionAgeMs(client: Client): Promise<number> {
-  const text = 'SELECT extract(epoch FROM clock_timestamp() - now()) * 1000 AS age';
+  const text = 'SELECT extract(epoch FROM clock_timestamp() - now()) AS age';
   const { rows } = await client.query<{ readonly age: unknown }>(text);
-  return Number(rows[0]?.age);
+  return Number(rows[0]?.age) * 1000;
 }
 
 /** `2026-12-24 09:30:00+0000`, as Vault writes it into statements. */
@@ -133,8 +134,17 @@ export class PostgresqlDriver implements DatabaseDriver {
 
   deleteUser({ name, statements }: UserToDelete, signal: AbortSignal): Promise<void> {
     const endMs = this.#clock.monotonicMs() + LATEST_MS;
+    const inDatabase: InDatabase = async (database, work) => {
+      const other = await openClient(this.#settings, signal, database);
+      const stop = (): void => closeClient(other);
+      signal.addEventListener('abort', stop, { once: true });
+      return work(other).finally(() => {
+        signal.removeEventListener('abort', stop);
+        stop();
+      });
+    };
     return this.#use('failed to remove the user', signal, [], async (client) => {
-      if (statements.length === 0) return this.#inTurn(client, endMs, () => dropRole(client, name));
+      if (statements.length === 0) return this.#inTurn(client, endMs, () => dropRole(client, name, inDatabase));
       try {
         await this.#transaction(client, [LOCK_PATIENCE, ...statements], { name, username: name }, endMs);
       } catch (error) {
@@ -143,8 +153,7 @@ export class PostgresqlDriver implements DatabaseDriver {
         // Statements that take something from a role fail where it is gone already.
         if ((error as { readonly code?: unknown }).code === UNDEFINED_OBJECT && !(await hasRole(client, name))) return;
         // It may own something by now, so that nobody can drop it.
-        await lockOut(client, name);
-        throw error;
+        throw removalFailure(error, await this.#inTurn(client, endMs, () => lockOut(client, name, inDatabase)));
       }
     });
   }
@@ -201,7 +210,7 @@ export class PostgresqlDriver implements DatabaseDriver {
    *
    * @throws what `work` throws
    */
-  async #inTurn(client: Client, endMs: number, work: () => Promise<void>): Promise<void> {
+  async #inTurn<T>(client: Client, endMs: number, work: () => Promise<T>): Promise<T> {
     for (;;) {
       try {
         return await (this.#collided ? this.#turns.take(work) : work());

@@ -1,5 +1,5 @@
-import { runPostgresqlWithPasswords } from '@coffer/testing/databases';
-import type { RunningPostgresql } from '@coffer/testing/databases';
+import { runNewestPostgresql, runPostgresqlWithPasswords } from '@coffer/testing/databases';
+import type { RunningPostgresql, ServerTls } from '@coffer/testing/databases';
 import pg from 'pg';
 import type { ConnectionSettings } from '../driver/database-driver.ts';
 import type { DriverUnderTest, ServerUnderTest } from '../driver/driver.contract.fixture.ts';
@@ -11,6 +11,13 @@ export const STEWARD = { username: 'steward', password: 'steward-pw' } as const;
 export async function startPostgresql(): Promise<RunningPostgresql> {
   const server = await runPostgresqlWithPasswords();
   server.run(`CREATE ROLE ${STEWARD.username} WITH SUPERUSER LOGIN PASSWORD '${STEWARD.password}'`);
+  return server;
+}
+
+/** The newest server, with a user that may create roles and is no superuser. */
+export async function startNewestPostgresql(tls?: ServerTls): Promise<RunningPostgresql> {
+  const server = await runNewestPostgresql(tls);
+  server.run(`CREATE ROLE ${STEWARD.username} WITH CREATEROLE LOGIN PASSWORD '${STEWARD.password}'`);
   return server;
 }
 
@@ -46,9 +53,9 @@ export async function letsIn(port: number, user: string, password: string): Prom
   }
 }
 
-export const postgresqlUnderTest: DriverUnderTest = {
+export const postgresqlUnderTest = (start: () => Promise<RunningPostgresql>): DriverUnderTest => ({
   start: async (): Promise<ServerUnderTest> => {
-    const server = await startPostgresql();
+    const server = await start();
     return {
       settings: settingsFor(server.port),
       letsIn: (name, password) => letsIn(server.port, name, password),
@@ -60,4 +67,4 @@ export const postgresqlUnderTest: DriverUnderTest = {
   open: (settings, world) => new PostgresqlDriver(settings, world),
   create: [`CREATE ROLE "{{name}}" WITH LOGIN PASSWORD '{{password}}' VALID UNTIL '{{expiration}}'`],
   fail: `GRANT nothing TO "{{name}}"`,
-};
+});

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { connectToOutside } from '@coffer/handshakes';
-import { normalizePem } from '@coffer/kernel';
+import { bareHost, tlsClientOptions } from '@coffer/outbound';
 import { connectOutside } from '@coffer/sdk';
 import { DatabaseFailure } from '../driver/database-driver.ts';
 import type { ConnectionSettings } from '../driver/database-driver.ts';
@@ -116,15 +116,11 @@ async function isLetIn(session: RedisSession, username: string, password: string
   }
 }
 
-function socketTo({ connectionUrl, tlsCa: ca, skipsTlsVerification }: ConnectionSettings): Socket {
+function socketTo({ connectionUrl, tlsCa: caPem, skipsTlsVerification: skipVerify }: ConnectionSettings): Socket {
   const { protocol, hostname, port } = new URL(connectionUrl);
-  const place = { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port) };
-  if (protocol === 'redis:') return connectOutside(place);
-  const options = {
-    host: place.host,
-    socket: connectOutside(place),
-    ...(ca === '' ? {} : { ca: normalizePem(ca) }),
-    rejectUnauthorized: !skipsTlsVerification,
-  };
-  return connectToOutside(options);
+  const host = bareHost(hostname);
+  const socket = connectOutside({ host, port: Number(port) });
+  return protocol === 'redis:'
+    ? socket
+    : connectToOutside({ ...tlsClientOptions({ host, caPem, skipVerify }), socket });
 }

@@ -1,4 +1,7 @@
 import { readFileSync, renameSync } from 'node:fs';
+import { once } from 'node:events';
+import type { AddressInfo } from 'node:net';
+import { createServer as createTlsServer } from 'node:tls';
 import { openEngine } from '@coffer/testing';
 import type { OpenEngine } from '@coffer/testing';
 import { REDIS_ADMIN, TestAuthority, runRedis } from '@coffer/testing/databases';
@@ -22,7 +25,7 @@ describe('the database engine on Redis', () => {
     askAs(server.port, String(user?.username), String(user?.password), ...command);
 
   beforeAll(async () => {
-    authority = await TestAuthority.create();
+    authority = await TestAuthority.intermediate();
     server = await runRedis(await authority.issue('redis'));
     engine = await openEngine(new DatabaseEngine());
     await engine.update('config/cache', connection());
@@ -129,6 +132,22 @@ describe('the database engine on Redis', () => {
     const bundled = { ...connection(), port: server.securePort, pem_bundle: readFileSync(authority.caFile, 'utf8') };
     await engine.update('config/bundled', bundled);
     await expect(engine.update('config/secure', { insecure_tls: true })).rejects.toThrow('password: expected again');
+  });
+
+  it('sends the host name in TLS (SNI)', async () => {
+    const names: string[] = [];
+    const router = createTlsServer({
+      SNICallback: (name, done) => {
+        names.push(name);
+        done(new Error('no route'));
+      },
+    }).listen(0, '127.0.0.1');
+    await once(router, 'listening');
+    const { port } = router.address() as AddressInfo;
+    const written = engine.update('config/routed', { ...connection(), host: 'localhost', port, tls: true });
+    await expect(written).rejects.toMatchObject({ status: 400 });
+    router.close();
+    expect(names).toEqual(['localhost']);
   });
 
   it('says what is missing or wrong in a connection, and sends the stored password nowhere else', async () => {
