@@ -74,6 +74,9 @@ const TABLES_MAX = 100;
 /** Rules as clients of some addresses have them that are remembered. */
 const PLACES_MAX = 100;
 
+/** What an ACL without rules takes in memory. */
+const EMPTY_BYTES = 1200;
+
 /** Fewer of either are remembered where rules are many. */
 const COPIES_BYTES_MAX = 2 ** 24;
 
@@ -82,7 +85,9 @@ const COPIES_BYTES_MAX = 2 ** 24;
  * read alike: a rule for `users/Admin` holds for `users/admin`, and for each other spelling that is asked for.
  */
 export class CompiledAcl implements Acl {
-  readonly policies: readonly AppliedPolicy[];
+  /** Without the rules of `#base`. */
+  readonly #own: readonly AppliedPolicy[];
+  readonly #base: CompiledAcl | undefined;
   readonly #clock: Clock;
   readonly #router: NameRouter;
   readonly #address: string | undefined;
@@ -104,9 +109,17 @@ export class CompiledAcl implements Acl {
   /**
    * @param router knows which names of a path fold, and what the fields of its parameters are
    * @param address the client's; left out, rules for some addresses grant nothing
+   * @param base more rules of the same policies, for the same address: they are shared, not compiled again
    */
-  constructor(policies: readonly AppliedPolicy[], clock: Clock, router: NameRouter, address?: string) {
-    this.policies = policies;
+  constructor(
+    policies: readonly AppliedPolicy[],
+    clock: Clock,
+    router: NameRouter,
+    address?: string,
+    base?: CompiledAcl,
+  ) {
+    this.#own = policies;
+    this.#base = base;
     this.#clock = clock;
     this.#router = router;
     this.#address = address;
@@ -114,10 +127,22 @@ export class CompiledAcl implements Acl {
     this.#compile();
   }
 
-  /** Roughly what it takes in memory: more, once other spellings and addresses have been asked for. */
+  /** All policies with all their rules. */
+  get policies(): readonly AppliedPolicy[] {
+    if (!this.#base) return this.#own;
+    const own = new Map(this.#own.map(({ name, rules }) => [name, rules]));
+    return this.#base.policies.map((policy) => {
+      const more = own.get(policy.name);
+      return more ? { ...policy, rules: [...policy.rules, ...more].sort(byLine) } : policy;
+    });
+  }
+
+  /** Roughly what it takes in memory beside its base: more, once other spellings and addresses have been asked for. */
   get bytes(): number {
-    let sum = this.#tableBytes * (1 + this.#folded.size);
-    for (const there of this.#elsewhere.values()) sum += there.bytes;
+    // A copy keeps the base's copy in memory, also when the base has dropped it.
+    const ofBase = this.#base ? this.#base.#tableBytes : 0;
+    let sum = EMPTY_BYTES + this.#tableBytes + (this.#tableBytes + ofBase) * this.#folded.size;
+    for (const there of this.#elsewhere.values()) sum += there.bytes + ofBase;
     return sum;
   }
 
@@ -132,12 +157,13 @@ export class CompiledAcl implements Acl {
 
   /** The same rules for a client at an address. */
   at(address: string): CompiledAcl {
-    if (!this.#addresses.differ) return this;
-    const key = this.#addresses.keyOf(address);
+    const base = this.#base;
+    if (!this.#addresses.differ && !(base && base.#addresses.differ)) return this;
+    const key = this.#addresses.keyOf(address) + (base ? base.#addresses.keyOf(address) : '');
     let there = this.#elsewhere.get(key);
     if (!there) {
       if (!this.#hasRoomFor(this.#elsewhere, PLACES_MAX)) this.#elsewhere.clear();
-      there = new CompiledAcl(this.policies, this.#clock, this.#router, address);
+      there = new CompiledAcl(this.#own, this.#clock, this.#router, address, base?.at(address));
       this.#elsewhere.set(key, there);
     }
     return there;
@@ -151,9 +177,11 @@ export class CompiledAcl implements Acl {
   /** Anew from the rules that have not ended: an ended rule neither grants, denies nor hides another. */
   #compile(): void {
     const nowMs = this.#clock.nowMs();
-    this.#validUntilMs = Number.POSITIVE_INFINITY;
+    const base = this.#base;
+    // Asking also has the base drop its rules that have ended.
+    this.#validUntilMs = base?.validUntilMs ?? Number.POSITIVE_INFINITY;
     const rules: PlacedRule[] = [];
-    for (const policy of this.policies) {
+    for (const policy of this.#own) {
       const { name, namespaceId, namespacePath } = policy;
       const source = { name, namespaceId, ...(namespacePath === '' ? {} : { namespacePath }) };
       for (const rule of policy.rules) {
@@ -169,9 +197,11 @@ export class CompiledAcl implements Acl {
       }
     }
     this.#rules = rules;
-    this.#written = new RuleTable(rules);
-    this.#tableBytes = rules.reduce((sum, { rule }) => sum + ruleBytes(rule), 0);
-    this.#mayBeSpelled = rules.some(({ rule: { path } }) => path.endsWith('/') || foldName(path) !== path);
+    this.#written = new RuleTable(rules, undefined, base && base.#written);
+    this.#tableBytes = rules.reduce((sum, { rule }) => sum + ruleBytes(rule), this.#written.inheritedBytes);
+    this.#mayBeSpelled =
+      (base !== undefined && base.#mayBeSpelled) ||
+      rules.some(({ rule: { path } }) => path.endsWith('/') || foldName(path) !== path);
     this.#folded.clear();
   }
 
@@ -197,7 +227,8 @@ export class CompiledAcl implements Acl {
     let table = this.#folded.get(key);
     if (!table) {
       if (!this.#hasRoomFor(this.#folded, TABLES_MAX)) this.#folded.clear();
-      table = new RuleTable(this.#rules, (path) => foldPath(path, folded, depth));
+      const base = this.#base && this.#base.#tableFor(folded, above);
+      table = new RuleTable(this.#rules, (path) => foldPath(path, folded, depth), base);
       this.#folded.set(key, table);
     }
     return table;
@@ -272,7 +303,7 @@ export class CompiledAcl implements Acl {
   touches(namespace: NamespaceRef, prefix: string): boolean {
     this.#refresh();
     // Names that fold lie below mounts: the rules as they are written tell as much.
-    const { exact, prefixes, segments } = this.#written;
+    const { exact, prefixes, segments } = this.#written.contents();
     const full = namespace.path + prefix;
     const grants = (permission: Permission): boolean => !permission.denied && permission.capabilities.size > 0;
     for (const [path, permission] of exact)
@@ -290,7 +321,7 @@ export class CompiledAcl implements Acl {
     this.#refresh();
     const shown = (permissions: Iterable<readonly [string, Permission]>): Record<string, unknown> =>
       Object.fromEntries([...permissions].map(([path, permission]) => [path, described(permission)]));
-    const { prefixes, segments, reaches } = this.#written;
+    const { prefixes, segments, reaches } = this.#written.contents();
     const byPattern = [...segments, ...reaches].map(({ permission }) => [permission.path, permission] as const);
     const globs = [...prefixes, ...byPattern];
     return { root: false, exactPaths: shown(this.#exactPermissions()), globPaths: shown(globs) };
@@ -298,19 +329,21 @@ export class CompiledAcl implements Acl {
 
   /** What exact rules say, as `decide` reads them: two that are one path add up. */
   #exactPermissions(): ReadonlyMap<string, Permission> {
-    if (!this.#mayBeSpelled) return this.#written.exact;
+    if (!this.#mayBeSpelled) return this.#written.contents().exact;
     const found = new Map<string, Permission>();
     for (const policy of this.policies) {
       for (const rule of policy.rules) {
         const namespace = { id: policy.namespaceId, path: policy.namespacePath };
         const [path, table] = this.#spelled(namespace, rule.path);
-        const permission = table.exact.get(path);
+        const permission = table.findExact(path);
         if (permission) found.set(path, permission);
       }
     }
     return found;
   }
 }
+
+const byLine = (a: PathRule, b: PathRule): number => (a.line ?? 0) - (b.line ?? 0);
 
 /** All that have to grant a request. */
 export function permissionsOf({ own, bare }: Deciding): readonly Permission[] {

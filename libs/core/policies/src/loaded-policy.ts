@@ -3,7 +3,8 @@ import type { StoredPolicy } from '@coffer/core-api';
 import { DEFAULT_POLICY, RESPONSE_WRAPPING_POLICY } from './built-in-policies.ts';
 import { parseStoredPolicy } from './parse-policy.ts';
 import type { ParsedPolicy } from './parse-policy.ts';
-import { hasTemplates } from './templates.ts';
+import type { PathRule } from './rule.ts';
+import { isTemplated } from './templates.ts';
 
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
@@ -13,7 +14,9 @@ export interface LoadedPolicy {
   readonly reading: number;
   readonly stored: StoredPolicy;
   readonly parsed: ParsedPolicy;
-  readonly templated: boolean;
+  /** The rules that are the same for every caller, and the others. */
+  readonly plainRules: readonly PathRule[];
+  readonly templatedRules: readonly PathRule[];
   /** That of the program, where nobody has written another. */
   readonly isBuiltIn?: boolean;
 }
@@ -30,7 +33,8 @@ export function load(stored: StoredPolicy): LoadedPolicy {
     reading: ++readings,
     stored: Object.freeze(stored),
     parsed,
-    templated: hasTemplates(parsed.rules),
+    plainRules: parsed.rules.filter((rule) => !isTemplated(rule)),
+    templatedRules: parsed.rules.filter(isTemplated),
   });
 }
 

@@ -9,8 +9,10 @@ import type { PolicyWrite } from './policy-service.ts';
 /** Keeps what it parsed as long as the bytes are the same, like the barrier's cache. */
 class Store extends InmemBackend implements ParsingBackend {
   readonly #parsed = new Map<string, { readonly bytes: string; readonly value: unknown }>();
+  reads = 0;
 
   getParsed<T>(key: string, parse: (bytes: Uint8Array) => T): T | undefined {
+    this.reads++;
     const bytes = this.get(key);
     if (bytes === undefined) return undefined;
     const text = Buffer.from(bytes).toString('latin1');
@@ -346,5 +348,66 @@ describe('PolicyService', () => {
     await write('default', grant('x'));
     await policies.ensureBuiltIn();
     expect(await can(policies, token, 'auth/token/lookup-self')).toEqual(['deny']);
+  });
+});
+
+describe('the ACL of a token with an entity', () => {
+  const person = (id: string): EntityView => ({ id, name: id, metadata: {}, aliases: [], groups: [], policies: [] });
+
+  it('reads no policy again, though 500 come through groups', async () => {
+    const { write, policies, identityPolicies, store } = world();
+    const names = Array.from({ length: 500 }, (_, at) => `team-${String(at)}`);
+    for (const name of names) await write(name, grant(name));
+    identityPolicies.set('e1', names);
+    const token = entry({ entityId: 'e1' });
+    await policies.aclFor(token);
+    store.reads = 0;
+    // A batch token is another entry at each request.
+    for (const same of [token, { ...token }]) expect(await can(policies, same, 'team-499')).toEqual(['read']);
+    expect(store.reads).toBe(0);
+
+    identityPolicies.set('e1', names.slice(0, -1));
+    expect(await can(policies, token, 'team-499')).toEqual(['deny']);
+    await write('team-0', grant('team-0', 'list'));
+    expect(await can(policies, token, 'team-0')).toEqual(['list']);
+  });
+
+  it('is compiled once for each of 20,000 entities', async () => {
+    const { write, policies, entities } = world();
+    await policies.ensureBuiltIn();
+    const shared = Array.from({ length: 50 }, (_, at) => grant(`shared/${String(at)}/*`));
+    await write('p', [...shared, grant('home/{{identity.entity.id}}/*')].join('\n'));
+    const tokens = Array.from({ length: 20_000 }, (_, at) => {
+      const entityId = `e${String(at)}`;
+      entities.set(entityId, person(entityId));
+      return entry({ entityId, policies: ['default', 'p'] });
+    });
+    const first: unknown[] = [];
+    for (const token of tokens) first.push(await policies.aclFor(token));
+    let compiledAgain = 0;
+    for (const [at, token] of tokens.entries()) if ((await policies.aclFor(token)) !== first[at]) compiledAgain++;
+    expect(compiledAgain).toBe(0);
+    const token = entry({ entityId: 'e7', policies: ['default', 'p'] });
+    const paths = ['home/e7/a', 'home/e8/a', 'shared/49/a'];
+    expect(await Promise.all(paths.map((path) => can(policies, token, path)))).toEqual([['read'], ['deny'], ['read']]);
+  }, 60_000);
+
+  it('follows a policy that changes while it is being loaded', async () => {
+    const { write, policies, store } = world();
+    await write('p', grant('a'));
+    const { promise: changed, resolve } = Promise.withResolvers<undefined>();
+    const getParsed = store.getParsed.bind(store);
+    store.getParsed = ((key: string, parse: (bytes: Uint8Array) => unknown) => {
+      const old = getParsed(key, parse);
+      store.getParsed = getParsed;
+      return changed.then(() => old);
+    }) as typeof store.getParsed;
+    const token = entry({ entityId: 'e1' });
+    const loading = policies.aclFor(token);
+    await Promise.resolve();
+    await write('p', grant('b'));
+    resolve(undefined);
+    await loading;
+    expect(await can(policies, token, 'a')).toEqual(['deny']);
   });
 });

@@ -22,12 +22,12 @@ import type { LoadedPolicy } from './loaded-policy.ts';
 import { TokenRules } from './token-rules.ts';
 import { CompiledAcl } from './compiled-acl.ts';
 import { BARRED_ACL, ROOT_ACL } from './fixed-acls.ts';
-import type { AppliedPolicy, NameRouter } from './compiled-acl.ts';
+import type { NameRouter } from './compiled-acl.ts';
 import { JointAcl } from './joint-acl.ts';
 import { parsePolicy } from './parse-policy.ts';
-import type { PathRule } from './rule.ts';
+import { PolicySet } from './policy-set.ts';
 import { silentRulesOf } from './silent-rules.ts';
-import { fillTemplates, valuesFor } from './templates.ts';
+import { valuesFor } from './templates.ts';
 import { lintPolicy } from './trial/lint-rules.ts';
 import type { Finding } from './trial/lint-rules.ts';
 
@@ -44,7 +44,7 @@ export interface PolicyServiceDeps {
   readonly meter?: Meter;
 }
 
-/** Compiled rules that are remembered, in bytes: those of some thousand entities whose templates differ. */
+/** Compiled rules that are remembered, in bytes. */
 const COMPILED_BYTES_MAX = 2 ** 27;
 
 /** Per write of a policy. */
@@ -52,6 +52,15 @@ const WARNINGS_MAX = 20;
 
 /** Policies by themselves: no template is filled. */
 const NOBODY: TokenIdentity = { entityId: '' };
+
+const NO_POLICIES: readonly string[] = [];
+
+/** Which set a token's policies made, together with those of its entity. */
+interface Resolved {
+  readonly ofEntity: readonly string[];
+  /** Weak: only `#sets`, whose size is bounded, keeps it for long. */
+  readonly set: WeakRef<PolicySet>;
+}
 
 export interface PolicyWrite {
   readonly text: string;
@@ -70,15 +79,13 @@ export interface PolicyWrite {
 export class PolicyService implements PolicyStore {
   readonly #deps: PolicyServiceDeps;
   /** By the whole list of what went in, which a change of any of it makes another. */
-  readonly #compiled = new BoundedCache<string, CompiledAcl>(
-    COMPILED_BYTES_MAX,
-    (acl, key) => acl.bytes + 2 * key.length,
-  );
+  readonly #sets = new BoundedCache<string, PolicySet>(COMPILED_BYTES_MAX, (set) => set.bytes);
   /**
-   * Of a token's own policies alone; the hot path. Empty after any change of any policy. A batch token is another entry
-   * each time. What is kept for long is `#compiled` alone, whose size is bounded.
+   * By a token's list of policies, so that a request need not load each of them. Such lists are immutable, and so are
+   * those of entities: a change of the token, the entity or a group makes another list. Any change of a policy empties
+   * it.
    */
-  #byToken = new WeakMap<TokenEntry, WeakRef<Acl>>();
+  #resolved = new WeakMap<readonly string[], Resolved>();
   readonly #tokenRules = new TokenRules();
   readonly #unsubscribe: () => void;
 
@@ -202,37 +209,45 @@ export class PolicyService implements PolicyStore {
   }
 
   #aclFor(entry: TokenEntry): MaybePromise<Acl> {
-    const known = this.#byToken.get(entry)?.deref();
-    if (known) return known;
-    if (entry.entityId === '') return this.#aclOfToken(entry);
-    return whenReady(this.#deps.identity.isBarred(entry.entityId), (barred) =>
-      barred ? BARRED_ACL : this.#aclOfToken(entry),
-    );
-  }
-
-  #aclOfToken(entry: TokenEntry): MaybePromise<Acl> {
-    if (entry.policies.includes('root') && entry.namespace.id === ROOT_NAMESPACE.id) return ROOT_ACL;
-    if (entry.entityId === '' || entry.noIdentityPolicies)
-      return this.#remember(entry, this.aclOf(entry.namespace, entry.policies, entry));
+    if (entry.entityId === '') return this.#aclOfToken(entry, NO_POLICIES);
     const { identity } = this.#deps;
-    return whenReady(identity.policiesOf(entry.entityId, entry.namespace), (own) =>
-      this.aclOf(entry.namespace, [...entry.policies, ...own], entry),
-    );
+    return whenReady(identity.isBarred(entry.entityId), (barred) => {
+      if (barred) return BARRED_ACL;
+      const ofEntity = entry.noIdentityPolicies ? NO_POLICIES : identity.policiesOf(entry.entityId, entry.namespace);
+      return whenReady(ofEntity, (names) => this.#aclOfToken(entry, names.length === 0 ? NO_POLICIES : names));
+    });
   }
 
-  /** Only what depends on nothing but policies and the token itself is remembered by token. */
-  #remember(entry: TokenEntry, acl: MaybePromise<Acl>): MaybePromise<Acl> {
-    if (isPromise(acl) || entry.entityId !== '' || !(acl instanceof CompiledAcl)) return acl;
-    this.#byToken.set(entry, new WeakRef(acl));
-    return acl;
+  #aclOfToken(entry: TokenEntry, ofEntity: readonly string[]): MaybePromise<Acl> {
+    const { namespace, policies } = entry;
+    const known = this.#resolvedSet(entry, ofEntity);
+    if (known) return this.#aclIn(known, entry);
+    const names = [...policies, ...ofEntity];
+    if (isRoot(namespace, names)) return ROOT_ACL;
+    // Taken first: if a policy changes while they are loaded, the result goes into a map that nobody reads any more.
+    const resolved = this.#resolved;
+    return whenReady(this.#loadAll(namespace, names), (loaded) => {
+      const set = this.#setOf(namespace, loaded);
+      resolved.set(policies, { ofEntity, set: new WeakRef(set) });
+      return this.#aclIn(set, entry);
+    });
+  }
+
+  #resolvedSet({ namespace, policies }: TokenEntry, ofEntity: readonly string[]): PolicySet | undefined {
+    const known = this.#resolved.get(policies);
+    const set = known?.ofEntity === ofEntity ? known.set.deref() : undefined;
+    if (set?.namespace.id !== namespace.id || set.namespace.path !== namespace.path) return undefined;
+    return set.expiresMs > this.#deps.clock.nowMs() ? set : undefined;
   }
 
   aclOf(namespace: NamespaceRef, policies: readonly string[], token = NOBODY): MaybePromise<Acl> {
-    const names = [...new Set(policies)].sort();
-    if (names.includes('root') && namespace.id === ROOT_NAMESPACE.id) return ROOT_ACL;
-    const loaded = names.map((name) => this.#load(namespace.id, name));
-    if (loaded.some(isPromise)) return Promise.all(loaded).then((all) => this.#compile(namespace, all, token));
-    return this.#compile(namespace, loaded as readonly (LoadedPolicy | undefined)[], token);
+    if (isRoot(namespace, policies)) return ROOT_ACL;
+    return whenReady(this.#loadAll(namespace, policies), (loaded) => this.#compile(namespace, loaded, token));
+  }
+
+  #loadAll(namespace: NamespaceRef, names: readonly string[]): MaybePromise<readonly (LoadedPolicy | undefined)[]> {
+    const loaded = [...new Set(names)].sort().map((name) => this.#load(namespace.id, name));
+    return loaded.some(isPromise) ? Promise.all(loaded) : (loaded as readonly (LoadedPolicy | undefined)[]);
   }
 
   #compile(
@@ -240,40 +255,19 @@ export class PolicyService implements PolicyStore {
     loaded: readonly (LoadedPolicy | undefined)[],
     token: TokenIdentity,
   ): MaybePromise<Acl> {
+    return this.#aclIn(this.#setOf(namespace, loaded), token);
+  }
+
+  #setOf(namespace: NamespaceRef, loaded: readonly (LoadedPolicy | undefined)[]): PolicySet {
     const live = loaded.filter((policy) => policy !== undefined);
-    const templated = live.some((policy) => policy.templated);
-    const { entityId, loginAlias } = token;
-    const version = templated && entityId !== '' ? this.#deps.identity.versionOf(entityId) : '';
-    return whenReady(version, (identityVersion) => {
-      // A list of values, never their concatenation: names may hold any separator (CVE-2026-105820).
-      const key = JSON.stringify([
-        namespace.id,
-        namespace.path,
-        live.map(({ stored, reading }) => [stored.name, reading]),
-        templated ? [entityId, identityVersion, loginAlias] : [],
-      ]);
-      const known = this.#compiled.get(key);
-      if (known) {
-        // It may have grown since.
-        this.#compiled.set(key, known);
-        return known;
-      }
-      const entity = templated && entityId !== '' ? this.#deps.identity.entityOf(token) : undefined;
-      return whenReady(entity, (view) => {
-        const identity = valuesFor(view);
-        const applied = live.map(({ stored, parsed }): AppliedPolicy => ({
-          name: stored.name,
-          namespaceId: stored.namespaceId,
-          namespacePath: namespace.path,
-          rules: endingWith(
-            stored,
-            fillTemplates(parsed.rules, identity, { slashes: stored.allowSlashes, wildcards: stored.allowWildcards }),
-          ),
-        }));
-        const acl = new CompiledAcl(applied, this.#deps.clock, this.#deps.router);
-        this.#compiled.set(key, acl);
-        return acl;
-      });
+    return this.#sets.get(PolicySet.keyOf(namespace, live)) ?? new PolicySet(namespace, live, this.#deps);
+  }
+
+  #aclIn(set: PolicySet, token: TokenIdentity): MaybePromise<Acl> {
+    return whenReady(set.aclFor(token), (acl) => {
+      // At each use, since it grows.
+      this.#sets.set(set.key, set);
+      return acl;
     });
   }
 
@@ -330,10 +324,13 @@ export class PolicyService implements PolicyStore {
 
   #applied(batch: AppliedBatch): void {
     if (!batch.everything && !batch.keys.some((key) => isRecordOf(key, POLICY_RECORDS))) return;
-    this.#byToken = new WeakMap();
-    if (batch.everything) this.#compiled.clear();
+    this.#resolved = new WeakMap();
+    if (batch.everything) this.#sets.clear();
   }
 }
+
+const isRoot = (namespace: NamespaceRef, names: readonly string[]): boolean =>
+  namespace.id === ROOT_NAMESPACE.id && names.includes('root');
 
 function plainFirst(a: string, b: string): number {
   const inFolder = Number(a.includes('/')) - Number(b.includes('/'));
@@ -368,10 +365,4 @@ function nameOfRecord(segment: string): readonly string[] {
 
 function putPolicy(tx: Transaction, policy: StoredPolicy): void {
   tx.put(recordKey(policy.namespaceId, policy.name), encodeJson(policy));
-}
-
-/** A policy's rules end with it at the latest: what is compiled outlives the look-up that checked the policy itself. */
-function endingWith({ expiresMs }: StoredPolicy, rules: readonly PathRule[]): readonly PathRule[] {
-  if (expiresMs === 0) return rules;
-  return rules.map((rule) => ({ ...rule, expiresMs: Math.min(rule.expiresMs ?? expiresMs, expiresMs) }));
 }

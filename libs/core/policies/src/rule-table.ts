@@ -1,56 +1,93 @@
 import { Reach } from './reach.ts';
+import { ruleBytes } from './rule-bytes.ts';
 import { permissionOf } from './rule.ts';
 import type { Permission, PlacedRule } from './rule.ts';
 import { hasSegmentWildcards, matchesSegments, outranks, rankOf, segmentRule } from './segment-rule.ts';
 import type { SegmentRule } from './segment-rule.ts';
 
-/**
- * Rules by their paths: exact paths and prefixes are map look-ups, `+` rules a short list in the order of their rank.
- * First denies whose path nobody can tell; then the exact rule; else, of the longest prefix and the highest `+` rule,
- * the one that outranks the other.
- */
-export class RuleTable {
+/** The rules of a table, by their kinds. */
+export interface TableContents {
   readonly exact: ReadonlyMap<string, Permission>;
   /** By prefix without its `*`. */
   readonly prefixes: ReadonlyMap<string, Permission>;
   readonly segments: readonly SegmentRule[];
-  /** Denies whose path nobody can tell. */
   readonly reaches: readonly Reach[];
+}
+
+/**
+ * Rules by their paths: exact paths and prefixes are map look-ups, `+` rules a short list in the order of their rank.
+ * First denies whose path nobody can tell; then the exact rule; else, of the longest prefix and the highest `+` rule,
+ * the one that outranks the other.
+ *
+ * A table may extend a base table. It then decides as one table of both sets of rules would, and holds only its own.
+ */
+export class RuleTable {
   /** How the paths of its rules are read. */
   readonly spell: (path: string) => string;
+  /** Memory for the rules of the base that were merged with its own. */
+  readonly inheritedBytes: number = 0;
+  readonly #base: RuleTable | undefined;
+  /** The rules of each path, for tables that extend this one. */
+  readonly #rules: ReadonlyMap<string, readonly PlacedRule[]> | undefined;
+  readonly #exact = new Map<string, Permission>();
+  /** By prefix without its `*`. */
+  readonly #prefixes = new Map<string, Permission>();
+  readonly #segments: SegmentRule[] = [];
+  /** Denies whose path nobody can tell. */
+  readonly #reaches: Reach[] = [];
   /** Lengths of prefixes that exist, the longest first. */
   readonly #prefixLengths: readonly number[];
 
-  /** @param spell how paths of rules are read; rules that become one path add up, and deny wins */
-  constructor(rules: readonly PlacedRule[], spell: (path: string) => string = (path) => path) {
-    const exact = new Map<string, PlacedRule[]>();
-    const prefixes = new Map<string, PlacedRule[]>();
-    const segments = new Map<string, PlacedRule[]>();
-    const reaches: Reach[] = [];
-    for (const { policy, rule } of rules) {
+  /**
+   * @param spell how paths of rules are read; rules that become one path add up, and deny wins
+   * @param base has the same `spell`, and no base of its own
+   */
+  constructor(rules: readonly PlacedRule[], spell: (path: string) => string = asWritten, base?: RuleTable) {
+    const byPath = new Map<string, PlacedRule[]>();
+    for (const placed of rules) {
+      const { policy, rule } = placed;
       if (rule.reach !== undefined) {
-        reaches.push(new Reach(spell(rule.reach), permissionOf([{ policy, rule }])));
+        this.#reaches.push(new Reach(spell(rule.reach), permissionOf([placed])));
         continue;
       }
       const path = spell(rule.path);
-      const [table, key] = hasSegmentWildcards(path)
-        ? [segments, path]
-        : path.endsWith('*')
-          ? [prefixes, path.slice(0, -1)]
-          : [exact, path];
-      const placed = { policy, rule: { ...rule, path } };
-      const there = table.get(key);
-      if (there) there.push(placed);
-      else table.set(key, [placed]);
+      const spelled = path === rule.path ? placed : { policy, rule: { ...rule, path } };
+      const there = byPath.get(path);
+      if (there) there.push(spelled);
+      else byPath.set(path, [spelled]);
+    }
+    for (const [path, own] of byPath) {
+      const inherited = base && base.#rules?.get(path);
+      for (const { rule } of inherited ?? []) this.inheritedBytes += ruleBytes(rule);
+      const permission = permissionOf(inherited ? [...inherited, ...own].sort(byPolicyName) : own);
+      if (hasSegmentWildcards(path)) this.#segments.push(segmentRule(permission));
+      else if (path.endsWith('*')) this.#prefixes.set(path.slice(0, -1), permission);
+      else this.#exact.set(path, permission);
     }
     this.spell = spell;
-    this.exact = added(exact);
-    this.prefixes = added(prefixes);
-    this.reaches = reaches;
-    this.#prefixLengths = [...new Set([...prefixes.keys()].map((prefix) => prefix.length))].sort((a, b) => b - a);
-    this.segments = [...segments.values()]
-      .map((rules) => segmentRule(permissionOf(rules)))
-      .sort((a, b) => (outranks(a.rank, b.rank) ? -1 : 1));
+    this.#base = base;
+    this.#rules = base ? undefined : byPath;
+    this.#prefixLengths = [...new Set([...this.#prefixes.keys()].map(({ length }) => length))].sort((a, b) => b - a);
+    this.#segments.sort(byRank);
+  }
+
+  /** All of it, with the base. Takes linear time. */
+  contents(): TableContents {
+    const own = { exact: this.#exact, prefixes: this.#prefixes, segments: this.#segments, reaches: this.#reaches };
+    const base = this.#base?.contents();
+    if (!base) return own;
+    const segments = new Map([...base.segments, ...own.segments].map((rule) => [rule.permission.path, rule]));
+    return {
+      exact: new Map([...base.exact, ...own.exact]),
+      prefixes: new Map([...base.prefixes, ...own.prefixes]),
+      segments: [...segments.values()].sort(byRank),
+      reaches: [...base.reaches, ...own.reaches],
+    };
+  }
+
+  /** The rule without wildcards for a path. */
+  findExact(path: string): Permission | undefined {
+    return this.#exact.get(path) ?? this.#base?.findExact(path);
   }
 
   /**
@@ -59,15 +96,13 @@ export class RuleTable {
    * Unlike in Vault, a deny for one spelling beats a rule of the same kind for the other (CVE-2026-63131).
    */
   find(path: string, isList: boolean): Permission | undefined {
-    if (this.reaches.length > 0) {
-      const denied = this.reaches.find((reach) => reach.includes(path));
-      if (denied) return denied.permission;
-    }
-    const exact = this.exact.get(path);
+    const denied = (this.#base && this.#base.#findReach(path)) ?? this.#findReach(path);
+    if (denied) return denied.permission;
+    const exact = this.findExact(path);
     const trimmed = isList && path.endsWith('/') ? path.slice(0, -1) : undefined;
     if (trimmed === undefined) return exact ?? this.#findPattern(path);
     return (
-      denyOrFirst(exact, this.exact.get(trimmed)) ?? denyOrFirst(this.#findPattern(trimmed), this.#findPattern(path))
+      denyOrFirst(exact, this.findExact(trimmed)) ?? denyOrFirst(this.#findPattern(trimmed), this.#findPattern(path))
     );
   }
 
@@ -78,19 +113,31 @@ export class RuleTable {
   findBare(path: string): Permission | undefined {
     if (!path.endsWith('/')) return undefined;
     const bare = path.slice(0, -1);
-    return this.exact.get(bare) ?? this.#findPattern(bare);
+    return this.findExact(bare) ?? this.#findPattern(bare);
   }
 
+  #findReach(path: string): Reach | undefined {
+    return this.#reaches.find((reach) => reach.includes(path));
+  }
+
+  /** Of two for the same pattern the own one wins: it includes the rules of the base. */
   #findPattern(path: string): Permission | undefined {
+    const own = this.#findOwnPattern(path);
+    const inherited = this.#base && this.#base.#findOwnPattern(path);
+    if (!own || !inherited) return own ?? inherited;
+    return outranks(rankOf(inherited.path), rankOf(own.path)) ? inherited : own;
+  }
+
+  #findOwnPattern(path: string): Permission | undefined {
     let prefix: Permission | undefined;
     for (const length of this.#prefixLengths) {
       if (length > path.length) continue;
-      prefix = this.prefixes.get(path.slice(0, length));
+      prefix = this.#prefixes.get(path.slice(0, length));
       if (prefix) break;
     }
-    if (this.segments.length === 0) return prefix;
+    if (this.#segments.length === 0) return prefix;
     const parts = path.split('/');
-    const segment = this.segments.find((rule) => matchesSegments(rule, parts));
+    const segment = this.#segments.find((rule) => matchesSegments(rule, parts));
     if (!segment || !prefix) return segment?.permission ?? prefix;
     return outranks(rankOf(prefix.path), segment.rank) ? prefix : segment.permission;
   }
@@ -99,5 +146,10 @@ export class RuleTable {
 const denyOrFirst = (first: Permission | undefined, second: Permission | undefined): Permission | undefined =>
   second?.denied && !first?.denied ? second : (first ?? second);
 
-const added = (rules: ReadonlyMap<string, readonly PlacedRule[]>): ReadonlyMap<string, Permission> =>
-  new Map([...rules].map(([key, own]) => [key, permissionOf(own)]));
+const asWritten = (path: string): string => path;
+
+const byRank = (a: SegmentRule, b: SegmentRule): number => (outranks(a.rank, b.rank) ? -1 : 1);
+
+/** The order of a caller's policies. */
+const byPolicyName = ({ policy: a }: PlacedRule, { policy: b }: PlacedRule): number =>
+  Number(a.name > b.name) - Number(a.name < b.name);

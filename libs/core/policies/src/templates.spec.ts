@@ -2,7 +2,7 @@ import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { EntityView } from '@coffer/sdk';
 import { CompiledAcl } from './compiled-acl.ts';
 import { parsePolicy, parseStoredPolicy } from './parse-policy.ts';
-import { fillTemplates, hasTemplates, valuesFor } from './templates.ts';
+import { fillTemplates, isTemplated, valuesFor } from './templates.ts';
 
 const entity = (name: string, more: Partial<EntityView> = {}): EntityView => ({
   id: 'e-1',
@@ -128,7 +128,7 @@ describe('fillTemplates', () => {
       'p',
       'path "a" { capabilities = ["read"] }\npath "s/{{identity.entity.name}}" { capabilities = ["read"] }',
     );
-    expect(hasTemplates(rules)).toBe(true);
+    expect(rules.some(isTemplated)).toBe(true);
     expect(fillTemplates(rules, valuesFor(entity('*'))).map((rule) => rule.path)).toEqual(['a']);
   });
 });

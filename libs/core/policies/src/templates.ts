@@ -18,7 +18,7 @@ const VALUES_MAX = 1_000_000;
 export const valuesFor = (entity: EntityView | undefined): IdentityTexts =>
   new IdentityTexts(entity, new TextBudget(VALUES_MAX, badRequest));
 
-export const hasTemplates = (rules: readonly PathRule[]): boolean => rules.some((rule) => rule.path.includes('{{'));
+export const isTemplated = (rule: PathRule): boolean => rule.path.includes('{{');
 
 /** The first placeholder of a path that has no value for anybody. */
 export function unknownPlaceholder(path: string): string | undefined {
@@ -39,7 +39,7 @@ export function fillTemplates(
   allowed: AllowedInValues = {},
 ): readonly PathRule[] {
   return rules.flatMap((rule) => {
-    if (!rule.path.includes('{{')) return [rule];
+    if (!isTemplated(rule)) return [rule];
     let whole = true;
     let slashes = allowed.slashes ?? false;
     const path = rule.path.replaceAll(PLACEHOLDER, (_, expression: string) => {
