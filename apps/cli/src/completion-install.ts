@@ -1,5 +1,6 @@
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { makeFoldersSync } from '@coffer/kernel';
 import { completionScript } from './completion.ts';
 
 /** A shell's start file of one user, and what it must contain. */
@@ -32,7 +33,7 @@ export function installCompletion(home: string, program: string): readonly strin
     .filter(({ path, script, whole }) => {
       const before = existsSync(path) ? readFileSync(path, 'utf8') : '';
       if (before.includes(script)) return false;
-      mkdirSync(dirname(path), { recursive: true });
+      makeFoldersSync(dirname(path));
       writeFileSync(path, whole ? script : `${before}${before === '' || before.endsWith('\n') ? '' : '\n'}${script}`);
       return true;
     })

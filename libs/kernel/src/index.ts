@@ -27,6 +27,7 @@ export * from './local-host.ts';
 export * from './log.ts';
 export * from './log-gate.ts';
 export * from './loop-share.ts';
+export * from './make-folders.ts';
 export * from './maybe-promise.ts';
 export * from './memory-limit.ts';
 export * from './mixed-random.ts';

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
@@ -13,7 +13,7 @@ import {
   REQUEST_DURATION_MS,
 } from '../settings/settings.ts';
 import type { ListenerSettings, ServerSettings, StorageSettings } from '../settings/settings.ts';
-import { Secret } from '@coffer/kernel';
+import { Secret, makeFoldersSync } from '@coffer/kernel';
 import type { LogLevel } from '@coffer/kernel';
 import type { SeedRequest } from '@coffer/config';
 import type { CofferNode } from '@coffer/node';
@@ -136,7 +136,7 @@ async function found(node: CofferNode, options: DevOptions): Promise<DevKeys> {
 /** The token helper's file, readable by its owner only. */
 function storeToken(token: string): void {
   const folder = homedir();
-  mkdirSync(folder, { recursive: true });
+  makeFoldersSync(folder);
   writeAnew(join(folder, '.vault-token'), token, 0o600);
 }
 

@@ -1,7 +1,8 @@
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { makeFoldersSync } from '@coffer/kernel';
 import type { Clock, Random } from '@coffer/kernel';
 import { ownCertificate } from '../process/own-certificate.ts';
 import { writeAnew } from '../process/private-files.ts';
@@ -34,7 +35,7 @@ export async function devCertificate(
   sans: readonly string[] = [],
 ): Promise<DevCertificate> {
   const at = folder ?? mkdtempSync(join(tmpdir(), 'coffer-tls-'));
-  mkdirSync(at, { recursive: true });
+  makeFoldersSync(at);
   const names = [...NAMES, ...sans.map((value) => ({ type: isIP(value) === 0 ? 'dns' : 'ip', value }) as const)];
   const { cert, key, authority } = await ownCertificate('Coffer development CA', names, clock, random);
   const caFile = join(at, 'vault-ca.pem');

@@ -1,9 +1,10 @@
 import { fork } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
-import { mkdir, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
+import { makeFolders } from '@coffer/kernel';
 import type { ImportPerson } from '@coffer/core-system';
 import type { Log } from '@coffer/kernel';
 import type { ImportNews, ImportOrder } from './messages.ts';
@@ -64,7 +65,7 @@ export class ImportWork {
   }
 
   async #listen(socket: string): Promise<void> {
-    await mkdir(this.#means.folder, { recursive: true, mode: 0o700 });
+    await makeFolders(this.#means.folder, 0o700);
     await this.#api.listen(socket);
   }
 

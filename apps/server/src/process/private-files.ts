@@ -3,7 +3,6 @@ import {
   closeSync,
   fchmodSync,
   lstatSync,
-  mkdirSync,
   openSync,
   readdirSync,
   rmSync,
@@ -11,6 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { makeFoldersSync } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 
 const OTHERS = 0o077;
@@ -44,7 +44,7 @@ export function writeAnew(path: string, text: string, mode: number): void {
  * @throws NodeJS.ErrnoException
  */
 export function prepareFolder(folder: string, log: Log): void {
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  makeFoldersSync(folder, 0o700);
   const { mode } = statSync(folder);
   if ((mode & OTHERS) === 0) return;
   try {

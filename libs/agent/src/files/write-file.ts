@@ -1,6 +1,7 @@
 import { constants, fchownSync, lstatSync, statSync } from 'node:fs';
-import { mkdir, open, readFile, readlink, rename, rm, stat, symlink } from 'node:fs/promises';
+import { open, readFile, readlink, rename, rm, stat, symlink } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { makeFolders } from '@coffer/kernel';
 
 export interface FileOptions {
   /** Undefined: that of the file that is there, or `usualMode`. */
@@ -57,7 +58,7 @@ export function keepOwner(descriptor: number, path: string): void {
  */
 export async function writeWhole(path: string, bytes: Uint8Array, options: FileOptions): Promise<void> {
   const folder = dirname(path);
-  if (options.makesFolders) await mkdir(folder, { recursive: true, mode: FOLDER_MODE });
+  if (options.makesFolders) await makeFolders(folder, FOLDER_MODE);
   const before = await statOrNone(path);
   const mode = options.mode ?? (before ? before.mode & PERMISSIONS : USUAL_MODE);
   await replace(path, bytes, { ...options, mode, keepsBackup: options.keepsBackup === true && before !== undefined });

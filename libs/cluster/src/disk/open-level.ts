@@ -1,5 +1,4 @@
-import { mkdir } from 'node:fs/promises';
-import { memoryBytesMax } from '@coffer/kernel';
+import { makeFolders, memoryBytesMax } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
 import { ClassicLevel } from 'classic-level';
 import { checkBeforeOpening, damagedDisk, listTables, withWayBack } from './check-files.ts';
@@ -54,7 +53,7 @@ export async function openLevel(
 }
 
 async function prepare(path: string, create: boolean): Promise<readonly string[]> {
-  if (create) await mkdir(path, { recursive: true, mode: 0o700 });
+  if (create) await makeFolders(path, 0o700);
   await checkBeforeOpening(path);
   return listTables(path);
 }

@@ -1,6 +1,7 @@
 import { createReadStream } from 'node:fs';
-import { mkdir, open, rm, statfs } from 'node:fs/promises';
+import { open, rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
+import { makeFolders } from '@coffer/kernel';
 import { BarrierError, KEYRING_KEY, REQUIRED_BARRIER_KEYS, RESTORED_KEY, ROOT_KEY_COPY_KEY } from '@coffer/barrier';
 import type { SealKey, StoredKeys } from '@coffer/barrier';
 import { decodeSnapshot } from '@coffer/cluster';
@@ -182,7 +183,7 @@ export class ClusterSnapshots implements NodeSnapshots {
     const { folder, log, raft, random, restoring } = this.#deps;
     try {
       await rm(folder, { recursive: true, force: true });
-      await mkdir(folder, { recursive: true, mode: 0o700 });
+      await makeFolders(folder, 0o700);
       const file = join(folder, `${random.uuid()}.state`);
       const id = await this.#receive(archive, force, file);
       log.warn('restoring a snapshot', { id, force });

@@ -1,6 +1,7 @@
 import { createReadStream } from 'node:fs';
-import { mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
+import { open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { makeFolders } from '@coffer/kernel';
 import type { KeptSnapshot, SnapshotStore } from './snapshot-store.ts';
 
 const PARTIAL = '.partial';
@@ -66,6 +67,6 @@ export class LocalStore implements SnapshotStore {
   }
 
   async #create(): Promise<void> {
-    await mkdir(this.#folder, { recursive: true, mode: 0o700 });
+    await makeFolders(this.#folder, 0o700);
   }
 }

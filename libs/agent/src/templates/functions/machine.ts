@@ -5,7 +5,6 @@ import {
   fchownSync,
   fsyncSync,
   lstatSync,
-  mkdirSync,
   openSync,
   realpathSync,
   renameSync,
@@ -14,6 +13,7 @@ import {
 } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, relative, sep } from 'node:path';
+import { makeFoldersSync } from '@coffer/kernel';
 import { TemplateError, fromBytesText, renderSockaddr, timeInLayout, toBytesText } from '@coffer/go-template';
 import type { Value } from '@coffer/go-template';
 import { idOf } from '../../files/owner.ts';
@@ -99,7 +99,7 @@ function writeToFile(given: readonly string[]): Value {
     for (const place of [dirname(path), path])
       if (lstatSync(place, { throwIfNoEntry: false })?.isSymbolicLink()) throw new TemplateError(`${place} is a link`);
     const [owner, ownGroup] = [idOf('user', user) ?? -1, idOf('group', group) ?? -1];
-    mkdirSync(dirname(path), { recursive: true });
+    makeFoldersSync(dirname(path));
     const draft = flags.includes('append') ? undefined : draftOf(path);
     if (draft !== undefined) rmSync(draft, { force: true });
     const file = draft === undefined ? openSync(path, APPENDING, 0o600) : openSync(draft, 'wx', 0o600);
