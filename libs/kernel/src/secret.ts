@@ -1,4 +1,5 @@
-import { timingSafeEqual } from 'node:crypto';
+import { createSecretKey, timingSafeEqual } from 'node:crypto';
+import type { KeyObject } from 'node:crypto';
 import { inspect } from 'node:util';
 
 const REDACTED = '[secret]';
@@ -56,3 +57,6 @@ export function usingThenWipe<Bytes extends Uint8Array, Result>(bytes: Bytes, us
     wipe(bytes);
   }
 }
+
+/** Moves a key into OpenSSL, which wipes it when the object is collected. `bytes` are overwritten. */
+export const secretKeyOf = (bytes: Uint8Array): KeyObject => usingThenWipe(bytes, (key) => createSecretKey(key));

@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
@@ -55,13 +56,20 @@ function clearFreedObjects(): void {
   }
 }
 
-/** How long after sealing: what is under way, such as the answer with new key shares, was sent. In milliseconds. */
-const FORGET_MS = 1000;
+/**
+ * How long after sealing, in milliseconds. First when what is under way, such as the response with new key shares, was
+ * sent. Then again when the timers of the last requests have ended, which keep their async context and so the services.
+ */
+const FORGET_MS = [1000, 8000];
+
+/** The async context of the request that seals refers to all services: within it, none would be collected. */
+const outsideRequests = AsyncLocalStorage.snapshot();
 
 /** @param isWanted asked then: whether the keys are still not needed */
 export function clearFreedMemorySoon({ clock, log }: Pick<NodeParts, 'clock' | 'log'>, isWanted: () => boolean): void {
-  clock.after(FORGET_MS, () => {
+  const clear = (): void => {
     if (!isWanted()) return;
     clearFreedMemory().catch((error: unknown) => log.warn('memory that held keys could not be cleared', { error }));
-  });
+  };
+  for (const ms of FORGET_MS) outsideRequests(() => clock.after(ms, clear));
 }

@@ -12,6 +12,8 @@ const NOTHING = new Uint8Array(0);
 /** How long the active node has for an answer, in milliseconds. */
 const ANSWER_MS_MAX = 10_000;
 
+const whileSealed = (): Promise<Uint8Array> => Promise.reject(new RequestError('sealed'));
+
 /** Calls of a part of the core to itself on other nodes, over the cluster port. One for the life of the node. */
 export class PartCalls implements ActiveNode, OtherNodes {
   readonly #ha: HaCoordinator;
@@ -42,6 +44,17 @@ export class PartCalls implements ActiveNode, OtherNodes {
     this.#handlers.set(kind, handler);
     if (isKnown) return;
     this.#channel?.serve(PREFIX + kind, async (told) => (await this.#handlers.get(kind)?.(told)) ?? NOTHING);
+  }
+
+  /**
+   * Stops the parts, then drops their handlers: these would keep all services and their keys in the memory of a sealed
+   * node. Handlers that newer parts have registered meanwhile stay.
+   */
+  async releaseAfter(stop: () => Promise<void> | undefined): Promise<void> {
+    const before = [...this.#handlers];
+    await stop();
+    for (const [kind, handler] of before)
+      if (this.#handlers.get(kind) === handler) this.#handlers.set(kind, whileSealed);
   }
 
   serve(kind: string, handler: (told: Uint8Array) => Promise<void>): void {

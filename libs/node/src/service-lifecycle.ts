@@ -164,7 +164,7 @@ export class ServiceLifecycle {
     this.#deps.resigned();
     this.#deps.snapshots()?.schedules.stop();
     this.formats.stop();
-    await services?.sequence.stop();
+    await this.#calls.releaseAfter(() => services?.sequence.stop());
     services?.transactor.close();
   }
 }

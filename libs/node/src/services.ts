@@ -1,3 +1,4 @@
+import { usingThenWipe } from '@coffer/kernel';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import type { AesGcmBarrier } from '@coffer/barrier';
 import { JudgedTransactor } from '@coffer/core-api';
@@ -54,10 +55,9 @@ const STATE_KEY_BYTES = 32;
 export function makeServices(deps: ServiceDeps): NodeServices {
   const { barrier, ha, offLoop, clusterId } = deps;
   const transactor = new OptimisticTransactor(barrier, ha);
-  const stateTokens = new StateTokens(
+  const stateTokens = usingThenWipe(
     barrier.derive('state-index', STATE_KEY_BYTES).reveal(),
-    clusterId,
-    deps.ownClusterId,
+    (key) => new StateTokens(key, clusterId, deps.ownClusterId),
   );
   const { services, stages, sequence } = makeParts({
     barrier,

@@ -1,3 +1,4 @@
+import { Secret, secretKeyOf } from '@coffer/kernel';
 import { RequestHandler } from '@coffer/gateway';
 import type { HandlerDeps, HandlerOptions, ServeClient } from '@coffer/gateway';
 import type { CofferNode } from '@coffer/node';
@@ -16,7 +17,9 @@ export function browserSessions(
   const cookies = new SessionCookies(
     () => {
       const [services, identity] = [node.services(), node.clusterIdentity()];
-      return services && identity && { id: identity.id, key: services.barrier.derive('browser-session', KEY_BYTES) };
+      if (!services || !identity) return undefined;
+      const key = secretKeyOf(services.barrier.derive('browser-session', KEY_BYTES).reveal());
+      return { id: identity.id, key: new Secret(key) };
     },
     deps.clock,
     deps.random,

@@ -1,3 +1,4 @@
+import type { KeyObject } from 'node:crypto';
 import { BarrierError, openEnvelope, sealEnvelope } from '@coffer/barrier';
 import type { Clock, Random, Secret } from '@coffer/kernel';
 import type { PagePlace } from './own-page.ts';
@@ -17,7 +18,7 @@ export interface BrowserSession {
 export interface SessionCluster {
   readonly id: string;
   /** 32 bytes that all nodes have. */
-  readonly key: Secret<Uint8Array>;
+  readonly key: Secret<Uint8Array | KeyObject>;
 }
 
 /** After so long without a person the session is over, in milliseconds. */

@@ -1,4 +1,4 @@
-import { KeyedHash } from '@coffer/kernel';
+import { KeyedHash, usingThenWipe } from '@coffer/kernel';
 import { RequestError, badRequest, foldName } from '@coffer/sdk';
 import type { MountContext, ReadableView, StorageView } from '@coffer/sdk';
 import { roleIds, roleKey, roles, secretIdAccessors, secretIds } from './role.ts';
@@ -22,7 +22,7 @@ export class AppRole {
 
   constructor(mount: MountContext) {
     this.mount = mount;
-    this.#ids = new KeyedHash(mount.derive('approle-ids', 32));
+    this.#ids = usingThenWipe(mount.derive('approle-ids', 32), (key) => new KeyedHash(key));
   }
 
   /** Role ids and secret ids are stored under their HMACs. */

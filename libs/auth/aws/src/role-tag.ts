@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto';
-import { equalInConstantTime } from '@coffer/kernel';
+import { equalInConstantTime, secretKeyOf } from '@coffer/kernel';
 import { badRequest, policyNames } from '@coffer/sdk';
 import type { MountContext, ReadableView } from '@coffer/sdk';
 import { roles } from './role.ts';
@@ -25,7 +25,9 @@ const LENGTH_MAX = 255;
 
 /** The role's id is in it: the tags of a role end with it. */
 const macOf = (mount: MountContext, { id }: Role, text: string): string =>
-  createHmac('sha256', mount.derive('role-tags', 32)).update(`${id}\0${text}`).digest('base64');
+  createHmac('sha256', secretKeyOf(mount.derive('role-tags', 32)))
+    .update(`${id}\0${text}`)
+    .digest('base64');
 
 /** The value of a tag, which nobody can change or make up. @throws RequestError */
 export function roleTagText(mount: MountContext, role: Role, tag: RoleTag): string {

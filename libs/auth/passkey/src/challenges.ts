@@ -1,6 +1,7 @@
 import { createHmac } from 'node:crypto';
+import type { KeyObject } from 'node:crypto';
 import type { Ending } from '@coffer/browser-login';
-import { equalInConstantTime } from '@coffer/kernel';
+import { equalInConstantTime, secretKeyOf } from '@coffer/kernel';
 import type { MountContext } from '@coffer/sdk';
 
 const NONCE_BYTES = 16;
@@ -15,11 +16,11 @@ const GOOD_MS = 10 * 60_000;
  */
 export class Challenges {
   readonly #mount: Pick<MountContext, 'clock' | 'random'>;
-  readonly #key: Uint8Array;
+  readonly #key: KeyObject;
 
   constructor(mount: Pick<MountContext, 'clock' | 'random' | 'derive'>) {
     this.#mount = mount;
-    this.#key = mount.derive('passkey-challenges', 32);
+    this.#key = secretKeyOf(mount.derive('passkey-challenges', 32));
   }
 
   /** @param purpose what alone it can be used for */

@@ -203,6 +203,19 @@ describe('batch tokens', () => {
     expect(await create({ type: 'batch' })).toMatchObject({ entry: { type: 'batch' } });
   });
 
+  it('are not created where they would be too long to use', async () => {
+    const policies = Array.from({ length: 1500 }, (_, at) => `application-policy-${String(at)}`);
+    await expect(world().create({ type: 'batch', policies })).rejects.toThrow('expected at most 32768');
+  });
+
+  it('are neither created nor opened once the service has stopped', async () => {
+    const { tokens, create } = world();
+    const { token } = await create({ type: 'batch' });
+    tokens.stop();
+    expect(() => tokens.lookup(token)).toThrow('sealed');
+    await expect(create({ type: 'batch' })).rejects.toMatchObject({ code: 'epoch-lost' });
+  });
+
   it('carry themselves and are stored nowhere', async () => {
     const { tokens, create, store } = world();
     const { token, entry } = await create({ type: 'batch', metadata: { a: 'b' } });

@@ -1,4 +1,4 @@
-import { assert, isPromise, Secret, whenReady } from '@coffer/kernel';
+import { Secret, assert, isPromise, whenReady, wipe } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { EMPTY, idIn, mayWriteRows, timed } from '@coffer/core-api';
 import type {
@@ -17,7 +17,9 @@ import type {
   TokenLease,
   TokenStore,
 } from '@coffer/core-api';
-import type { LoginAuth, NamespaceRef } from '@coffer/sdk';
+import { badRequest } from '@coffer/sdk';
+import type { LoginAuth, NamespaceRef, RequestError } from '@coffer/sdk';
+import { StorageError } from '@coffer/storage';
 import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { accessorRecords, countTokens } from './accessors.ts';
 import { BATCH_PREFIX, BatchTokens } from './batch-tokens.ts';
@@ -77,6 +79,16 @@ const TOKEN_CHARACTERS = 24;
 const ACCESSOR_CHARACTERS = 24;
 const DERIVED_KEY_BYTES = 32;
 
+function stopped(): never {
+  throw new StorageError('epoch-lost', 'the state was replaced, or the node was sealed; nothing was done');
+}
+
+const batchTokenTooLong = (length: number): RequestError =>
+  badRequest(
+    `the batch token would have ${String(length)} characters: expected at most ${String(TOKEN_LENGTH_MAX)}. ` +
+      'It carries its policies and metadata: use fewer, grant policies through groups, or use a service token',
+  );
+
 /**
  * Service tokens in the store, batch tokens in themselves. Entries are read through the barrier's cache of parsed
  * values, which the feed of applied keys invalidates on every node: a revocation that is applied here is effective
@@ -84,21 +96,29 @@ const DERIVED_KEY_BYTES = 32;
  */
 export class TokenService implements TokenStore {
   readonly #deps: TokenServiceDeps;
-  readonly #salts: Salts;
-  readonly #batch: BatchTokens;
+  /** Undefined once stopped. */
+  #keyed: { readonly salts: Salts; readonly batch: BatchTokens } | undefined;
   readonly #revocations: Revocations;
   readonly #revoked: RevokedTokens | undefined;
   #unsubscribe: (() => void) | undefined;
 
   constructor(deps: TokenServiceDeps) {
     this.#deps = deps;
-    this.#salts = new Salts(
-      deps.derive('token/salt', DERIVED_KEY_BYTES).reveal(),
-      deps.derive('token/accessor-salt', DERIVED_KEY_BYTES).reveal(),
-    );
-    this.#batch = new BatchTokens(deps.derive('token/batch', DERIVED_KEY_BYTES).reveal(), deps.random);
+    const derive = (purpose: string): Uint8Array => deps.derive(purpose, DERIVED_KEY_BYTES).reveal();
+    const keys = [derive('token/salt'), derive('token/accessor-salt'), derive('token/batch')] as const;
+    this.#keyed = { salts: new Salts(keys[0], keys[1]), batch: new BatchTokens(keys[2], deps.random) };
+    // OpenSSL has copied them.
+    for (const key of keys) wipe(key);
     this.#revoked = deps.othersWrite ? new RevokedTokens(deps.log) : undefined;
     this.#revocations = new Revocations({ ...deps, saltAccessor: (accessor) => this.#salts.ofAccessor(accessor) });
+  }
+
+  get #salts(): Salts {
+    return (this.#keyed ?? stopped()).salts;
+  }
+
+  get #batch(): BatchTokens {
+    return (this.#keyed ?? stopped()).batch;
   }
 
   start(): void {
@@ -130,8 +150,13 @@ export class TokenService implements TokenStore {
     this.#revocations.deactivate();
   }
 
+  /**
+   * Also drops the keys and the cached tokens, even if something still refers to this service. OpenSSL wipes the keys
+   * in the garbage collection that follows sealing.
+   */
   stop(): void {
     this.deactivate();
+    this.#keyed = undefined;
     this.#unsubscribe?.();
     this.#unsubscribe = undefined;
   }
@@ -227,6 +252,7 @@ export class TokenService implements TokenStore {
       assert(expiresMs > 0 && !token.policies.includes('root'), 'a batch token ends and is not root');
       const sealed = { ...record, renewable: false };
       const text = this.#batch.seal(sealed);
+      if (text.length > TOKEN_LENGTH_MAX) throw batchTokenTooLong(text.length);
       const made = {
         token: new Secret(text),
         entry: Object.freeze({ ...sealed, saltedId: this.#salts.ofToken(text) }),

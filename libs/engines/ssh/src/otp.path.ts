@@ -1,5 +1,6 @@
 import { createHmac } from 'node:crypto';
 import { SocketAddress, isIP } from 'node:net';
+import { secretKeyOf } from '@coffer/kernel';
 import { badRequest, collection, definePath, defineSecretType, field, inCidrs } from '@coffer/sdk';
 import type { MountContext, ReadableView, Response } from '@coffer/sdk';
 import { openRoles } from './open-roles.path.ts';
@@ -18,7 +19,9 @@ interface Otp {
 const otps = collection<Otp>('otp/');
 
 const keyFor = (mount: MountContext, otp: string): string =>
-  createHmac('sha256', mount.derive('otp', 32)).update(otp).digest('hex');
+  createHmac('sha256', secretKeyOf(mount.derive('otp', 32)))
+    .update(otp)
+    .digest('hex');
 
 export const otpSecret = defineSecretType('secret_otp_type', {
   revoke: (_: Ssh, { key }: { readonly key: string }, { view }): void => {

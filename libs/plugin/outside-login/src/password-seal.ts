@@ -1,5 +1,6 @@
-import { createCipheriv, createDecipheriv, createSecretKey } from 'node:crypto';
+import { createCipheriv, createDecipheriv } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
+import { secretKeyOf } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { MountContext } from '@coffer/sdk';
 
@@ -19,7 +20,7 @@ export class PasswordSeal {
 
   constructor(mount: Pick<MountContext, 'random' | 'derive'>) {
     this.#mount = mount;
-    this.#key = createSecretKey(mount.derive('login-passwords', 32));
+    this.#key = secretKeyOf(mount.derive('login-passwords', 32));
   }
 
   /** @param server where it is, and all by which it is judged to be the right one */

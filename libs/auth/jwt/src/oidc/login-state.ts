@@ -1,4 +1,6 @@
 import { createCipheriv, createDecipheriv, createHash, createHmac } from 'node:crypto';
+import type { KeyObject } from 'node:crypto';
+import { secretKeyOf } from '@coffer/kernel';
 import type { MountContext } from '@coffer/sdk';
 
 /** What a login that was begun has to remember. */
@@ -37,11 +39,11 @@ const TAG_BYTES = 16;
  */
 export class LoginStates {
   readonly #mount: MountContext;
-  readonly #key: Uint8Array;
+  readonly #key: KeyObject;
 
   constructor(mount: MountContext) {
     this.#mount = mount;
-    this.#key = mount.derive('oidc-state', 32);
+    this.#key = secretKeyOf(mount.derive('oidc-state', 32));
   }
 
   /** @returns the login, and its state for the provider */

@@ -14,6 +14,7 @@ import {
 import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { coreContext, decideTtl, hasSudo } from '@coffer/core-api';
 import type { NewToken, TokenEntry } from '@coffer/core-api';
+import { TOKEN_LENGTH_MAX } from '../salts.ts';
 import { authOf } from '../token-auth.ts';
 import { callerOf } from './caller.ts';
 import type { TokenEngineDeps } from './deps.ts';
@@ -95,6 +96,7 @@ function refuseForBatch({ sent, role }: TokenRequest): void {
 function refuseId(id: string): void {
   if (/^(hv)?[sbr]\./.test(id)) throw badRequest(`custom token ID cannot have the '${id.split('.')[0] ?? ''}.' prefix`);
   if (id.includes('.')) throw badRequest("custom token ID cannot have a '.' in the value");
+  if (id.length > TOKEN_LENGTH_MAX) throw badRequest(`id: expected at most ${String(TOKEN_LENGTH_MAX)} characters`);
 }
 
 function fewestUses(asked: number, role: TokenRole | undefined): number {

@@ -1,5 +1,6 @@
 import { createHmac } from 'node:crypto';
-import { equalInConstantTime } from '@coffer/kernel';
+import type { KeyObject } from 'node:crypto';
+import { equalInConstantTime, secretKeyOf } from '@coffer/kernel';
 import { singleton } from '@coffer/sdk';
 import type { MountContext } from '@coffer/sdk';
 
@@ -25,7 +26,7 @@ const PROOF_BYTES = 16;
  */
 export class Nonces {
   readonly #mount: MountContext;
-  readonly #key: Uint8Array;
+  readonly #key: KeyObject;
   /** With the requests that used them: a handler may run again. The older half goes when the newer one is full. */
   #used = new Map<string, string>();
   #usedBefore = new Map<string, string>();
@@ -36,7 +37,7 @@ export class Nonces {
 
   constructor(mount: MountContext) {
     this.#mount = mount;
-    this.#key = mount.derive('acme-nonce', 32);
+    this.#key = secretKeyOf(mount.derive('acme-nonce', 32));
   }
 
   /** @param epoch as it is stored */
