@@ -79,6 +79,8 @@ export class ConsulApi {
     const { status, body: bytes } = await this.#http.send({
       url: `${baseUrlOf(this.#access)}/v1/acl/${path}?${query.toString()}`,
       method,
+      // Each PUT creates a token.
+      idempotent: method !== 'PUT',
       headers: token === '' ? {} : { 'x-consul-token': token },
       ...(body ? { body: JSON.stringify(body) } : {}),
       signal,

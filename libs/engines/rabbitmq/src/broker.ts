@@ -78,6 +78,7 @@ export class Broker {
     return this.#http.send({
       url: `${uri}/api/${path.map(segment).join('/')}`,
       method,
+      idempotent: method !== 'POST',
       headers: { authorization: `Basic ${credentials}`, 'content-type': 'application/json' },
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
       signal,
