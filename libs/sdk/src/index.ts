@@ -46,7 +46,7 @@ export * from './off-loop-work.ts';
 export { mountScope } from './mount-scope.ts';
 export { OutsideConnection, connectOutside, outsideConnectionsWithin } from './outside-connection.ts';
 export { addressOutside, lookupOutside } from './outside-lookup.ts';
-export { systemAddresses } from './system-names.ts';
+export { reachableFirst, systemAddresses } from './system-names.ts';
 export { isOpenAddress, isPrivateBlock } from './private-addresses.ts';
 export * from './task.ts';
 export * from './password-change.ts';

@@ -122,7 +122,7 @@ function ownAddresses(): readonly LookupAddress[] {
 }
 
 /** IPv4 first, unless this machine has IPv6 alone. Who tries one address tries the first. */
-function reachableFirst(found: readonly LookupAddress[]): readonly LookupAddress[] {
+export function reachableFirst<T extends Pick<LookupAddress, 'family'>>(found: readonly T[]): readonly T[] {
   if (new Set(found.map(({ family }) => family)).size < 2) return found;
   const first = ownAddresses().some(({ family }) => family === 4) ? 4 : 6;
   return [...found.filter(({ family }) => family === first), ...found.filter(({ family }) => family !== first)];

@@ -1,6 +1,6 @@
 import { Resolver } from 'node:dns/promises';
 import { reasonOf } from '@coffer/kernel';
-import { RequestError, badRequest, isOpenAddress } from '@coffer/sdk';
+import { RequestError, badRequest, isOpenAddress, reachableFirst } from '@coffer/sdk';
 import type { Config } from '../records.ts';
 import type { ProviderSettings, TxtRecord } from './dns-provider.ts';
 import { ALLOWING, challengeName, isDnsName, isInZone, nameServerOf, plainName } from './names.ts';
@@ -8,6 +8,7 @@ import { ALLOWING, challengeName, isDnsName, isInZone, nameServerOf, plainName }
 const PATIENCE = { timeout: 2500, tries: 2 };
 const ALIASES_MAX = 8;
 const NAME_SERVERS_MAX = 13;
+const FAMILIES = [{ family: 4 }, { family: 6 }];
 
 /**
  * Asks one name server, or those of the system.
@@ -83,9 +84,13 @@ export async function serversOf(
   const hosts = await ask(resolver, `the name servers of ${zone}`, signal, (dns) => dns.resolveNs(zone));
   const answers = await Promise.allSettled(
     hosts.slice(0, NAME_SERVERS_MAX).map(async (host) => {
-      const four = await ask(resolver, host, signal, (dns) => dns.resolve4(host));
-      const all = four.length > 0 ? four : await ask(resolver, host, signal, (dns) => dns.resolve6(host));
-      return all.filter((address) => isOpenAddress(address, allowed)).slice(0, 1);
+      for (const { family } of reachableFirst(FAMILIES)) {
+        const all = await ask(resolver, host, signal, (dns) =>
+          family === 4 ? dns.resolve4(host) : dns.resolve6(host),
+        );
+        if (all.length > 0) return all.filter((address) => isOpenAddress(address, allowed)).slice(0, 1);
+      }
+      return [];
     }),
   );
   const found = answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []));

@@ -1,7 +1,10 @@
 import { createHash } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
+import { syncBuiltinESMExports } from 'node:module';
 import { createServer } from 'node:net';
+import os from 'node:os';
+import { jest } from '@jest/globals';
 import { freePort } from '@coffer/testing';
 import { runKnot } from '@coffer/testing/databases';
 import { RECURSION_AVAILABLE, TRUNCATED_RESPONSE, decode, encode } from 'dns-packet';
@@ -89,4 +92,17 @@ describe('dns-01', () => {
 it('http-01 and tls-alpn-01 take no address of another name', async () => {
   const address = await resolver(() => [{ answers: [{ type: 'A', name: 'other.test', data: '192.0.2.1' }] }]);
   await expect(addressOf('www.shop.test', rules(address), signal)).rejects.toThrow('no address was found');
+});
+
+it('a machine with IPv6 alone validates at the IPv6 address of a name that has both', async () => {
+  const answers: Answer[] = [
+    { type: 'A', name: 'www.shop.test', data: '192.0.2.1' },
+    { type: 'AAAA', name: 'www.shop.test', data: '2001:db8::1' },
+  ];
+  const address = await resolver(() => [{ answers }]);
+  const own = { address: '2001:db8::2', family: 'IPv6', internal: false, scopeid: 0 } as os.NetworkInterfaceInfo;
+  const interfaces = jest.spyOn(os, 'networkInterfaces').mockReturnValue({ eth0: [own] });
+  syncBuiltinESMExports();
+  cleanups.push(() => interfaces.mockRestore(), syncBuiltinESMExports);
+  expect(await addressOf('www.shop.test', rules(address), signal)).toBe('2001:db8::1');
 });

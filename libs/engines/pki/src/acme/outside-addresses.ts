@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { inCidrs, isAllowedFrom, isOpenAddress } from '@coffer/sdk';
+import { inCidrs, isAllowedFrom, isOpenAddress, reachableFirst } from '@coffer/sdk';
 import type { AcmeConfig } from './acme-config.ts';
 import { recordsOf } from './dns-records.ts';
 import { AcmeProblem } from './problem.ts';
@@ -40,5 +40,6 @@ async function addressesOf(host: string, config: OutsideRules, signal: AbortSign
   signal.throwIfAborted();
   const types = ['A', 'AAAA'] as const;
   const answers = await Promise.allSettled(types.map((type) => recordsOf(host, type, config.dns_resolver, signal)));
-  return answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []));
+  const found = answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []));
+  return reachableFirst(found.map((address) => ({ address, family: isIP(address) }))).map(({ address }) => address);
 }
