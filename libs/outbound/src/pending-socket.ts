@@ -49,7 +49,7 @@ export class PendingSocket extends Duplex {
   }
 
   setTimeout(timeoutMs: number, onTimeout?: () => void): this {
-    if (onTimeout) this.once('timeout', onTimeout);
+    if (onTimeout) this[timeoutMs === 0 ? 'off' : 'once']('timeout', onTimeout);
     return this.#whenOpen((socket) => socket.setTimeout(timeoutMs));
   }
 

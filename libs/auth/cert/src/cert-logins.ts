@@ -10,8 +10,8 @@ const LIST_BYTES_MAX = 32 * 1024 * 1024;
 /** A mount of the method: what its paths share. */
 export class CertLogins {
   readonly mount: MountContext;
-  /** For revocation lists and OCSP. */
-  readonly http: HttpClient = httpClient({ answerBytesMax: LIST_BYTES_MAX });
+  /** For revocation lists and OCSP. Retries are those of `ocsp_max_retries`, and of the next CRL refresh. */
+  readonly http: HttpClient = httpClient({ answerBytesMax: LIST_BYTES_MAX, retriesMax: 0 });
   readonly ocsp: OcspClient;
   readonly revocations: Revocations;
 

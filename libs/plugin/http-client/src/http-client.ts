@@ -63,7 +63,7 @@ export interface HttpAnswer {
 /** Asks servers outside. Connections are kept for a few seconds; `close` ends them. */
 export interface HttpClient {
   /**
-   * Any status is an answer, redirects too: a server that an operator named cannot send the mount to another one.
+   * Any status is a response. No redirect can send the mount from the server that an operator named to another one.
    *
    * @throws RequestError `outside-failed` that names the host and the reason, `bad-request` for a URL that is none
    */
@@ -74,8 +74,8 @@ export interface HttpClient {
 const TIMEOUT_MS = 10_000;
 const ANSWER_BYTES_MAX = 1024 * 1024;
 const CONNECTIONS_MAX = 16;
-/** How long a connection is kept that nobody uses: firewalls forget them sooner or later, and tell nobody. */
-const IDLE_MS = 5000;
+/** Idle connections are closed before servers close them, many of which do so after 5 s, and firewalls forget them. */
+const IDLE_MS = 4000;
 const RETRIES_MAX = 2;
 const REDIRECTS_MAX = 5;
 const REDIRECT_STATUSES = new Set([301, 302, 303, 307, 308]);

@@ -1,10 +1,12 @@
 import { once } from 'node:events';
-import { createServer } from 'node:http';
-import type { ServerResponse } from 'node:http';
+import { createServer, get } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { retryAfterMs } from '@coffer/outbound';
 import { httpClient } from './http-client.ts';
+import { outsideAgent } from './outside-agents.ts';
+import { lookupPublic } from './public-addresses.ts';
 
 type Step = (response: ServerResponse) => unknown;
 
@@ -83,6 +85,18 @@ describe('followsRedirects', () => {
     const { url, paths } = await serving(Array<Step>(20).fill(status(301, { location: '/' })));
     expect([(await httpClient().send({ url, followsRedirects: true })).status, paths.length]).toEqual([301, 6]);
   });
+});
+
+it('leaks no listeners on a reused connection to a checked address', async () => {
+  const { url } = await serving([]);
+  const agent = outsideAgent('http:', { keepAlive: true, timeout: 60_000, lookup: lookupPublic(['127.0.0.0/8']) });
+  const counts = new Set<number>();
+  for (let sent = 0; sent < 3; sent++) {
+    const [response] = (await once(get(url, { agent }), 'response')) as [IncomingMessage];
+    counts.add(response.socket.listenerCount('timeout'));
+    await once(response.resume(), 'end');
+  }
+  expect(counts.size).toBe(1);
 });
 
 const hasIpv6 = Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === '::1'));

@@ -11,7 +11,7 @@ let server: RunningEtcd;
 let store: RemoteStore | undefined;
 
 beforeAll(async () => {
-  authority = await TestAuthority.create();
+  authority = await TestAuthority.intermediate();
   other = await TestAuthority.create();
   server = await runEtcd(await authority.issue('etcd'));
 });
