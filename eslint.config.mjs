@@ -125,6 +125,41 @@ const wholePlugin = {
   message: "The command line imports no more of a plugin than its part of the command line: '@coffer/auth-…/login'.",
 };
 
+const USE_OUTBOUND = 'Use httpClient, outboundAgent or connectOutside: they apply the proxy, CA and address rules.';
+
+/** What opens a connection. */
+const connecting = Object.entries({
+  'node:http': ['request', 'get', 'Agent', 'globalAgent', 'ClientRequest', 'default'],
+  'node:https': ['request', 'get', 'Agent', 'globalAgent', 'default'],
+  'node:http2': ['connect', 'default'],
+  'node:net': ['connect', 'createConnection', 'Socket', 'default'],
+  'node:tls': ['connect', 'default'],
+  'node:dgram': ['createSocket', 'Socket', 'default'],
+  undici: undefined,
+  ws: ['WebSocket', 'default'],
+}).map(([name, importNames]) => ({ name, importNames, allowTypeImports: true, message: USE_OUTBOUND }));
+
+/** The files that may do so. */
+const connectors = [
+  // the outbound layer
+  'libs/outbound/src/*.ts',
+  'libs/sdk/src/outside-connection.ts',
+  'libs/handshakes/src/*.ts',
+  // HTTP clients on an outboundAgent
+  'libs/plugin/http-client/src/http-client.ts',
+  'libs/api-client/src/{transmit,receive-messages}.ts',
+  'libs/cluster/src/join/leader-http.ts',
+  'libs/storage-remote/src/http/http-transport.ts',
+  // never through a proxy: the cluster port, ACME validation, protocols other than HTTP, this machine
+  'libs/cluster/src/transport/dial.ts',
+  'libs/engines/pki/src/acme/{http-challenge,dns-exchange}.ts',
+  'libs/audit/socket/src/*-connection.ts',
+  'libs/auth/radius/src/ask-server.ts',
+  'apps/server/src/telemetry/statsd-transport.ts',
+  'libs/gateway/src/listen.ts',
+  'libs/node/src/freed-memory.ts',
+];
+
 export default tseslint.config(
   { ignores: ['**/dist/**', '**/node_modules/**', 'data/**', 'coverage/**', '.nx/**'] },
   ...tseslint.configs.strict.map((config) => ({ ...config, files: ['**/*.{ts,tsx}'] })),
@@ -169,6 +204,14 @@ export default tseslint.config(
     files: ['apps/cli/src/**/*.ts'],
     ignores: ['**/*.{spec,fixture}.ts'],
     rules: { 'no-restricted-syntax': ['error', ...restrictedSyntax, wholePlugin] },
+  },
+  {
+    files: ['{apps,libs}/**/src/**/*.ts'],
+    ignores: ['**/*.{spec,fixture}.ts', 'libs/testing/**', 'apps/ui/**', ...connectors],
+    rules: {
+      '@typescript-eslint/no-restricted-imports': ['error', { paths: connecting }],
+      'no-restricted-globals': ['error', ...['fetch', 'WebSocket'].map((name) => ({ name, message: USE_OUTBOUND }))],
+    },
   },
   {
     files: ['apps/ui/**/*.{ts,tsx}'],
