@@ -77,3 +77,43 @@ describe('webhooks', () => {
     expect(statuses).toEqual([true, true, false]);
   });
 });
+
+describe('routes that need no token', () => {
+  const PROVIDER = 'identity/oidc/provider/default';
+  const post = (namespace: string, path: string, data: Data, token = '') => ask(namespace, token, 'update', path, data);
+
+  async function application(namespace: string): Promise<Data> {
+    await made(namespace, 'identity/oidc/client/app', { redirect_uris: 'https://app/back', assignments: 'allow_all' });
+    const { client_id: id, client_secret: secret } = await made(namespace, 'identity/oidc/client/app', {}, 'read');
+    return { client_id: id, client_secret: secret, redirect_uri: 'https://app/back' };
+  }
+
+  it("take a tenant's OIDC code and access token in its own namespace only", async () => {
+    const [blue, red] = [await application('blue'), await application('red')];
+    await made('blue', 'auth/userpass/users/bob', { password: 'p', token_policies: 'admin' });
+    const bob = String((await made('blue', 'auth/userpass/login/bob', { password: 'p' })).client_token);
+    const asked = { ...blue, scope: 'openid', response_type: 'code' };
+    const { code } = JSON.parse((await post('blue', `${PROVIDER}/authorize`, asked, bob)).text) as Data;
+    const exchange = (namespace: string, client: Data) =>
+      post(namespace, `${PROVIDER}/token`, { ...client, code, grant_type: 'authorization_code' });
+    const foreign = [await exchange('red', red), await exchange('red', blue), await exchange('', blue)];
+    expect(foreign.map(({ status }) => status)).toEqual([400, 401, 401]);
+    const { access_token: token } = JSON.parse((await exchange('blue', blue)).text) as Data;
+    const statuses = [];
+    for (const namespace of ['red', '', 'blue'])
+      statuses.push((await post(namespace, `${PROVIDER}/userinfo`, {}, String(token))).status);
+    expect(statuses).toEqual([401, 401, 200]);
+  });
+
+  it("take a tenant's waiting login in its own namespace only", async () => {
+    const method = { issuer: 'coffer', enable_self_enrollment: true };
+    const { method_id: id } = await made('', 'identity/mfa/method/totp', method);
+    await made('blue', 'identity/mfa/login-enforcement/all', { mfa_method_ids: id, auth_method_types: 'userpass' });
+    const { mfa_requirement: wanted } = await made('blue', 'auth/userpass/login/bob', { password: 'p' });
+    const sent = { mfa_request_id: (wanted as Data).mfa_request_id, mfa_method_id: id, mfa_payload: { a: ['1'] } };
+    for (const namespace of ['', 'red'])
+      for (const path of ['sys/mfa/validate', 'identity/mfa/method/totp/self-enroll'])
+        expect((await post(namespace, path, sent)).text).toContain('invalid request ID');
+    expect((await post('blue', 'identity/mfa/method/totp/self-enroll', sent)).status).toBe(200);
+  });
+});

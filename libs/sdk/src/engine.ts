@@ -42,6 +42,8 @@ export interface SystemView {
    * Unix sockets. Ask before each use: a mount moves between namespaces.
    */
   readonly nodeIdentity: () => NodeIdentity;
+  /** The top-level namespace of the mount, '' for the root: shared limits count its mounts together. */
+  readonly tenant?: () => string;
   /** Blocks within which the mount may allow private addresses: all, in the root namespace. See `openedOf`. */
   readonly openedAddresses: () => MaybePromise<readonly string[]>;
   /**

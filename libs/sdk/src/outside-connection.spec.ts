@@ -25,7 +25,22 @@ describe('connections of mounts to servers outside', () => {
     sockets.push(socket);
     return socket;
   }
-  const mountOf = (uuid: string): MountContext => ({ uuid }) as MountContext;
+  const mountOf = (uuid: string, tenant = ''): MountContext =>
+    ({ uuid, system: { tenant: () => tenant } }) as MountContext;
+
+  it('of one tenant end none of another, however many mounts it has', () => {
+    // The name is never resolved, so that nothing connects.
+    const waiting = (mount: MountContext): Socket =>
+      mountScope
+        .run(mount, () => connectOutside({ host: 'db.test', port: 1, lookup: () => undefined }))
+        .on('error', () => undefined);
+    const blue = mountOf('blue', 'blue/');
+    const own = [waiting(blue), waiting(blue)];
+    const others = Array.from({ length: 4 * MOUNT_CONNECTIONS_MAX }, (_, at) => waiting(mountOf(String(at), 'red/')));
+    const ended = [own, others].map((some) => some.some(({ destroyed }) => destroyed));
+    for (const socket of [...own, ...others]) socket.destroy();
+    expect(ended).toEqual([false, true]);
+  });
 
   it('are as many as may be; then the one ends that has heard nothing for longest', async () => {
     const [mount, other] = [mountOf('a'), mountOf('b')];

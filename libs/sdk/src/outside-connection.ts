@@ -40,8 +40,10 @@ export class OutsideConnection extends Socket {
   }
 
   #enter(mount: MountContext): void {
+    // A tenant's mounts count together: it can create any number of them.
+    const holder = encodeURIComponent(mount.system.tenant?.() || mount.uuid);
     const enter = (room: FairRoom, whose: string, max: number): Place =>
-      room.enter(mount.uuid, () => {
+      room.enter(holder, () => {
         this.#leave();
         const text = `nothing came for a while, and ${whose} may have ${String(max)} connections to servers outside`;
         this.destroy(new Error(text));

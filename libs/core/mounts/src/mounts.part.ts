@@ -7,6 +7,7 @@ import {
   definePart,
   openedAddresses,
   readDataFormat,
+  tenantOf,
 } from '@coffer/core-api';
 import type { MountEntry, PartContext, Passwords, Router } from '@coffer/core-api';
 import { MountService } from './mount-service.ts';
@@ -57,6 +58,7 @@ function systemView(
       if (entry().namespace.id === ROOT_NAMESPACE.id) return 'anywhere';
       return settings.namespacesUseNodeIdentity ? 'own-places' : 'never';
     },
+    tenant: () => tenantOf(entry().namespace),
     openedAddresses: async () => {
       if (entry().namespace.id === ROOT_NAMESPACE.id) return ALL_ADDRESSES;
       return (await openedAddresses.get(new ReadOnlyMountView(barrier, OPENED_ADDRESSES_PREFIX)))?.blocks ?? [];
