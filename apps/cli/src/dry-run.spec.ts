@@ -26,6 +26,10 @@ describe('the request as a curl line', () => {
     expect(text.endsWith(' "http://h:1/v1/a/b"')).toBe(true);
   });
 
+  it('shows a namespace as it was typed', async () => {
+    expect(await shown('curl', { method: 'GET', path: 'a' }, '-namespace=財務')).toContain('X-Vault-Namespace: 財務');
+  });
+
   it('shows how TLS and headers are asked for', async () => {
     const text = await shown('curl', { method: 'GET', path: 'a' }, '-tls-skip-verify', '-ca-path=/', '-header=x-a=b');
     expect(text.startsWith("curl --insecure --capath '/' -H ")).toBe(true);

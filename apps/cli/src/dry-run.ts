@@ -44,7 +44,10 @@ export class DryClient extends ApiClient {
       ['--output', request.answerFile],
     ] as const)
       if (file) parts.push(`${option} ${inSingleQuotes(file)}`);
-    for (const [name, value] of Object.entries(this.headers(request)))
+    const { namespace } = this.settings;
+    // `headers` has the namespace as bytes.
+    const headers = { ...this.headers(request), ...(namespace ? { 'X-Vault-Namespace': namespace } : {}) };
+    for (const [name, value] of Object.entries(headers))
       for (const item of typeof value === 'string' ? [value] : value)
         parts.push(`-H ${name === 'X-Vault-Token' ? this.#tokenHeader() : inQuotes(headerLine(name, item))}`);
     if (request.body !== undefined) parts.push(`-d ${inSingleQuotes(shortJson(request.body))}`);

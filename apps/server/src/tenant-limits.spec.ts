@@ -107,7 +107,7 @@ describe('routes that need no token', () => {
 
   it("take a tenant's waiting login in its own namespace only", async () => {
     const method = { issuer: 'coffer', enable_self_enrollment: true };
-    const { method_id: id } = await made('', 'identity/mfa/method/totp', method);
+    const { method_id: id } = await made('blue', 'identity/mfa/method/totp', method);
     await made('blue', 'identity/mfa/login-enforcement/all', { mfa_method_ids: id, auth_method_types: 'userpass' });
     const { mfa_requirement: wanted } = await made('blue', 'auth/userpass/login/bob', { password: 'p' });
     const sent = { mfa_request_id: (wanted as Data).mfa_request_id, mfa_method_id: id, mfa_payload: { a: ['1'] } };

@@ -1,3 +1,4 @@
+import { unescape } from 'node:querystring';
 import type { IncomingMessage } from 'node:http';
 import { posix } from 'node:path';
 import { FairRoom, jsonObjectIn, systemClock } from '@coffer/kernel';
@@ -135,7 +136,7 @@ export class ApiClient {
     return {
       'X-Vault-Request': 'true',
       ...(bearer ? { 'X-Vault-Token': inBytes(bearer) } : {}),
-      ...(namespace ? { 'X-Vault-Namespace': namespace } : {}),
+      ...(namespace ? { 'X-Vault-Namespace': inBytes(namespace) } : {}),
       ...(wrap ? { 'X-Vault-Wrap-Ttl': wrap } : {}),
       ...(mfa && mfa.length > 0 ? { 'X-Vault-MFA': [...mfa] } : {}),
       ...(policyOverride ? { 'X-Vault-Policy-Override': 'true' } : {}),
@@ -251,7 +252,7 @@ function deniedOperation(
   from: string,
   where: string | readonly string[] | undefined,
 ): DeniedOperation | undefined {
-  const [, namespace] = /^POST \/v1\/(.*)sys\/internal\/explain$/.exec(String(where)) ?? [];
+  const [, namespace] = /^POST \/v1\/(.*)sys\/internal\/explain$/.exec(unescape(String(where))) ?? [];
   const whole = from + path.replace(/^\/+/, '');
   if (namespace === undefined || !whole.startsWith(namespace)) return undefined;
   const asked = query?.list === 'true' ? 'LIST' : query?.scan === 'true' ? 'SCAN' : method;

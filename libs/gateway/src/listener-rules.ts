@@ -1,4 +1,4 @@
-import { namespacePathOf } from '@coffer/core-api';
+import { decodeNamespaceHeader, namespacePathOf } from '@coffer/core-api';
 import type { Located, Namespaces } from '@coffer/core-api';
 import { ROOT_NAMESPACE, RequestError, badRequest } from '@coffer/sdk';
 import type { Exchange } from './exchange.ts';
@@ -33,7 +33,7 @@ export async function locateWithin(
 ): Promise<Located> {
   if (tokenBytesMax !== undefined && (tokenOf(headers)?.length ?? 0) > tokenBytesMax)
     throw badRequest(`authentication token exceeds maximum allowed header size of ${String(tokenBytesMax)} bytes`);
-  const header = headerText(headers['x-vault-namespace']) ?? '';
+  const header = decodeNamespaceHeader(headerText(headers['x-vault-namespace']) ?? '');
   const located =
     chrootNamespace === undefined
       ? await namespaces.resolve(header, path)

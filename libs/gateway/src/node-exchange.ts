@@ -99,6 +99,9 @@ export class NodeExchange implements Exchange {
       response.end();
     } else if (stream) sendStream(response, stream, log);
     else if (body === undefined) response.end();
+    // Node writes the head in the encoding of a string body, which would encode the echoed namespace's bytes again.
+    else if (typeof body === 'string' && /[\x80-\xff]/.test(String(this.#message.headers['x-vault-namespace'])))
+      response.end(Buffer.from(body));
     else response.end(body as string | Uint8Array);
   }
 

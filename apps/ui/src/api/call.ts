@@ -17,12 +17,15 @@ export interface CallOptions {
   readonly session?: 'begin' | 'try' | 'end';
 }
 
+/** `fetch` takes a header's value as one character per byte. */
+const utf8Bytes = (text: string): string => String.fromCharCode(...new TextEncoder().encode(text));
+
 /** The headers by which the server knows this browser's session, and what the request is for it. */
 export const sessionHeaders = (session?: CallOptions['session']): Readonly<Record<string, string>> => ({
   'x-coffer-session': session ?? (isActive() ? 'active' : 'idle'),
   'x-coffer-place': location.origin,
   'x-coffer-half': sessionHalf(),
-  ...(namespace() === '' ? {} : { 'x-vault-namespace': namespace() }),
+  ...(namespace() === '' ? {} : { 'x-vault-namespace': utf8Bytes(namespace()) }),
 });
 
 type Method = 'GET' | 'POST' | 'PATCH' | 'DELETE';

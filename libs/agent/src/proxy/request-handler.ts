@@ -152,7 +152,8 @@ async function proxied(request: Forwarded, response: ServerResponse, site: Proxy
     response.end(body);
     return;
   }
-  response.flushHeaders();
+  // Sends the head now. `flushHeaders` would encode its bytes as UTF-8 again, such as those of a namespace's name.
+  response.write(Buffer.alloc(0));
   await pipeline(body, response);
 }
 

@@ -1,4 +1,4 @@
-import { isNowhere, namespacePathOf } from '@coffer/core-api';
+import { decodeNamespaceHeader, isNowhere, namespacePathOf } from '@coffer/core-api';
 import type { Request } from '@coffer/sdk';
 import type { Rendered } from './outcome.ts';
 
@@ -17,7 +17,7 @@ export function redirectTo(apiAddress: string, request: Request): Rendered {
 function unnamedPath({ namespace, headers }: Request): string {
   if (isNowhere(namespace)) return '';
   const header = headers['x-vault-namespace'];
-  return namespace.path.slice(typeof header === 'string' ? namespacePathOf(header).length : 0);
+  return namespace.path.slice(typeof header === 'string' ? namespacePathOf(decodeNamespaceHeader(header)).length : 0);
 }
 
 /** What a read was asked with; a list may have been a GET. */

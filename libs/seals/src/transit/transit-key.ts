@@ -85,9 +85,10 @@ export class TransitKey implements KeyService {
         'x-vault-token': token,
         'x-vault-request': 'true',
         'content-type': 'application/json',
-        ...(namespace === '' ? {} : { 'x-vault-namespace': namespace }),
+        ...(namespace === '' ? {} : { 'x-vault-namespace': Buffer.from(namespace).toString('latin1') }),
       },
-      body: JSON.stringify(body),
+      // As bytes: with a string, Node would encode the UTF-8 of the namespace header a second time.
+      body: Buffer.from(JSON.stringify(body)),
       signal,
     });
     if (answer.status > 399) throw this.#refusal(answer, `${what} at ${address}`);

@@ -21,7 +21,7 @@ export async function directoryOf(context: RequestContext): Promise<ScimClient> 
 
 /** The address of a resource. */
 export const locationOf = ({ apiAddress }: IdentityPathDeps, context: RequestContext, path: string): string =>
-  `${apiAddress}/v1/${context.request.namespace.path}identity/scim/v2/${path}`;
+  `${apiAddress}/v1/${context.request.namespace.path.replaceAll(/[%?#\P{ASCII}]/gu, encodeURIComponent)}identity/scim/v2/${path}`;
 
 export const metaOf = (
   resourceType: string,

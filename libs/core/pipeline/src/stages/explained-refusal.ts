@@ -14,5 +14,8 @@ export function leadToReason(run: CallerRun): void {
   const at = [request.namespace, ...home].find(
     (namespace) => acl?.decide(namespace, EXPLAIN, 'update', {}, undefined).allowed,
   );
-  if (at) run.headers = { ...run.headers, 'x-coffer-explain': `POST /v1/${at.path}${EXPLAIN}` };
+  if (!at) return;
+  // A header cannot hold every character that a namespace's name can.
+  const path = at.path.replaceAll(/[%\P{ASCII}]/gu, encodeURIComponent);
+  run.headers = { ...run.headers, 'x-coffer-explain': `POST /v1/${path}${EXPLAIN}` };
 }
