@@ -1,4 +1,4 @@
-import { SerialQueue, whenReady } from '@coffer/kernel';
+import { SerialQueue } from '@coffer/kernel';
 import type { MaybePromise, Secret } from '@coffer/kernel';
 import { AesGcmBarrier } from '@coffer/barrier';
 import type { InitRequest, SealManager, SealStatus, StoredKeys } from '@coffer/barrier';
@@ -154,8 +154,9 @@ export class CofferNode implements NodeOperations, NodeStatus {
 
   // ---- What the pipeline asks (NodeStatus)
 
-  initialized(): MaybePromise<boolean> {
-    return whenReady(this.sealStatus(), (status) => status.initialized);
+  async initialized(): Promise<boolean> {
+    const status = await this.sealStatus();
+    return status.initialized;
   }
 
   services(): CoreServices | undefined {
@@ -230,7 +231,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
   }
 
   /** The cluster's CORS settings; undefined while they are off, and while sealed. */
-  cors(origin: string): ReturnType<CorsSettings['judge']> {
+  async cors(origin: string): ReturnType<CorsSettings['judge']> {
     const system = this.#life.current?.router.mount(ROOT_NAMESPACE, 'sys/');
     return system && new CorsSettings(this.#barrier, system.storagePrefix).judge(origin);
   }

@@ -1,5 +1,4 @@
-import { whenReady } from '@coffer/kernel';
-import type { Clock, MaybePromise, Random } from '@coffer/kernel';
+import type { Clock, Random } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { SealManager } from '@coffer/barrier';
 import { GenerateRoot, Rekey } from '@coffer/core-system';
@@ -32,13 +31,10 @@ export class KeyCeremonies implements KeyAttempts {
     return (this.#rekey ??= this.#rekeyOf('barrier', (wanted) => this.#seal.changes.prepareReshare(wanted)));
   }
 
-  recoveryRekey(): MaybePromise<Rekey> {
-    return whenReady(this.#seal.status(), ({ recoverySeal }) => {
-      if (!recoverySeal) throw badRequest('recovery keys not supported');
-      return (this.#recoveryRekey ??= this.#rekeyOf('recovery', (wanted) =>
-        this.#seal.changes.prepareRecovery(wanted),
-      ));
-    });
+  async recoveryRekey(): Promise<Rekey> {
+    const { recoverySeal } = await this.#seal.status();
+    if (!recoverySeal) throw badRequest('recovery keys not supported');
+    return (this.#recoveryRekey ??= this.#rekeyOf('recovery', (wanted) => this.#seal.changes.prepareRecovery(wanted)));
   }
 
   #rekeyOf(kind: RekeyTarget['kind'], prepare: RekeyTarget['prepare']): Rekey {

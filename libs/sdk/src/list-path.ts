@@ -1,4 +1,3 @@
-import { whenReady } from '@coffer/kernel';
 import type { Collection } from './collection.ts';
 import { definePath } from './define-path.ts';
 import { listResponse } from './list-response.ts';
@@ -22,7 +21,8 @@ export const listPath = (
     help: { synopsis },
     list: {
       summary,
-      handler: (_: unknown, page, { view }) =>
-        whenReady(records.list(view, '', pageOf(page)), (names) => listResponse(names)),
+      handler: async (_: unknown, page, { view }) => {
+        return listResponse(await records.list(view, '', pageOf(page)));
+      },
     },
   });

@@ -1,7 +1,7 @@
 import type { Activity, ActiveNode, Router, TokenBelongings, TokenEntry, TokenTaker } from '@coffer/core-api';
 import { encodeJson, parseFrozen } from '@coffer/core-api';
-import { SerialQueue, whenReady } from '@coffer/kernel';
-import type { CancelTimer, Log, MaybePromise } from '@coffer/kernel';
+import { SerialQueue } from '@coffer/kernel';
+import type { CancelTimer, Log } from '@coffer/kernel';
 import { NEVER_ABORTED, RequestError } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import type { Transaction } from '@coffer/storage';
@@ -68,11 +68,10 @@ export class ActivityService implements Activity, TokenBelongings {
     if (this.#recent.note(token, usedMs, this.#deps.clock.nowMs())) void this.#tick();
   }
 
-  lastUseMs(saltedId: string): MaybePromise<number | undefined> {
-    return whenReady(readLastUse(this.#deps.backend, saltedId), (writtenMs) => {
-      const recentMs = this.#recent.lastMs(saltedId);
-      return recentMs === undefined ? writtenMs : laterUseMs(writtenMs ?? 0, recentMs, this.#deps.clock.nowMs());
-    });
+  async lastUseMs(saltedId: string): Promise<number | undefined> {
+    const writtenMs = await readLastUse(this.#deps.backend, saltedId);
+    const recentMs = this.#recent.lastMs(saltedId);
+    return recentMs === undefined ? writtenMs : laterUseMs(writtenMs ?? 0, recentMs, this.#deps.clock.nowMs());
   }
 
   cleanUp(tx: Transaction, saltedId: string): void {

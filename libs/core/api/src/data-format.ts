@@ -1,5 +1,3 @@
-import { whenReady } from '@coffer/kernel';
-import type { MaybePromise } from '@coffer/kernel';
 import { encodeJson, parseFrozen } from './json-record.ts';
 import type { ParsingReader } from './mount-view.ts';
 
@@ -15,8 +13,7 @@ interface DataFormatRecord {
 
 export const encodeDataFormat = (format: number): Uint8Array => encodeJson({ format } satisfies DataFormatRecord);
 
-export const readDataFormat = (reader: Pick<ParsingReader, 'getParsed'>): MaybePromise<number> =>
-  whenReady(
-    reader.getParsed(DATA_FORMAT_RECORD, parseFrozen) as MaybePromise<DataFormatRecord | undefined>,
-    (record) => record?.format ?? FIRST_DATA_FORMAT,
-  );
+export const readDataFormat = async (reader: Pick<ParsingReader, 'getParsed'>): Promise<number> => {
+  const record = (await reader.getParsed(DATA_FORMAT_RECORD, parseFrozen)) as DataFormatRecord | undefined;
+  return record?.format ?? FIRST_DATA_FORMAT;
+};

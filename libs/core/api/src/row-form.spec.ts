@@ -30,9 +30,9 @@ describe('a row', () => {
     [undefined, false],
     [2, false],
     [3, true],
-  ])('is written in a state of format %s: %s', (format, may) => {
+  ])('is written in a state of format %s: %s', async (format, may) => {
     const getParsed = <T>(_: string, parse: (bytes: Uint8Array) => T): T | undefined =>
       format === undefined ? undefined : parse(encodeDataFormat(format));
-    expect(mayWriteRows({ getParsed })).toBe(may);
+    expect(await mayWriteRows({ getParsed })).toBe(may);
   });
 });

@@ -1,5 +1,3 @@
-import { whenReady } from '@coffer/kernel';
-import type { MaybePromise } from '@coffer/kernel';
 import { readDataFormat } from './data-format.ts';
 import { encodeText, parseFrozen } from './json-record.ts';
 import type { ParsingReader } from './mount-view.ts';
@@ -10,8 +8,10 @@ const ROWS_FROM_FORMAT = 3;
 const MARK = 'r';
 
 /** Whether all nodes read rows. Ask in the transaction that would write one. */
-export const mayWriteRows = (reader: Pick<ParsingReader, 'getParsed'>): MaybePromise<boolean> =>
-  whenReady(readDataFormat(reader), (format) => format >= ROWS_FROM_FORMAT);
+export const mayWriteRows = async (reader: Pick<ParsingReader, 'getParsed'>): Promise<boolean> => {
+  const format = await readDataFormat(reader);
+  return format >= ROWS_FROM_FORMAT;
+};
 
 /** Whether a stored record is a row, and no JSON. */
 export const isRow = (bytes: Uint8Array): boolean => bytes[0] === MARK.charCodeAt(0);

@@ -1,4 +1,3 @@
-import { whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { countKeys, placeOf } from '@coffer/core-api';
 import type { Page } from '@coffer/sdk';
@@ -48,14 +47,14 @@ export class AliasIndex {
   }
 
   /** Owners of aliases with this name, or with one that differs by case or composition only. */
-  ownersByName(
+  async ownersByName(
     reader: ParsedReader,
     namespaceId: string,
     mountAccessor: string,
     name: string,
-  ): MaybePromise<readonly string[]> {
-    const found = reader.getParsed(this.#ofMount(namespaceId, mountAccessor) + segment(name), parseIds);
-    return whenReady(found, (ids) => ids ?? []);
+  ): Promise<readonly string[]> {
+    const ids = await reader.getParsed(this.#ofMount(namespaceId, mountAccessor) + segment(name), parseIds);
+    return ids ?? [];
   }
 
   /** Ids of aliases in their order. */

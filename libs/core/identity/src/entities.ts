@@ -1,4 +1,3 @@
-import { whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { Transaction } from '@coffer/storage';
 import { AliasIndex } from './alias-index.ts';
@@ -18,21 +17,20 @@ export function entityById(reader: ParsedReader, id: string): MaybePromise<Store
 }
 
 /** The entity of a token, also where it was merged into another one since the login. */
-export function entityOfToken(reader: ParsedReader, id: string): MaybePromise<StoredEntity | undefined> {
-  return whenReady(
-    entityById(reader, id),
-    (entity) => entity ?? byIndex(reader, reader.getParsed(mergedKey(id), parseId)),
-  );
+export async function entityOfToken(reader: ParsedReader, id: string): Promise<StoredEntity | undefined> {
+  const entity = await entityById(reader, id);
+  return entity ?? byIndex(reader, reader.getParsed(mergedKey(id), parseId));
 }
 
 /** Its own id comes first, then those of entities that were merged into it. */
 export const idsOfEntity = ({ id, mergedIds = [] }: StoredEntity): readonly string[] => [id, ...mergedIds];
 
-function byIndex(
+async function byIndex(
   reader: ParsedReader,
   found: MaybePromise<string | undefined>,
-): MaybePromise<StoredEntity | undefined> {
-  return whenReady(found, (id) => (id === undefined ? undefined : entityById(reader, id)));
+): Promise<StoredEntity | undefined> {
+  const id = await found;
+  return id === undefined ? undefined : entityById(reader, id);
 }
 
 export function entityByName(

@@ -1,4 +1,3 @@
-import { whenReady } from '@coffer/kernel';
 import { IDS_MAX, badRequest, definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { checkMetadata, metadataAfter } from './check-metadata.ts';
@@ -104,13 +103,12 @@ function listPaths({ service, router }: IdentityPathDeps): readonly PathDeclarat
         handler: async (_: null, fields, context): Promise<Response | undefined> => {
           const { reader } = service();
           const ids = await entityRegister.ids(reader, context.request.namespace.id, pageOf(fields));
-          return listWithInfo(ids, (id) =>
-            whenReady(
-              entityById(reader, id),
-              (entity) =>
-                entity && { name: entity.name, aliases: entity.aliases.map((alias) => aliasSummary(router(), alias)) },
-            ),
-          );
+          return listWithInfo(ids, async (id) => {
+            const entity = await entityById(reader, id);
+            return (
+              entity && { name: entity.name, aliases: entity.aliases.map((alias) => aliasSummary(router(), alias)) }
+            );
+          });
         },
       },
     }),

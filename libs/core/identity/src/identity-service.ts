@@ -1,5 +1,4 @@
 import { isDeepStrictEqual } from 'node:util';
-import { whenReady } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { idIn } from '@coffer/core-api';
 import { badRequest } from '@coffer/sdk';
@@ -268,33 +267,29 @@ export class IdentityService implements Identity {
     return this.#viewOf(token.entityId, saidTo(token));
   }
 
-  #viewOf(
+  async #viewOf(
     entityId: string,
     metadataOf: (alias: StoredAlias) => StoredAlias['metadata'],
-  ): MaybePromise<EntityView | undefined> {
-    return whenReady(this.#entity(entityId), (entity) =>
-      entity === undefined
-        ? undefined
-        : whenReady(this.#memberships.of(entity), (membership) => viewOf(entity, membership, metadataOf)),
-    );
+  ): Promise<EntityView | undefined> {
+    const entity = await this.#entity(entityId);
+    return entity && viewOf(entity, await this.#memberships.of(entity), metadataOf);
   }
 
   #entity(entityId: string): MaybePromise<StoredEntity | undefined> {
     return entityId === '' ? undefined : entityOfToken(this.#deps.backend, entityId);
   }
 
-  isBarred(entityId: string): MaybePromise<boolean> {
-    return whenReady(this.#entity(entityId), (entity) => entity === undefined || entity.disabled);
+  async isBarred(entityId: string): Promise<boolean> {
+    const entity = await this.#entity(entityId);
+    return entity === undefined || entity.disabled;
   }
 
-  policiesOf(entityId: string, namespace: NamespaceRef, tx?: Transaction): MaybePromise<readonly string[]> {
-    const found = tx ? entityOfToken(tx, entityId) : this.#entity(entityId);
-    return whenReady(found, (entity) => {
-      if (!entity || entity.disabled || entity.namespaceId !== namespace.id) return [];
-      // Nothing is remembered of what a transaction has not written yet.
-      const membership = tx ? membershipOf(tx, entity) : this.#memberships.of(entity);
-      return whenReady(membership, ({ policies }) => (policies.length === 0 ? entity.policies : policies));
-    });
+  async policiesOf(entityId: string, namespace: NamespaceRef, tx?: Transaction): Promise<readonly string[]> {
+    const entity = await (tx ? entityOfToken(tx, entityId) : this.#entity(entityId));
+    if (!entity || entity.disabled || entity.namespaceId !== namespace.id) return [];
+    // Nothing is remembered of what a transaction has not written yet.
+    const { policies } = await (tx ? membershipOf(tx, entity) : this.#memberships.of(entity));
+    return policies.length === 0 ? entity.policies : policies;
   }
 
   async idsOf(tx: Transaction, entityId: string): Promise<EntityIds> {
@@ -304,19 +299,16 @@ export class IdentityService implements Identity {
     return { own: idsOfEntity(entity), groups: [...direct, ...inherited].map(({ id }) => id) };
   }
 
-  hasGroup(tx: Transaction, groupId: string): MaybePromise<boolean> {
-    return whenReady(groupById(tx, groupId), (group) => group !== undefined);
+  async hasGroup(tx: Transaction, groupId: string): Promise<boolean> {
+    const group = await groupById(tx, groupId);
+    return group !== undefined;
   }
 
-  versionOf(entityId: string): MaybePromise<string> {
-    return whenReady(this.#entity(entityId), (entity) =>
-      entity === undefined
-        ? ''
-        : whenReady(
-            this.#memberships.of(entity),
-            ({ version }) => `${entity.id}:${String(entity.createdMs)}:${String(entity.version)}:${version}`,
-          ),
-    );
+  async versionOf(entityId: string): Promise<string> {
+    const entity = await this.#entity(entityId);
+    if (!entity) return '';
+    const { version } = await this.#memberships.of(entity);
+    return `${entity.id}:${String(entity.createdMs)}:${String(entity.version)}:${version}`;
   }
 
   /** Names of the directories that bring users, by the ids of the entities by whose tokens they come. */

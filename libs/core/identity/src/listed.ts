@@ -1,4 +1,3 @@
-import { whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { listResponse } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
@@ -13,7 +12,10 @@ export async function listWithInfo(
   ids: readonly string[],
   infoOf: (id: string) => MaybePromise<Readonly<Record<string, unknown>> | undefined>,
 ): Promise<Response | undefined> {
-  const entries = await mapInSlices(ids, (id) => whenReady(infoOf(id), (info) => [id, info] as const));
+  const entries = await mapInSlices(ids, async (id) => {
+    const info = await infoOf(id);
+    return [id, info] as const;
+  });
   const there = entries.filter(([, info]) => info !== undefined);
   return listResponse(
     there.map(([id]) => id),

@@ -1,4 +1,4 @@
-import { whenReady, withoutEndSlashes } from '@coffer/kernel';
+import { withoutEndSlashes } from '@coffer/kernel';
 import type { MaybePromise, Secret } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
@@ -91,16 +91,14 @@ export class LeaseService implements LeaseManager {
     this.#unsubscribe = undefined;
   }
 
-  registerSecret: LeaseManager['registerSecret'] = (tx, grant, from) => {
+  registerSecret: LeaseManager['registerSecret'] = async (tx, grant, from) => {
     const { clock, meter, quotas } = this.#deps;
     const begunMs = clock.monotonicMs();
     const registered = this.#register(tx, grant, from);
     meter?.took('expire.register', clock.monotonicMs() - begunMs);
     const { namespace, path, mountAccessor } = from;
-    return whenReady(
-      quotas().addLease(tx, { namespace, path, mountAccessor, id: registered.leaseId }),
-      () => registered,
-    );
+    await quotas().addLease(tx, { namespace, path, mountAccessor, id: registered.leaseId });
+    return registered;
   };
 
   readonly #register = (
@@ -160,13 +158,13 @@ export class LeaseService implements LeaseManager {
     await this.#deps.quotas().addLease(tx, { namespace, path, mountAccessor: mount.entry.accessor, id });
   }
 
-  registerToken: LeaseManager['registerToken'] = (tx, lease, counted) =>
-    whenReady(mayWriteRows(tx), (asRow) => {
-      const { namespace, path, mountAccessor } = lease;
-      const id = putToken(tx, lease, { asRow });
-      if (lease.isWrapping) return undefined;
-      return this.#deps.quotas().addLease(tx, { ...counted, namespace, path, mountAccessor, id });
-    });
+  registerToken: LeaseManager['registerToken'] = async (tx, lease, counted) => {
+    const asRow = await mayWriteRows(tx);
+    const { namespace, path, mountAccessor } = lease;
+    const id = putToken(tx, lease, { asRow });
+    if (lease.isWrapping) return undefined;
+    return this.#deps.quotas().addLease(tx, { ...counted, namespace, path, mountAccessor, id });
+  };
 
   renewToken(tx: Transaction, lease: TokenLease, previousExpiresMs: number): void {
     const id = putToken(tx, lease, { renewedMs: this.#deps.clock.nowMs() });
@@ -174,14 +172,13 @@ export class LeaseService implements LeaseManager {
       tx.delete(dueKey(previousExpiresMs, lease.namespace.id, id));
   }
 
-  dropToken(tx: Transaction, namespace: NamespaceRef, path: string, saltedTokenId: string): MaybePromise<void> {
+  async dropToken(tx: Transaction, namespace: NamespaceRef, path: string, saltedTokenId: string): Promise<void> {
     // The lease may have been moved in the index (a failed attempt, a revocation under way): it says where it is.
     const key = idKey(namespace.id, tokenLeaseId(path, saltedTokenId));
-    return whenReady(tx.getParsed(key, parseLease), (lease) => {
-      if (!lease) return undefined;
-      deleteLease(tx, lease);
-      return this.#deps.quotas().removeLease(tx, lease);
-    });
+    const lease = await tx.getParsed(key, parseLease);
+    if (!lease) return undefined;
+    deleteLease(tx, lease);
+    return this.#deps.quotas().removeLease(tx, lease);
   }
 
   get(namespace: NamespaceRef, id: string): MaybePromise<LeaseEntry | undefined> {

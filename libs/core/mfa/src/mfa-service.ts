@@ -1,5 +1,4 @@
 import { tenantOf, coreContext, idIn, namespaceIdOf } from '@coffer/core-api';
-import { whenReady } from '@coffer/kernel';
 import type { MaybePromise, Random } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { EntityView, NamespaceRef, RequestContext, TokenAuth } from '@coffer/sdk';
@@ -73,16 +72,15 @@ export class MfaService implements SecondFactor {
     return configInForce(tx, this.#deps.namespaces(), namespace);
   }
 
-  judge(
+  async judge(
     tx: Transaction,
     proven: ProvenLogin,
     warn: (text: string) => void,
-  ): MaybePromise<SecondFactorDemand | undefined> {
-    return whenReady(this.inForce(tx, proven.mount.namespace), (config) => {
-      if (config.rules.length > 0) return this.#judge(tx, config, proven, warn);
-      if (proven.from.shown) warn(IN_VAIN);
-      return undefined;
-    });
+  ): Promise<SecondFactorDemand | undefined> {
+    const config = await this.inForce(tx, proven.mount.namespace);
+    if (config.rules.length > 0) return this.#judge(tx, config, proven, warn);
+    if (proven.from.shown) warn(IN_VAIN);
+    return undefined;
   }
 
   async #judge(

@@ -1,6 +1,4 @@
 import { encodeJson, namespaceIdOf, parseFrozen, placeOf, placeOfId } from '@coffer/core-api';
-import type { MaybePromise } from '@coffer/kernel';
-import { whenReady } from '@coffer/kernel';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { KeyRange, Transaction } from '@coffer/storage';
 import type { PasscodeSettings } from '@coffer/totp';
@@ -82,8 +80,9 @@ const keyOf = (methodId: string, entityId: string): string =>
 /** Where the keys of a folder lie. The id of a method stands for those of all its users. */
 export const keysOf = (folder: string): KeyRange => ({ from: pathOf(folder), to: `${pathOf(folder)}~` });
 
-export function readConfig(tx: Transaction, { id }: Pick<NamespaceRef, 'id'>): MaybePromise<MfaConfig> {
-  return whenReady(tx.getParsed(placeOf(id) + CONFIG + id, parseConfig), (config) => config ?? NOTHING);
+export async function readConfig(tx: Transaction, { id }: Pick<NamespaceRef, 'id'>): Promise<MfaConfig> {
+  const config = await tx.getParsed(placeOf(id) + CONFIG + id, parseConfig);
+  return config ?? NOTHING;
 }
 
 export function writeConfig(tx: Transaction, { id }: NamespaceRef, config: MfaConfig): void {

@@ -1,7 +1,6 @@
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { EngineType, SystemView } from '@coffer/sdk';
-import { whenReady } from '@coffer/kernel';
-import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
+import type { Clock, Log, Random } from '@coffer/kernel';
 import type { Barrier } from '@coffer/barrier';
 import type {
   BuiltInMount,
@@ -143,11 +142,11 @@ export class RunningMounts {
   }
 
   /** The type that serves an entry; undefined where this program has none. Rejects where its code cannot be loaded. */
-  typeOf(entry: Pick<MountEntry, 'namespace' | 'table' | 'type' | 'options'>): MaybePromise<EngineType | undefined> {
+  async typeOf(entry: Pick<MountEntry, 'namespace' | 'table' | 'type' | 'options'>): Promise<EngineType | undefined> {
     const builtIn = this.builtIn(entry)?.engine;
     const own = builtIn && entry.namespace.id !== ROOT_NAMESPACE.id ? withoutDuties(builtIn) : builtIn;
-    const type = own ?? this.#deps.plugins.engine(entry.table, entry.type);
-    return whenReady(type, (found) => found?.forOptions?.(entry.options) ?? found);
+    const found = await (own ?? this.#deps.plugins.engine(entry.table, entry.type));
+    return found?.forOptions?.(entry.options) ?? found;
   }
 
   /** This node leads: all mounts start, each by itself. Those that come later start when they come. */

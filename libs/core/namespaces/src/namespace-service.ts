@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { equalInConstantTime, whenReady, withoutEndSlashes } from '@coffer/kernel';
+import { equalInConstantTime, withoutEndSlashes } from '@coffer/kernel';
 import type { MaybePromise, Random } from '@coffer/kernel';
 import { EMPTY, NAMESPACE_ID_LENGTH, isNowhere, namespacePathOf, nowhere } from '@coffer/core-api';
 import type { BuiltInMount, Located, Mounts, NamespaceTree, Router } from '@coffer/core-api';
@@ -83,23 +83,22 @@ export class NamespaceService implements NamespaceTree {
    *
    * @param named how many characters of the path must be names of namespaces, since the header says so
    */
-  #descend(
+  async #descend(
     from: NamespaceRef,
     path: string,
     named: number,
     missing: NamespaceRef,
     whole: string,
-  ): MaybePromise<Located> {
+  ): Promise<Located> {
     const end = (): Located => (named > 0 ? { namespace: missing, path: whole } : { namespace: from, path });
     const slash = path.indexOf('/');
     const name = path.slice(0, Math.max(slash, 0));
     // Mounts and namespaces never have the same path, and most requests are for mounts.
     if (name === '' || this.#reserved.has(name) || (named <= 0 && this.#deps.router.mount(from, path))) return end();
-    return whenReady(this.#child(this.#deps.backend, from, name), (child) => {
-      if (!child) return end();
-      const next = { id: child.id, path: child.path };
-      return this.#descend(next, path.slice(slash + 1), named - slash - 1, missing, whole);
-    });
+    const child = await this.#child(this.#deps.backend, from, name);
+    if (!child) return end();
+    const next = { id: child.id, path: child.path };
+    return this.#descend(next, path.slice(slash + 1), named - slash - 1, missing, whole);
   }
 
   #child(
@@ -110,25 +109,24 @@ export class NamespaceService implements NamespaceTree {
     return reader.getParsed(recordKey(parent, name), parseNamespace);
   }
 
-  byId(id: string): MaybePromise<NamespaceRef | undefined> {
+  async byId(id: string): Promise<NamespaceRef | undefined> {
     if (id === ROOT_NAMESPACE.id) return ROOT_NAMESPACE;
-    return whenReady(this.#deps.backend.getParsed(pathKey(id), parsePath), (path) =>
-      path === undefined ? undefined : { id, path },
-    );
+    const path = await this.#deps.backend.getParsed(pathKey(id), parsePath);
+    return path === undefined ? undefined : { id, path };
   }
 
-  hasChild(tx: Transaction, parent: NamespaceRef, name: string): MaybePromise<boolean> {
-    return whenReady(this.#child(tx, parent, name), (child) => child !== undefined);
+  async hasChild(tx: Transaction, parent: NamespaceRef, name: string): Promise<boolean> {
+    const child = await this.#child(tx, parent, name);
+    return child !== undefined;
   }
 
-  childNames(parent: NamespaceRef): MaybePromise<readonly string[]> {
-    return whenReady(this.#deps.backend.list(childrenOf(parent)), (names) =>
-      names.map((name) => decodeURIComponent(name)),
-    );
+  async childNames(parent: NamespaceRef): Promise<readonly string[]> {
+    const names = await this.#deps.backend.list(childrenOf(parent));
+    return names.map((name) => decodeURIComponent(name));
   }
 
-  isThere(tx: Transaction, namespace: NamespaceRef): MaybePromise<boolean> {
-    return isRoot(namespace) || whenReady(tx.getParsed(pathKey(namespace.id), parsePath), (path) => path !== undefined);
+  async isThere(tx: Transaction, namespace: NamespaceRef): Promise<boolean> {
+    return isRoot(namespace) || (await tx.getParsed(pathKey(namespace.id), parsePath)) !== undefined;
   }
 
   refuseClosed({ namespace, path }: Located): MaybePromise<void> {
@@ -136,21 +134,20 @@ export class NamespaceService implements NamespaceTree {
     return this.#refuseClosed(ROOT_NAMESPACE, namespace, path);
   }
 
-  #refuseClosed(above: NamespaceRef, namespace: NamespaceRef, path: string): MaybePromise<void> {
+  async #refuseClosed(above: NamespaceRef, namespace: NamespaceRef, path: string): Promise<void> {
     if (above.path === namespace.path) {
       if (above.id !== namespace.id) throw notFound();
       return undefined;
     }
     const name = namespace.path.slice(above.path.length, namespace.path.indexOf('/', above.path.length));
-    return whenReady(this.#child(this.#deps.backend, above, name), (child) => {
-      if (!child || (child.ending && !path.startsWith(LEASES))) throw notFound();
-      if (child.lock !== undefined && path !== UNLOCKING)
-        throw new RequestError(
-          'locked',
-          `API access to this namespace has been locked by an administrator - "${child.path}" must be unlocked to gain access.`,
-        );
-      return this.#refuseClosed(child, namespace, path);
-    });
+    const child = await this.#child(this.#deps.backend, above, name);
+    if (!child || (child.ending && !path.startsWith(LEASES))) throw notFound();
+    if (child.lock !== undefined && path !== UNLOCKING)
+      throw new RequestError(
+        'locked',
+        `API access to this namespace has been locked by an administrator - "${child.path}" must be unlocked to gain access.`,
+      );
+    return this.#refuseClosed(child, namespace, path);
   }
 
   // ---- sys/namespaces

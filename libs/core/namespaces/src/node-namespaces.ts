@@ -1,5 +1,3 @@
-import { isPromise } from '@coffer/kernel';
-import type { MaybePromise } from '@coffer/kernel';
 import { nowhere } from '@coffer/core-api';
 import type { Located, Namespaces } from '@coffer/core-api';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
@@ -13,13 +11,11 @@ export class NodeNamespaces implements Namespaces {
   }
 
   /** Never fails: where the store does, the request finds it out again, and is told what it is. */
-  resolve(header: string, path: string): MaybePromise<Located> {
-    const unknown = (): Located => ({ namespace: nowhere(header), path });
+  async resolve(header: string, path: string): Promise<Located> {
     try {
-      const located = this.#unsealed()?.resolve(header, path) ?? { namespace: ROOT_NAMESPACE, path };
-      return isPromise(located) ? located.catch(unknown) : located;
+      return (await this.#unsealed()?.resolve(header, path)) ?? { namespace: ROOT_NAMESPACE, path };
     } catch {
-      return unknown();
+      return { namespace: nowhere(header), path };
     }
   }
 }

@@ -1,5 +1,4 @@
-import { whenReady } from '@coffer/kernel';
-import type { MaybePromise, Random } from '@coffer/kernel';
+import type { Random } from '@coffer/kernel';
 import { encodeJson, parseFrozen } from '@coffer/core-api';
 import type { NewLease } from '@coffer/core-api';
 import type { ParsingBackend, Transaction } from '@coffer/storage';
@@ -77,22 +76,22 @@ export class LeaseCounts {
   }
 
   /** By which count a lease is counted. */
-  countOf(tx: Transaction, lease: Pick<NewLease, 'namespace' | 'id'>): MaybePromise<string | undefined> {
-    return whenReady(tx.getParsed(markKey(lease), parseMark), (mark) => mark?.countId);
+  async countOf(tx: Transaction, lease: Pick<NewLease, 'namespace' | 'id'>): Promise<string | undefined> {
+    const mark = await tx.getParsed(markKey(lease), parseMark);
+    return mark?.countId;
   }
 
   /** Takes a lease out of the count that has it. */
-  remove(tx: Transaction, lease: Pick<NewLease, 'namespace' | 'id'>): MaybePromise<void> {
-    return whenReady(tx.getParsed(markKey(lease), parseMark), async (mark) => {
-      if (!mark) return;
-      tx.delete(markKey(lease));
-      const { countId, part = 0 } = mark;
-      const excess = await tx.getParsed(partKey(countId, EXCESS), parseCount);
-      // Its quota is gone.
-      if (excess === undefined) return;
-      const key = partKey(countId, excess > 0 ? EXCESS : part);
-      tx.put(key, encodeJson(((await tx.getParsed(key, parseCount)) ?? 0) - 1));
-    });
+  async remove(tx: Transaction, lease: Pick<NewLease, 'namespace' | 'id'>): Promise<void> {
+    const mark = await tx.getParsed(markKey(lease), parseMark);
+    if (!mark) return;
+    tx.delete(markKey(lease));
+    const { countId, part = 0 } = mark;
+    const excess = await tx.getParsed(partKey(countId, EXCESS), parseCount);
+    // Its quota is gone.
+    if (excess === undefined) return;
+    const key = partKey(countId, excess > 0 ? EXCESS : part);
+    tx.put(key, encodeJson(((await tx.getParsed(key, parseCount)) ?? 0) - 1));
   }
 
   /** How many leases a quota counts. */

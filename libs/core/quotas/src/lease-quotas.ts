@@ -1,4 +1,3 @@
-import { whenReady } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { encodeJson, parseFrozen } from '@coffer/core-api';
 import type { LeaseEntry, LeaseManager, LeasePlace, Meter, Mounts, NewLease, Router } from '@coffer/core-api';
@@ -78,20 +77,15 @@ export class LeaseQuotas {
   // ---- leases
 
   /** Counts a lease that begins. @throws RequestError `lease-quota-exceeded` */
-  add(tx: Transaction, lease: NewLease): MaybePromise<void> {
-    return whenReady(this.#limitOf(tx, lease), (limit) => {
-      if (!limit) return undefined;
-      return this.#counts.add(tx, lease, limit, lease.isRoot).then((hasRoom) => {
-        if (!hasRoom) this.#refuseFound(lease, limit);
-      });
-    });
+  async add(tx: Transaction, lease: NewLease): Promise<void> {
+    const limit = await this.#limitOf(tx, lease);
+    if (limit && !(await this.#counts.add(tx, lease, limit, lease.isRoot))) this.#refuseFound(lease, limit);
   }
 
   /** For what has no lease, but may not begin where there is no room for one. @throws RequestError as `add` */
-  refuseFull(tx: Transaction, place: LeasePlace): MaybePromise<void> {
-    return whenReady(this.#limitOf(tx, place), async (limit) => {
-      if (limit && (await this.#counts.roomIn(tx, limit)) === undefined) this.#refuseFound(place, limit);
-    });
+  async refuseFull(tx: Transaction, place: LeasePlace): Promise<void> {
+    const limit = await this.#limitOf(tx, place);
+    if (limit && (await this.#counts.roomIn(tx, limit)) === undefined) this.#refuseFound(place, limit);
   }
 
   /** As far as this node knows without looking. @throws RequestError as `add` */
@@ -104,24 +98,21 @@ export class LeaseQuotas {
     if (limit && this.#deps.clock.monotonicMs() < (this.#full.get(limit.countId) ?? 0)) this.#refuse(place, limit);
   }
 
-  remove(tx: Transaction, lease: Pick<NewLease, 'namespace' | 'id'>): MaybePromise<void> {
-    return whenReady(tx.getParsed(REVISION, parseRevision), (revision) =>
-      revision === undefined ? undefined : this.#counts.remove(tx, lease),
-    );
+  async remove(tx: Transaction, lease: Pick<NewLease, 'namespace' | 'id'>): Promise<void> {
+    const revision = await tx.getParsed(REVISION, parseRevision);
+    return revision === undefined ? undefined : this.#counts.remove(tx, lease);
   }
 
-  isCounted(tx: Transaction, lease: Pick<NewLease, 'namespace' | 'id'>): MaybePromise<boolean> {
-    return whenReady(tx.getParsed(REVISION, parseRevision), (revision) =>
-      revision === undefined ? false : whenReady(this.#counts.countOf(tx, lease), (countId) => countId !== undefined),
-    );
+  async isCounted(tx: Transaction, lease: Pick<NewLease, 'namespace' | 'id'>): Promise<boolean> {
+    const revision = await tx.getParsed(REVISION, parseRevision);
+    return revision !== undefined && (await this.#counts.countOf(tx, lease)) !== undefined;
   }
 
-  #limitOf(tx: Transaction, place: LeasePlace): MaybePromise<LeaseLimit | undefined> {
-    return whenReady(tx.getParsed(REVISION, parseRevision), (revision) =>
-      revision === undefined
-        ? undefined
-        : whenReady(this.#deps.table(), (table) => table.find(this.#asked(place))?.limit),
-    );
+  async #limitOf(tx: Transaction, place: LeasePlace): Promise<LeaseLimit | undefined> {
+    const revision = await tx.getParsed(REVISION, parseRevision);
+    if (revision === undefined) return undefined;
+    const table = await this.#deps.table();
+    return table.find(this.#asked(place))?.limit;
   }
 
   #asked({ namespace, mountAccessor, path, role }: LeasePlace): AskedPlace {

@@ -1,4 +1,4 @@
-import { LogGate, isPromise, whenReady } from '@coffer/kernel';
+import { LogGate } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { askEngine, encodeJson } from '@coffer/core-api';
 import type {
@@ -197,14 +197,14 @@ export class QuotaService implements Quotas {
     return exempt.has(path) || absolutelyExempt.has(namespace.path + path);
   }
 
-  #judgeBy(asked: RoutedRequest, running: RunningLimit | undefined): MaybePromise<PartVerdict | undefined> {
+  async #judgeBy(asked: RoutedRequest, running: RunningLimit | undefined): Promise<PartVerdict | undefined> {
     if (!running) return undefined;
     const { token } = asked.request;
     if (!token || !countsEntities(running.limit)) return this.#count(asked, running, '');
     const found = this.#deps.tokens().lookup(token, asked.request);
     // A token of another issuer that lets nobody in is refused further on, with the reason.
-    const known = isPromise(found) ? found.catch(undefinedIfRefused) : found;
-    return whenReady(known, (entry) => this.#count(asked, running, entry?.entityId ?? ''));
+    const entry = await Promise.resolve(found).catch(undefinedIfRefused);
+    return this.#count(asked, running, entry?.entityId ?? '');
   }
 
   #count({ request }: RoutedRequest, running: RunningLimit, entityId: string): PartVerdict | undefined {
@@ -250,12 +250,11 @@ export class QuotaService implements Quotas {
     this.leaseQuotas.refuseKnownFull(place);
   }
 
-  roleForLease(asked: RoutedRequest, found?: string): MaybePromise<string | undefined> {
+  async roleForLease(asked: RoutedRequest, found?: string): Promise<string | undefined> {
     const { route } = asked;
     if (!route) return undefined;
-    return whenReady(this.#leaseTable(), (table) =>
-      table.looksAtRoles(route.mount.entry.accessor) ? (found ?? roleOf(route, asked)) : undefined,
-    );
+    const table = await this.#leaseTable();
+    return table.looksAtRoles(route.mount.entry.accessor) ? (found ?? roleOf(route, asked)) : undefined;
   }
 
   // ---- sys/quotas

@@ -20,7 +20,7 @@ describe('sys/config/cors', () => {
   it('is off, on and off again, at once', async () => {
     const { call, settings } = corsWorld();
     expect(await call('read', 'config/cors')).toEqual({ alsoAtTopLevel: true, data: { enabled: false } });
-    expect(settings.judge('https://a.example')).toBeUndefined();
+    expect(await settings.judge('https://a.example')).toBeUndefined();
     await call('update', 'config/cors', { allowed_origins: ['https://a.example'], allowed_headers: ['X-One'] });
     expect(await outcome(call('read', 'config/cors'))).toEqual({
       enabled: true,
@@ -28,16 +28,16 @@ describe('sys/config/cors', () => {
       allowed_headers: [...CORS_STANDARD_HEADERS, 'X-One'],
       allow_credentials: false,
     });
-    expect(settings.judge('https://a.example')).toMatchObject({ allowedOrigins: ['https://a.example'] });
-    expect(settings.judge('https://evil.example')).toBe('refused');
-    expect(settings.judge('https://a.example.evil.example')).toBe('refused');
+    expect(await settings.judge('https://a.example')).toMatchObject({ allowedOrigins: ['https://a.example'] });
+    expect(await settings.judge('https://evil.example')).toBe('refused');
+    expect(await settings.judge('https://a.example.evil.example')).toBe('refused');
     await call('update', 'config/cors', { allowed_origins: ['https://a.example'], allow_credentials: true });
     expect(await outcome(call('read', 'config/cors'))).toMatchObject({ allow_credentials: true });
-    expect(settings.judge('https://a.example')).toMatchObject({ allowCredentials: true });
+    expect(await settings.judge('https://a.example')).toMatchObject({ allowCredentials: true });
     await call('update', 'config/cors', { allowed_origins: ['*'] });
-    expect(settings.judge('https://evil.example')).toMatchObject({ allowedOrigins: ['*'] });
+    expect(await settings.judge('https://evil.example')).toMatchObject({ allowedOrigins: ['*'] });
     await call('delete', 'config/cors');
-    expect(settings.judge('https://evil.example')).toBeUndefined();
+    expect(await settings.judge('https://evil.example')).toBeUndefined();
   });
 
   it.each<[Record<string, unknown>, number, string]>([

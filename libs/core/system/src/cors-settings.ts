@@ -1,4 +1,3 @@
-import { whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { ParsingBackend } from '@coffer/storage';
 
@@ -50,10 +49,9 @@ export class CorsSettings {
   }
 
   /** What to answer to a request of this `Origin`: the settings, `refused`, or undefined while CORS is off. */
-  judge(origin: string): MaybePromise<CorsConfig | 'refused' | undefined> {
-    return whenReady(this.current(), (config) => {
-      if (!config) return undefined;
-      return config.allowedOrigins.includes('*') || config.allowedOrigins.includes(origin) ? config : 'refused';
-    });
+  async judge(origin: string): Promise<CorsConfig | 'refused' | undefined> {
+    const config = await this.current();
+    if (!config) return undefined;
+    return config.allowedOrigins.includes('*') || config.allowedOrigins.includes(origin) ? config : 'refused';
   }
 }

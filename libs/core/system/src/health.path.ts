@@ -1,7 +1,5 @@
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { OperationDeclaration, PathDeclaration, Response } from '@coffer/sdk';
-import { whenReady } from '@coffer/kernel';
-import type { MaybePromise } from '@coffer/kernel';
 import type { SealStatus } from '@coffer/barrier';
 import type { NodeOperations } from './node-operations.ts';
 import { sealStatusData } from './seal.path.ts';
@@ -39,7 +37,7 @@ function healthOf(node: NodeOperations): OperationDeclaration<unknown, typeof co
   return {
     summary: 'The health of this node',
     runs: 'local',
-    handler: (_, fields, { nowMs }): MaybePromise<Response> => {
+    handler: async (_, fields, { nowMs }): Promise<Response> => {
       const expected = {
         active: codeOf(fields.activecode, 200),
         standby: codeOf(fields.standbycode, 429),
@@ -48,24 +46,23 @@ function healthOf(node: NodeOperations): OperationDeclaration<unknown, typeof co
         removed: codeOf(fields.removedcode, 530),
         unhealthy: codeOf(fields.haunhealthycode, 474),
       };
-      return whenReady(node.sealStatus(), (status) => {
-        const { isSelf, haEnabled } = node.leader();
-        const standby = !status.sealed && haEnabled && !isSelf;
-        const code = !status.initialized
-          ? expected.uninitialized
-          : node.removedFromCluster() === true
-            ? expected.removed
-            : status.sealed || node.ending()
-              ? expected.sealed
-              : isUnwell(node)
-                ? expected.unhealthy
-                : node.starting()
-                  ? expected.sealed
-                  : standby && !isSaid(fields.standbyok) && !isSaid(fields.perfstandbyok)
-                    ? expected.standby
-                    : expected.active;
-        return { bare: true, status: answerable(code), data: healthData(node, status, standby, nowMs) };
-      });
+      const status = await node.sealStatus();
+      const { isSelf, haEnabled } = node.leader();
+      const standby = !status.sealed && haEnabled && !isSelf;
+      const code = !status.initialized
+        ? expected.uninitialized
+        : node.removedFromCluster() === true
+          ? expected.removed
+          : status.sealed || node.ending()
+            ? expected.sealed
+            : isUnwell(node)
+              ? expected.unhealthy
+              : node.starting()
+                ? expected.sealed
+                : standby && !isSaid(fields.standbyok) && !isSaid(fields.perfstandbyok)
+                  ? expected.standby
+                  : expected.active;
+      return { bare: true, status: answerable(code), data: healthData(node, status, standby, nowMs) };
     },
   };
 }
@@ -91,8 +88,10 @@ export function healthPaths(node: NodeOperations): readonly PathDeclaration<unkn
       read: {
         summary: 'The seal of this node',
         runs: 'local',
-        handler: () =>
-          whenReady(node.sealStatus(), (status): Response => ({ bare: true, data: sealStatusData(node, status) })),
+        handler: async () => {
+          const status = await node.sealStatus();
+          return { bare: true, data: sealStatusData(node, status) };
+        },
       },
     }),
     definePath('leader', {
@@ -105,11 +104,11 @@ export function healthPaths(node: NodeOperations): readonly PathDeclaration<unkn
         summary: 'The active node',
         runs: 'local',
         // A sealed node is told of none.
-        handler: () =>
-          whenReady(node.sealStatus(), ({ sealed }): Response => {
-            if (sealed && node.leader().haEnabled) throw new RequestError('sealed');
-            return { bare: true, data: leaderData(node) };
-          }),
+        handler: async () => {
+          const { sealed } = await node.sealStatus();
+          if (sealed && node.leader().haEnabled) throw new RequestError('sealed');
+          return { bare: true, data: leaderData(node) };
+        },
       },
     }),
     definePath('ha-status', {

@@ -1,6 +1,5 @@
-import { whenReady } from '@coffer/kernel';
 import { definePath } from '@coffer/sdk';
-import type { PathDeclaration, Response } from '@coffer/sdk';
+import type { PathDeclaration } from '@coffer/sdk';
 import type { NodeOperations, SealBackends } from './node-operations.ts';
 
 const timeOf = (ms: number): string => new Date(ms).toISOString();
@@ -34,11 +33,13 @@ export function sealBackendPaths(node: Pick<NodeOperations, 'sealServices'>): re
       read: {
         summary: 'The key services',
         runs: 'local',
-        handler: () =>
-          whenReady(node.sealServices.backends(), (backends): Response => ({
+        handler: async () => {
+          const backends = await node.sealServices.backends();
+          return {
             bare: true,
             data: sealBackendData(backends),
-          })),
+          };
+        },
       },
     }),
   ];

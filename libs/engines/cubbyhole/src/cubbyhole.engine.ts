@@ -1,4 +1,3 @@
-import { whenReady } from '@coffer/kernel';
 import { RequestError, badRequest, collection, definePath, field, listResponse } from '@coffer/sdk';
 import type { Caller, EngineType, RequestContext } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
@@ -28,8 +27,10 @@ const ownSpacePath = definePath(':path*', {
   exists: (_: null, { path }, context) => entries.has(context.view, spaceOf(context) + path),
   read: {
     summary: 'Read',
-    handler: (_: null, { path }, context) =>
-      whenReady(entries.get(context.view, spaceOf(context) + path), (entry) => entry && { data: entry }),
+    handler: async (_: null, { path }, context) => {
+      const entry = await entries.get(context.view, spaceOf(context) + path);
+      return entry && { data: entry };
+    },
   },
   update: {
     summary: 'Write',
@@ -48,8 +49,9 @@ const ownSpacePath = definePath(':path*', {
   },
   list: {
     summary: 'List a folder',
-    handler: (_: null, { path }, context) =>
-      whenReady(entries.list(context.view, spaceOf(context) + folderOf(path)), (keys) => listResponse(keys)),
+    handler: async (_: null, { path }, context) => {
+      return listResponse(await entries.list(context.view, spaceOf(context) + folderOf(path)));
+    },
   },
 });
 

@@ -1,4 +1,3 @@
-import { whenReady } from '@coffer/kernel';
 import { checkTemplate, claimsOf, plainTemplate } from '@coffer/signed-claims';
 import { badRequest, definePath, field, listPath } from '@coffer/sdk';
 import type { MountContext, Response } from '@coffer/sdk';
@@ -28,8 +27,10 @@ export const rolePath = definePath('role/:name', {
   exists: (_: MountContext, { name }, { view }) => roles.has(view, name),
   read: {
     summary: 'A role',
-    handler: (_: MountContext, { name }, { view }) =>
-      whenReady(roles.get(view, name), (role) => role && describe(name, role)),
+    handler: async (_: MountContext, { name }, { view }) => {
+      const role = await roles.get(view, name);
+      return role && describe(name, role);
+    },
   },
   update: {
     summary: 'Make or change a role',

@@ -1,4 +1,3 @@
-import { whenReady } from '@coffer/kernel';
 import { badRequest, definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
 import type { MountContext, RequestContext, Response, StorageView } from '@coffer/sdk';
 import { BARCODE_TEXT_MAX, drawingBarcode, encodeBase32, otpauthUrl } from '@coffer/totp';
@@ -41,8 +40,9 @@ export const keysPath = definePath('keys', {
   help: { synopsis: 'Lists the keys.' },
   list: {
     summary: 'The names of the keys',
-    handler: (_: MountContext, fields, { view }) =>
-      whenReady(keys.list(view, '', pageOf(fields)), (names) => listResponse(names)),
+    handler: async (_: MountContext, fields, { view }) => {
+      return listResponse(await keys.list(view, '', pageOf(fields)));
+    },
   },
 });
 
@@ -55,20 +55,20 @@ export const keyPath = definePath('keys/:name', {
   secretAnswer: true,
   read: {
     summary: 'What the key is for, and how its codes are made',
-    handler: (_: MountContext, { name }, { view }) =>
-      whenReady(
-        keys.get(view, name),
-        (key) =>
-          key && {
-            data: {
-              account_name: key.accountName,
-              algorithm: key.algorithm,
-              digits: key.digits,
-              issuer: key.issuer,
-              period: key.periodSeconds,
-            },
+    handler: async (_: MountContext, { name }, { view }) => {
+      const key = await keys.get(view, name);
+      return (
+        key && {
+          data: {
+            account_name: key.accountName,
+            algorithm: key.algorithm,
+            digits: key.digits,
+            issuer: key.issuer,
+            period: key.periodSeconds,
           },
-      ),
+        }
+      );
+    },
   },
   update: {
     summary: 'Make a key, or take one of another service',

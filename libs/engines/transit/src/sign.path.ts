@@ -1,4 +1,4 @@
-import { equalInConstantTime, whenReady } from '@coffer/kernel';
+import { equalInConstantTime } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { RequestContext, Response } from '@coffer/sdk';
@@ -98,10 +98,12 @@ export const hmacPaths = both((end) =>
         checkHmacVersion(key, version);
         if (version < Math.max(key.minEncryptionVersion, key.minDecryptionVersion))
           throw badRequest('cannot generate HMAC: version is too old (disallowed by policy)');
-        const one = (item: BatchItem): MaybePromise<BatchResult> =>
-          whenReady(hmacOf(key, version, hash, inputOf(item, 'missing input for HMAC'), offLoop), (hmac) => ({
+        const one = async (item: BatchItem): Promise<BatchResult> => {
+          const hmac = await hmacOf(key, version, hash, inputOf(item, 'missing input for HMAC'), offLoop);
+          return {
             hmac: versionedText(version, hmac),
-          }));
+          };
+        };
         const batch = batchOf(sent.batch_input, warn);
         if (!batch) return { data: await one(sent) };
         // Vault's results have the form of those of verify.
@@ -166,11 +168,12 @@ function signatureJudge(key: Key, sent: Parameters<typeof signatureOptions>[0], 
 
 function hmacJudge(key: Key, sent: Parameters<typeof signatureOptions>[0], { offLoop }: RequestContext): Judge {
   const hash = hashNamed(sent.urlalgorithm || sent.hash_algorithm || sent.algorithm || 'sha2-256');
-  return (item) => {
+  return async (item) => {
     const { version, text } = readVersioned(key, textOf(item, 'hmac') ?? '', 'HMAC');
     decodeBase64(text, 'unable to decode verification HMAC as base64: ');
     // One that was read from a file ends with a line break.
     const given = text.trimEnd();
-    return whenReady(hmacOf(key, version, hash, inputOf(item), offLoop), (hmac) => equalInConstantTime(given, hmac));
+    const hmac = await hmacOf(key, version, hash, inputOf(item), offLoop);
+    return equalInConstantTime(given, hmac);
   };
 }

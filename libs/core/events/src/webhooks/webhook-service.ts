@@ -1,6 +1,6 @@
 import { tenantOf } from '@coffer/core-api';
-import { SerialQueue, whenReady } from '@coffer/kernel';
-import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
+import { SerialQueue } from '@coffer/kernel';
+import type { Clock, Log, Random } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { AppliedBatch, ParsingBackend, Transaction, Transactor } from '@coffer/storage';
@@ -118,10 +118,9 @@ export class WebhookService {
     for (const id of served) if (!wanted.has(id)) await this.queue.clear(id);
   }
 
-  list(tx: Transaction, namespace: NamespaceRef): MaybePromise<readonly Webhook[]> {
-    return whenReady(readListeners(tx), ({ webhooks }) =>
-      webhooks.filter((webhook) => webhook.namespace.path === namespace.path),
-    );
+  async list(tx: Transaction, namespace: NamespaceRef): Promise<readonly Webhook[]> {
+    const { webhooks } = await readListeners(tx);
+    return webhooks.filter((webhook) => webhook.namespace.path === namespace.path);
   }
 
   async get(tx: Transaction, namespace: NamespaceRef, name: string): Promise<Webhook | undefined> {

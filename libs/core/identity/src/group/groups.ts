@@ -1,4 +1,3 @@
-import { whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { Transaction } from '@coffer/storage';
 import { AliasIndex } from '../alias-index.ts';
@@ -22,8 +21,12 @@ export async function groupsById(reader: ParsedReader, ids: readonly string[]): 
   return groups.filter((group) => group !== undefined);
 }
 
-function byIndex(reader: ParsedReader, found: MaybePromise<string | undefined>): MaybePromise<StoredGroup | undefined> {
-  return whenReady(found, (id) => (id === undefined ? undefined : groupById(reader, id)));
+async function byIndex(
+  reader: ParsedReader,
+  found: MaybePromise<string | undefined>,
+): Promise<StoredGroup | undefined> {
+  const id = await found;
+  return id === undefined ? undefined : groupById(reader, id);
 }
 
 export function groupByName(
@@ -35,16 +38,14 @@ export function groupByName(
 }
 
 /** The external group that logins of a mount know by this name, in any spelling. */
-export function groupByAlias(
+export async function groupByAlias(
   reader: ParsedReader,
   namespaceId: string,
   mountAccessor: string,
   name: string,
-): MaybePromise<StoredGroup | undefined> {
-  return byIndex(
-    reader,
-    whenReady(groupAliases.ownersByName(reader, namespaceId, mountAccessor, name), ([id]) => id),
-  );
+): Promise<StoredGroup | undefined> {
+  const [id] = await groupAliases.ownersByName(reader, namespaceId, mountAccessor, name);
+  return byIndex(reader, id);
 }
 
 export function groupByAliasId(

@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
 import { EMPTY, placeOfId } from '@coffer/core-api';
-import { whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { badRequest, field } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
@@ -60,11 +59,9 @@ export class OwnedIndex {
     if (scim.externalId !== undefined) tx.delete(this.#external(scim.clientId, scim.externalId));
   }
 
-  has(reader: ParsedReader, clientId: string, id: string): MaybePromise<boolean> {
-    return whenReady(
-      reader.getParsed(this.#ids(clientId) + id, () => true),
-      (found) => found ?? false,
-    );
+  async has(reader: ParsedReader, clientId: string, id: string): Promise<boolean> {
+    const found = await reader.getParsed(this.#ids(clientId) + id, () => true);
+    return found ?? false;
   }
 
   /** Ids in their order. */

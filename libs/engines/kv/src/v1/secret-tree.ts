@@ -1,4 +1,3 @@
-import { whenReady } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { SecretTree, WholeSecret } from '@coffer/sdk';
 import { entryRecords } from './entry-records.ts';
@@ -24,15 +23,15 @@ export const kv1Secrets: SecretTree = {
   deletePath: same,
   events: { written: 'kv-v1/write', removed: 'kv-v1/delete' },
   writes: (name, { versions }) => [{ path: name, data: versions.at(-1)?.data ?? {} }],
-  take: (view, name) =>
-    whenReady(
-      entryRecords.get(view, name),
-      (data) =>
-        data && {
-          versions: [{ version: 1, createdMs: 0, deletedMs: 0, destroyed: false, data }],
-          customMetadata: null,
-        },
-    ),
+  take: async (view, name) => {
+    const data = await entryRecords.get(view, name);
+    return (
+      data && {
+        versions: [{ version: 1, createdMs: 0, deletedMs: 0, destroyed: false, data }],
+        customMetadata: null,
+      }
+    );
+  },
   put: (view, name, secret) => {
     entryRecords.put(view, name, onlyData(secret, name));
   },

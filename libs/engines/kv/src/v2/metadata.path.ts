@@ -1,6 +1,6 @@
-import { formatDuration, whenReady } from '@coffer/kernel';
+import { formatDuration } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
-import type { Page, ReadableView, RequestContext, Response } from '@coffer/sdk';
+import type { Page, ReadableView, RequestContext } from '@coffer/sdk';
 import { folderOf } from '../folder-of.ts';
 import { isPaged, scanBelow } from '../scan-below.ts';
 import { notDenied } from '../scan-filter.ts';
@@ -129,8 +129,10 @@ export const metadataPath = definePath('metadata/:path*', {
   exists: (_: Kv2, { path }, { view }) => keyRecords.has(view, path),
   read: {
     summary: 'The metadata of a secret',
-    handler: (_: Kv2, { path }, { view }) =>
-      whenReady(keyRecords.get(view, path), (key): Response | undefined => key && { data: keyData(key) }),
+    handler: async (_: Kv2, { path }, { view }) => {
+      const key = await keyRecords.get(view, path);
+      return key && { data: keyData(key) };
+    },
   },
   update: {
     summary: 'Write metadata; what is left out stays',
@@ -187,11 +189,11 @@ export const metadataPath = definePath('metadata/:path*', {
   },
   list: {
     summary: 'List the secrets of a folder',
-    handler: (_: Kv2, sent, context) => {
+    handler: async (_: Kv2, sent, context) => {
       const [folder, page] = [folderOf(sent.path), pageOf(sent)];
       const list = (each: Page) => keyRecords.list(context.view, folder, each);
-      const names = sent.exclude_deleted ? withoutDeleted(context, folder, page, list) : list(page);
-      return whenReady(names, (keys) => listResponse(keys));
+      const names = await (sent.exclude_deleted ? withoutDeleted(context, folder, page, list) : list(page));
+      return listResponse(names);
     },
   },
   scan: {

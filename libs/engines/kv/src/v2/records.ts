@@ -1,5 +1,4 @@
-import { isoTime, whenReady } from '@coffer/kernel';
-import type { MaybePromise } from '@coffer/kernel';
+import { isoTime } from '@coffer/kernel';
 import { collection, singleton } from '@coffer/sdk';
 import type { Collection, ReadableView } from '@coffer/sdk';
 import { keyText, parseKey } from './key-record.codec.ts';
@@ -71,8 +70,10 @@ export type VersionData = Readonly<Record<string, unknown>> | null;
 export const configRecord = singleton<Kv2Config>('config');
 
 /** Until somebody writes them, the settings are those of the mount's options. */
-export const configOf = ({ mount }: Kv2, view: ReadableView): MaybePromise<Kv2Config> =>
-  whenReady(configRecord.get(view), (config) => config ?? firstConfig(mount.options()));
+export const configOf = async ({ mount }: Kv2, view: ReadableView): Promise<Kv2Config> => {
+  const config = await configRecord.get(view);
+  return config ?? firstConfig(mount.options());
+};
 
 const firstConfig = (options: Readonly<Record<string, string>>): Kv2Config =>
   options.cas_required === 'true' ? { ...NO_CONFIG, casRequired: true } : NO_CONFIG;

@@ -1,4 +1,3 @@
-import { whenReady } from '@coffer/kernel';
 import type { AskedRead, AskedRequest, ReadableView, SecretTree, SecretVersion, WholeSecret } from '@coffer/sdk';
 import { admit } from './admit.ts';
 import { keyRecords, newKey } from './records.ts';
@@ -87,7 +86,10 @@ export const kv2Secrets: SecretTree = {
   events: { written: 'kv-v2/data-write', removed: 'kv-v2/metadata-delete' },
   writes,
   admit,
-  customMetadata: (view, name) => whenReady(keyRecords.get(view, name), (key) => key?.customMetadata ?? null),
+  customMetadata: async (view, name) => {
+    const key = await keyRecords.get(view, name);
+    return key?.customMetadata ?? null;
+  },
   take,
   put: (view, name, { versions, customMetadata, settings }, nowMs) => {
     const currentVersion = versions.at(-1)?.version ?? 0;

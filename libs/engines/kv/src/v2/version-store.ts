@@ -1,5 +1,4 @@
-import { parseExactJson, whenReady } from '@coffer/kernel';
-import type { MaybePromise } from '@coffer/kernel';
+import { parseExactJson } from '@coffer/kernel';
 import { collection } from '@coffer/sdk';
 import type { ReadableView, StorageView } from '@coffer/sdk';
 import { recordBytes } from './records.ts';
@@ -33,13 +32,14 @@ export function putData(view: StorageView, path: string, version: number, json: 
 }
 
 /** The data of a version, wherever it lies; undefined where there is none. */
-export function getData(
+export async function getData(
   view: ReadableView,
   path: string,
   { version, inside }: VersionRecord,
-): MaybePromise<VersionData | undefined> {
+): Promise<VersionData | undefined> {
   if (inside !== undefined) return parseExactJson(inside) as VersionData;
-  return whenReady(versionRecords.get(view, versionName(path, version)), (stored) => stored?.data);
+  const stored = await versionRecords.get(view, versionName(path, version));
+  return stored?.data;
 }
 
 /** Deletes the data's own record, if it has one. Data inside goes when the key's record is written without it. */

@@ -1,4 +1,3 @@
-import { whenReady } from '@coffer/kernel';
 import { badRequest, collection, defineIntent, definePath, defineSecretType, defineTask, field } from '@coffer/sdk';
 import type { EngineType, MountContext } from '@coffer/sdk';
 import { hashing } from './hash.work.fixture.ts';
@@ -118,10 +117,12 @@ const roundsPath = definePath('rounds', {
   help: { synopsis: 'Rounds.' },
   read: {
     summary: 'Rounds',
-    handler: ({ rounds }: Database, _fields, { view }) =>
-      whenReady(roles.list(view), (names) => ({
+    handler: async ({ rounds }: Database, _fields, { view }) => {
+      const names = await roles.list(view);
+      return {
         raw: { status: 200, contentType: 'text/plain', body: `${String(rounds)} ${names.join()}` },
-      })),
+      };
+    },
   },
 });
 
