@@ -7,6 +7,9 @@ import type { SnapshotStore } from './snapshot-store.ts';
 const CONFIG = 'raft/snapshot-auto/config/';
 const STATUS = 'raft/snapshot-auto/status/';
 
+/** A destination that never responds. */
+const STUCK = '/stuck';
+
 const hourly: SnapshotSchedule = {
   intervalSeconds: 3600,
   retain: 2,
@@ -66,15 +69,21 @@ function world() {
     await Promise.resolve();
     yield bytes;
   }
+  const archives: AsyncGenerator<Uint8Array>[] = [];
+  const save = (): AsyncGenerator<Uint8Array> => {
+    const archive = contentsOf(Buffer.from('state'));
+    archives.push(archive);
+    return archive;
+  };
   const scheduler = new SnapshotScheduler({
     clock,
     log: silentLog,
-    save: () =>
-      faults.save ? Promise.reject(new Error('not active')) : Promise.resolve(contentsOf(Buffer.from('state'))),
+    save: () => (faults.save ? Promise.reject(new Error('not active')) : Promise.resolve(save())),
     verify: async (archive) => {
       for await (const piece of archive) if (faults.verify || piece.length !== 5) throw new Error('it cannot be read');
     },
-    openStore: () => Promise.resolve(store),
+    openStore: ({ pathPrefix }) =>
+      Promise.resolve(pathPrefix === STUCK ? { ...store, list: () => new Promise(() => undefined) } : store),
     cluster: () => clusters.own,
     stateCluster: () => clusters.state,
   });
@@ -92,7 +101,7 @@ function world() {
     }
     nowMs = untilMs;
   };
-  return { scheduler, storage, stored, files, faults, pass, timers, closed: () => closed, clusters };
+  return { scheduler, storage, stored, files, faults, pass, timers, closed: () => closed, clusters, archives };
 }
 
 const HOUR_MS = 3_600_000;
@@ -116,6 +125,41 @@ describe('scheduled snapshots', () => {
     expect(scheduler.status('a')).toMatchObject({ consecutiveErrors: 0, lastError: '', startMs: 0 });
     expect(stored.get(`${STATUS}a`)).toMatchObject({ consecutiveErrors: 0 });
     expect(closed()).toBe(4);
+  });
+
+  it('are loaded, taken and corrected while the destination of one does not respond', async () => {
+    const { scheduler, storage, stored, files, pass } = world();
+    stored.set(`${CONFIG}a`, { ...hourly, pathPrefix: STUCK });
+    scheduler.start(storage);
+    await pass(0);
+    stored.set(`${CONFIG}b`, hourly);
+    scheduler.changed();
+    await pass(1000);
+    expect(scheduler.status('b')?.lastUrl).toMatch(/^\/backups\/snap-/);
+    stored.set(`${CONFIG}a`, { ...hourly, filePrefix: 'corrected' });
+    scheduler.changed();
+    await pass(1000);
+    expect([...files.keys()]).toEqual([expect.stringMatching(/^snap-/), expect.stringMatching(/^corrected-/)]);
+  });
+
+  it('report the next start while the first one runs, and after it', async () => {
+    const { scheduler, storage, stored, pass } = world();
+    stored.set(`${CONFIG}a`, { ...hourly, pathPrefix: STUCK });
+    stored.set(`${CONFIG}b`, hourly);
+    scheduler.start(storage);
+    await soon();
+    expect(scheduler.status('a')?.nextStartMs).toBe(1_700_000_000_000);
+    await pass(0);
+    for (const name of ['a', 'b']) expect(scheduler.status(name)?.nextStartMs).toBe(1_700_000_000_000 + HOUR_MS);
+  });
+
+  it('release the state when the destination fails before reading it', async () => {
+    const { scheduler, storage, stored, faults, pass, archives } = world();
+    faults.put = true;
+    stored.set(`${CONFIG}a`, hourly);
+    scheduler.start(storage);
+    await pass(0);
+    expect(await archives[0]?.next()).toMatchObject({ done: true });
   });
 
   it('are taken and kept after a clock was ahead', async () => {

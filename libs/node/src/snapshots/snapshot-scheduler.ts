@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { SCHEDULES, SCHEDULE_RESULTS } from '@coffer/core-system';
 import type { ScheduleResult, ScheduleStatus, SnapshotSchedule, SnapshotSchedules } from '@coffer/core-system';
 import { LONGEST_TIMER_MS, SerialQueue } from '@coffer/kernel';
@@ -45,6 +46,7 @@ interface Running {
   result: ScheduleResult;
   cancel: CancelTimer;
   startMs: number;
+  nextStartMs: number;
   url: string;
 }
 
@@ -52,7 +54,9 @@ interface Running {
 export class SnapshotScheduler implements SnapshotSchedules {
   readonly #deps: SnapshotSchedulerDeps;
   readonly #running = new Map<string, Running>();
-  readonly #turns = new SerialQueue();
+  readonly #loads = new SerialQueue();
+  /** Runs with the same destination and file prefix would delete each other's snapshots, so they are serialized. */
+  readonly #destinations = new Map<string, Promise<void>>();
   #storage: ScheduleStorage | undefined;
 
   constructor(deps: SnapshotSchedulerDeps) {
@@ -85,7 +89,7 @@ export class SnapshotScheduler implements SnapshotSchedules {
   }
 
   changed(): void {
-    this.#turns
+    this.#loads
       .take(() => this.#load())
       .catch((error: unknown) => this.#deps.log.error('the schedules of snapshots cannot be read', { error }));
   }
@@ -93,9 +97,9 @@ export class SnapshotScheduler implements SnapshotSchedules {
   status(name: string): ScheduleStatus | undefined {
     const running = this.#running.get(name);
     if (!running) return undefined;
-    const { result, startMs, url } = running;
+    const { result, startMs, url, nextStartMs } = running;
     if (running.rests) return { ...result, lastError: RESTS, startMs, url, nextStartMs: 0 };
-    return { ...result, startMs, url, nextStartMs: dueMs(running) };
+    return { ...result, startMs, url, nextStartMs };
   }
 
   async #load(): Promise<void> {
@@ -122,6 +126,7 @@ export class SnapshotScheduler implements SnapshotSchedules {
         result: notAhead(former?.result ?? stored ?? NEVER, this.#deps.clock.nowMs()),
         cancel: () => undefined,
         startMs: 0,
+        nextStartMs: 0,
         url: '',
       };
       this.#running.set(name, running);
@@ -135,13 +140,23 @@ export class SnapshotScheduler implements SnapshotSchedules {
   }
 
   #plan(name: string, running: Running, delayMs: number): void {
+    running.nextStartMs = this.#deps.clock.nowMs() + Math.max(0, delayMs);
     running.cancel = this.#deps.clock.after(Math.min(Math.max(0, delayMs), LONGEST_TIMER_MS), () => {
       if (dueMs(running) > this.#deps.clock.nowMs() && delayMs > LONGEST_TIMER_MS) {
         this.#plan(name, running, dueMs(running) - this.#deps.clock.nowMs());
         return;
       }
-      void this.#turns.take(() => this.#run(name, running));
+      void this.#enqueue(name, running);
     });
+  }
+
+  /** Never rejects. */
+  async #enqueue(name: string, running: Running): Promise<void> {
+    const destination = destinationOf(running.schedule);
+    const run = Promise.resolve(this.#destinations.get(destination)).then(() => this.#run(name, running));
+    this.#destinations.set(destination, run);
+    await run;
+    if (this.#destinations.get(destination) === run) this.#destinations.delete(destination);
   }
 
   /** Never rejects. */
@@ -150,6 +165,7 @@ export class SnapshotScheduler implements SnapshotSchedules {
     const { clock, log } = this.#deps;
     running.startMs = clock.nowMs();
     const { startMs, result: before } = running;
+    running.nextStartMs = startMs + running.schedule.intervalSeconds * 1000;
     try {
       await this.#take(running);
       running.result = {
@@ -189,11 +205,19 @@ export class SnapshotScheduler implements SnapshotSchedules {
         throw new Error(`the snapshots that are kept take up ${String(used)} bytes: local_max_space is reached`);
       const name = snapshotName(schedule.filePrefix, clock.nowMs(), cluster());
       running.url = store.url(name);
-      await store.put(name, await save());
+      const archive = await save();
+      try {
+        await store.put(name, archive);
+      } finally {
+        // An archive that was not read to its end holds the state open.
+        await archive[Symbol.asyncIterator]().return?.();
+      }
       try {
         await verify(await store.read(name));
       } catch (error) {
-        await store.remove(name);
+        await store.remove(name).catch((cause: unknown) => {
+          this.#deps.log.warn('an unverified snapshot could not be deleted', { url: running.url, error: cause });
+        });
         throw error;
       }
       // Only now: the older ones stay until there is a newer one that can be read. Those of other clusters are theirs.
@@ -216,6 +240,9 @@ export class SnapshotScheduler implements SnapshotSchedules {
     }
   }
 }
+
+const destinationOf = ({ target, pathPrefix, filePrefix }: SnapshotSchedule): string =>
+  JSON.stringify([target.kind === 'local' ? [] : [target.endpoint, target.bucket], join(pathPrefix, filePrefix)]);
 
 /** What a clock that was ahead has noted would put off the next one until then. */
 const notAhead = (result: ScheduleResult, nowMs: number): ScheduleResult =>
