@@ -1,8 +1,9 @@
 import { DescribeInstancesCommand, EC2Client } from '@aws-sdk/client-ec2';
 import type { Instance } from '@aws-sdk/client-ec2';
 import { GetInstanceProfileCommand, GetRoleCommand, GetUserCommand, IAMClient } from '@aws-sdk/client-iam';
-import type { AskOptions, IamAsker, MountAccess } from '@coffer/aws-client';
+import type { AccessKey, AskOptions, IamAsker, MountAccess } from '@coffer/aws-client';
 import { askAws, awsSettings } from '@coffer/aws-client';
+import type { Clock } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import { canonicalArn, principalOf } from './principal.ts';
 import type { Principal } from './principal.ts';
@@ -20,12 +21,14 @@ export interface KnownPrincipal {
 
 /** An account of AWS, in one region, as credentials of the mount see it. */
 export class AwsAccount implements IamAsker {
+  readonly clock: Clock;
   readonly #access: AccountAccess;
   readonly #ended: AbortSignal;
   #iam: IAMClient | undefined;
   #ec2: EC2Client | undefined;
 
-  constructor(access: AccountAccess, ended: AbortSignal) {
+  constructor(access: AccountAccess, clock: Clock, ended: AbortSignal) {
+    this.clock = clock;
     this.#access = access;
     this.#ended = ended;
   }
@@ -35,6 +38,10 @@ export class AwsAccount implements IamAsker {
       this.#iam ??= new IAMClient(awsSettings(this.#access, this.#access.iamEndpoint));
       return ask(this.#iam, options);
     });
+  }
+
+  iamWith(key: AccessKey): IAMClient {
+    return new IAMClient(awsSettings({ ...this.#access, ...key, roleArn: '' }, this.#access.iamEndpoint));
   }
 
   /** Ends the connections. */

@@ -83,7 +83,7 @@ export class AwsMount {
     const key = JSON.stringify(place);
     const known = accounts.get(key);
     if (known) return known;
-    const opened = new AwsAccount({ ...config, ...place }, this.mount.signal);
+    const opened = new AwsAccount({ ...config, ...place }, this.mount.clock, this.mount.signal);
     accounts.set(key, opened);
     const [oldest] = accounts.keys();
     if (accounts.size > ACCOUNTS_MAX && oldest !== undefined) {

@@ -1,9 +1,11 @@
+import { setTimeout } from 'node:timers/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { DeleteAccessKeyCommand, DeleteUserCommand, IAMClient } from '@aws-sdk/client-iam';
 import { jest } from '@jest/globals';
 import { describeEngine } from '@coffer/testing';
 import type { OpenEngine } from '@coffer/testing';
+import { LaggingIam } from '@coffer/testing/clouds';
 import { AwsMethod } from './aws.engine.ts';
 import { ACCOUNT, AwsWorld, REGION, signedLogin } from './aws-world.fixture.ts';
 
@@ -228,6 +230,19 @@ describe('logins with a signed request', () => {
     await engine.update('role/three', bound);
     expect(ended).toHaveBeenCalledTimes(1);
     ended.mockRestore();
+  });
+
+  it('leave their mount its access key where IAM never accepts the new one', async () => {
+    const { aws_access_key_id: access_key, aws_secret_access_key: secret_key } = await world.user('kept');
+    const lagging = new LaggingIam(world.moto.url);
+    lagging.rejects = (key) => (key === access_key ? undefined : 'InvalidClientTokenId');
+    const engine = await world.mount({ access_key, secret_key, iam_endpoint: await lagging.open() });
+    const rotation = engine.update('config/rotate-root');
+    const ended = Promise.allSettled([rotation]).then(() => true);
+    while (!(await Promise.race([ended, setTimeout(20, false)]))) await engine.clock.advance(1000);
+    lagging.close();
+    await expect(rotation).rejects.toThrow('InvalidClientTokenId');
+    expect((await engine.read('config/client'))?.data?.access_key).toBe(access_key);
   });
 
   it('get their mount another access key', async () => {

@@ -18,7 +18,9 @@ export const makingKey = defineIntent('access-key', {
 export const removingFormerKey = defineTask('former-key', {
   run: async (aws: AwsMount, name: string, { signal }) => {
     const [id = '', username = ''] = name.split('/');
-    return deleteAccessKey(await aws.ownAccount(aws.mount.view), username, id, signal);
+    // An operator may have configured it again meanwhile.
+    if ((await clientConfig.get(aws.mount.view))?.accessKey === id) return;
+    await deleteAccessKey(await aws.ownAccount(aws.mount.view), username, id, signal);
   },
 });
 

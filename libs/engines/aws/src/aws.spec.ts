@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import {
   CreateAccessKeyCommand,
   CreateGroupCommand,
@@ -17,6 +18,7 @@ import { GetCallerIdentityCommand, STSClient } from '@aws-sdk/client-sts';
 import { jest } from '@jest/globals';
 import { ManualClock, describeEngine, openEngine } from '@coffer/testing';
 import type { EngineOptions, OpenEngine } from '@coffer/testing';
+import { LaggingIam } from '@coffer/testing/clouds';
 import { runMoto } from '@coffer/testing/databases';
 import type { RunningMoto } from '@coffer/testing/databases';
 import { AwsEngine } from './aws.engine.ts';
@@ -33,6 +35,13 @@ function before(command: new (input: never) => object, happen: (send: () => Prom
     if (sent[0] instanceof command) await happen(() => send.apply(this, sent));
     return send.apply(this, sent);
   });
+}
+
+/** Advances the clock of a mount until a request that waits on it has ended. */
+async function whileTimePasses<T>(engine: OpenEngine, request: Promise<T>): Promise<T> {
+  const ended = Promise.allSettled([request]).then(() => true);
+  while (!(await Promise.race([ended, setTimeout(20, false)]))) await engine.clock.advance(1000);
+  return request;
 }
 
 describe('the aws engine', () => {
@@ -288,6 +297,65 @@ describe('the aws engine', () => {
     expect(await keysOf(`steward-${String(stewards)}`)).toEqual([key]);
     await engine.update('config/root', { ...(await newRoot()), access_key: '', secret_key: '' });
     await expect(engine.update('config/rotate-root')).rejects.toThrow('Cannot call config/rotate-root');
+  });
+
+  describe('where IAM does not accept a new key at once', () => {
+    let lagging: LaggingIam;
+    let engine: OpenEngine;
+    let rootKey: unknown;
+
+    beforeEach(async () => {
+      lagging = new LaggingIam(moto.url);
+      engine = await open();
+      await engine.update('config/root', { iam_endpoint: await lagging.open() });
+      rootKey = (await engine.read('config/root'))?.data?.access_key;
+    });
+    afterEach(() => lagging.close());
+
+    it('stores a new root key only once it works', async () => {
+      let rejections = 3;
+      lagging.rejects = (key) => (key !== rootKey && rejections-- > 0 ? 'InvalidClientTokenId' : undefined);
+      const rotated = await whileTimePasses(engine, engine.update('config/rotate-root'));
+      expect(rejections).toBeLessThan(0);
+      expect((await engine.read('config/root'))?.data?.access_key).toBe(rotated?.data?.access_key);
+    });
+
+    it.each(['InvalidClientTokenId', 'AccessDenied'] as const)('keeps the root key after %s', async (code) => {
+      lagging.rejects = (key) => (key === rootKey ? undefined : code);
+      await expect(whileTimePasses(engine, engine.update('config/rotate-root'))).rejects.toThrow(code);
+      await engine.idle();
+      expect((await engine.read('config/root'))?.data?.access_key).toBe(rootKey);
+      expect(await keysOf(`steward-${String(stewards)}`)).toEqual([rootKey]);
+    });
+
+    it('serves the key of a static role until the next one works', async () => {
+      await iam.send(new CreateUserCommand({ UserName: 'lagging' }));
+      // This user may not call GetUser: IAM says so only to a key that it has authenticated.
+      lagging.rejects = (key) => (key === rootKey ? undefined : 'AccessDenied');
+      await engine.update('static-roles/lagging', { username: 'lagging', rotation_period: '1h' });
+      const served = async (): Promise<unknown> => (await engine.read('static-creds/lagging'))?.data?.access_key;
+      const first = await served();
+      lagging.rejects = (key) => (key === rootKey ? undefined : 'InvalidClientTokenId');
+      await engine.clock.advance(3_600_000);
+      await whileTimePasses(engine, engine.idle());
+      expect(await served()).toBe(first);
+      expect(await keysOf('lagging')).toContain(first);
+      lagging.rejects = () => undefined;
+      await engine.clock.advance(600_000);
+      await whileTimePasses(engine, engine.idle());
+      expect(await keysOf('lagging')).toEqual([first, await served()]);
+    });
+  });
+
+  it('does not delete a former root key that was configured again', async () => {
+    const engine = await open();
+    const former = await newRoot();
+    await engine.update('config/root', former);
+    await engine.update('config/rotate-root');
+    await engine.update('config/root', former);
+    await engine.clock.advance(0);
+    await engine.idle();
+    expect(await keysOf(`steward-${String(stewards)}`)).toContain(former.access_key);
   });
 
   it('keeps the key that somebody has written while it replaces the former one', async () => {

@@ -1,8 +1,9 @@
 import { IAMClient } from '@aws-sdk/client-iam';
 import type { STSClient } from '@aws-sdk/client-sts';
 import { askAws, awsEndpoint, awsSettings, stsClient } from '@coffer/aws-client';
-import type { AskOptions, IamAsker, MountAccess } from '@coffer/aws-client';
+import type { AccessKey, AskOptions, IamAsker, MountAccess } from '@coffer/aws-client';
 import { BoundedCache } from '@coffer/kernel';
+import type { Clock } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { MountContext } from '@coffer/sdk';
 import { NO_ROOT, root } from './root.ts';
@@ -29,6 +30,14 @@ export class Aws implements IamAsker {
 
   constructor(mount: MountContext) {
     this.mount = mount;
+  }
+
+  get clock(): Clock {
+    return this.mount.clock;
+  }
+
+  async iamWith(key: AccessKey): Promise<IAMClient> {
+    return iamClient({ ...(await this.#access()), ...key, roleArn: '' });
   }
 
   /**
@@ -74,9 +83,13 @@ export class Aws implements IamAsker {
     this.#open = undefined;
   }
 
-  async #clients(): Promise<Clients> {
+  async #access(): Promise<Root & MountAccess> {
     const stored = (await root.get(this.mount.view)) ?? NO_ROOT;
-    const access = { ...stored, nodeIdentity: this.mount.system.nodeIdentity() };
+    return { ...stored, nodeIdentity: this.mount.system.nodeIdentity() };
+  }
+
+  async #clients(): Promise<Clients> {
+    const access = await this.#access();
     const config = JSON.stringify(access);
     if (this.#open?.config !== config) {
       this.forget();
@@ -86,12 +99,15 @@ export class Aws implements IamAsker {
   }
 }
 
+const iamClient = (access: Root & MountAccess): IAMClient =>
+  new IAMClient(awsSettings(access, awsEndpoint('iam_endpoint', access.iamEndpoint)));
+
 /** Clients with the credentials of a configuration. @throws RequestError where it needs some */
 function clientsOf(stored: Root & MountAccess): Clients {
   const access = { ...stored, stsEndpoint: awsEndpoint('sts_endpoint', stored.stsEndpoint) };
   const { stsFallbackEndpoints = [], stsFallbackRegions = [] } = stored;
   return {
-    iam: new IAMClient(awsSettings(access, awsEndpoint('iam_endpoint', access.iamEndpoint))),
+    iam: iamClient(access),
     sts: stsClient(access),
     stsFallbacks: stsFallbackEndpoints.map((endpoint, at) =>
       stsClient({

@@ -111,9 +111,10 @@ function checkEndpoints({ iamEndpoint, stsEndpoint, stsFallbackEndpoints = [], s
 
 /** Removes the former key of the mount, by the new one: AWS may take a while to know it. */
 export const removingFormerKey = defineTask('former-key', {
-  run: (aws: Aws, name: string, { signal }) => {
+  run: async (aws: Aws, name: string, { signal }) => {
     const [id = '', username = ''] = name.split('/');
-    return deleteAccessKey(aws, username, id, signal);
+    // An operator may have configured it again meanwhile.
+    if ((await root.get(aws.mount.view))?.accessKey !== id) await deleteAccessKey(aws, username, id, signal);
   },
 });
 

@@ -5,6 +5,9 @@ import {
   ListAccessKeysCommand,
 } from '@aws-sdk/client-iam';
 import type { AccessKeyMetadata, IAMClient } from '@aws-sdk/client-iam';
+import { sleep } from '@coffer/kernel';
+import type { Clock } from '@coffer/kernel';
+import { askAws } from './ask-aws.ts';
 import type { AskOptions } from './ask-aws.ts';
 import { isMissing } from './aws-error.ts';
 
@@ -23,6 +26,9 @@ export interface BegunKey {
 
 /** A mount with a client of IAM. */
 export interface IamAsker {
+  readonly clock: Clock;
+  /** A new client for the same endpoint that signs with this key alone. The caller destroys it. */
+  iamWith(key: AccessKey): Promise<IAMClient> | IAMClient;
   /**
    * @param doing begins the text of an error
    * @throws RequestError
@@ -32,15 +38,31 @@ export interface IamAsker {
 
 /** AWS takes no more for a user. */
 const KEYS_MAX = 2;
+/** IAM is eventually consistent: a new key is usually accepted within ten seconds. */
+const PROPAGATION_MS_MAX = 30_000;
+const VERIFY_EVERY_MS = 1000;
 
 /**
- * Makes another key for a user. Where it has as many as AWS takes, the oldest goes.
+ * Makes another key for a user, and returns it once IAM accepts it. Where the user has as many as AWS takes, the oldest
+ * goes.
  *
  * @param kept is never removed for that
  * @param begin stores what undoing needs
  * @throws RequestError
  */
 export async function replaceAccessKey(
+  aws: IamAsker,
+  username: string,
+  kept: string,
+  begin: (data: BegunKey) => Promise<void>,
+  signal: AbortSignal,
+): Promise<AccessKey> {
+  const key = await addAccessKey(aws, username, kept, begin, signal);
+  await verifyKey(aws, key, 'authenticated', signal);
+  return key;
+}
+
+async function addAccessKey(
   aws: IamAsker,
   username: string,
   kept: string,
@@ -72,7 +94,42 @@ export async function replaceOwnKey(
     iam.send(new GetUserCommand({}), options),
   );
   const username = own?.UserName ?? '';
-  return { username, key: await replaceAccessKey(aws, username, kept, begin, signal), formerId: kept };
+  const key = await addAccessKey(aws, username, kept, begin, signal);
+  await verifyKey(aws, key, 'authorized', signal);
+  return { username, key, formerId: kept };
+}
+
+/**
+ * Calls GetUser with a new key until IAM accepts it.
+ *
+ * @param required `authenticated` for a user who may lack that permission: IAM denies access only to a valid signature
+ * @throws RequestError with IAM's last response
+ */
+async function verifyKey(
+  aws: IamAsker,
+  key: AccessKey,
+  required: 'authenticated' | 'authorized',
+  signal: AbortSignal,
+): Promise<void> {
+  const { clock } = aws;
+  const untilMs = clock.monotonicMs() + PROPAGATION_MS_MAX;
+  const iam = await aws.iamWith(key);
+  try {
+    await askAws('the new access key does not work and was not stored', signal, signal, async (options) => {
+      for (;;) {
+        try {
+          await iam.send(new GetUserCommand({}), options);
+          return;
+        } catch (error) {
+          if (required === 'authenticated' && (error as Error).name === 'AccessDenied') return;
+          if (clock.monotonicMs() >= untilMs) throw error;
+        }
+        await sleep(clock, VERIFY_EVERY_MS, signal);
+      }
+    });
+  } finally {
+    iam.destroy();
+  }
 }
 
 /**

@@ -1,3 +1,4 @@
 export { AzureCloud } from './azure-cloud.ts';
 export { GoogleCloud } from './google-cloud.ts';
+export { LaggingIam } from './lagging-iam.ts';
 export { SoftHsm } from './soft-hsm.ts';
