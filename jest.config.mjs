@@ -1,3 +1,6 @@
+// No spec may reach the metadata service of a real instance. One that needs it sets up its own.
+process.env.AWS_EC2_METADATA_DISABLED = 'true';
+
 /**
  * One jest run for the whole workspace: sources are transformed by swc, packages resolve to their sources. Node's own loader loads them,
  * once for each worker (`tools/test/jest`).

@@ -87,7 +87,9 @@ export class ServerProcess {
 
 /** The environment without settings that would reach into a server or a client. */
 export function cleanEnvironment() {
-  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(VAULT|BAO|COFFER)_/.test(name)));
+  const kept = Object.entries(process.env).filter(([name]) => !/^(VAULT|BAO|COFFER)_/.test(name));
+  // No test may reach the metadata service of a real instance. One that needs it sets up its own.
+  return { ...Object.fromEntries(kept), AWS_EC2_METADATA_DISABLED: 'true' };
 }
 
 /** A development server, ready to serve. @returns {Promise<{url, token, process, stop(): Promise<void>}>} */

@@ -29,7 +29,17 @@ const isThere = existsSync(join(outdir, 'coffer.mjs')) && existsSync(stamp);
 if (isThere && readFileSync(stamp, 'utf8') === state) process.exit();
 
 /** These stay packages: some have compiled parts, which they find beside themselves; the others are large, and few nodes load them. */
-const PACKAGES = ['bcrypt', 'koffi', 'openpgp', 'pg', 'pg-protocol', 'jose', '@aws-sdk/*', '@kubernetes/client-node'];
+const PACKAGES = [
+  'bcrypt',
+  'koffi',
+  'openpgp',
+  'pg',
+  'pg-protocol',
+  'jose',
+  '@aws-sdk/*',
+  '@kubernetes/client-node',
+  'google-auth-library',
+];
 
 /** Nest asks for these where somebody has installed them. */
 const NOT_INSTALLED = ['@nestjs/microservices', '@nestjs/websockets', 'class-transformer', 'class-validator'];

@@ -138,6 +138,8 @@ describe('without a region', () => {
   beforeEach(() => {
     for (const name of ['AWS_REGION', 'AWS_DEFAULT_REGION', 'AWS_EC2_METADATA_SERVICE_ENDPOINT'])
       delete process.env[name];
+    // Each test names a region or a metadata service of its own.
+    Object.assign(process.env, { AWS_EC2_METADATA_DISABLED: '', AWS_CONFIG_FILE: '/nowhere' });
   });
   afterEach(() => {
     process.env = { ...before };

@@ -1,16 +1,17 @@
 import { EC2Client, paginateDescribeInstances } from '@aws-sdk/client-ec2';
 import type { Instance } from '@aws-sdk/client-ec2';
+import { awsClientConfig } from '@coffer/aws-client/client-config';
+import { ambientRegion } from '@coffer/aws-client/region';
 import type { InstanceDiscovery, FoundNode } from '@coffer/cluster';
 import { assertNever } from '@coffer/kernel';
 import { reasonOf } from '@coffer/kernel';
 
 const ASK_MS_MAX = 10_000;
-const ATTEMPTS_MAX = 2;
+const RETRIES_MAX = 1;
 const INSTANCES_AT_ONCE = 200;
 /** More are not read: so many nodes are never joined. */
 const INSTANCES_MAX = 2000;
-/** Of the metadata service, milliseconds: it is on this machine, or nowhere. */
-const METADATA_MS_MAX = 2000;
+const PAGE_BYTES_MAX = 16 << 20;
 
 /**
  * The running EC2 instances that have the tag. Who asks must be allowed `ec2:DescribeInstances`. Without credentials of
@@ -20,7 +21,7 @@ const METADATA_MS_MAX = 2000;
  * @throws Error where the API does not answer as expected; it carries no secret
  */
 export async function runningInstances(query: InstanceDiscovery): Promise<readonly FoundNode[]> {
-  const client = clientFor(query);
+  const client = await clientFor(query);
   const places: FoundNode[] = [];
   let seen = 0;
   try {
@@ -48,40 +49,18 @@ export async function runningInstances(query: InstanceDiscovery): Promise<readon
   return places;
 }
 
-function clientFor({ region, endpoint, credentials }: InstanceDiscovery): EC2Client {
-  // The client asks for it several times.
-  let here: Promise<string> | undefined;
-  return new EC2Client({
-    maxAttempts: ATTEMPTS_MAX,
-    region: region ?? (() => (here ??= regionHere())),
-    ...(endpoint === undefined ? {} : { endpoint }),
-    ...(credentials === undefined
-      ? {}
-      : {
-          credentials: {
-            accessKeyId: credentials.accessKeyId,
-            secretAccessKey: credentials.secretAccessKey.reveal(),
-            ...(credentials.sessionToken === undefined ? {} : { sessionToken: credentials.sessionToken.reveal() }),
-          },
-        }),
-  });
-}
-
-/** As the environment says, or where this instance runs. */
-async function regionHere(): Promise<string> {
-  const named = process.env['AWS_REGION'] || process.env['AWS_DEFAULT_REGION'];
-  if (named) return named;
-  const { MetadataService } = await import('@aws-sdk/ec2-metadata-service');
-  try {
-    const service = new MetadataService({
-      httpOptions: { timeout: METADATA_MS_MAX },
-      retries: 1,
-      ec2MetadataV1Disabled: true,
-    });
-    return (await service.request('latest/meta-data/placement/region', {})).trim();
-  } catch (error) {
-    throw new Error(`there is no region: set region=… or AWS_REGION; this is no EC2 instance (${reasonOf(error)})`);
-  }
+async function clientFor({ region: named, endpoint = '', credentials }: InstanceDiscovery): Promise<EC2Client> {
+  const region = named ?? (await ambientRegion());
+  if (region === undefined) throw new Error('there is no region: set region=… or AWS_REGION; this is no EC2 instance');
+  const access = {
+    region,
+    endpoint,
+    maxRetries: RETRIES_MAX,
+    accessKey: credentials?.accessKeyId ?? '',
+    secretKey: credentials?.secretAccessKey.reveal() ?? '',
+    sessionToken: credentials?.sessionToken?.reveal() ?? '',
+  };
+  return new EC2Client(awsClientConfig(access, { responseBytesMax: PAGE_BYTES_MAX }));
 }
 
 function placesOf(instance: Instance, { addressType }: InstanceDiscovery): readonly FoundNode[] {

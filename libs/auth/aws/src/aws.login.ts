@@ -1,12 +1,13 @@
 import { createHash, createHmac } from 'node:crypto';
 import type { Hash, Hmac } from 'node:crypto';
 import { defaultProvider } from '@aws-sdk/credential-provider-node';
+import { awsClientConfig } from '@coffer/aws-client/client-config';
+import { DEFAULT_REGION, ambientRegion } from '@coffer/aws-client/region';
 import { LoginError } from '@coffer/login-method';
 import type { LoginMethod, LoginSession } from '@coffer/login-method';
 import { SignatureV4 } from '@smithy/signature-v4';
 import { instanceProof } from './instance-proof.ts';
 
-const REGION = 'us-east-1';
 const BODY = 'Action=GetCallerIdentity&Version=2011-06-15';
 
 export const awsLogin: LoginMethod = {
@@ -39,8 +40,8 @@ Configuration:
       first one. If it is left out there, the server makes one.
 
   region=<string>
-      Region whose STS the request is for: us-east-1 if left out, that of the
-      environment for "auto".
+      Region whose STS the request is for: us-east-1 if left out. "auto" takes
+      that of the environment, of ~/.aws/config, or of this instance.
 
   role=<string>
       The role to log in by. If it is left out, the one that is named as the
@@ -59,10 +60,15 @@ Configuration:
 
 /** A request by which STS tells who has signed it. */
 async function signedRequest({ config, env }: LoginSession): Promise<Readonly<Record<string, string>>> {
-  const { header_value: serverId, region: wanted = REGION } = config;
-  const region = wanted === 'auto' ? (env.AWS_REGION ?? env.AWS_DEFAULT_REGION ?? REGION) : String(wanted);
-  const hostname = region === REGION ? 'sts.amazonaws.com' : `sts.${region}.amazonaws.com${suffixOf(region)}`;
-  const signer = new SignatureV4({ service: 'sts', region, credentials: credentialsOf(config), sha256: Sha256 });
+  const { header_value: serverId, region: wanted = DEFAULT_REGION } = config;
+  const region = wanted === 'auto' ? ((await ambientRegion(env)) ?? DEFAULT_REGION) : String(wanted);
+  const hostname = region === DEFAULT_REGION ? 'sts.amazonaws.com' : `sts.${region}.amazonaws.com${suffixOf(region)}`;
+  const signer = new SignatureV4({
+    service: 'sts',
+    region,
+    credentials: credentialsOf(config, region),
+    sha256: Sha256,
+  });
   const { headers } = await signer
     .sign({
       method: 'POST',
@@ -90,9 +96,12 @@ async function signedRequest({ config, env }: LoginSession): Promise<Readonly<Re
 
 const suffixOf = (region: string): string => (region.startsWith('cn-') ? '.cn' : '');
 
-function credentialsOf(config: LoginSession['config']) {
+function credentialsOf(config: LoginSession['config'], region: string) {
   const { aws_access_key_id: id, aws_secret_access_key: secret, aws_security_token: token } = config;
-  if (typeof id !== 'string' || typeof secret !== 'string') return defaultProvider();
+  if (typeof id !== 'string' || typeof secret !== 'string') {
+    const { requestHandler } = awsClientConfig({ region });
+    return defaultProvider({ clientConfig: { requestHandler } });
+  }
   return { accessKeyId: id, secretAccessKey: secret, ...(typeof token === 'string' ? { sessionToken: token } : {}) };
 }
 

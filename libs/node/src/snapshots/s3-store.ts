@@ -1,6 +1,7 @@
 import { DeleteObjectCommand, GetObjectCommand, ListObjectsV2Command, S3Client } from '@aws-sdk/client-s3';
 import { Upload } from '@aws-sdk/lib-storage';
 import { Readable } from 'node:stream';
+import { awsClientConfig } from '@coffer/aws-client/client-config';
 import type { SnapshotTarget } from '@coffer/core-system';
 import type { KeptSnapshot, SnapshotStore } from './snapshot-store.ts';
 
@@ -9,6 +10,8 @@ type S3Target = Extract<SnapshotTarget, { readonly kind: 'aws-s3' }>;
 /** Parts of an upload, in bytes, and how many are sent at a time; so much is held in memory. */
 const PART_BYTES = 8 << 20;
 const PARTS_UNDER_WAY = 2;
+/** For each attempt of a request; AWS's library makes three. */
+const TIMEOUT_MS = 10_000;
 
 /** Snapshots as objects of a bucket. This file is loaded with the first configuration that names one. */
 export class S3Store implements SnapshotStore {
@@ -16,18 +19,13 @@ export class S3Store implements SnapshotStore {
   readonly #target: S3Target;
   readonly #prefix: string;
 
-  constructor(target: S3Target, pathPrefix: string) {
-    const { region, endpoint, accessKeyId, secretAccessKey, sessionToken, forcePathStyle } = target;
+  constructor(target: S3Target, pathPrefix: string, timeoutMs = TIMEOUT_MS) {
+    const { region, accessKeyId: accessKey, secretAccessKey: secretKey, sessionToken, forcePathStyle } = target;
     this.#target = target;
     this.#prefix = pathPrefix === '' ? '' : `${pathPrefix}/`;
-    this.#client = new S3Client({
-      region,
-      forcePathStyle,
-      ...(endpoint === '' ? {} : { endpoint: urlOf(target) }),
-      ...(accessKeyId === ''
-        ? {}
-        : { credentials: { accessKeyId, secretAccessKey, ...(sessionToken === '' ? {} : { sessionToken }) } }),
-    });
+    const access = { region, accessKey, secretKey, sessionToken, endpoint: target.endpoint && urlOf(target) };
+    const limits = { timeoutMs, responseBytesMax: Number.POSITIVE_INFINITY };
+    this.#client = new S3Client({ ...awsClientConfig(access, limits), forcePathStyle });
   }
 
   url(name: string): string {

@@ -1,21 +1,62 @@
 import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
 import { readBody } from '@coffer/http-client';
+import { LONGEST_TIMER_MS, systemClock } from '@coffer/kernel';
 import { NodeHttpHandler } from '@smithy/node-http-handler';
+import type { NodeHttpHandlerOptions } from '@smithy/node-http-handler';
 
-/** Far more than AWS says of users, keys and sessions. */
-const ANSWER_BYTES_MAX = 1024 * 1024;
+/** A transfer that is slower than this, 64 KiB a second, fails. */
+const BYTES_PER_MS_MIN = 64;
+/** Assumed of a streamed response without a length. */
+const STREAM_BYTES = 64 << 20;
 
-/** Clients may name the host, and AWS's libraries keep all of an answer in memory: one without end is left. */
+export interface HandlerLimits {
+  /** For the connection, for the response's headers, and for a pause in its body. Large bodies add to it. */
+  readonly timeoutMs: number;
+  /** A longer response fails. `Infinity` streams it. */
+  readonly responseBytesMax: number;
+}
+
+/** Limits the time and the size of each response. AWS's libraries limit neither once its headers have arrived. */
 export class BoundedHandler extends NodeHttpHandler {
-  override async handle(...request: Parameters<NodeHttpHandler['handle']>): ReturnType<NodeHttpHandler['handle']> {
-    const answer = await super.handle(...request);
+  readonly #limits: HandlerLimits;
+
+  constructor(agents: Pick<NodeHttpHandlerOptions, 'httpAgent' | 'httpsAgent'>, limits: HandlerLimits) {
+    super({ ...agents, connectionTimeout: limits.timeoutMs, throwOnRequestTimeout: true });
+    this.#limits = limits;
+  }
+
+  override async handle(
+    ...[request, options]: Parameters<NodeHttpHandler['handle']>
+  ): ReturnType<NodeHttpHandler['handle']> {
+    const { responseBytesMax } = this.#limits;
+    const requestTimeout = this.#timeFor(Number(request.headers['content-length'] ?? 0));
+    const answer = await super.handle(request, { ...options, requestTimeout });
     const { response } = answer;
-    const body = await readBody(response.body as IncomingMessage, ANSWER_BYTES_MAX);
-    if (response.statusCode < 300 && !answersAction(request[0].body, body))
+    const stream = response.body as IncomingMessage;
+    this.#limitTime(stream);
+    if (responseBytesMax === Number.POSITIVE_INFINITY) return answer;
+    const body = await readBody(stream, responseBytesMax);
+    if (response.statusCode < 300 && !answersAction(request.body, body))
       throw new Error(`the answer with status ${String(response.statusCode)} is not that of AWS`);
     response.body = Readable.from([body]);
     return answer;
+  }
+
+  #timeFor(bytes: number): number {
+    return this.#limits.timeoutMs + Math.ceil(bytes / BYTES_PER_MS_MIN);
+  }
+
+  #limitTime(body: IncomingMessage): void {
+    if (body.complete) return;
+    const { timeoutMs, responseBytesMax } = this.#limits;
+    const fail = (): void => {
+      if (body.complete) return;
+      body.destroy(Object.assign(new Error('timeout while reading the response'), { name: 'TimeoutError' }));
+    };
+    const bytes = Math.min(Number(body.headers['content-length'] ?? STREAM_BYTES), responseBytesMax);
+    body.once('close', systemClock.after(Math.min(this.#timeFor(bytes), LONGEST_TIMER_MS), fail));
+    body.setTimeout(timeoutMs, fail);
   }
 }
 

@@ -1,9 +1,14 @@
+import type { Agent } from 'node:https';
 import type { LookupFunction } from 'node:net';
 import { outsideAgent } from '@coffer/http-client';
+import { readTextFile } from '@coffer/kernel';
+import { trustAnchors } from '@coffer/outbound';
 import { BoundedHandler } from './bounded-handler.ts';
+import type { HandlerLimits } from './bounded-handler.ts';
+import { regionProvider } from './region.ts';
 
-/** In milliseconds, for one request to AWS. */
-const TIMEOUT_MS = 10_000;
+/** The size is far more than AWS says of users, keys and sessions. */
+const LIMITS: HandlerLimits = { timeoutMs: 10_000, responseBytesMax: 1024 * 1024 };
 /** As AWS's libraries have it. */
 const KEPT = { keepAlive: true, maxSockets: 50 };
 
@@ -26,20 +31,24 @@ export interface ClientAccess {
   readonly lookup?: LookupFunction;
 }
 
-/** What each of AWS's clients is made with. */
-export function awsClientConfig(access: ClientAccess) {
+/**
+ * What each of AWS's clients is made with. The clients that fetch its credentials from STS inherit the handler, and
+ * with it the proxy; the metadata services are always called directly.
+ *
+ * @throws Error where `AWS_CA_BUNDLE` cannot be read
+ */
+export function awsClientConfig(access: ClientAccess, limits: Partial<HandlerLimits> = {}) {
   const { region, accessKey = '', secretKey = '', sessionToken = '', endpoint = '', maxRetries = -1 } = access;
-  const kept = { ...KEPT, ...(access.lookup ? { lookup: access.lookup } : {}) };
+  const kept = { ...KEPT, lookup: access.lookup };
+  const bundle = process.env['AWS_CA_BUNDLE'];
+  // Clients may name the host, and the region within it.
+  const agents = {
+    httpAgent: outsideAgent('http:', kept),
+    httpsAgent: outsideAgent('https:', { ...kept, ...trustAnchors(bundle && readTextFile(bundle)) }) as Agent,
+  };
   return {
-    region,
-    requestHandler: new BoundedHandler({
-      connectionTimeout: TIMEOUT_MS,
-      requestTimeout: TIMEOUT_MS,
-      throwOnRequestTimeout: true,
-      // Clients may name the host, and the region within it.
-      httpAgent: outsideAgent('http:', kept),
-      httpsAgent: outsideAgent('https:', kept),
-    }),
+    region: region || regionProvider(endpoint),
+    requestHandler: new BoundedHandler(agents, { ...LIMITS, ...limits }),
     ...(maxRetries < 0 ? {} : { maxAttempts: maxRetries + 1 }),
     ...(endpoint === '' ? {} : { endpoint }),
     ...(accessKey === ''

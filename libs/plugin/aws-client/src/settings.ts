@@ -5,8 +5,6 @@ import type { NodeIdentity } from '@coffer/sdk';
 import { awsClientConfig } from './client-config.ts';
 import type { ClientAccess } from './client-config.ts';
 
-const REGION = 'us-east-1';
-
 /** Credentials for AWS, and the places that are asked. */
 export interface AwsAccess extends Pick<ClientAccess, 'lookup'> {
   /**
@@ -16,6 +14,7 @@ export interface AwsAccess extends Pick<ClientAccess, 'lookup'> {
   readonly accessKey: string;
   /** Secret. */
   readonly secretKey: string;
+  /** Empty: that of the server's environment. */
   readonly region: string;
   /** Empty: that of AWS. */
   readonly stsEndpoint: string;
@@ -47,16 +46,16 @@ export type AwsSettings = Pick<STSClientConfig, 'region' | 'maxAttempts' | 'requ
  */
 export function awsSettings(access: MountAccess, endpoint: string): AwsSettings {
   refuseNodeIdentity(access, endpoint);
-  const own = { ...ownSettings(access), ...(endpoint === '' ? {} : { endpoint }) };
+  const own = awsClientConfig({ ...access, endpoint });
   if (access.roleArn === '') return own;
   refuseNodeIdentity(access, access.stsEndpoint);
-  const sts = new STSClient({ ...ownSettings(access), ...placeOfSts(access) });
-  return { ...own, credentials: () => assumed(sts, access) };
+  const sts = new STSClient(awsClientConfig({ ...access, region: stsRegionOf(access), endpoint: access.stsEndpoint }));
+  return { ...own, credentials: () => assumeRole(sts, access) };
 }
 
 /** A client of STS, at the place that the configuration names. @throws RequestError as `awsSettings` does */
 export const stsClient = (access: MountAccess): STSClient =>
-  new STSClient({ ...awsSettings(access, access.stsEndpoint), ...placeOfSts(access) });
+  new STSClient(awsSettings({ ...access, region: stsRegionOf(access) }, access.stsEndpoint));
 
 /** An endpoint of the mount's own would get sessions of the node, and requests that it has signed. */
 function refuseNodeIdentity({ accessKey, nodeIdentity }: MountAccess, endpoint: string): void {
@@ -68,16 +67,15 @@ function refuseNodeIdentity({ accessKey, nodeIdentity }: MountAccess, endpoint: 
   );
 }
 
-const ownSettings = ({ region, ...access }: AwsAccess): AwsSettings =>
-  awsClientConfig({ ...access, region: region || REGION });
+const stsRegionOf = ({ region, stsRegion }: AwsAccess): string => stsRegion || region;
 
-const placeOfSts = ({ region, stsRegion, stsEndpoint }: AwsAccess): STSClientConfig => ({
-  region: stsRegion || region || REGION,
-  ...(stsEndpoint === '' ? {} : { endpoint: stsEndpoint }),
-});
-
-async function assumed(sts: STSClient, { roleArn, externalId }: AwsAccess) {
-  const role = { RoleArn: roleArn, RoleSessionName: 'coffer', ...(externalId ? { ExternalId: externalId } : {}) };
+/** The credentials of a new session, for a client's `credentials`. @throws what STS's client throws */
+export async function assumeRole(
+  sts: STSClient,
+  wanted: Pick<AwsAccess, 'roleArn' | 'externalId'> & { readonly sessionName?: string },
+) {
+  const { roleArn, externalId, sessionName = 'coffer' } = wanted;
+  const role = { RoleArn: roleArn, RoleSessionName: sessionName, ...(externalId ? { ExternalId: externalId } : {}) };
   const { Credentials: made } = await sts.send(new AssumeRoleCommand(role));
   return {
     accessKeyId: made?.AccessKeyId ?? '',

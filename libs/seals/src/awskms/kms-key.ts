@@ -1,18 +1,28 @@
-import { DecryptCommand, EncryptCommand, GenerateRandomCommand, KMSClient } from '@aws-sdk/client-kms';
-import { askAws, awsClientConfig } from '@coffer/aws-client';
-import type { ClientAccess } from '@coffer/aws-client';
+import { DecryptCommand, EncryptCommand, GenerateRandomCommand } from '@aws-sdk/client-kms';
+import type { DecryptCommandOutput, KMSClient } from '@aws-sdk/client-kms';
+import { askAws } from '@coffer/aws-client';
+import type { AskOptions } from '@coffer/aws-client';
+import { DEFAULT_REGION } from '@coffer/aws-client/region';
 import type { KeyService, WrappedBytes } from '@coffer/sdk';
+import { kmsClient } from './kms-client.ts';
+import type { KmsAccess } from './kms-client.ts';
+
+/** How KMS rejects a ciphertext of another region. */
+const OTHER_REGION = new Set(['AccessDeniedException', 'InvalidCiphertextException', 'NotFoundException']);
 
 /** A symmetric key of AWS KMS; it never leaves the service. Its rotation by AWS needs nothing from here. */
 export class KmsKey implements KeyService {
-  readonly #client: KMSClient;
+  #client: KMSClient;
+  /** The one for the configured or detected region, and without a configured one also that for `us-east-1`. */
+  readonly #clients: readonly [KMSClient, KMSClient?];
   readonly #keyId: string;
   readonly #ended = new AbortController();
 
   /** @param keyId id, ARN or `alias/…` */
-  constructor(keyId: string, access: ClientAccess) {
+  constructor(keyId: string, access: KmsAccess) {
     this.#keyId = keyId;
-    this.#client = new KMSClient(awsClientConfig({ maxRetries: 1, ...access }));
+    this.#client = kmsClient(access);
+    this.#clients = access.region ? [this.#client] : [this.#client, kmsClient({ ...access, region: DEFAULT_REGION })];
   }
 
   async encrypt(plaintext: Uint8Array, signal: AbortSignal): Promise<WrappedBytes> {
@@ -31,10 +41,26 @@ export class KmsKey implements KeyService {
   async decrypt(ciphertext: Uint8Array, signal: AbortSignal): Promise<Uint8Array> {
     const command = new DecryptCommand({ CiphertextBlob: ciphertext });
     const { Plaintext: plaintext } = await askAws('AWS KMS does not decrypt', signal, this.#ended.signal, (options) =>
-      this.#client.send(command, options),
+      this.#decrypt(command, options),
     );
     if (plaintext === undefined) throw new Error('AWS KMS answered without a plaintext');
     return plaintext;
+  }
+
+  /** Earlier releases used `us-east-1` where no region was configured. What they sealed must still open. */
+  async #decrypt(command: DecryptCommand, options: AskOptions): Promise<DecryptCommandOutput> {
+    const client = this.#client;
+    try {
+      return await client.send(command, options);
+    } catch (error) {
+      const [, former] = this.#clients;
+      if (!former || !OTHER_REGION.has((error as Error).name)) throw error;
+      if ((await client.config.region()) === DEFAULT_REGION) throw error;
+      const [outcome] = await Promise.allSettled([former.send(command, options)]);
+      if (outcome.status === 'rejected') throw error;
+      this.#client = former;
+      return outcome.value;
+    }
   }
 
   async random(count: number, signal: AbortSignal): Promise<Uint8Array> {
@@ -48,6 +74,6 @@ export class KmsKey implements KeyService {
 
   close(): void {
     this.#ended.abort();
-    this.#client.destroy();
+    for (const client of this.#clients) client?.destroy();
   }
 }

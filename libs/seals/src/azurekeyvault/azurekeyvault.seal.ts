@@ -59,7 +59,12 @@ function readAccess(options: SealOptions, cloudAuthority: string, resource: stri
     throw options.refuse('environment', 'AZURE_AUTHORITY_HOST: expected an address that begins with "https://"');
   if (clientSecret === undefined && tokenFile === undefined) {
     const host = options.environment('AZURE_POD_IDENTITY_AUTHORITY_HOST') ?? METADATA_HOST;
-    return { service, secrets: [], tokenRequest: () => machineTokenRequest(host, resource, clientId) };
+    return {
+      service,
+      secrets: [],
+      isOfMachine: true,
+      tokenRequest: () => machineTokenRequest(host, resource, clientId),
+    };
   }
   if (tenantId === undefined || !/^[\w.-]+$/.test(tenantId))
     throw options.refuse('tenant_id', 'tenant_id: expected the id of the directory, or AZURE_TENANT_ID');

@@ -1,5 +1,5 @@
 import { httpClient } from '@coffer/http-client';
-import type { HttpAnswer, HttpRequest } from '@coffer/http-client';
+import type { HttpAnswer, HttpClient, HttpRequest } from '@coffer/http-client';
 import { systemClock } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import { KeyRefusal } from '@coffer/sdk';
@@ -12,26 +12,46 @@ const REASON_CHARS_MAX = 300;
 const TOKEN_RESERVE_MS = 60_000;
 const UNAUTHORIZED = 401;
 
+export interface AccessToken {
+  /** Secret. */
+  readonly text: string;
+  readonly endMs: number;
+}
+
+/** Sends a request for a token. Any status is a response. */
+export type SendTokenRequest = (request: HttpRequest) => Promise<HttpAnswer>;
+
 /** The way into a cloud's key service. */
-export interface CloudAccess {
+export type CloudAccess = {
   /** As the log names the service: `Google Cloud KMS`. */
   readonly service: string;
-  /** Makes the request that is answered with a token (RFC 6749, section 5.1). */
-  readonly tokenRequest: (nowMs: number) => HttpRequest | Promise<HttpRequest>;
   /** What no error may quote. */
   readonly secrets: readonly string[];
-}
+  /** Tokens come from a metadata service, which is never called through a proxy. */
+  readonly isOfMachine?: boolean;
+} & (
+  | {
+      /** Makes the request that is answered with a token (RFC 6749, section 5.1). */
+      readonly tokenRequest: (nowMs: number) => HttpRequest | Promise<HttpRequest>;
+    }
+  | {
+      /** Gets a token in several steps. */
+      readonly fetchToken: (send: SendTokenRequest) => Promise<AccessToken>;
+    }
+);
 
 /** Asks a cloud's service by its REST interface, with a token that is renewed in time. */
 export class CloudClient {
   readonly #access: CloudAccess;
   readonly #clock: Clock;
   readonly #client = httpClient();
-  #token: { readonly text: string; readonly endMs: number } | undefined;
+  readonly #tokenClient: HttpClient;
+  #token: AccessToken | undefined;
 
   constructor(access: CloudAccess, clock: Clock = systemClock) {
     this.#access = access;
     this.#clock = clock;
+    this.#tokenClient = httpClient({ direct: access.isOfMachine ?? false });
   }
 
   /** GET where there is no body. @throws KeyRefusal where the service refuses, RequestError where it is away */
@@ -48,6 +68,7 @@ export class CloudClient {
   close(): void {
     this.#token = undefined;
     this.#client.close();
+    this.#tokenClient.close();
   }
 
   async #send(url: string, body: JsonObject | undefined, signal: AbortSignal): Promise<HttpAnswer> {
@@ -58,6 +79,8 @@ export class CloudClient {
       method: 'POST',
       headers: { ...headers, 'content-type': 'application/json' },
       body: JSON.stringify(body),
+      // Encrypting and decrypting change nothing.
+      idempotent: true,
       signal,
     });
   }
@@ -65,14 +88,29 @@ export class CloudClient {
   async #tokenText(signal: AbortSignal): Promise<string> {
     const nowMs = this.#clock.nowMs();
     if (this.#token && nowMs < this.#token.endMs - TOKEN_RESERVE_MS) return this.#token.text;
-    const request = await this.#access.tokenRequest(nowMs);
-    const what = `the token for ${this.#access.service}`;
-    const answer = this.#read(await this.#client.send({ ...request, signal }), what);
+    this.#token = await this.#newToken(nowMs, signal);
+    return this.#token.text;
+  }
+
+  async #newToken(nowMs: number, signal: AbortSignal): Promise<AccessToken> {
+    const access = this.#access;
+    const what = `the token for ${access.service}`;
+    let last: HttpAnswer | undefined;
+    const send: SendTokenRequest = async (request) => {
+      last = undefined;
+      return (last = await this.#tokenClient.send({ idempotent: true, ...request, signal }));
+    };
+    if ('fetchToken' in access)
+      return access.fetchToken(send).catch((error: unknown) => {
+        if (last && last.status > 299) throw this.#refusal(last.status, parseObject(last.body), what);
+        // No cause: a library's error holds the request, and the credentials in it.
+        throw new Error(`${what}: ${(error as Error).message}`);
+      });
+    const answer = this.#read(await send(await access.tokenRequest(nowMs)), what);
     // Azure's machines write the number as text.
     const [text, seconds] = [answer.access_token, Number(answer.expires_in)];
     if (typeof text !== 'string' || text === '' || !(seconds > 0)) throw new Error(`${what}: the answer has none`);
-    this.#token = { text, endMs: nowMs + seconds * 1000 };
-    return text;
+    return { text, endMs: nowMs + seconds * 1000 };
   }
 
   #read({ status, body }: HttpAnswer, what: string): JsonObject {

@@ -1,8 +1,9 @@
 import { readFailureOf, readTextFile } from '@coffer/kernel';
 import type { SealOptions, SealType } from '@coffer/sdk';
-import type { CloudAccess } from '../cloud/cloud-client.ts';
+import type { AccessToken, CloudAccess, SendTokenRequest } from '../cloud/cloud-client.ts';
 import { indirectText } from '../indirect-text.ts';
 import { isPlainAddress } from '../plain-address.ts';
+import { parseCredentials, secretsOf } from './credentials-file.ts';
 import { accountTokenRequest, machineTokenRequest, parseServiceAccount } from './service-account.ts';
 
 const ENDPOINT = 'https://cloudkms.googleapis.com';
@@ -40,17 +41,24 @@ export const gcpckms: SealType = {
   },
 };
 
-/** By the key of a service account; else as the machine that this runs on. */
+/** By a credentials file; else as the machine that this runs on. */
 function readAccess(options: SealOptions): CloudAccess {
   const service = 'Google Cloud KMS';
   const configured = indirectText(options, 'credentials');
   const path = options.environment('GOOGLE_CREDENTIALS', 'GOOGLE_APPLICATION_CREDENTIALS') ?? configured;
   if (path === undefined) {
     const host = options.environment('GCE_METADATA_HOST') ?? METADATA_HOST;
-    return { service, secrets: [], tokenRequest: () => machineTokenRequest(host) };
+    return { service, secrets: [], isOfMachine: true, tokenRequest: () => machineTokenRequest(host) };
   }
   const refuse = (reason: string): Error => options.refuse('credentials', `credentials: ${reason}`);
-  const account = parseServiceAccount(readCredentials(path, refuse), refuse);
+  const file = parseCredentials(readCredentials(path, refuse), refuse);
+  if (file.type !== 'service_account') {
+    const fetchToken = async (send: SendTokenRequest): Promise<AccessToken> =>
+      (await import('./library-token.ts')).libraryToken(file, send);
+    return { service, secrets: secretsOf(file), fetchToken };
+  }
+  // Google's library would ignore this file's token_uri.
+  const account = parseServiceAccount(file, refuse);
   return { service, secrets: [], tokenRequest: (nowMs) => accountTokenRequest(account, nowMs) };
 }
 

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { inspect } from 'node:util';
 import { describeKeyService } from '@coffer/testing';
 import { GoogleCloud } from '@coffer/testing/clouds';
 import { openSeal } from '../options.fixture.ts';
@@ -63,6 +64,62 @@ describe('seal "gcpckms"', () => {
     expect((await service.encrypt(Buffer.from('x'), signal)).keyId).toContain('/unseal/');
   });
 
+  describe('with other types of credentials', () => {
+    const tokenFile = join(folder, 'subject-token');
+    const impersonation = () => ({
+      service_account_impersonation_url: `${google.url}/v1/projects/-/serviceAccounts/a@p.iam.gserviceaccount.com:generateAccessToken`,
+    });
+    const user = () => ({ client_id: 'id', client_secret: 'canary', refresh_token: google.refreshToken });
+    beforeEach(() => writeFileSync(tokenFile, google.subjectToken));
+
+    it.each<[string, () => object, RegExp]>([
+      ['external_account', () => google.federation(tokenFile), /v1\/token$/],
+      ['the same as a service account', () => ({ ...google.federation(tokenFile), ...impersonation() }), /AccessToken/],
+      [
+        'impersonated_service_account',
+        () => ({
+          type: 'impersonated_service_account',
+          source_credentials: google.federation(tokenFile),
+          ...impersonation(),
+        }),
+        /AccessToken/,
+      ],
+      [
+        'authorized_user',
+        () => ({ type: 'authorized_user', ...user(), token_uri: `${google.url}/v1/oauthtoken` }),
+        /oauthtoken/,
+      ],
+      [
+        'external_account_authorized_user',
+        () => ({ type: 'external_account_authorized_user', ...user(), token_url: `${google.url}/v1/oauthtoken` }),
+        /oauthtoken/,
+      ],
+    ])('encrypts as %s', async (_, credentials, lastTokenRequest) => {
+      const service = await open({ credentials: JSON.stringify(credentials()) });
+      expect((await service.encrypt(Buffer.from('x'), signal)).keyId).toContain(KEY);
+      expect(google.asked.at(-2)).toMatch(lastTokenRequest);
+      service.close();
+    });
+
+    it('reads a rotated subject token, and quotes none that is rejected', async () => {
+      const service = await open({ credentials: JSON.stringify(google.federation(tokenFile)) });
+      await service.encrypt(Buffer.from('x'), signal);
+      google.subjectToken = 'canary-next';
+      google.forgetTokens();
+      const failure = await service.encrypt(Buffer.from('x'), signal).catch((error: unknown) => error);
+      expect(String(failure)).toContain('invalid_grant');
+      expect(inspect(failure, { depth: 10 })).not.toContain('canary');
+      writeFileSync(tokenFile, google.subjectToken);
+      expect((await service.encrypt(Buffer.from('x'), signal)).keyId).toContain(KEY);
+      service.close();
+    });
+
+    it('sends no subject token without TLS', () => {
+      const credentials = JSON.stringify({ ...google.federation(tokenFile), token_url: 'http://sts.example' });
+      expect(() => open({ credentials })).toThrow('expected a token_url that begins with');
+    });
+  });
+
   it('notices what was changed on its way', async () => {
     const { ciphertext } = await (await open()).encrypt(Buffer.from('x'), signal);
     google.corrupts = true;
@@ -97,7 +154,9 @@ describe('seal "gcpckms"', () => {
     [{ crypto_key: '' }, 'VAULT_GCPCKMS_SEAL_CRYPTO_KEY'],
     [{ credentials: '/nowhere' }, 'the file /nowhere cannot be read: ENOENT'],
     [{ credentials: '{"canary"' }, 'credentials | credentials: expected the JSON'],
-    [{ credentials: '{"type":"authorized_user"}' }, 'found "authorized_user"'],
+    [{ credentials: '{"type":"api_key"}' }, 'found "api_key"'],
+    [{ credentials: '{"type":"authorized_user"}' }, 'expected client_id, client_secret, refresh_token'],
+    [{ credentials: '{"type":"external_account"}' }, 'expected audience, subject_token_type, credential_source'],
     [{ endpoint: 'kms' }, 'endpoint | '],
   ])('refuses %j', (options, expected) => {
     let failure = '';

@@ -1,7 +1,7 @@
 import { createPrivateKey } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
 import type { HttpRequest } from '@coffer/http-client';
-import { isPlainAddress } from '../plain-address.ts';
+import type { CredentialsFile } from './credentials-file.ts';
 
 /** The key of a service account, as Google gives it out in a file. */
 export interface ServiceAccount {
@@ -16,21 +16,10 @@ const GRANT_TYPE = 'urn:ietf:params:oauth:grant-type:jwt-bearer';
 const ASSERTION_SECONDS = 300;
 
 /** @param refuse makes the error; it is told nothing secret */
-export function parseServiceAccount(text: string, refuse: (reason: string) => Error): ServiceAccount {
-  let parsed: Readonly<Record<string, unknown>> | null;
-  try {
-    parsed = JSON.parse(text) as typeof parsed;
-  } catch {
-    // The cause would quote the key.
-    throw refuse('expected the JSON that Google gives out with the key of a service account');
-  }
-  const { type, client_email: email, private_key_id: keyId, private_key: pem, token_uri: tokenUrl } = parsed ?? {};
-  if (type !== 'service_account')
-    throw refuse(`expected "type": "service_account", found ${JSON.stringify(type ?? null)}`);
+export function parseServiceAccount(file: CredentialsFile, refuse: (reason: string) => Error): ServiceAccount {
+  const { client_email: email, private_key_id: keyId, private_key: pem, token_uri: tokenUrl } = file;
   if (typeof email !== 'string' || typeof keyId !== 'string' || typeof pem !== 'string' || typeof tokenUrl !== 'string')
     throw refuse('expected client_email, private_key_id, private_key and token_uri');
-  if (!URL.canParse(tokenUrl) || !/^https?:/.test(tokenUrl) || isPlainAddress(tokenUrl))
-    throw refuse('expected a token_uri that begins with "https://"');
   try {
     return { email, keyId, key: createPrivateKey(pem), tokenUrl };
   } catch {

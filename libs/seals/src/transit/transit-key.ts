@@ -20,7 +20,7 @@ export interface TransitAccess {
   readonly namespace: string;
   /** Whether the token's life is prolonged from here. */
   readonly renews: boolean;
-  readonly tls: Pick<HttpClientOptions, 'caPem' | 'clientCertificate' | 'serverNames' | 'trustsAnybody'>;
+  readonly tls: Pick<HttpClientOptions, 'caPem' | 'clientCertificate' | 'serverName' | 'trustsAnybody'>;
 }
 
 /** A key that the transit engine of another server keeps. */
@@ -89,6 +89,8 @@ export class TransitKey implements KeyService {
       },
       // As bytes: with a string, Node would encode the UTF-8 of the namespace header a second time.
       body: Buffer.from(JSON.stringify(body)),
+      // Encrypting, decrypting and renewing are safe to repeat.
+      idempotent: true,
       signal,
     });
     if (answer.status > 399) throw this.#refusal(answer, `${what} at ${address}`);

@@ -63,7 +63,7 @@ function readTls(options: SealOptions): TransitAccess['tls'] {
   return {
     ...(caPem === undefined ? {} : { caPem }),
     ...(certPem === undefined || keyPem === undefined ? {} : { clientCertificate: { certPem, keyPem } }),
-    ...(serverName === undefined ? {} : { serverNames: [serverName] }),
+    ...(serverName === undefined ? {} : { serverName }),
     trustsAnybody,
   };
 }

@@ -14,6 +14,7 @@ import {
 import type { AttributeValue, TransactWriteItem } from '@aws-sdk/client-dynamodb';
 import { sleep } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
+import { outboundAgent } from '@coffer/outbound';
 import { StorageError } from '@coffer/storage';
 import { closedError } from '../closed-error.ts';
 import { Unreachable } from '../remote-store.ts';
@@ -45,6 +46,8 @@ export type Item = ItemPlace & { readonly value: Buffer };
 /** Errors that pass: asked again. */
 const PASSING =
   /Throttl|ProvisionedThroughputExceeded|RequestLimitExceeded|TransactionConflict|TransactionInProgress|InternalServer|ServiceUnavailable|LimitExceeded/;
+/** As AWS's libraries have it. */
+const POOL = { keepAlive: true, maxSockets: 50 };
 const BATCH_READ_MAX = 100;
 const BATCH_WRITE_MAX = 25;
 const LOOK_AGAIN_MS = 100;
@@ -74,7 +77,15 @@ export class DynamodbTable {
       region,
       // What is repeated unseen could be taken for the work of another node.
       maxAttempts: 1,
-      requestHandler: { connectionTimeout: requestMsMax, requestTimeout: requestMsMax, throwOnRequestTimeout: true },
+      requestHandler: {
+        connectionTimeout: requestMsMax,
+        requestTimeout: requestMsMax,
+        throwOnRequestTimeout: true,
+        // The request's timeout ends with the response's headers.
+        socketTimeout: requestMsMax,
+        httpAgent: outboundAgent('http:', POOL),
+        httpsAgent: outboundAgent('https:', POOL),
+      },
       ...(endpoint === undefined ? {} : { endpoint }),
       ...(accessKey === undefined
         ? {}

@@ -18,11 +18,18 @@ const refuse = (code: number, status: string, message: string): CloudAnswer => [
   { error: { code, status, message } },
 ];
 
+const INVALID_GRANT: CloudAnswer = [400, { error: 'invalid_grant', error_description: 'The token is not valid.' }];
+const AUDIENCE = '//iam.googleapis.com/projects/1/locations/global/workloadIdentityPools/pool/providers/oidc';
+const JWT_TYPE = 'urn:ietf:params:oauth:token-type:jwt';
+
 /** Google's tokens, metadata server and Cloud KMS, as far as a seal asks them, strict where their documentation is. */
 export class GoogleCloud extends CloudServer {
   protected readonly refusal = refuse(403, 'PERMISSION_DENIED', "Permission 'useToEncrypt' denied on 'projects/p'");
   /** Whether what it answers is changed on its way. */
   corrupts = false;
+  /** Of the identity provider that workload identity federation trusts. */
+  subjectToken = 'canary-subject';
+  readonly refreshToken = 'canary-refresh';
   readonly #account = generateKeyPairSync('rsa', { modulusLength: 2048 });
   /** Versions by the name of their key. */
   readonly #keys = new Map<string, Buffer[]>();
@@ -38,6 +45,17 @@ export class GoogleCloud extends CloudServer {
     });
   }
 
+  /** A file of `gcloud iam workload-identity-pools create-cred-config`. */
+  federation(tokenFile: string): Fields {
+    return {
+      type: 'external_account',
+      audience: AUDIENCE,
+      subject_token_type: JWT_TYPE,
+      token_url: `${this.url}/v1/token`,
+      credential_source: { file: tokenFile },
+    };
+  }
+
   /** Makes a key, or its next version, which is the primary one from then on. */
   rotate(name: string): void {
     this.#keys.set(name, [...(this.#keys.get(name) ?? []), randomBytes(32)]);
@@ -46,6 +64,9 @@ export class GoogleCloud extends CloudServer {
   protected answer(request: CloudRequest): CloudAnswer {
     const { method, url, headers, body } = request;
     if (url.pathname === '/token') return this.#tokenFor(request);
+    if (url.pathname === '/v1/token') return this.#exchange(request);
+    if (url.pathname === '/v1/oauthtoken')
+      return new URLSearchParams(body).get('refresh_token') === this.refreshToken ? this.#token() : INVALID_GRANT;
     if (url.pathname === '/computeMetadata/v1/instance/service-accounts/default/token')
       return headers['metadata-flavor'] === 'Google' ? this.#token() : [403, {}];
     if (!this.isKnown(request))
@@ -53,6 +74,8 @@ export class GoogleCloud extends CloudServer {
     const [, name = '', doing = ''] = /^\/v1\/(.+):(\w+)$/.exec(url.pathname) ?? [];
     if (method !== 'POST' || headers['content-type'] !== 'application/json') return refuse(404, 'NOT_FOUND', 'none');
     const fields = JSON.parse(body) as Fields;
+    if (doing === 'generateAccessToken')
+      return [200, { accessToken: this.newToken(), expireTime: new Date(Date.now() + 3_600_000).toISOString() }];
     if (doing === 'generateRandomBytes') return randomAnswer(fields);
     const versions = this.#keys.get(name);
     if (!versions) return refuse(404, 'NOT_FOUND', `CryptoKey ${name} not found.`);
@@ -113,6 +136,14 @@ export class GoogleCloud extends CloudServer {
       Number(exp) - Number(iat) <= TOKEN_SECONDS_MAX &&
       verify('sha256', Buffer.from(`${head}.${claims}`), this.#account.publicKey, Buffer.from(signature, 'base64url'));
     return isGood ? this.#token() : [400, { error: 'invalid_grant', error_description: 'Invalid JWT Signature.' }];
+  }
+
+  /** RFC 8693. */
+  #exchange({ body }: CloudRequest): CloudAnswer {
+    const form = new URLSearchParams(body);
+    const sent = ['grant_type', 'audience', 'subject_token_type', 'subject_token'].map((name) => form.get(name));
+    const expected = ['urn:ietf:params:oauth:grant-type:token-exchange', AUDIENCE, JWT_TYPE, this.subjectToken];
+    return sent.join() === expected.join() && SCOPES.includes(form.get('scope') ?? '') ? this.#token() : INVALID_GRANT;
   }
 
   #token(): CloudAnswer {

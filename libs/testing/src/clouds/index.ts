@@ -1,3 +1,4 @@
+export { AwsEndpoints } from './aws-endpoints.ts';
 export { AzureCloud } from './azure-cloud.ts';
 export { GoogleCloud } from './google-cloud.ts';
 export { LaggingIam } from './lagging-iam.ts';
