@@ -5,6 +5,8 @@ import { systemClock, systemRandom } from '@coffer/kernel';
 export interface RetryPolicy {
   /** Attempts after the first. Use 0 for a request that is not safe to repeat. */
   readonly retriesMax: number;
+  /** Repeats after status 429 only: for a request that is not idempotent, to a server that rejects it before acting. */
+  readonly rateLimitOnly?: boolean | undefined;
   /** For all attempts together. A retry that could not start within it is not made. */
   readonly timeoutMs: number;
   /** Ends a wait between attempts. */
@@ -45,9 +47,11 @@ export async function withRetries<T extends Response>(attempt: () => Promise<T>,
     try {
       const response = await attempt();
       waitMs = Math.max(waitMs, retryAfterMs(response.headers['retry-after'], systemClock.nowMs()) ?? 0);
-      if (!TRANSIENT_STATUSES.has(response.status) || isLast()) return response;
+      const isTransient = policy.rateLimitOnly ? response.status === 429 : TRANSIENT_STATUSES.has(response.status);
+      if (!isTransient || isLast()) return response;
     } catch (error) {
-      if (!TRANSIENT_CODES.has((error as NodeJS.ErrnoException).code ?? '') || isLast()) throw error;
+      if (policy.rateLimitOnly || !TRANSIENT_CODES.has((error as NodeJS.ErrnoException).code ?? '') || isLast())
+        throw error;
     }
     await delay(waitMs, undefined, { signal: policy.signal });
   }

@@ -1,13 +1,12 @@
 import {
+  ApisApi,
   CustomObjectsApi,
   KubernetesObjectApi,
   PatchStrategy,
-  ServerConfiguration,
-  createConfiguration,
   setHeaderOptions,
 } from '@kubernetes/client-node';
 import type { Configuration, KubeConfig, KubernetesObject } from '@kubernetes/client-node';
-import { endedBy, explainedFailure, refusalCode } from '@coffer/kubernetes-api/cluster-access';
+import { clientConfiguration, endedBy, explainedFailure, refusalCode } from '@coffer/kubernetes-api/cluster-access';
 import type { Finding } from './conditions.ts';
 
 const ASK_MS_MAX = 15_000;
@@ -57,10 +56,20 @@ export const refusalBy = (error: unknown, type: string): Finding | undefined =>
 export class Cluster {
   readonly config: KubeConfig;
   readonly #objects: KubernetesObjectApi;
+  #isOpenShift: boolean | undefined;
 
   constructor(config: KubeConfig) {
     this.config = config;
     this.#objects = new KubernetesObjectApi(configurationOf(config));
+  }
+
+  /** By its API groups, which every service account may list. */
+  async isOpenShift(): Promise<boolean> {
+    this.#isOpenShift ??= await this.#ask(async () => {
+      const { groups } = await new ApisApi(configurationOf(this.config)).getAPIVersions();
+      return groups.some(({ name }) => name === 'security.openshift.io');
+    });
+    return this.#isOpenShift;
   }
 
   /** @returns undefined where there is none */
@@ -142,8 +151,4 @@ export class Cluster {
 }
 
 const configurationOf = (config: KubeConfig): Configuration =>
-  createConfiguration({
-    baseServer: new ServerConfiguration(config.getCurrentCluster()?.server ?? '', {}),
-    authMethods: { default: config },
-    middleware: endedBy(() => AbortSignal.timeout(ASK_MS_MAX)).middleware,
-  });
+  clientConfiguration(config, endedBy(() => AbortSignal.timeout(ASK_MS_MAX)).middleware);

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { ConfigError } from '@coffer/config';
 import type { KubernetesAccess, KubernetesConfig, PodRegistration } from '@coffer/config';
-import { missingVariables, ownClusterUrl } from '@coffer/kubernetes-api';
+import { NodeConnection, missingVariables, ownClusterUrl } from '@coffer/kubernetes-api';
 import type { KubernetesConnection, KubernetesSettings } from '@coffer/storage-remote';
 import { textOf } from './database-tls.ts';
 
@@ -45,17 +45,12 @@ function connectionOf(
     throw lacking(config, `${what}: this runs in no pod (${missingVariables(env).join(', ')}): expected address`);
   const text = (name: string, path: string): string => textOf(config.at, `${what}: ${name}`, path).trim();
   const { tokenFile = join(POD_FILES, 'token'), caFile = join(POD_FILES, 'ca.crt') } = config;
-  const connection = {
-    url,
-    namespace: config.namespace ?? (env['VAULT_K8S_NAMESPACE'] || text('namespace', join(POD_FILES, 'namespace'))),
-    token: () => text('token_file', tokenFile),
-    caPem: () => text('tls_ca_file', caFile),
-    requestMsMax,
-  };
+  const namespace = config.namespace ?? (env['VAULT_K8S_NAMESPACE'] || text('namespace', join(POD_FILES, 'namespace')));
+  const access = { url, token: () => text('token_file', tokenFile), caPem: () => text('tls_ca_file', caFile) };
   // What is missing is said at the start.
-  connection.token();
-  connection.caPem();
-  return connection;
+  access.token();
+  access.caPem();
+  return { namespace, requestMsMax, connect: (...rest) => new NodeConnection(access, ...rest) };
 }
 
 const lacking = ({ at }: KubernetesAccess, text: string): ConfigError => new ConfigError(at.file, at.position, text);

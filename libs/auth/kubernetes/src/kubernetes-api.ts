@@ -93,6 +93,14 @@ export class KubernetesApi {
   }
 
   #send(method: 'GET' | 'POST', path: string, token: string, signal: AbortSignal, body?: object): Promise<HttpAnswer> {
-    return this.#server.send({ method, path, token: this.#reviewer ?? token, signal, ...(body && { body }) });
+    // A TokenReview creates nothing.
+    return this.#server.send({
+      method,
+      path,
+      token: this.#reviewer ?? token,
+      signal,
+      idempotent: true,
+      ...(body && { body }),
+    });
   }
 }

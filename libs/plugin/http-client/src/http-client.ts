@@ -48,6 +48,8 @@ export interface HttpRequest {
   readonly body?: string | Uint8Array;
   /** Whether it is safe to repeat. Default: true for `GET` and `HEAD`. */
   readonly idempotent?: boolean;
+  /** Repeats it after status 429 even if it is not idempotent: the server rejects such a request before acting. */
+  readonly retriesRateLimit?: boolean;
   /** For `GET`: follows redirects that keep the scheme, host and port. */
   readonly followsRedirects?: boolean;
   /** Of the client's request: what it gives up is not waited for. */
@@ -105,7 +107,9 @@ export function httpClient(options: HttpClientOptions = {}): HttpClient {
         }
       };
       try {
-        return await withRetries(attempt, { retriesMax: isIdempotent(request) ? retriesMax : 0, timeoutMs, signal });
+        const rateLimitOnly = !isIdempotent(request);
+        const retries = rateLimitOnly && !request.retriesRateLimit ? 0 : retriesMax;
+        return await withRetries(attempt, { retriesMax: retries, rateLimitOnly, timeoutMs, signal });
       } catch (error) {
         throw new RequestError('outside-failed', `${url.host}: ${reasonOf(error, signal, timeoutMs)}`, {
           cause: error,

@@ -2,23 +2,27 @@ import { httpClient } from '@coffer/http-client';
 import type { HttpAnswer, HttpClient } from '@coffer/http-client';
 import type { Clock } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
-
-/** The API server has to answer within it, in milliseconds. */
-const ANSWER_MS_MAX = 10_000;
+import { RETRIES_MAX, TIMEOUT_MS, isInCluster, serverUrl } from './api-address.ts';
 
 export interface ApiRequest {
-  readonly method: 'GET' | 'POST' | 'DELETE';
+  readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   /** From `apiPath`. */
   readonly path: string;
   /** Of the service account that asks. */
   readonly token: string;
+  /** JSON is sent and accepted unless these say otherwise. */
+  readonly headers?: Readonly<Record<string, string>>;
   readonly body?: object;
+  /** Whether to repeat it after any transient failure. Default: true for `GET`. All are repeated after a 429. */
+  readonly idempotent?: boolean;
   readonly signal: AbortSignal;
 }
 
-/** @param host a URL, or `host:port` */
-export const serverUrl = (host: string): string =>
-  (/^https?:\/\//i.test(host) ? host : `https://${host}`).replace(/\/+$/, '');
+export interface ApiLimits {
+  /** For one call, retries included. */
+  readonly timeoutMs: number;
+  readonly answerBytesMax?: number;
+}
 
 /** The API server of a cluster. */
 export class ApiServer {
@@ -32,46 +36,49 @@ export class ApiServer {
   }
 
   /** Any status is an answer. @throws RequestError `outside-failed` where there is none */
-  send({ method, path, token, body, signal }: ApiRequest): Promise<HttpAnswer> {
+  send({ path, token, headers, body, ...request }: ApiRequest): Promise<HttpAnswer> {
     return this.#http.send({
+      ...request,
       url: this.#url + path,
-      method,
       headers: {
         authorization: `Bearer ${token}`,
         accept: 'application/json',
         ...(body && { 'content-type': 'application/json' }),
+        ...headers,
       },
       ...(body && { body: JSON.stringify(body) }),
-      signal,
+      retriesRateLimit: true,
     });
   }
 }
 
-/** The API servers that a mount asks. Connections are kept for the next request, until there is another authority. */
+/** The API servers that one caller asks. Connections are kept for the next request, until there is another CA. */
 export class ApiServers {
   readonly #clock: Clock;
-  #client: { readonly caPem: string; readonly http: HttpClient } | undefined;
+  readonly #limits: ApiLimits;
+  #client: { readonly caPem: string; readonly direct: boolean; readonly http: HttpClient } | undefined;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, limits: ApiLimits = { timeoutMs: TIMEOUT_MS }) {
     this.#clock = clock;
+    this.#limits = limits;
   }
 
   /** @param caPem authorities that the server may have; '' for those of the system */
   at(host: string, caPem: string): ApiServer {
-    return new ApiServer(this.#clientFor(caPem), host);
+    return new ApiServer(this.#clientFor(caPem, isInCluster(host, process.env)), host);
   }
 
   close(): void {
     this.#client?.http.close();
   }
 
-  #clientFor(caPem: string): HttpClient {
-    if (this.#client?.caPem === caPem) return this.#client.http;
+  #clientFor(caPem: string, direct: boolean): HttpClient {
     const former = this.#client;
+    if (former?.caPem === caPem && former.direct === direct) return former.http;
+    const http = httpClient({ ...this.#limits, caPem, direct, retriesMax: RETRIES_MAX });
     // Requests under way end before it does.
-    if (former) this.#clock.after(ANSWER_MS_MAX, () => former.http.close());
-    const http = httpClient({ caPem, timeoutMs: ANSWER_MS_MAX });
-    this.#client = { caPem, http };
+    if (former) this.#clock.after(this.#limits.timeoutMs, () => former.http.close());
+    this.#client = { caPem, direct, http };
     return http;
   }
 }

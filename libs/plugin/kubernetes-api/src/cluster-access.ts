@@ -1,6 +1,9 @@
-import { ApiException, KubeConfig, Observable } from '@kubernetes/client-node';
-import type { ConfigurationOptions, ObservableMiddleware } from '@kubernetes/client-node';
+import { ApiException, Observable } from '@kubernetes/client-node';
+import type { ConfigurationOptions, KubeConfig, ObservableMiddleware } from '@kubernetes/client-node';
 import { reasonOf } from '@coffer/kernel';
+import { OutboundKubeConfig } from './outbound-kube-config.ts';
+
+export { clientConfiguration } from './outbound-kube-config.ts';
 
 const SAID_LENGTH_MAX = 300;
 const FORBIDDEN =
@@ -12,7 +15,7 @@ const FORBIDDEN =
  * @throws Error without what a malformed file holds: keys, perhaps
  */
 export function clusterAccess(kubeconfig?: string): KubeConfig {
-  const config = new KubeConfig();
+  const config = new OutboundKubeConfig();
   try {
     if (kubeconfig === undefined) config.loadFromDefault();
     else config.loadFromFile(kubeconfig);

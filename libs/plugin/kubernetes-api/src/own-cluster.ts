@@ -1,5 +1,5 @@
 import type { NodeIdentity } from '@coffer/sdk';
-import { serverUrl } from './api-server.ts';
+import { serverUrl } from './api-address.ts';
 
 /** What Kubernetes tells each pod of the API server of its cluster. */
 const NAMES = ['KUBERNETES_SERVICE_HOST', 'KUBERNETES_SERVICE_PORT_HTTPS'] as const;

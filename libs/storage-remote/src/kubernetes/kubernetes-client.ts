@@ -1,21 +1,31 @@
 import type { Clock, Log } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
 import { closedError } from '../closed-error.ts';
-import { HttpTransport } from '../http/http-transport.ts';
-import type { HttpAnswer, HttpQuestion } from '../http/http-transport.ts';
 import { parseStored } from '../node/feed.codec.ts';
 import { Unreachable } from '../remote-store.ts';
 import { missingRole } from './missing-role.ts';
 
+interface Call {
+  readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: object;
+}
+
+/** Sends authenticated JSON requests to an API server: the `NodeConnection` of `@coffer/kubernetes-api`. */
+export interface KubernetesTransport {
+  /** Any status is a response. */
+  send(request: Call & { readonly path: string; readonly signal: AbortSignal }): Promise<{
+    readonly status: number;
+    readonly headers: { readonly date?: string | undefined };
+    readonly body: Uint8Array;
+  }>;
+  close(): void;
+}
+
 export interface KubernetesConnection {
-  /** Of the API server, e.g. `https://10.0.0.1:443`. */
-  readonly url: string;
   readonly namespace: string;
-  /** Of a service account. Secret. Asked for each request: Kubernetes replaces it every hour. */
-  readonly token: () => string;
-  /** In PEM; left out: the system's authorities. Asked for each new connection. */
-  readonly caPem?: () => string;
   readonly requestMsMax: number;
+  readonly connect: (timeoutMs: number, clock: Clock, log: Log) => KubernetesTransport;
 }
 
 /** What is used of an object. */
@@ -49,18 +59,21 @@ const NOT_ALLOWED: ReadonlySet<number> = new Set([401, 403]);
 /** Asked again: what changed meanwhile, a namespace that is missing, too many requests, the server's own faults. */
 const isPassing = (status: number): boolean => [NOT_FOUND, CONFLICT, 429].includes(status) || status >= 500;
 
-/** A client of the few calls of Kubernetes' API that this program makes for its storage and its pods. */
+interface CallResult {
+  readonly status: number;
+  readonly text: string;
+}
+
+/** The objects that this program uses for its storage and its pods, with failures as storage errors. */
 export class KubernetesClient {
   readonly namespace: string;
-  readonly #settings: KubernetesConnection;
-  readonly #transport: HttpTransport;
+  readonly #transport: KubernetesTransport;
+  readonly #closed = new AbortController();
   #dateMs = Number.NaN;
 
-  constructor(settings: KubernetesConnection, clock: Clock, log: Log) {
-    const { caPem, namespace } = settings;
+  constructor({ namespace, requestMsMax, connect }: KubernetesConnection, clock: Clock, log: Log) {
     this.namespace = namespace;
-    this.#settings = settings;
-    this.#transport = new HttpTransport('Kubernetes', () => (caPem ? { ca: caPem() } : {}), clock, log);
+    this.#transport = connect(requestMsMax, clock, log);
   }
 
   /** @returns undefined where there is none */
@@ -81,15 +94,15 @@ export class KubernetesClient {
 
   /** @returns undefined where there is one of that name @throws Unreachable also where the API had another conflict */
   create<T extends KubernetesObject>(kind: ObjectKind, object: T): Promise<T | undefined> {
-    return this.#write({ method: 'POST', body: JSON.stringify(object) }, kind, '');
+    return this.#write({ method: 'POST', body: object }, kind, '');
   }
 
   /** @returns undefined where it is not any more as `resourceVersion` says */
   replace<T extends KubernetesObject>(kind: ObjectKind, object: T): Promise<T | undefined> {
-    return this.#write({ method: 'PUT', body: JSON.stringify(object) }, kind, object.metadata.name);
+    return this.#write({ method: 'PUT', body: object }, kind, object.metadata.name);
   }
 
-  async #write<T>(question: HttpQuestion, kind: ObjectKind, name: string): Promise<T | undefined> {
+  async #write<T>(question: Call, kind: ObjectKind, name: string): Promise<T | undefined> {
     const { status, text } = await this.#ask(question, kind, name);
     return status === CONFLICT || status === NOT_FOUND ? undefined : (JSON.parse(text) as T);
   }
@@ -97,7 +110,7 @@ export class KubernetesClient {
   /** Changes what is named and leaves the rest (RFC 7396). */
   async change(kind: ObjectKind, name: string, fields: object): Promise<void> {
     const headers = { 'content-type': 'application/merge-patch+json' };
-    const { status } = await this.#ask({ method: 'PATCH', headers, body: JSON.stringify(fields) }, kind, name);
+    const { status } = await this.#ask({ method: 'PATCH', headers, body: fields }, kind, name);
     if (status === NOT_FOUND)
       throw new StorageError('disk', `there is no ${name} among the ${kind} of ${this.namespace}`);
   }
@@ -129,26 +142,25 @@ export class KubernetesClient {
     return this.#dateMs + 500;
   }
 
-  async #ask(question: HttpQuestion, kind: ObjectKind, name: string, query = ''): Promise<HttpAnswer> {
-    if (this.#transport.closed) throw closedError();
-    const { url, token, requestMsMax } = this.#settings;
+  async #ask(question: Call, kind: ObjectKind, name: string, query = ''): Promise<CallResult> {
     const folder = `${GROUPS[kind]}/namespaces/${encodeURIComponent(this.namespace)}/${kind}`;
-    const headers = {
-      authorization: `Bearer ${token()}`,
-      'content-type': 'application/json',
-      accept: 'application/json',
-      ...question.headers,
-      ...(question.body === undefined ? {} : { 'content-length': String(Buffer.byteLength(question.body)) }),
-    };
-    const target = new URL(`${folder}${name === '' ? '' : `/${name}`}${query}`, url);
-    const answer = await this.#transport.ask(target, { ...question, headers }, requestMsMax);
-    this.#dateMs = Date.parse(answer.headers.date ?? '');
+    const path = `${folder}${name === '' ? '' : `/${name}`}${query}`;
+    const { signal } = this.#closed;
+    if (signal.aborted) throw closedError();
+    const { status, headers, body } = await this.#transport
+      .send({ ...question, path, signal })
+      .catch((cause: unknown) => {
+        if (signal.aborted) throw closedError();
+        throw new Unreachable(`Kubernetes cannot be reached: ${(cause as Error).message}`, { cause });
+      });
+    this.#dateMs = Date.parse(headers.date ?? '');
+    const answer = { status, text: new TextDecoder().decode(body) };
     this.#refuse(answer, question.method, kind);
     return answer;
   }
 
   /** @throws Unreachable where it may be otherwise later, StorageError where the API refused for good */
-  #refuse({ status, text }: HttpAnswer, method: HttpQuestion['method'], kind: ObjectKind): void {
+  #refuse({ status, text }: CallResult, method: Call['method'], kind: ObjectKind): void {
     if (status < 300) return;
     const { message: said = 'no reason', reason } = readStatus(text);
     if (isAnswer(status, method, reason)) return;
@@ -161,6 +173,7 @@ export class KubernetesClient {
   }
 
   close(): void {
+    this.#closed.abort();
     this.#transport.close();
   }
 }
@@ -169,7 +182,7 @@ export class KubernetesClient {
  * Whether callers reckon with it. A conflict alone does not say that an object is there: a quota that changed at that
  * moment is one, too.
  */
-function isAnswer(status: number, method: HttpQuestion['method'], reason: string | undefined): boolean {
+function isAnswer(status: number, method: Call['method'], reason: string | undefined): boolean {
   if (method === 'POST') return status === CONFLICT && reason === 'AlreadyExists';
   return status === NOT_FOUND || (status === CONFLICT && method === 'PUT');
 }

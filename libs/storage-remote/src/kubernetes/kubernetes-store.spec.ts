@@ -1,6 +1,7 @@
 import { silentLog, systemClock } from '@coffer/kernel';
 import type { Group, RemoteStore } from '../remote-store.ts';
 import { KubernetesClient } from './kubernetes-client.ts';
+import type { KubernetesTransport } from './kubernetes-client.ts';
 import { kubernetesStore } from './open-kubernetes.ts';
 import { SecretsApi } from './secrets-api.fixture.ts';
 
@@ -18,7 +19,14 @@ afterEach(async () => {
   api.close();
 });
 
-const connection = () => ({ url, namespace: 'default', token: () => 't', requestMsMax: 60_000 });
+const transport: KubernetesTransport = {
+  async send({ method, path, body }) {
+    const response = await fetch(url + path, { method, body: body ? JSON.stringify(body) : null });
+    return { status: response.status, headers: {}, body: await response.bytes() };
+  },
+  close: () => undefined,
+};
+const connection = () => ({ namespace: 'default', requestMsMax: 60_000, connect: () => transport });
 
 async function open(): Promise<RemoteStore> {
   const store = kubernetesStore({ ...connection(), path: 'x' }, systemClock, silentLog);

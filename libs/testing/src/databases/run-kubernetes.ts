@@ -109,6 +109,8 @@ export async function runKubernetes(options: KubernetesOptions = {}): Promise<Ru
       command: [
         join(programs, 'kube-apiserver'),
         ...[`--etcd-servers=${etcd.url}`, `--secure-port=${String(port)}`, `--bind-address=${address}`],
+        // Without it, the server needs a default route.
+        `--advertise-address=${address}`,
         `--tls-cert-file=${file('api.pem', own.certPem)}`,
         `--tls-private-key-file=${file('api.key', own.keyPem)}`,
         '--service-account-issuer=https://kubernetes.default.svc',
