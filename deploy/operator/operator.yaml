@@ -49,7 +49,8 @@ spec:
     metadata: { labels: { app: coffer-operator } }
     spec:
       serviceAccountName: coffer-operator
-      securityContext: { runAsNonRoot: true, runAsUser: 65534, seccompProfile: { type: RuntimeDefault } }
+      # The user is that of the image, or the one that OpenShift assigns.
+      securityContext: { runAsNonRoot: true, seccompProfile: { type: RuntimeDefault } }
       containers:
         - name: operator
           image: coffer:0.3.0

@@ -1,14 +1,17 @@
-/** Logins of service accounts against a real API server of Kubernetes. There are no pods: the server gives out tokens all the same. */
+/** The auth method and the secrets engine against a real API server of Kubernetes. There are no pods: the server gives out tokens all the same. */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { kubernetesPrograms, runKubernetes } from '../../libs/testing/dist/databases/index.js';
+import { parse } from 'yaml';
+import { runKubernetes } from '../../libs/testing/dist/databases/index.js';
 import { call, startDevServer } from '../cluster.mjs';
-import { eventually } from '../program.mjs';
+import { eventually, root } from '../program.mjs';
 
 const RBAC = 'rbac.authorization.k8s.io';
-const skip = kubernetesPrograms() ? false : 'Kubernetes is installed by micromamba, which is not there';
+const NO_SOURCE = { service_account_name: '', kubernetes_role_name: '', generated_role_rules: '' };
 
-describe('a real Kubernetes', { skip }, () => {
+describe('a real Kubernetes', () => {
   let cluster;
   let server;
 
@@ -93,6 +96,67 @@ describe('a real Kubernetes', { skip }, () => {
     await makeAccount('shop', 'app');
     assert.equal((await renew()).status, 403);
     assert.equal((await login(await tokenOf('shop', 'app', ['vault']))).status, 200);
+  });
+
+  describe('with the secrets engine', () => {
+    const PODS = '/api/v1/namespaces/shop/pods';
+    const reads = [{ apiGroups: [''], resources: ['pods'], verbs: ['list'] }];
+    const statusFor = async (token, path) => (await cluster.ask('GET', path, { token })).status;
+    const namesOf = async (path) => (await cluster.ask('GET', path)).body.items.map(({ metadata }) => metadata.name);
+    const FOLDERS = [`/apis/${RBAC}/v1/namespaces/shop/roles`, `/apis/${RBAC}/v1/namespaces/shop/rolebindings`];
+    const objects = async () => Promise.all([...FOLDERS, '/api/v1/namespaces/shop/serviceaccounts'].map(namesOf));
+
+    before(async () => {
+      const manual = readFileSync(join(root, 'docs/kubernetes-tokens.md'), 'utf8');
+      const { rules } = parse(/```yaml\n(.*?)```/s.exec(manual)[1]);
+      // The manual adds this for selectors.
+      rules.push({ apiGroups: [''], resources: ['namespaces'], verbs: ['get'] });
+      await made(`/apis/${RBAC}/v1/clusterroles`, { metadata: { name: 'issues-tokens' }, rules });
+      await made(`/apis/${RBAC}/v1/clusterroles`, { metadata: { name: 'lists-pods' }, rules: reads });
+      await makeAccount('default', 'engine');
+      await makeAccount('shop', 'existing');
+      await bind('issues-tokens', 'engine');
+      await ask('sys/mounts/kubernetes', { type: 'kubernetes' });
+      const service_account_jwt = await tokenOf('default', 'engine');
+      const config = { kubernetes_host: cluster.url, kubernetes_ca_cert: cluster.caPem, service_account_jwt };
+      assert.equal((await ask('kubernetes/config', config)).status, 204);
+    });
+
+    async function credentialsBy(role) {
+      const allowed_kubernetes_namespace_selector = '{"matchLabels":{"team":"web"}}';
+      await ask('kubernetes/roles/r', { allowed_kubernetes_namespace_selector, ...NO_SOURCE, ...role });
+      return eventually('the engine has its rights', async () => {
+        const { status, body } = await ask('kubernetes/creds/r', { kubernetes_namespace: 'shop', ttl: '10m' });
+        assert.equal(status, 200, JSON.stringify(body));
+        return body;
+      });
+    }
+
+    for (const [name, role] of Object.entries({
+      'generated rules': { generated_role_rules: JSON.stringify({ rules: reads }) },
+      'an existing ClusterRole': { kubernetes_role_name: 'lists-pods', kubernetes_role_type: 'ClusterRole' },
+    }))
+      it(`issues a token with ${name}, by the rights that the manual names, and revokes all it created`, async () => {
+        const former = await objects();
+        const { data, lease_id } = await credentialsBy(role);
+        const token = data.service_account_token;
+        await eventually('the token lists pods', async () => (await statusFor(token, PODS)) === 200);
+        assert.equal(await statusFor(token, '/api/v1/namespaces/shop/secrets'), 403);
+        assert.equal(await statusFor(token, '/api/v1/namespaces/default/pods'), 403);
+        assert.equal((await ask('sys/leases/revoke', { lease_id, sync: true })).status, 204);
+        assert.deepEqual(await objects(), former);
+        await eventually('the token has no access', async () => (await statusFor(token, PODS)) !== 200);
+      });
+
+    it('issues a token of an existing service account, and leaves the account', async () => {
+      const { data, lease_id } = await credentialsBy({ service_account_name: 'existing' });
+      const review = await made('/apis/authentication.k8s.io/v1/tokenreviews', {
+        spec: { token: data.service_account_token },
+      });
+      assert.equal(review.status.user.username, 'system:serviceaccount:shop:existing');
+      assert.equal((await ask('sys/leases/revoke', { lease_id, sync: true })).status, 204);
+      assert.ok((await objects())[2].includes('existing'));
+    });
   });
 
   it('says so when the API server is away, and serves all else', async () => {

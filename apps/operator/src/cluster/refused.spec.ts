@@ -23,6 +23,7 @@ function refusing(refused: string, spec: object) {
         /^(VaultService|SyncedSecret)$/.test(kind) ? { metadata: { ...PLACE, uid: '1' }, spec } : undefined,
       ),
     list: () => Promise.resolve([]),
+    isOpenShift: () => Promise.resolve(false),
     make: () => Promise.resolve({}),
     apply: ({ kind = '' }: KubernetesObject) => {
       if (kind === refused)

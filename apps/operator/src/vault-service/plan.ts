@@ -44,15 +44,13 @@ const VAULT_VERSION_MAX = '1.21.999';
 /** The user `nobody`. */
 const NOBODY = 65534;
 /** What a namespace lets in that enforces the standard `restricted` of Kubernetes. */
-const RESTRICTED = {
-  runAsNonRoot: true,
-  runAsUser: NOBODY,
-  fsGroup: NOBODY,
-  seccompProfile: { type: 'RuntimeDefault' },
-};
+const RESTRICTED = { runAsNonRoot: true, seccompProfile: { type: 'RuntimeDefault' } };
 
-/** @throws PlanError */
-export function readPlan(spec: VaultServiceSpec, own: OwnImage): Plan {
+/**
+ * @param assignsIds whether the cluster gives pods their user and group, and rejects others, as OpenShift does
+ * @throws PlanError
+ */
+export function readPlan(spec: VaultServiceSpec, own: OwnImage, assignsIds = false): Plan {
   const { nodes = 1, pod = {}, TLS, configMapName, backup } = spec;
   const { vault, ...resources } = pod.resources ?? {};
   const { serverSecret, clientSecret } = TLS?.static ?? {};
@@ -65,7 +63,11 @@ export function readPlan(spec: VaultServiceSpec, own: OwnImage): Plan {
     nodes,
     image: imageOf(spec, own),
     resources: vault ?? resources,
-    securityContext: { ...RESTRICTED, ...pod.securityContext },
+    securityContext: {
+      ...RESTRICTED,
+      ...(assignsIds ? {} : { runAsUser: NOBODY, fsGroup: NOBODY }),
+      ...pod.securityContext,
+    },
     tls: serverSecret ? { serverSecret, clientSecret } : undefined,
     storage,
     configMapName,

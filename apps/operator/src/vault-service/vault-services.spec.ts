@@ -52,6 +52,7 @@ class World {
     const cluster = {
       read: ({ kind }: Kind, { name }: Place) => Promise.resolve(this.objects.get(`${kind}/${name}`)),
       list: () => Promise.resolve(this.pods),
+      isOpenShift: () => Promise.resolve(false),
       make: keep,
       apply: keep,
       remove: (_: Kind, { name }: Place) => Promise.resolve(this.removed.push(name)),
