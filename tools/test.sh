@@ -24,6 +24,7 @@ install_programs() {
   [ -x /usr/sbin/samba ] && [ -d /usr/share/samba/setup ] || missing+=(samba samba-ad-provision samba-dsdb-modules samba-vfs-modules)
   # a forward proxy
   command -v tinyproxy >/dev/null || missing+=(tinyproxy-bin)
+  compgen -G '/usr/lib/*/libnss_wrapper.so' >/dev/null || missing+=(libnss-wrapper)
   command -v mariadb-install-db >/dev/null || missing+=(mariadb-server)
   command -v redis-server >/dev/null || missing+=(redis-server)
   command -v influxd >/dev/null || missing+=(influxdb)

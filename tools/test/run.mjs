@@ -93,7 +93,14 @@ function exitOf({ args, limitSeconds }, log) {
   const child = spawn(process.execPath, args, {
     cwd: root,
     // Many programs of tests are written in Go: with more room they collect garbage less often, a tenth of their work.
-    env: { GOGC: '400', ...process.env, FORCE_COLOR: '0', COFFER_TEST_SHARED: shared },
+    // No AWS client of a test may ask a metadata address.
+    env: {
+      GOGC: '400',
+      ...process.env,
+      AWS_EC2_METADATA_DISABLED: 'true',
+      FORCE_COLOR: '0',
+      COFFER_TEST_SHARED: shared,
+    },
     stdio: ['ignore', output, output],
     detached: true,
   });

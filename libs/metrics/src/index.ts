@@ -6,8 +6,6 @@ export type { MetricDeclaration } from './metric-list.ts';
 export { DEFAULT_METRICS, Metrics } from './metrics.ts';
 export type { MetricsOptions } from './metrics.ts';
 export { metricsJson } from './metrics-json.ts';
-export { otlpMetrics, otlpTraces } from './otlp-json.ts';
-export type { Resource, Span } from './otlp-json.ts';
 export { prometheusText } from './prometheus-text.ts';
 export { gauge, total } from './reading.ts';
 export type { Reading } from './reading.ts';

@@ -91,7 +91,7 @@ async function sendMetrics(kind: AgentKind, { telemetry }: AgentConfig, { log, m
     return;
   // Few agents have a collector, and the others need not hold its client.
   const { sendFigures } = await import('@coffer/server/send-figures');
-  sendFigures(telemetry, `coffer-${kind}`, () => metrics.figures(), log.named('telemetry'));
+  await sendFigures(telemetry, `coffer-${kind}`, () => metrics.figures(), log.named('telemetry'));
 }
 
 /** Flags come before the environment, and that before the files. */

@@ -5,6 +5,7 @@ import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { writeAnew } from '../process/private-files.ts';
 import { auditPlaces } from '../settings/audit-places.ts';
 import { lockoutSettings } from '../settings/lockout-settings.ts';
+import { telemetrySettings } from '../settings/telemetry-settings.ts';
 import {
   BODY_BYTES_MAX,
   BODY_TIMEOUT_MS,
@@ -40,6 +41,7 @@ export interface DevOptions {
 export function devSettings(options: DevOptions): ServerSettings {
   const { host, port, tls, kept } = options;
   const scheme = tls ? 'https' : 'http';
+  const cautions = [...(options.warnings ?? [])];
   const listener: ListenerSettings = {
     listener: {
       host,
@@ -82,7 +84,8 @@ export function devSettings(options: DevOptions): ServerSettings {
       listeners: [{ type: 'tcp', config: { address: `${host}:${String(port)}` } }],
     },
     notes: [],
-    cautions: options.warnings ?? [],
+    ...telemetrySettings(undefined, process.env, (caution) => cautions.push(caution)),
+    cautions,
   };
 }
 

@@ -77,7 +77,7 @@ export function loadSettings(flags: LoadFlags, env: Environment = process.env): 
     namespacesUseNodeIdentity: config.namespacesUseNodeIdentity ?? false,
     irrevocableLeaseSecondsMax: config.irrevocableLeaseSecondsMax,
     userLockout: lockoutSettings(config.userLockout, env),
-    ...telemetrySettings(config.telemetry, env),
+    ...telemetrySettings(config.telemetry, env, (caution) => cautions.push(caution)),
     ui: switchOf(env, 'UI') ?? config.ui,
     seeds: config.seeds,
     sanitized: sanitized(config, addresses.apiAddress, addresses.clusterAddress),

@@ -2,26 +2,21 @@ import { allowsMetric } from '@coffer/config';
 import type { TelemetryConfig } from '@coffer/config';
 import type { MetricsOptions } from '@coffer/metrics';
 import type { StatsdReceiver } from '../telemetry/statsd-sender.ts';
+import { otlpSettings } from './otlp-settings.ts';
 import { splitAddress } from './server-flags.ts';
 import type { ServerSettings } from './settings.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** What is measured and who is told. The environment names a collector of OpenTelemetry where no file does. */
+/** What is measured, and the collectors that it is sent to. @param warn is called for variables that are ignored */
 export function telemetrySettings(
   config: TelemetryConfig | undefined,
   env: Environment,
+  warn: (text: string) => void,
 ): Pick<ServerSettings, 'metrics' | 'receivers'> {
-  const endpoint = config?.otlpEndpoint ?? env.OTEL_EXPORTER_OTLP_ENDPOINT?.replace(/\/+$/, '');
-  const statsd = config ? statsdReceivers(config) : [];
-  const serviceName = env.OTEL_SERVICE_NAME || 'coffer';
   return {
     ...(config ? { metrics: metricsOptions(config) } : {}),
-    receivers: {
-      statsd,
-      serviceName,
-      ...(endpoint ? { otlp: { endpoint, headers: config?.otlpHeaders ?? {} } } : {}),
-    },
+    receivers: { statsd: config ? statsdReceivers(config) : [], otlp: otlpSettings(config, env, warn) },
   };
 }
 

@@ -1,30 +1,28 @@
-import { hostname } from 'node:os';
 import { Inject, Injectable } from '@nestjs/common';
-import type { OnApplicationShutdown } from '@nestjs/common';
+import type { OnApplicationShutdown, OnModuleInit } from '@nestjs/common';
 import { prefixOf } from '@coffer/core-api';
 import type { AnsweredRequest, RequestObserver } from '@coffer/core-pipeline';
 import { statusLabels } from '@coffer/gateway';
-import { systemClock, systemRandom } from '@coffer/kernel';
+import { systemClock } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import { Metrics } from '@coffer/metrics';
 import { CofferNode, timeLeads, watchGarbage } from '@coffer/node';
-import { VERSION } from '@coffer/node/version';
 import { ERRORS } from '@coffer/sdk';
 import { LOG } from '../logging/logging.module.ts';
 import { SETTINGS } from '../settings/settings.ts';
 import type { ServerSettings } from '../settings/settings.ts';
 import { STORE } from '../storage/store.ts';
 import type { Store } from '../storage/store.ts';
-import { OtlpSender } from './otlp-sender.ts';
-import { spanOf } from './request-span.ts';
+import type { OpenTelemetry } from './otlp/open-telemetry.ts';
 import { StatsdSender } from './statsd-sender.ts';
 
 /** Times requests, and sends what is measured to the collectors that are configured. */
 @Injectable()
-export class Telemetry implements RequestObserver, OnApplicationShutdown {
+export class Telemetry implements RequestObserver, OnModuleInit, OnApplicationShutdown {
   readonly #metrics: Metrics;
-  readonly #otlp: OtlpSender | undefined;
   readonly #ends: (() => void)[];
+  readonly #startOtlp: () => Promise<OpenTelemetry | undefined>;
+  #otlp: OpenTelemetry | undefined;
 
   constructor(
     @Inject(SETTINGS) { receivers, apiAddress }: ServerSettings,
@@ -43,16 +41,16 @@ export class Telemetry implements RequestObserver, OnApplicationShutdown {
       const sender = new StatsdSender(receiver, metrics, figures, systemClock, own);
       this.#ends.push(() => sender.close());
     }
-    if (!receivers?.otlp) return;
-    const resource = (): Readonly<Record<string, string>> => ({
-      'service.name': receivers.serviceName,
-      'service.version': VERSION,
-      'host.name': hostname(),
-      'service.instance.id': apiAddress,
-    });
-    const sender = new OtlpSender(receivers.otlp, resource, figures, systemClock, own);
-    this.#otlp = sender;
-    this.#ends.push(() => sender.close());
+    this.#startOtlp = async () => {
+      if (!receivers?.otlp) return undefined;
+      const { startOpenTelemetry } = await import('./otlp/open-telemetry.ts');
+      const attributes = { 'service.name': 'coffer', 'service.instance.id': apiAddress };
+      return startOpenTelemetry(receivers.otlp, attributes, figures, own);
+    };
+  }
+
+  async onModuleInit(): Promise<void> {
+    this.#otlp = await this.#startOtlp();
   }
 
   answered(answered: AnsweredRequest): void {
@@ -62,10 +60,11 @@ export class Telemetry implements RequestObserver, OnApplicationShutdown {
       const path = mount.namespace.path + prefixOf(mount);
       this.#metrics.took('route.{operation}.{mount}', tookMs, { operation, mount: path });
     }
-    this.#otlp?.span(spanOf(answered, systemClock.nowMs(), systemRandom));
+    this.#otlp?.recordRequest(answered);
   }
 
-  onApplicationShutdown(): void {
+  async onApplicationShutdown(): Promise<void> {
+    await this.#otlp?.shutdown();
     for (const end of this.#ends) end();
   }
 }

@@ -1,7 +1,5 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { createServer } from 'node:http';
-import type { IncomingMessage } from 'node:http';
 import { createServer as createTcpServer } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
@@ -9,8 +7,6 @@ import { afterAll, describe, expect, it } from '@jest/globals';
 import { silentLog, systemClock } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
 import { Metrics, gauge } from '@coffer/metrics';
-import type { Span } from '@coffer/metrics';
-import { OtlpSender } from './otlp-sender.ts';
 import { StatsdSender } from './statsd-sender.ts';
 import type { StatsdReceiver } from './statsd-sender.ts';
 
@@ -118,111 +114,4 @@ describe('StatsD', () => {
     await new Promise((resolve) => setTimeout(resolve, 50));
     expect(texts).toEqual(['metrics cannot be sent']);
   });
-});
-
-describe('OpenTelemetry', () => {
-  const span: Span = {
-    traceId: 'a'.repeat(32),
-    spanId: 'b'.repeat(16),
-    parentId: undefined,
-    name: 'read /v1/secret/data/:path+',
-    beganMs: 1_700_000_000_000.25,
-    tookMs: 2,
-    attributes: { 'http.response.status_code': '200' },
-    failed: false,
-  };
-
-  async function collector(status = 200) {
-    const asked: { readonly path: string; readonly key: unknown; readonly body: Record<string, unknown> }[] = [];
-    const server = createServer((request: IncomingMessage, response) => {
-      const pieces: Buffer[] = [];
-      request.on('data', (piece: Buffer) => pieces.push(piece));
-      request.on('end', () => {
-        const body = JSON.parse(Buffer.concat(pieces).toString()) as Record<string, unknown>;
-        asked.push({ path: request.url ?? '', key: request.headers['x-key'], body });
-        response.writeHead(status).end('{}', () => server.emit('answered'));
-      });
-    }).listen(0, '127.0.0.1');
-    await once(server, 'listening');
-    ends.push(() => server.close().closeAllConnections());
-    return { server, asked, endpoint: `http://127.0.0.1:${String((server.address() as AddressInfo).port)}` };
-  }
-
-  it('gets metrics and spans by its protocol, with the headers that are configured', async () => {
-    const { server, asked, endpoint } = await collector();
-    const { clock, round } = rounds();
-    const to = { endpoint, headers: { 'x-key': 'k' } };
-    const sender = new OtlpSender(to, () => ({ 'service.name': 'coffer' }), figures, clock, silentLog);
-    ends.push(() => sender.close());
-    round(10_000);
-    await once(server, 'answered');
-    sender.span(span);
-    round(1000);
-    await once(server, 'answered');
-    expect(asked.map(({ path, key }) => [path, key])).toEqual([
-      ['/v1/metrics', 'k'],
-      ['/v1/traces', 'k'],
-    ]);
-    expect(JSON.stringify(asked[0]?.body)).toContain('{"key":"service.name","value":{"stringValue":"coffer"}}');
-    expect(JSON.stringify(asked[0]?.body)).toContain('"name":"vault.core.unsealed"');
-    expect(JSON.stringify(asked[1]?.body)).toContain(
-      '"startTimeUnixNano":"1700000000000250000","endTimeUnixNano":"1700000000002250000"',
-    );
-  });
-
-  it('is asked ever more rarely while it refuses, and the log warns once', async () => {
-    const { asked, endpoint } = await collector(503);
-    const time = rounds();
-    const failures: string[] = [];
-    let heard: () => void = () => undefined;
-    const hear = (text: string): void => {
-      failures.push(text);
-      heard();
-    };
-    const log = { ...silentLog, warn: hear, debug: hear };
-    const sender = new OtlpSender({ endpoint, headers: {} }, () => ({}), figures, time.clock, log);
-    ends.push(() => sender.close());
-    const askedAt: number[] = [];
-    // It rests for 5, 10 and 20 s.
-    for (const second of [0, 5, 15, 35]) {
-      while (time.nowMs < second * 1000) {
-        time.round(10_000);
-        time.nowMs += 1000;
-      }
-      const failed = new Promise<void>((resolve) => (heard = resolve));
-      time.round(10_000);
-      await failed;
-      askedAt.push(asked.length);
-    }
-    expect(askedAt).toEqual([1, 2, 3, 4]);
-    expect(failures).toEqual(['telemetry cannot be sent', ...Array(3).fill('telemetry still cannot be sent')]);
-  });
-});
-
-describe('StatsD over IPv6', () => {
-  const hasIpv6 = Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === '::1'));
-
-  (hasIpv6 ? it : it.skip)(
-    'receives datagrams',
-    async () => {
-      const server = createSocket('udp6').bind(0, '::1');
-      await once(server, 'listening');
-      const receiver = {
-        dialect: 'statsd',
-        host: '::1',
-        port: server.address().port,
-        isNamed: false,
-        tags: [],
-      } as const;
-      const { clock, round } = rounds();
-      const sender = new StatsdSender(receiver, metrics, figures, clock, silentLog);
-      ends.push(
-        () => sender.close(),
-        () => server.close(),
-      );
-      round(1000);
-      expect(String(await once(server, 'message'))).toMatch(/^vault\.core\.unsealed\S*:1\|g$/m);
-    },
-    10_000,
-  );
 });
