@@ -36,6 +36,7 @@ const PACKAGES = [
   'pg',
   'pg-protocol',
   'jose',
+  '@grpc/grpc-js',
   '@aws-sdk/*',
   '@kubernetes/client-node',
   'google-auth-library',

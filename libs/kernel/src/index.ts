@@ -37,7 +37,6 @@ export * from './normalize-pem.ts';
 export * from './once-for-each.ts';
 export * from './own-curve.ts';
 export * from './parse-url.ts';
-export * from './protobuf-message.ts';
 export * from './random.ts';
 export * from './secret.ts';
 export * from './reason-of.ts';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { jest } from '@jest/globals';
 import { AbstractLevel } from 'abstract-level';
-import { ClassicLevel } from 'classic-level';
+import { Level } from 'level';
 import type { Entry } from 'raft-ts';
 import { replayLocally } from '../host/storage/replay.ts';
 import { LevelDisk } from './level-disk.ts';
@@ -24,7 +24,7 @@ const entryOf = (data: Uint8Array, at: number): Entry => ({ kind: 'data', index:
 
 /** What all chained batches have in common. */
 async function chainedBatches(): Promise<{ write(options?: object): Promise<void> }> {
-  const raw = new ClassicLevel<string, Uint8Array>(join(folder, 'other'));
+  const raw = new Level<string, Uint8Array>(join(folder, 'other'));
   await raw.open();
   const chained = Object.getPrototypeOf(Object.getPrototypeOf(raw.batch())) as Awaited<
     ReturnType<typeof chainedBatches>

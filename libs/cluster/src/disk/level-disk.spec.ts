@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ClassicLevel } from 'classic-level';
+import { Level } from 'level';
 import type { Entry } from 'raft-ts';
 import { LevelDisk } from './level-disk.ts';
 import { NO_MEMBERS, type Members } from './members.ts';
@@ -52,7 +52,7 @@ describe('states', () => {
     put('a');
     await disk.commit({ entries: entries(1, 1) });
     await disk.close();
-    const db = new ClassicLevel<string, Uint8Array>(folder, { valueEncoding: 'view' });
+    const db = new Level<string, Uint8Array>(folder, { valueEncoding: 'view' });
     // so much that clearing it takes longer than what comes next
     const left = Array.from({ length: 20_000 }, (_, at) => ({
       type: 'put' as const,
@@ -231,7 +231,7 @@ describe('the folder', () => {
   it('is refused where a record in it is damaged', async () => {
     await disk.adopt({ nodeId: 'n1', clusterId: 'c', peer: 1 }, members);
     await disk.close();
-    const raw = new ClassicLevel<string, Uint8Array>(folder, { valueEncoding: 'view' });
+    const raw = new Level<string, Uint8Array>(folder, { valueEncoding: 'view' });
     await raw.put('a', Buffer.from('rubbish'));
     await raw.close();
     await expect(LevelDisk.open(folder, 'n1')).rejects.toMatchObject({ code: 'corrupt' });
@@ -303,7 +303,7 @@ describe('replacing the state', () => {
     await disk.staged.add([['leftover', value('A')]]);
     await reopen();
     await disk.close();
-    const raw = new ClassicLevel<string, Uint8Array>(folder, { valueEncoding: 'view' });
+    const raw = new Level<string, Uint8Array>(folder, { valueEncoding: 'view' });
     const keys = await raw.keys().all();
     await raw.close();
     expect(keys.filter((key) => key.includes('leftover'))).toEqual([]);

@@ -1,9 +1,13 @@
 import { makeFolders, memoryBytesMax } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
-import { ClassicLevel } from 'classic-level';
+import { Level as LevelDatabase } from 'level';
 import { checkBeforeOpening, damagedDisk, listTables, withWayBack } from './check-files.ts';
 
-export type Level = ClassicLevel<string, Uint8Array>;
+/** In Node, `level` is LevelDB, which has these methods too. Its types name only those that browsers also have. */
+export interface Level extends LevelDatabase<string, Uint8Array> {
+  approximateSize(start: string, end: string): Promise<number>;
+  compactRange(start: string, end: string): Promise<void>;
+}
 
 /**
  * How much LevelDB keeps of blocks that it has read. The system keeps the files beside, and the barrier what is in use:
@@ -45,7 +49,7 @@ export async function openLevel(
   const tables = await prepare(path, create).catch((error: unknown) => {
     throw error instanceof StorageError ? error : diskError('the storage folder cannot be used', error);
   });
-  const db: Level = new ClassicLevel<string, Uint8Array>(path, { ...LEVEL_OPTIONS, createIfMissing: create });
+  const db = new LevelDatabase<string, Uint8Array>(path, { ...LEVEL_OPTIONS, createIfMissing: create }) as Level;
   await db.open().catch((error: unknown) => {
     throw openingFailed(error);
   });

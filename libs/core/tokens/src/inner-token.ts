@@ -1,4 +1,4 @@
-import { ProtobufMessage } from '@coffer/kernel';
+import { ProtobufMessage } from '@coffer/protobuf';
 
 const PREFIX = 'hvs.';
 /** Tokens of this program are shorter. */

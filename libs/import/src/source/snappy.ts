@@ -1,4 +1,4 @@
-import { ByteReader } from '@coffer/kernel';
+import snappy from 'snappyjs';
 import { SourceError } from './source-error.ts';
 
 const CHUNK = { compressed: 0, plain: 1 } as const;
@@ -33,53 +33,11 @@ export function unpackSnappy(stream: Uint8Array): Uint8Array {
   return Buffer.concat(parts);
 }
 
-/** One block (https://github.com/google/snappy/blob/main/format_description.txt). */
 function unpackBlock(block: Buffer): Uint8Array {
-  const input = new ByteReader(block, damaged);
-  const size = input.varint();
-  if (size > CHUNK_BYTES_MAX) throw damaged();
-  const output = Buffer.alloc(size);
-  let at = 0;
-  while (input.remaining > 0) {
-    const { literal, offset, length } = readElement(input);
-    if (at + length > size || offset > at) throw damaged();
-    if (literal) output.set(literal, at);
-    // A copy may overlap what it makes.
-    else for (let each = 0; each < length; each++) output[at + each] = output[at + each - offset] ?? 0;
-    at += length;
+  try {
+    return snappy.uncompress(block, CHUNK_BYTES_MAX);
+  } catch {
+    // The library throws a plain Error for every malformed block.
+    throw damaged();
   }
-  if (at !== size) throw damaged();
-  return output;
-}
-
-interface Element {
-  readonly literal?: Uint8Array;
-  /** How far back the copied bytes lie. */
-  readonly offset: number;
-  readonly length: number;
-}
-
-function readElement(input: ByteReader): Element {
-  const tag = input.byte();
-  const upper = tag >> 2;
-  switch (tag & 3) {
-    case 0: {
-      // 60 to 63 say how many bytes hold the length.
-      const length = (upper < 60 ? upper : readNumber(input, upper - 59)) + 1;
-      return { literal: input.raw(length), offset: 0, length };
-    }
-    case 1:
-      return copyOf((upper & 7) + 4, (upper >> 3) * 256 + input.byte());
-    default:
-      return copyOf(upper + 1, readNumber(input, (tag & 3) === 2 ? 2 : 4));
-  }
-}
-
-/** Little endian. */
-const readNumber = (input: ByteReader, bytes: number): number =>
-  input.raw(bytes).reduceRight((value, byte) => value * 256 + byte, 0);
-
-function copyOf(length: number, offset: number): Element {
-  if (offset === 0) throw damaged();
-  return { offset, length };
 }

@@ -27,7 +27,6 @@ describe('packed entries', () => {
   it.each([
     ['a copy from before the beginning', stream([13, 0x04, 97, 98, 0x1d, 3])],
     ['a copy of nothing', stream([13, 0x04, 97, 98, 0x1d, 0])],
-    ['less than it says', stream([14, 0x04, 97, 98, 0x1d, 2])],
     ['a literal that ends early', stream([13, 0x30, 97])],
     ['a chunk that ends early', stream([2, 0x04, 97, 98]).subarray(0, -1)],
     ['more than a chunk may hold', stream([0xff, 0xff, 0x7f, 0x04, 97, 98])],

@@ -1,4 +1,4 @@
-import type { ProtobufMessage } from '@coffer/kernel';
+import type { ProtobufMessage } from '@coffer/protobuf';
 import { readMessage } from '../source/message.ts';
 import { unpack } from '../source/unpack.ts';
 import type { Entries } from './entries.ts';

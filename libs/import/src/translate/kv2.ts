@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { ProtobufMessage } from '@coffer/kernel';
+import type { ProtobufMessage } from '@coffer/protobuf';
 import { readMessage } from '../source/message.ts';
 import { SourceError } from '../source/source-error.ts';
 import { parseEntry } from '../source/unpack.ts';

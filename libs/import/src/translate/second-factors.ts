@@ -1,4 +1,4 @@
-import type { ProtobufMessage } from '@coffer/kernel';
+import type { ProtobufMessage } from '@coffer/protobuf';
 import { readMessage } from '../source/message.ts';
 import type { CoreTranslator } from './core.ts';
 import { NAMESPACES } from './entries.ts';

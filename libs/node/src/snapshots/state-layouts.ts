@@ -1,6 +1,7 @@
 import { NO_MEMBERS, PAGE_RECORDS, decodeSnapshot, encodeSnapshot } from '@coffer/cluster';
 import type { StateRecord } from '@coffer/cluster';
-import { ByteWriter, ProtobufMessage } from '@coffer/kernel';
+import { ByteWriter } from '@coffer/kernel';
+import { ProtobufMessage, encodeMessage } from '@coffer/protobuf';
 import type { ArchiveMeta } from '@coffer/snapshot';
 import { StorageError } from '@coffer/storage';
 
@@ -8,7 +9,6 @@ type Pages = AsyncIterable<readonly StateRecord[]>;
 
 /** An entry is a message of protocol buffers with these two fields, behind its length. */
 const [KEY, VALUE] = [1, 2];
-const tagOfBytes = (field: number): number => (field << 3) | 2;
 
 /** A damaged length must not ask for the memory of the machine; `max_entry_size` allows no larger value. */
 const ENTRY_BYTES_MAX = 72 << 20;
@@ -18,17 +18,15 @@ const damaged = (reason: string): StorageError => new StorageError('corrupt', `a
 
 /** Streams records in the layout `entries`. */
 export async function* encodeEntries(pages: Pages): AsyncGenerator<Uint8Array> {
-  const entry = new ByteWriter();
   for await (const page of pages) {
     const piece = new ByteWriter(4096);
-    for (const [key, value] of page) {
-      entry.reset();
-      entry.byte(tagOfBytes(KEY));
-      entry.text(key);
-      entry.byte(tagOfBytes(VALUE));
-      entry.bytes(value);
-      piece.bytes(entry.view());
-    }
+    for (const [key, value] of page)
+      piece.bytes(
+        encodeMessage([
+          [KEY, key],
+          [VALUE, value],
+        ]),
+      );
     yield piece.view();
   }
 }

@@ -51,7 +51,7 @@ function httpOptions({ url, headers, caFile, certFile, keyFile }: OtlpTarget): H
 
 /** gRPC reads the certificate and proxy variables itself. */
 async function grpcOptions({ url, headers }: OtlpTarget): Promise<{ url: string; metadata: Metadata }> {
-  const { default: grpc } = await import('@grpc/grpc-js');
+  const grpc = await import('@grpc/grpc-js');
   const metadata = new grpc.Metadata();
   for (const [name, value] of Object.entries(headers)) metadata.set(name, value);
   return { url, metadata };
