@@ -2,14 +2,9 @@ import 'reflect-metadata';
 import { createServer } from 'node:http';
 import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { Module } from '@nestjs/common';
-import { LazyModuleLoader, NestFactory } from '@nestjs/core';
-import express from 'express';
+import { silentLog } from '@coffer/kernel';
 import type { HaState } from '@coffer/storage';
-import { healthPages } from './health-pages.ts';
-
-@Module({})
-class EmptyModule {}
+import { pageApplication } from '../pages/page-application.ts';
 
 const LEADER = { nodeId: 'n1', apiAddress: 'http://10.0.0.1:8200', clusterAddress: 'https://10.0.0.1:8201' };
 
@@ -24,12 +19,9 @@ describe('health pages', () => {
     starting: false,
   };
   let server: Server;
-  let close: () => Promise<void>;
   beforeAll(async () => {
-    const app = await NestFactory.createApplicationContext(EmptyModule, { logger: false });
-    const pages = express();
-    pages.use(
-      healthPages(app.get(LazyModuleLoader), {
+    const pages = await pageApplication(
+      {
         sealStatus: () => node.status,
         ha: () => node.role,
         ending: () => node.ending,
@@ -37,16 +29,17 @@ describe('health pages', () => {
         diskFault: () => node.fault,
         auditFault: () => node.auditFault,
         storageTrouble: () => node.trouble,
-      }),
+        uiHeaders: () => Promise.resolve(new Map()),
+      },
+      silentLog,
+      undefined,
     );
-    server = createServer(pages as never).listen(0, '127.0.0.1');
+    server = createServer(pages).listen(0, '127.0.0.1');
     await new Promise((resolve) => server.once('listening', resolve));
-    close = () => app.close();
   });
   afterAll(async () => {
     server.closeAllConnections();
     await new Promise((resolve) => server.close(resolve));
-    await close();
   });
   beforeEach(() => {
     node.status = { initialized: true, sealed: false };

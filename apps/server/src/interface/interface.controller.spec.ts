@@ -1,9 +1,9 @@
+import 'reflect-metadata';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { ExpressAdapter } from '@nestjs/platform-express';
-import type { Express } from 'express';
+import { silentLog } from '@coffer/kernel';
+import { pageApplication } from '../pages/page-application.ts';
 import type { InterfaceFile } from './built-interface.ts';
-import { interfacePages } from './interface-pages.ts';
 
 const file: InterfaceFile = {
   contentType: 'text/html',
@@ -16,8 +16,10 @@ const file: InterfaceFile = {
 
 it('judges no compressions that a client lists without end', async () => {
   const settings = { uiHeaders: () => Promise.resolve(new Map()) };
-  const pages = interfacePages(settings, () => Promise.resolve(new Map([['index.html', file]])));
-  const server = createServer(new ExpressAdapter().getInstance<Express>().use(pages));
+  const pages = await pageApplication(settings as never, silentLog, () =>
+    Promise.resolve(new Map([['index.html', file]])),
+  );
+  const server = createServer(pages);
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const codingFor = async (accepted: string): Promise<string | null> => {
     const url = `http://127.0.0.1:${String((server.address() as AddressInfo).port)}/ui/`;

@@ -1,6 +1,8 @@
+import { Controller, Get, Inject, NotFoundException, Req, Res } from '@nestjs/common';
+import type { Request, Response } from 'express';
 import { loadOnce } from '@coffer/kernel';
-import type { Request, RequestHandler, Response } from 'express';
-import type { PageSettings } from '../pages/pages.ts';
+import { PAGE_SETTINGS, setUiHeaders } from '../pages/page-settings.ts';
+import type { PageSettings } from '../pages/page-settings.ts';
 import type { InterfaceFile, InterfaceFiles } from './built-interface.ts';
 
 /** Nothing of others runs, and nobody else is asked or frames the page. An operator's policy counts beside it. */
@@ -31,27 +33,35 @@ const ENCODINGS_LENGTH_MAX = 1000;
 const NAMED_BY_CONTENT = 'assets/';
 const YEAR = 'public, max-age=31536000, immutable';
 
-/** `/ui/…`: the files of the interface; each address that is no file is one of its screens. */
-export function interfacePages(settings: PageSettings, load: () => Promise<InterfaceFiles>): RequestHandler {
-  const files = loadOnce(load);
-  return async (request, response, next) => {
-    if (!request.path.startsWith('/ui/') || (request.method !== 'GET' && request.method !== 'HEAD')) {
-      next();
-      return;
-    }
+/** Injection token of the function that reads the UI's files. */
+export const INTERFACE_FILES = Symbol('interface files');
+
+/** `/ui/…`: the files of the UI. Each path that is no asset is one of its screens. */
+@Controller('ui')
+export class InterfaceController {
+  readonly #settings: PageSettings;
+  readonly #files: () => Promise<InterfaceFiles>;
+
+  constructor(
+    @Inject(PAGE_SETTINGS) settings: PageSettings,
+    @Inject(INTERFACE_FILES) load: () => Promise<InterfaceFiles>,
+  ) {
+    this.#settings = settings;
+    this.#files = loadOnce(load);
+  }
+
+  @Get('{*path}')
+  async file(@Req() request: Request, @Res() response: Response): Promise<void> {
     const name = request.path.slice('/ui/'.length);
     const isAsset = name.startsWith(NAMED_BY_CONTENT);
-    const file = (await files()).get(isAsset ? name : 'index.html');
-    if (!file) {
-      next();
-      return;
-    }
-    for (const [header, values] of await settings.uiHeaders()) response.setHeader(header, values);
+    const file = (await this.#files()).get(isAsset ? name : 'index.html');
+    if (!file) throw new NotFoundException();
+    await setUiHeaders(this.#settings, response);
     const theirs = response.getHeader('content-security-policy') ?? [];
     response.setHeader('content-security-policy', [theirs, POLICY].flat().map(String));
     response.set({ ...HEADERS, 'cache-control': isAsset ? YEAR : 'no-cache', etag: file.etag });
     send(file, request, response);
-  };
+  }
 }
 
 function send({ contentType, etag, forms }: InterfaceFile, request: Request, response: Response): void {

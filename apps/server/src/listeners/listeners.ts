@@ -1,7 +1,6 @@
 import type { ListenerOpening } from '@coffer/config';
 import { Inject, Injectable } from '@nestjs/common';
 import type { BeforeApplicationShutdown, OnModuleInit } from '@nestjs/common';
-import { LazyModuleLoader } from '@nestjs/core';
 import { Pipeline, RequestsInFlight } from '@coffer/core-pipeline';
 import { FrontLimits, Listener, RequestHandler } from '@coffer/gateway';
 import type { HandlerOptions } from '@coffer/gateway';
@@ -73,7 +72,6 @@ export class Listeners implements OnModuleInit, BeforeApplicationShutdown {
     @Inject(NodeLifecycle) lifecycle: NodeLifecycle,
     @Inject(Pipeline) pipeline: Pipeline,
     @Inject(RequestsInFlight) inFlight: RequestsInFlight,
-    @Inject(LazyModuleLoader) modules: LazyModuleLoader,
     @Inject(Metrics) meter: Metrics,
     @Inject(WatchedImports) imports: WatchedImports,
     @Inject(FrontLimits) limits: FrontLimits,
@@ -97,7 +95,7 @@ export class Listeners implements OnModuleInit, BeforeApplicationShutdown {
       handle: (message, response) => own.handle(message, response),
       isKnown: ({ token, remoteAddress }) => pipeline.isKnown(token, remoteAddress),
     });
-    const pages = pagesWhenAsked(modules, node, deps.log, settings.ui ? () => builtInterface() : undefined);
+    const pages = pagesWhenAsked(node, deps.log, settings.ui ? () => builtInterface() : undefined);
     const sessions = settings.ui ? browserSessions(deps, node) : undefined;
     this.#own = settings.listeners.map((ofListener) => {
       const { listener, certificates, isCertificateOutdated } = ofListener;

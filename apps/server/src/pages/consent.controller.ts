@@ -1,9 +1,8 @@
+import { Controller, Get, Inject, Res } from '@nestjs/common';
+import type { Response } from 'express';
 import { page } from '@coffer/browser-login/page';
-import type { RequestHandler } from 'express';
-import type { PageSettings } from './pages.ts';
-
-/** Where discovery says that people log in to an application, as in Vault: `authorize` of a provider below `/ui`. */
-const PLACE = /^\/ui\/vault\/(?:.+\/)?identity\/oidc\/provider\/[\w.-]+\/authorize$/;
+import { PAGE_SETTINGS, setUiHeaders } from './page-settings.ts';
+import type { PageSettings } from './page-settings.ts';
 
 const BODY = `<form hidden>
 <p><b>An application</b> wants to know who you are.</p>
@@ -119,16 +118,21 @@ ask(place.replace(/authorize$/, 'application') + location.search)
   });`;
 
 /** People whom an application sends here log in and agree, so that it hears who they are. */
-export const consentPage =
-  (settings: PageSettings): RequestHandler =>
-  async (request, response, next) => {
-    if (!PLACE.test(request.path) || (request.method !== 'GET' && request.method !== 'HEAD')) {
-      next();
-      return;
-    }
-    for (const [name, values] of await settings.uiHeaders()) response.setHeader(name, values);
+@Controller('ui/vault')
+export class ConsentController {
+  readonly #settings: PageSettings;
+
+  constructor(@Inject(PAGE_SETTINGS) settings: PageSettings) {
+    this.#settings = settings;
+  }
+
+  /** The authorization endpoint in a provider's discovery document, as in Vault. */
+  @Get(['identity/oidc/provider/:name/authorize', '*namespace/identity/oidc/provider/:name/authorize'])
+  async authorize(@Res() response: Response): Promise<void> {
+    await setUiHeaders(this.#settings, response);
     const { raw } = page({ status: 200, title: 'Log in', body: BODY, script: SCRIPT });
     // The policy of the page is stricter than any that operators write for the UI.
     response.type('text/html').set({ 'cache-control': 'no-store', ...raw?.headers });
     response.send(raw?.body);
-  };
+  }
+}

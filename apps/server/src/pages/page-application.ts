@@ -1,28 +1,63 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { LazyModuleLoader } from '@nestjs/core';
+import { Module } from '@nestjs/common';
+import type { DynamicModule } from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
 import { ExpressAdapter } from '@nestjs/platform-express';
-import type { Express } from 'express';
-import { healthPages } from '../health/health-pages.ts';
+import { HealthCheckService, HealthIndicatorService, TerminusModule } from '@nestjs/terminus';
+import express from 'express';
+import type { Log } from '@coffer/kernel';
+import { HealthController } from '../health/health.controller.ts';
+import { Probes } from '../health/probes.ts';
 import type { ProbedNode } from '../health/probes.ts';
 import type { InterfaceFiles } from '../interface/built-interface.ts';
-import { interfacePages } from '../interface/interface-pages.ts';
-import { consentPage } from './consent-page.ts';
-import { pages } from './pages.ts';
-import type { PageSettings } from './pages.ts';
+import { INTERFACE_FILES, InterfaceController } from '../interface/interface.controller.ts';
+import { NestLog } from '../logging/nest-log.ts';
+import { ConsentController } from './consent.controller.ts';
+import { PageErrorsFilter } from './page-errors.filter.ts';
+import { PAGE_SETTINGS } from './page-settings.ts';
+import type { PageSettings } from './page-settings.ts';
+import { RootController } from './root.controller.ts';
 
 export type Serve = (message: IncomingMessage, response: ServerResponse) => void;
 
-/** The one place where Express is seen: everything that is not the API. */
-export function pageApplication(
-  modules: LazyModuleLoader,
+type LoadFiles = () => Promise<InterfaceFiles>;
+
+@Module({})
+class PagesModule {
+  static forRoot(node: ProbedNode & PageSettings, files: LoadFiles | undefined): DynamicModule {
+    return {
+      module: PagesModule,
+      imports: [TerminusModule.forRoot({ logger: false })],
+      // The first that matches serves: the consent page lies within the UI's paths.
+      controllers: [HealthController, RootController, ConsentController, ...(files ? [InterfaceController] : [])],
+      providers: [
+        { provide: PAGE_SETTINGS, useValue: { uiHeaders: () => node.uiHeaders() } satisfies PageSettings },
+        ...(files ? [{ provide: INTERFACE_FILES, useValue: files }] : []),
+        {
+          provide: Probes,
+          inject: [HealthCheckService, HealthIndicatorService],
+          useFactory: (checks: HealthCheckService, indicators: HealthIndicatorService) =>
+            new Probes(checks, indicators, node),
+        },
+      ],
+    };
+  }
+}
+
+/**
+ * The Nest application for everything that is not the API. It has no port: the listeners pass it their requests.
+ *
+ * @param files reads the UI; undefined where it is disabled
+ */
+export async function pageApplication(
   node: ProbedNode & PageSettings,
-  files: (() => Promise<InterfaceFiles>) | undefined,
-): Serve {
-  const express = new ExpressAdapter().getInstance<Express>();
-  express.disable('x-powered-by');
-  express.use(healthPages(modules, node));
-  express.use(consentPage(node));
-  if (files) express.use(interfacePages(node, files));
-  express.use(pages(node));
-  return express as Serve;
+  log: Log,
+  files: LoadFiles | undefined,
+): Promise<Serve> {
+  const server = express().disable('x-powered-by').enable('case sensitive routing').enable('strict routing');
+  const adapter = new ExpressAdapter(server);
+  const options = { bodyParser: false, abortOnError: false, logger: new NestLog(log) };
+  const application = await NestFactory.create(PagesModule.forRoot(node, files), adapter, options);
+  await application.useGlobalFilters(new PageErrorsFilter(node, log)).init();
+  return server as Serve;
 }

@@ -2,15 +2,9 @@ import 'reflect-metadata';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { silentLog } from '@coffer/kernel';
-import { Module } from '@nestjs/common';
-import { LazyModuleLoader, NestFactory } from '@nestjs/core';
 import { pagesWhenAsked } from './pages-when-asked.ts';
 
-@Module({})
-class EmptyModule {}
-
 it('leads to the UI, tells of health, and knows nothing else, from the first request on', async () => {
-  const application = await NestFactory.createApplicationContext(EmptyModule, { logger: false });
   const node = {
     sealStatus: () => ({ initialized: true, sealed: false }),
     ha: () => ({ role: 'active', epoch: 1, sinceMs: 0 }) as const,
@@ -21,7 +15,7 @@ it('leads to the UI, tells of health, and knows nothing else, from the first req
     auditFault: () => undefined,
     uiHeaders: () => Promise.resolve(new Map([['X-Own', ['a', 'b']]])),
   };
-  const server = createServer(pagesWhenAsked(application.get(LazyModuleLoader), node, silentLog));
+  const server = createServer(pagesWhenAsked(node, silentLog));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const ask = (path: string) =>
     fetch(`http://127.0.0.1:${String((server.address() as AddressInfo).port)}${path}`, { redirect: 'manual' });
@@ -34,7 +28,16 @@ it('leads to the UI, tells of health, and knows nothing else, from the first req
   const consent = await ask('/ui/vault/team/identity/oidc/provider/default/authorize?client_id=x');
   expect([consent.status, consent.headers.get('x-own')]).toEqual([200, 'a, b']);
   expect(consent.headers.get('content-security-policy')).toMatch(/^default-src 'none'; script-src 'sha256-[^']+'; /);
+  const others = [
+    '/ui/vault/identity/oidc/provider/default/authorize',
+    '/HEALTH/live',
+    '/health/live/',
+    '/ui/x',
+    '/ui/vault/%zz/identity/oidc/provider/p/authorize',
+  ];
+  const responses = await Promise.all(others.map(ask));
+  expect(responses.map(({ status }) => status)).toEqual([200, 404, 404, 404, 400]);
+  expect(await responses[4]?.json()).toEqual({ errors: [] });
   server.closeAllConnections();
   await new Promise((resolve) => server.close(resolve));
-  await application.close();
 });

@@ -1,10 +1,9 @@
 import type { Log } from '@coffer/kernel';
 import { loadOnce } from '@coffer/kernel';
-import type { LazyModuleLoader } from '@nestjs/core';
 import type { ProbedNode } from '../health/probes.ts';
 import type { InterfaceFiles } from '../interface/built-interface.ts';
 import type { Serve } from './page-application.ts';
-import type { PageSettings } from './pages.ts';
+import type { PageSettings } from './page-settings.ts';
 
 /**
  * Everything that is not the API. It is loaded with the first request for it: a node that is asked for secrets only
@@ -13,14 +12,13 @@ import type { PageSettings } from './pages.ts';
  * @param files reads the interface; undefined: this node has none
  */
 export function pagesWhenAsked(
-  modules: LazyModuleLoader,
   node: ProbedNode & PageSettings,
   log: Log,
   files?: () => Promise<InterfaceFiles>,
 ): Serve {
   const application = loadOnce(async (): Promise<Serve> => {
     const { pageApplication } = await import('./page-application.ts');
-    return pageApplication(modules, node, files);
+    return pageApplication(node, log, files);
   });
   return (message, response) => {
     application()
