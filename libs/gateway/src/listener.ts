@@ -121,7 +121,7 @@ export class Listener {
     const server = tls
       ? createHttpsServer({ ...limits, handshakeTimeout: options.headerTimeoutMs, ...withOneHandshake(tls) }, serve)
       : createHttpServer(limits, serve);
-    if (tls) this.#limits.certificates.open(server);
+    if (tls) this.#limits.certificates.open(server, tls.requestCert === true);
     // Otherwise Node ends a half-closed connection before its last request has begun: `#enter` does it a little later.
     Object.assign(server, { httpAllowHalfOpen: true });
     server.timeout = SILENCE_MS_MAX;

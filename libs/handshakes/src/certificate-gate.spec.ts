@@ -20,20 +20,20 @@ let server: TlsServer;
 let acceptor: Server;
 let accepted: Socket[];
 
-beforeEach(async () => {
+async function listen(requestCert: boolean): Promise<void> {
   const gate = new CertificateGate(new EvenTurns());
   accepted = [];
-  const asks = { requestCert: true, rejectUnauthorized: false, ca: [], ecdhCurve: CHEAP_CURVES };
+  const asks = { requestCert, rejectUnauthorized: false, ca: [], ecdhCurve: CHEAP_CURVES };
   server = createServer({ cert: own.certPem, key: own.keyPem, ...asks });
   server.on('tlsClientError', (_, socket) => void socket.destroy());
   server.on('secureConnection', (secured) => secured.on('error', () => undefined).pipe(secured));
-  gate.open(server);
+  gate.open(server, requestCert);
   acceptor = createAcceptor({ pauseOnConnect: true }, (socket) => {
     accepted.push(socket);
     gate.shakeHands(socket, server);
   });
   await once(acceptor.listen(0, '127.0.0.1'), 'listening');
-});
+}
 
 afterEach(async () => {
   for (const socket of accepted) socket.destroy();
@@ -64,6 +64,8 @@ async function meet(options: ConnectionOptions): Promise<TLSSocket | undefined> 
 const VERSIONS = ['TLSv1.2', 'TLSv1.3'] as const;
 
 describe('clients that are asked for certificates', () => {
+  beforeEach(() => listen(true));
+
   it.each([
     ['TLS 1.2', { maxVersion: 'TLSv1.2' }],
     ['AES-128', { ciphers: 'TLS_AES_128_GCM_SHA256' }],
@@ -125,6 +127,34 @@ describe('clients that are asked for certificates', () => {
     expect(await meet(shows)).toBeDefined();
   });
 
+  it('cannot send the hello of somebody whose handshake is under way', async () => {
+    const hello = await recordHello();
+    const [first, second] = [connectPlain(address()), connectPlain(address())];
+    first.write(hello);
+    await once(first, 'data');
+    second
+      .on('error', () => undefined)
+      .resume()
+      .write(hello);
+    await once(second, 'close');
+    expect(first.destroyed).toBe(false);
+    first.destroy();
+  });
+});
+
+describe('clients that are not asked for certificates', () => {
+  beforeEach(() => listen(false));
+
+  it.each(VERSIONS)('connect by %s with their addresses, and no key is logged', async (maxVersion) => {
+    const secured = await meet({ ...shows, maxVersion });
+    expect([secured?.remoteAddress, secured?.localPort]).toEqual(['127.0.0.1', address().port]);
+    expect([server.listenerCount('keylog'), secured?.listenerCount('keylog')]).toEqual([0, 0]);
+  });
+});
+
+describe.each([true, false])('clients of a server with requestCert=%s', (requestCert) => {
+  beforeEach(() => listen(requestCert));
+
   it('are heard a few small records at a time, however many come at once', async () => {
     const securing = once(server, 'secureConnection') as Promise<[TLSSocket]>;
     const writer = await RecordWriter.open(address().port);
@@ -140,17 +170,15 @@ describe('clients that are asked for certificates', () => {
     expect(most).toBeLessThanOrEqual(32);
   });
 
-  it('cannot send the hello of somebody whose handshake is under way', async () => {
-    const hello = await recordHello();
-    const [first, second] = [connectPlain(address()), connectPlain(address())];
-    first.write(hello);
-    await once(first, 'data');
-    second
-      .on('error', () => undefined)
-      .resume()
-      .write(hello);
-    await once(second, 'close');
-    expect(first.destroyed).toBe(false);
-    first.destroy();
+  it('are disconnected when they send key updates without data', async () => {
+    const securing = once(server, 'secureConnection') as Promise<[TLSSocket]>;
+    const writer = await RecordWriter.open(address().port);
+    const [secured] = await securing;
+    let heard = 0;
+    secured.on('data', (piece: Buffer) => (heard += piece.length));
+    const closed = new Promise((resolve) => secured.once('close', resolve));
+    writer.socket.write(Buffer.concat([...Array.from({ length: 100 }, () => writer.newKeys()), writer.data('a')]));
+    await closed;
+    expect(heard).toBe(0);
   });
 });

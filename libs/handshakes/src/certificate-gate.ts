@@ -13,24 +13,34 @@ const MASTER_SECRET = 'CLIENT_RANDOM';
 
 const ADDRESSES = ['remoteAddress', 'remotePort', 'remoteFamily', 'localAddress', 'localPort'] as const;
 
-/** Stands before TLS servers: no certificates get in that are dear to check, and few records without data. */
+/**
+ * Stands before TLS servers. It limits records that are small or carry no data. Where a server requests client
+ * certificates, it also inspects the handshake, so that OpenSSL verifies no certificate that is expensive to check.
+ */
 export class CertificateGate {
   readonly #turns: HandshakeTurns;
-  /** Handshakes by the random value of the client's hello. */
-  readonly #guests = new Map<string, Guest>();
+  /** Inspected handshakes, by the random value of the client's hello. */
+  readonly #inspected = new Map<string, ClientSocket>();
+  readonly #requesting = new WeakSet<Server>();
 
   constructor(turns: HandshakeTurns) {
     this.#turns = turns;
   }
 
-  /** Has a server tell the secrets of its handshakes. */
-  open(server: Server): void {
+  /** Prepares a TLS server. Only one that requests certificates has its key log read. */
+  open(server: Server, requestsCertificates: boolean): void {
+    if (!requestsCertificates) {
+      // Before the HTTP server, which reads the addresses.
+      server.prependListener('secureConnection', (secured: TLSSocket) => streamBelow(secured).attach(secured));
+      return;
+    }
+    this.#requesting.add(server);
     (server as TlsServer).on('keylog', (line, secured) => {
-      const guest = this.#guests.get(randomIn(line, SECRET) ?? randomIn(line, MASTER_SECRET) ?? '');
-      if (guest) {
-        guest.lift(secured);
+      const client = this.#inspected.get(randomIn(line, SECRET) ?? randomIn(line, MASTER_SECRET) ?? '');
+      if (client) {
+        client.attach(secured);
         const secret = secretIn(line, SECRET);
-        if (secret) guest.learn(secret);
+        if (secret) client.learn(secret);
       }
       wipe(line);
     });
@@ -38,29 +48,44 @@ export class CertificateGate {
 
   /** @param server one that was opened before */
   shakeHands(socket: Socket, server: Server): void {
-    server.emit('connection', new Guest(socket, this.#turns, this.#guests));
+    const client = new ClientSocket(socket, this.#turns);
+    const isInspected = this.#requesting.has(server);
+    if (isInspected) client.inspect(this.#inspected);
+    server.emit('connection', client);
+    if (!isInspected) client.skipInspection();
   }
 }
 
-class Guest extends GuardedSocket {
+/** Node has no public way from a TLS socket to the stream that it was given. */
+const streamBelow = (secured: TLSSocket): ClientSocket =>
+  (secured as unknown as { _handle: { _parentWrap: { stream: ClientSocket } } })._handle._parentWrap.stream;
+
+class ClientSocket extends GuardedSocket {
   readonly #plain: Socket;
 
-  constructor(plain: Socket, turns: HandshakeTurns, guests: Map<string, Guest>) {
+  constructor(plain: Socket, turns: HandshakeTurns) {
     super(plain, turns);
     this.#plain = plain;
     plain.setNoDelay(true);
+  }
+
+  skipInspection(): void {
+    this.limitRecordsOnly();
+  }
+
+  inspect(inspected: Map<string, ClientSocket>): void {
     const greeted = (random: string): void => {
       // Its secret would be told to the other one.
-      if (guests.has(random) && guests.get(random) !== this)
+      if (inspected.has(random) && inspected.get(random) !== this)
         throw new RangeError('a hello that somebody else has sent');
-      guests.set(random, this);
-      this.once('close', () => guests.delete(random));
+      inspected.set(random, this);
+      this.once('close', () => inspected.delete(random));
     };
     this.watch({ side: 'client', greeted });
   }
 
   /** @param secured finds no addresses by itself: the connection below it is no socket */
-  lift(secured: TLSSocket): void {
+  attach(secured: TLSSocket): void {
     this.carry(secured);
     // A TLS server hands no such option on to its connections.
     (secured as unknown as { _readableState: { highWaterMark: number } })._readableState.highWaterMark = ONE_PIECE;

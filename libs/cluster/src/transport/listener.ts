@@ -71,7 +71,7 @@ export class ClusterListener {
     });
     const turns = new EvenTurns();
     const certificates = new CertificateGate(turns);
-    certificates.open(this.#server);
+    certificates.open(this.#server, true);
     this.#handshakes = new Handshakes(
       (socket) => certificates.shakeHands(socket, this.#server),
       turns,
