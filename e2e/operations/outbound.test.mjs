@@ -4,6 +4,8 @@ import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:https';
+import { connect, createServer as createTcpServer } from 'node:net';
+import { pipeline } from 'node:stream';
 import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
 import { TestAuthority, runProxy } from '../../libs/testing/dist/databases/index.js';
@@ -128,6 +130,20 @@ describe('the CLI', () => {
   it('reports that the proxy rejected its credentials', async () => {
     const env = { ...secure(), HTTPS_PROXY: proxy.url.replace('secret', 'wrong') };
     await assert.rejects(lookUp(env), ({ stderr }) => /proxy .* status 40[17]/.test(stderr) && !/wrong/.test(stderr));
+  });
+
+  it('speaks SOCKS5', async () => {
+    const socks = createTcpServer(async (socket) => {
+      await once(socket, 'data');
+      socket.write(Buffer.of(5, 0));
+      await once(socket, 'data');
+      socket.write(Buffer.of(5, 0, 0, 1, 0, 0, 0, 0, 0, 0));
+      pipeline(socket, connect(ports.tls, '127.0.0.1'), socket, () => socket.destroy());
+    }).listen(0, '127.0.0.1');
+    await once(socks, 'listening');
+    cleanups.push(() => socks.close());
+    const { stdout } = await lookUp({ ...secure(), HTTPS_PROXY: `socks5://127.0.0.1:${socks.address().port}` });
+    assert.match(stdout, /root/);
   });
 
   it('reaches loopback directly, whatever NO_PROXY holds', async () => {

@@ -72,7 +72,8 @@ async function httpConnect(socket: Socket, proxy: Proxy, authority: string): Pro
 }
 
 async function socksConnect(socket: Socket, proxy: Proxy, destination: { host: string; port: number }): Promise<void> {
-  const { SocksClient } = await import('socks');
+  // The bundle gives a CommonJS module that is imported late a default export alone.
+  const { SocksClient } = (await import('socks')).default;
   const { host, port, credentials } = proxy;
   const login = credentials ? { userId: credentials.username, password: credentials.password } : {};
   await SocksClient.createConnection({
