@@ -404,7 +404,7 @@ describe('the ACL of a token with an entity', () => {
     }) as typeof store.getParsed;
     const token = entry({ entityId: 'e1' });
     const loading = policies.aclFor(token);
-    await Promise.resolve();
+    await new Promise(setImmediate);
     await write('p', grant('b'));
     resolve(undefined);
     await loading;

@@ -1,4 +1,4 @@
-import { BoundedCache, isPromise, whenReady } from '@coffer/kernel';
+import { BoundedCache } from '@coffer/kernel';
 import type { Clock, MaybePromise } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest, foldName, policyName } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
@@ -113,14 +113,13 @@ export class PolicyService implements PolicyStore {
   }
 
   get(namespace: NamespaceRef, name: string): MaybePromise<StoredPolicy | undefined> {
-    return timed(this.#deps, 'policy.get_policy', () =>
-      whenReady(this.#load(namespace.id, foldName(name)), (loaded) => {
-        if (!loaded?.isBuiltIn) return loaded?.stored;
-        // It came to be with that of the root.
-        const dated = (root?: LoadedPolicy) => ({ ...loaded.stored, modifiedMs: root?.stored.modifiedMs ?? 0 });
-        return whenReady(this.#load(ROOT_NAMESPACE.id, 'default'), dated);
-      }),
-    );
+    return timed(this.#deps, 'policy.get_policy', async () => {
+      const loaded = await this.#load(namespace.id, foldName(name));
+      if (!loaded?.isBuiltIn) return loaded?.stored;
+      // It came to be with that of the root.
+      const dated = (root?: LoadedPolicy) => ({ ...loaded.stored, modifiedMs: root?.stored.modifiedMs ?? 0 });
+      return dated(await this.#load(ROOT_NAMESPACE.id, 'default'));
+    });
   }
 
   /**
@@ -192,14 +191,15 @@ export class PolicyService implements PolicyStore {
     return stored && !this.#hasExpired(stored) ? stored : undefined;
   }
 
-  aclFor(entry: TokenEntry, address?: string): MaybePromise<Acl> {
+  async aclFor(entry: TokenEntry, address?: string): Promise<Acl> {
     const here = (acl: Acl): Acl => (address !== undefined && acl instanceof CompiledAcl ? acl.at(address) : acl);
-    const own = whenReady(this.#aclFor(entry), here);
+    const own = here(await this.#aclFor(entry));
     const { limits } = entry;
     if (!limits || limits.length === 0) return own;
-    return Promise.all([own, ...limits.map(async (limit) => here(await this.#limit(entry, limit)))]).then(
-      (all) => new JointAcl(all),
-    );
+    return new JointAcl([
+      own,
+      ...(await Promise.all(limits.map(async (limit) => here(await this.#limit(entry, limit))))),
+    ]);
   }
 
   /** @throws RequestError `permission-denied` for rules that cannot be read */
@@ -208,17 +208,16 @@ export class PolicyService implements PolicyStore {
     return this.#compile(namespace, [this.#tokenRules.in(namespace, limit.text)], limit);
   }
 
-  #aclFor(entry: TokenEntry): MaybePromise<Acl> {
+  async #aclFor(entry: TokenEntry): Promise<Acl> {
     if (entry.entityId === '') return this.#aclOfToken(entry, NO_POLICIES);
     const { identity } = this.#deps;
-    return whenReady(identity.isBarred(entry.entityId), (barred) => {
-      if (barred) return BARRED_ACL;
-      const ofEntity = entry.noIdentityPolicies ? NO_POLICIES : identity.policiesOf(entry.entityId, entry.namespace);
-      return whenReady(ofEntity, (names) => this.#aclOfToken(entry, names.length === 0 ? NO_POLICIES : names));
-    });
+    const barred = await identity.isBarred(entry.entityId);
+    if (barred) return BARRED_ACL;
+    const names = entry.noIdentityPolicies ? NO_POLICIES : await identity.policiesOf(entry.entityId, entry.namespace);
+    return this.#aclOfToken(entry, names.length === 0 ? NO_POLICIES : names);
   }
 
-  #aclOfToken(entry: TokenEntry, ofEntity: readonly string[]): MaybePromise<Acl> {
+  async #aclOfToken(entry: TokenEntry, ofEntity: readonly string[]): Promise<Acl> {
     const { namespace, policies } = entry;
     const known = this.#resolvedSet(entry, ofEntity);
     if (known) return this.#aclIn(known, entry);
@@ -226,11 +225,10 @@ export class PolicyService implements PolicyStore {
     if (isRoot(namespace, names)) return ROOT_ACL;
     // Taken first: if a policy changes while they are loaded, the result goes into a map that nobody reads any more.
     const resolved = this.#resolved;
-    return whenReady(this.#loadAll(namespace, names), (loaded) => {
-      const set = this.#setOf(namespace, loaded);
-      resolved.set(policies, { ofEntity, set: new WeakRef(set) });
-      return this.#aclIn(set, entry);
-    });
+    const loaded = await this.#loadAll(namespace, names);
+    const set = this.#setOf(namespace, loaded);
+    resolved.set(policies, { ofEntity, set: new WeakRef(set) });
+    return this.#aclIn(set, entry);
   }
 
   #resolvedSet({ namespace, policies }: TokenEntry, ofEntity: readonly string[]): PolicySet | undefined {
@@ -240,14 +238,15 @@ export class PolicyService implements PolicyStore {
     return set.expiresMs > this.#deps.clock.nowMs() ? set : undefined;
   }
 
-  aclOf(namespace: NamespaceRef, policies: readonly string[], token = NOBODY): MaybePromise<Acl> {
+  async aclOf(namespace: NamespaceRef, policies: readonly string[], token = NOBODY): Promise<Acl> {
     if (isRoot(namespace, policies)) return ROOT_ACL;
-    return whenReady(this.#loadAll(namespace, policies), (loaded) => this.#compile(namespace, loaded, token));
+    const loaded = await this.#loadAll(namespace, policies);
+    return this.#compile(namespace, loaded, token);
   }
 
-  #loadAll(namespace: NamespaceRef, names: readonly string[]): MaybePromise<readonly (LoadedPolicy | undefined)[]> {
+  #loadAll(namespace: NamespaceRef, names: readonly string[]): Promise<readonly (LoadedPolicy | undefined)[]> {
     const loaded = [...new Set(names)].sort().map((name) => this.#load(namespace.id, name));
-    return loaded.some(isPromise) ? Promise.all(loaded) : (loaded as readonly (LoadedPolicy | undefined)[]);
+    return Promise.all(loaded);
   }
 
   #compile(
@@ -263,12 +262,11 @@ export class PolicyService implements PolicyStore {
     return this.#sets.get(PolicySet.keyOf(namespace, live)) ?? new PolicySet(namespace, live, this.#deps);
   }
 
-  #aclIn(set: PolicySet, token: TokenIdentity): MaybePromise<Acl> {
-    return whenReady(set.aclFor(token), (acl) => {
-      // At each use, since it grows.
-      this.#sets.set(set.key, set);
-      return acl;
-    });
+  async #aclIn(set: PolicySet, token: TokenIdentity): Promise<Acl> {
+    const acl = await set.aclFor(token);
+    // At each use, since it grows.
+    this.#sets.set(set.key, set);
+    return acl;
   }
 
   /** What is hardly meant in a policy. @throws RequestError `bad-request` for one that cannot be parsed */
@@ -276,9 +274,10 @@ export class PolicyService implements PolicyStore {
     return lintPolicy(this.#deps.router, namespace, text, author);
   }
 
-  namesOf({ entityId, noIdentityPolicies, namespace, policies }: TokenEntry): MaybePromise<readonly string[]> {
+  async namesOf({ entityId, noIdentityPolicies, namespace, policies }: TokenEntry): Promise<readonly string[]> {
     if (entityId === '' || noIdentityPolicies) return policies;
-    return whenReady(this.#deps.identity.policiesOf(entityId, namespace), (own) => [...new Set([...policies, ...own])]);
+    const own = await this.#deps.identity.policiesOf(entityId, namespace);
+    return [...new Set([...policies, ...own])];
   }
 
   async ifChanged(
@@ -310,12 +309,11 @@ export class PolicyService implements PolicyStore {
     return (await Promise.all(found)).flat();
   }
 
-  #load(namespaceId: string, name: string): MaybePromise<LoadedPolicy | undefined> {
+  async #load(namespaceId: string, name: string): Promise<LoadedPolicy | undefined> {
     if (name === 'root') return undefined;
     if (name === 'response-wrapping' || name === 'control-group') return WRAPPING;
-    return whenReady(this.#deps.backend.getParsed(recordKey(namespaceId, name), parseLoaded), (loaded) =>
-      loaded && !this.#hasExpired(loaded.stored) ? loaded : builtIn(namespaceId, name),
-    );
+    const loaded = await this.#deps.backend.getParsed(recordKey(namespaceId, name), parseLoaded);
+    return loaded && !this.#hasExpired(loaded.stored) ? loaded : builtIn(namespaceId, name);
   }
 
   #hasExpired(policy: StoredPolicy): boolean {

@@ -161,6 +161,7 @@ export class TokenService implements TokenStore {
     this.#unsubscribe = undefined;
   }
 
+  /** Returns a cached token without a promise: the gateway attributes abandoned requests to it synchronously. */
   lookup(token: Secret<string>, request?: ShownBy): MaybePromise<TokenEntry | undefined> {
     return timed(this.#deps, 'token.lookup', () => this.#lookUp(token, request));
   }
@@ -182,15 +183,16 @@ export class TokenService implements TokenStore {
     return whenReady(this.#deps.backend.getParsed(tokenKey(saltedId), parseToken), (entry) => this.#ifAlive(entry));
   }
 
-  byAccessor(accessor: string): MaybePromise<TokenEntry | undefined> {
-    return whenReady(this.saltedIdBy(accessor), (saltedId) => (saltedId ? this.bySaltedId(saltedId) : undefined));
+  async byAccessor(accessor: string): Promise<TokenEntry | undefined> {
+    const saltedId = await this.saltedIdBy(accessor);
+    return saltedId ? this.bySaltedId(saltedId) : undefined;
   }
 
   /** The salted id of an accessor's token, also of one that has ended and is still stored. */
-  saltedIdBy(accessor: string): MaybePromise<string | undefined> {
+  async saltedIdBy(accessor: string): Promise<string | undefined> {
     if (accessor === '') return undefined;
-    const record = this.#deps.backend.getParsed(accessorKey(this.#salts.ofAccessor(accessor)), parseAccessor);
-    return whenReady(record, (found) => found?.saltedId);
+    const found = await this.#deps.backend.getParsed(accessorKey(this.#salts.ofAccessor(accessor)), parseAccessor);
+    return found?.saltedId;
   }
 
   /** The salted id of a token's text. */
@@ -199,18 +201,17 @@ export class TokenService implements TokenStore {
   }
 
   /** A service token as a transaction sees it, a spent one included; what the transaction decides on it stays true. */
-  inTransaction(tx: Transaction, saltedId: string): MaybePromise<TokenEntry | undefined> {
-    return whenReady(tx.getParsed(tokenKey(saltedId), parseToken), (entry) =>
-      entry && !entry.revoking && !this.#ended(entry) ? entry : undefined,
-    );
+  async inTransaction(tx: Transaction, saltedId: string): Promise<TokenEntry | undefined> {
+    const entry = await tx.getParsed(tokenKey(saltedId), parseToken);
+    return entry && !entry.revoking && !this.#ended(entry) ? entry : undefined;
   }
 
-  stillGood(tx: Transaction, token: TokenEntry): MaybePromise<boolean> {
+  async stillGood(tx: Transaction, token: TokenEntry): Promise<boolean> {
     const { type, saltedId, parent } = token;
     if (type === 'batch' && this.#ended(token)) return false;
     // Nothing is stored of a batch token: it ends with its parent, or at its time.
     const stored = type === 'batch' ? parent : saltedId;
-    return stored === '' || whenReady(this.inTransaction(tx, stored), (entry) => entry !== undefined);
+    return stored === '' || (await this.inTransaction(tx, stored)) !== undefined;
   }
 
   keysOf({ type, saltedId }: TokenEntry): readonly string[] {
@@ -222,19 +223,17 @@ export class TokenService implements TokenStore {
     return (await tx.get(tokenKey(this.#salts.ofToken(token)))) !== undefined;
   }
 
-  create(tx: Transaction, token: NewToken, loginRole?: string): MaybePromise<CreatedToken> {
+  async create(tx: Transaction, token: NewToken, loginRole?: string): Promise<CreatedToken> {
     const { clock, meter, router } = this.#deps;
     const begunMs = clock.monotonicMs();
-    const judged = token.parent && this.#revocations.refuseBelowRevoked(token.parent);
-    const made = whenReady(judged, () => this.#create(tx, token, loginRole));
-    return whenReady(made, (created) => {
-      meter?.took('token.create', clock.monotonicMs() - begunMs);
-      countCreation(meter, router, created.entry);
-      return created;
-    });
+    if (token.parent) await this.#revocations.refuseBelowRevoked(token.parent);
+    const created = await this.#create(tx, token, loginRole);
+    meter?.took('token.create', clock.monotonicMs() - begunMs);
+    countCreation(meter, router, created.entry);
+    return created;
   }
 
-  #create(tx: Transaction, token: NewToken, role: string | undefined): MaybePromise<CreatedToken> {
+  async #create(tx: Transaction, token: NewToken, role: string | undefined): Promise<CreatedToken> {
     const createdMs = this.#deps.clock.nowMs();
     const expiresMs = token.ttlSeconds > 0 ? createdMs + token.ttlSeconds * 1000 : 0;
     const { parent, id, ...plain } = token;
@@ -258,14 +257,13 @@ export class TokenService implements TokenStore {
         entry: Object.freeze({ ...sealed, saltedId: this.#salts.ofToken(text) }),
       };
       const mountAccessor = this.#mountOf(made.entry);
-      return whenReady(
-        this.#deps.quotas().refuseFull(tx, { namespace, path: token.path, mountAccessor, role }),
-        () => made,
-      );
+      await this.#deps.quotas().refuseFull(tx, { namespace, path: token.path, mountAccessor, role });
+      return made;
     }
     const text = idIn(namespace.id, id ?? SERVICE_PREFIX + this.#deps.random.base62(TOKEN_CHARACTERS));
     const entry: TokenEntry = Object.freeze({ ...record, saltedId: this.#salts.ofToken(text) });
-    return whenReady(this.#write(tx, entry, role), () => ({ token: new Secret(text), entry }));
+    await this.#write(tx, entry, role);
+    return { token: new Secret(text), entry };
   }
 
   /** Writes a token that another server made, with all that is known of it. `parent` is a token, too. */
@@ -275,8 +273,9 @@ export class TokenService implements TokenStore {
     return this.#write(tx, entry, undefined);
   }
 
-  #write(tx: Transaction, entry: TokenEntry, role: string | undefined): MaybePromise<void> {
-    return whenReady(mayWriteRows(tx), (asRows) => this.#put(tx, entry, role, asRows));
+  async #write(tx: Transaction, entry: TokenEntry, role: string | undefined): Promise<void> {
+    const asRows = await mayWriteRows(tx);
+    return this.#put(tx, entry, role, asRows);
   }
 
   #put(tx: Transaction, entry: TokenEntry, role: string | undefined, asRows: boolean): MaybePromise<void> {
@@ -325,26 +324,24 @@ export class TokenService implements TokenStore {
     return logIn(this, this.#deps, tx, login, mount, from);
   }
 
-  spendUse(tx: Transaction, token: TokenEntry): ReturnType<TokenStore['spendUse']> {
-    return whenReady(this.inTransaction(tx, token.saltedId), (entry) => {
-      if (!entry || entry.numUses < 0) return { allowed: false, last: false };
-      if (entry.numUses === 0) return { allowed: true, last: false };
-      const last = entry.numUses === 1;
-      // -1 marks a token that is spent: good for the request that spent it, and for nothing else.
-      tx.put(tokenKey(entry.saltedId), encode({ ...entry, numUses: last ? -1 : entry.numUses - 1 }));
-      if (last) tx.put(revokingKey(entry.saltedId), encode({ children: 'revoked' }));
-      return { allowed: true, last };
-    });
+  async spendUse(tx: Transaction, token: TokenEntry): ReturnType<TokenStore['spendUseFirst']> {
+    const entry = await this.inTransaction(tx, token.saltedId);
+    if (!entry || entry.numUses < 0) return { allowed: false, last: false };
+    if (entry.numUses === 0) return { allowed: true, last: false };
+    const last = entry.numUses === 1;
+    // -1 marks a token that is spent: good for the request that spent it, and for nothing else.
+    tx.put(tokenKey(entry.saltedId), encode({ ...entry, numUses: last ? -1 : entry.numUses - 1 }));
+    if (last) tx.put(revokingKey(entry.saltedId), encode({ children: 'revoked' }));
+    return { allowed: true, last };
   }
 
   spendUseFirst(token: TokenEntry): ReturnType<TokenStore['spendUseFirst']> {
-    return this.#deps.transactor.run((tx) =>
-      whenReady(this.spendUse(tx, token), (result) => {
-        // Before the record is there, which sets off the revocation.
-        if (result.last) this.#revocations.hold(token.saltedId);
-        return result;
-      }),
-    );
+    return this.#deps.transactor.run(async (tx) => {
+      const result = await this.spendUse(tx, token);
+      // Before the record is there, which sets off the revocation.
+      if (result.last) this.#revocations.hold(token.saltedId);
+      return result;
+    });
   }
 
   /** Ends a token in a transaction that takes what it was good for; its tree follows in the background. */
