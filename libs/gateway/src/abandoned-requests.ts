@@ -1,6 +1,6 @@
 import { Secret, clientNetwork } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
-import type { Answerer } from './answerer.ts';
+import type { Answerer } from './request-handler.ts';
 import type { Exchange } from './exchange.ts';
 import { tokenOf } from './request-headers.ts';
 

@@ -4,7 +4,7 @@ import type { BodyStream, Request } from '@coffer/sdk';
 import type { Rendered } from '@coffer/core-pipeline';
 import { NO_JSON_LIMITS, parseJsonBody } from './json-body.ts';
 import { isForm } from './request-data.ts';
-import type { WholeRequest } from './whole-request.ts';
+import type { WholeRequest } from './request-handler.ts';
 
 /*
  * Requests and answers between nodes: header length (u32, big endian) ‖ header (JSON) ‖ body. The body of a request is

@@ -1,8 +1,9 @@
 import { CertificateGate } from '@coffer/handshakes';
-import { FairRoom, Waves } from '@coffer/kernel';
+import { FairRoom } from '@coffer/kernel';
 import { BodyBudget } from './body-budget.ts';
 import { Intake } from './intake.ts';
 import { LoopTurns } from './loop-turns.ts';
+import { RequestBatches } from './request-batches.ts';
 
 /** Connections that a node has at most, however many descriptors there are: each takes memory, more with TLS. */
 export const CONNECTIONS_MAX = 10_000;
@@ -12,7 +13,7 @@ export class FrontLimits {
   readonly connections: FairRoom;
   readonly bodies = new BodyBudget();
   readonly turns = new LoopTurns();
-  readonly waves = new Waves();
+  readonly batches = new RequestBatches();
   readonly certificates = new CertificateGate(this.turns);
   readonly intake = new Intake(() => this.turns.othersAsk);
 

@@ -1,4 +1,3 @@
-export type { Answerer } from './answerer.ts';
 export * from './body-budget.ts';
 export * from './client-address.ts';
 export * from './json-body.ts';
@@ -16,4 +15,4 @@ export * from './proxy-front.ts';
 export * from './proxy-header.ts';
 export * from './read-body.ts';
 export * from './cors.ts';
-export { statusLabels } from './status-labels.ts';
+export { statusLabels } from './response.ts';

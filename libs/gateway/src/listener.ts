@@ -157,7 +157,7 @@ export class Listener {
     const serve = (): void => {
       if (!turnstile.socket.destroyed) this.#handler.handle(message, response, turnstile);
     };
-    if (turnstile.trusted) this.#limits.waves.join(turnstile.household, serve);
+    if (turnstile.trusted) this.#limits.batches.join(turnstile.household, serve);
     else serve();
   }
 

@@ -1,6 +1,7 @@
 import { jsonObjectIn } from '@coffer/kernel';
 import type { Request } from '@coffer/sdk';
-import type { Answerer, Rendered } from './answerer.ts';
+import type { Rendered } from '@coffer/core-pipeline';
+import type { Answerer } from './request-handler.ts';
 
 /** A listener's `redact_…`. */
 export type Redaction = 'addresses' | 'cluster_name' | 'version';

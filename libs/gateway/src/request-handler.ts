@@ -6,36 +6,31 @@ import { DEFAULT_JSON_LIMITS, NEVER_ABORTED, ROOT_NAMESPACE, RequestError, badRe
 import type { BodyStream, Connection, Operation, Request } from '@coffer/sdk';
 import type { Located, Meter, Namespaces } from '@coffer/core-api';
 import { render } from '@coffer/core-pipeline';
-import { answerHeaders } from './answer-head.ts';
-import type { Answerer, Rendered } from './answerer.ts';
+import type { Pipeline, Rendered } from '@coffer/core-pipeline';
 import { BodyBudget } from './body-budget.ts';
 import { clientAddress } from './client-address.ts';
 import type { ForwardedForRules } from './client-address.ts';
 import { certificateSerialOf, wasNeverAsked } from './client-certificates.ts';
 import { corsAnswer } from './cors.ts';
 import type { CorsRules } from './cors.ts';
-import type { Exchange } from './exchange.ts';
 import { queryFields } from './form-fields.ts';
 import { clientCertificatesOf } from './forwarded-certificates.ts';
 import { GUEST_MEMBERS_MAX, bodyTooLargeForGuest, guestBodyBytesMax, tooManyMembersForGuest } from './guests.ts';
-import { leanBody } from './lean-body.ts';
 import { locateWithin } from './listener-rules.ts';
 import type { ListenerRules } from './listener-rules.ts';
-import { NodeExchange } from './node-exchange.ts';
-import type { ExchangeMeans } from './node-exchange.ts';
+import { Exchange } from './exchange.ts';
+import type { ExchangeMeans } from './exchange.ts';
 import { hasFieldsInBody, operationOf } from './operation-of.ts';
 import { answerRedacted, isRedactable } from './redaction.ts';
 import { measureBody } from './request-data.ts';
 import { headerText, saysWhere, tokenOf, whereOf, withoutToken, wrapTtlOf } from './request-headers.ts';
 import { rejectedRequest } from './rejected-request.ts';
-import { redirectTo } from './redirect.ts';
+import { answerHeaders, compactBody, redirectTo, statusLabels } from './response.ts';
 import type { BodyJsonLimits } from './request-data.ts';
 import { WELL_KNOWN, parseTarget } from './request-path.ts';
 import type { ResponseHeaders } from './response-headers.ts';
-import { statusLabels } from './status-labels.ts';
 import type { ParsedTarget } from './request-path.ts';
 import type { Client } from './turnstile.ts';
-import type { WholeRequest } from './whole-request.ts';
 
 /** Limits and habits of one listener. */
 export interface HandlerOptions extends ListenerRules {
@@ -55,6 +50,26 @@ export interface HandlerOptions extends ListenerRules {
   /** Only clients get in whose certificates the listener has verified. */
   readonly verifiesCertificates?: boolean;
 }
+
+/** What a `RequestHandler` asks: the pipeline, or something before it. */
+export type Answerer = Pick<
+  Pipeline,
+  | 'handle'
+  | 'auditRejected'
+  | 'bodyForm'
+  | 'wellKnown'
+  | 'wantsClientCertificates'
+  | 'sealed'
+  | 'isKnown'
+  | 'saltedIdAtOnce'
+  | 'vouchFor'
+>;
+
+/**
+ * A request that names every member. Those of clients and those of standbys name them in one order, so that all have
+ * one form: V8 reads and copies those many times faster.
+ */
+export type WholeRequest = { readonly [Member in keyof Required<Request>]: Request[Member] };
 
 export interface HandlerDeps {
   readonly pipeline: Answerer;
@@ -98,9 +113,9 @@ export class RequestHandler {
     this.options = options;
   }
 
-  /** As `serve`, for a request that came by `node:http`. */
+  /** As `serve`, for all but WebSocket requests. */
   handle(message: IncomingMessage, response: ServerResponse, client?: Client): void {
-    this.serve(new NodeExchange(message, response, this.means), client);
+    this.serve(new Exchange(message, response, this.means), client);
   }
 
   /**
@@ -327,7 +342,7 @@ export class RequestHandler {
 
   #send(exchange: Exchange, rendered: Rendered, more = NO_HEADERS): void {
     const { status } = rendered;
-    const body = leanBody(rendered.body);
+    const body = compactBody(rendered.body);
     this.deps.meter?.count('core.response_status_code', statusLabels(status));
     if (rendered.givesToken) this.#strangers.get(exchange)?.trust();
     const streamed = isStreamed(body);

@@ -1,15 +1,14 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import { isStreamed } from '@coffer/sdk';
-import type { Answer } from './exchange.ts';
 import { sendMessages } from './message-socket.ts';
-import { NodeExchange } from './node-exchange.ts';
-import type { ExchangeMeans } from './node-exchange.ts';
+import { Exchange } from './exchange.ts';
+import type { Answer, ExchangeMeans } from './exchange.ts';
 import type { Turnstile } from './turnstile.ts';
 
 const SWITCHING = 101;
 
 /** A request for a WebSocket. Any answer but 101 is one like others, and the last on its connection. */
-export class UpgradeExchange extends NodeExchange {
+export class UpgradeExchange extends Exchange {
   readonly #message: IncomingMessage;
   readonly #response: ServerResponse;
   readonly #turnstile: Turnstile;

@@ -50,5 +50,4 @@ export * from './serial-queue.ts';
 export * from './uuid.ts';
 export * from './versions.ts';
 export * from './visible-text.ts';
-export * from './waves.ts';
 export * from './iso-time.ts';

@@ -129,7 +129,7 @@ describe('requests that standbys send here', () => {
     expect(begun.filter((id) => id === 'stranger')).toHaveLength(2);
     const refused = expect(gone).rejects.toThrow('aborted');
     await new Promise(setImmediate);
-    // The first wave.
+    // The first batch.
     expect(begun.filter((id) => id === 'known')).toHaveLength(32);
     await Promise.all([refused, ...flood, ...others]);
     expect(begun.lastIndexOf('known')).toBeLessThan(begun.lastIndexOf('stranger'));

@@ -111,21 +111,21 @@ const NOT_ACTIVE = 421;
 
 /**
  * Answers requests that standbys send here. Strangers among their clients take turns with those of this node: a standby
- * on which nobody else asks lets all of them through. The others join its waves.
+ * on which nobody else asks lets all of them through. The others join its batches.
  */
 export function serveForwarded(
   channel: ForwardChannel,
   pipeline: Pick<Pipeline, 'handleForwarded'>,
   clock: Clock,
   streams: BodyStreams,
-  { turns, waves }: Pick<FrontLimits, 'turns' | 'waves'>,
+  { turns, batches }: Pick<FrontLimits, 'turns' | 'batches'>,
 ): void {
   const serve = async (payload: Uint8Array, from: string, signal: AbortSignal): Promise<Uint8Array> => {
     const arrived = openRequest(payload, clock.monotonicMs());
     const address = clientNetwork(arrived.connection.remoteAddress);
     if (!arrived.connection.isStranger) {
       turns.trustedAsked();
-      await new Promise<void>((go) => waves.join(address, go));
+      await new Promise<void>((go) => batches.join(address, go));
     } else if (!turns.begin(false)) await new Promise<void>((go) => turns.wait(false, address, go));
     signal.throwIfAborted();
     const exchange = exchangeWith(streams, from, signal);

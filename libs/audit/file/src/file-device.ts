@@ -21,7 +21,7 @@ const CHECK_MS = 1000;
  */
 const WRITE_MS_MAX = 10_000;
 
-/** Kept for the bytes of a write: enough for the entries of some waves. */
+/** Kept for the bytes of a write: enough for the entries of some batches. */
 const ROOM_BYTES = 512 * 1024;
 /** For each unit of a text's length. */
 const UTF8_BYTES_MAX = 3;

@@ -39,9 +39,9 @@ async function ask(socket: Socket, path: string): Promise<void> {
 }
 
 describe('requests', () => {
-  it('join waves once their client was given a token, and not before', async () => {
+  it('join batches once their client was given a token, and not before', async () => {
     const { limits, socket } = await open();
-    const join = jest.spyOn(limits.waves, 'join');
+    const join = jest.spyOn(limits.batches, 'join');
     for (const path of ['health', 'login']) await ask(socket, path);
     expect(join).not.toHaveBeenCalled();
     await ask(socket, 'secret');
@@ -49,11 +49,11 @@ describe('requests', () => {
     socket.destroy();
   });
 
-  it('are not begun where their client left while they waited for a wave', async () => {
+  it('are not begun where their client left while they waited for a batch', async () => {
     const { limits, served, socket } = await open();
     await ask(socket, 'login');
     const joined = Promise.withResolvers<() => void>();
-    jest.spyOn(limits.waves, 'join').mockImplementation((_, begin) => joined.resolve(begin));
+    jest.spyOn(limits.batches, 'join').mockImplementation((_, begin) => joined.resolve(begin));
     socket.write(get('secret'));
     const begin = await joined.promise;
     socket.resetAndDestroy();

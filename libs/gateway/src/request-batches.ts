@@ -1,12 +1,11 @@
-import { systemClock } from './clock.ts';
-import type { Clock } from './clock.ts';
-import { FairQueue } from './fair-queue.ts';
+import { FairQueue, systemClock } from '@coffer/kernel';
+import type { Clock } from '@coffer/kernel';
 
-/** Larger waves gain nothing more. */
+/** Larger batches gain nothing more. */
 const MEMBERS_MAX = 32;
-/** A wave takes no longer, in milliseconds, as far as the dearest of late tells. */
-const WAVE_MS_MAX = 8;
-/** Of what the dearest wave cost, so much still counts after each cheaper one. */
+/** Time budget of one batch, in milliseconds. Its size follows from the highest recent cost per request. */
+const BATCH_MS_MAX = 8;
+/** How much of the highest cost still counts after each cheaper batch. */
 const COST_KEPT = 0.8;
 
 /**
@@ -15,12 +14,12 @@ const COST_KEPT = 0.8;
  * scheduling; Larus and Parkes 2002). Each `await` then lets the others of the batch catch up. No request waits for
  * others to come.
  */
-export class Waves {
+export class RequestBatches {
   readonly #clock: Clock;
   /** As long as there are requests under way. */
   readonly #waiting = new FairQueue<() => void>(Number.POSITIVE_INFINITY);
-  /** For each member of a wave, in milliseconds. */
-  #dearestMs = 0;
+  /** For each member of a batch, in milliseconds. */
+  #highestCostMs = 0;
   #scheduled = false;
 
   constructor(clock: Clock = systemClock) {
@@ -44,7 +43,7 @@ export class Waves {
     let members = 0;
     let beganMs = 0;
     setImmediate(() => {
-      const fitting = Math.max(1, Math.floor(WAVE_MS_MAX / this.#dearestMs));
+      const fitting = Math.max(1, Math.floor(BATCH_MS_MAX / this.#highestCostMs));
       members = Math.min(this.#waiting.length, MEMBERS_MAX, fitting);
       beganMs = this.#clock.monotonicMs();
       for (let count = 0; count < members; count++) this.#waiting.shift()?.();
@@ -54,7 +53,7 @@ export class Waves {
   }
 
   #end(eachMs: number): void {
-    this.#dearestMs = Math.max(eachMs, this.#dearestMs * COST_KEPT);
+    this.#highestCostMs = Math.max(eachMs, this.#highestCostMs * COST_KEPT);
     this.#scheduled = false;
     if (this.#waiting.length > 0) this.#schedule();
   }
