@@ -1,4 +1,3 @@
-/* eslint-disable tidy/unread-member -- existing engines declare these */
 import type { MaybePromise } from '@coffer/kernel';
 import type { Caller, RequestContext } from './context.ts';
 import type { MountContext, SystemView } from './engine.ts';
