@@ -116,6 +116,16 @@ describe('secrets in a cluster of three', () => {
     assert.match(refused.stderr, /is there already/);
     assert.match(await cli('kv', 'restore', '-namespace=team', file, 'own/a'), /restored: 1/);
     assert.deepEqual((await ask(standby, 'GET', 'team/own/a')).data, { of: 'team' });
+    // The destination's settings, its rate limit and the audit log hold for a recovery, too.
+    const log = join(cluster.folder, 'audit.log');
+    await ask(standby, 'POST', 'sys/mounts/strict', { type: 'kv-v2' });
+    await ask(standby, 'POST', 'strict/config', { delete_version_after: '1h' });
+    await ask(standby, 'PUT', 'sys/audit/file', { type: 'file', options: { file_path: log } });
+    await ask(standby, 'PUT', 'sys/quotas/rate-limit/strict', { path: 'strict/', rate: 1, interval: '1h' });
+    const restore = (to) => cluster.cli(standby, ['kv', 'restore', file, 'secret/lost/b', to]);
+    assert.match((await restore('strict/b')).stderr, /delete_version_after/);
+    assert.match(readFileSync(log, 'utf8'), /"type":"response".*"path":"strict\/data\/b"/);
+    assert.match((await restore('strict/c')).stderr, /Code: 429/);
     writeFileSync(file, readFileSync(file).subarray(0, -100));
     const damaged = await cluster.cli(standby, ['kv', 'restore', file, 'secret/lost/b', 'secret/lost/c']);
     assert.match(damaged.stderr, /Code: 400/);

@@ -1,5 +1,6 @@
 import { clientNetwork, loopShare } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
+import { tenantOf } from '@coffer/core-api';
 import type { Authorized, Authorizer, TokenEntry, TokenStore } from '@coffer/core-api';
 import { RequestError } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
@@ -34,6 +35,8 @@ export interface SubscribersDeps {
 /** All of a node, and of them those of one holder. */
 const SUBSCRIBERS_MAX = 4000;
 const HOLDER_MAX = 1000;
+/** Of one top-level namespace with those below it, which can create any number of entities. */
+const TENANT_MAX = 3000;
 /** Each has a filter of his own: after so many others of the event loop have their turn. */
 const LOOKS_IN_A_ROW = 64;
 
@@ -59,6 +62,15 @@ export class Subscribers {
 
   /** @throws RequestError `quota-exceeded` where there are too many already */
   refuseTooMany(asker: Pick<Asker, 'token' | 'address'>): void {
+    const tenant = tenantOf(asker.token.namespace);
+    if (
+      tenant !== '' &&
+      [...this.#all].filter(({ token }) => tenantOf(token.namespace) === tenant).length >= TENANT_MAX
+    )
+      throw new RequestError(
+        'quota-exceeded',
+        `expected at most ${String(TENANT_MAX)} subscribers on a node for a top-level namespace and those below it`,
+      );
     const holder = holderOf(asker);
     const own = [...this.#all].filter((other) => holderOf(other) === holder).length;
     if (own < HOLDER_MAX && this.#all.size < SUBSCRIBERS_MAX) return;
