@@ -93,6 +93,16 @@ describe('a request', () => {
     expect(asked).toEqual(['good', 'good', 'good', 'good']);
   });
 
+  it('may send as much as a login path allows, with a length or in chunks', async () => {
+    const served = await serve({ bodyBytesMax: 1_000_000 });
+    const bodyOf = (length: number): string => JSON.stringify({ jwt: 'x'.repeat(length) });
+    for (const headers of [{}, { 'transfer-encoding': 'chunked' }]) {
+      expect((await ask(served, 'POST', '/v1/login', headers, bodyOf(90_000))).status).toBe(200);
+      const rejected = await ask(served, 'POST', '/v1/login', headers, bodyOf(200_000));
+      expect([rejected.status, rejected.body]).toEqual([413, expect.stringContaining('100000 bytes')]);
+    }
+  });
+
   it('is told that its token has ended, however much of its body is still to come', async () => {
     const served = await serve({ bodyBytesMax: 1 << 25 }, undefined, undefined, undefined, () =>
       Promise.resolve(false),

@@ -4,7 +4,7 @@ import { RequestError, badRequest } from '@coffer/sdk';
 /*
  * What a request may cost whose token nobody knows, or that has none. A login, a share of a key or a wrapped token is
  * far smaller. The token is looked at only where a request is larger: who has a good one may send what the listener
- * allows, to paths that need one.
+ * allows, to paths where its policies grant a write.
  */
 
 /** A sealed node knows no tokens, and initialising it may bring a PGP key for each share. */

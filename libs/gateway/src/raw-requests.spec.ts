@@ -63,6 +63,7 @@ async function open(
     isKnown,
     saltedIdAtOnce: () => undefined,
     vouchFor: () => Promise.resolve(),
+    openBodyBytesMax: () => Promise.resolve(undefined),
     handle,
   } as unknown as Pipeline;
   const namespaces = { resolve: (path: string, rest: string) => ({ namespace: { id: path, path }, path: rest }) };

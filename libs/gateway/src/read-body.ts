@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Clock } from '@coffer/kernel';
+import { tooLargeForAnybody } from '@coffer/core-pipeline';
 import { RequestError } from '@coffer/sdk';
 import { SMALL_BYTES } from './body-budget.ts';
 import type { BodyBudget } from './body-budget.ts';
@@ -19,8 +20,8 @@ export interface BodyLimits {
 /** Lets a body pass that is larger than anybody may send. */
 export interface LargeBodies {
   readonly fromBytes: number;
-  /** Asked once, while the body waits. Rejects with the refusal. */
-  readonly permit: () => Promise<void>;
+  /** Asked once, while the body waits. Resolves with the limit of a path that needs no token, or rejects. */
+  readonly permit: () => Promise<number | undefined>;
 }
 
 export interface BodyMeans {
@@ -71,6 +72,8 @@ function collect(
     const chunks: Uint8Array[] = [];
     let size = 0;
     let asked = false;
+    let openBytesMax = Number.POSITIVE_INFINITY;
+    const announced = Number(message.headers['content-length'] ?? 0);
     const cancelTimeout =
       bodyTimeoutMs > 0 ? clock.after(bodyTimeoutMs, () => refuse(new RequestError('request-timeout'))) : undefined;
     const refuse = (error: unknown): void => {
@@ -86,13 +89,17 @@ function collect(
     const ask = (): void => {
       asked = true;
       message.pause();
-      large.permit().then(() => message.resume(), refuse);
+      large.permit().then((bytesMax = openBytesMax) => {
+        openBytesMax = bytesMax;
+        if (Math.max(announced, size) > bytesMax) refuse(tooLargeForAnybody(bytesMax));
+        else message.resume();
+      }, refuse);
     };
     const holding = bodies.body(response, () => refuse(noRoom()));
     message.on('data', (chunk: Uint8Array) => {
       size += chunk.length;
-      if (size > bodyBytesMax) {
-        refuse(tooLarge(bodyBytesMax));
+      if (size > bodyBytesMax || size > openBytesMax) {
+        refuse(size > bodyBytesMax ? tooLarge(bodyBytesMax) : tooLargeForAnybody(openBytesMax));
         return;
       }
       chunks.push(chunk);
@@ -108,7 +115,7 @@ function collect(
     });
     message.on('error', (cause) => refuse(endedEarly(cause)));
     message.on('aborted', () => refuse(endedEarly()));
-    if (Number(message.headers['content-length'] ?? 0) > large.fromBytes) ask();
+    if (announced > large.fromBytes) ask();
   });
 }
 
@@ -123,5 +130,8 @@ function noRoom(): RequestError {
 }
 
 export function tooLarge(bytesMax: number): RequestError {
-  return new RequestError('too-large', `http: request body too large: at most ${String(bytesMax)} bytes are accepted`);
+  return new RequestError(
+    'too-large',
+    `http: request body too large: at most ${String(bytesMax)} bytes are accepted (max_request_size)`,
+  );
 }

@@ -63,6 +63,7 @@ export type Answerer = Pick<
   | 'isKnown'
   | 'saltedIdAtOnce'
   | 'vouchFor'
+  | 'openBodyBytesMax'
 >;
 
 /**
@@ -228,25 +229,31 @@ export class RequestHandler {
     if (form === 'raw') return this.#run(exchange, target, operation, { bytes: body, data: EMPTY });
     const limits = this.options.jsonLimits ?? DEFAULT_JSON_LIMITS;
     const measured = measureBody(exchange, body, limits, form === 'any-patch');
-    if (measured.members > GUEST_MEMBERS_MAX) await this.#unlessGuest(exchange, tooManyMembersForGuest());
+    if (measured.members > GUEST_MEMBERS_MAX) await this.#unlessGuest(exchange, tooManyMembersForGuest(), target);
     return this.#run(exchange, target, operation, { bytes: body, data: measured.parse() });
   }
 
   #collect(exchange: Exchange, target: Target): Promise<Uint8Array> {
     const fromBytes = guestBodyBytesMax(this.deps.pipeline.sealed);
-    const permit = (): Promise<void> => this.#unlessGuest(exchange, bodyTooLargeForGuest(fromBytes), target);
+    const permit = async (): Promise<number | undefined> => {
+      const openBytesMax = await this.deps.pipeline.openBodyBytesMax(target);
+      // A login with a higher limit needs no token for it.
+      if ((openBytesMax ?? 0) <= fromBytes) await this.#unlessGuest(exchange, bodyTooLargeForGuest(fromBytes), target);
+      return openBytesMax;
+    };
     return exchange.body(this.options, { fromBytes, permit });
   }
 
   /**
-   * @throws the refusal where the request has no token; RequestError as `Pipeline.vouchFor` where it has one that is
-   * not good
+   * @throws the refusal where the request has no token; RequestError as `Pipeline.vouchFor` where it has one that may
+   * not write there
    */
-  async #unlessGuest(exchange: Exchange, refusal: RequestError, largeFor?: Located): Promise<void> {
+  async #unlessGuest(exchange: Exchange, refusal: RequestError, { namespace, path }: Located): Promise<void> {
     const token = tokenOf(exchange.headers);
     if (token === undefined) throw refusal;
     try {
-      await this.deps.pipeline.vouchFor(new Secret(token), this.#addressOf(exchange), largeFor);
+      const [connection, signal] = [this.#connectionOf(exchange), exchange.whileWaited()];
+      await this.deps.pipeline.vouchFor({ token: new Secret(token), namespace, path, connection, signal });
       this.#strangers.get(exchange)?.trust();
     } catch (error) {
       exchange.letFinish();

@@ -56,7 +56,8 @@ export async function serve(
     },
     isKnown,
     saltedIdAtOnce: () => undefined,
-    vouchFor: async (token: Secret<string>) => {
+    openBodyBytesMax: ({ path }: { path: string }) => Promise.resolve(path === 'login' ? 100_000 : undefined),
+    vouchFor: async ({ token }: { token: Secret<string> }) => {
       if (!(await isKnown(token))) throw new RequestError('invalid-token');
     },
     handle: (request: Request) => {

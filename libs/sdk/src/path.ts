@@ -41,6 +41,8 @@ export interface OperationDeclaration<E, F extends Fields> {
 export interface PathTraits {
   /** No token is looked for. */
   readonly unauthenticated?: boolean;
+  /** Beside `unauthenticated`: the largest body in bytes, for a credential that can exceed the usual 64 KiB. */
+  readonly bodyBytesMax?: number;
   /** Beside `unauthenticated`: who sends a token all the same is known by it as on any other path, or refused. */
   readonly optionalToken?: boolean;
   /** Served without a token by listeners whose settings open it; elsewhere it is a path like others. */

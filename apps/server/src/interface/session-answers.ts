@@ -1,7 +1,7 @@
 import type { Secret } from '@coffer/kernel';
 import type { Answerer } from '@coffer/gateway';
 import type { BodyForm, Located } from '@coffer/core-api';
-import type { Rendered } from '@coffer/core-pipeline';
+import type { LargeBodySender, Rendered } from '@coffer/core-pipeline';
 import type { NamespaceRef, Request, RequestError } from '@coffer/sdk';
 import type { BrowserSession, SessionCookies } from './session-cookies.ts';
 import { HALF_HEADER, SESSION_HEADER, placeOf } from './own-page.ts';
@@ -98,7 +98,11 @@ export class SessionAnswers implements Answerer {
     return this.#pipeline.saltedIdAtOnce(token);
   }
 
-  vouchFor(token: Secret<string>, remoteAddress: string, largeFor?: Located): Promise<void> {
-    return this.#pipeline.vouchFor(token, remoteAddress, largeFor);
+  vouchFor(sender: LargeBodySender): Promise<void> {
+    return this.#pipeline.vouchFor(sender);
+  }
+
+  openBodyBytesMax(target: Located): Promise<number | undefined> {
+    return this.#pipeline.openBodyBytesMax(target);
   }
 }

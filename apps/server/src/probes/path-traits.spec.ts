@@ -59,6 +59,7 @@ const type: EngineType<null> = {
   paths: [
     pathWith('plain', {}),
     pathWith('unauthenticated', { unauthenticated: true }),
+    pathWith('own-limit', { unauthenticated: true, bodyBytesMax: 5000 }),
     pathWith('optional-token', { unauthenticated: true, optionalToken: true }),
     pathWith('opened-by', { enabledByListener: 'unauthenticated-rekey' }),
     pathWith('opened-to-all', { openedToAllBy: 'unauthenticated-rekey' }),
@@ -118,6 +119,13 @@ const nobody = { token: '' } as const;
 const PROBES: Readonly<Record<keyof PathTraits, () => Promise<void>>> = {
   async unauthenticated() {
     expect(await both('unauthenticated', (path) => node.ask('GET', path, undefined, nobody))).toEqual([200, 403]);
+  },
+  async bodyBytesMax() {
+    const statusOf = async (path: string, length: number): Promise<number> =>
+      (await node.ask('POST', `probe/${path}`, { note: 'x'.repeat(length) }, nobody)).status;
+    expect(await statusOf('own-limit', 4000)).toBe(200);
+    expect(await statusOf('own-limit', 6000)).toBe(413);
+    expect(await statusOf('unauthenticated', 6000)).toBe(200);
   },
   async optionalToken() {
     const stranger = { token: 'hvs.unknown' };

@@ -1,6 +1,6 @@
 import { RequestError, badRequest, definePath, field, isAllowedFrom } from '@coffer/sdk';
 import type { Asker, ReadableView, RequestContext, Response } from '@coffer/sdk';
-import { InvalidJwt, checkClaims, verifyJwt } from '@coffer/jwt-keys';
+import { InvalidJwt, JWT_LENGTH_MAX, checkClaims, verifyJwt } from '@coffer/jwt-keys';
 import type { Claims } from '@coffer/jwt-keys';
 import { itemsOf } from './claims.ts';
 import { configs } from './config.ts';
@@ -43,6 +43,7 @@ export const loginPath = definePath('login', {
   },
   help: { synopsis: 'Logs in with a token of the issuer.' },
   unauthenticated: true,
+  bodyBytesMax: JWT_LENGTH_MAX,
   login: true,
   update: {
     summary: 'Log in',

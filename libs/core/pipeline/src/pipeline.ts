@@ -25,7 +25,8 @@ import { isOutcome } from './stage.ts';
 import type { StageContext, Unanswered } from './stage.ts';
 import { auditUncountedRejection } from './stages/early-rejection.ts';
 import { isKnownAgain } from './stages/recall.stage.ts';
-import { isKnown, refuseLargeAtOpenPath, saltedIdAtOnce, vouchFor } from './vouching.ts';
+import { isKnown, openBodyBytesMax, saltedIdAtOnce, vouchFor } from './vouching.ts';
+import type { LargeBodySender } from './vouching.ts';
 import { WaitingRoom } from './waiting-room.ts';
 
 /** Sends a request to the active node and brings its answer. */
@@ -158,15 +159,14 @@ export class Pipeline {
     return isKnown(this.#context.node.services(), token, remoteAddress);
   }
 
-  /**
-   * Resolves where the holder of a token may send more than a stranger.
-   *
-   * @param largeFor where a large body is about to be read for
-   * @throws RequestError as `vouchFor`; `too-large` where that path needs no token
-   */
-  async vouchFor(token: Secret<string>, remoteAddress: string, largeFor?: Located): Promise<void> {
-    await vouchFor(this.#context.node, token, remoteAddress);
-    if (largeFor) refuseLargeAtOpenPath(this.#context.node, largeFor);
+  /** See `vouchFor`. */
+  vouchFor(sender: LargeBodySender): Promise<void> {
+    return vouchFor(this.#context.node, sender);
+  }
+
+  /** See `openBodyBytesMax`. */
+  openBodyBytesMax(target: Located): Promise<number | undefined> {
+    return openBodyBytesMax(this.#context.node, target);
   }
 
   /** See `saltedIdAtOnce`. */

@@ -1,33 +1,52 @@
 import { Secret, silentLog } from '@coffer/kernel';
+import { Authorizer } from '@coffer/core-api';
 import type { TokenEntry } from '@coffer/core-api';
+import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { RequestError } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import type { HaState } from '@coffer/storage';
 import type { NodeStatus } from './node-status.ts';
 import { isKnown, saltedIdAtOnce, vouchFor } from './vouching.ts';
 
-/** A node that hears of the token `new` when it asks for the newest state. */
+/** A node that hears of the token `new`, and of a right to `granted`, when it asks for the newest state. */
 function nodeOf(role: HaState['role'], barred = false, askingFails = false) {
-  const known = new Map([
+  const known = new Map<string, Partial<TokenEntry>>([
     ['good', { boundCidrs: [], entityId: 'e' }],
     ['bound', { boundCidrs: ['10.0.0.0/8'], entityId: '' }],
     ['wrapping', { boundCidrs: [], entityId: '', wrapping: true }],
   ]);
+  const rights = new Map([
+    ['kv/a', ['update']],
+    ['kv/new', ['create']],
+    ['kv/read', ['read', 'list', 'delete']],
+  ]);
+  const lookup = (token: Secret<string>) => {
+    const entry = known.get(token.reveal());
+    return entry && { ...entry, namespace: ROOT_NAMESPACE };
+  };
+  const acl = { capabilities: (_: unknown, path: string) => (barred ? undefined : rights.get(path)) ?? ['deny'] };
   const services = {
-    tokens: { lookup: (token: Secret<string>) => known.get(token.reveal()) as TokenEntry | undefined },
-    identity: { isBarred: () => barred },
+    authorizer: new Authorizer({ tokens: () => ({ lookup }), policies: () => ({ aclFor: () => acl }) } as never),
+    namespaces: { resolve: (_: string, path: string) => ({ namespace: ROOT_NAMESPACE, path }) },
+    router: { route: () => undefined },
     barrier: {
       readBarrier: () => {
         if (askingFails) throw new StorageError('no-leader', 'nobody leads');
         known.set('new', { boundCidrs: [], entityId: '' });
+        rights.set('kv/granted', ['patch']);
       },
     },
   };
   return { services: () => services, ha: () => ({ role }) } as unknown as NodeStatus;
 }
 /** @returns the status of the refusal */
-const ask = (node: NodeStatus, token: string, address = '10.1.1.1'): Promise<number | undefined> =>
-  vouchFor(node, new Secret(token), address).then(
+const ask = (node: NodeStatus, token: string, remoteAddress = '10.1.1.1', path = 'kv/a'): Promise<number | undefined> =>
+  vouchFor(node, {
+    token: new Secret(token),
+    namespace: ROOT_NAMESPACE,
+    path,
+    connection: { remoteAddress },
+  } as never).then(
     () => undefined,
     (error: unknown) => (error as RequestError).status,
   );
@@ -55,6 +74,13 @@ describe('who vouches for a token', () => {
     expect(await ask(node, 'bound', '192.168.0.1')).toBe(403);
     expect(await ask(nodeOf('active', true), 'good')).toBe(403);
     expect(await isKnown(undefined, new Secret('good'), '10.1.1.1')).toBe(false);
+  });
+
+  it('wants a right to write at the path', async () => {
+    const at = (role: HaState['role'], path: string) => ask(nodeOf(role), 'good', '10.1.1.1', path);
+    const paths = ['kv/new', 'kv/a/', 'kv/read', 'kv/other', 'kv/granted'];
+    expect(await Promise.all(paths.map((path) => at('active', path)))).toEqual([undefined, undefined, 403, 403, 403]);
+    expect(await at('standby', 'kv/granted')).toBeUndefined();
   });
 
   it('asks on a standby before it says no, and tells where it cannot', async () => {

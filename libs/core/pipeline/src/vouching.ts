@@ -1,15 +1,22 @@
 import { AssertionFailure, isPromise } from '@coffer/kernel';
 import type { Secret } from '@coffer/kernel';
-import { RequestError, isAllowedFrom } from '@coffer/sdk';
-import type { Located, TokenEntry } from '@coffer/core-api';
+import { ROOT_NAMESPACE, RequestError, isAllowedFrom } from '@coffer/sdk';
+import { isNowhere } from '@coffer/core-api';
+import type { Capability, Credentials, Located, TokenEntry } from '@coffer/core-api';
 import { classify, timeUnknown } from './classify-error.ts';
 import type { CoreServices, NodeStatus } from './node-status.ts';
 import type { StageContext } from './stage.ts';
-import { tooLargeForAnybody } from './stages/guest-body.ts';
+import { GUEST_BODY_BYTES_MAX } from './stages/guest-body.ts';
+import { DENIED } from './stages/which-write.ts';
+
+/** A request whose body has not been read or parsed yet. */
+export type LargeBodySender = Credentials['request'] & { readonly token: Secret<string> };
+
+const WRITES: ReadonlySet<Capability> = new Set(['root', 'create', 'update', 'patch']);
 
 /**
- * Whether a token is good where it comes from, as far as this node has heard: enough to let its holder send more than a
- * stranger may. Spends no use and judges no policy.
+ * Whether a token is good where it comes from, as far as this node has heard: enough to trust its holder's
+ * connection. Spends no use and judges no policy.
  */
 export async function isKnown(
   services: CoreServices | undefined,
@@ -42,36 +49,64 @@ export function saltedIdAtOnce(
   return undefined;
 }
 
-/** @throws RequestError `too-large` where a path needs no token: no token vouches for a large body there */
-export function refuseLargeAtOpenPath(node: NodeStatus, { namespace, path }: Located): void {
-  if (node.services()?.router.route(namespace, path)?.path?.unauthenticated) throw tooLargeForAnybody();
+/** Where a request goes, with the mounts of its namespace loaded. */
+async function routeOf({ namespaces, mounts, router }: CoreServices, target: Located) {
+  const { namespace, path } = await namespaces.resolve(target.namespace.path, target.path);
+  if (!isNowhere(namespace) && namespace.id !== ROOT_NAMESPACE.id) await mounts.awaken(namespace);
+  return { namespace, path, declared: router.route(namespace, path)?.path };
+}
+
+/** The largest body of a path that needs no token, whoever sends it. Undefined for other paths, and while sealed. */
+export async function openBodyBytesMax(node: NodeStatus, target: Located): Promise<number | undefined> {
+  const services = node.services();
+  if (!services) return undefined;
+  try {
+    const { declared } = await routeOf(services, target);
+    return declared?.unauthenticated ? (declared.bodyBytesMax ?? GUEST_BODY_BYTES_MAX) : undefined;
+  } catch (error) {
+    throw classify(error);
+  }
 }
 
 /** How long a standby asks for the newest state, in milliseconds. */
 const ASKING_MS_MAX = 10_000;
 
 /**
- * The same for sure. A standby may not have heard yet of a token that was just made; so it asks before it says no.
+ * Resolves where a token may send a large body to a path: its policies must grant some write there. The request is
+ * authorized later, with its parameters. A standby may not have heard yet of a token or policy that was just written,
+ * so it catches up before it rejects.
  *
- * @throws RequestError where the token is not good, or that cannot be found out: what any request with this token is
- * told, so that programs log in again, or try another node
+ * @throws RequestError what any write there with this token gets, so that programs log in again, or try another node
  */
-export async function vouchFor(node: NodeStatus, token: Secret<string>, remoteAddress: string): Promise<void> {
-  if (await isSurelyKnown(node, token, remoteAddress)) return;
-  if (!node.services()) throw new RequestError('sealed');
-  throw node.knowsTime?.() === false ? timeUnknown() : new RequestError('invalid-token');
+export async function vouchFor(node: NodeStatus, sender: LargeBodySender): Promise<void> {
+  const services = node.services();
+  if (!services) throw new RequestError('sealed');
+  try {
+    await requireWriter(services, sender).catch(async (error: unknown) => {
+      if (!(error instanceof RequestError) || node.ha().role === 'active') throw error;
+      await services.barrier.readBarrier(AbortSignal.timeout(ASKING_MS_MAX));
+      await requireWriter(services, sender);
+    });
+  } catch (error) {
+    const isInvalid = error instanceof RequestError && error.code === 'invalid-token';
+    throw isInvalid && node.knowsTime?.() === false ? timeUnknown() : classify(error);
+  }
 }
 
-async function isSurelyKnown(node: NodeStatus, token: Secret<string>, remoteAddress: string): Promise<boolean> {
-  try {
-    const services = node.services();
-    if (await isKnown(services, token, remoteAddress)) return true;
-    if (!services || node.ha().role === 'active') return false;
-    await services.barrier.readBarrier(AbortSignal.timeout(ASKING_MS_MAX));
-    return await isKnown(services, token, remoteAddress);
-  } catch (error) {
-    throw classify(error);
-  }
+async function requireWriter(services: CoreServices, sender: LargeBodySender): Promise<void> {
+  const { authorizer } = services;
+  const { namespace, path, declared } = await routeOf(services, sender);
+  const request = { ...sender, namespace, path };
+  await authorizer.requireOpen(request);
+  const token = await authorizer.authenticate({ request });
+  // It says that a response was wrapped, and nothing of its holder.
+  if (token.wrapping) throw new RequestError('invalid-token');
+  const { acl } = await authorizer.principalOf(token, request);
+  // No policy is asked there, and `openBodyBytesMax` limits the body.
+  if (declared?.unauthenticated) return;
+  // A mount may trim the trailing slash.
+  const granted = [path, path.replace(/\/$/, '')].flatMap((spelled) => acl.capabilities(namespace, spelled));
+  if (!granted.some((capability) => WRITES.has(capability))) throw new RequestError('permission-denied', DENIED);
 }
 
 async function isGood({ identity }: CoreServices, entry: TokenEntry, remoteAddress: string): Promise<boolean> {

@@ -1,5 +1,5 @@
 import { Pipeline, render } from '@coffer/core-pipeline';
-import type { PipelineDeps, Rendered } from '@coffer/core-pipeline';
+import type { LargeBodySender, PipelineDeps, Rendered } from '@coffer/core-pipeline';
 import type { Secret } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
@@ -28,7 +28,7 @@ export class RecoveryPipeline extends Pipeline {
     return Promise.resolve(this.#node.isToken(token));
   }
 
-  override vouchFor(token: Secret<string>): Promise<void> {
+  override vouchFor({ token }: LargeBodySender): Promise<void> {
     return this.#node.isToken(token) ? Promise.resolve() : Promise.reject(new RequestError('invalid-token'));
   }
 }

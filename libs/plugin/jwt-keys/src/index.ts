@@ -12,5 +12,5 @@ export { KEYS_MAX, keysOfSet, publicKeyOf } from './verification-key.ts';
 export type { VerificationKey } from './verification-key.ts';
 export { isTrustDomain, spiffeIdOf } from './spiffe-id.ts';
 export type { SpiffeId } from './spiffe-id.ts';
-export { verifyJwt } from './verify-jwt.ts';
+export { JWT_LENGTH_MAX, verifyJwt } from './verify-jwt.ts';
 export type { Claims } from './verify-jwt.ts';

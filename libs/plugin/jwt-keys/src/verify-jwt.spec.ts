@@ -66,7 +66,7 @@ describe('verifyJwt', () => {
     ['words', 'three parts'],
     ['a.b.c.d.e', 'three parts'],
     ['!.!.!', 'header'],
-    ['x'.repeat(1_000_000), 'more than 65536 characters'],
+    ['x'.repeat(1_000_000), 'more than 262144 characters'],
   ])('refuses %.10s', async (token, message) => {
     await expect(verifyJwt(token, source(known))).rejects.toThrow(message);
   });

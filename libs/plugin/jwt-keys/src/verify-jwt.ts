@@ -13,8 +13,8 @@ import { recallToken, rememberToken } from './verified-tokens.ts';
 /** What a token says. Numbers that JavaScript cannot hold are `RawJson`. */
 export type Claims = Readonly<Record<string, unknown>>;
 
-/** Longer ones are nobody's: strangers would have them hashed. In characters. */
-const TOKEN_LENGTH_MAX = 64 * 1024;
+/** In characters: about 2,000 groups as DNs. Unauthenticated clients have tokens hashed before they are rejected. */
+export const JWT_LENGTH_MAX = 256 * 1024;
 
 /** Loaded with the first token: it has fifty files, and most nodes see no JWT. */
 const jose = loadOnce((): Promise<typeof Jose> => import('jose'));
@@ -33,9 +33,9 @@ export async function verifyJwt(
   allowed: readonly SigningAlgorithm[] = [],
   asker?: Asker,
 ): Promise<Claims> {
-  if (token.length > TOKEN_LENGTH_MAX)
+  if (token.length > JWT_LENGTH_MAX)
     throw new InvalidJwt(
-      `error verifying token signature: the token has more than ${String(TOKEN_LENGTH_MAX)} characters`,
+      `error verifying token signature: the token has more than ${String(JWT_LENGTH_MAX)} characters`,
     );
   const keys = await source.keys();
   const verified = recallToken(keys, token) ?? (await verifiedBy(token, keys, source, asker));

@@ -1,7 +1,7 @@
 import { RequestError } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
 
-/** Bytes of a body without a good token, and of one for a path that asks for none. */
+/** Bytes of a body without a good token, and of one for a path that asks for none and sets no `bodyBytesMax`. */
 export const GUEST_BODY_BYTES_MAX = 64 * 1024;
 
 /**
@@ -10,13 +10,13 @@ export const GUEST_BODY_BYTES_MAX = 64 * 1024;
  *
  * @throws RequestError `too-large`
  */
-export function refuseLargeForAnybody({ rawBody }: Request): void {
-  if ((rawBody?.length ?? 0) > GUEST_BODY_BYTES_MAX) throw tooLargeForAnybody();
+export function refuseLargeForAnybody({ rawBody }: Request, bytesMax = GUEST_BODY_BYTES_MAX): void {
+  if ((rawBody?.length ?? 0) > bytesMax) throw tooLargeForAnybody(bytesMax);
 }
 
-export function tooLargeForAnybody(): RequestError {
+export function tooLargeForAnybody(bytesMax: number): RequestError {
   return new RequestError(
     'too-large',
-    `http: request body too large: at most ${String(GUEST_BODY_BYTES_MAX)} bytes are accepted where no token is needed`,
+    `http: request body too large: at most ${String(bytesMax)} bytes are accepted where no token is needed`,
   );
 }

@@ -79,7 +79,7 @@ function checkPath({ request, services, route, path }: LocatedRun, router: Route
   if (path?.rootNamespaceOnly && request.namespace.id !== ROOT_NAMESPACE.id)
     throw badRequest('operation only available in root namespace');
   // A sealed node has a bound of its own: `sys/init` may bring a PGP key for each share.
-  if (path?.unauthenticated && services) refuseLargeForAnybody(request);
+  if (path?.unauthenticated && services) refuseLargeForAnybody(request, path.bodyBytesMax);
 }
 
 /**
