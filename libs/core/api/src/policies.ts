@@ -59,8 +59,6 @@ export interface Acl {
   maySubscribe(namespace: NamespaceRef, path: string, eventType: string): boolean;
   /** Whether any rule could grant anything below a prefix (`sys/internal/ui/mounts`). */
   touches(namespace: NamespaceRef, prefix: string): boolean;
-  /** When time alone may first change what is decided, in milliseconds since 1970. */
-  readonly validUntilMs: number;
   /** For `sys/internal/ui/resultant-acl`. */
   describe(): {
     readonly root: boolean;

@@ -151,7 +151,6 @@ export function world() {
       return { allowed, sudo: state.sudo, root: false, grantingPolicies: [], reason: SECRET_CAUSE };
     },
     touches: () => state.allowed,
-    validUntilMs: Number.POSITIVE_INFINITY,
   } as unknown as Acl;
   const audited = (type: string) => (event: AuditEvent) => {
     order.push(`audit-${type}`);

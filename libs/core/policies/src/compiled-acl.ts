@@ -146,6 +146,7 @@ export class CompiledAcl implements Acl {
     return sum;
   }
 
+  /** When time alone may first change what is decided, in milliseconds since 1970. */
   get validUntilMs(): number {
     this.#refresh();
     return this.#validUntilMs;

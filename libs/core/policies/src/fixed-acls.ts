@@ -8,7 +8,6 @@ export const ROOT_ACL: Acl = {
   denies: () => false,
   maySubscribe: () => true,
   touches: () => true,
-  validUntilMs: Number.POSITIVE_INFINITY,
   describe: () => ({ root: true, exactPaths: {}, globPaths: {} }),
 };
 
@@ -19,7 +18,6 @@ export const BARRED_ACL: Acl = {
   denies: () => true,
   maySubscribe: () => false,
   touches: () => false,
-  validUntilMs: Number.POSITIVE_INFINITY,
   describe: () => ({ root: false, exactPaths: {}, globPaths: {} }),
 };
 

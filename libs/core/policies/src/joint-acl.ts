@@ -12,10 +12,6 @@ export class JointAcl implements Acl {
     this.#all = all;
   }
 
-  get validUntilMs(): number {
-    return Math.min(...this.#all.map(({ validUntilMs }) => validUntilMs));
-  }
-
   decide(
     namespace: NamespaceRef,
     path: string,
