@@ -21,6 +21,7 @@ run('node_modules/nx/dist/bin/nx.js', 'graph', `--file=${file}`);
 if (!JSON.parse(readFileSync(file, 'utf8')).graph.nodes['@coffer/kernel'])
   throw new Error('the project graph lacks the packages');
 run('tools/tidy/docs.mjs');
+run('tools/tidy/import-cycles.mjs');
 // Syntax trees are large and short-lived: with room for them, a sixth of the work falls away.
 const room = ['--min-semi-space-size=64', '--max-semi-space-size=64'];
 run(...room, 'node_modules/eslint/bin/eslint.js', '--max-warnings', '0', '.', ...process.argv.slice(2));

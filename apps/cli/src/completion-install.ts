@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { makeFoldersSync } from '@coffer/kernel';
-import { completionScript } from './completion.ts';
+import { completionScript } from './completion-script.ts';
 
 /** A shell's start file of one user, and what it must contain. */
 interface ShellFile {

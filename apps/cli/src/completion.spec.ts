@@ -1,4 +1,5 @@
-import { complete, completionScript } from './completion.ts';
+import { complete } from './completion.ts';
+import { completionScript } from './completion-script.ts';
 
 const words = (line: string): readonly string[] => complete(line, line.length);
 

@@ -1,4 +1,5 @@
 import { assert } from '@coffer/kernel';
+import { appendAsLeader } from './append.ts';
 import type { CoreState } from './core-state.ts';
 import { broadcastHeartbeat } from './heartbeat.ts';
 import { forgetStrangers } from './holdings.ts';
@@ -6,7 +7,7 @@ import { changeMembership, isJoint, isLearner, isVoter, membersOf } from './memb
 import { NOBODY } from './message.ts';
 import type { Membership, MembershipChange } from './message.ts';
 import type { ProposeOutcome } from './raft.ts';
-import { appendAsLeader, requorum } from './replication.ts';
+import { requorum } from './replication.ts';
 import { isRetiring } from './retirement.ts';
 import { addProgress } from './roles.ts';
 import { abortTransfer } from './transfer.ts';

@@ -1,4 +1,5 @@
 import { assert, assertNever } from '@coffer/kernel';
+import { appendAsLeader } from './append.ts';
 import { CoreState } from './core-state.ts';
 import { campaign, countOwnVote, handleVote, handleVoteReply, isDisruptive } from './election.ts';
 import { entryBytes } from './entry-bytes.ts';
@@ -22,7 +23,6 @@ import type {
 import { expireForwardedReads, handleReadIndex, handleReadIndexReply, readIndex } from './read-index.ts';
 import {
   advanceOwnMatch,
-  appendAsLeader,
   handleAppend,
   handleAppendReply,
   handleHeartbeat,

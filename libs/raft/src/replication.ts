@@ -1,24 +1,14 @@
 import { assert } from '@coffer/kernel';
 import type { CoreState } from './core-state.ts';
-import { entryBytes } from './entry-bytes.ts';
 import { sendHeartbeat } from './heartbeat.ts';
 import { learnHoldings } from './holdings.ts';
 import { isSingleVoter } from './membership.ts';
-import type { Entry, LogIndex, Message, PeerId } from './message.ts';
+import type { LogIndex, Message, PeerId } from './message.ts';
 import { contradicts, disregard, promiseNothing, saysOutdated } from './outdated.ts';
 import type { Progress } from './progress.ts';
 import { quorumIndex } from './quorum.ts';
 import { confirmReads, releaseHeldReads } from './read-index.ts';
 import { sendTimeoutNow } from './transfer.ts';
-
-/** Appends an entry as the leader. It goes out with the next `Ready`, together with all others up to then. */
-export function appendAsLeader(core: CoreState, entry: Entry): void {
-  assert(core.role === 'leader', 'only the leader appends of its own accord');
-  assert(entry.term === core.term, 'a leader appends entries of its own term');
-  core.log.push(entry);
-  core.uncommittedBytes += entryBytes(entry);
-  core.sendsDue = true;
-}
 
 /** Queues for every member what it should get now. */
 export function sendAppends(core: CoreState): void {

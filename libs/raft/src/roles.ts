@@ -1,4 +1,5 @@
 import { assert } from '@coffer/kernel';
+import { appendAsLeader } from './append.ts';
 import type { CoreState } from './core-state.ts';
 import { heldBy } from './holdings.ts';
 import { isLearner, membersOf } from './membership.ts';
@@ -6,7 +7,6 @@ import { NOBODY } from './message.ts';
 import type { PeerId, Term } from './message.ts';
 import { Progress } from './progress.ts';
 import { failReads } from './read-index.ts';
-import { appendAsLeader } from './replication.ts';
 import { abortTransfer } from './transfer.ts';
 
 function reset(core: CoreState, term: Term): void {

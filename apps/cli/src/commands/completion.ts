@@ -1,6 +1,6 @@
 import type { Command } from '../command.ts';
 import { UsageError } from '../flags.ts';
-import { completionScript } from '../completion.ts';
+import { completionScript } from '../completion-script.ts';
 
 const completion: Command = {
   name: 'completion',

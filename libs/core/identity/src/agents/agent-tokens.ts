@@ -10,9 +10,8 @@ import type { NamespaceRef } from '@coffer/sdk';
 import type { KnownRecords } from '../known-records.ts';
 import type { IndexReader } from '../reader.ts';
 import { rulesOfDetails } from './details.ts';
-import { accessorOf, agentEntities, agents, issuerOf } from './records.ts';
+import { accessorOf, agentEntities, agents, issuerOf, ceilingOf } from './records.ts';
 import type { Agent, IssuerProfile } from './records.ts';
-import { ceilingOf } from './registry.path.ts';
 
 export interface AgentTokensDeps {
   readonly reader: IndexReader;

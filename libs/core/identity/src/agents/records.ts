@@ -101,3 +101,8 @@ export const accessorOf = (namespaceId: string, profileId: string): string =>
 
 export const isIssuerAccessor = (accessor: string, namespaceId: string): boolean =>
   accessor.startsWith(accessorOf(namespaceId, ''));
+
+const DEFAULT_CEILING = 'default';
+
+export const ceilingOf = ({ ceiling, hasNoDefaultCeiling }: Agent): readonly string[] =>
+  hasNoDefaultCeiling ? ceiling : [...new Set([...ceiling, DEFAULT_CEILING])].sort();

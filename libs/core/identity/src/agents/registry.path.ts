@@ -5,10 +5,8 @@ import { entityById } from '../entities.ts';
 import { ofNamespace, transactionOf } from '../identity-paths.ts';
 import type { IdentityPathDeps } from '../identity-paths.ts';
 import { NAME_LENGTH_MAX } from '../identity-service.ts';
-import { agentEntities, agentNames, agents } from './records.ts';
+import { agentEntities, agentNames, agents, ceilingOf } from './records.ts';
 import type { Agent } from './records.ts';
-
-const DEFAULT_CEILING = 'default';
 
 const fields = {
   id: field.string('Id of the agent; a new one is registered without it.'),
@@ -46,9 +44,6 @@ const describe = (agent: Agent): Response => ({
     last_updated_time: timeText(agent.updatedMs),
   },
 });
-
-export const ceilingOf = ({ ceiling, hasNoDefaultCeiling }: Agent): readonly string[] =>
-  hasNoDefaultCeiling ? ceiling : [...new Set([...ceiling, DEFAULT_CEILING])].sort();
 
 async function save(
   { service }: IdentityPathDeps,
