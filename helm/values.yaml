@@ -123,7 +123,7 @@ server:
   livenessProbe:
     enabled: false
     execCommand: []
-    path: /v1/sys/health?standbyok=true&perfstandbyok=true&sealedcode=204&uninitcode=204
+    path: /v1/sys/health?standbyok=true&perfstandbyok=true&sealedcode=204&uninitcode=204&haunhealthycode=204
     port: 8200
     failureThreshold: 2
     initialDelaySeconds: 60

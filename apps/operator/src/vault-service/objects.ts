@@ -34,7 +34,7 @@ export interface Blueprint {
 }
 
 /** A node that is sealed, or belongs to no cluster yet, is well: to kill it would help nobody. */
-const ALIVE = 'standbyok=true&perfstandbyok=true&sealedcode=204&uninitcode=204&removedcode=204';
+const ALIVE = 'standbyok=true&perfstandbyok=true&sealedcode=204&uninitcode=204&removedcode=204&haunhealthycode=204';
 export const STATEFUL_SET = { apiVersion: 'apps/v1', kind: 'StatefulSet' } as const;
 const SEAL_VOLUME = 'seal';
 
