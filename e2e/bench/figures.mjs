@@ -1,9 +1,6 @@
 /** What benchmarks have in common: times of answers, memory, and verdicts. */
 import { readFileSync } from 'node:fs';
 
-/** A node counts as idle after so many milliseconds: it gives back what its start took 20 s after it is unsealed. */
-export const IDLE_MS = 25_000;
-
 /** Without the files of its store that it has looked into: the system takes those back where memory is short. */
 export const ownMiB = ({ process: { pid } }) =>
   Number(/RssAnon:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))[1]) / 1024;

@@ -9,29 +9,20 @@ const PLAIN = Buffer.from(VALUE).toString('base64');
 const numbered = (count, make) => Array.from({ length: count }, (_, number) => make(number));
 /** Reads go to the same few secrets, as those of applications do. */
 const READ = 50;
-/** Writes go to so many secrets in turn. */
-const WRITTEN = 10_000;
+
+/** The load beside which revocations are measured. */
+export const secretReads = ({ token }) =>
+  numbered(READ, (number) => requestText('GET', `kv2/data/read-${number}`, { token }));
 
 /** What is measured: from a place (`prepare`) to the texts of its requests. */
 export const KINDS = {
-  'KV 2 read': ({ token }) => numbered(READ, (number) => requestText('GET', `kv2/data/read-${number}`, { token })),
-  'KV 2 write': ({ token }) =>
-    numbered(WRITTEN, (number) =>
-      requestText('POST', `kv2/data/write-${number}`, { token, body: { data: { a: VALUE } } }),
-    ),
-  'KV 1 read': ({ token }) => numbered(READ, (number) => requestText('GET', `kv1/read-${number}`, { token })),
-  'KV 1 write': ({ token }) =>
-    numbered(WRITTEN, (number) => requestText('POST', `kv1/write-${number}`, { token, body: { a: VALUE } })),
-  'lookup-self': ({ token }) => [requestText('GET', 'auth/token/lookup-self', { token })],
   'token creation': ({ token }) => [
     requestText('POST', 'auth/token/create', { token, body: { policies: ['bench'], ttl: '1h' } }),
   ],
-  'approle login': ({ approle }) => [requestText('POST', 'auth/approle/login', { body: approle })],
   'jwt login': ({ jwt }) => [requestText('POST', 'auth/jwt/login', { body: { role: 'bench', jwt } })],
   'ldap login': () => [requestText('POST', 'auth/ldap/login/ann', { body: { password: 'ann-pw' } })],
   'userpass login': () => [requestText('POST', 'auth/userpass/login/bench', { body: { password: 'bench' } })],
   'PostgreSQL credentials': ({ token }) => [requestText('GET', 'database/creds/bench', { token })],
-  'transit encrypt': ({ token }) => [requestText('POST', 'transit/encrypt/aes', { token, body: { plaintext: PLAIN } })],
   'transit encrypt by 100': ({ token }) => [
     requestText('POST', 'transit/encrypt/aes', {
       token,
@@ -55,7 +46,7 @@ const POLICY = ['kv1/*', 'kv2/*', 'auth/token/create', 'database/creds/*', 'tran
  * Mounts, fills and enables what `KINDS` use.
  *
  * @param services what it needs outside (`startServices`); left out: neither LDAP nor a database is measured
- * @returns {Promise<{token: string, jwt: string, approle: {role_id: string, secret_id: string}}>}
+ * @returns {Promise<{token: string, jwt: string}>}
  */
 export async function prepare(cluster, services) {
   const active = await cluster.active();
@@ -69,15 +60,11 @@ export async function prepare(cluster, services) {
   await eventually('KV 2 takes writes', () => ask('POST', 'kv2/data/read-0', { data: { a: VALUE } }));
   for (let number = 0; number < READ; number++) {
     await ask('POST', `kv2/data/read-${number}`, { data: { a: VALUE } });
-    await ask('POST', `kv1/read-${number}`, { a: VALUE });
   }
   await ask('PUT', 'sys/policies/acl/bench', { policy: POLICY });
-  for (const type of ['approle', 'jwt', 'ldap', 'userpass']) await ask('POST', `sys/auth/${type}`, { type });
+  for (const type of ['jwt', 'ldap', 'userpass']) await ask('POST', `sys/auth/${type}`, { type });
   const tokens = { token_policies: 'bench', token_ttl: '1h' };
   await ask('POST', 'auth/userpass/users/bench', { password: 'bench', ...tokens });
-  await ask('POST', 'auth/approle/role/bench', tokens);
-  const { role_id } = (await ask('GET', 'auth/approle/role/bench/role-id')).data;
-  const { secret_id } = (await ask('POST', 'auth/approle/role/bench/secret-id', {})).data;
   const key = issuerKey('bench');
   const pem = key.publicKey.export({ type: 'spki', format: 'pem' });
   await ask('POST', 'auth/jwt/config', { jwt_validation_pubkeys: [pem] });
@@ -101,5 +88,5 @@ export async function prepare(cluster, services) {
       await ask('POST', `database/roles/${role}`, { db_name: 'bench', ...DATABASE_ROLE });
   }
   const { auth } = await ask('POST', 'auth/token/create', { policies: ['bench'], ttl: '10h' });
-  return { token: auth.client_token, jwt, approle: { role_id, secret_id } };
+  return { token: auth.client_token, jwt };
 }

@@ -1,7 +1,7 @@
 /** How fast many users of a database are revoked at once, and what others notice of it. */
 import { call } from '../cluster.mjs';
 import { eventually, pause } from '../program.mjs';
-import { KINDS } from './kinds.mjs';
+import { secretReads } from './kinds.mjs';
 import { load } from './wrk.mjs';
 
 export const USERS = Number(process.env.BENCH_USERS ?? 10_000);
@@ -29,7 +29,7 @@ export async function revokeMany({ cluster, place, node }, services) {
   };
   await Promise.all(Array.from({ length: MAKERS }, maker));
   await pause(REST_MS);
-  const reads = { ...READERS, port: node.apiPort, requests: KINDS['KV 2 read'](place) };
+  const reads = { ...READERS, port: node.apiPort, requests: secretReads(place) };
   await load({ ...reads, seconds: 2 });
   const { p99Ms: idleMs } = await load({ ...reads, seconds: IDLE_SECONDS });
   const beginMs = performance.now();

@@ -13,7 +13,7 @@ function ticks() {
 }
 
 /** @returns {() => number} the share that was stolen since this call, from 0 to 1 */
-export function watchStolen() {
+function watchStolen() {
   const before = ticks();
   return () => {
     const now = ticks();

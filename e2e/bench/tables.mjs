@@ -4,7 +4,7 @@ const digits = (value) =>
   !Number.isFinite(value) ? '' : value >= 100 ? value.toFixed(0) : value >= 10 ? value.toFixed(1) : value.toFixed(2);
 const times = (ratio) => (Number.isFinite(ratio) && ratio > 0 ? `${ratio.toFixed(2)} ×` : '');
 
-function markdown(headings, rows) {
+export function markdown(headings, rows) {
   const marks = headings.map((_, column) => (column === 0 ? '---' : '---:'));
   return [headings, marks, ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
 }
@@ -30,26 +30,6 @@ export function requestsTable(rows, withPeer) {
       if (peer) cells.push(times(coffer.perSecond / peer.perSecond), times(peer.processorUs / coffer.processorUs));
       return [name, ...cells];
     }),
-  );
-}
-
-const CORES = [4, 8, 16];
-
-/**
- * Requests a second that follow from processor time. Our main thread bounds the rate, however many cores there are. The
- * peer is taken to use all of them, and never to wait for its disk.
- */
-export function coresTable(rows, withPeer) {
-  const headings = CORES.flatMap((cores) => [`${cores} cores`, ...(withPeer ? ['peer', 'as many'] : [])]);
-  const cells = ({ coffer, peer }, cores) => {
-    const ours = 1e6 / Math.max(coffer.processorUs / cores, coffer.mainUs);
-    if (!peer) return [digits(ours)];
-    const theirs = (1e6 * cores) / peer.processorUs;
-    return [digits(ours), digits(theirs), times(ours / theirs)];
-  };
-  return markdown(
-    ['requests', ...headings],
-    rows.map(({ name, values }) => [name, ...CORES.flatMap((cores) => cells(values, cores))]),
   );
 }
 
