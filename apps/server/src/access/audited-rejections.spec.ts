@@ -59,6 +59,7 @@ const REJECTIONS: readonly (readonly [what: string, call: Call, status: number, 
   ['a malformed X-Vault-Index', read({ 'x-vault-index': 'nonsense' }), 400, 'secret/a'],
   ['a malformed Idempotency-Key', post('secret/a', { a: 1 }, { 'idempotency-key': 'k'.repeat(999) }), 400, 'secret/a'],
   ['an unclaimed well-known name', { path: '/.well-known/nothing' }, 404, '.well-known/nothing'],
+  ['a request of another site to a browser session', { path: '/ui/v1/secret/a' }, 403, 'ui/v1/secret/a'],
   ['a missing mount', { path: 'missing/a' }, 404, 'missing/a'],
 ];
 

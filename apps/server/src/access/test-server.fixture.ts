@@ -1,11 +1,12 @@
 import { once } from 'node:events';
 import { closeSync, fstatSync, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
 import { Agent, request } from 'node:http';
-import type { IncomingMessage } from 'node:http';
+import type { ClientRequest, IncomingMessage } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text as textOf } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { INestApplicationContext } from '@nestjs/common';
 import { CofferNode } from '@coffer/node';
 import { freePort } from '@coffer/testing';
 import { devSettings, prepareDevServer } from '../dev/dev-mode.ts';
@@ -23,8 +24,6 @@ export interface Call {
   /** A string is sent as it is, anything else as JSON. */
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>>;
-  /** The client's address, in 127.0.0.0/8. */
-  readonly from?: string;
 }
 
 export interface Reply {
@@ -71,23 +70,28 @@ export async function until(what: string, isDone: () => boolean | Promise<boolea
   }
 }
 
+export async function responseOf(sent: ClientRequest): Promise<IncomingMessage> {
+  const [response] = (await once(sent, 'response')) as [IncomingMessage];
+  // The server may close the connection after its response, while the body is still being sent.
+  sent.on('error', (error) => response.destroy(error));
+  return response;
+}
+
 /** The whole server in this process: Raft storage, all plugins, the web interface and a file audit device. */
 export class TestServer {
   readonly node: CofferNode;
-  readonly unsealKey: string;
+  readonly application: INestApplicationContext;
   readonly #port: number;
   readonly #folder: string;
-  readonly #stop: () => Promise<void>;
   readonly #agent = new Agent({ keepAlive: true, maxFreeSockets: 32 });
   readonly #entries = new Map<string, AuditEntry[]>();
   #auditOffset = 0;
 
-  private constructor(node: CofferNode, unsealKey: string, port: number, folder: string, stop: () => Promise<void>) {
-    this.node = node;
-    this.unsealKey = unsealKey;
+  private constructor(application: INestApplicationContext, port: number, folder: string) {
+    this.application = application;
+    this.node = application.get(CofferNode);
     this.#port = port;
     this.#folder = folder;
-    this.#stop = stop;
   }
 
   static async start(): Promise<TestServer> {
@@ -101,9 +105,8 @@ export class TestServer {
     // A development server opens `sys/metrics` to everyone.
     const listeners = settings.listeners.map((each) => ({ ...each, handler: { ...each.handler, opens: [] } }));
     const application = await startServer({ ...settings, listeners });
-    const node = application.get(CofferNode);
-    const { unsealKey } = await prepareDevServer(node, options);
-    const server = new TestServer(node, unsealKey, options.port, folder, () => application.close());
+    const server = new TestServer(application, options.port, folder);
+    await prepareDevServer(server.node, options);
     await server.write(`sys/config/auditing/request-headers/${LABEL_HEADER}`, { hmac: false });
     await server.write('sys/audit/file', { type: 'file', options: { file_path: join(folder, 'audit.log') } });
     return server;
@@ -111,26 +114,28 @@ export class TestServer {
 
   async stop(): Promise<void> {
     this.#agent.destroy();
-    await this.#stop();
+    await this.application.close();
     rmSync(this.#folder, { recursive: true });
   }
 
-  /** Resolves when the head of the response has arrived. */
-  async begin({ method = 'GET', path, token = ROOT_TOKEN, body, headers, from }: Call): Promise<IncomingMessage> {
-    const sent = request({
+  /** A request whose body is still to be written. */
+  open({ method = 'GET', path, token = ROOT_TOKEN, headers }: Call): ClientRequest {
+    return request({
       host: '127.0.0.1',
       port: this.#port,
       agent: this.#agent,
       method,
       path: path.startsWith('/') ? path : `/v1/${path}`,
       headers: { ...(token === '' ? {} : { 'x-vault-token': token }), ...headers },
-      ...(from === undefined ? {} : { localAddress: from }),
     });
-    sent.end(typeof body === 'string' || body instanceof Uint8Array ? body : JSON.stringify(body));
-    const [response] = (await once(sent, 'response')) as [IncomingMessage];
-    // The server may close the connection after its response, while the body is still being sent.
-    sent.on('error', (error) => response.destroy(error));
-    return response;
+  }
+
+  /** Resolves when the head of the response has arrived. */
+  begin(call: Call): Promise<IncomingMessage> {
+    const { body } = call;
+    return responseOf(
+      this.open(call).end(typeof body === 'string' || body instanceof Uint8Array ? body : JSON.stringify(body)),
+    );
   }
 
   async call(call: Call): Promise<Reply> {

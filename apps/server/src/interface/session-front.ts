@@ -6,6 +6,8 @@ import type { BrowserSession, SessionCookies } from './session-cookies.ts';
 
 /** The API as the interface asks it: `/ui/v1/…` is `/v1/…` with the token of the browser's session. */
 const PREFIX = '/ui';
+/** Where those requests begin. */
+export const SESSION_API = `${PREFIX}/v1/`;
 
 /** A session that is used gets a new cookie once in so many milliseconds. */
 const RENEW_MS = 60_000;
@@ -22,7 +24,7 @@ export function sessionFront(
   others: ServeClient,
 ): ServeClient {
   return (message, response, client) => {
-    if (!message.url?.startsWith(`${PREFIX}/v1/`)) {
+    if (!message.url?.startsWith(SESSION_API)) {
       others(message, response, client);
       return;
     }

@@ -1,0 +1,95 @@
+import { readFileSync } from 'node:fs';
+import type { Express } from 'express';
+import type { LiveMount } from '@coffer/core-api';
+import { WELL_KNOWN } from '@coffer/gateway';
+import { assert, silentLog } from '@coffer/kernel';
+import type { NamespaceRef, Operation, PathDeclaration } from '@coffer/sdk';
+import { builtInterface } from '../interface/built-interface.ts';
+import { SESSION_API } from '../interface/session-front.ts';
+import { pageApplication } from '../pages/page-application.ts';
+import { PLUGINS } from '../plugins.ts';
+import type { Call, TestServer } from './test-server.fixture.ts';
+
+/** One operation on one declared path. */
+export interface Route {
+  /** As route-table.txt names it: `sys/mounts/:path+ read`. */
+  readonly name: string;
+  readonly operation: Operation;
+  /** With `x` for each parameter. */
+  readonly path: string;
+  readonly declared: PathDeclaration<unknown>;
+}
+
+/** The class of each route by its name, from route-table.txt. */
+export function readRouteTable(): ReadonlyMap<string, string> {
+  const table = new Map<string, string>();
+  let routeClass = '';
+  for (const line of readFileSync(new URL('route-table.txt', import.meta.url), 'utf8').split('\n')) {
+    if (line === '' || line.startsWith('#')) continue;
+    if (line.startsWith('[')) {
+      const [, name, reason] = /^\[([a-z-]+)\] (.+)$/.exec(line) ?? [];
+      assert(name !== undefined && reason !== undefined, `"${line}" names a class and a reason`);
+      routeClass = name;
+      continue;
+    }
+    const [pattern = '', ...operations] = line.split(' ');
+    for (const operation of operations) {
+      assert(!table.has(`${pattern} ${operation}`), `"${line}" is listed once`);
+      table.set(`${pattern} ${operation}`, routeClass);
+    }
+  }
+  return table;
+}
+
+/** Mounts every type of this program at its name. @param namespace '' or a path with a slash at its end */
+export async function mountAllTypes(server: TestServer, namespace: string): Promise<void> {
+  for (const { kind, names, singleton, impliedOptions = {} } of PLUGINS) {
+    if (kind === 'audit' || singleton) continue;
+    // Further names are aliases, unless they imply options.
+    const types = Object.keys(impliedOptions).length > 0 ? Object.keys(impliedOptions) : names.slice(0, 1);
+    const table = kind === 'auth' ? 'auth' : 'mounts';
+    for (const type of types) await server.write(`${namespace}sys/${table}/${type}`, { type });
+  }
+}
+
+/** All routes that the node serves in a namespace, from its own declarations. */
+export function routesOf(server: TestServer, namespace: NamespaceRef): readonly Route[] {
+  const router = server.node.services()?.router;
+  assert(router !== undefined, 'the node is unsealed');
+  const ofMount = ({ prefix, type }: LiveMount): readonly Route[] =>
+    type.paths.flatMap((declared) => {
+      const path = prefix + declared.pattern.replaceAll(/:\w+[?*+]?/g, 'x');
+      assert(router.route(namespace, path)?.path?.pattern === declared.pattern, `${path} leads to its own route`);
+      return (Object.keys(declared.operations) as Operation[]).map((operation) => ({
+        name: `${prefix}${declared.pattern} ${operation}`,
+        operation,
+        path,
+        declared,
+      }));
+    });
+  // Tests mount what they need themselves below `test-`.
+  const mounts = router.all(namespace).filter(({ entry }) => !entry.path.startsWith('test-'));
+  return mounts.flatMap(ofMount).filter(({ declared }) => namespace.path === '' || !declared.rootNamespaceOnly);
+}
+
+/** Names of the routes of a listener outside of `/v1/`. */
+export async function routesOutsideApi({ node }: TestServer): Promise<readonly string[]> {
+  const { router } = (await pageApplication(node, silentLog, builtInterface)) as Express;
+  const pages = router.stack.flatMap(({ route }) => route?.stack.map(({ method }) => `${route.path} ${method}`) ?? []);
+  return [...pages, `${SESSION_API}:path+ any`, `${WELL_KNOWN}:path+ any`];
+}
+
+const METHODS: Readonly<Partial<Record<Operation, string>>> = {
+  update: 'POST',
+  patch: 'PATCH',
+  delete: 'DELETE',
+  head: 'HEAD',
+};
+
+/** A request for a route, without parameters. */
+export function callOf({ operation, path }: Route): Call {
+  const query = operation === 'list' || operation === 'scan' ? `?${operation}=true` : '';
+  const headers = operation === 'patch' ? { 'content-type': 'application/merge-patch+json' } : {};
+  const hasBody = operation === 'update' || operation === 'patch';
+  return { method: METHODS[operation] ?? 'GET', path: path + query, headers, ...(hasBody && { body: {} }) };
+}
