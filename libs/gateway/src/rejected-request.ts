@@ -8,7 +8,7 @@ import type { Exchange } from './exchange.ts';
 import { operationOf } from './operation-of.ts';
 import type { HandlerDeps, HandlerOptions } from './request-handler.ts';
 import { headerText, tokenOf, withoutToken } from './request-headers.ts';
-import { WELL_KNOWN, parseTarget } from './request-path.ts';
+import { parseTarget } from './request-path.ts';
 
 /**
  * Describes a request that the gateway has rejected, for the audit log. Any part may be what is malformed, and is then
@@ -46,7 +46,7 @@ async function locate(
 ): Promise<Located> {
   const [sent = ''] = target.split('?', 1);
   const asSent = sent.replace(/^\/+(?:v1\/)?/, '');
-  const path = sent.startsWith(WELL_KNOWN) ? asSent : orElse(() => parseTarget(sent).path, '') || asSent;
+  const path = (sent.startsWith('/v1/') && orElse(() => parseTarget(sent).path, '')) || asSent;
   const named = chrootNamespace + namespacePathOf(headerText(headers['x-vault-namespace']) ?? '');
   try {
     return await namespaces.resolve(named, path);

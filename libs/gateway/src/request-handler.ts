@@ -119,6 +119,12 @@ export class RequestHandler {
     this.serve(new Exchange(message, response, this.means), client);
   }
 
+  /** Audits a request that the caller has rejected itself, and responds with the error. */
+  reject(message: IncomingMessage, response: ServerResponse, error: RequestError): void {
+    const exchange = new NodeExchange(message, response, this.means);
+    void this.#reject(exchange, error).then((rendered) => this.#send(exchange, rendered));
+  }
+
   /**
    * Never throws and never rejects, but for broken invariants.
    *

@@ -1,5 +1,6 @@
 import { buffer } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
+import { jest } from '@jest/globals';
 import { TestServer, until } from './test-server.fixture.ts';
 
 // routes.spec.ts shows that each stream closes in each way that a right can end.
@@ -81,5 +82,21 @@ describe('a snapshot', () => {
     const { token } = await tokenWith('path "sys/storage/raft/snapshot" { capabilities = ["read"] }', { num_uses: 1 });
     const archive = await buffer(await server.begin({ path: 'sys/storage/raft/snapshot', token }));
     expect(gunzipSync(archive).includes('SHA256SUMS')).toBe(true);
+  });
+});
+
+describe('a search of the audit log', () => {
+  it('shows nothing to a client that lost its policy while it ran', async () => {
+    const path = 'sys/internal/audit/search';
+    const { token, policyPath } = await tokenWith(`path "${path}" { capabilities = ["update", "sudo"] }`);
+    const service = await server.node.asRoot(({ auditSearch }) => Promise.resolve(auditSearch));
+    const search = service.search.bind(service);
+    const call = { method: 'POST', path, token, body: {} };
+    expect((await server.call(call)).status).toBe(200);
+    jest.spyOn(service, 'search').mockImplementationOnce(async (...question) => {
+      await server.must({ method: 'DELETE', path: policyPath });
+      return search(...question);
+    });
+    expect((await server.call(call)).status).toBe(403);
   });
 });

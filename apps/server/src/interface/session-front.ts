@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { RequestHandler, ServeClient } from '@coffer/gateway';
 import type { Clock } from '@coffer/kernel';
+import { RequestError } from '@coffer/sdk';
 import { HALF_HEADER, SESSION_HEADER, placeOf, refusalOf } from './own-page.ts';
 import type { BrowserSession, SessionCookies } from './session-cookies.ts';
 
@@ -30,8 +31,7 @@ export function sessionFront(
     }
     const refusal = refusalOf(message.headers);
     if (refusal !== undefined) {
-      response.writeHead(403, { 'content-type': 'application/json', 'cache-control': 'no-store' });
-      response.end(`${JSON.stringify({ errors: [refusal] })}\n`);
+      handler.reject(message, response, new RequestError('permission-denied', refusal));
       return;
     }
     const way = message.headers[SESSION_HEADER];
