@@ -119,7 +119,10 @@ const on = <T>(route: string, work: Promise<T>): Promise<T> =>
 
 describe('route-table.txt', () => {
   it('classifies every route that the server declares, and no other', async () => {
-    const served = new Set([...routesOf(server, ROOT_NAMESPACE).map(({ name }) => name), ...(await routesOutsideApi(server))]);
+    const served = new Set([
+      ...routesOf(server, ROOT_NAMESPACE).map(({ name }) => name),
+      ...(await routesOutsideApi(server)),
+    ]);
     expect({
       toBeAdded: [...served].filter((name) => !TABLE.has(name)),
       toBeRemoved: [...TABLE.keys()].filter((name) => !served.has(name)),
