@@ -1,7 +1,7 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import { equalInConstantTime } from '@coffer/kernel';
 import { decryptStealing, encryptStealing } from './ciphertext-stealing.ts';
-import { deriveByCipher, deriveByHash } from './derive-key.ts';
+import { constantOf, deriveByCipher, deriveByHash } from './derive-key.ts';
 import type { Purpose } from './derive-key.ts';
 import { KerberosError } from './kerberos-error.ts';
 
@@ -36,7 +36,9 @@ const TYPES: ReadonlyMap<number, EncryptionType> = new Map([
 
 /** RFC 3962. */
 function withSha1(name: string, keyBytes: number): EncryptionType {
-  return { name, keyBytes, hash: 'sha1', tagBytes: 12, isTagOfCipher: false, derive: deriveByCipher };
+  const derive = (base: Uint8Array, usage: number, purpose: Purpose): Buffer =>
+    deriveByCipher(base, constantOf(usage, purpose));
+  return { name, keyBytes, hash: 'sha1', tagBytes: 12, isTagOfCipher: false, derive };
 }
 
 /** RFC 8009. */
