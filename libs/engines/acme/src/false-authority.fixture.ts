@@ -1,11 +1,11 @@
-import { generateKeyPairSync, sign } from 'node:crypto';
+import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import type { Clock } from '@coffer/kernel';
-import { algorithmOf, certificateContent, der, extensions, pemOf, readRequest, writeSubject } from '@coffer/x509';
+import { extensions, pemOf, readRequest, writeCertificate, writeSubject } from '@coffer/x509';
 import type { CertificateParts } from '@coffer/x509';
 import { objectIn, textIn } from './authority.ts';
 import type { Json } from './authority.ts';
@@ -51,8 +51,8 @@ export class FalseAuthority {
     this.#clock = clock;
     this.url = `http://127.0.0.1:${String((server.address() as AddressInfo).port)}`;
     server.on('request', (request, response) => {
-      void text(request).then((sent) => {
-        const { status = 200, headers, body = '' } = this.#reply(request.url ?? '', sent);
+      void text(request).then(async (sent) => {
+        const { status = 200, headers, body = '' } = await this.#reply(request.url ?? '', sent);
         response.writeHead(status, { 'replay-nonce': 'nonce', ...headers });
         response.end(typeof body === 'string' ? body : JSON.stringify(body));
       });
@@ -75,7 +75,7 @@ export class FalseAuthority {
     this.#server.close();
   }
 
-  #reply(path: string, sent: string): Reply {
+  async #reply(path: string, sent: string): Promise<Reply> {
     const inner = sent === '' ? '' : Buffer.from(textIn(objectIn(JSON.parse(sent)).payload), 'base64url').toString();
     const payload = inner === '' ? {} : objectIn(JSON.parse(inner));
     this.heard.push({ path, payload });
@@ -83,11 +83,11 @@ export class FalseAuthority {
     return this.replies.get(first)?.(payload) ?? this.#usual(first, payload);
   }
 
-  #usual(first: string, payload: Json): Reply {
+  async #usual(first: string, payload: Json): Promise<Reply> {
     const at = (name: string): string => `${this.url}/${name}`;
     const names = ['newNonce', 'newAccount', 'newOrder', 'revokeCert', ...(this.hasRenewalInfo ? ['renewalInfo'] : [])];
     if (first === 'newOrder') this.#certificate = '';
-    if (first === 'finalize') this.#certificate = this.#certify(textIn(payload.csr));
+    if (first === 'finalize') this.#certificate = await this.#certify(textIn(payload.csr));
     const state = { status: this.#certificate ? 'valid' : 'ready', finalize: at('finalize'), certificate: at('chain') };
     const usual: Readonly<Record<string, Reply>> = {
       directory: { body: Object.fromEntries(names.map((name) => [name, at(name)])) },
@@ -103,7 +103,7 @@ export class FalseAuthority {
     return usual[first] ?? {};
   }
 
-  #certify(csr: string): string {
+  async #certify(csr: string): Promise<string> {
     const request = readRequest(Buffer.from(csr, 'base64url'));
     const parts = {
       serialNumber: Uint8Array.of(0x87, ++this.#serial),
@@ -114,8 +114,9 @@ export class FalseAuthority {
       publicKey: request.publicKeyDer,
       extensions: [...request.extensions.values(), extensions.authorityKeyId(Uint8Array.of(1, 2, 3))],
     };
-    const content = certificateContent({ ...parts, ...this.forged }, SIGNER);
-    const whole = der.sequence(content, algorithmOf(SIGNER), der.bits(sign('sha256', content, secret)));
+    const whole = await writeCertificate({ ...parts, ...this.forged }, SIGNER, async (work, ...args) =>
+      work.run(...args),
+    );
     return pemOf('CERTIFICATE', whole.toString('base64'));
   }
 }

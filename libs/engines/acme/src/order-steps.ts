@@ -3,7 +3,7 @@ import { createHash, createPrivateKey } from 'node:crypto';
 import { readJson } from '@coffer/http-client';
 import { badRequest } from '@coffer/sdk';
 import type { RequestError } from '@coffer/sdk';
-import { extensions, makingPair, requestContent, signed, writeOtherNames, writeSubject } from '@coffer/x509';
+import { extensions, makingPair, writeOtherNames, writeRequest, writeSubject } from '@coffer/x509';
 import { Refusal, listIn, objectIn, problemText, textIn, waitMsOf } from './authority.ts';
 import type { Authority, Json } from './authority.ts';
 import type { ProviderSettings } from './dns/dns-provider.ts';
@@ -165,10 +165,14 @@ async function requestOf({ acme: { mount }, certificate }: Step, { pair }: Order
   const commonName = domains.filter(({ length }) => length <= COMMON_NAME_LENGTH_MAX).slice(0, 1);
   const names = writeOtherNames({ dnsNames: domains, emails: [], addresses: [], uris: [], others: [] });
   const wanted = names ? [extensions.otherNames(names, commonName.length === 0)] : [];
-  const content = requestContent(writeSubject({ commonName }), Buffer.from(pair.publicKey, 'base64'), wanted);
+  const parts = {
+    subject: writeSubject({ commonName }),
+    publicKey: Buffer.from(pair.publicKey, 'base64'),
+    extensions: wanted,
+  };
   const secret = createPrivateKey({ key: Buffer.from(pair.secret, 'base64'), format: 'der', type: 'pkcs8' });
   const signer = { type, secret, hashBits: keyBits === 384 ? 384 : 256, isPss: false };
-  return (await signed(signer, content, (work, ...args) => mount.offLoop(work, ...args))).toString('base64url');
+  return (await writeRequest(parts, signer, (work, ...args) => mount.offLoop(work, ...args))).toString('base64url');
 }
 
 async function download({ acme: { mount }, certificate, authority }: Step, order: Order, state: Json): Promise<Issued> {

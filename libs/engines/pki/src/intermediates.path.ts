@@ -1,7 +1,7 @@
 import { loopShare } from '@coffer/kernel';
 import { badRequest, definePath, field, refuseDearKey } from '@coffer/sdk';
 import type { FieldValues, RequestContext, Response } from '@coffer/sdk';
-import { extensions, pemOf, requestContent, signed } from '@coffer/x509';
+import { extensions, pemOf, writeRequest } from '@coffer/x509';
 import {
   NO_URLS_WARNING,
   authorityFields,
@@ -47,10 +47,9 @@ async function newRequest(
   unknownUsages(sent.key_usage).forEach(context.warn);
   const usages = usageExtensions({ key_usage: sent.key_usage, ext_key_usage: [], ext_key_usage_oids: [] });
   const asked = [...names, ...usages, ...(sent.add_basic_constraints ? [extensions.basicConstraints(true)] : [])];
-  const content = requestContent(subject, Buffer.from(key.publicKey, 'base64'), asked);
-  const request = (await signed(signerOf(key, sent.signature_bits, sent.use_pss), content, context.offLoop)).toString(
-    'base64',
-  );
+  const parts = { subject, publicKey: Buffer.from(key.publicKey, 'base64'), extensions: asked };
+  const signer = signerOf(key, sent.signature_bits, sent.use_pss);
+  const request = (await writeRequest(parts, signer, context.offLoop)).toString('base64');
   if (!hasUrls(await urlsOfMount(context.view))) context.warn(NO_URLS_WARNING);
   const csr = sent.format === 'der' ? request : pemOf('CERTIFICATE REQUEST', request);
   if (sent.exported !== 'exported') return { data: { csr, key_id: id } };

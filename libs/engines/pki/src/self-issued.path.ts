@@ -1,6 +1,6 @@
 import { badRequest, definePath, field, refuseDearKey } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
-import { certificateContent, extensions, pemBlocks, pemOf, signed } from '@coffer/x509';
+import { extensions, pemBlocks, pemOf, writeCertificate } from '@coffer/x509';
 import type { Certificate } from '@coffer/x509';
 import { issuerPem, keyIdOf, readSentCertificate, signerOf, signingIssuer } from './issuers.ts';
 import { kindOf } from './keys.ts';
@@ -41,7 +41,7 @@ const signSelfIssuedAt = (pattern: 'root/sign-self-issued' | 'issuer/:issuer_ref
           throw badRequest(`certificate: its key is ${type}, that of the issuer ${issuer.key.type}`);
         const own = [...root.extensions].filter(([oid]) => !OF_SIGNER.includes(oid));
         const signer = signerOf(issuer.key);
-        const content = certificateContent(
+        const signed = await writeCertificate(
           {
             serialNumber: serialBytes(serialTextOf(root)),
             issuer: Buffer.from(issuer.certificate.subjectName, 'hex'),
@@ -56,8 +56,9 @@ const signSelfIssuedAt = (pattern: 'root/sign-self-issued' | 'issuer/:issuer_ref
             ],
           },
           signer,
+          offLoop,
         );
-        const certificate = (await signed(signer, content, offLoop)).toString('base64');
+        const certificate = signed.toString('base64');
         return { data: { certificate: pemOf('CERTIFICATE', certificate), issuing_ca: issuerPem(issuer.issuer) } };
       },
     },

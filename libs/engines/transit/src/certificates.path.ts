@@ -7,8 +7,7 @@ import {
   pemOf,
   readCertificate,
   readRequest,
-  requestContent,
-  signed,
+  writeRequest,
   writeSubject,
 } from '@coffer/x509';
 import type { Certificate, CertificateRequest, Signer } from '@coffer/x509';
@@ -66,12 +65,12 @@ export const csrPath = definePath('keys/:name/csr', {
       const key = await signingKey(name, context);
       const version = versionOf(key, wanted === 0 ? key.latestVersion : wanted);
       const template = templateFrom(csr);
-      const content = requestContent(
-        template?.subjectDer ?? writeSubject({}),
-        Buffer.from(version.publicKey, 'base64'),
-        [...(template?.extensions.values() ?? [])],
-      );
-      const request = await signed(signerOf(key, version), content, context.offLoop);
+      const parts = {
+        subject: template?.subjectDer ?? writeSubject({}),
+        publicKey: Buffer.from(version.publicKey, 'base64'),
+        extensions: [...(template?.extensions.values() ?? [])],
+      };
+      const request = await writeRequest(parts, signerOf(key, version), context.offLoop);
       return { data: { csr: pemOf('CERTIFICATE REQUEST', request.toString('base64')), name, type: key.type } };
     },
   },

@@ -4,7 +4,7 @@ import { AsnConvert } from '@peculiar/asn1-schema';
 import { bringsOwnCurve, isDearKey, isSoundKey } from '@coffer/kernel';
 import { AlgorithmIdentifier, Name } from '@peculiar/asn1-x509';
 import { checkLength } from './bounds.ts';
-import { bytesOfBits, derElements } from './der.ts';
+import { bytesOfBits, derElements, objectIdText } from './der.ts';
 import type { DerElement } from './der.ts';
 import { isSignatureOf } from './signature-algorithms.ts';
 import { subjectOf } from './subject.ts';
@@ -81,7 +81,7 @@ function parsed(der: Uint8Array): CertificateRequest {
 function otherNameOf({ content }: DerElement): CertificateRequest['otherNames'][number] {
   const [id, value] = derElements(content);
   if (id?.tag !== OBJECT_ID || !value) throw new X509Error('a certificate request with a malformed name');
-  return { oid: dotted(id.content), text: derText(value.content) };
+  return { oid: objectIdText(id.content), text: derText(value.content) };
 }
 
 /** The one element of some bytes. @throws X509Error */
@@ -103,24 +103,10 @@ function extensionsOf([attributes]: readonly DerElement[]): Map<string, Uint8Arr
     for (const extension of derElements(only(values.content).content)) {
       const [id] = derElements(extension.content);
       if (id?.tag !== OBJECT_ID) throw new X509Error('a certificate request with a malformed extension');
-      const oid = dotted(id.content);
+      const oid = objectIdText(id.content);
       if (found.has(oid)) throw new X509Error(`a certificate request with the extension ${oid} twice`);
       found.set(oid, extension.whole);
     }
   }
   return found;
-}
-
-function dotted(bytes: Uint8Array): string {
-  const numbers: number[] = [];
-  let number = 0;
-  for (const byte of bytes) {
-    number = number * 128 + (byte & 0x7f);
-    if (byte >= 0x80) continue;
-    if (numbers.length === 0)
-      numbers.push(Math.min(Math.floor(number / 40), 2), number - Math.min(Math.floor(number / 40), 2) * 40);
-    else numbers.push(number);
-    number = 0;
-  }
-  return numbers.join('.');
 }

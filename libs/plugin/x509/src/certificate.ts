@@ -4,7 +4,6 @@ import { AsnConvert } from '@peculiar/asn1-schema';
 import {
   AuthorityKeyIdentifier,
   BasicConstraints,
-  Certificate as AsnCertificate,
   ExtendedKeyUsage,
   KeyUsage,
   SubjectKeyIdentifier,
@@ -16,8 +15,10 @@ import {
   id_ce_subjectAltName,
   id_ce_subjectKeyIdentifier,
 } from '@peculiar/asn1-x509';
+import type { Certificate as AsnCertificate } from '@peculiar/asn1-x509';
 import { bringsOwnCurve } from '@coffer/kernel';
 import { checkLength, decimalSerial } from './bounds.ts';
+import * as x509 from './library.ts';
 import { namesIn } from './names-in.ts';
 import { readNameConstraints } from './name-constraints.ts';
 import type { NameConstraints } from './name-constraints.ts';
@@ -61,7 +62,19 @@ export interface Certificate {
   isSignedBy(key: KeyObject): boolean;
 }
 
+const SEQUENCE = 0x30;
+
 const bytes = (buffer: ArrayBuffer): Uint8Array => new Uint8Array(buffer);
+
+/**
+ * Exposes the parsed fields. The library's `extensions` would decode every extension that it knows, and so reject a
+ * certificate for one that nothing here reads.
+ */
+class ParsedCertificate extends x509.X509Certificate {
+  get fields(): AsnCertificate {
+    return this.asn;
+  }
+}
 
 /** @throws X509Error */
 export function readCertificate(der: Uint8Array): Certificate {
@@ -77,13 +90,11 @@ function parsed(der: Uint8Array): Certificate {
   checkLength(der, 'a certificate');
   if (bringsOwnCurve(der)) throw new X509Error('a certificate whose key brings a curve of its own');
   const native = new X509Certificate(der);
-  const {
-    tbsCertificate: tbs,
-    tbsCertificateRaw,
-    signatureAlgorithm,
-    signatureValue,
-  } = AsnConvert.parse(der, AsnCertificate);
-  const [signed, signature] = [bytes(tbsCertificateRaw ?? new ArrayBuffer(0)), bytes(signatureValue)];
+  // The library would take anything else for PEM, hex or base64.
+  if (der[0] !== SEQUENCE) throw new X509Error('malformed certificate');
+  const certificate = new ParsedCertificate(new Uint8Array(der));
+  const { tbsCertificate: tbs, tbsCertificateRaw, signatureAlgorithm } = certificate.fields;
+  const [signed, signature] = [bytes(tbsCertificateRaw ?? new ArrayBuffer(0)), bytes(certificate.signature)];
   const extensions = extensionsOf(tbs);
   const read = <T>(oid: string, type: new () => T): T | undefined => {
     const extension = extensions.get(oid);
@@ -108,8 +119,8 @@ function parsed(der: Uint8Array): Certificate {
     issuerName,
     subjectName,
     subject: subjectOf(tbs.subject, extensions.get(id_ce_subjectAltName)?.value),
-    notBeforeMs: tbs.validity.notBefore.getTime().getTime(),
-    notAfterMs: tbs.validity.notAfter.getTime().getTime(),
+    notBeforeMs: certificate.notBefore.getTime(),
+    notAfterMs: certificate.notAfter.getTime(),
     isCa: constraints?.cA === true,
     ...(constraints?.pathLenConstraint === undefined ? {} : { pathLength: constraints.pathLenConstraint }),
     ...(usages && { mayCertify: usages.includes('keyCertSign'), maySignLists: usages.includes('crlSign') }),

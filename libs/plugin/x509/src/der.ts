@@ -40,3 +40,24 @@ export function bytesOfBits({ tag, content }: DerElement): Uint8Array {
     throw new X509Error('malformed DER: expected a bit string of whole bytes');
   return content.subarray(1);
 }
+
+/** To convert a number to decimal and back takes the square of its length. */
+const OBJECT_ID_BYTES_MAX = 400;
+
+/** The dotted form of the content of an OBJECT IDENTIFIER (X.690, 8.19), with arcs of any size. @throws X509Error */
+export function objectIdText(content: Uint8Array): string {
+  if (content.length > OBJECT_ID_BYTES_MAX)
+    throw new X509Error(`an OID of more than ${String(OBJECT_ID_BYTES_MAX)} bytes`);
+  const arcs: bigint[] = [];
+  let bits = '0b';
+  for (const byte of content) {
+    bits += (byte & 0x7f).toString(2).padStart(7, '0');
+    if (byte >= 0x80) continue;
+    arcs.push(BigInt(bits));
+    bits = '0b';
+  }
+  const [first, ...rest] = arcs;
+  if (first === undefined || bits !== '0b') throw new X509Error('a malformed OID');
+  const root = first < 80n ? first / 40n : 2n;
+  return [root, first - root * 40n, ...rest].join('.');
+}

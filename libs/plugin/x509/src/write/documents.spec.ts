@@ -3,16 +3,18 @@ import { createPrivateKey, createPublicKey, generateKeyPairSync } from 'node:cry
 import type { KeyObject } from 'node:crypto';
 import { AsnConvert, OctetString } from '@peculiar/asn1-schema';
 import * as asn from '@peculiar/asn1-x509';
+import { der } from '@coffer/kernel';
 import type { OffLoop } from '@coffer/sdk';
 import { certify } from '@coffer/testing/certificates';
 import { readCertificate, readRequest, readRevocationList } from '../index.ts';
 import {
-  certificateContent,
   extensions,
   listContent,
-  requestContent,
   signed,
+  writeCertificate,
+  writeCertificateSync,
   writeOtherNames,
+  writeRequest,
   writeSubject,
 } from './index.ts';
 import type { CertificateParts, OtherNames, Signer } from './index.ts';
@@ -60,14 +62,14 @@ function written(signer: Signer, more: Partial<CertificateParts>): Promise<Buffe
     publicKey: halfOf(signer.secret),
     extensions: [extensions.basicConstraints(true, 0), names(NAMES)],
   };
-  return signed(signer, certificateContent({ ...parts, ...more }, signer), offLoop);
+  return writeCertificate({ ...parts, ...more }, signer, offLoop);
 }
 
 describe('the library reads what the writer signs', () => {
   it.each(SIGNERS)('a certificate, a list and a request by $type, $hashBits bits, PSS $isPss', async (signer) => {
-    const der = await written(signer, {});
-    readBack(der, asn.Certificate);
-    const root = readCertificate(der);
+    const certificate = await written(signer, {});
+    readBack(certificate, asn.Certificate);
+    const root = readCertificate(certificate);
     expect(root).toMatchObject({
       serialNumber: '32769',
       notBeforeMs: EARLY_MS,
@@ -87,7 +89,8 @@ describe('the library reads what the writer signs', () => {
     expect(readRevocationList(list)).toMatchObject({ ...times, serialNumbers: ['255'] });
     expect(readRevocationList(list).isSignedBy(root)).toBe(true);
 
-    const request = await signed(signer, requestContent(NAME, halfOf(signer.secret), [names(NAMES)]), offLoop);
+    const wanted = { subject: NAME, publicKey: halfOf(signer.secret), extensions: [names(NAMES)] };
+    const request = await writeRequest(wanted, signer, offLoop);
     expect(readRequest(request).subject).toMatchObject({ commonName: 'Top', ...NAMES });
   });
 
@@ -149,7 +152,10 @@ describe('the writer makes the bytes that the library makes', () => {
       ],
     };
     const { tbsCertificateRaw } = AsnConvert.parse(theirs.der, asn.Certificate);
-    expect(hex(certificateContent(parts, EC))).toBe(hex(tbsCertificateRaw));
+    const ours = AsnConvert.parse(await writeCertificate(parts, EC, offLoop), asn.Certificate);
+    expect(hex(ours.tbsCertificateRaw)).toBe(hex(tbsCertificateRaw));
+    const { tbsCertificateRaw: sync } = AsnConvert.parse(writeCertificateSync(parts, EC), asn.Certificate);
+    expect(hex(sync)).toBe(hex(tbsCertificateRaw));
   });
 
   it('of a list', () => {
@@ -182,5 +188,90 @@ describe('the writer makes the bytes that the library makes', () => {
       authorityKeyId: extensions.authorityKeyId(Buffer.of(1)),
     };
     expect(hex(listContent(parts, EC))).toBe(hex(AsnConvert.serialize(theirs)));
+  });
+});
+
+describe('what the generators encode again', () => {
+  const UUID_OID = '2.25.329800735698586629295641978511506172918';
+  const pair = (oid: string, valueHex: string): Buffer => der.sequence(der.objectId(oid), Buffer.from(valueHex, 'hex'));
+  const commonName = (valueHex: string): Buffer => der.sequence(der.set(pair('2.5.4.3', valueHex)));
+
+  it.each([
+    ['a TeletexString', commonName('140354f670')],
+    ['a BMPString', commonName('1e04005420ac')],
+    ['a UniversalString', commonName('1c0800000054000020ac')],
+    ['an IA5String', commonName('1603614062')],
+    ['a NumericString', commonName('12023132')],
+    ['a PrintableString with an asterisk', commonName('13032a2e61')],
+    ['an empty string', commonName('0c00')],
+    ['a byte order mark and an emoji', commonName('0c07efbbbff09f9491')],
+    [
+      'an unsorted set',
+      der.sequence(Buffer.concat([Buffer.of(0x31, 20), pair('2.5.4.3', '0c0162'), pair('2.5.4.3', '0c0161')])),
+    ],
+    ['a UUID-based attribute type', der.sequence(der.set(pair(UUID_OID, '0c0161')))],
+  ])('keeps a name with %s byte for byte', async (_, name) => {
+    const certificate = await written(EC, { issuer: name, subject: name });
+    expect(readCertificate(certificate)).toMatchObject({ issuerName: hex(name), subjectName: hex(name) });
+    const request = await writeRequest({ subject: name, publicKey: halfOf(p256), extensions: [] }, EC, offLoop);
+    expect(hex(readRequest(request).subjectDer)).toBe(hex(name));
+  });
+
+  it('rejects a name that it would change', async () => {
+    await expect(written(EC, { subject: commonName('0c01ff') })).rejects.toThrow('subject name cannot be copied');
+  });
+
+  it.each([UUID_OID, '1.2.9007199254740993', '2.999.1'])('keeps the extension OID %s', async (oid) => {
+    const extension = der.sequence(der.objectId(oid), der.octets(Buffer.of(0x30, 0x81)));
+    expect(extensions.extension(oid, false, Buffer.of(0x30, 0x81))).toEqual(extension);
+    const certificate = await written(EC, { extensions: [extension] });
+    expect(hex(certificate)).toContain(hex(extension));
+    expect([...readCertificate(certificate).extensions.keys()]).toEqual([oid]);
+    expect(hex(extensions.extendedKeyUsage([oid]))).toContain(hex(der.objectId(oid)));
+  });
+
+  it('keeps an extension OID in a CSR, or rejects it', async () => {
+    const requestWith = (oid: string): Promise<Buffer> =>
+      writeRequest(
+        { subject: NAME, publicKey: halfOf(p256), extensions: [extensions.extension(oid, false, der.nothing())] },
+        EC,
+        offLoop,
+      );
+    expect([...readRequest(await requestWith(UUID_OID)).extensions.keys()]).toEqual([UUID_OID]);
+    await expect(requestWith('1.2.9007199254740993')).rejects.toThrow('cannot be written into a CSR');
+  });
+
+  it('rejects too many extensions, and an oversized OID', async () => {
+    const many = Array<Buffer>(501).fill(extensions.basicConstraints(false));
+    await expect(written(EC, { extensions: many })).rejects.toThrow('501 extensions: expected 500 at most');
+    const oversized = der.sequence(der.objectId(`1.2${'.3'.repeat(400)}`), der.octets());
+    await expect(written(EC, { extensions: [oversized] })).rejects.toThrow('an OID of more than 400 bytes');
+  });
+
+  it.each([Date.UTC(1949, 11, 31), Date.UTC(1950, 0, 1), 0, Date.UTC(9999, 11, 31, 23, 59, 59)])(
+    'keeps the time %i, without its milliseconds',
+    async (ms) => {
+      const certificate = await written(EC, { notBeforeMs: ms + 999, notAfterMs: ms });
+      expect(hex(certificate)).toContain(hex(der.sequence(der.time(ms), der.time(ms))));
+    },
+  );
+
+  it('writes every set of key usages as DER', () => {
+    for (let flags = 1; flags < 512; flags++) {
+      const bits = [...extensions.KEY_USAGES.keys()].filter((bit) => flags & (1 << bit));
+      const usages = extensions.KEY_USAGES.filter((_, bit) => bits.includes(bit));
+      expect(hex(extensions.keyUsage(usages))).toContain(hex(der.octets(der.namedBits(bits))));
+    }
+  });
+
+  it.each([0, 127, 128, 65_536, 2 ** 31 - 1])('writes the path length %i', (length) => {
+    const value = der.sequence(der.boolean(true), der.integer(length));
+    expect(hex(extensions.basicConstraints(true, length))).toContain(hex(der.octets(value)));
+  });
+
+  it('takes as many names as fit, and no more', async () => {
+    const many = (count: number): Buffer => names({ dnsNames: Array<string>(count).fill('a') });
+    expect(hex(await written(EC, { extensions: [many(15_000)] }))).toContain(hex(many(15_000)));
+    await expect(written(EC, { extensions: [many(25_000)] })).rejects.toThrow('expected fewer names');
   });
 });

@@ -1,9 +1,10 @@
 import { hash } from 'node:crypto';
 import { derElements } from '../der.ts';
 import { der } from '@coffer/kernel';
+import * as x509 from '../library.ts';
 import { asciiText } from './ascii-text.ts';
 
-const { boolean, explicit, implicit, integer, namedBits, objectId, octets, sequence } = der;
+const { explicit, implicit, objectId, sequence } = der;
 
 /** In the order of their bits (RFC 5280, section 4.2.1.3). */
 export const KEY_USAGES = [
@@ -18,23 +19,24 @@ export const KEY_USAGES = [
   'DecipherOnly',
 ] as const;
 
+const derOf = ({ rawData }: x509.Extension): Buffer => Buffer.from(rawData);
+const hexOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
+
 /** One extension as DER. */
 export const extension = (oid: string, isCritical: boolean, value: Uint8Array): Buffer =>
-  sequence(objectId(oid), ...(isCritical ? [boolean(true)] : []), octets(value));
+  derOf(new x509.Extension(oid, isCritical, new Uint8Array(value)));
 
-export const keyUsage = (names: readonly string[]): Buffer =>
-  extension('2.5.29.15', true, namedBits(KEY_USAGES.flatMap((name, bit) => (names.includes(name) ? [bit] : []))));
+export function keyUsage(names: readonly string[]): Buffer {
+  const flags = KEY_USAGES.reduce((sum, name, bit) => (names.includes(name) ? sum | (1 << bit) : sum), 0);
+  return derOf(new x509.KeyUsagesExtension(flags, true));
+}
 
 export const extendedKeyUsage = (oids: readonly string[], isCritical = false): Buffer =>
-  extension('2.5.29.37', isCritical, sequence(...oids.map(objectId)));
+  derOf(new x509.ExtendedKeyUsageExtension([...oids], isCritical));
 
 /** @param pathLength undefined for any */
 export const basicConstraints = (isCa: boolean, pathLength?: number): Buffer =>
-  extension(
-    '2.5.29.19',
-    true,
-    sequence(...(isCa ? [boolean(true)] : []), ...(pathLength === undefined ? [] : [integer(pathLength)])),
-  );
+  derOf(new x509.BasicConstraintsExtension(isCa, pathLength, true));
 
 /** The usual name of a key: the hash of its bits (section 4.2.1.2, method 1). @param publicKey SubjectPublicKeyInfo */
 export function keyIdOf(publicKey: Uint8Array): Buffer {
@@ -42,31 +44,23 @@ export function keyIdOf(publicKey: Uint8Array): Buffer {
   return Buffer.from(hash('sha1', keyBits?.content.subarray(1) ?? '', 'hex'), 'hex');
 }
 
-export const subjectKeyId = (id: Uint8Array): Buffer => extension('2.5.29.14', false, octets(id));
-export const authorityKeyId = (id: Uint8Array): Buffer => extension('2.5.29.35', false, sequence(implicit(0, id)));
+export const subjectKeyId = (id: Uint8Array): Buffer => derOf(new x509.SubjectKeyIdentifierExtension(hexOf(id)));
+export const authorityKeyId = (id: Uint8Array): Buffer => derOf(new x509.AuthorityKeyIdentifierExtension(hexOf(id)));
 
 /** Critical where the subject is empty: then these are all its names. */
 export const otherNames = (names: Uint8Array, isCritical: boolean): Buffer => extension('2.5.29.17', isCritical, names);
 
-const uri = (address: string): Buffer => implicit(6, asciiText(address));
+/** @throws RequestError */
+const asciiUrls = (urls: readonly string[]): string[] => urls.map((url) => asciiText(url).toString('latin1'));
 
 export const infoAccess = (ocspServers: readonly string[], issuers: readonly string[]): Buffer =>
-  extension(
-    '1.3.6.1.5.5.7.1.1',
-    false,
-    sequence(
-      ...ocspServers.map((address) => sequence(objectId('1.3.6.1.5.5.7.48.1'), uri(address))),
-      ...issuers.map((address) => sequence(objectId('1.3.6.1.5.5.7.48.2'), uri(address))),
-    ),
-  );
+  derOf(new x509.AuthorityInfoAccessExtension({ ocsp: asciiUrls(ocspServers), caIssuers: asciiUrls(issuers) }));
 
-/** @param isDelta the lists hold what changed since the others */
-export const listAddresses = (addresses: readonly string[], isDelta = false): Buffer =>
-  extension(
-    isDelta ? '2.5.29.46' : '2.5.29.31',
-    false,
-    sequence(...addresses.map((address) => sequence(explicit(0, explicit(0, uri(address)))))),
-  );
+/** @param isDelta for Freshest CRL, which has the syntax of CRL Distribution Points (section 4.2.1.15) */
+export function listAddresses(addresses: readonly string[], isDelta = false): Buffer {
+  const points = new x509.CRLDistributionPointsExtension(asciiUrls(addresses));
+  return isDelta ? extension('2.5.29.46', false, new Uint8Array(points.value)) : derOf(points);
+}
 
 export const policies = (all: readonly Policy[]): Buffer =>
   extension('2.5.29.32', false, sequence(...all.map(policyInformation)));
@@ -103,7 +97,7 @@ export function nameConstraints(permitted: Subtrees, excluded: Subtrees): Buffer
       ...dnsNames.map((name) => implicit(2, asciiText(name))),
       ...addresses.map((range) => implicit(7, range)),
       ...emails.map((name) => implicit(1, asciiText(name))),
-      ...uris.map(uri),
+      ...uris.map((name) => implicit(6, asciiText(name))),
     ];
     return bases.length === 0 ? [] : [explicit(kind, ...bases.map((base) => sequence(base)))];
   });

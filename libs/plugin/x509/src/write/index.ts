@@ -1,6 +1,8 @@
 export { der } from '@coffer/kernel';
-export { certificateContent, listContent, requestContent } from './documents.ts';
-export type { CertificateParts, ListMember, ListParts } from './documents.ts';
+export { listContent } from './crl.ts';
+export type { ListMember, ListParts } from './crl.ts';
+export { writeCertificate, writeCertificateSync, writeRequest } from './generate.ts';
+export type { CertificateParts, RequestParts } from './generate.ts';
 export * as extensions from './extensions.ts';
 export { writeOtherNames, writeSubject } from './names.ts';
 export type { OtherNames, SubjectParts } from './names.ts';

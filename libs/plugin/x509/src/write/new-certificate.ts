@@ -1,9 +1,8 @@
 import type { Random } from '@coffer/kernel';
 import type { OffLoop } from '@coffer/sdk';
-import { certificateContent } from './documents.ts';
-import type { CertificateParts } from './documents.ts';
 import { authorityKeyId, keyIdOf, subjectKeyId } from './extensions.ts';
-import { signed } from './signed.ts';
+import { writeCertificate } from './generate.ts';
+import type { CertificateParts } from './generate.ts';
 import type { Signer } from './signed.ts';
 
 export interface NewCertificate extends Omit<CertificateParts, 'serialNumber'> {
@@ -29,6 +28,5 @@ export async function newCertificate(
   serialNumber[0] = ((serialNumber[0] ?? 0) & 0x7f) | 0x01;
   const keyIds = [subjectKeyId(parts.ownKeyId ?? keyIdOf(parts.publicKey)), authorityKeyId(parts.issuerKeyId)];
   const extensions = [...parts.extensions, ...keyIds];
-  const content = certificateContent({ ...parts, serialNumber, extensions }, signer);
-  return { der: await signed(signer, content, offLoop), serialNumber };
+  return { der: await writeCertificate({ ...parts, serialNumber, extensions }, signer, offLoop), serialNumber };
 }

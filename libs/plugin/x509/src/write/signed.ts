@@ -1,11 +1,12 @@
 import type { KeyObject } from 'node:crypto';
+import { RsaSaPssParams, id_RSASSA_PSS, id_mgf1 } from '@peculiar/asn1-rsa';
+import { AsnConvert } from '@peculiar/asn1-schema';
+import { AlgorithmIdentifier } from '@peculiar/asn1-x509';
 import { der } from '@coffer/kernel';
 import { WHOLE_SIGNERS, isWholeSigner } from '../whole-signers.ts';
 import type { WholeSigner } from '../whole-signers.ts';
-import { signingDer } from './sign-der.work.ts';
+import { signDer, signingDer } from './sign-der.work.ts';
 import type { OffLoop } from '@coffer/sdk';
-
-const { bits, explicit, integer, nothing, objectId, sequence } = der;
 
 /** A key that signs certificates and lists. */
 export interface Signer {
@@ -27,29 +28,35 @@ const HASHES: Readonly<
 
 const hashOf = ({ hashBits }: Signer) => HASHES[hashBits] ?? { hash: 'sha256', rsa: '', ec: '', oid: '' };
 
-/** An `AlgorithmIdentifier`. */
-export function algorithmOf(signer: Signer): Buffer {
-  if (isWholeSigner(signer.type)) return sequence(objectId(WHOLE_SIGNERS[signer.type]));
+/** The signature algorithm of a signer. */
+export function algorithmIdentifierOf(signer: Signer): AlgorithmIdentifier {
+  if (isWholeSigner(signer.type)) return new AlgorithmIdentifier({ algorithm: WHOLE_SIGNERS[signer.type] });
   const { rsa, ec, oid } = hashOf(signer);
-  if (signer.type === 'ec') return sequence(objectId(ec));
-  if (!signer.isPss) return sequence(objectId(rsa), nothing());
-  const hash = sequence(objectId(oid), nothing());
+  if (signer.type === 'ec') return new AlgorithmIdentifier({ algorithm: ec });
+  if (!signer.isPss) return new AlgorithmIdentifier({ algorithm: rsa, parameters: null });
   // RFC 4055, section 3.1.
-  const parameters = sequence(
-    explicit(0, hash),
-    explicit(1, sequence(objectId('1.2.840.113549.1.1.8'), hash)),
-    explicit(2, integer(signer.hashBits / 8)),
-  );
-  return sequence(objectId('1.2.840.113549.1.1.10'), parameters);
+  const hashAlgorithm = new AlgorithmIdentifier({ algorithm: oid, parameters: null });
+  const parameters = new RsaSaPssParams({
+    hashAlgorithm,
+    maskGenAlgorithm: new AlgorithmIdentifier({ algorithm: id_mgf1, parameters: AsnConvert.serialize(hashAlgorithm) }),
+    saltLength: signer.hashBits / 8,
+  });
+  return new AlgorithmIdentifier({ algorithm: id_RSASSA_PSS, parameters: AsnConvert.serialize(parameters) });
 }
+
+/** The same as DER. */
+export const algorithmOf = (signer: Signer): Buffer => Buffer.from(AsnConvert.serialize(algorithmIdentifierOf(signer)));
+
+const digestOf = (signer: Signer): string | null => (isWholeSigner(signer.type) ? null : hashOf(signer).hash);
 
 /** The signature of some DER. */
-export function signatureOf(signer: Signer, content: Uint8Array, offLoop: OffLoop): Promise<Uint8Array> {
-  const { type, secret, isPss } = signer;
-  return offLoop(signingDer, secret, isWholeSigner(type) ? null : hashOf(signer).hash, isPss, content);
-}
+export const signatureOf = (signer: Signer, content: Uint8Array, offLoop: OffLoop): Promise<Uint8Array> =>
+  offLoop(signingDer, signer.secret, digestOf(signer), signer.isPss, content);
 
-/** Content, algorithm and signature: the form of certificates, requests and lists. */
+export const signatureOfSync = (signer: Signer, content: Uint8Array): Uint8Array =>
+  signDer(signer.secret, digestOf(signer), signer.isPss, content);
+
+/** Content, algorithm and signature: the outer structure of a CRL. */
 export async function signed(signer: Signer, content: Uint8Array, offLoop: OffLoop): Promise<Buffer> {
-  return sequence(content, algorithmOf(signer), bits(await signatureOf(signer, content, offLoop)));
+  return der.sequence(content, algorithmOf(signer), der.bits(await signatureOf(signer, content, offLoop)));
 }

@@ -1,17 +1,8 @@
-import { X509Certificate, createPrivateKey, createPublicKey, generateKeyPairSync, sign } from 'node:crypto';
+import { X509Certificate, createPrivateKey, createPublicKey, generateKeyPairSync } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
 import { GoStruct, TemplateError, fromBytesText } from '@coffer/go-template';
 import type { GoList, Value } from '@coffer/go-template';
-import {
-  addressBytes,
-  algorithmOf,
-  certificateContent,
-  der,
-  extensions,
-  namesIn,
-  writeOtherNames,
-  writeSubject,
-} from '@coffer/x509';
+import { addressBytes, extensions, namesIn, writeCertificateSync, writeOtherNames, writeSubject } from '@coffer/x509';
 import type { AgentWorld } from '../../../world.ts';
 
 const TYPE = 'sprig.certificate';
@@ -98,7 +89,6 @@ export function certificateOf(wanted: Wanted, { clock, random }: AgentWorld): Go
   const [publicKey, isCa, notBeforeMs] = [publicOf(own), signer === 'authority', clock.nowMs()];
   const hashBits = HASH_BITS[secret.asymmetricKeyDetails?.namedCurve ?? ''] ?? 256;
   const signing = { type: kindOf(secret).type, secret, hashBits, isPss: false } as const;
-  const hash = signing.type === 'ed25519' ? null : `sha${String(hashBits)}`;
   const parts = {
     ...{ serialNumber: random.bytes(16), issuer, subject, publicKey },
     ...{ notBeforeMs, notAfterMs: notBeforeMs + Number(days) * DAY_MS },
@@ -111,9 +101,7 @@ export function certificateOf(wanted: Wanted, { clock, random }: AgentWorld): Go
       ...(names ? [extensions.otherNames(names, name === '')] : []),
     ],
   };
-  // A template cannot wait for another thread.
-  const content = certificateContent(parts, signing);
-  const whole = der.sequence(content, algorithmOf(signing), der.bits(sign(hash, content, secret)));
+  const whole = writeCertificateSync(parts, signing);
   const Key = String(own.export({ type: kindOf(own).form, format: 'pem' }));
   return new GoStruct(TYPE, new Map(Object.entries({ Cert: new X509Certificate(whole).toString(), Key })));
 }

@@ -3,46 +3,7 @@ import { extension } from './extensions.ts';
 import type { Signer } from './signed.ts';
 import { algorithmOf } from './signed.ts';
 
-const { explicit, integer, objectId, sequence, set, time } = der;
-
-export interface CertificateParts {
-  readonly serialNumber: Uint8Array;
-  /** `Name`s as DER. */
-  readonly issuer: Uint8Array;
-  readonly subject: Uint8Array;
-  readonly notBeforeMs: number;
-  readonly notAfterMs: number;
-  /** SubjectPublicKeyInfo. */
-  readonly publicKey: Uint8Array;
-  readonly extensions: readonly Uint8Array[];
-}
-
-/** What is signed of a certificate (RFC 5280, section 4.1). */
-export const certificateContent = (parts: CertificateParts, signer: Signer): Buffer =>
-  sequence(
-    explicit(0, integer(2)),
-    integer(parts.serialNumber),
-    algorithmOf(signer),
-    parts.issuer,
-    sequence(time(parts.notBeforeMs), time(parts.notAfterMs)),
-    parts.subject,
-    parts.publicKey,
-    explicit(3, sequence(...parts.extensions)),
-  );
-
-const EXTENSION_REQUEST = '1.2.840.113549.1.9.14';
-
-/** What is signed of a request for a certificate (RFC 2986, section 4.1). */
-export const requestContent = (subject: Uint8Array, publicKey: Uint8Array, extensions: readonly Uint8Array[]): Buffer =>
-  sequence(
-    integer(0),
-    subject,
-    publicKey,
-    explicit(
-      0,
-      ...(extensions.length === 0 ? [] : [sequence(objectId(EXTENSION_REQUEST), set(sequence(...extensions)))]),
-    ),
-  );
+const { explicit, integer, sequence, time } = der;
 
 export interface ListMember {
   readonly serialNumber: Uint8Array;
@@ -65,7 +26,10 @@ export interface ListParts {
   readonly extensions?: readonly Uint8Array[];
 }
 
-/** What is signed of a list of revoked certificates (RFC 5280, section 5.1). */
+/**
+ * The signed part of a CRL (RFC 5280, section 5.1). `X509CrlGenerator` compares each entry with all earlier ones, which
+ * rules out large CRLs, and writes an empty `crlEntryExtensions`, which the RFC forbids.
+ */
 export function listContent(parts: ListParts, signer: Signer): Buffer {
   const revoked = parts.revoked.map(({ serialNumber, revokedMs, extensions = [] }) =>
     sequence(integer(serialNumber), time(revokedMs), ...(extensions.length === 0 ? [] : [sequence(...extensions)])),
