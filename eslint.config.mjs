@@ -142,22 +142,22 @@ const connecting = Object.entries({
 /** The files that may do so. */
 const connectors = [
   // the outbound layer
-  'libs/outbound/src/*.ts',
-  'libs/sdk/src/outside-connection.ts',
-  'libs/handshakes/src/*.ts',
+  'libs/base/outbound/src/*.ts',
+  'libs/sdk/sdk/src/outbound/outside-connection.ts',
+  'libs/http/handshakes/src/*.ts',
   // HTTP clients on an outboundAgent
-  'libs/plugin/http-client/src/http-client.ts',
-  'libs/api-client/src/{transmit,receive-messages}.ts',
-  'libs/cluster/src/join/leader-http.ts',
-  'libs/storage-remote/src/http/http-transport.ts',
+  'libs/plugins/shared/http-client/src/http-client.ts',
+  'libs/clients/api-client/src/{transmit,receive-messages}.ts',
+  'libs/storage/cluster/src/join/leader-http.ts',
+  'libs/storage/storage-remote/src/http/http-transport.ts',
   // never through a proxy: the cluster port, ACME validation, protocols other than HTTP, this machine
-  'libs/cluster/src/transport/dial.ts',
-  'libs/engines/pki/src/acme/{http-challenge,dns-exchange}.ts',
-  'libs/audit/socket/src/*-connection.ts',
-  'libs/auth/radius/src/ask-server.ts',
+  'libs/storage/cluster/src/transport/dial.ts',
+  'libs/plugins/secrets/pki/src/acme/{http-challenge,dns-exchange}.ts',
+  'libs/plugins/audit/socket/src/*-connection.ts',
+  'libs/plugins/auth/radius/src/ask-server.ts',
   'apps/server/src/telemetry/statsd-transport.ts',
-  'libs/gateway/src/listen.ts',
-  'libs/node/src/freed-memory.ts',
+  'libs/http/gateway/src/listener/listen.ts',
+  'libs/node/src/seals/freed-memory.ts',
 ];
 
 export default tseslint.config(
@@ -192,11 +192,11 @@ export default tseslint.config(
   },
   {
     files: ['libs/**/*.ts', 'apps/server/**/*.ts'],
-    ignores: ['**/*.{spec,fixture}.ts', 'libs/testing/**', 'libs/kernel/src/{composed,fold-name}.ts'],
+    ignores: ['**/*.{spec,fixture}.ts', 'libs/testing/**', 'libs/base/kernel/src/text/{composed,fold-name}.ts'],
     rules: { 'no-restricted-syntax': ['error', ...restrictedSyntax, normalize] },
   },
   {
-    files: ['libs/{auth,cluster,core,engines,gateway,node,plugin,sdk}/**/*.ts', 'apps/server/**/*.ts'],
+    files: ['libs/{plugins/{auth,secrets,shared},formats,storage/cluster,core,http/gateway,node,sdk/sdk}/**/*.ts', 'apps/server/**/*.ts'],
     ignores: ['**/*.{spec,fixture}.ts'],
     rules: { 'no-restricted-syntax': ['error', ...restrictedSyntax, normalize, urlParser] },
   },
@@ -219,7 +219,7 @@ export default tseslint.config(
     rules: { 'react-hooks/rules-of-hooks': 'error', 'react-hooks/exhaustive-deps': 'error' },
   },
   {
-    files: ['libs/kernel/src/clock.ts'],
+    files: ['libs/base/kernel/src/time/clock.ts'],
     rules: { 'no-restricted-syntax': 'off' },
   },
   prettier,

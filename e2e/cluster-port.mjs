@@ -4,10 +4,10 @@
  */
 import { X509Certificate } from 'node:crypto';
 import { connect } from 'node:tls';
-import { certificatesOf, doorName, issueNodeCertificate } from '../libs/cluster/dist/index.js';
-import { Secret, systemClock, systemRandom } from '../libs/kernel/dist/index.js';
+import { certificatesOf, doorName, issueNodeCertificate } from '../libs/storage/cluster/dist/index.js';
+import { Secret, systemClock, systemRandom } from '../libs/base/kernel/dist/index.js';
 
-/** Types of frames, as libs/cluster/src/transport/frame.ts has them. */
+/** Types of frames, as libs/storage/cluster/src/transport/frame.ts has them. */
 export const FRAME = {
   hello: 1,
   refusal: 2,

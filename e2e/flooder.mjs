@@ -8,7 +8,7 @@
 import { randomBytes } from 'node:crypto';
 import { connect as connectTcp } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { encodeMessage } from '../libs/raft/dist/index.js';
+import { encodeMessage } from '../libs/storage/raft/dist/index.js';
 import { FRAME, frame } from './cluster-port.mjs';
 
 let input = '';

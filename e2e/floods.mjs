@@ -1,10 +1,10 @@
 /** What a node is flooded with at its cluster port, and how it bears it; shared by the test and the benchmark. */
 import { spawn } from 'node:child_process';
 import { readdirSync } from 'node:fs';
-import { createClusterTls } from '../libs/cluster/dist/index.js';
-import { encodeRequest } from '../libs/gateway/dist/index.js';
-import { Secret, systemRandom } from '../libs/kernel/dist/index.js';
-import { ROOT_NAMESPACE } from '../libs/sdk/dist/index.js';
+import { createClusterTls } from '../libs/storage/cluster/dist/index.js';
+import { encodeRequest } from '../libs/http/gateway/dist/index.js';
+import { Secret, systemRandom } from '../libs/base/kernel/dist/index.js';
+import { ROOT_NAMESPACE } from '../libs/sdk/sdk/dist/index.js';
 import { authorityOf, enter, helloOf, leafOf, nameOf } from './cluster-port.mjs';
 import { node as nodeProgram, pause, root } from './program.mjs';
 

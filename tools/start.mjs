@@ -40,7 +40,9 @@ function setUp() {
     .digest('hex');
   const stamp = join(root, 'node_modules/.coffer-lock');
   const known = existsSync(stamp) ? readFileSync(stamp, 'utf8') : undefined;
-  if (!existsSync(ownNode) || (known !== undefined && known !== lock)) {
+  // The link of a package that has moved leads nowhere.
+  const isLinked = existsSync(join(root, 'node_modules/@coffer/kernel/package.json'));
+  if (!existsSync(ownNode) || !isLinked || (known !== undefined && known !== lock)) {
     console.log('Installing packages (npm ci) …');
     run('npm', ['ci', '--no-audit', '--no-fund'], 'npm ci failed');
   }

@@ -79,7 +79,7 @@ set_up() {
   # beside npm, which waits for its registry for most of the time
   install_programs >"$said" 2>&1 &
   local programs=$!
-  if [ ! -x "$node" ] || [ ! -e node_modules/jest ]; then
+  if [ ! -x "$node" ] || [ ! -e node_modules/jest ] || [ ! -e node_modules/@coffer/kernel/package.json ]; then
     npm ci --no-audit --no-fund || status=1
   fi
   # Debian has no Consul: without one, the tests on it are left out

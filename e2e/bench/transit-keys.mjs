@@ -5,7 +5,7 @@
  */
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { keys } from '../../libs/engines/transit/dist/key.js';
+import { keys } from '../../libs/plugins/secrets/transit/dist/keys/key.js';
 import { Cluster, must } from '../cluster.mjs';
 import { check, ownMiB, timesOf } from './figures.mjs';
 import { fillMount } from './filled-node.mjs';

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { ServerProcess, call, configOf } from '../cluster.mjs';
 import { eventually, freePort, pause, serverCommand } from '../program.mjs';
 import { Network } from './link-proxy.mjs';
-import { SerialQueue } from '../../libs/kernel/dist/index.js';
+import { SerialQueue } from '../../libs/base/kernel/dist/index.js';
 
 /** Bytes of the small file system of some nodes: the data of a round fits many times. */
 const SMALL_DISK_BYTES = 256 * 1024 * 1024;

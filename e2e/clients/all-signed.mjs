@@ -4,13 +4,13 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { der, derElements, pemOf } from '../../libs/plugin/x509/dist/index.js';
+import { der, derElements, pemOf } from '../../libs/formats/x509/dist/index.js';
 import { node, root } from '../program.mjs';
 
 const endToEnd = (name) => ['--test', '--test-isolation=none', `e2e/clients/${name}.test.mjs`];
 
 export const RUNS = {
-  specs: ['node_modules/jest/bin/jest.js', 'libs/engines/pki', '--runInBand'],
+  specs: ['node_modules/jest/bin/jest.js', 'libs/plugins/secrets/pki', '--runInBand'],
   conformance: ['e2e/conformance/run.mjs', '--only=pki'],
   acme: endToEnd('acme'),
   est: endToEnd('est'),

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { EC2Client, RunInstancesCommand } from '@aws-sdk/client-ec2';
 import { CreateAccessKeyCommand, CreateUserCommand, IAMClient } from '@aws-sdk/client-iam';
-import { SigningRegion } from '../../libs/auth/aws/dist/aws-world.fixture.js';
+import { SigningRegion } from '../../libs/plugins/auth/aws/dist/aws-world.fixture.js';
 import { runMoto } from '../../libs/testing/dist/databases/index.js';
 import { ServerProcess, call, cleanEnvironment, startDevServer } from '../cluster.mjs';
 import { coffer, eventually } from '../program.mjs';

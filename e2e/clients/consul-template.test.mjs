@@ -10,17 +10,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { before, describe, it } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import { secretValue } from '../../libs/agent/dist/secrets/secret-value.js';
-import { AgentTemplate } from '../../libs/agent/dist/templates/agent-template.js';
-import { silentLog, systemRandom } from '../../libs/kernel/dist/index.js';
-import { TemplateError } from '../../libs/plugin/go-template/dist/index.js';
+import { secretValue } from '../../libs/clients/agent/dist/secrets/secret-value.js';
+import { AgentTemplate } from '../../libs/clients/agent/dist/templates/agent-template.js';
+import { silentLog, systemRandom } from '../../libs/base/kernel/dist/index.js';
+import { TemplateError } from '../../libs/formats/go-template/dist/index.js';
 import { root } from '../program.mjs';
 import { NO_ANSWER, serveAnswers } from './consul-template-answers.mjs';
 
 const skip = !process.env.COFFER_CONSUL_TEMPLATE && 'the long form alone: COFFER_CONSUL_TEMPLATE';
 const MODULE = 'github.com/hashicorp/consul-template';
 const cwd = join(import.meta.dirname, 'go-consul-template');
-const specVectors = JSON.parse(readFileSync(join(root, 'libs/agent/testdata/functions.json'), 'utf8'));
+const specVectors = JSON.parse(readFileSync(join(root, 'libs/clients/agent/testdata/functions.json'), 'utf8'));
 
 /** The rows that do not agree, by how ours refuses them. One that begins to agree has to leave. */
 const REFUSED = {

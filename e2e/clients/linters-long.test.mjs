@@ -4,7 +4,7 @@ import { X509Certificate } from 'node:crypto';
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { it } from 'node:test';
-import { der, extensions } from '../../libs/plugin/x509/dist/index.js';
+import { der, extensions } from '../../libs/formats/x509/dist/index.js';
 import { RUNS, keptIn, runKeeping } from './all-signed.mjs';
 import { pkilint, zlint } from './linters.mjs';
 

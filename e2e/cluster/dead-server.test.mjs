@@ -1,4 +1,4 @@
-/** A node that is gone for good is removed by autopilot, where it is told to. When exactly, specs of libs/cluster judge. */
+/** A node that is gone for good is removed by autopilot, where it is told to. When exactly, specs of libs/storage/cluster judge. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { Cluster } from '../cluster.mjs';

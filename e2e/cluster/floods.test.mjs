@@ -8,7 +8,7 @@ const SECONDS = Number(process.env.COFFER_FLOOD_SECONDS ?? 1.5);
 const restMs = 500;
 /** What a flood may cost beyond what the node had, in MiB: far below what was sent or opened without bounds. */
 const MEMORY_MAX = 512;
-/** Connections at a time; of unknown ones and of nodes (libs/cluster/src/transport/transport-options.ts). */
+/** Connections at a time; of unknown ones and of nodes (libs/storage/cluster/src/transport/transport-options.ts). */
 const CONNECTIONS_MAX = 300;
 
 describe('a flooded cluster port', () => {

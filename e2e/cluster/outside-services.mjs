@@ -24,7 +24,7 @@ import {
   runRedis,
   runSlapd,
 } from '../../libs/testing/dist/databases/index.js';
-import { FakeCluster, STEWARD } from '../../libs/engines/kubernetes/src/cluster.fixture.ts';
+import { FakeCluster, STEWARD } from '../../libs/plugins/secrets/kubernetes/src/cluster.fixture.ts';
 
 const byUsername = ({ data }) => data.username;
 const SLOW_SECONDS = 0.4;

@@ -10,8 +10,8 @@ after(() => trial.remove());
 test('the generator makes an engine and an auth method that compile, pass their specs, and are listed', async () => {
   const engine = await trial.generate({ name: 'two-words', kind: 'secret' });
   const method = await trial.generate({ name: 'two-words', kind: 'auth' });
-  assert.equal(engine, 'libs/engines/two-words');
-  assert.equal(method, 'libs/auth/two-words');
+  assert.equal(engine, 'libs/plugins/secrets/two-words');
+  assert.equal(method, 'libs/plugins/auth/two-words');
 
   for (const folder of [engine, method]) {
     const readme = trial.read(`${folder}/README.md`);
@@ -58,8 +58,8 @@ test('the generator refuses names that do not fit, and changes nothing', async (
     trial.generate({ name: 'fine', kind: 'audit' }),
     /expected the kind secret or auth, not "audit"/,
   );
-  await assert.rejects(trial.generate({ name: 'taken', kind: 'secret' }), /libs\/engines\/taken is there already/);
-  await assert.rejects(trial.generate({ name: 'kv', kind: 'secret' }), /libs\/engines\/kv is there already/);
+  await assert.rejects(trial.generate({ name: 'taken', kind: 'secret' }), /libs\/plugins\/secrets\/taken is there already/);
+  await assert.rejects(trial.generate({ name: 'kv', kind: 'secret' }), /libs\/plugins\/secrets\/kv is there already/);
   assert.equal(trial.read('apps/server/src/plugins.ts'), listed);
-  assert.ok(!existsSync(join(trial.folder, 'libs/engines/fine')));
+  assert.ok(!existsSync(join(trial.folder, 'libs/plugins/secrets/fine')));
 });

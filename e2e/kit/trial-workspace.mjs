@@ -47,7 +47,7 @@ export class TrialWorkspace {
     this.#linkModules('node_modules');
     this.#linkModules('node_modules/@coffer');
     // Packages of which the workspace has two versions: beside the one that needs the other.
-    for (const path of globSync('{apps,libs}/{*,*/*}/node_modules', { cwd: root }))
+    for (const path of globSync('{apps,libs}/{*,*/*,plugins/*/*}/node_modules', { cwd: root }))
       symlinkSync(join(root, path), join(this.folder, path));
   }
 

@@ -5,8 +5,8 @@ import { createServer } from 'node:net';
 import { createServer as createSecure } from 'node:tls';
 import { readFileSync } from 'node:fs';
 import { after, before, it } from 'node:test';
-import { checkHttp } from '../../libs/engines/pki/dist/acme/http-challenge.js';
-import { checkTls } from '../../libs/engines/pki/dist/acme/tls-challenge.js';
+import { checkHttp } from '../../libs/plugins/secrets/pki/dist/acme/http-challenge.js';
+import { checkTls } from '../../libs/plugins/secrets/pki/dist/acme/tls-challenge.js';
 import { TestAuthority } from '../../libs/testing/dist/databases/index.js';
 import { TestNameServer } from '../../libs/testing/dist/name-server.js';
 

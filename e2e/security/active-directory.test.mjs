@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
 import { Attribute, Change, Client, InvalidCredentialsError } from 'ldapts';
-import { Directory, directorySettings } from '../../libs/plugin/ldap-client/dist/index.js';
+import { Directory, directorySettings } from '../../libs/plugins/shared/ldap-client/dist/index.js';
 import { SAMBA_ADMIN, TestAuthority, runSamba } from '../../libs/testing/dist/databases/index.js';
 import { must } from '../call.mjs';
 import { call, startDevServer } from '../cluster.mjs';

@@ -1,9 +1,9 @@
 /** How the transit engine is asked about each kind of Wycheproof's vectors. */
 import { createHash, createSecretKey } from 'node:crypto';
-import { sealWith } from '../../libs/engines/transit/dist/aead.js';
-import { wrapKey } from '../../libs/engines/transit/dist/key-wrap.js';
-import { der } from '../../libs/kernel/dist/index.js';
-import { RequestError } from '../../libs/sdk/dist/index.js';
+import { sealWith } from '../../libs/plugins/secrets/transit/dist/encryption/aead.js';
+import { wrapKey } from '../../libs/plugins/secrets/transit/dist/import-export/key-wrap.js';
+import { der } from '../../libs/base/kernel/dist/index.js';
+import { RequestError } from '../../libs/sdk/sdk/dist/index.js';
 
 const hex = (text) => Buffer.from(text, 'hex');
 const base64 = (text) => hex(text).toString('base64');

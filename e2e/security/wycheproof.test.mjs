@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { TransitEngine } from '../../libs/engines/transit/dist/index.js';
+import { TransitEngine } from '../../libs/plugins/secrets/transit/dist/index.js';
 import { openEngine } from '../../libs/testing/dist/index.js';
 import { pythonPrograms } from '../python-venv.mjs';
 import { KINDS } from './wycheproof-kinds.mjs';

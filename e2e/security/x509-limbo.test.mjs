@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
-import { X509Error, certificatesOf, findChains } from '../../libs/plugin/x509/dist/index.js';
+import { X509Error, certificatesOf, findChains } from '../../libs/formats/x509/dist/index.js';
 
 const file = process.env.COFFER_LIMBO;
 

@@ -116,7 +116,7 @@ for (const { title, program, startServer } of PAIRS)
     });
 
     it("the agent renders what Coffer's template functions are tested against", async () => {
-      const vectors = JSON.parse(readFileSync(join(root, 'libs/agent/testdata/vault-functions.json'), 'utf8')).filter(
+      const vectors = JSON.parse(readFileSync(join(root, 'libs/clients/agent/testdata/vault-functions.json'), 'utf8')).filter(
         ({ text }) => text,
       );
       const templates = vectors.map(

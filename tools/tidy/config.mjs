@@ -46,7 +46,7 @@ export const tidy = [
     rules: { 'max-lines-per-function': ['error', { max: 110 }] },
   },
   {
-    files: ['libs/{core,gateway,barrier,storage,node}/**/*.ts', 'apps/server/src/**/*.ts'],
+    files: ['libs/{core,http/gateway,encryption/barrier,storage/storage,node}/**/*.ts', 'apps/server/src/**/*.ts'],
     ignores: [...tests, 'apps/server/src/{plugins,dev/*}.ts'],
     rules: { 'tidy/engine-name': 'error' },
   },
@@ -59,5 +59,5 @@ export const tidy = [
       ],
     },
   },
-  { files: ['libs/{sdk,core/api}/src/**/*.ts'], ignores: tests, rules: { 'tidy/unread-member': 'error' } },
+  { files: ['libs/{sdk/sdk,core/api}/src/**/*.ts'], ignores: tests, rules: { 'tidy/unread-member': 'error' } },
 ];

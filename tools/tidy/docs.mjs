@@ -47,7 +47,7 @@ function missingSources(page) {
   return names.filter((name) => !existsSync(join(root, name))).map((name) => `${page}: ${name} is not there`);
 }
 
-/** Names with a placeholder, such as `libs/engines/NAME` or `libs/*`, are not looked at. */
+/** Names with a placeholder, such as `libs/plugins/secrets/NAME` or `libs/*`, are not looked at. */
 function missingFiles(page) {
   const names = [...text(page).matchAll(/`((?:libs|apps|tools|e2e|docs)\/[\w./-]+)`/g)].map(([, name]) => name);
   return names

@@ -1,14 +1,14 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
-const libs = join(import.meta.dirname, '../../libs');
+const plugins = join(import.meta.dirname, '../../libs/plugins');
 
 /**
  * Types whose names mean something else as well: those that the core brings itself, a format of tokens, storages. Only comparisons with
  * the type of a mount count.
  */
 const COMMON_WORDS = new Set(['identity', 'system', 'token', 'jwt', 'consul', 'kubernetes']);
-const ENGINES = new Set(['engines', 'auth'].flatMap((folder) => readdirSync(join(libs, folder)))).difference(
+const ENGINES = new Set(['secrets', 'auth'].flatMap((folder) => readdirSync(join(plugins, folder)))).difference(
   COMMON_WORDS,
 );
 

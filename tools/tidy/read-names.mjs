@@ -14,7 +14,7 @@ const root = join(import.meta.dirname, '../..');
 const isTest = (path) => /\.(spec|fixture)\.ts$|^libs\/testing\//.test(path);
 
 /** Packages whose types are promises: to engines, and between core services. */
-const isPromise = (path) => /^libs\/(sdk|core\/api)\//.test(path);
+const isPromise = (path) => /^libs\/(sdk\/sdk|core\/api)\//.test(path);
 
 /** Whether a read is the value of a property of the same name, as in `{ ttl: role.ttl }`. */
 function isCopied(node, name) {

@@ -5,7 +5,7 @@ let names;
 /** The property whose type is written out in place and holds this member: `display` in `display: { name: string }`. */
 const holderOf = (member) => member.parent.parent?.parent?.key?.name;
 
-/** A member of a type that no production code reads: a promise that nothing keeps. For `libs/sdk` and `libs/core/api`. */
+/** A member of a type that no production code reads: a promise that nothing keeps. For `libs/sdk/sdk` and `libs/core/api`. */
 export const unreadMember = {
   meta: { type: 'problem', schema: [], messages: { unread: "No code reads '{{name}}'. Use it, or delete it." } },
   create(context) {

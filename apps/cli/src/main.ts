@@ -7,7 +7,7 @@ import { commandWords, globalWords } from './command-words.ts';
 import type { GlobalWords } from './command-words.ts';
 import { COMMANDS, GROUPS } from './commands/index.ts';
 import { complete } from './completion.ts';
-import { howToAskWhy } from './commands/policy-explain.ts';
+import { howToAskWhy } from './commands/policy/policy-explain.ts';
 import { DryClient, DryRun } from './dry-run.ts';
 import { UsageError, parseFlags, settingsFirst, trailingFlags } from './flags.ts';
 import type { FlagValues } from './flags.ts';

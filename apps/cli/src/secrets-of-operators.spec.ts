@@ -1,5 +1,5 @@
 import { TypedLine } from './ask-hidden.ts';
-import { decodeRootToken } from './commands/operator-shares.ts';
+import { decodeRootToken } from './commands/operator/operator-shares.ts';
 import { keyInBase64 } from './pgp-keys.ts';
 
 describe('a line typed at a terminal', () => {

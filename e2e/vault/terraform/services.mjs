@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EC2Client, RunInstancesCommand } from '@aws-sdk/client-ec2';
 import { CreateUserCommand, IAMClient } from '@aws-sdk/client-iam';
-import { FakeCluster, STEWARD } from '../../../libs/engines/kubernetes/src/cluster.fixture.ts';
+import { FakeCluster, STEWARD } from '../../../libs/plugins/secrets/kubernetes/src/cluster.fixture.ts';
 import {
   SLAPD_ADMIN,
   runInfluxdb,

@@ -2,7 +2,7 @@ import type { AesGcmBarrier } from '@coffer/barrier';
 import { silentLog } from '@coffer/kernel';
 import type { HaState, WriteBatch } from '@coffer/storage';
 import { ManualClock } from '@coffer/testing';
-import type { Standby } from './cluster-part.ts';
+import type { Standby } from './cluster/cluster-part.ts';
 import { FormatKeeper } from './format-keeper.ts';
 import { DATA_FORMAT } from './version.ts';
 

@@ -3,7 +3,7 @@ import { DATA_FORMAT_RECORD, FIRST_DATA_FORMAT, encodeDataFormat, readDataFormat
 import type { CancelTimer, Clock, Log, MaybePromise } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { HaCoordinator } from '@coffer/storage';
-import type { ClusterPart } from './cluster-part.ts';
+import type { ClusterPart } from './cluster/cluster-part.ts';
 import { DATA_FORMAT } from './version.ts';
 import { writeRecord } from './write-record.ts';
 

@@ -15,7 +15,7 @@ import type { Backend, HaCoordinator } from '@coffer/storage';
 import type { ReservedFolder } from '@coffer/sdk';
 import type { NodeSnapshots, RestorableNode } from './snapshots/cluster-snapshots.ts';
 import type { ConfiguredSeal, SealEntropy } from './seals/configured-seal.ts';
-import type { ClusterPart } from './cluster-part.ts';
+import type { ClusterPart } from './cluster/cluster-part.ts';
 
 /** What a node is made of. */
 export interface NodeParts {

@@ -5,13 +5,13 @@ import type { EngineType } from '@coffer/sdk';
 import type { HaState } from '@coffer/storage';
 import { builtInMounts } from './built-in-mounts.ts';
 import type { NodeSnapshots } from './snapshots/cluster-snapshots.ts';
-import { readClusterInfo } from './cluster-info.ts';
-import type { ClusterInfo } from './cluster-info.ts';
+import { readClusterInfo } from './cluster/cluster-info.ts';
+import type { ClusterInfo } from './cluster/cluster-info.ts';
 import { FormatKeeper } from './format-keeper.ts';
 import type { NodeParts } from './node-parts.ts';
 import type { OffLoopPools } from './off-loop-pools.ts';
-import { PartCalls } from './part-calls.ts';
-import { rotateRestored } from './restoring.ts';
+import { PartCalls } from './forwarding/part-calls.ts';
+import { rotateRestored } from './snapshots/restoring.ts';
 import { makeServices } from './services.ts';
 import type { NodeServices } from './services.ts';
 

@@ -41,7 +41,7 @@ import type { Counters, Introspection, NodeOperations } from '@coffer/core-syste
 import { recoverPaths } from '@coffer/core-secrets';
 import type { PathDeclaration } from '@coffer/sdk';
 import type { NodeParts } from './node-parts.ts';
-import { ProcessProfiles } from './process-profiles.ts';
+import { ProcessProfiles } from './monitoring/process-profiles.ts';
 import type { NodeSnapshots } from './snapshots/cluster-snapshots.ts';
 import { forNamespaces } from './namespaced-paths.ts';
 import type { NodeServices } from './services.ts';

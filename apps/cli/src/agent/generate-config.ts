@@ -3,7 +3,7 @@ import { hclText } from '@coffer/config';
 import type { CommandContext } from '../command.ts';
 import { CommandError, withErrorPrefix } from '../command-error.ts';
 import { cleanPath, orMissing } from '../commands/generic.ts';
-import { kvApiPath, locateKv } from '../commands/kv-mount.ts';
+import { kvApiPath, locateKv } from '../commands/kv/kv-mount.ts';
 import { reason } from '../key-values.ts';
 import { tokenFile } from '../token-helper.ts';
 

@@ -1,9 +1,9 @@
 import type { ParsingBackend } from '@coffer/storage';
-import { CORS_STANDARD_HEADERS, CorsSettings } from './cors-settings.ts';
-import { corsPaths } from './cors.path.ts';
+import { CORS_STANDARD_HEADERS, CorsSettings } from './ui/cors-settings.ts';
+import { corsPaths } from './ui/cors.path.ts';
 import { MemoryView, caller, outcome } from './test-world.fixture.ts';
-import { uiHeaderPaths } from './ui-headers.path.ts';
-import { uiPaths } from './ui.path.ts';
+import { uiHeaderPaths } from './ui/ui-headers.path.ts';
+import { uiPaths } from './ui/ui.path.ts';
 
 function corsWorld() {
   const view = new MemoryView();

@@ -1,8 +1,8 @@
 import type { MaybePromise, Secret } from '@coffer/kernel';
 import type { InitRequest, InitResult, SealStatus } from '@coffer/barrier';
 import type { NodeAddress } from '@coffer/storage';
-import type { GenerateRoot } from './generate-root.ts';
-import type { Rekey } from './rekey.ts';
+import type { GenerateRoot } from './seal/generate-root.ts';
+import type { Rekey } from './seal/rekey.ts';
 
 /** What `sys/leader` and `sys/ha-status` tell. */
 export interface LeaderStatus {

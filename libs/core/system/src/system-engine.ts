@@ -1,8 +1,8 @@
 import type { Barrier } from '@coffer/barrier';
 import type { EngineType, MountContext, PathDeclaration } from '@coffer/sdk';
-import { ROTATION_CONFIG_KEY, ROTATION_DEFAULTS, rotateIfDue } from './barrier-rotation.ts';
-import type { RotationConfig } from './barrier-rotation.ts';
-import { recordVersion } from './version-history.ts';
+import { ROTATION_CONFIG_KEY, ROTATION_DEFAULTS, rotateIfDue } from './seal/barrier-rotation.ts';
+import type { RotationConfig } from './seal/barrier-rotation.ts';
+import { recordVersion } from './monitoring/version-history.ts';
 
 /** What the system mount does on the active node without being asked to. */
 export interface SystemDuties {

@@ -10,7 +10,7 @@ import { NEVER_ABORTED, RequestError, badRequest } from '@coffer/sdk';
 import type { EngineType, RequestContext } from '@coffer/sdk';
 import type { HaState } from '@coffer/storage';
 import type { NodeParts } from '../node-parts.ts';
-import { sealedSystemMount } from '../sealed-mount.ts';
+import { sealedSystemMount } from '../seals/sealed-mount.ts';
 import { NodeSeal } from '../seals/node-seal.ts';
 import type { SealParts } from '../seals/node-seal.ts';
 import { RecoveryStore } from './recovery-store.ts';

@@ -5,7 +5,7 @@ import type { Secret } from '@coffer/kernel';
 import { gauge } from '@coffer/metrics';
 import type { Reading } from '@coffer/metrics';
 import type { Backend } from '@coffer/storage';
-import { KnownSeal } from '../known-seal.ts';
+import { KnownSeal } from './known-seal.ts';
 import type { NodeParts } from '../node-parts.ts';
 import { KeyServices } from './key-services.ts';
 import { SealKeeper } from './seal-keeper.ts';

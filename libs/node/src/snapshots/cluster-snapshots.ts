@@ -15,7 +15,7 @@ import { ArchiveError, readArchive, stateFormat, writeArchive } from '@coffer/sn
 import type { StateLayout } from '@coffer/snapshot';
 import { StorageError } from '@coffer/storage';
 import type { FormatKeeper } from '../format-keeper.ts';
-import type { Restore } from '../restoring.ts';
+import type { Restore } from './restoring.ts';
 import { DATA_FORMAT } from '../version.ts';
 import { LocalStore } from './local-store.ts';
 import { asFrames, encodeEntries, recordsOf } from './state-layouts.ts';

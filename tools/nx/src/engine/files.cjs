@@ -15,7 +15,7 @@ ${purpose}
 
 **Called by:** \`apps/server\`, which lists it in \`plugins.ts\`.
 
-**Limits:** Sees only \`kernel\`, \`sdk\`, \`sdk-nest\` and the packages in \`libs/plugin\`: no storage, no core, no other engine.
+**Limits:** Sees only \`kernel\`, \`sdk\`, \`sdk-nest\` and the packages in \`libs/plugins/shared\`: no storage, no core, no other engine.
 
 **Begin with:**
 
@@ -25,7 +25,7 @@ ${[[`${name}.engine.ts`, 'the declaration'], ...files].map(([file, what]) => `- 
 /** What both kinds have. Auth methods bring a part of the command line besides. */
 function filesOfBoth({ name, kind, moduleName, className, packageName }) {
   const isAuth = kind === 'auth';
-  const folders = ['kernel', ...(isAuth ? ['plugin/login-method'] : []), 'sdk', 'sdk-nest', 'testing'];
+  const folders = ['base/kernel', ...(isAuth ? ['plugins/shared/login-method'] : []), 'sdk/sdk', 'sdk/sdk-nest', 'testing'];
   return {
     'package.json': json({
       name: packageName,
@@ -44,10 +44,10 @@ function filesOfBoth({ name, kind, moduleName, className, packageName }) {
       nx: { tags: ['scope:plugin'] },
     }),
     'tsconfig.json': json({
-      extends: '../../../tsconfig.base.json',
+      extends: '../../../../tsconfig.base.json',
       compilerOptions: { rootDir: 'src', outDir: 'dist', tsBuildInfoFile: 'dist/.tsbuildinfo' },
       include: ['src'],
-      references: folders.map((each) => ({ path: `../../${each}` })),
+      references: folders.map((each) => ({ path: `../../../${each}` })),
     }),
     'src/index.ts': `export * from './${name}.engine.ts';\nexport * from './${name}.module.ts';\n`,
     [`src/${name}.module.ts`]: `import { Module } from '@nestjs/common';

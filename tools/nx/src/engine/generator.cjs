@@ -24,7 +24,7 @@ function namesOf(name, kind) {
     className: `${pascal}${isAuth ? 'Method' : 'Engine'}`,
     loginName: `${pascal[0].toLowerCase()}${pascal.slice(1)}Login`,
     packageName: `@coffer/${isAuth ? 'auth' : 'engine'}-${name}`,
-    folder: `libs/${isAuth ? 'auth' : 'engines'}/${name}`,
+    folder: `libs/plugins/${isAuth ? 'auth' : 'secrets'}/${name}`,
   };
 }
 

@@ -8,7 +8,7 @@ const RECORDED = 'e2e/conformance/parts.json';
 
 /** What a package of an engine, an auth method or a core service is about: `kv`, `userpass`, `polic`. */
 function subjectOf(folder) {
-  const [, name] = folder.match(/^libs\/(?:engines|auth|core)\/([^/]+)$/) ?? [];
+  const [, name] = folder.match(/^libs\/(?:plugins\/secrets|plugins\/auth|core)\/([^/]+)$/) ?? [];
   // folders have the plural, recordings one or the other
   return name?.replace(/(?:y|ies|s)$/, '');
 }

@@ -13,7 +13,7 @@ export interface Alteration {
   readonly replace: string;
 }
 
-const SOURCES = fileURLToPath(new URL('../../../../raft/src/', import.meta.url));
+const SOURCES = fileURLToPath(new URL('../../../../storage/raft/src/', import.meta.url));
 
 /**
  * The core as it would be with these mistakes: built from its sources, so that the mistake is where it was made in

@@ -1,0 +1,38 @@
+import type { Command } from '../../command.ts';
+import { withErrorPrefix } from '../../command-error.ts';
+import { showTransferred, transferFlags } from './kv-transfer.ts';
+import type { Transferred } from './kv-transfer.ts';
+import { SILENCE_MS_MAX } from '../operator/operator-snapshot.ts';
+
+const restore: Command = {
+  name: 'kv restore',
+  synopsis: 'Takes secrets out of a snapshot, and leaves all else as it is',
+  usage: '[options] SNAPSHOT PATH [TO]',
+  help: 'Brings a secret back as it was in a snapshot of this cluster, with its versions and metadata; or all below a folder that ends with "/".\n\n    $ vault kv restore -dry-run raft.snap secret/app/db\n    $ vault kv restore raft.snap secret/app/db secret/app/db-before',
+  http: true,
+  output: 'format',
+  flags: transferFlags,
+  arguments: { min: 2, max: 3, text: '2 or 3' },
+  async run({ args, client, flags, print }) {
+    const [bodyFile = '', path = '', to] = args;
+    const isPreview = flags.bool('dry-run');
+    const query = {
+      path,
+      ...(to === undefined ? {} : { to }),
+      overwrite: String(flags.bool('force')),
+      dry_run: String(isPreview),
+    };
+    const answer = await withErrorPrefix(
+      'Error: nothing was restored',
+      client.send({ method: 'POST', path: 'sys/secrets/recover', query, bodyFile, timeoutMsMin: SILENCE_MS_MAX }),
+    );
+    if (answer) print.warnings(answer);
+    const secrets = (answer?.data?.secrets ?? []) as readonly Transferred[];
+    if (print.value(secrets)) return 0;
+    if (isPreview) showTransferred(print, secrets);
+    else print.line(`Success! Secrets restored: ${String(secrets.length)}`);
+    return 0;
+  },
+};
+
+export const kvRestoreCommands: readonly Command[] = [restore];

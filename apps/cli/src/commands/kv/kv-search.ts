@@ -1,0 +1,56 @@
+import type { Command } from '../../command.ts';
+import { CommandError, withErrorPrefix } from '../../command-error.ts';
+import { orMissing } from '../generic.ts';
+
+const PATH = 'sys/secrets/search';
+const PAGE = 1000;
+
+/** `kv search`: all pages, one after the other. */
+const search: Command = {
+  name: 'kv search',
+  synopsis: 'Finds secrets by path and custom metadata',
+  usage: '[options] [TEXT]',
+  help: 'Finds the secrets, in all key-value stores, whose paths hold the text, in any case; without one, all. It tells of those that the token may list or read, and never looks at what is in them.\n\n    $ vault kv search billing\n    $ vault kv search -path=secret/team -custom-metadata=owner=ann',
+  http: true,
+  output: 'format',
+  flags: [
+    { name: 'path', kind: 'text', value: 'string', help: 'Only below this folder, which begins with a mount.' },
+    {
+      name: 'custom-metadata',
+      kind: 'map',
+      value: 'key=value',
+      help: 'A text that was kept beside the key; without a value, any. May be given several times.',
+    },
+    { name: 'limit', kind: 'int', value: 'int', help: 'At most so many; all if left out.' },
+  ],
+  arguments: { min: 0, max: 1 },
+  async run({ args, client, flags, print }) {
+    const custom = flags.map('custom-metadata');
+    const limit = flags.int('limit') ?? Number.POSITIVE_INFINITY;
+    if (limit < 1) throw new CommandError('-limit must be 1 or more', 1);
+    const query = {
+      ...(args[0] ? { text: args[0] } : {}),
+      ...(flags.text('path') ? { path: flags.text('path') ?? '' } : {}),
+      ...(Object.keys(custom).length > 0 ? { custom_metadata: JSON.stringify(custom) } : {}),
+    };
+    const keys: string[] = [];
+    for (let after = ''; keys.length < limit;) {
+      const wanted = Math.min(PAGE, limit - keys.length);
+      const page = { ...query, limit: String(wanted), ...(after === '' ? {} : { after }) };
+      const answer = await withErrorPrefix(
+        'Error searching',
+        orMissing(client.send({ method: 'GET', path: PATH, query: page })),
+      );
+      if (answer) print.warnings(answer);
+      const found = (answer?.data?.keys ?? []) as readonly string[];
+      keys.push(...found);
+      after = found.at(-1) ?? '';
+      if (found.length < wanted) break;
+    }
+    if (keys.length === 0 && print.format === 'table')
+      throw new CommandError('No secret found that the token may see', 2);
+    return print.keys({ data: { keys } });
+  },
+};
+
+export const kvSearchCommands: readonly Command[] = [search];

@@ -1,0 +1,85 @@
+import type { Command } from '../../command.ts';
+import { CommandError, withErrorPrefix } from '../../command-error.ts';
+import { titledTable } from '../../output/table.ts';
+
+const TYPES = ['auth', 'database', 'secret'] as const;
+
+interface PluginDetails {
+  readonly name: string;
+  readonly type: string;
+  readonly version?: string;
+  readonly deprecation_status?: string;
+}
+
+const isType = (text: string): text is (typeof TYPES)[number] => TYPES.some((type) => type === text);
+
+/** Arguments of commands about one plugin: its type, which may be left out, and its name. @throws CommandError */
+export function namedPlugin(args: readonly string[]): { readonly name: string; readonly path: string } {
+  const [name = '', type] = args.map((arg) => arg.trim()).reverse();
+  if (type !== undefined && !isType(type)) throw new CommandError(`"${type}" is not a supported plugin type`);
+  return { name, path: `sys/plugins/catalog/${type === undefined ? '' : `${type}/`}${name}` };
+}
+
+const list: Command = {
+  name: 'plugin list',
+  synopsis: 'Lists available plugins',
+  usage: '[options] [TYPE]',
+  help: 'Lists the engines and auth methods that the server has; of one type, if "auth", "database" or "secret" is given.\n\n    $ vault plugin list database',
+  http: true,
+  output: 'format',
+  flags: [{ name: 'detailed', kind: 'bool', help: 'Print detailed information.' }],
+  arguments: { min: 0, max: 1, text: '0 or 1' },
+  async run({ client, flags, args, print }) {
+    const type = (args[0] ?? '').trim();
+    if (type !== '' && !isType(type))
+      throw new CommandError(`Error parsing type: "${type}" is not a supported plugin type`);
+    const answer = await withErrorPrefix(
+      'Error listing available plugins',
+      client.send({ method: 'GET', path: 'sys/plugins/catalog' }),
+    );
+    const data = answer?.data;
+    if (!data) throw new CommandError('No response from server when listing plugins');
+    const details = ((data.detailed ?? []) as readonly PluginDetails[]).filter(
+      (one) => type === '' || one.type === type,
+    );
+    const names = TYPES.filter((one) => type === '' || one === type).map((one) => [one, data[one] ?? []] as const);
+    if (print.value({ ...Object.fromEntries(names), details })) return 0;
+    const detailed = flags.bool('detailed');
+    const withType = detailed || type === '';
+    const titles = ['Name', ...(withType ? ['Type'] : []), 'Version', ...(detailed ? ['Deprecation Status'] : [])];
+    const rows = details.map((one) => [
+      one.name,
+      ...(withType ? [one.type] : []),
+      one.version ?? '',
+      ...(detailed ? [one.deprecation_status ?? ''] : []),
+    ]);
+    print.line(titledTable(titles, rows));
+    return 0;
+  },
+};
+
+const info: Command = {
+  name: 'plugin info',
+  synopsis: 'Read information about a plugin in the catalog',
+  usage: '[options] TYPE NAME',
+  help: 'Shows one plugin; its type is "auth", "database" or "secret".\n\n    $ vault plugin info database postgresql-database-plugin',
+  http: true,
+  output: 'field',
+  flags: [{ name: 'version', kind: 'text', value: 'string', help: 'Version of the plugin.' }],
+  arguments: { min: 1, max: 2, text: '1 or 2' },
+  async run({ client, flags, args, print }) {
+    const { name, path } = namedPlugin(args);
+    const version = flags.text('version');
+    const answer = await withErrorPrefix(
+      `Error reading plugin named ${name}`,
+      client.send({ method: 'GET', path, ...(version === undefined ? {} : { query: { version } }) }),
+    );
+    if (!answer?.data) throw new CommandError(`No value found for plugin "${name}"`);
+    const { args: words, builtin, command, sha256, deprecation_status, version: found } = answer.data;
+    const details = { builtin, command, name: answer.data.name, sha256, deprecation_status, version: found };
+    if (print.field === undefined && print.value({ args: words ?? null, ...details })) return 0;
+    return print.secret({ data: { args: words ?? [], ...details } });
+  },
+};
+
+export const pluginCommands: readonly Command[] = [list, info];

@@ -1,0 +1,97 @@
+import type { DeniedOperation } from '@coffer/api-client';
+import type { Command, CommandContext } from '../../command.ts';
+import { withErrorPrefix } from '../../command-error.ts';
+import { parseKeyValues } from '../../key-values.ts';
+import { titledTable } from '../../output/table.ts';
+
+/** What the server tells: `sys/internal/explain`. */
+interface Explanation {
+  readonly allowed: boolean;
+  readonly message: string;
+  readonly rules: readonly {
+    readonly policy: string;
+    readonly line: number;
+    readonly path: string;
+    readonly capabilities: readonly string[];
+    readonly why: string;
+  }[];
+  readonly grant?: string;
+  readonly advice?: string;
+}
+
+/** The command that tells why a request was refused, in words that a shell takes as they are. */
+export function howToAskWhy({ operation, path, namespace }: DeniedOperation, program: string): string {
+  const where = namespace === '' ? '' : `-namespace=${quoted(namespace)} `;
+  return `To see which rule decided: ${program} policy explain ${where}-operation=${operation} ${quoted(path)}`;
+}
+
+const quoted = (word: string): string => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'"'"'`)}'`);
+
+/** Answers "why was I denied?". */
+export const policyExplain: Command = {
+  name: 'policy explain',
+  synopsis: 'Says which rule allows or refuses a request, and what would grant it',
+  usage: '[options] PATH [PARAMETER K=V...]',
+  help: 'Says which rule of which policy decides of a request, why no other one does, and the smallest policy that would grant it. Nothing is done at the path.\n\n    $ vault policy explain -operation=write secret/data/app',
+  http: true,
+  output: 'format',
+  flags: [
+    {
+      name: 'operation',
+      kind: 'text',
+      value: 'string',
+      help: 'read, list, write, create, update, patch, delete or scan; read if left out.',
+    },
+    {
+      name: 'accessor',
+      kind: 'text',
+      value: 'string',
+      help: 'Accessor of another token; otherwise it is the own one.',
+    },
+    {
+      name: 'client-address',
+      kind: 'text',
+      value: 'string',
+      help: 'Where the request comes from; otherwise from here.',
+    },
+    { name: 'wrap', kind: 'text', value: 'duration', help: 'For how long the answer is wrapped.' },
+  ],
+  arguments: { min: 1, max: Number.POSITIVE_INFINITY, text: '1' },
+  async run(context) {
+    const { client, args, flags, print, readInput } = context;
+    const [path = '', ...pairs] = args;
+    const body = {
+      path,
+      operation: flags.text('operation') ?? 'read',
+      ...(pairs.length > 0 ? { parameters: parseKeyValues(pairs, readInput) } : {}),
+      ...Object.fromEntries(
+        [
+          ['accessor', 'accessor'],
+          ['client-address', 'client_address'],
+          ['wrap', 'wrap_ttl'],
+        ].flatMap(([flag = '', field = '']) => (flags.has(flag) ? [[field, flags.text(flag)]] : [])),
+      ),
+    };
+    const answer = await withErrorPrefix(
+      `Error explaining ${path}`,
+      client.send({ method: 'POST', path: 'sys/internal/explain', body }),
+    );
+    if (!print.value(answer?.data ?? {})) show(context, answer?.data as unknown as Explanation);
+    return 0;
+  },
+};
+
+function show({ print }: CommandContext, { allowed, message, rules, grant, advice }: Explanation): void {
+  print.line(`${allowed ? 'Allowed' : 'Denied'}: ${message}`);
+  if (rules.length > 0) {
+    const rows = rules.map((rule) => [
+      `${rule.policy}:${String(rule.line)}`,
+      rule.path,
+      rule.capabilities.join(', '),
+      rule.why,
+    ]);
+    print.line(`\n${titledTable(['Rule', 'Path', 'Capabilities', 'Why'], rows)}`);
+  }
+  if (grant !== undefined) print.line(`\nThis policy would grant it:\n\n${grant.trimEnd()}`);
+  if (advice !== undefined) print.line(`\n${advice}`);
+}

@@ -1,0 +1,56 @@
+import { basename } from 'node:path';
+import { foldName } from '@coffer/kernel';
+import type { CommandContext } from '../../command.ts';
+import { withErrorPrefix } from '../../command-error.ts';
+import { UsageError } from '../../flags.ts';
+import { titledTable } from '../../output/table.ts';
+import { readPolicy } from '../../read-policy.ts';
+
+interface Change {
+  readonly path: string;
+  readonly gained: readonly string[];
+  readonly lost: readonly string[];
+  readonly restrictions?: boolean;
+}
+
+/** What the server tells: `sys/policies/trial/acl/NAME`. */
+interface Trial {
+  readonly warnings: readonly { readonly line: number; readonly text: string }[];
+  readonly changes: readonly Change[];
+  readonly holders: readonly { readonly name: string; readonly tokens: number; readonly changes: readonly Change[] }[];
+  readonly tokens: number;
+  readonly complete: boolean;
+}
+
+/** Says what would change if a file were the policy of its name. @returns the exit code */
+export async function tryPolicyFile({ client, args, flags, print, readInput }: CommandContext): Promise<number> {
+  const [file = '', ...paths] = args;
+  if (file === '-' && !flags.text('name')) throw new UsageError('Say which policy it is for: -name=NAME -');
+  const name = foldName(flags.text('name') ?? basename(file).replace(/\.(hcl|json)$/, ''));
+  const policy = await readPolicy(file, readInput);
+  const answer = await withErrorPrefix(
+    `Error testing policy named ${name}`,
+    client.send({ method: 'POST', path: `sys/policies/trial/acl/${name}`, body: { policy, paths } }),
+  );
+  if (print.value(answer?.data ?? {})) return 0;
+  const trial = answer?.data as unknown as Trial;
+  for (const { line, text } of trial.warnings) print.line(`Warning: line ${String(line)}: ${text}`);
+  const tokens = trial.complete
+    ? `Tokens with the policy "${name}"`
+    : `Tokens with the policy "${name}", as far as looked at`;
+  print.line(`${tokens}: ${String(trial.tokens)}`);
+  const rows = [
+    ...rowsOf('(this policy alone)', trial.changes),
+    ...trial.holders.flatMap((holder) => rowsOf(`${holder.name} (${String(holder.tokens)})`, holder.changes)),
+  ];
+  print.line(rows.length === 0 ? 'Nothing changes' : `\n${titledTable(['Who', 'Path', 'Gains', 'Loses'], rows)}`);
+  return 0;
+}
+
+const rowsOf = (who: string, changes: readonly Change[]): readonly (readonly string[])[] =>
+  changes.map(({ path, gained, lost, restrictions }) => [
+    who,
+    path,
+    [...gained, ...(restrictions ? ['other restrictions'] : [])].join(', ') || '-',
+    lost.join(', ') || '-',
+  ]);

@@ -1,0 +1,123 @@
+import { withEndSlash } from '@coffer/kernel';
+import { RequestError, definePath, field } from '@coffer/sdk';
+import type { PathDeclaration, Response } from '@coffer/sdk';
+import { coreContext, isNowhere, prefixOf } from '@coffer/core-api';
+import type { CoreRequestContext, MountEntry, Mounts, NamespaceTree, Router } from '@coffer/core-api';
+import { effectiveTtls, mountData } from '../mounts/mount-data.ts';
+import type { SystemTtl } from '../mounts/mount-data.ts';
+
+export interface InternalUiDeps {
+  readonly mounts: () => Mounts;
+  readonly router: () => Router;
+  readonly namespaces: () => NamespaceTree;
+  readonly version: string;
+  readonly systemTtl: SystemTtl;
+}
+
+/** Clients ask here before what they were called for: one use of a token must do for both. */
+const forAnybody = { unauthenticated: true, optionalToken: true, keepsUseCount: true } as const;
+
+const resultantAclPath = definePath('internal/ui/resultant-acl', {
+  fields: {},
+  help: { synopsis: "The caller's rules, all policies added up." },
+  read: {
+    summary: 'The rules',
+    handler: (_: unknown, _fields, context): Response => {
+      const { acl } = coreContext(context);
+      if (!acl) throw new RequestError('permission-denied');
+      const { root, exactPaths, globPaths } = acl.describe();
+      const rules = root ? {} : { exact_paths: exactPaths, glob_paths: globPaths };
+      return { data: { ...rules, root, chroot_namespace: context.request.connection.chrootNamespace ?? '' } };
+    },
+  },
+});
+
+/** `sys/internal/ui/…`: what the caller may see; the CLI asks here before every KV access. */
+export function internalUiPaths(deps: InternalUiDeps): readonly PathDeclaration<unknown>[] {
+  return [
+    definePath('internal/ui/mounts', {
+      fields: {},
+      help: { synopsis: 'The mounts that the caller may see.' },
+      ...forAnybody,
+      read: {
+        summary: 'The visible mounts',
+        handler: (_: unknown, _fields, context): Response => {
+          const core = coreContext(context);
+          return { data: { secret: visible(deps, core, 'secret'), auth: visible(deps, core, 'auth') } };
+        },
+      },
+    }),
+    definePath('internal/ui/mounts/:path+', {
+      fields: { path: field.name('A path in the mount.') },
+      help: { synopsis: 'The mount that a path lies in, for who may go there.' },
+      ...forAnybody,
+      read: {
+        summary: 'The mount of a path',
+        handler: async (_: unknown, { path }, context): Promise<Response> => {
+          const { acl, leadToReason } = coreContext(context);
+          const refusal = new RequestError(
+            'permission-denied',
+            `preflight capability check returned 403, please ensure client's policies grant access to path "${withEndSlash(path)}"`,
+          );
+          if (!acl) throw new RequestError('permission-denied');
+          // Clients ask with the whole path that they are given, and that may begin with namespaces.
+          const asking = context.request.namespace;
+          const { namespace, path: inner } = await deps.namespaces().resolve(asking.path, path);
+          if (!isNowhere(namespace)) await deps.mounts().awaken(namespace);
+          const mount = deps.router().mount(namespace, inner);
+          if (!mount || !acl.touches(namespace, mount.prefix)) {
+            leadToReason?.();
+            throw refusal;
+          }
+          const below = namespace.path.slice(asking.path.length);
+          return {
+            data: { ...dataOf(mount.entry, deps), path: below + (below === '' ? mount.entry.path : mount.prefix) },
+          };
+        },
+      },
+    }),
+    resultantAclPath,
+    definePath('internal/ui/namespaces', {
+      fields: {},
+      help: { synopsis: 'The namespaces below this one that the caller may see.' },
+      ...forAnybody,
+      read: {
+        summary: 'The visible namespaces',
+        handler: async (_: unknown, _fields, context): Promise<Response> => {
+          const { acl, request } = coreContext(context);
+          if (!acl) throw new RequestError('missing-token');
+          const { namespace } = request;
+          const names = await deps.namespaces().childNames(namespace);
+          const isVisible = (name: string): boolean => acl.touches(namespace, `${name}/`);
+          // The empty path is the namespace itself.
+          return { data: { keys: ['', ...names.filter(isVisible).map((name) => `${name}/`)] } };
+        },
+      },
+    }),
+  ];
+}
+
+/** The mounts of a table that the caller may go to, and those that anybody may know of. */
+function visible(
+  deps: InternalUiDeps,
+  { request: { namespace }, acl }: CoreRequestContext,
+  table: 'secret' | 'auth',
+): Record<string, unknown> {
+  const shown: Record<string, unknown> = {};
+  for (const entry of deps.mounts().list(table, namespace)) {
+    const isOpen = entry.tuning.listingVisibility === 'unauth';
+    const prefix = prefixOf(entry);
+    if (!isOpen && !acl?.touches(namespace, prefix)) continue;
+    shown[entry.path] = acl ? dataOf(entry, deps) : openData(entry);
+  }
+  return shown;
+}
+
+function dataOf(entry: MountEntry, { mounts, version, systemTtl }: InternalUiDeps): Record<string, unknown> {
+  const data = mountData(entry, mounts().traitsOf(entry).isBuiltIn, version);
+  return { ...data, config: { ...(data.config as object), ...effectiveTtls(entry, systemTtl) } };
+}
+
+function openData(entry: MountEntry): Record<string, unknown> {
+  return { type: entry.type, description: entry.description, options: entry.options };
+}

@@ -1,0 +1,18 @@
+export * from './limits/body-budget.ts';
+export * from './request/client-address.ts';
+export * from './request/json-body.ts';
+export * from './listener/listener.ts';
+export type * from './listener/listener-options.ts';
+export * from './listener/open-connections.ts';
+export { answerRefusal } from './response/refusals.ts';
+export * from './request-handler.ts';
+export * from './request/request-path.ts';
+export * from './response/response-headers.ts';
+export * from './forward-codec.ts';
+export * from './limits/front-limits.ts';
+export * from './limits/turnstile.ts';
+export * from './listener/proxy-front.ts';
+export * from './listener/proxy-header.ts';
+export * from './request/read-body.ts';
+export * from './response/cors.ts';
+export { statusLabels } from './response.ts';

@@ -1,0 +1,100 @@
+import { ServerResponse } from 'node:http';
+import type { IncomingMessage } from 'node:http';
+import type { Socket } from 'node:net';
+import type { Serve, Turnstile } from '../limits/turnstile.ts';
+
+type ServeAdmitted = (message: IncomingMessage, response: ServerResponse, turnstile: Turnstile) => void;
+
+/**
+ * The HTTP connections of a listener. When it is about to close, each client is told with its next answer to go
+ * elsewhere.
+ */
+export class OpenConnections {
+  readonly #bySocket = new Map<Socket, Turnstile>();
+  #leaving = false;
+  #whenEmpty: (() => void) | undefined;
+
+  get count(): number {
+    return this.#bySocket.size;
+  }
+
+  add(turnstile: Turnstile): void {
+    const { socket } = turnstile;
+    this.#bySocket.set(socket, turnstile);
+    socket.once('close', () => {
+      this.#bySocket.delete(socket);
+      if (this.#bySocket.size === 0) this.#whenEmpty?.();
+    });
+  }
+
+  /** Undefined once it is closed. */
+  of(socket: Socket): Turnstile | undefined {
+    return this.#bySocket.get(socket);
+  }
+
+  /** Has messages of `node:http` served that come through their connection's turnstile. */
+  admitted(serve: ServeAdmitted): Serve {
+    return (message, response) => {
+      const turnstile = this.#bySocket.get(message.socket);
+      if (!turnstile?.admit(response)) return;
+      if (this.#leaving) response.shouldKeepAlive = false;
+      response.on('prefinish', () => turnstile.sending());
+      response.on('close', () => turnstile.over());
+      serve(message, response, turnstile);
+    };
+  }
+
+  /**
+   * Has messages served whose clients ask for another protocol. Node does not read such a connection any more: whatever
+   * the answer is, it is the last one.
+   */
+  upgraded(serve: ServeAdmitted) {
+    return (message: IncomingMessage, socket: Socket): void => {
+      // An error closes it, too. Node has taken its own listener off.
+      socket.on('error', () => undefined);
+      const turnstile = this.#bySocket.get(socket);
+      const response = new ServerResponse(message);
+      if (!turnstile || !turnstile.admit(response)) {
+        socket.destroy();
+        return;
+      }
+      response.shouldKeepAlive = false;
+      response.assignSocket(socket);
+      response.once('finish', () => {
+        response.detachSocket(socket);
+        socket.end(() => socket.destroy());
+      });
+      serve(message, response, turnstile);
+    };
+  }
+
+  /** Ends connections on which nothing is asked. */
+  closeResting(): void {
+    for (const { rests, socket } of this.#bySocket.values()) if (rests) socket.destroy();
+  }
+
+  /**
+   * From now on each answer is the last on its connection (`connection: close`). A connection that rests stays open for
+   * a while, since a request may be on its way on it: to close it would lose that.
+   *
+   * @param waitMs milliseconds
+   * @returns when all connections are gone, or the time is over
+   */
+  sendAway(waitMs: number): Promise<void> {
+    this.#leaving = true;
+    for (const turnstile of this.#bySocket.values()) {
+      const { answer } = turnstile;
+      if (answer && !answer.headersSent) answer.shouldKeepAlive = false;
+      turnstile.sendAway();
+    }
+    if (this.#bySocket.size === 0) return Promise.resolve();
+    return new Promise((resolve) => {
+      const timer = setTimeout(() => this.#whenEmpty?.(), waitMs);
+      this.#whenEmpty = () => {
+        clearTimeout(timer);
+        this.#whenEmpty = undefined;
+        resolve();
+      };
+    });
+  }
+}

@@ -1,0 +1,46 @@
+import { jsonObjectIn } from '@coffer/kernel';
+import type { Request } from '@coffer/sdk';
+import type { Rendered } from '@coffer/core-pipeline';
+import type { Answerer } from '../request-handler.ts';
+
+/** A listener's `redact_…`. */
+export type Redaction = 'addresses' | 'cluster_name' | 'version';
+
+/** By the end of the path: the pipeline may yet find a namespace in its beginning. */
+const STATUS_PATH = /(?:^|\/)sys\/(?:health|seal-status|leader|unseal|internal\/specs\/openapi)\/?$/;
+
+/** As in Vault, the cluster's name is left out and the others are empty. */
+const REDACTED: Readonly<Record<Redaction, Readonly<Record<string, '' | undefined>>>> = {
+  addresses: { leader_address: '', leader_cluster_address: '' },
+  cluster_name: { cluster_name: undefined },
+  version: { version: '', build_date: '', commit_date: '' },
+};
+
+/** Whether a request tells anybody the version, the cluster's name or addresses. All path help has the version. */
+export const isRedactable = ({ operation, path }: Request): boolean => operation === 'help' || STATUS_PATH.test(path);
+
+type Fields = Record<string, unknown>;
+
+const fieldsIn = (value: unknown): Fields => (typeof value === 'object' && value !== null ? (value as Fields) : {});
+
+/** Serves such a path; the whole response is for callers with a valid token. It is never kept for the next caller. */
+export async function answerRedacted(
+  pipeline: Answerer,
+  request: Request,
+  redactions: readonly Redaction[],
+): Promise<Rendered> {
+  const { token, connection } = request;
+  const rendered = await pipeline.handle(request);
+  const { status, headers, body } = rendered;
+  // What the active node sent to a standby comes as bytes.
+  const text = body instanceof Uint8Array ? new TextDecoder().decode(body) : body;
+  if (typeof text !== 'string') return rendered;
+  if (token && (await pipeline.isKnown(token, connection.remoteAddress))) return rendered;
+  const fields = jsonObjectIn(text);
+  if (!fields) return rendered;
+  // An OpenAPI document has its version in `info`, and help has such a document in `openapi`.
+  for (const told of [fields, fields.info, fieldsIn(fields.openapi).info].map(fieldsIn))
+    for (const [name, value] of redactions.flatMap((what) => Object.entries(REDACTED[what])))
+      if (name in told) told[name] = value;
+  return { status, headers, body: `${JSON.stringify(fields)}\n` };
+}

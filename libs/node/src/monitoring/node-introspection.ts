@@ -1,0 +1,77 @@
+import type { CacheFigures } from '@coffer/barrier';
+import type { Introspection } from '@coffer/core-system';
+import { metricsJson, prometheusText } from '@coffer/metrics';
+import type { Figures } from '@coffer/metrics';
+import { describeInFlight } from './in-flight.ts';
+import { nodeReadings } from './node-readings.ts';
+import type { NodeParts } from '../node-parts.ts';
+import { processReadings } from './process-readings.ts';
+import type { NodeSeal } from '../seals/node-seal.ts';
+import type { ServiceLifecycle } from '../service-lifecycle.ts';
+import type { NodeSnapshots } from '../snapshots/cluster-snapshots.ts';
+import { HOLDINGS, USAGE, UsageSurvey } from './usage-survey.ts';
+
+/** What a node tells operators, and the services that gather metrics. */
+export class NodeIntrospection implements Introspection {
+  readonly #parts: NodeParts;
+  readonly #life: ServiceLifecycle;
+  readonly #snapshots: NodeSnapshots | undefined;
+  readonly #barrier: { readonly cacheFigures: CacheFigures };
+  readonly #seal: Pick<NodeSeal, 'readings'>;
+  readonly #surveys: readonly UsageSurvey[];
+
+  constructor(
+    parts: NodeParts,
+    life: ServiceLifecycle,
+    snapshots: NodeSnapshots | undefined,
+    barrier: { readonly cacheFigures: CacheFigures },
+    seal: Pick<NodeSeal, 'readings'>,
+  ) {
+    this.#parts = parts;
+    this.#life = life;
+    this.#snapshots = snapshots;
+    this.#barrier = barrier;
+    this.#seal = seal;
+    const leading = (): typeof life.current => (life.ha().role === 'active' ? life.current : undefined);
+    const log = parts.log.named('core').named('usage');
+    this.#surveys = [USAGE, HOLDINGS].map((kind) => new UsageSurvey(kind, leading, parts.clock, log));
+  }
+
+  sanitizedConfig(): Readonly<Record<string, unknown>> {
+    return this.#parts.sanitizedConfig;
+  }
+
+  requestsInFlight(): Readonly<Record<string, unknown>> {
+    return describeInFlight(this.#parts.inFlight);
+  }
+
+  metrics(format: 'prometheus' | 'json'): string {
+    const figures = this.figures();
+    return format === 'json' ? metricsJson(figures, this.#parts.clock.nowMs()) : prometheusText(figures);
+  }
+
+  /** All that the node measures, sealed or not. */
+  figures(): Figures {
+    const { cluster, inFlight, clock, meter, clusterName, certificates } = this.#parts;
+    const services = this.#life.current;
+    const own = nodeReadings({
+      unsealed: services !== undefined,
+      active: services !== undefined && this.#life.ha().role === 'active',
+      inFlight: inFlight.size,
+      cache: this.#barrier.cacheFigures,
+      audit: services?.audit.figures,
+      subscriptions: services?.events.subscriptions ?? 0,
+      webhooks: services?.events.webhooks.figures,
+      snapshots: this.#snapshots?.schedules.figures,
+    });
+    const readings = [
+      ...own,
+      ...this.#seal.readings(),
+      ...processReadings(clock.nowMs()),
+      ...(cluster?.readings?.() ?? []),
+      ...(certificates?.() ?? []),
+      ...this.#surveys.flatMap((survey) => survey.readings()),
+    ];
+    return meter.figures(readings, this.#life.info?.name ?? clusterName ?? '');
+  }
+}

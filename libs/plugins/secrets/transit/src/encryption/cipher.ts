@@ -1,0 +1,87 @@
+import { constants, publicEncrypt } from 'node:crypto';
+import { badRequest } from '@coffer/sdk';
+import type { Random } from '@coffer/kernel';
+import { base64Fault, decodeBase64 } from '@coffer/byte-tools';
+import { seal, unseal } from './aead.ts';
+import type { Binding } from './aead.ts';
+import { typeOf, versionFor, versionOf } from '../keys/key.ts';
+import type { Key } from '../keys/key.ts';
+import { sealFor, unsealBy } from './key-encapsulation.ts';
+import { privateKeyOf, publicKeyOf } from '../keys/key-material.ts';
+import { encrypts } from '../keys/key-types.ts';
+import type { PaddingScheme } from './padding-scheme.ts';
+import { decryptingOaep, decryptingPkcs1 } from './rsa.work.ts';
+import { readVersioned, versionedText } from '../versioned-text.ts';
+import type { OffLoop } from '@coffer/sdk';
+
+export const RSA_FAILED = 'failed to RSA decrypt the ciphertext: crypto/rsa: decryption error';
+
+export interface Encrypted {
+  readonly ciphertext: string;
+  readonly keyVersion: number;
+}
+
+/** RSA encrypts the size of the modulus less `bytes` at once (RFC 8017, sections 7.1.1 and 7.2.1). */
+const PADDINGS = {
+  oaep: { bytes: 66, options: { padding: constants.RSA_PKCS1_OAEP_PADDING, oaepHash: 'sha256' } },
+  pkcs1v15: { bytes: 11, options: { padding: constants.RSA_PKCS1_PADDING } },
+} as const;
+
+/**
+ * @param plaintext in base64
+ * @param wanted version of the key; 0 for the latest
+ * @throws RequestError
+ */
+export function encrypt(
+  key: Key,
+  plaintext: string,
+  wanted: number,
+  binding: Binding,
+  random: Random,
+  scheme: PaddingScheme,
+): Encrypted {
+  const type = typeOf(key);
+  if (!encrypts(type)) throw badRequest(`message encryption not supported for key type ${key.type}`);
+  const plain = decodeBase64(plaintext);
+  const keyVersion = versionFor(key, wanted, 'encryption');
+  const version = versionOf(key, keyVersion);
+  const { aead, rsaBits = 0, kem } = type;
+  const made = aead
+    ? seal(aead, key, version, plain, binding, random)
+    : kem
+      ? sealFor(publicKeyOf(version), plain, binding.associatedData, random)
+      : encryptRsa(publicKeyOf(version), rsaBits, scheme, plain);
+  return { ciphertext: versionedText(keyVersion, made.toString('base64')), keyVersion };
+}
+
+function encryptRsa(key: ReturnType<typeof publicKeyOf>, bits: number, scheme: PaddingScheme, plain: Buffer): Buffer {
+  const bytesMax = bits / 8 - PADDINGS[scheme].bytes;
+  if (plain.length > bytesMax)
+    throw badRequest(`plaintext: this key encrypts at most ${String(bytesMax)} bytes, got ${String(plain.length)}`);
+  return publicEncrypt({ key, ...PADDINGS[scheme].options }, plain);
+}
+
+/** @returns the plaintext in base64. @throws RequestError */
+export async function decrypt(
+  key: Key,
+  ciphertext: string,
+  binding: Binding,
+  offLoop: OffLoop,
+  scheme: PaddingScheme,
+): Promise<string> {
+  const type = typeOf(key);
+  if (!encrypts(type)) throw badRequest(`message decryption not supported for key type ${key.type}`);
+  const { version: number, text } = readVersioned(key, ciphertext, 'ciphertext');
+  if (base64Fault(text) !== undefined) throw badRequest('invalid ciphertext: could not decode base64');
+  const sealed = Buffer.from(text, 'base64');
+  const version = versionOf(key, number);
+  if (type.aead) return unseal(type.aead, key, version, sealed, binding).toString('base64');
+  if (version.secret === '')
+    throw badRequest('cannot decrypt ciphertext, key version does not have a private counterpart');
+  if (type.kem) return unsealBy(privateKeyOf(version), sealed, binding.associatedData).toString('base64');
+  const plain = await (scheme === 'oaep'
+    ? offLoop(decryptingOaep, version.secret, 'sha256', sealed)
+    : offLoop(decryptingPkcs1, version.secret, sealed));
+  if (!plain) throw badRequest(RSA_FAILED);
+  return Buffer.from(plain).toString('base64');
+}

@@ -1,0 +1,48 @@
+import { badRequest, definePath, field } from '@coffer/sdk';
+import type { Response } from '@coffer/sdk';
+import { bindingFields, bindingOf, rejectNonce } from './bindings.ts';
+import { encrypt } from './cipher.ts';
+import { usableKey } from '../keys/key.ts';
+import { paddingField, paddingOf } from './padding-scheme.ts';
+import type { Transit } from '../transit.ts';
+
+const BITS: readonly number[] = [128, 256, 512];
+const { context, associated_data, nonce } = bindingFields;
+
+export const dataKeyPath = definePath('datakey/:plaintext/:name', {
+  fields: {
+    name: field.name('Name of the key that encrypts the new one.', { word: true }),
+    plaintext: field.name('"plaintext" shows the new key, "wrapped" only its ciphertext.'),
+    bits: field.int('Bits of the new key: 128, 256 or 512.', { default: 256 }),
+    key_version: field.int('Version of the key; the latest if not given.', { default: 0 }),
+    context,
+    associated_data,
+    nonce,
+    padding_scheme: paddingField,
+  },
+  help: { synopsis: 'Makes a key for work elsewhere, encrypted with one that stays here.' },
+  secretAnswer: true,
+  update: {
+    summary: 'A new data key',
+    runs: 'any',
+    handler: async ({ mount }: Transit, sent, { view }): Promise<Response> => {
+      if (sent.plaintext !== 'plaintext' && sent.plaintext !== 'wrapped')
+        throw badRequest("Invalid path, must be 'plaintext' or 'wrapped'");
+      const key = await usableKey(view, sent.name, 'encryption key not found');
+      if (!BITS.includes(sent.bits)) throw badRequest('invalid bit length');
+      rejectNonce(sent);
+      const padding = paddingOf(key, sent);
+      const plaintext = Buffer.from(mount.random.bytes(sent.bits / 8)).toString('base64');
+      const { ciphertext, keyVersion } = encrypt(
+        key,
+        plaintext,
+        sent.key_version,
+        bindingOf(key, sent),
+        mount.random,
+        padding,
+      );
+      const data = { ciphertext, key_version: keyVersion };
+      return { data: sent.plaintext === 'plaintext' ? { ...data, plaintext } : data };
+    },
+  },
+});

@@ -1,0 +1,175 @@
+import { RequestError, badRequest, definePath, failedWith, field } from '@coffer/sdk';
+import type { FieldValues, RequestContext, Response } from '@coffer/sdk';
+import { batchOf, checkContexts, eachOf, keyVersionOf, textOf, warnOfFieldsBesideBatch } from '../batch.ts';
+import type { BatchItem, BatchResult } from '../batch.ts';
+import { bindingFields, bindingOf, rejectNonce } from './bindings.ts';
+import { RSA_FAILED, decrypt, encrypt } from './cipher.ts';
+import { keys, usableKey } from '../keys/key.ts';
+import type { Key } from '../keys/key.ts';
+import { keysConfig } from '../keys/keys-config.path.ts';
+import { keyTypeNamed } from '../keys/key-types.ts';
+import { newKey } from '../keys/new-key.ts';
+import { paddingField, paddingOf } from './padding-scheme.ts';
+import type { Transit } from '../transit.ts';
+
+const MISSING = 'encryption key not found';
+
+const encryptFields = {
+  name: field.name('Name of the key.', { word: true }),
+  plaintext: field.string('What to encrypt, in base64.', { secret: true }),
+  key_version: field.int('Version of the key; the latest if not given.', { default: 0 }),
+  type: field.string('Type of the key, if there is none yet.', { default: 'aes256-gcm96' }),
+  convergent_encryption: field.bool('The same for a new key: equal texts give equal ciphertexts.', { default: false }),
+  padding_scheme: paddingField,
+  iv: field.string('Initialization vector of an AES-CBC key.', { noEffect: 'AES-CBC keys are not supported' }),
+  ...bindingFields,
+};
+
+/** The statuses that `partial_failure_response_code` may name. */
+const STATUS = { least: 200, most: 599 };
+
+/** A batch with refused items is a 400. Where others of it succeeded, the request may name another status. */
+function batchAnswer(
+  { results, failed }: { readonly results: readonly BatchResult[]; readonly failed: number },
+  partialStatus: number | undefined,
+  { warn }: RequestContext,
+): Response {
+  const data = { batch_results: results };
+  if (failed === 0) return { data };
+  if (partialStatus === undefined || failed === results.length) return { status: 400, data };
+  if (partialStatus >= STATUS.least && partialStatus <= STATUS.most)
+    return { status: partialStatus, data, mountType: '' };
+  warn(`partial_failure_response_code: expected ${String(STATUS.least)} to ${String(STATUS.most)}; the status is 400`);
+  return { status: 400, data };
+}
+
+export const encryptPath = definePath('encrypt/:name', {
+  fields: encryptFields,
+  help: { synopsis: 'Encrypts a text; makes the key if there is none and the caller may create.' },
+  exists: (_: Transit, { name }, { view }) => keys.has(view, name),
+  update: {
+    summary: 'Encrypt',
+    handler: async ({ mount }: Transit, sent, context): Promise<Response> => {
+      const batch = batchOf(sent.batch_input, context.warn, 'plaintext');
+      if (!batch && sent.plaintext === undefined) throw badRequest('missing plaintext to encrypt');
+      checkContexts(batch ?? []);
+      const key = await keyFor({ mount }, sent, batch?.[0] ?? sent, context);
+      if (batch) warnOfFieldsBesideBatch(sent, context.warn);
+      const one = (item: BatchItem, wanted: number, index = 0): BatchResult => {
+        rejectNonce(item);
+        const plain = textOf(item, 'plaintext') ?? '';
+        const binding = bindingOf(key, item, index);
+        const { ciphertext, keyVersion } = encrypt(key, plain, wanted, binding, mount.random, paddingOf(key, item));
+        return { ciphertext, key_version: keyVersion };
+      };
+      if (!batch) return { data: one(sent, sent.key_version) };
+      return batchAnswer(
+        await eachOf(batch, (item, index) => one(item, keyVersionOf(item, sent.key_version), index)),
+        sent.partial_failure_response_code,
+        context,
+      );
+    },
+  },
+});
+
+/** The key, or a new one where the mount has new ones made by encrypting. */
+async function keyFor(
+  transit: Transit,
+  { name, type, convergent_encryption: isConvergent }: FieldValues<typeof encryptFields>,
+  first: BatchItem,
+  { view, offLoop }: RequestContext,
+): Promise<Key> {
+  if (await keys.has(view, name)) return usableKey(view, name, MISSING);
+  if ((await keysConfig.get(view))?.disablesUpsert) throw badRequest(MISSING);
+  const { aead, rsaBits, curve } = keyTypeNamed(type) ?? {};
+  if (curve) throw badRequest(`key type ${type} not supported for this operation`);
+  if (!aead && !rsaBits) throw badRequest(`unknown key type ${type}`);
+  const isDerived = Boolean(textOf(first, 'context'));
+  if (isConvergent && !isDerived)
+    throw badRequest('convergent encryption requires derivation to be enabled, so context is required');
+  const key = await newKey(transit.mount, offLoop, { type, isDerived, isConvergent });
+  keys.put(view, name, key);
+  return key;
+}
+
+/** @throws RequestError */
+function ciphertextOf(item: BatchItem): string {
+  const ciphertext = textOf(item, 'ciphertext');
+  if (ciphertext) return ciphertext;
+  throw badRequest('missing ciphertext to decrypt');
+}
+
+/** Outside a batch, Vault responds with 500 to a ciphertext that RSA cannot decrypt. */
+function asVaultFails(error: unknown): never {
+  throw error instanceof RequestError && error.message === RSA_FAILED ? failedWith(RSA_FAILED) : error;
+}
+
+export const decryptPath = definePath('decrypt/:name', {
+  fields: {
+    name: field.name('Name of the key.', { word: true }),
+    ciphertext: field.string('What to decrypt, as it was answered.'),
+    padding_scheme: paddingField,
+    ...bindingFields,
+  },
+  help: { synopsis: 'Decrypts a text.' },
+  secretAnswer: true,
+  update: {
+    summary: 'Decrypt',
+    runs: 'any',
+    handler: async (_: Transit, sent, context): Promise<Response> => {
+      const batch = batchOf(sent.batch_input, context.warn);
+      if (!batch && !sent.ciphertext) throw badRequest('missing ciphertext to decrypt');
+      checkContexts(batch ?? []);
+      const key = await usableKey(context.view, sent.name, MISSING);
+      const one = async (item: BatchItem, index = 0): Promise<BatchResult> => ({
+        plaintext: await decrypt(
+          key,
+          ciphertextOf(item),
+          bindingOf(key, item, index),
+          context.offLoop,
+          paddingOf(key, item),
+        ),
+      });
+      if (!batch) return { data: await one(sent).catch(asVaultFails) };
+      warnOfFieldsBesideBatch(sent, context.warn);
+      return batchAnswer(await eachOf(batch, one, { plaintext: '' }), sent.partial_failure_response_code, context);
+    },
+  },
+});
+
+export const rewrapPath = definePath('rewrap/:name', {
+  fields: {
+    name: field.name('Name of the key.', { word: true }),
+    ciphertext: field.string('What to encrypt anew, as it was answered.'),
+    key_version: field.int('Version of the key; the latest if not given.', { default: 0 }),
+    decrypt_padding_scheme: paddingField,
+    encrypt_padding_scheme: paddingField,
+    ...bindingFields,
+  },
+  help: { synopsis: 'Encrypts a text anew with the latest version of its key, without showing it.' },
+  update: {
+    summary: 'Encrypt anew',
+    runs: 'any',
+    handler: async ({ mount }: Transit, sent, { view, offLoop, warn }): Promise<Response> => {
+      const batch = batchOf(sent.batch_input, warn);
+      if (!batch && !sent.ciphertext) throw badRequest('missing ciphertext to decrypt');
+      checkContexts(batch ?? []);
+      const key = await usableKey(view, sent.name, MISSING);
+      const one = async (item: BatchItem, wanted: number, index = 0): Promise<BatchResult> => {
+        rejectNonce(item);
+        const binding = bindingOf(key, item, index);
+        const [from, to] = [
+          paddingOf(key, item, 'decrypt_padding_scheme'),
+          paddingOf(key, item, 'encrypt_padding_scheme'),
+        ];
+        const plain = await decrypt(key, ciphertextOf(item), binding, offLoop, from);
+        const { ciphertext, keyVersion } = encrypt(key, plain, wanted, binding, mount.random, to);
+        return { ciphertext, key_version: keyVersion };
+      };
+      if (!batch) return { data: await one(sent, sent.key_version).catch(asVaultFails) };
+      warnOfFieldsBesideBatch(sent, warn);
+      const { results } = await eachOf(batch, (item, index) => one(item, keyVersionOf(item, sent.key_version), index));
+      return { data: { batch_results: results } };
+    },
+  },
+});

@@ -1,0 +1,55 @@
+import { badRequest, definePath, failedWith, field } from '@coffer/sdk';
+import type { Response } from '@coffer/sdk';
+import { decodeBase64 } from '@coffer/byte-tools';
+import { rotation } from '../keys/auto-rotation.ts';
+import { keys, usableKey } from '../keys/key.ts';
+import type { Transit } from '../transit.ts';
+import { backupOf, readBackup } from './vault-backup.ts';
+
+export const backupPath = definePath('backup/:name', {
+  fields: { name: field.name('Name of the key.', { word: true }) },
+  help: { synopsis: 'Shows a whole key, to be restored here or elsewhere.' },
+  secretAnswer: true,
+  read: {
+    summary: 'The key in plain text',
+    // It notes when that was.
+    runs: 'active',
+    handler: async (_: Transit, { name }, { view, nowMs }): Promise<Response> => {
+      const key = await usableKey(view, name, `key ${JSON.stringify(name)} not found`);
+      if (!key.isExportable) throw failedWith('exporting is disallowed on the policy');
+      if (!key.allowsPlaintextBackup) throw failedWith('plaintext backup is disallowed on the policy');
+      const noted = { ...key, backup: { timeMs: nowMs, version: key.latestVersion } };
+      keys.put(view, name, noted);
+      return { data: { backup: await backupOf(name, noted) } };
+    },
+  },
+});
+
+const restoreFields = {
+  backup: field.string('What backup/NAME answered, here or in Vault.', { secret: true }),
+  force: field.bool('Takes the place of a key that is there.', { default: false }),
+};
+
+const restoreAt = (pattern: 'restore' | 'restore/:name+') =>
+  definePath(pattern, {
+    fields: { ...restoreFields, name: field.string('Name of the key; that of the backup if not given.') },
+    help: { synopsis: 'Restores a key from its backup.' },
+    update: {
+      summary: 'Restore a key',
+      handler: async ({ mount }: Transit, sent, { view, nowMs, warn }): Promise<undefined> => {
+        if (!sent.backup) throw badRequest("'backup' must be supplied");
+        const isPath = (name: string): boolean => name.includes('/');
+        if (isPath(sent.name ?? '')) throw badRequest('key names cannot be paths');
+        decodeBase64(sent.backup);
+        const { name: former, key } = await readBackup(sent.backup, warn);
+        const name = sent.name || former;
+        if (isPath(name)) throw badRequest('backup: key names cannot be paths');
+        if (!sent.force && (await keys.has(view, name))) throw failedWith(`key ${JSON.stringify(name)} already exists`);
+        const restored = { ...key, restore: { timeMs: nowMs, version: key.latestVersion } };
+        keys.put(view, name, restored);
+        await rotation.schedule(mount, view, name, restored, nowMs);
+      },
+    },
+  });
+
+export const restorePaths = [restoreAt('restore'), restoreAt('restore/:name+')];

@@ -1,0 +1,23 @@
+import { definePath, field, singleton } from '@coffer/sdk';
+import type { Response } from '@coffer/sdk';
+import type { Transit } from '../transit.ts';
+
+export const keysConfig = singleton<{ readonly disablesUpsert: boolean }>('config/keys');
+
+export const keysConfigPath = definePath('config/keys', {
+  fields: { disable_upsert: field.bool('To encrypt makes no keys, whoever asks.', { default: false }) },
+  help: { synopsis: 'Says how keys of the mount come to be.' },
+  read: {
+    summary: 'The configuration',
+    handler: async (_: Transit, _fields, { view }): Promise<Response> => ({
+      data: { disable_upsert: (await keysConfig.get(view))?.disablesUpsert ?? false },
+    }),
+  },
+  update: {
+    summary: 'Change the configuration',
+    handler: (_: Transit, { disable_upsert: disablesUpsert }, { view }): Response => {
+      keysConfig.put(view, { disablesUpsert });
+      return { data: { disable_upsert: disablesUpsert } };
+    },
+  },
+});

@@ -1,0 +1,86 @@
+import { badRequest, definePath, field, listPath } from '@coffer/sdk';
+import type { Response } from '@coffer/sdk';
+import { decodeBase64 } from '@coffer/byte-tools';
+import { rotation } from './auto-rotation.ts';
+import { describeKey } from './describe-key.ts';
+import { keys } from './key.ts';
+import type { Key } from './key.ts';
+import { KEY_TYPE_NAMES } from './key-types.ts';
+import { managedKeyFields } from './managed-key-fields.ts';
+import { checkWish, newKey } from './new-key.ts';
+import type { KeyWish } from './new-key.ts';
+import type { Transit } from '../transit.ts';
+
+/** Of types that have several. */
+export const parameterSetField = field.string('Which kind of ml-dsa (44, 65, 87), ml-kem (512, 768, 1024) or slh-dsa.');
+
+const NO_HYBRID = { noEffect: 'hybrid keys are not supported' };
+
+export const keysPath = listPath('keys', keys, 'Lists the keys.', 'The keys');
+
+/** Whether a request to create a key asks for something that the existing key does not have. */
+function differs(key: Key, sent: KeyWish): boolean {
+  return Object.entries(sent).some(([name, value]) => Boolean(value) && value !== key[name as keyof KeyWish]);
+}
+
+export const keyPath = definePath('keys/:name', {
+  fields: {
+    name: field.name('Name of the key.', { word: true }),
+    type: field.string('What the key can do, and how.', { default: 'aes256-gcm96', allowedValues: KEY_TYPE_NAMES }),
+    parameter_set: parameterSetField,
+    key_size: field.int('Bytes of a key of type hmac.', { default: 0 }),
+    derived: field.bool('Each request has a key of its own, made from this one and its context.', { default: false }),
+    convergent_encryption: field.bool('Equal texts give equal ciphertexts; for derived keys.', { default: false }),
+    exportable: field.bool('The key may be read. This cannot be taken back.', { default: false }),
+    allow_plaintext_backup: field.bool('The key may be backed up. This cannot be taken back.', { default: false }),
+    auto_rotate_period: field.duration('How often the key gets another version; never if 0.', { default: 0 }),
+    context: field.string('Context of a derived key whose public half is to be shown, in base64.'),
+    hybrid_key_type_ec: field.string('Elliptic curve part of a hybrid key.', NO_HYBRID),
+    hybrid_key_type_pqc: field.string('Post-quantum part of a hybrid key.', NO_HYBRID),
+    ...managedKeyFields,
+  },
+  help: { synopsis: 'Makes, shows and removes keys.' },
+  read: {
+    summary: 'A key, without its secrets',
+    handler: async (_: Transit, { name, context }, { view }): Promise<Response | undefined> => {
+      const key = await keys.get(view, name);
+      return key && { data: await describeKey(name, key, decodeBase64(context ?? '')) };
+    },
+  },
+  update: {
+    summary: 'Make a key; one that is there stays as it is',
+    handler: async ({ mount }: Transit, sent, { view, offLoop, nowMs, warn }): Promise<Response> => {
+      const { name } = sent;
+      const wish = {
+        type: sent.type,
+        ...(sent.parameter_set === undefined ? {} : { parameterSet: sent.parameter_set }),
+        hmacKeyBytes: sent.key_size,
+        isDerived: sent.derived,
+        isConvergent: sent.convergent_encryption,
+        isExportable: sent.exportable,
+        allowsPlaintextBackup: sent.allow_plaintext_backup,
+        autoRotateSeconds: sent.auto_rotate_period,
+      };
+      checkWish(wish);
+      const before = await keys.get(view, name);
+      if (before) {
+        if (differs(before, wish)) warn(`key ${name} already existed, and keeps its type and settings`);
+        return { data: await describeKey(name, before) };
+      }
+      const key = await newKey(mount, offLoop, wish);
+      keys.put(view, name, key);
+      await rotation.schedule(mount, view, name, key, nowMs);
+      return { data: await describeKey(name, key) };
+    },
+  },
+  delete: {
+    summary: 'Remove a key for good, which its configuration must allow first',
+    handler: async ({ mount }: Transit, { name }, { view }): Promise<undefined> => {
+      const key = await keys.get(view, name);
+      if (!key) throw badRequest(`error deleting policy ${name}: could not delete key; not found`);
+      if (!key.allowsDeletion) throw badRequest(`error deleting policy ${name}: deletion is not allowed for this key`);
+      keys.delete(view, name);
+      await rotation.task.cancel(mount, view, name);
+    },
+  },
+});

@@ -1,0 +1,179 @@
+import { equalInConstantTime } from '@coffer/kernel';
+import type { MaybePromise } from '@coffer/kernel';
+import { badRequest, definePath, field } from '@coffer/sdk';
+import type { RequestContext, Response } from '@coffer/sdk';
+import { base64Fault, decodeBase64 } from '@coffer/byte-tools';
+import { batchOf, eachOf, textOf } from '../batch.ts';
+import type { BatchItem, BatchResult } from '../batch.ts';
+import { checkHmacVersion, hashNamed, hmacOf } from './hmac.ts';
+import { typeOf, usableKey } from '../keys/key.ts';
+import type { Key } from '../keys/key.ts';
+import { signs } from '../keys/key-types.ts';
+import { isOddDigest, isSigned, signText } from './signature.ts';
+import { signatureFields, signatureOptions } from './signature-options.ts';
+import type { Transit } from '../transit.ts';
+import { readVersioned, versionedText } from '../versioned-text.ts';
+
+const inputFields = {
+  name: field.name('Name of the key.', { word: true }),
+  input: field.string('What it is about, in base64.'),
+  context: field.string('Context of a derived key, in base64.'),
+  key_version: field.int('Version of the key; the latest if not given.', { default: 0 }),
+  batch_input: field.any('Several at once: objects with `input` and `context`, and a `reference` that comes back.'),
+};
+
+const ODD_DIGEST =
+  'input: prehashed is set, but the input has the length of no hash: bytes beyond the size of the curve are not signed';
+const INPUT = 'unable to decode input as base64: ';
+
+/** @throws RequestError */
+function inputOf(item: BatchItem, missing = 'missing input'): Buffer {
+  const input = textOf(item, 'input');
+  if (input === undefined) throw badRequest(missing);
+  return decodeBase64(input, INPUT);
+}
+
+/** @throws RequestError */
+function contextOf(item: BatchItem): Buffer {
+  const context = textOf(item, 'context') ?? '';
+  if (base64Fault(context) !== undefined) throw badRequest('failed to base64-decode context');
+  return Buffer.from(context, 'base64');
+}
+
+/** With the hash function in the URL, and without. */
+const both = <T>(make: (end: '' | '/:urlalgorithm') => T): readonly T[] => [make(''), make('/:urlalgorithm')];
+
+export const signPaths = both((end) =>
+  definePath(`sign/:name${end}`, {
+    fields: { ...inputFields, ...signatureFields },
+    help: { synopsis: 'Signs a text.' },
+    update: {
+      summary: 'Sign',
+      runs: 'any',
+      handler: async (_: Transit, sent, { view, offLoop, warn }): Promise<Response> => {
+        const key = await usableKey(view, sent.name, 'signing key not found');
+        if (!signs(typeOf(key))) throw badRequest(`key type ${key.type} does not support signing`);
+        const options = signatureOptions(sent, typeOf(key));
+        if (options.isHashed && typeOf(key).isEd25519)
+          warn('prehashed has no effect: Ed25519 signs the input as it is');
+        let isWarned = false;
+        // In a batch the public key has another name, as in Vault.
+        const one = async (item: BatchItem, keyField: string): Promise<BatchResult> => {
+          const input = inputOf(item);
+          const signed = await signText(key, input, sent.key_version, contextOf(item), options, offLoop);
+          if (!isWarned && isOddDigest(key, input, options)) {
+            warn(ODD_DIGEST);
+            isWarned = true;
+          }
+          const { signature, keyVersion, publicKey } = signed;
+          return { signature, key_version: keyVersion, ...(publicKey === undefined ? {} : { [keyField]: publicKey }) };
+        };
+        const batch = batchOf(sent.batch_input, warn);
+        if (!batch) return { data: await one({ ...sent, input: sent.input ?? '' }, 'public_key') };
+        const { results } = await eachOf(batch, (item) => one(item, 'publickey'), { key_version: 0 });
+        return { data: { batch_results: results } };
+      },
+    },
+  }),
+);
+
+export const hmacPaths = both((end) =>
+  definePath(`hmac/:name${end}`, {
+    fields: {
+      ...inputFields,
+      urlalgorithm: field.string('The hash function, in the URL; goes before the other.', {
+        default: '',
+        newerName: 'algorithm',
+      }),
+      algorithm: field.string('The hash function.', { default: 'sha2-256' }),
+    },
+    help: { synopsis: 'Makes an HMAC of a text.' },
+    update: {
+      summary: 'Make an HMAC',
+      runs: 'any',
+      handler: async (_: Transit, sent, { view, offLoop, warn }): Promise<Response> => {
+        const key = await usableKey(view, sent.name, 'encryption key not found');
+        const hash = hashNamed(sent.urlalgorithm || sent.algorithm);
+        const version = sent.key_version || key.latestVersion;
+        checkHmacVersion(key, version);
+        if (version < Math.max(key.minEncryptionVersion, key.minDecryptionVersion))
+          throw badRequest('cannot generate HMAC: version is too old (disallowed by policy)');
+        const one = async (item: BatchItem): Promise<BatchResult> => {
+          const hmac = await hmacOf(key, version, hash, inputOf(item, 'missing input for HMAC'), offLoop);
+          return {
+            hmac: versionedText(version, hmac),
+          };
+        };
+        const batch = batchOf(sent.batch_input, warn);
+        if (!batch) return { data: await one(sent) };
+        // Vault's results have the form of those of verify.
+        const { results } = await eachOf(batch, one);
+        return { data: { batch_results: results.map((result) => ({ ...result, valid: false })) } };
+      },
+    },
+  }),
+);
+
+export const verifyPaths = both((end) =>
+  definePath(`verify/:name${end}`, {
+    fields: {
+      ...inputFields,
+      ...signatureFields,
+      signature: field.string('The signature, as it was answered.'),
+      hmac: field.string('The HMAC, as it was answered.'),
+      cmac: field.string('A CMAC to verify.', { rejected: 'CMAC keys are not supported' }),
+      mac_length: field.int('Length of a CMAC in bytes.', { noEffect: 'CMAC keys are not supported' }),
+    },
+    help: { synopsis: 'Says whether a signature or an HMAC is that of a text.' },
+    update: {
+      summary: 'Verify',
+      runs: 'any',
+      handler: async (_: Transit, sent, context): Promise<Response> => {
+        const batch = batchOf(sent.batch_input, context.warn);
+        const kind = kindOf(batch ?? [sent]);
+        const key = await usableKey(context.view, sent.name, 'signature verification key not found');
+        const judge = kind === 'hmac' ? hmacJudge(key, sent, context) : signatureJudge(key, sent, context);
+        const one = async (item: BatchItem): Promise<BatchResult> => ({ valid: await judge(item) });
+        if (!batch) return { data: await one({ ...sent, input: sent.input ?? '' }) };
+        return { data: { batch_results: (await eachOf(batch, one, { valid: false })).results } };
+      },
+    },
+  }),
+);
+
+type Judge = (item: BatchItem) => MaybePromise<boolean>;
+
+/** What the first item has, all must have. @throws RequestError */
+function kindOf(items: readonly BatchItem[]): 'signature' | 'hmac' {
+  const kind = (['signature', 'hmac'] as const).find((name) => Boolean(items[0]?.[name]));
+  if (!kind) throw badRequest("neither a 'signature' nor an 'hmac' were given to verify");
+  if (!items.every((item) => Boolean(item[kind])))
+    throw badRequest(`some elements of batch_input are missing '${kind}'`);
+  return kind;
+}
+
+function signatureJudge(key: Key, sent: Parameters<typeof signatureOptions>[0], { offLoop }: RequestContext): Judge {
+  if (!signs(typeOf(key))) throw badRequest(`key type ${key.type} does not support verification`);
+  const options = signatureOptions(sent, typeOf(key));
+  return (item) =>
+    isSigned(
+      key,
+      decodeBase64(textOf(item, 'input') ?? '', INPUT),
+      textOf(item, 'signature') ?? '',
+      contextOf(item),
+      options,
+      offLoop,
+    );
+}
+
+function hmacJudge(key: Key, sent: Parameters<typeof signatureOptions>[0], { offLoop }: RequestContext): Judge {
+  const hash = hashNamed(sent.urlalgorithm || sent.hash_algorithm || sent.algorithm || 'sha2-256');
+  return async (item) => {
+    const { version, text } = readVersioned(key, textOf(item, 'hmac') ?? '', 'HMAC');
+    decodeBase64(text, 'unable to decode verification HMAC as base64: ');
+    // One that was read from a file ends with a line break.
+    const given = text.trimEnd();
+    const hmac = await hmacOf(key, version, hash, inputOf(item), offLoop);
+    return equalInConstantTime(given, hmac);
+  };
+}

@@ -1,0 +1,61 @@
+import type { EngineType, MountContext } from '@coffer/sdk';
+import { SecretsEngine } from '@coffer/sdk-nest';
+import { byteToolPaths } from '@coffer/byte-tools';
+import { systemRandom } from '@coffer/kernel';
+import { rotation } from './keys/auto-rotation.ts';
+import { backupPath, restorePaths } from './import-export/backup.path.ts';
+import { cacheConfigPath } from './keys/cache-config.path.ts';
+import { csrPath, setCertificatePath } from './signing/certificates.path.ts';
+import { dataKeyPath } from './encryption/datakey.path.ts';
+import { decryptPath, encryptPath, rewrapPath } from './encryption/encrypt.path.ts';
+import { exportPath } from './import-export/export.path.ts';
+import { byokExportPath, importPath, importVersionPath, wrappingKeyPath } from './import-export/import.path.ts';
+import { keyConfigPath, rotatePath, softDeletePath, softRestorePath, trimPath } from './keys/key-changes.path.ts';
+import { keyPath, keysPath } from './keys/keys.path.ts';
+import { keysConfigPath } from './keys/keys-config.path.ts';
+import { hmacPaths, signPaths, verifyPaths } from './signing/sign.path.ts';
+import type { Transit } from './transit.ts';
+
+/** Encrypts and signs for applications that never see the keys. */
+@SecretsEngine()
+export class TransitEngine implements EngineType<Transit> {
+  readonly help = {
+    synopsis: 'Encrypts and signs with keys that stay here.',
+    description:
+      'keys/<name> makes a key. encrypt/<name>, decrypt/<name>, sign/<name>, verify/<name> and hmac/<name> use it; ' +
+      'no text is kept. datakey/… makes keys for work elsewhere.',
+  };
+  readonly paths = [
+    keysPath,
+    keyPath,
+    keyConfigPath,
+    rotatePath,
+    trimPath,
+    softDeletePath,
+    softRestorePath,
+    importPath,
+    importVersionPath,
+    csrPath,
+    setCertificatePath,
+    wrappingKeyPath,
+    byokExportPath,
+    keysConfigPath,
+    cacheConfigPath,
+    encryptPath,
+    decryptPath,
+    rewrapPath,
+    dataKeyPath,
+    ...signPaths,
+    ...verifyPaths,
+    ...hmacPaths,
+    exportPath,
+    backupPath,
+    ...restorePaths,
+    ...byteToolPaths('', systemRandom),
+  ];
+  readonly taskTypes = [rotation.task];
+
+  create(mount: MountContext): Transit {
+    return { mount };
+  }
+}

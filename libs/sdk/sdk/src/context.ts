@@ -1,0 +1,103 @@
+import type { MaybePromise } from '@coffer/kernel';
+import type { GrantTerms } from './define-secret-type.ts';
+import type { EntityView } from './engine.ts';
+import type { DefinedIntent } from './work/intent.ts';
+import type { OffLoopWork } from './work/off-loop-work.ts';
+import type { Request } from './request.ts';
+import type { StorageView } from './storage-view.ts';
+
+/** The caller, as far as an engine may know. */
+export interface Caller {
+  readonly accessor: string;
+  readonly displayName: string;
+  readonly entityId: string;
+  /**
+   * What is known of the entity, for templates; undefined for a token without one. What logins say of an alias is that
+   * of the token's own login, as in its policies.
+   */
+  entity(): MaybePromise<EntityView | undefined>;
+  /** An agent that acts for the entity, below a ceiling: it is not to get what proves to be that entity. */
+  readonly actsForAnother?: boolean;
+  /**
+   * Whether a `deny` in the caller's policies applies to another path of the mount, for responses that span many paths.
+   *
+   * @param path below the mount
+   */
+  readonly isDenied?: (path: string, operation: Request['operation']) => boolean;
+  readonly policies: readonly string[];
+  /** To show, not to judge by: who makes a token for another chooses it. */
+  readonly metadata: Readonly<Record<string, string>>;
+  readonly tokenType: 'service' | 'batch';
+  /** The token's own for types whose contents belong to tokens (`SingletonMount`); its accessor for all others. */
+  readonly saltedTokenId: string;
+  readonly numUses: number;
+  readonly orphan: boolean;
+}
+
+/** One run of a handler. */
+export interface RequestContext {
+  readonly request: Request;
+  /** `create` where the path tells it from `update`. */
+  readonly operation: Request['operation'];
+  readonly view: StorageView;
+  /** Undefined on unauthenticated paths. */
+  readonly caller?: Caller | undefined;
+  /** The path below the mount. */
+  readonly relativePath: string;
+  /** Wall-clock milliseconds, one moment for the whole run. */
+  readonly nowMs: number;
+  /** Adds a warning to the answer. */
+  warn(text: string): void;
+  /**
+   * Runs on another thread what this request needs and what takes long (the hash of a password). Clients take turns;
+   * what a client has given up is not begun; and a handler that runs again gets the former result of the same work.
+   *
+   * @throws what the function throws; RequestError 503 where too much waits, 504 where the client went away
+   */
+  offLoop<A extends readonly unknown[], T>(work: OffLoopWork<A, T>, ...args: A): Promise<T>;
+  /**
+   * Does something outside of the store, once for the request however often its handler runs: a later run gets the
+   * first one's result. `begin` stores what undoing needs, and comes before the effect. What was begun is settled in
+   * the handler's own batch. If that is not written, it is undone at once.
+   * A request that another node has to finish, since the lead moved, begins anew there.
+   *
+   * The result must say all that the handler needs of the effect, names and passwords included: what a later run makes
+   * up itself is another one. Calls are told apart by their intent and their order. The operation declares `runs:
+   * 'active'`. For handlers alone: what renews or revokes is repeated until it succeeds.
+   *
+   * @throws what `work` throws; what it had begun is undone
+   */
+  outside<D extends object, T>(
+    intent: DefinedIntent<never, D>,
+    work: (begin: (data: D) => Promise<void>, signal: AbortSignal) => Promise<T>,
+  ): Promise<T>;
+  /**
+   * What a lease with these terms gets if it is granted now, by the rules that the core will follow: for `VALID UNTIL`
+   * and the like. In `renew` it judges from the lease's issue on, and `ttlSeconds` is 0 where nothing is left.
+   */
+  leaseTerms(terms: Pick<GrantTerms, 'ttlSeconds' | 'maxTtlSeconds'>): LeaseEnd;
+  /** @deprecated Has no effect: responses are not cached. */
+  // eslint-disable-next-line tidy/unread-member -- existing engines call it
+  validUntil(endMs: number): void;
+  /**
+   * For logins that learn only from a server outside whose password they try: a directory finds one user by several
+   * names, and each name would have its own guesses. Undefined where nobody is locked out.
+   *
+   * @param id the same by all names
+   */
+  readonly account?: ((id: string) => Account) | undefined;
+}
+
+/** A user whose wrong passwords count together, by all names. A refusal must look like that of a wrong password. */
+export interface Account {
+  /** Whether there were too many: no password is to be tried. */
+  isBarred(): boolean;
+  /** Counts a password that was tried, once for a request. A right one is refused, too, where others were quicker. */
+  admits(isRight: boolean): boolean;
+}
+
+export interface LeaseEnd {
+  readonly ttlSeconds: number;
+  /** Wall-clock milliseconds. */
+  readonly expiresMs: number;
+}

@@ -1,0 +1,248 @@
+import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
+import type { LoginRenewal, LoginToRenew } from './login.ts';
+import type { IntentType } from './work/intent.ts';
+import type { MountEvents } from './mount-event.ts';
+import type { OffLoopWork } from './work/off-loop-work.ts';
+import type { PathDeclaration } from './paths/path.ts';
+import type { RequestContext } from './context.ts';
+import type { SecretTree } from './secret-tree.ts';
+import type { SecretType } from './secret-type.ts';
+import type { TaskType } from './work/task.ts';
+import type { ReadableView, StorageView } from './storage-view.ts';
+
+/**
+ * `anywhere`: also at addresses that the mount's configuration names. `own-places`: only at those that the node's
+ * environment names.
+ */
+export type NodeIdentity = 'anywhere' | 'own-places' | 'never';
+
+/** What an engine may know of and ask from the system. */
+export interface SystemView {
+  readonly defaultLeaseTtlSeconds: () => number;
+  readonly maxLeaseTtlSeconds: () => number;
+  readonly clusterId: () => string;
+  /**
+   * The newest form of data that all nodes of the cluster read (`DATA_FORMAT`). Ask in the transaction that would write
+   * a record of a later form than the first.
+   */
+  dataFormat(view: StorageView): MaybePromise<number>;
+  /** Where clients reach this node: each has an address of its own, so what tells it runs on the active one. */
+  readonly apiAddress: () => string;
+  /** Whether this node writes (active) or serves reads as a replica. */
+  readonly isActive: () => boolean;
+  /**
+   * Makes a password by a password policy of the mount's namespace. Without a name (or with an empty one) it has 20
+   * letters, digits and `-`, at least one of each kind.
+   *
+   * @throws RequestError `bad-request` if there is no policy of that name
+   */
+  generatePassword(policyName?: string): Promise<string>;
+  /**
+   * How far the mount may act as the node itself: with the token of its pod, the AWS credentials of its machine, its
+   * Unix sockets. Ask before each use: a mount moves between namespaces.
+   */
+  readonly nodeIdentity: () => NodeIdentity;
+  /** The top-level namespace of the mount, '' for the root: shared limits count its mounts together. */
+  readonly tenant?: () => string;
+  /** Blocks within which the mount may allow private addresses: all, in the root namespace. See `openedOf`. */
+  readonly openedAddresses: () => MaybePromise<readonly string[]>;
+  /**
+   * Has folders below `/.well-known/` stand for folders of the mount, in the place of those that it had.
+   *
+   * @param places `est/` → `roles/web/est/`
+   * @throws RequestError `bad-request` for one that another mount has, and for any outside of the root namespace
+   */
+  claimWellKnown(view: StorageView, places: ReadonlyMap<string, string>): MaybePromise<void>;
+}
+
+export interface EntityView {
+  readonly id: string;
+  readonly name: string;
+  readonly metadata: Readonly<Record<string, string>>;
+  readonly aliases: readonly {
+    readonly id: string;
+    readonly mountAccessor: string;
+    readonly name: string;
+    /** Of logins. */
+    readonly metadata: Readonly<Record<string, string>>;
+    /** Of whoever may write aliases. */
+    readonly customMetadata: Readonly<Record<string, string>>;
+  }[];
+  /** Groups that have the entity as a member, themselves or by a group within them. */
+  readonly groups: readonly GroupView[];
+  readonly policies: readonly string[];
+}
+
+export interface GroupView {
+  readonly id: string;
+  readonly name: string;
+  readonly metadata: Readonly<Record<string, string>>;
+}
+
+/** Where intents are kept: `defineIntent` says what they are, and is what engines use. */
+export interface Intents {
+  record(kind: string, data: Readonly<Record<string, unknown>>): Promise<string>;
+  /** Settled together with what the handler wrote. */
+  settle(view: StorageView, intentId: string): void;
+  /**
+   * To be undone or resumed now, unless it was settled.
+   *
+   * @param options `mayStillHappen`: the effect was not waited for, and is undone once more when it must have happened
+   */
+  abandon(intentId: string, options?: { readonly mayStillHappen: boolean }): void;
+}
+
+/** Where tasks wait for their time: `defineTask` says what they are, and is what engines use. */
+export interface Tasks {
+  at(view: StorageView, kind: string, name: string, dueMs: number): MaybePromise<void>;
+  cancel(view: StorageView, kind: string, name: string): MaybePromise<void>;
+}
+
+/**
+ * Adds to the node's metrics. Names and labels are those of `libs/base/metrics/src/metric-list.ts`; others are a
+ * defect. A transaction may run several times, so call it outside.
+ */
+export interface MountMeter {
+  count(name: string, times?: number, labels?: Readonly<Record<string, string>>): void;
+  took(name: string, milliseconds: number, labels?: Readonly<Record<string, string>>): void;
+  /** Of a gauge. */
+  set(name: string, value: number, labels?: Readonly<Record<string, string>>): void;
+}
+
+/** The whole world of one mount. */
+export interface MountContext {
+  readonly accessor: string;
+  readonly uuid: string;
+  /** `secret/`, `auth/userpass/`. May change by a move: ask again. */
+  readonly path: () => string;
+  readonly type: string;
+  /** `options` of the mount (`version` of KV). */
+  readonly options: () => Readonly<Record<string, string>>;
+  /** Newest applied state, outside of any request. */
+  readonly view: ReadableView;
+  /** Runs and commits a function on the mount's view; on the active node only. */
+  transact<T>(body: (view: StorageView) => MaybePromise<T>): Promise<T>;
+  readonly intents: Intents;
+  readonly tasks: Tasks;
+  readonly events: MountEvents;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Log;
+  readonly meter: MountMeter;
+  readonly system: SystemView;
+  /** Aborted when this instance ends: by sealing, unmounting, or a failure that has the mount made anew. */
+  readonly signal: AbortSignal;
+  /**
+   * Runs on another thread what takes longer than 100 µs and is the mount's own work. Handlers use
+   * `RequestContext.offLoop`.
+   *
+   * @throws what the function throws
+   */
+  offLoop<A extends readonly unknown[], T>(work: OffLoopWork<A, T>, ...args: A): Promise<T>;
+  /** A key bound to this mount, derived from the barrier (for HMACs of ids). */
+  derive(purpose: string, length: number): Uint8Array;
+}
+
+/**
+ * A type of secrets engine or auth method: one provider for the process. `E` is a mount's instance, made from
+ * replicated state after unsealing and dropped at sealing; caches in it are told of every applied key.
+ */
+export interface EngineType<E = unknown> {
+  /** One line, then details. */
+  readonly help: { readonly synopsis: string; readonly description: string };
+  readonly paths: readonly PathDeclaration<E>[];
+  /** Kinds of leased secrets: `defineSecretType`. */
+  readonly secretTypes?: readonly SecretType<E>[];
+  /** Kinds of effects outside of the store: `defineIntent`. */
+  readonly intentTypes?: readonly IntentType<E>[];
+  /** Kinds of work that is done at a time: `defineTask`. */
+  readonly taskTypes?: readonly TaskType<E>[];
+  /** Of a type that keeps secrets by path: the core finds, copies and moves them by it. */
+  readonly secrets?: SecretTree;
+  /** Types whose paths depend on a mount's options (KV's versions): the type that serves these. */
+  forOptions?(options: Readonly<Record<string, string>>): EngineType;
+  /** Before a mount comes to be. @throws RequestError for options that nothing of this type serves */
+  checkOptions?(options: Readonly<Record<string, string>>): void;
+  /** On every node, within 5 s. What fails is tried again. */
+  create(mount: MountContext): MaybePromise<E>;
+  /**
+   * The form of a mount's stored data that this type reads and writes, 1 or more. Where that of a mount is another one,
+   * no node serves it before `upgrade` has brought it over.
+   */
+  readonly dataVersion?: number;
+  /**
+   * Brings older data over, on the active node, and goes on where an earlier attempt ended. What fails is tried again.
+   */
+  upgrade?(engine: E, signal: AbortSignal): Promise<void>;
+  /** What clients of the mount are told meanwhile, as a 400; otherwise a 503 that says so. */
+  readonly upgradeNotice?: string;
+  /**
+   * On becoming active, and on being mounted, within 60 s; requests of this mount wait for a moment. `signal` is
+   * aborted when the node no longer leads or the mount ends: what was begun ends with it. What fails is tried again,
+   * and the mount serves nobody until then.
+   */
+  start?(engine: E, signal: AbortSignal): MaybePromise<void>;
+  /** When the instance ends; 5 s are waited for it. By sealing, the store is closed before. */
+  stop?(engine: E): MaybePromise<void>;
+  /** Before the mount's storage is deleted, within 60 s. */
+  cleanUp?(engine: E, signal: AbortSignal): MaybePromise<void>;
+  /** A key of the mount's view changed (by any node). Where it throws, the instance is replaced. */
+  invalidate?(engine: E, key: string): void;
+  /** All keys may have changed. */
+  invalidateAll?(engine: E): void;
+  /**
+   * Called about once a minute on the active node, for 5 minutes at most and never twice at once. It writes by
+   * `MountContext.transact`.
+   */
+  periodic?(engine: E, signal: AbortSignal): MaybePromise<void>;
+  /**
+   * Auth methods: whether and how a login may be renewed; undefined leaves the token as it is, without a word, and
+   * refuses a login that has none yet.
+   *
+   * @throws RequestError to refuse
+   */
+  renewLogin?(engine: E, auth: LoginToRenew, context: RequestContext): MaybePromise<LoginRenewal | undefined>;
+  /** Auth methods that take part in user lockout: the alias name that a login would have, without checking it. */
+  loginAlias?(
+    engine: E,
+    data: Readonly<Record<string, unknown>>,
+    relativePath: string,
+    view: ReadableView,
+  ): MaybePromise<string | undefined>;
+  /**
+   * Auth methods whose names have several spellings: the one that logins give as `alias.name`, for names that come from
+   * elsewhere. An entity is found by exactly that. Left out: each spelling is a name of its own.
+   */
+  aliasName?(name: string): string;
+  /**
+   * Auth methods with roles: the role that a login with these fields would use, without doing it; undefined where there
+   * is none. For limits that are set for a role: asked before anybody is known, so about anything.
+   */
+  loginRole?(
+    engine: E,
+    data: Readonly<Record<string, unknown>>,
+    relativePath: string,
+    view: ReadableView,
+  ): MaybePromise<string | undefined>;
+}
+
+/** A mount that is there by itself, in every namespace, at the name of its type. Its settings stay as they are. */
+export interface SingletonMount {
+  /** As `sys/mounts` shows it. */
+  readonly description: string;
+  /** What it keeps belongs to tokens: `Caller.saltedTokenId` is the token's own there, and its accessor elsewhere. */
+  readonly ownedByTokens?: true;
+}
+
+/** Where a plugin may be mounted and under which names. */
+export interface PluginInfo {
+  readonly kind: 'secret' | 'auth' | 'audit';
+  /** The first is the type's own name, the others are aliases (`kv`, `kv-v1`, `kv-v2`, `generic`). */
+  readonly names: readonly string[];
+  /** Options that a name implies: `kv-v2` → { version: '2' }. */
+  readonly impliedOptions?: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  /** It exists once by itself, and nobody can mount another; left out: it may be mounted many times. */
+  readonly singleton?: SingletonMount;
+  /** Names by which its connections call kinds of databases: Vault lists each as a plugin. */
+  readonly databases?: readonly string[];
+}

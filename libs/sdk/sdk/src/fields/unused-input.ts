@@ -1,0 +1,93 @@
+import { badRequest } from '../errors.ts';
+import type { Field, Fields } from './field.ts';
+import type { JsonObject } from '../request.ts';
+import { isBlank, isZeroValue } from './zero-value.ts';
+
+/** Names that a warning lists: sorting and returning all that a client makes up would hold up other requests. */
+const UNKNOWN_SHOWN_MAX = 100;
+/** And so much of each. In characters. */
+const UNKNOWN_LENGTH_MAX = 256;
+
+/** What a request holds that takes no effect. */
+export interface UnusedInput {
+  readonly warnings: readonly string[];
+  /** Whether a value is among it, and not only blanks or parameters of the path. */
+  readonly dropsInput: boolean;
+}
+
+interface Input {
+  readonly fields: Fields;
+  readonly captures: Readonly<Record<string, string>>;
+  readonly data: JsonObject;
+  /** As the handler gets them. */
+  readonly values: Readonly<Record<string, unknown>>;
+}
+
+/**
+ * Finds parameters that the path overrides, that nobody declared, or that are declared to have no effect.
+ *
+ * @param arbitrary the handler takes undeclared parameters, too
+ * @throws RequestError `bad-request` for a value in a field that is declared `rejected`
+ */
+export function unusedInput(input: Input, arbitrary: boolean): UnusedInput {
+  const { fields, captures, data } = input;
+  const replaced = Object.keys(captures).filter((name) => Object.hasOwn(fields, name) && Object.hasOwn(data, name));
+  const unknown = arbitrary ? [] : unknownNames(data, fields);
+  const idle = noEffectWarnings(input);
+  const warnings: string[] = [];
+  if (replaced.length > 0) {
+    warnings.push(
+      `Endpoint replaced the value of these parameters with the values captured from the endpoint's path: [${replaced.sort().join(' ')}]`,
+    );
+  }
+  if (unknown.length > 0) warnings.push(`Endpoint ignored these unrecognized parameters: [${listed(unknown)}]`);
+  const dropsInput = idle.length > 0 || unknown.some((name) => !isBlank(data[name]));
+  return { warnings: [...warnings, ...idle], dropsInput };
+}
+
+/**
+ * For a field that is an object, or a list of them: the warning of members that hold a value and that nobody reads.
+ *
+ * @returns one warning, or none
+ */
+export function unknownMembers(fieldName: string, sent: unknown, known: ReadonlySet<string>): readonly string[] {
+  const unknown = new Set<string>();
+  for (const item of Array.isArray(sent) ? (sent as readonly unknown[]) : [sent]) {
+    if (typeof item !== 'object' || item === null) continue;
+    for (const name in item) if (!known.has(name) && !isBlank((item as JsonObject)[name])) unknown.add(name);
+  }
+  if (unknown.size === 0) return [];
+  return [`Endpoint ignored these unrecognized parameters in ${fieldName}: [${listed([...unknown])}]`];
+}
+
+function unknownNames(data: JsonObject, fields: Fields): string[] {
+  const undeclared = Object.keys(data).filter((name) => !Object.hasOwn(fields, name));
+  if (undeclared.length === 0) return undeclared;
+  const aliases = new Set(Object.values(fields).flatMap((declared) => declared.aliases ?? []));
+  return undeclared.filter((name) => !aliases.has(name));
+}
+
+function listed(names: readonly string[]): string {
+  return names
+    .slice(0, UNKNOWN_SHOWN_MAX)
+    .map((name) => (name.length > UNKNOWN_LENGTH_MAX ? `${name.slice(0, UNKNOWN_LENGTH_MAX)}…` : name))
+    .sort()
+    .join(' ');
+}
+
+function noEffectWarnings({ fields, values }: Input): string[] {
+  const warnings: string[] = [];
+  for (const name in fields) {
+    const { noEffect, rejected, default: usual } = fields[name] as Field<unknown>;
+    if (noEffect === undefined && rejected === undefined) continue;
+    if (isLeftOut(values[name], usual)) continue;
+    if (rejected !== undefined) throw badRequest(`"${name}" is not supported: ${rejected}`);
+    warnings.push(`"${name}" has no effect: ${String(noEffect)}`);
+  }
+  return warnings;
+}
+
+/** Clients send the default or the zero value for what the user left out. Turning a default off is meant. */
+function isLeftOut(value: unknown, usual: unknown): boolean {
+  return JSON.stringify(value) === JSON.stringify(usual) || (isZeroValue(value) && usual !== true);
+}

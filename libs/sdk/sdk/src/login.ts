@@ -1,0 +1,89 @@
+import type { RequestError } from './errors.ts';
+import type { TokenParameters } from './fields/token-parameters.ts';
+
+/** The person or machine that logged in, as the auth method names it. */
+export interface AliasClaim {
+  readonly name: string;
+  readonly metadata?: Readonly<Record<string, string>>;
+}
+
+/** What a login answers. Token store, identity and leases make the token of it, in the login's own batch. */
+export interface LoginAuth {
+  /** Appended to the mount's path for `display_name`: `ann` → `userpass-ann`. */
+  readonly displayName: string;
+  readonly policies: readonly string[];
+  /** What the auth method itself knows of the login, for the token; for the alias that is `alias.metadata`. */
+  readonly metadata: Readonly<Record<string, string>>;
+  /**
+   * What somebody chose to say of it, such as the issuer of a secret id. Token and alias get it, too, but no name that
+   * the auth method uses in either: policies grant by these.
+   */
+  readonly chosenMetadata?: Readonly<Record<string, string>>;
+  readonly alias?: AliasClaim;
+  /**
+   * Groups of the entity, as the source of the login (a directory, a token's claims) names them. Identity's external
+   * groups with an alias of such a name on this mount get it as a member, and those of other names lose it. Methods
+   * without groups leave it out.
+   */
+  readonly groupAliases?: readonly string[];
+  /**
+   * The role, where `EngineType.loginRole` cannot tell it for every login: it may follow from the credentials. Its
+   * quotas hold.
+   */
+  readonly role?: string;
+  /** All `token_*` fields of the role or user. */
+  readonly parameters: TokenParameters;
+  readonly renewable: boolean;
+  /** Kept with the token's lease and given back to `renewLogin`; never shown. */
+  readonly internal?: Readonly<Record<string, unknown>>;
+  /**
+   * What the method answers to wrong credentials, if not `invalid-credentials`: who else refuses this login answers the
+   * same.
+   */
+  readonly refusal?: () => RequestError;
+  /** A use limit of the credential itself, or a TTL that it carries, in seconds. */
+  readonly ttlSecondsMax?: number;
+}
+
+/** A token, as `auth` of an answer shows it. */
+export interface TokenAuth {
+  readonly clientToken: string;
+  readonly accessor: string;
+  /** All, with those of the identity. */
+  readonly policies: readonly string[];
+  readonly tokenPolicies: readonly string[];
+  readonly identityPolicies?: readonly string[];
+  readonly metadata: Readonly<Record<string, string>> | null;
+  readonly ttlSeconds: number;
+  readonly renewable: boolean;
+  readonly entityId: string;
+  readonly tokenType: 'service' | 'batch';
+  readonly orphan: boolean;
+  readonly numUses: number;
+  /** Audit devices are told this and the three next, and clients are not. */
+  readonly displayName?: string;
+  /** Its login has made the entity. */
+  readonly entityCreated?: true;
+  /** The role of its login keeps the policy `default` from it. */
+  readonly noDefaultPolicy?: true;
+  /** When a token that is renewed was made, in milliseconds since 1970. */
+  readonly issuedMs?: number;
+}
+
+/** What an auth method is told of a login that it has answered before. */
+export interface LoginToRenew extends Pick<LoginAuth, 'internal' | 'metadata' | 'policies'> {
+  /**
+   * There is no token yet: the login waits for its second factor. It must be refused if its credentials would be by
+   * now, as far as the method can tell.
+   */
+  readonly isWaiting?: boolean;
+}
+
+/** What a renewal of a login may decide. */
+export interface LoginRenewal {
+  readonly parameters: TokenParameters;
+  /** The policies that a login would give now; if they differ from the token's, the renewal is refused. */
+  readonly policies?: readonly string[];
+  /** As of a login. */
+  readonly groupAliases?: readonly string[];
+}

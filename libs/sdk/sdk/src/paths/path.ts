@@ -1,0 +1,160 @@
+import type { MaybePromise } from '@coffer/kernel';
+import type { RequestContext } from '../context.ts';
+import type { DelegatedLogin } from '../delegated-login.ts';
+import type { Draftable } from './draft.ts';
+import type { Fields, FieldValues } from '../fields/field.ts';
+import type { ListenerOpening, Operation, Request } from '../request.ts';
+import type { Response } from '../response.ts';
+import type { ReadableView } from '../storage-view.ts';
+
+export type Handler<E, F extends Fields> = (
+  engine: E,
+  fields: FieldValues<F>,
+  context: RequestContext,
+) => MaybePromise<Response | undefined>;
+
+/** One operation on a path. */
+export interface OperationDeclaration<E, F extends Fields> {
+  /** One line, for help and OpenAPI. */
+  readonly summary: string;
+  readonly description?: string;
+  readonly handler: Handler<E, F>;
+  /**
+   * Where it runs. `active`: forwarded by a standby; the default of all that may write. `any`: served by any node after
+   * the read barrier; the default of read, list and scan. `local`: about this very node (seal status, metrics).
+   */
+  readonly runs?: 'active' | 'any' | 'local';
+  /**
+   * The handler usually writes, and has no effect but by its view. On a busy cluster it may then run before the node
+   * has made sure that it leads: its commit shows that, which saves an exchange with the other nodes. The client gets
+   * no answer before it is shown.
+   */
+  readonly onlyStores?: true;
+  /** @deprecated Has no effect: `handler` serves every request. */
+  // eslint-disable-next-line tidy/unread-member -- existing engines declare it
+  readonly draft?: Draftable;
+  /** Statuses that it can answer, with the shape of the answer, for OpenAPI and the contract suite. */
+  readonly responses?: Readonly<Record<number, { readonly description: string; readonly fields?: Fields }>>;
+}
+
+/** What is special about a path is said here and nowhere else. */
+export interface PathTraits {
+  /** No token is looked for. */
+  readonly unauthenticated?: boolean;
+  /** Beside `unauthenticated`: the largest body in bytes, for a credential that can exceed the usual 64 KiB. */
+  readonly bodyBytesMax?: number;
+  /** Beside `unauthenticated`: who sends a token all the same is known by it as on any other path, or refused. */
+  readonly optionalToken?: boolean;
+  /** Served without a token by listeners whose settings open it; elsewhere it is a path like others. */
+  readonly enabledByListener?: ListenerOpening;
+  /**
+   * Served to anybody, sealed or not, by listeners whose settings open it; elsewhere it is a path like others. Of
+   * `sys/` alone.
+   */
+  readonly openedToAllBy?: ListenerOpening;
+  /** The policy must grant `sudo` besides. `true`: for all operations. */
+  readonly sudo?: boolean | readonly Operation[];
+  /**
+   * Served while the node is sealed or not initialised. Of `sys/` alone, as the next: a sealed node has no other
+   * mounts.
+   */
+  readonly whileSealed?: boolean;
+  /**
+   * Brings the node to where it is while sealed: a sealed node answers 204 to whoever asks for it, and does nothing.
+   */
+  readonly noopWhileSealed?: boolean;
+  /**
+   * Its handlers look at `Connection.clientCertificates`: listeners ask clients for certificates while such a path is
+   * mounted.
+   */
+  readonly clientCertificates?: boolean;
+  /** A login: `Response.login` is expected, and failures are delayed and counted alike. */
+  readonly login?: boolean;
+  /**
+   * For protocols whose clients know no tokens: the login that a request without one stands for. The request is then
+   * judged by the token of that login, which has to be a batch token. Asked before anybody is known.
+   *
+   * @param captures the parts of the path, by parameter name
+   * @returns undefined for none: the request is refused as any other without a token
+   * @throws RequestError to refuse it otherwise
+   */
+  readonly delegatedLogin?: (
+    view: ReadableView,
+    captures: Readonly<Record<string, string>>,
+    request: Request,
+  ) => MaybePromise<DelegatedLogin | undefined>;
+  /** The body of writes is not parsed, whatever its type: `Request.rawBody`. The listener's limit of size holds. */
+  readonly rawBody?: boolean;
+  /**
+   * The body of writes is neither parsed nor collected: `Request.bodyStream`. It is exempt from the listener's limit of
+   * size, so the handler has one of its own.
+   */
+  readonly streamedBody?: boolean;
+  /** PATCH takes any JSON, and not merge patches alone: the protocol of the path has a form of its own. */
+  readonly anyPatch?: boolean;
+  /**
+   * Headers that its handlers read, besides those that the mount lets through. In lower case. Never the client's token.
+   */
+  readonly headers?: readonly string[];
+  /**
+   * Headers without which clients of the path's protocol cannot work (`replay-nonce` of ACME): they go out whether the
+   * mount is tuned to let them or not. In lower case.
+   */
+  readonly answerHeaders?: readonly string[];
+  /** The answer is never wrapped. */
+  readonly neverWrapped?: boolean;
+  /**
+   * The answer is given even if no audit device could record it, and only that is logged: without it something would be
+   * lost for good, such as new key shares. The request was recorded before.
+   */
+  readonly answerDespiteAuditFailure?: boolean;
+  /**
+   * Served even if no audit device could record it, and only that is logged: it shows no secret, and helps to find or
+   * end the very state in which none works.
+   */
+  readonly serveDespiteAuditFailure?: boolean;
+  /** A token with a use limit does not spend a use here; the handler decides (unwrap). */
+  readonly keepsUseCount?: boolean;
+  /** Fields whose names are not declared reach the handler in `context.request.data` (KV version 1, cubbyhole). */
+  readonly arbitraryFields?: boolean;
+  /** Request fields that the audit log may show in clear. */
+  readonly auditPublicFields?: readonly string[];
+  /** No mount can be tuned so that the audit log shows its answer in clear: key shares, answers of other mounts. */
+  readonly secretAnswer?: boolean;
+  /** Served, but left out of OpenAPI and of the paths that the help of a mount lists. */
+  readonly hidden?: boolean;
+  /** Served in the root namespace only. */
+  readonly rootNamespaceOnly?: boolean;
+}
+
+/** `help` comes from the declarations, and `create` is an `update` to them. */
+export type DeclaredOperation = Exclude<Operation, 'help' | 'create'>;
+
+export type OperationTable<E, F extends Fields> = {
+  readonly [O in DeclaredOperation]?: OperationDeclaration<E, F>;
+};
+
+export interface PathSpec<E, F extends Fields> extends OperationTable<E, F>, PathTraits {
+  readonly fields: F;
+  readonly help: { readonly synopsis: string; readonly description?: string };
+  /**
+   * Whether what an `update` would write exists: tells `create` from `update` for policies, without running the
+   * handler. A path without it is always `update` for policies that grant either. Runs before authorization: reads
+   * only.
+   */
+  readonly exists?: (engine: E, fields: FieldValues<F>, context: RequestContext) => MaybePromise<boolean>;
+}
+
+/**
+ * A declared path. Segments: literal (`config`), `:name` (one segment, not empty), `:name?` (may be missing, last),
+ * `:path*` (all that is left, may be empty, may hold slashes), `:path+` (the same, not empty); literals may follow a
+ * rest (`:path+/tune`). A trailing slash of a request is dropped before matching, but kept in the value of a `*` or `+`
+ * parameter. Literals beat parameters, parameters beat rests, whatever the order of declaration.
+ */
+export interface PathDeclaration<E = never> extends PathTraits {
+  readonly pattern: string;
+  readonly fields: Fields;
+  readonly help: { readonly synopsis: string; readonly description?: string };
+  readonly operations: Readonly<Partial<Record<Operation, OperationDeclaration<E, Fields>>>>;
+  readonly exists?: (engine: E, fields: FieldValues<Fields>, context: RequestContext) => MaybePromise<boolean>;
+}

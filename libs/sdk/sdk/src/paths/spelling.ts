@@ -1,0 +1,77 @@
+import { foldName, parseDurationSeconds, withoutSlashes } from '@coffer/kernel';
+import { sameCidr } from '../fields/cidr.ts';
+import type { Spelling } from '../fields/field.ts';
+import { textPairs } from '../fields/text-pairs.ts';
+
+export { foldName };
+
+/** What the path of no request holds: control and format characters, lone surrogates, separators of lines. */
+export const NOT_IN_PATHS = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u;
+const ALL_NOT_IN_PATHS = new RegExp(NOT_IN_PATHS, 'gu');
+
+/**
+ * The name of a policy as lists name it, beside a token or a role: folded, and without space around and characters that
+ * do not print, which no policy has in its name. So no spelling of `root` slips by a check (CVE-2024-9180,
+ * CVE-2025-5999).
+ */
+export function policyName(name: string): string {
+  return foldName(name.replaceAll(ALL_NOT_IN_PATHS, '').trim());
+}
+
+/** A policy may come in base64, so that shells do not have to quote it. */
+export function policyText(text: string): string {
+  const packed = text.replaceAll(/\s/g, '');
+  if (!/^[A-Za-z0-9+/]+={0,2}$/.test(packed) || packed.length % 4 !== 0) return text;
+  return Buffer.from(packed, 'base64').toString('utf8');
+}
+
+const ESCAPE = /\\(?:u([\da-f]{4})|U([\da-f]{8})|x([\da-f]{2})|([0-7]{3})|[^])/gi;
+
+/** With letters in the place of their escapes, as HCL and JSON read them in strings; all other escapes stay. */
+function withoutEscapes(text: string): string {
+  return text.replaceAll(ESCAPE, (whole: string, u?: string, long?: string, x?: string, octal?: string) => {
+    const hex = u ?? long ?? x;
+    const code = hex === undefined ? Number.parseInt(octal ?? '', 8) : Number.parseInt(hex, 16);
+    return code <= 0x10_ff_ff ? String.fromCodePoint(code) : whole;
+  });
+}
+
+const SPELL: Readonly<Record<Spelling, (text: string) => unknown>> = {
+  folded: foldName,
+  cidr: sameCidr,
+  'policy-name': policyName,
+  duration: (text) => String(parseDurationSeconds(text) ?? text),
+  folder: withoutSlashes,
+  pairs: (text) => textPairs(text) ?? text,
+  'policy-text': (text) => withoutEscapes(policyText(text)),
+};
+
+/** A typed value in its one spelling: of a list, each item. */
+export function spell(value: unknown, spelling: Spelling): unknown {
+  const one = SPELL[spelling];
+  if (typeof value === 'string') return one(value);
+  return Array.isArray(value) ? value.map((item) => (typeof item === 'string' ? one(item) : item)) : value;
+}
+
+/** Which segments of a path have several spellings. */
+export interface FoldedPlaces {
+  /** Numbers of single segments; the first is 0. */
+  readonly single: readonly number[];
+  /** This segment and all after it; infinite where there is none. */
+  readonly restFrom: number;
+  /** From this segment on the path names a folder, with or without a slash at its end. */
+  readonly folderFrom?: number;
+}
+
+/**
+ * A path with its names folded; what else is in it stays. The same function for the paths of requests and of rules.
+ *
+ * @param depth segments before the first that `folded` counts: those of the mount
+ */
+export function foldPath(path: string, folded: FoldedPlaces, depth = 0): string {
+  const isFolded = (at: number): boolean => at >= folded.restFrom || folded.single.includes(at);
+  const segments = path.split('/').map((segment, at) => (isFolded(at - depth) ? foldName(segment) : segment));
+  const { folderFrom = Number.POSITIVE_INFINITY } = folded;
+  while (segments.length - 1 - depth > folderFrom && segments.at(-1) === '') segments.pop();
+  return segments.join('/');
+}

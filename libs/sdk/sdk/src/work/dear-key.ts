@@ -1,0 +1,11 @@
+import type { KeyObject } from 'node:crypto';
+import { isDearKey } from '@coffer/kernel';
+import { badRequest } from '../errors.ts';
+
+/** @param field that the public key came in. @throws RequestError for one that takes long to compute with */
+export function refuseDearKey(field: string, key: KeyObject): void {
+  if (isDearKey(key))
+    throw badRequest(
+      `${field}: a public key that takes long to compute with: expected RSA of at most 8192 bits with a short exponent, or a named curve`,
+    );
+}

@@ -1,0 +1,143 @@
+import type { MaybePromise } from '@coffer/kernel';
+import type { Collection } from '../collection.ts';
+import type { RequestContext } from '../context.ts';
+import type { MountContext } from '../engine.ts';
+import { RequestError } from '../errors.ts';
+import { defineIntent } from './intent.ts';
+import type { IntentType } from './intent.ts';
+import type { StorageView } from '../storage-view.ts';
+import { TurnsByName } from './turns-by-name.ts';
+
+/** What a record says of a password that is being changed, beside the present one. */
+export interface ChangingPassword {
+  /** Is being set, or was when a node died: either password may be right. Whoever logs in tries both. */
+  readonly nextPassword?: string | undefined;
+}
+
+interface NewPassword {
+  readonly name: string;
+  readonly password: string;
+  readonly signal: AbortSignal;
+}
+
+export interface PasswordChangeSpec<E, R extends ChangingPassword> {
+  /** Where the password is stored. A single record is `collection('')` with its key as the name. */
+  readonly records: Pick<Collection<R>, 'get' | 'put'>;
+  /**
+   * Whether it is still to be changed when its turn comes: who asks twice may have been followed by somebody else.
+   * Always if left out.
+   */
+  readonly isWanted?: (record: R) => boolean;
+  /** A new password. */
+  readonly make: (engine: E, record: R) => Promise<string>;
+  /**
+   * Sets it outside, and may be asked again for one that is set already: `record` has the present password and the
+   * next one.
+   *
+   * @throws RequestError `bad-request` only where it was refused, so that the present password is still right. After
+   *   any other error the same password is set again later
+   */
+  readonly change: (engine: E, record: R, change: NewPassword) => Promise<void>;
+  /**
+   * Whether the server lets in by that password now. Asked before one is set again that may have been set already:
+   * servers that remember passwords refuse the present one.
+   */
+  readonly isSet: (engine: E, record: R, change: NewPassword) => Promise<boolean>;
+  /**
+   * What the record says from now on. Times and further tasks go into the same batch, by `view`.
+   *
+   * @param record as it is now: somebody may have changed it since `former`
+   */
+  readonly keep: (
+    engine: E,
+    record: R,
+    change: { readonly name: string; readonly password: string; readonly former: R; readonly view: StorageView },
+  ) => MaybePromise<R>;
+}
+
+/** One of `intentTypes`: it finishes what a node that died had begun. */
+export interface DefinedPasswordChange<E> extends IntentType<E> {
+  /** In a handler: once, however often that runs. @throws what `change` throws */
+  inRequest(engine: E, name: string, context: Pick<RequestContext, 'outside'>): Promise<void>;
+  /** In a task, which is tried again by itself. Does nothing where the record is gone. @throws what `change` throws */
+  inTask(engine: E, name: string, signal: AbortSignal): Promise<void>;
+}
+
+/**
+ * Declares how a password outside of the store is changed, so that it is never lost, whenever the node dies: the next
+ * password is stored before it is set, and is set again until that has succeeded or was refused. For each record one
+ * change follows the other.
+ *
+ * @example
+ *     export const rootPassword = definePasswordChange('root-password', {
+ *       records: connections,
+ *       make: ({ mount }: Database) => mount.system.generatePassword(),
+ *       change: (database, connection, { password, signal }) => database.setPassword(connection, password, signal),
+ *       isSet: (database, connection, { password, signal }) => database.letsIn(connection, password, signal),
+ *       keep: (_, connection, { password }) => ({ ...connection, password }),
+ *     });
+ *     // in a handler
+ *     await rootPassword.inRequest(database, name, context);
+ *
+ * @throws AssertionFailure for an empty name
+ */
+export function definePasswordChange<E extends { readonly mount: MountContext }, R extends ChangingPassword>(
+  kind: string,
+  { records, isWanted = () => true, make, change, isSet, keep }: PasswordChangeSpec<E, R>,
+): DefinedPasswordChange<E> {
+  const turns = new WeakMap<E, TurnsByName>();
+
+  const edit = ({ mount }: E, name: string, to: (record: R, view: StorageView) => MaybePromise<R>): Promise<void> =>
+    mount.transact(async (view) => {
+      const record = await records.get(view, name);
+      if (record) records.put(view, name, await to(record, view));
+    });
+
+  const run = async (engine: E, name: string, signal: AbortSignal): Promise<void> => {
+    const former = await records.get(engine.mount.view, name);
+    if (!former) return;
+    const begun = former.nextPassword;
+    if (begun === undefined && !isWanted(former)) return;
+    const password = begun ?? (await make(engine, former));
+    if (begun === undefined) await edit(engine, name, (record) => ({ ...record, nextPassword: password }));
+    // One that was begun before may have been taken then.
+    const isDone = begun !== undefined && (await isSet(engine, former, { name, password, signal }));
+    try {
+      if (!isDone) await change(engine, { ...former, nextPassword: password }, { name, password, signal });
+    } catch (error) {
+      if (!(error instanceof RequestError && error.code === 'bad-request')) throw error;
+      // An earlier attempt may have arrived late, so that this one was rejected as a reuse.
+      if (begun === undefined || !(await isSet(engine, former, { name, password, signal }))) {
+        await edit(engine, name, (record) => ({ ...record, nextPassword: undefined }));
+        throw error;
+      }
+    }
+    await edit(engine, name, async (record, view) => ({
+      ...(await keep(engine, record, { name, password, former, view })),
+      nextPassword: undefined,
+    }));
+  };
+
+  const inTask = (engine: E, name: string, signal: AbortSignal): Promise<void> => {
+    const own = turns.get(engine) ?? new TurnsByName();
+    turns.set(engine, own);
+    return own.take(name, () => run(engine, name, signal));
+  };
+
+  const intent = defineIntent(kind, {
+    async resume(engine: E, { name }: { readonly name: string }, signal: AbortSignal): Promise<void> {
+      const record = await records.get(engine.mount.view, name);
+      if (record?.nextPassword !== undefined) await inTask(engine, name, signal);
+    },
+  });
+
+  return Object.freeze({
+    ...intent,
+    inTask,
+    inRequest: (engine: E, name: string, { outside }: Pick<RequestContext, 'outside'>) =>
+      outside(intent, async (begin, signal) => {
+        await begin({ name });
+        await inTask(engine, name, signal);
+      }),
+  });
+}
