@@ -196,7 +196,10 @@ export default tseslint.config(
     rules: { 'no-restricted-syntax': ['error', ...restrictedSyntax, normalize] },
   },
   {
-    files: ['libs/{plugins/{auth,secrets,shared},formats,storage/cluster,core,http/gateway,node,sdk/sdk}/**/*.ts', 'apps/server/**/*.ts'],
+    files: [
+      'libs/{plugins/{auth,secrets,shared},formats,storage/cluster,core,http/gateway,node,sdk/sdk}/**/*.ts',
+      'apps/server/**/*.ts',
+    ],
     ignores: ['**/*.{spec,fixture}.ts'],
     rules: { 'no-restricted-syntax': ['error', ...restrictedSyntax, normalize, urlParser] },
   },

@@ -6,7 +6,7 @@
  * Needs 2 GB of disk for each of three nodes.
  */
 import { randomBytes } from 'node:crypto';
-import { keepCertificate } from '../../libs/plugins/secrets/pki/dist/certificate-store.js';
+import { keepCertificate } from '../../libs/plugins/secrets/pki/dist/inventory/certificate-store.js';
 import { serialKey } from '../../libs/plugins/secrets/pki/dist/pki.js';
 import { Cluster, must } from '../cluster.mjs';
 import { eventually, pause } from '../program.mjs';

@@ -58,7 +58,10 @@ test('the generator refuses names that do not fit, and changes nothing', async (
     trial.generate({ name: 'fine', kind: 'audit' }),
     /expected the kind secret or auth, not "audit"/,
   );
-  await assert.rejects(trial.generate({ name: 'taken', kind: 'secret' }), /libs\/plugins\/secrets\/taken is there already/);
+  await assert.rejects(
+    trial.generate({ name: 'taken', kind: 'secret' }),
+    /libs\/plugins\/secrets\/taken is there already/,
+  );
   await assert.rejects(trial.generate({ name: 'kv', kind: 'secret' }), /libs\/plugins\/secrets\/kv is there already/);
   assert.equal(trial.read('apps/server/src/plugins.ts'), listed);
   assert.ok(!existsSync(join(trial.folder, 'libs/plugins/secrets/fine')));

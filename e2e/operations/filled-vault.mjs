@@ -1,7 +1,13 @@
 /** The storage of a Vault with something of each kind that comes along, in the forms of its own program. */
 import { createHash, createHmac, generateKeyPairSync } from 'node:crypto';
 import bcrypt from 'bcrypt';
-import { OldServer, gzipped, message, snappy, timeMessage } from '../../libs/clients/import/dist/source/old-server.fixture.js';
+import {
+  OldServer,
+  gzipped,
+  message,
+  snappy,
+  timeMessage,
+} from '../../libs/clients/import/dist/source/old-server.fixture.js';
 import { putDatabase, putLoginSettings, putPki, putSsh, putTotp, putTransit } from './filled-engines.mjs';
 
 const HOUR_NS = 3_600_000_000_000;

@@ -36,8 +36,11 @@ describe('the list of plugins', () => {
   });
 
   // The contract takes a minute for all of them, so that it runs once, where what a request needs is prepared.
-  it.each(globSync('libs/plugins/{auth,secrets}/*/', { cwd: workspace }))('has %s, whose spec keeps the contract', (folder) => {
-    const specs = globSync(join(workspace, folder, 'src/**/*.spec.ts')).map((path) => readFileSync(path, 'utf8'));
-    expect(specs.filter((text) => /^ *describeEngine\(/m.test(text))).not.toEqual([]);
-  });
+  it.each(globSync('libs/plugins/{auth,secrets}/*/', { cwd: workspace }))(
+    'has %s, whose spec keeps the contract',
+    (folder) => {
+      const specs = globSync(join(workspace, folder, 'src/**/*.spec.ts')).map((path) => readFileSync(path, 'utf8'));
+      expect(specs.filter((text) => /^ *describeEngine\(/m.test(text))).not.toEqual([]);
+    },
+  );
 });

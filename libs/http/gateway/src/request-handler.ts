@@ -121,7 +121,7 @@ export class RequestHandler {
 
   /** Audits a request that the caller has rejected itself, and responds with the error. */
   reject(message: IncomingMessage, response: ServerResponse, error: RequestError): void {
-    const exchange = new NodeExchange(message, response, this.means);
+    const exchange = new Exchange(message, response, this.means);
     void this.#reject(exchange, error).then((rendered) => this.#send(exchange, rendered));
   }
 

@@ -34,7 +34,13 @@ import type { AuthorityTimes } from './cluster-tls.ts';
 import type { FormatKeeper } from '../format-keeper.ts';
 import { LogAge } from '../monitoring/log-age.ts';
 import { JoinRequests } from './join-requests.ts';
-import { autopilotReadings, diskFault, raftReadings, statusReport, storageTrouble } from '../monitoring/raft-figures.ts';
+import {
+  autopilotReadings,
+  diskFault,
+  raftReadings,
+  statusReport,
+  storageTrouble,
+} from '../monitoring/raft-figures.ts';
 import type { Restore } from '../snapshots/restoring.ts';
 import { isFirstNode, refuseSecondCluster } from './first-node.ts';
 

@@ -25,7 +25,13 @@ ${[[`${name}.engine.ts`, 'the declaration'], ...files].map(([file, what]) => `- 
 /** What both kinds have. Auth methods bring a part of the command line besides. */
 function filesOfBoth({ name, kind, moduleName, className, packageName }) {
   const isAuth = kind === 'auth';
-  const folders = ['base/kernel', ...(isAuth ? ['plugins/shared/login-method'] : []), 'sdk/sdk', 'sdk/sdk-nest', 'testing'];
+  const folders = [
+    'base/kernel',
+    ...(isAuth ? ['plugins/shared/login-method'] : []),
+    'sdk/sdk',
+    'sdk/sdk-nest',
+    'testing',
+  ];
   return {
     'package.json': json({
       name: packageName,

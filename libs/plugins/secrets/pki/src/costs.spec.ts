@@ -2,10 +2,10 @@ import { jest } from '@jest/globals';
 import { der } from '@coffer/kernel';
 import { certify } from '@coffer/testing/certificates';
 import { pemOf } from '@coffer/x509';
-import { TestAuthority, csrOf } from './authority.fixture.ts';
-import { revocations } from './certificate-store.ts';
-import { writeCalendar } from './icalendar.ts';
-import { issuers } from './issuers.ts';
+import { TestAuthority, csrOf } from './issuers/authority.fixture.ts';
+import { revocations } from './inventory/certificate-store.ts';
+import { writeCalendar } from './inventory/icalendar.ts';
+import { issuers } from './issuers/issuers.ts';
 
 let authority: TestAuthority;
 beforeEach(async () => {

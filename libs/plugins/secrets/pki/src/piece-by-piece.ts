@@ -1,7 +1,7 @@
 import { sleep } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { MountContext, StorageView } from '@coffer/sdk';
-import { NameWalk } from './name-walk.ts';
+import { NameWalk } from './names/name-walk.ts';
 
 /** Requests wait behind a piece, so it reads and writes no more records than this. */
 export const RECORDS_AT_ONCE = 16;

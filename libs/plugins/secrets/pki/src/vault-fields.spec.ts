@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { readCertificate } from '@coffer/x509';
-import { EC, TestAuthority, csrOf, derOf } from './authority.fixture.ts';
+import { EC, TestAuthority, csrOf, derOf } from './issuers/authority.fixture.ts';
 import { serialText } from './pki.ts';
-import { roles } from './role.ts';
-import type { Role } from './role.ts';
+import { roles } from './issuing/role.ts';
+import type { Role } from './issuing/role.ts';
 
 let authority: TestAuthority;
 beforeEach(async () => {

@@ -1,9 +1,9 @@
 import { isIP } from 'node:net';
 import { badRequest, definePath, field, isOpenAddress, openedOf, parseCidr, refuseUnopened } from '@coffer/sdk';
 import type { ReadableView, Response, StorageView } from '@coffer/sdk';
-import { lookUpIssuer } from '../issuers.ts';
+import { lookUpIssuer } from '../issuers/issuers.ts';
 import type { Pki } from '../pki.ts';
-import { clusterConfig } from '../urls.ts';
+import { clusterConfig } from '../issuers/urls.ts';
 import {
   EAB_POLICIES,
   acmeConfig,

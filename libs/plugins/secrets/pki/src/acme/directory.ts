@@ -1,12 +1,12 @@
 import { withoutEndSlashes } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { ReadableView } from '@coffer/sdk';
-import { lookUpIssuer } from '../issuers.ts';
-import type { FoundIssuer } from '../issuers.ts';
+import { lookUpIssuer } from '../issuers/issuers.ts';
+import type { FoundIssuer } from '../issuers/issuers.ts';
 import type { Pki } from '../pki.ts';
-import { ANY_ROLE, roles } from '../role.ts';
-import type { Role } from '../role.ts';
-import { clusterConfig } from '../urls.ts';
+import { ANY_ROLE, roles } from '../issuing/role.ts';
+import type { Role } from '../issuing/role.ts';
+import { clusterConfig } from '../issuers/urls.ts';
 import { acmeConfigOf, allowsAll, defaultRoleName } from './acme-config.ts';
 import type { AcmeConfig } from './acme-config.ts';
 import { AcmeProblem } from './problem.ts';

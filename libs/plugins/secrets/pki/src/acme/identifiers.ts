@@ -1,6 +1,6 @@
 import { SocketAddress, isIP } from 'node:net';
 import { domainToASCII } from 'node:url';
-import { isHostName } from '../name-forms.ts';
+import { isHostName } from '../names/name-forms.ts';
 import { AcmeProblem, malformed } from './problem.ts';
 import { isObject } from './signed-message.ts';
 

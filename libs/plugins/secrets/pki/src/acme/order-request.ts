@@ -5,7 +5,7 @@ import type { AccountKey } from './account-key.ts';
 import { addressIdentifier, keyOf } from './identifiers.ts';
 import type { Identifier } from './identifiers.ts';
 import { AcmeProblem, malformed } from './problem.ts';
-import { WEAK_KEY, hasWeakKey } from '../read-csr.ts';
+import { WEAK_KEY, hasWeakKey } from '../issuing/read-csr.ts';
 
 const BASIC_CONSTRAINTS = '2.5.29.19';
 const BOOLEAN = 0x01;

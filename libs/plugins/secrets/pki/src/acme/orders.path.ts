@@ -1,8 +1,8 @@
 import { RequestError, defineTask, field } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
-import { certificates } from '../certificate-store.ts';
+import { certificates } from '../inventory/certificate-store.ts';
 import type { Pki } from '../pki.ts';
-import { subjectFor } from '../subject.ts';
+import { subjectFor } from '../names/subject.ts';
 import { signedPaths } from './acme-paths.ts';
 import type { Directory } from './directory.ts';
 import { checkCertifies } from './directory.ts';

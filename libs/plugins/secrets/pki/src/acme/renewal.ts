@@ -1,9 +1,9 @@
 import type { ReadableView } from '@coffer/sdk';
 import { readCertificate } from '@coffer/x509';
 import type { Certificate } from '@coffer/x509';
-import { certificates } from '../certificate-store.ts';
-import type { StoredCertificate } from '../certificate-store.ts';
-import { issuers } from '../issuers.ts';
+import { certificates } from '../inventory/certificate-store.ts';
+import type { StoredCertificate } from '../inventory/certificate-store.ts';
+import { issuers } from '../issuers/issuers.ts';
 import { serialKeyOfDer } from '../pki.ts';
 
 export interface NamedCertificate {

@@ -1,8 +1,8 @@
 import { X509Error, addressText, derElements, isSameKey, readCertificate } from '@coffer/x509';
 import type { Certificate } from '@coffer/x509';
-import { certificates } from '../certificate-store.ts';
+import { certificates } from '../inventory/certificate-store.ts';
 import { serialKeyOfDer } from '../pki.ts';
-import { expiredText, revoke } from '../revoke.ts';
+import { expiredText, revoke } from '../revocation/revoke.ts';
 import { signedPaths } from './acme-paths.ts';
 import { byAccount } from './exchange.ts';
 import type { AccountExchange } from './exchange.ts';

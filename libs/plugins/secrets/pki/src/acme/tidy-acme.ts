@@ -1,5 +1,5 @@
 import type { StorageView } from '@coffer/sdk';
-import type { NameWalk } from '../name-walk.ts';
+import type { NameWalk } from '../names/name-walk.ts';
 import { accounts, forgetAccount } from './accounts.ts';
 import { bindings } from './bindings.ts';
 import { forgetOrder, orders } from './orders.ts';

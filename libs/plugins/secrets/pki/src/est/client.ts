@@ -1,11 +1,11 @@
 import { RequestError, badRequest, basicPair } from '@coffer/sdk';
 import type { DelegatedLogin, RawResponse, ReadableView, Request, RequestContext } from '@coffer/sdk';
 import { X509Error, readCertificate } from '@coffer/x509';
-import { certificates } from '../certificate-store.ts';
-import type { StoredCertificate } from '../certificate-store.ts';
-import { oneChainOf, signerIn } from '../issuer-chain.ts';
-import { lookUpIssuer } from '../issuers.ts';
-import type { FoundIssuer } from '../issuers.ts';
+import { certificates } from '../inventory/certificate-store.ts';
+import type { StoredCertificate } from '../inventory/certificate-store.ts';
+import { oneChainOf, signerIn } from '../issuers/issuer-chain.ts';
+import { lookUpIssuer } from '../issuers/issuers.ts';
+import type { FoundIssuer } from '../issuers/issuers.ts';
 import { serialTextOf, toSerialKey } from '../pki.ts';
 import type { Authenticators } from './est-config.ts';
 

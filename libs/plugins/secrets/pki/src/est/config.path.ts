@@ -2,7 +2,7 @@ import { badRequest, definePath, field } from '@coffer/sdk';
 import type { ReadableView, Response } from '@coffer/sdk';
 import { isObject } from '../acme/signed-message.ts';
 import type { Pki } from '../pki.ts';
-import { roles } from '../role.ts';
+import { roles } from '../issuing/role.ts';
 import { VERBATIM, estConfig, estConfigOf, roleIn } from './est-config.ts';
 import type { Authenticators, EstConfig } from './est-config.ts';
 

@@ -1,8 +1,8 @@
 import { badRequest } from '@coffer/sdk';
 import { readCertificate } from '@coffer/x509';
 import type { Certificate } from '@coffer/x509';
-import { NEVER_REQUESTED } from '../requested-extensions.ts';
-import { writtenNames } from '../written-names.ts';
+import { NEVER_REQUESTED } from '../issuing/requested-extensions.ts';
+import { writtenNames } from '../names/written-names.ts';
 
 /** Alternative names, usages of the key, and extended ones: each has a rule of its own. */
 const JUDGED = ['2.5.29.17', '2.5.29.15', '2.5.29.37'];

@@ -1,0 +1,42 @@
+import { badRequest, definePath, field, listResponse, pageFields } from '@coffer/sdk';
+import type { Response } from '@coffer/sdk';
+import { metadata } from './metadata.ts';
+import { fromSerialKey, serialKey, serialPageOf } from '../pki.ts';
+import type { Pki } from '../pki.ts';
+
+const listPath = definePath('cert-metadata', {
+  fields: pageFields,
+  help: { synopsis: 'Lists the numbers of certificates that have metadata.' },
+  list: {
+    summary: 'The numbers',
+    handler: async (_: Pki, page, { view }) =>
+      listResponse((await metadata.list(view, '', serialPageOf(page))).map(fromSerialKey)),
+  },
+});
+
+const onePath = definePath('cert-metadata/:serial', {
+  fields: { serial: field.name('Number of the certificate.') },
+  help: {
+    synopsis: 'Shows what was noted when a certificate was asked for. Unlike the certificate, it takes a token.',
+  },
+  read: {
+    summary: 'The metadata of a certificate',
+    handler: async (_: Pki, { serial }, { view }): Promise<Response | undefined> => {
+      const key = serialKey(serial);
+      if (key === undefined) throw badRequest('serial: expected a number such as 39:dd:2e');
+      const found = await metadata.get(view, key);
+      if (!found) return undefined;
+      return {
+        data: {
+          cert_metadata: found.note,
+          expiration: new Date(found.notAfterMs).toISOString().replace(/\.\d+/, ''),
+          issuer_id: found.issuerId,
+          role: found.role,
+          serial_number: fromSerialKey(key),
+        },
+      };
+    },
+  },
+});
+
+export const metadataPaths = [listPath, onePath];

@@ -1,0 +1,155 @@
+import { badRequest, definePath, field, listResponse } from '@coffer/sdk';
+import type { Response } from '@coffer/sdk';
+import { extensions } from '@coffer/x509';
+import { allIssuers } from './issuers.ts';
+import {
+  checkKeyName,
+  checkedBits,
+  defaultKey,
+  findKey,
+  keepKey,
+  idsByPublicKey,
+  keys,
+  makeKey,
+  managedKeyFields,
+  readKey,
+} from './keys.ts';
+import { serialText } from '../pki.ts';
+import type { Pki } from '../pki.ts';
+import { roleFields } from '../issuing/role.ts';
+import { secretPem } from '../issuing/secret-form.ts';
+import { readBundle } from './read-bundle.ts';
+import { importKey } from './import-key.ts';
+
+const keysPath = definePath('keys', {
+  fields: {},
+  help: { synopsis: 'Lists the keys.' },
+  list: {
+    summary: 'The keys',
+    handler: async (_: Pki, _fields, { view }) => {
+      const ids = await keys.list(view);
+      const { id: defaultId } = (await defaultKey.get(view)) ?? {};
+      const info = await Promise.all(
+        ids.map(async (id) => [id, { key_name: (await keys.get(view, id))?.name ?? '', is_default: id === defaultId }]),
+      );
+      return listResponse(ids, Object.fromEntries(info));
+    },
+  },
+});
+
+const generatePath = definePath('keys/generate/:exported', {
+  fields: {
+    exported: field.name('internal: the key stays here. exported: it is shown once.'),
+    key_name: field.string('Name of the key.', { default: '' }),
+    key_type: field.string('rsa, ec, ed25519 or ml-dsa.', { default: 'rsa' }),
+    key_bits: field.int('Bits of the key; 0 for the usual ones.', { default: 0 }),
+    parameter_set: roleFields.parameter_set,
+    ...managedKeyFields,
+  },
+  help: { synopsis: 'Makes a key that issuers can have.' },
+  update: {
+    summary: 'A new key',
+    handler: async (pki: Pki, sent, { view, offLoop }): Promise<Response> => {
+      if (sent.exported !== 'internal' && sent.exported !== 'exported')
+        throw badRequest('the "exported" path parameter must be "internal" or "exported"');
+      await checkKeyName(view, sent.key_name);
+      try {
+        checkedBits(sent);
+      } catch (error) {
+        throw badRequest(`Validation for key_type, key_bits failed: ${(error as Error).message}`);
+      }
+      const key = await makeKey(offLoop, sent, sent.key_name);
+      const id = await keepKey(pki, view, key);
+      const secret = sent.exported === 'exported' ? { private_key: secretPem(key, '') } : {};
+      return { data: { key_id: id, key_name: key.name, key_type: key.type, ...secret } };
+    },
+  },
+});
+
+const importPath = definePath('keys/import', {
+  fields: {
+    pem_bundle: field.string('A private key, as PEM.', { secret: true }),
+    key_name: field.string('Name of the key.', { default: '' }),
+  },
+  help: { synopsis: 'Takes a key that was made elsewhere.' },
+  update: {
+    summary: 'Import a key',
+    handler: async (pki: Pki, sent, context): Promise<Response> => {
+      const { view, warn } = context;
+      const { pem_bundle: pem = '', key_name: name } = sent;
+      if (readBundle('pem_bundle', pem).keys.length > 1)
+        throw badRequest('only a single key can be present within the pem_bundle for importing');
+      await checkKeyName(view, name);
+      const key = readKey(pem, name);
+      const known = (await idsByPublicKey(view)).get(key.publicKey);
+      if (known === undefined)
+        return { data: { key_id: await importKey(pki, key, context), key_name: name, key_type: key.type } };
+      warn('The key was here already and keeps its name: write key/… to change it.');
+      const { key: kept } = await findKey(view, known);
+      return { data: { key_id: known, key_name: kept.name, key_type: kept.type } };
+    },
+  },
+});
+
+const keyPath = definePath('key/:key_ref', {
+  fields: {
+    key_ref: field.name('The key: an id, a name, or "default".'),
+    key_name: field.string('Another name.', { default: '' }),
+  },
+  help: { synopsis: 'Shows, renames and removes a key.' },
+  read: {
+    summary: 'A key, without its secret',
+    handler: async (_: Pki, { key_ref: reference }, { view }): Promise<Response> => {
+      const { id, key } = await findKey(view, reference);
+      const keyId = serialText(extensions.keyIdOf(Buffer.from(key.publicKey, 'base64')));
+      return { data: { key_id: id, key_name: key.name, key_type: key.type, subject_key_id: keyId } };
+    },
+  },
+  update: {
+    summary: 'Rename a key',
+    handler: async (_: Pki, { key_ref: reference, key_name: name }, { view }): Promise<Response> => {
+      const { id, key } = await findKey(view, reference);
+      await checkKeyName(view, name, id);
+      keys.put(view, id, { ...key, name });
+      return { data: { key_id: id, key_name: name, key_type: key.type } };
+    },
+  },
+  delete: {
+    summary: 'Remove a key that no issuer has',
+    handler: async (_: Pki, { key_ref: reference }, { view }): Promise<Response | undefined> => {
+      const found = await findKey(view, reference).catch(() => undefined);
+      if (!found) return undefined;
+      const user = (await allIssuers(view)).find(({ issuer }) => issuer.keyId === found.id);
+      if (user) throw badRequest(`Failed to Delete Key.  Key in Use by Issuer: ${user.id}`);
+      keys.delete(view, found.id);
+      if ((await defaultKey.get(view))?.id !== found.id) return undefined;
+      defaultKey.put(view, { id: '' });
+      return { warnings: [`Deleted key ${found.id}, which was the default: there is none now.`] };
+    },
+  },
+});
+
+const configPath = definePath('config/keys', {
+  fields: { default: field.string('The key that is used where none is named.') },
+  help: { synopsis: 'Says which key is the default.' },
+  read: {
+    summary: 'The default',
+    handler: async (_: Pki, _fields, { view }): Promise<Response> => ({
+      data: { default: (await defaultKey.get(view))?.id ?? '' },
+    }),
+  },
+  update: {
+    summary: 'Choose the default',
+    handler: async (_: Pki, { default: reference = '' }, { view }): Promise<Response> => {
+      if (reference === '' || reference === 'default')
+        throw badRequest("Invalid key specification; must be non-empty and can't be 'default'.");
+      const found = await findKey(view, reference).catch((error: unknown) => {
+        throw badRequest(`Error resolving issuer reference: ${(error as Error).message}`);
+      });
+      defaultKey.put(view, { id: found.id });
+      return { data: { default: found.id } };
+    },
+  },
+});
+
+export const keyPaths = [keysPath, generatePath, importPath, keyPath, configPath];

@@ -1,0 +1,251 @@
+import { badRequest, definePath, field } from '@coffer/sdk';
+import type { Response } from '@coffer/sdk';
+import { extensions } from '@coffer/x509';
+import type { Certificate, CertificateRequest } from '@coffer/x509';
+import {
+  NO_URLS_WARNING,
+  authorityExtensions,
+  authorityFields,
+  authorityNames,
+  keyFields,
+  keyFor,
+  usageFields,
+} from './authority-fields.ts';
+import { issueCertificate } from '../issuing/build-certificate.ts';
+import { keepCertificate } from '../inventory/certificate-store.ts';
+import { rebuildLists } from '../revocation/crl.ts';
+import { checkFormat, formatted } from '../issuing/formats.ts';
+import { chainOf } from './issuer-chain.ts';
+import {
+  checkIssuerName,
+  issuers,
+  issuersConfig,
+  keepIssuer,
+  keyIdOf,
+  lookUpIssuer,
+  signerOf,
+  signingIssuer,
+} from './issuers.ts';
+import { defaultKey, keys } from './keys.ts';
+import { algorithmName } from '../revocation/list-algorithm.ts';
+import { toSerialKey } from '../pki.ts';
+import type { Pki } from '../pki.ts';
+import { readCsr } from '../issuing/read-csr.ts';
+import type { SentSubject } from '../names/subject.ts';
+import { hasUrls, urlExtensions, urlsFor, urlsForRoot, urlsOfMount } from './urls.ts';
+import { validityFor, withinIssuer } from '../issuing/validity.ts';
+import { removeIssuer } from './authority.ts';
+import { checkReadable, withRequested } from '../issuing/requested-extensions.ts';
+
+const TIME_RULES = {
+  ttl: 0,
+  max_ttl: 0,
+  not_before: '',
+  not_after: '',
+  not_before_bound: 'permit',
+  not_after_bound: 'permit',
+};
+
+/** A certificate alone, in the form that the caller wants for all. */
+const alone = ({ format }: { readonly format: string }, certificate: string): unknown =>
+  formatted({ format: format === 'der' ? 'der' : 'pem' }, certificate, undefined, []).certificate;
+
+const generateAt = (pattern: 'root/generate/:exported' | 'issuers/generate/root/:exported' | 'root/rotate/:exported') =>
+  definePath(pattern, {
+    fields: {
+      ...authorityFields,
+      ...usageFields,
+      ...keyFields,
+      issuer_name: field.string('Name of the new issuer.', { default: '' }),
+    },
+    help: { synopsis: 'Makes an authority that nobody signs but itself.' },
+    update: {
+      summary: 'A new root',
+      handler: async (pki: Pki, sent, context): Promise<Response> => {
+        const { view, nowMs, offLoop, warn } = context;
+        checkFormat(sent);
+        // a root that follows another is called so, if nobody says more, and it is the only one
+        const isNext = pattern === 'root/rotate/:exported' && !sent.issuer_name && !(await lookUpIssuer(view, 'next'));
+        const name = isNext ? 'next' : sent.issuer_name;
+        await checkIssuerName(view, name);
+        const validity = validityFor(
+          pki,
+          { ...TIME_RULES, not_before_duration: sent.not_before_duration },
+          sent,
+          nowMs,
+          warn,
+        );
+        const { id: keyId, key } = await keyFor(pki, sent, context);
+        const { subject, names } = authorityNames(sent);
+        const urls = await urlsForRoot(view, warn);
+        if (!hasUrls(await urlsOfMount(view))) warn(NO_URLS_WARNING);
+        warnOfRoot(sent, warn);
+        const publicKey = Buffer.from(key.publicKey, 'base64');
+        const signer = signerOf(key, sent.signature_bits, sent.use_pss);
+        const { certificate, serial } = await issueCertificate(
+          pki.mount,
+          signer,
+          {
+            issuer: subject,
+            subject,
+            publicKey,
+            issuerKeyId: extensions.keyIdOf(publicKey),
+            validity,
+            extensions: [...authorityExtensions(sent, warn), ...names, ...urlExtensions(urls)],
+          },
+          offLoop,
+        );
+        const signatureAlgorithm = algorithmName(signer);
+        const id = await keepIssuer(pki, view, { name, certificate, keyId, signatureAlgorithm });
+        const { notAfterMs } = validity;
+        keepCertificate(view, toSerialKey(serial), { certificate, issuerId: id, notAfterMs, revokedMs: 0 });
+        await rebuildLists(pki, view, offLoop, nowMs, id);
+        const shown = formatted(sent, certificate, sent.exported === 'exported' ? key : undefined, []);
+        return {
+          data: {
+            ...shown,
+            issuing_ca: alone(sent, certificate),
+            serial_number: serial,
+            expiration: Math.floor(notAfterMs / 1000),
+            issuer_id: id,
+            issuer_name: name,
+            key_id: keyId,
+            key_name: key.name,
+          },
+        };
+      },
+    },
+  });
+
+function warnOfLastAuthority(sent: { readonly max_path_length: number }, warn: (text: string) => void): void {
+  if (sent.max_path_length === 0)
+    warn('The maximum path length is zero: the new authority cannot sign certificates of further authorities.');
+}
+
+function warnOfRoot(
+  sent: { readonly common_name?: string | undefined; readonly max_path_length: number },
+  warn: (text: string) => void,
+): void {
+  if (!sent.common_name) warn('common_name is empty: the authority has no name that people know');
+  warnOfLastAuthority(sent, warn);
+}
+
+/** @throws RequestError */
+function keyIdIn(text: string): Uint8Array {
+  const hex = text.replace(/[:\s.-]/g, '');
+  if (!/^([0-9a-f]{2}){1,64}$/i.test(hex)) throw badRequest('skid: expected up to 64 bytes in hex');
+  return Buffer.from(hex, 'hex');
+}
+
+/** One less than the signer has, unless the caller says. @throws RequestError where no client would take it */
+function pathLengthBelow({ pathLength }: Certificate, wanted: number): number {
+  if (pathLength === 0)
+    throw badRequest('signing certificate has a max path length of zero, and cannot issue further CA certificates');
+  return wanted < 0 && pathLength !== undefined ? pathLength - 1 : wanted;
+}
+
+/** The CSR fills in the common name and the subject's serial number. */
+const withSubjectOf = <T extends SentSubject>({ subject }: CertificateRequest, sent: T): T => ({
+  ...sent,
+  common_name: sent.common_name || subject.commonName,
+  serial_number: sent.serial_number || subject.serialNumber,
+});
+
+/** Signs the certificate of an authority below the issuer. */
+const signIntermediateAt = (pattern: 'root/sign-intermediate' | 'issuer/:issuer_ref/sign-intermediate') =>
+  definePath(pattern, {
+    fields: {
+      ...authorityFields,
+      ...usageFields,
+      skid: field.string('Id of its key, in hex; made of the key if left out.', { default: '' }),
+      issuer_name: field.string('Ignored.', { noEffect: 'name the issuer in the mount that imports the certificate' }),
+      csr: field.string('The request of the other authority, as PEM.'),
+      enforce_leaf_not_after_behavior: field.bool(
+        "The issuer's leaf_not_after_behavior counts here, too; otherwise the other authority may outlive it.",
+        { default: false },
+      ),
+      use_csr_values: field.bool('Subject, names and other extensions are those of the request.', { default: false }),
+      issuer_ref: field.string('The issuer: an id, a name, or "default".', { default: 'default' }),
+    },
+    help: { synopsis: 'Signs the certificate of another authority.' },
+    update: {
+      summary: 'A certificate for an authority',
+      handler: async (pki: Pki, sent, context): Promise<Response> => {
+        const { view, nowMs, offLoop, warn } = context;
+        checkFormat(sent);
+        const csr = readCsr(sent.csr);
+        const issuer = await signingIssuer(view, sent.issuer_ref);
+        const rules = { ...TIME_RULES, not_before_duration: sent.not_before_duration };
+        const wanted = validityFor(pki, rules, sent, nowMs, warn);
+        const isBound =
+          sent.enforce_leaf_not_after_behavior || issuer.issuer.leafNotAfterBehavior === 'always_enforce_err';
+        const validity = isBound ? withinIssuer(wanted, issuer, nowMs) : wanted;
+        if (validity.notAfterMs > issuer.certificate.notAfterMs)
+          warn('The new authority outlives the one that signs it: its certificates are not trusted for longer.');
+        const terms = { ...sent, max_path_length: pathLengthBelow(issuer.certificate, sent.max_path_length) };
+        warnOfLastAuthority(terms, warn);
+        const signers = await chainOf(view, issuer);
+        const { subject, names } = authorityNames(withSubjectOf(csr, sent), signers);
+        const own = authorityExtensions(terms, warn);
+        const urls = await urlsFor(view, issuer);
+        if (!hasUrls(urls)) warn(NO_URLS_WARNING);
+        const { certificate, serial } = await issueCertificate(
+          pki.mount,
+          signerOf(issuer.key, sent.signature_bits, sent.use_pss),
+          {
+            issuer: Buffer.from(issuer.certificate.subjectName, 'hex'),
+            subject: sent.use_csr_values ? csr.subjectDer : subject,
+            publicKey: csr.publicKeyDer,
+            issuerKeyId: keyIdOf(issuer.certificate, issuer.key),
+            ...(sent.skid ? { ownKeyId: keyIdIn(sent.skid) } : {}),
+            validity,
+            extensions: [
+              ...(sent.use_csr_values ? withRequested(own, csr, 'signer') : [...own, ...names]),
+              ...urlExtensions(urls),
+            ],
+          },
+          offLoop,
+        );
+        if (sent.use_csr_values) checkReadable(certificate);
+        const { notAfterMs } = validity;
+        keepCertificate(view, toSerialKey(serial), { certificate, issuerId: issuer.id, notAfterMs, revokedMs: 0 });
+        const shown = formatted(sent, certificate, undefined, signers);
+        const chain = (shown.ca_chain as readonly string[] | undefined) ?? [];
+        return {
+          data: {
+            ...shown,
+            ca_chain: [alone(sent, certificate), ...chain],
+            serial_number: serial,
+            expiration: Math.floor(notAfterMs / 1000),
+          },
+        };
+      },
+    },
+  });
+
+const rootPath = definePath('root', {
+  fields: {},
+  help: { synopsis: 'Removes all authorities of the mount, and their keys.' },
+  sudo: true,
+  delete: {
+    summary: 'Remove all issuers and keys',
+    handler: async (_: Pki, _fields, { view }): Promise<Response> => {
+      for (const id of await issuers.list(view)) await removeIssuer(view, id);
+      for (const id of await keys.list(view)) keys.delete(view, id);
+      issuersConfig.put(view, { defaultId: '', followsLatest: false });
+      defaultKey.put(view, { id: '' });
+      return {
+        warnings: ['Deleted all issuers and keys; certificates that they signed can no longer be revoked here.'],
+      };
+    },
+  },
+});
+
+export const rootPaths = [
+  generateAt('root/generate/:exported'),
+  generateAt('issuers/generate/root/:exported'),
+  generateAt('root/rotate/:exported'),
+  signIntermediateAt('root/sign-intermediate'),
+  signIntermediateAt('issuer/:issuer_ref/sign-intermediate'),
+  rootPath,
+];

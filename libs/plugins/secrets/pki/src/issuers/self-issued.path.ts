@@ -1,0 +1,70 @@
+import { badRequest, definePath, field, refuseDearKey } from '@coffer/sdk';
+import type { Response } from '@coffer/sdk';
+import { extensions, pemBlocks, pemOf, writeCertificate } from '@coffer/x509';
+import type { Certificate } from '@coffer/x509';
+import { issuerPem, keyIdOf, readSentCertificate, signerOf, signingIssuer } from './issuers.ts';
+import { kindOf } from './keys.ts';
+import { serialBytes, serialTextOf } from '../pki.ts';
+import type { Pki } from '../pki.ts';
+import { urlExtensions, urlsFor } from './urls.ts';
+import { OF_SIGNER } from '../issuing/requested-extensions.ts';
+
+/** The certificate of another root. @throws RequestError */
+function rootIn(pem: string): Certificate {
+  const [der, ...others] = pemBlocks(pem, 'CERTIFICATE');
+  if (!der) throw badRequest('certificate could not be PEM-decoded');
+  if (others.length > 0) throw badRequest('certificate: expected one alone');
+  const certificate = readSentCertificate(der);
+  if (!certificate.isCa) throw badRequest('given certificate is not a CA certificate');
+  if (certificate.issuerName !== certificate.subjectName) throw badRequest('given certificate is not self-issued');
+  refuseDearKey('certificate', certificate.publicKey);
+  return certificate;
+}
+
+/** A root that follows another is signed by that one, too: clients that know the older one alone trust it by this. */
+const signSelfIssuedAt = (pattern: 'root/sign-self-issued' | 'issuer/:issuer_ref/sign-self-issued') =>
+  definePath(pattern, {
+    fields: {
+      certificate: field.string('Certificate of a root, as PEM.', { default: '' }),
+      issuer_ref: field.string('The issuer that signs: an id, a name, or "default".', { default: 'default' }),
+      require_matching_certificate_algorithms: field.bool('Both keys must be of one kind.', { default: false }),
+    },
+    help: { synopsis: 'Signs the certificate of another root as it is: whoever trusts the issuer trusts that one.' },
+    ...(pattern === 'root/sign-self-issued' ? { sudo: true } : {}),
+    update: {
+      summary: 'Sign the certificate of a root',
+      handler: async (_: Pki, sent, { view, offLoop }): Promise<Response> => {
+        const root = rootIn(sent.certificate);
+        const issuer = await signingIssuer(view, sent.issuer_ref);
+        const { type } = kindOf(root.publicKey);
+        if (sent.require_matching_certificate_algorithms && type !== issuer.key.type)
+          throw badRequest(`certificate: its key is ${type}, that of the issuer ${issuer.key.type}`);
+        const own = [...root.extensions].filter(([oid]) => !OF_SIGNER.includes(oid));
+        const signer = signerOf(issuer.key);
+        const signed = await writeCertificate(
+          {
+            serialNumber: serialBytes(serialTextOf(root)),
+            issuer: Buffer.from(issuer.certificate.subjectName, 'hex'),
+            subject: Buffer.from(root.subjectName, 'hex'),
+            notBeforeMs: root.notBeforeMs,
+            notAfterMs: root.notAfterMs,
+            publicKey: root.publicKey.export({ format: 'der', type: 'spki' }),
+            extensions: [
+              ...own.map(([oid, { critical, value }]) => extensions.extension(oid, critical, value)),
+              extensions.authorityKeyId(keyIdOf(issuer.certificate, issuer.key)),
+              ...urlExtensions(await urlsFor(view, issuer)),
+            ],
+          },
+          signer,
+          offLoop,
+        );
+        const certificate = signed.toString('base64');
+        return { data: { certificate: pemOf('CERTIFICATE', certificate), issuing_ca: issuerPem(issuer.issuer) } };
+      },
+    },
+  });
+
+export const selfIssuedPaths = [
+  signSelfIssuedAt('root/sign-self-issued'),
+  signSelfIssuedAt('issuer/:issuer_ref/sign-self-issued'),
+];

@@ -1,0 +1,270 @@
+import { badRequest, definePath, defineSecretType, field } from '@coffer/sdk';
+import type { Field, RequestContext, Response } from '@coffer/sdk';
+import type { CertificateRequest } from '@coffer/x509';
+import { certificates } from '../inventory/certificate-store.ts';
+import { signAndKeep, wantedFor, wantedVerbatim } from './certify.ts';
+import type { Wanted } from './certify.ts';
+import { checkFormat, formatFields, formatted } from './formats.ts';
+import type { Form } from './formats.ts';
+import { chainOf } from '../issuers/issuer-chain.ts';
+import { keyIdOf, signingIssuer } from '../issuers/issuers.ts';
+import { makeKey } from '../issuers/keys.ts';
+import type { Key } from '../issuers/keys.ts';
+import { checkedNote, metadata, metadataField } from '../inventory/metadata.ts';
+import { otherName } from '../names/other-name.ts';
+import { serialText, toSerialKey } from '../pki.ts';
+import type { Pki } from '../pki.ts';
+import { checkCsrKey, readCsr } from './read-csr.ts';
+import { requestedConstraints } from './requested-extensions.ts';
+import { revoke } from '../revocation/revoke.ts';
+import { ANY_ROLE, checkUsageIds, roleFields, roles } from './role.ts';
+import type { Role } from './role.ts';
+import { subjectFor } from '../names/subject.ts';
+import type { SentSubject } from '../names/subject.ts';
+import { validityFor, withinIssuer } from './validity.ts';
+import type { TimeWish } from './validity.ts';
+import { withoutEffect } from './without-effect.ts';
+
+/** Each name is compared with all patterns of the role. A certificate of 64 KiB holds hardly more. */
+const NAMES = { itemsMax: 2000 };
+
+/** Leases have whole seconds, and end up to so much before their certificates. */
+const ENDING_MS = 2000;
+
+/** A lease ends a certificate before its time. */
+export const certificateSecret = defineSecretType('certificate', {
+  revoke: async (pki: Pki, { serial }: { readonly serial: string }, { view, offLoop, nowMs }) => {
+    const stored = await certificates.get(view, toSerialKey(serial));
+    // The lease ends when the certificate does: nobody takes it any more, and tidying may have removed it.
+    if (!stored || stored.notAfterMs <= nowMs + ENDING_MS) return;
+    await revoke(pki, view, offLoop, serial, nowMs);
+  },
+});
+
+export const subjectFields = {
+  common_name: field.string('The name.'),
+  alt_names: field.commaStrings('Further names, and mail addresses.', NAMES),
+  ip_sans: field.commaStrings('Addresses.'),
+  uri_sans: field.commaStrings('URIs.', NAMES),
+  other_sans: field.commaStrings('Names of other kinds, as OID;UTF8:text.', NAMES),
+  serial_number: field.string('Serial number of the subject, not of the certificate.'),
+  user_ids: field.commaStrings('User ids of the subject.', NAMES),
+  exclude_cn_from_sans: field.bool('The common name stands in the subject alone.'),
+};
+
+export const timeFields = {
+  ttl: field.duration('How long it lives.'),
+  not_after: field.string('When it ends, in place of ttl.'),
+  not_before: field.string('When it begins.'),
+};
+
+type Sent = TimeWish & Form & { readonly role?: string; readonly cert_metadata?: string | undefined };
+
+/** Signs, keeps and answers a certificate. @param key made here, for the caller */
+async function answerCertificate(
+  pki: Pki,
+  wanted: Wanted,
+  sent: Sent,
+  context: RequestContext,
+  key?: Key,
+): Promise<Response> {
+  const { view, nowMs } = context;
+  const { role, issuer } = wanted;
+  const validity = withinIssuer(
+    validityFor(pki, role, sent, nowMs, (text) => context.warn(text)),
+    issuer,
+    nowMs,
+  );
+  // Vault issues it, and so callers may rely on that.
+  if (wanted.isNameless)
+    context.warn('this certificate names nobody, and strict clients refuse it: send common_name or another name');
+  const note = sent.cert_metadata && checkedNote(role, sent.cert_metadata);
+  const { certificate, serial } = await signAndKeep(pki, wanted, validity, context);
+  if (note) {
+    const { notAfterMs } = validity;
+    metadata.put(view, toSerialKey(serial), { note, issuerId: issuer.id, role: sent.role ?? '', notAfterMs });
+  }
+  const ttlSeconds = Math.max(1, Math.floor((validity.notAfterMs - nowMs) / 1000));
+  return {
+    data: {
+      ...formatted(sent, certificate, key, await chainOf(view, issuer)),
+      serial_number: serial,
+      authority_key_id: serialText(keyIdOf(issuer.certificate, issuer.key)),
+      expiration: Math.floor(validity.notAfterMs / 1000),
+      not_before: Math.floor(validity.notBeforeMs / 1000),
+    },
+    ...(role.generate_lease ? { secret: certificateSecret.grant({ serial }, { ttlSeconds }) } : {}),
+  };
+}
+
+/** @throws RequestError */
+async function roleNamed(view: RequestContext['view'], name: string): Promise<Role> {
+  const role = await roles.get(view, name);
+  if (!role) throw badRequest(`unknown role: ${name}`);
+  return role;
+}
+
+async function certify(
+  pki: Pki,
+  role: Role,
+  reference: string,
+  sent: Parameters<typeof subjectFor>[1] & Sent,
+  given: { readonly csr: CertificateRequest } | { readonly key: Key },
+  context: RequestContext,
+): Promise<Response> {
+  const issuer = await signingIssuer(context.view, reference);
+  const csr = 'csr' in given ? given.csr : undefined;
+  const subject = await subjectFor(role, sent, csr, context);
+  const publicKey = 'csr' in given ? given.csr.publicKeyDer : Buffer.from(given.key.publicKey, 'base64');
+  const wanted = wantedFor(role, issuer, subject, publicKey);
+  return answerCertificate(pki, wanted, sent, context, 'key' in given ? given.key : undefined);
+}
+
+const answerFields = { ...formatFields, ...metadataField };
+const csrField = { csr: field.string('The request to sign, as PEM.') };
+const refField = { issuer_ref: field.name('The issuer: an id, a name, or "default".') };
+const roleName = { role: field.name('Name of the role.', { word: true }) };
+
+/** The same paths by the issuer of the role, and by one that the caller names. */
+type Place = '' | 'issuer/:issuer_ref/';
+
+const bodyRefField = {
+  issuer_ref: field.string('The issuer, where no role selects one: an id, a name, or "default".', {
+    default: 'default',
+  }),
+};
+
+const refOf = (place: Place): { readonly issuer_ref: Field<string> } => (place === '' ? bodyRefField : refField);
+
+/** The body never overrides a role: policies grant the choice of an issuer by the path. */
+function referenceOf(place: Place, sent: string, role: Role | undefined, { warn }: RequestContext): string {
+  if (place !== '' || !role) return sent || 'default';
+  if (!['', 'default', role.issuer_ref].includes(sent))
+    warn('issuer_ref has no effect: the role selects the issuer. To select another, use the path below issuer/<ref>/');
+  return role.issuer_ref;
+}
+
+/** Names in the request that the role takes from the CSR instead. */
+function warnOfOverridden(role: Role, sent: SentSubject, csr: CertificateRequest, { warn }: RequestContext): void {
+  if (role.use_csr_common_name && sent.common_name && !['', sent.common_name].includes(csr.subject.commonName))
+    warn('common_name has no effect: the role has use_csr_common_name, and the CSR has another common name');
+  for (const name of ['alt_names', 'ip_sans', 'uri_sans'] as const)
+    if (role.use_csr_sans && sent[name]?.length) warn(`${name} has no effect: the role has use_csr_sans`);
+}
+
+const issuePath = (place: Place) =>
+  definePath(`${place}issue/:role`, {
+    fields: {
+      ...roleName,
+      ...subjectFields,
+      ...timeFields,
+      ...answerFields,
+      ...refOf(place),
+      key_type: field.string('Type of the key, where the role allows any.', { default: '' }),
+      key_bits: field.int('Bits of the key, where the role allows any.', { default: 0 }),
+      parameter_set: roleFields.parameter_set,
+    },
+    help: { synopsis: 'Makes a key and a certificate for it.' },
+    update: {
+      summary: 'A new certificate with its key',
+      handler: async (pki: Pki, sent, context): Promise<Response> => {
+        checkFormat(sent);
+        const role = await roleNamed(context.view, sent.role);
+        const kind = role.key_type === 'any' ? sent : role;
+        if (kind.key_type === '')
+          throw badRequest(
+            'role key type "any" not allowed for issuing certificates without providing key_type and/or key_bits request parameters',
+          );
+        const key = await makeKey(context.offLoop, kind);
+        return certify(pki, role, referenceOf(place, sent.issuer_ref, role, context), sent, { key }, context);
+      },
+    },
+  });
+
+const signPath = (place: Place) =>
+  definePath(`${place}sign/:role`, {
+    fields: { ...roleName, ...csrField, ...subjectFields, ...timeFields, ...answerFields, ...refOf(place) },
+    help: { synopsis: 'Signs a request, as far as the role allows what it asks for.' },
+    update: {
+      summary: 'A certificate for a key of the caller',
+      handler: async (pki: Pki, sent, context): Promise<Response> => {
+        checkFormat(sent);
+        const role = await roleNamed(context.view, sent.role);
+        const csr = readCsr(sent.csr);
+        checkCsrKey(csr, role);
+        warnOfOverridden(role, sent, csr, context);
+        return certify(pki, role, referenceOf(place, sent.issuer_ref, role, context), sent, { csr }, context);
+      },
+    },
+  });
+
+const { key_usage, ext_key_usage, ext_key_usage_oids, signature_bits, use_pss } = roleFields;
+const usageFields = { key_usage, ext_key_usage, ext_key_usage_oids, signature_bits, use_pss };
+
+const verbatimPath = (place: Place, end: '' | '/:role') =>
+  definePath(`${place}sign-verbatim${end}`, {
+    fields: {
+      ...csrField,
+      ...withoutEffect(subjectFields, 'the subject and the SANs come from the CSR'),
+      other_sans: subjectFields.other_sans,
+      ...timeFields,
+      ...answerFields,
+      ...usageFields,
+      basic_constraints_valid_for_non_ca: field.bool(
+        'It says that it is no authority; as the role or the CSR says if not given.',
+      ),
+      ...refOf(place),
+      ...(end === '' ? {} : roleName),
+    },
+    help: { synopsis: 'Signs a request as it is, whatever names it has.' },
+    update: {
+      summary: 'A certificate with all names of the request',
+      handler: async (pki: Pki, sent, context): Promise<Response> => {
+        checkFormat(sent);
+        const name = (sent as { readonly role?: string }).role;
+        const role = name === undefined ? undefined : await roleNamed(context.view, name);
+        const csr = readCsr(sent.csr);
+        const constraints = requestedConstraints(csr);
+        if (constraints === 'ca')
+          context.warn('the basic constraints of the CSR are left out: use sign-intermediate for a CA');
+        const issuer = await signingIssuer(context.view, referenceOf(place, sent.issuer_ref, role, context));
+        const own = Object.fromEntries(
+          Object.keys(usageFields).map((each) => [each, sent[each as keyof typeof usageFields]]),
+        ) as Pick<Role, keyof typeof usageFields>;
+        checkUsageIds(own.ext_key_usage_oids);
+        const saysNoAuthority =
+          sent.basic_constraints_valid_for_non_ca ??
+          (role?.basic_constraints_valid_for_non_ca || constraints === 'leaf');
+        const rules = {
+          ...ANY_ROLE,
+          ...timesOf(role),
+          ...own,
+          basic_constraints_valid_for_non_ca: saysNoAuthority,
+        };
+        const wanted = wantedVerbatim(rules, own, issuer, csr, (sent.other_sans ?? []).map(otherName));
+        return answerCertificate(pki, wanted, sent, context);
+      },
+    },
+  });
+
+export const issuePaths = (['', 'issuer/:issuer_ref/'] as const).flatMap((place) => [
+  issuePath(place),
+  signPath(place),
+  verbatimPath(place, ''),
+  verbatimPath(place, '/:role'),
+]);
+
+/** Of a role only times count where a request is signed as it is. */
+const timesOf = (role: Role | undefined): Partial<Role> =>
+  role
+    ? {
+        ttl: role.ttl,
+        max_ttl: role.max_ttl,
+        no_store: role.no_store,
+        no_store_metadata: role.no_store_metadata,
+        generate_lease: role.generate_lease,
+        not_before_duration: role.not_before_duration,
+        not_before_bound: role.not_before_bound,
+        not_after_bound: role.not_after_bound,
+      }
+    : {};

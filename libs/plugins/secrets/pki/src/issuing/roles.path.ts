@@ -1,0 +1,74 @@
+import { badRequest, definePath, field, listPath } from '@coffer/sdk';
+import type { RequestContext, Response } from '@coffer/sdk';
+import { lookUpIssuer } from '../issuers/issuers.ts';
+import type { Pki } from '../pki.ts';
+import { policiesInJson } from './policy-identifiers.ts';
+import { ANY_ROLE, checkedRole, roleFields, roles } from './role.ts';
+import type { Role } from './role.ts';
+
+export const rolesPath = listPath('roles', roles, 'Lists the roles.', 'The roles');
+
+/** Without the fields that are not stored. */
+const settingsIn = (sent: Role): Role =>
+  Object.fromEntries(Object.entries(sent).filter(([name]) => Object.hasOwn(roleFields, name))) as Role;
+
+async function save({ view, request }: RequestContext, name: string, sent: Role): Promise<Response> {
+  const policies = policiesInJson(request.data.policy_identifiers) ?? sent.policy_identifiers;
+  const issuer = await lookUpIssuer(view, sent.issuer_ref || 'default');
+  const signsWithRsa = !issuer || issuer.certificate.publicKey.asymmetricKeyType === 'rsa';
+  const role = checkedRole({ ...sent, policy_identifiers: policies }, signsWithRsa);
+  roles.put(view, name, role);
+  const warnings = warningsOf(sent, role, issuer !== undefined);
+  return { data: { ...role }, ...(warnings.length === 0 ? {} : { warnings }) };
+}
+
+function warningsOf(sent: Role, role: Role, hasIssuer: boolean): readonly string[] {
+  const leases =
+    sent.generate_lease && sent.no_store
+      ? 'generate_lease has no effect with no_store: a certificate that is not kept cannot be revoked by its lease'
+      : 'each certificate gets a lease: many of them make restarts slow. Prefer short lives, or revoke by number';
+  return [
+    ...(sent.generate_lease ? [leases] : []),
+    ...(hasIssuer ? [] : [`issuer_ref: there is no issuer ${JSON.stringify(role.issuer_ref)} yet`]),
+  ];
+}
+
+export const rolePath = definePath('roles/:name', {
+  fields: {
+    name: field.name('Name of the role.', { word: true }),
+    ...roleFields,
+    backend: field.string('Ignored.', { deprecated: true, noEffect: 'the path names the mount' }),
+  },
+  help: { synopsis: 'Makes, shows, changes and removes roles, which say what certificates are given.' },
+  read: {
+    summary: 'A role',
+    handler: async (_: Pki, { name }, { view }): Promise<Response | undefined> => {
+      const role = await roles.get(view, name);
+      return role && { data: { ...ANY_ROLE, ...role } };
+    },
+  },
+  update: {
+    summary: 'Make a role, or replace it',
+    handler: (_: Pki, sent, context) => save(context, sent.name, settingsIn(sent)),
+  },
+  patch: {
+    summary: 'Change some settings of a role',
+    handler: async (_: Pki, { name, ...sent }, context): Promise<Response> => {
+      const { view, request } = context;
+      const before = await roles.get(view, name);
+      if (!before) throw badRequest('Unable to fetch role entry to patch');
+      // A null duration counts as not sent; null sets every other field to its zero value.
+      const isSent = (each: string): boolean =>
+        Object.hasOwn(request.data, each) &&
+        (request.data[each] !== null || roleFields[each as keyof Role].kind !== 'duration');
+      const given = Object.fromEntries(Object.entries(settingsIn(sent)).filter(([each]) => isSent(each)));
+      return save(context, name, { ...ANY_ROLE, ...before, ...given });
+    },
+  },
+  delete: {
+    summary: 'Remove a role; its certificates stay good',
+    handler: (_: Pki, { name }, { view }): undefined => {
+      roles.delete(view, name);
+    },
+  },
+});

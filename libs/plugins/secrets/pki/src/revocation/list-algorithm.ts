@@ -1,0 +1,46 @@
+import { badRequest } from '@coffer/sdk';
+import type { Signer } from '@coffer/x509';
+import { signerOf } from '../issuers/issuers.ts';
+import type { Issuer } from '../issuers/issuers.ts';
+import type { Key } from '../issuers/keys.ts';
+
+const BY_RSA = /^SHA(256|384|512)WithRSA(PSS)?$/i;
+
+/** As Go calls them. */
+export function algorithmName({ type, hashBits }: Signer): string {
+  if (type === 'rsa') return `SHA${String(hashBits)}WithRSA`;
+  if (type === 'ec') return `ECDSAWithSHA${String(hashBits)}`;
+  return type === 'ed25519' ? 'Ed25519' : type.toUpperCase();
+}
+
+/** How an issuer signs lists. Only RSA leaves a choice: a curve has the hash of its size. */
+export function listSigner(issuer: Issuer, key: Key): Signer {
+  const [, hashBits = 0, pss] = BY_RSA.exec(issuer.signatureAlgorithm) ?? [];
+  return signerOf(key, Number(hashBits), pss !== undefined);
+}
+
+const BY_KEY_TYPE: Readonly<Record<string, { readonly names: RegExp; readonly example: string }>> = {
+  rsa: { names: BY_RSA, example: 'SHA256WithRSA or SHA512WithRSAPSS' },
+  ec: { names: /^ECDSAWithSHA(256|384|512)$/i, example: 'ECDSAWithSHA256' },
+  ed25519: { names: /^(Pure)?Ed25519$/i, example: 'Ed25519' },
+};
+
+const inUsualCase = (name: string): string =>
+  name
+    .toUpperCase()
+    .replace('WITH', 'With')
+    .replace(/^(PURE)?ED25519$/, 'Ed25519');
+
+/**
+ * @param keyType as Node calls it
+ * @returns the name in its usual spelling
+ * @throws RequestError for an algorithm that such a key cannot sign by
+ */
+export function checkedListAlgorithm(name: string, keyType = ''): string {
+  const known = BY_KEY_TYPE[keyType];
+  if (name === '' || (known ? known.names.test(name) : name.toLowerCase() === keyType)) return inUsualCase(name);
+  const example = known?.example ?? keyType.toUpperCase();
+  throw badRequest(
+    `revocation_signature_algorithm: expected one for the issuer's key, such as ${example}, got ${name}`,
+  );
+}

@@ -1,0 +1,147 @@
+import { createHash } from 'node:crypto';
+import { parseDurationSeconds } from '@coffer/kernel';
+import { definePath, field } from '@coffer/sdk';
+import type { ReadableView, RequestContext, Response } from '@coffer/sdk';
+import { X509Error, algorithmOf, der, derElements, extensions, signatureOf } from '@coffer/x509';
+import { authorityOf, authorityWithId, idsOfAuthority } from '../issuers/authority.ts';
+import { certificates, findRevocation } from '../inventory/certificate-store.ts';
+import { crlConfigOf } from './crl.ts';
+import { allIssuers, issuers, signerOf } from '../issuers/issuers.ts';
+import type { FoundIssuer } from '../issuers/issuers.ts';
+import { keys } from '../issuers/keys.ts';
+import { serialKeyOfDer } from '../pki.ts';
+import type { Pki } from '../pki.ts';
+
+/** RFC 6960, section 4.2.1, and the statuses that Vault answers with. */
+const MALFORMED = { code: 1, status: 400 };
+const UNAUTHORIZED = { code: 6, status: 401 };
+
+const answer = (status: number, body: Uint8Array): Response => ({
+  raw: { status, contentType: 'application/ocsp-response', body },
+});
+const refusal = ({ code, status }: typeof MALFORMED): Response => answer(status, der.sequence(der.enumerated(code)));
+
+/** More than one question, with room for a nonce. */
+const BYTES_MAX = 2048;
+
+interface Question {
+  /** `CertID`, as it was asked. */
+  readonly id: Uint8Array;
+  readonly hash: string;
+  readonly nameHash: Uint8Array;
+  readonly keyHash: Uint8Array;
+  readonly serial: Uint8Array;
+}
+
+const HASHES: Readonly<Record<string, string>> = {
+  '2b0e03021a': 'sha1',
+  '608648016503040201': 'sha256',
+  '608648016503040202': 'sha384',
+  '608648016503040203': 'sha512',
+};
+
+/** The first question of a request. @throws X509Error */
+function questionOf(bytes: Uint8Array): Question {
+  const inside = (content: Uint8Array | undefined, at: number) => {
+    const found = derElements(content ?? new Uint8Array())[at];
+    if (!found) throw new X509Error('a question with parts missing');
+    return found;
+  };
+  const tbs = inside(inside(bytes, 0).content, 0);
+  const list = derElements(tbs.content).find(({ tag }) => tag === 0x30);
+  const id = inside(inside(list?.content, 0).content, 0);
+  const [algorithm, name, key, serial] = derElements(id.content);
+  const hash = HASHES[Buffer.from(inside(algorithm?.content, 0).content).toString('hex')];
+  if (!name || !key || !serial?.content.length || hash === undefined)
+    throw new X509Error('a question with parts missing');
+  return { id: id.whole, hash, nameHash: name.content, keyHash: key.content, serial: serial.content };
+}
+
+function isAbout({ hash, nameHash, keyHash }: Question, { certificate }: FoundIssuer): boolean {
+  const digest = (bytes: Uint8Array): Buffer => createHash(hash).update(bytes).digest();
+  const publicKey = certificate.publicKey.export({ format: 'der', type: 'spki' });
+  const [, bits] = derElements(derElements(publicKey)[0]?.content ?? publicKey);
+  return (
+    digest(Buffer.from(certificate.subjectName, 'hex')).equals(nameHash) &&
+    digest(bits?.content.subarray(1) ?? new Uint8Array()).equals(keyHash)
+  );
+}
+
+const GOOD = der.implicit(0, new Uint8Array());
+const UNKNOWN = der.implicit(2, new Uint8Array());
+const revokedAt = (ms: number): Buffer => der.explicit(1, der.generalizedTime(ms));
+
+/** `CertStatus`. @param key of the certificate's number */
+async function statusOf(view: ReadableView, { issuer }: FoundIssuer, key: string): Promise<Buffer> {
+  const stored = await certificates.get(view, key);
+  if (stored && (await authorityWithId(view, stored.issuerId)) === authorityOf(issuer))
+    return stored.revokedMs > 0 ? revokedAt(stored.revokedMs) : GOOD;
+  // An issuer may have the number of another authority's certificate: `sign-self-issued` keeps that of the root.
+  const revocation = await findRevocation(view, await idsOfAuthority(view, issuer), key);
+  if (revocation) return revokedAt(revocation.revokedMs);
+  // What is not kept was not revoked, as in Vault: roles with `no_store` keep nothing.
+  if (!stored) return GOOD;
+  return (await issuers.get(view, stored.issuerId))?.certificate === stored.certificate ? GOOD : UNKNOWN;
+}
+
+async function respond(bytes: Uint8Array, { view, nowMs, offLoop }: RequestContext): Promise<Response> {
+  const config = await crlConfigOf(view);
+  if (config.ocsp_disable) return refusal(UNAUTHORIZED);
+  let question: Question;
+  try {
+    question = questionOf(bytes);
+  } catch (error) {
+    if (error instanceof X509Error) return refusal(MALFORMED);
+    throw error;
+  }
+  const issuer = (await allIssuers(view)).find(
+    (one) => one.issuer.keyId !== '' && one.issuer.usages.includes('ocsp-signing') && isAbout(question, one),
+  );
+  const key = issuer && (await keys.get(view, issuer.issuer.keyId));
+  if (!issuer || !key) return refusal(UNAUTHORIZED);
+  const status = await statusOf(view, issuer, serialKeyOfDer(question.serial));
+  const expiryMs = (parseDurationSeconds(config.ocsp_expiry) ?? 0) * 1000;
+  const keyId = extensions.keyIdOf(Buffer.from(key.publicKey, 'base64'));
+  const single = der.sequence(
+    question.id,
+    status,
+    der.generalizedTime(nowMs),
+    ...(expiryMs > 0 ? [der.explicit(0, der.generalizedTime(nowMs + expiryMs))] : []),
+  );
+  const data = der.sequence(der.explicit(2, der.octets(keyId)), der.generalizedTime(nowMs), der.sequence(single));
+  const signer = signerOf(key);
+  const basic = der.sequence(data, algorithmOf(signer), der.bits(await signatureOf(signer, data, offLoop)));
+  const whole = der.sequence(der.objectId('1.3.6.1.5.5.7.48.1.1'), der.octets(basic));
+  return answer(200, der.sequence(der.enumerated(0), der.explicit(0, whole)));
+}
+
+const getPath = definePath('ocsp/:request+', {
+  fields: { request: field.name('The question, in base64.') },
+  help: { synopsis: 'Tells whether a certificate is still good (RFC 6960).' },
+  unauthenticated: true,
+  read: {
+    summary: 'The status of a certificate',
+    handler: (_: Pki, { request }, context): Promise<Response> | Response => {
+      const text = request.replaceAll(' ', '+');
+      if (!/^[A-Za-z0-9+/]+={0,2}$/.test(text) || text.length > BYTES_MAX * 2) return refusal(MALFORMED);
+      return respond(Buffer.from(text, 'base64'), context);
+    },
+  },
+});
+
+const postPath = definePath('ocsp', {
+  fields: {},
+  help: { synopsis: 'Tells whether a certificate is still good (RFC 6960).' },
+  unauthenticated: true,
+  rawBody: true,
+  update: {
+    summary: 'The status of a certificate',
+    runs: 'any',
+    handler: (_: Pki, _fields, context): Promise<Response> | Response => {
+      const { rawBody = new Uint8Array() } = context.request;
+      return rawBody.length === 0 || rawBody.length > BYTES_MAX ? refusal(MALFORMED) : respond(rawBody, context);
+    },
+  },
+});
+
+export const ocspPaths = [getPath, postPath];

@@ -1,0 +1,183 @@
+import { badRequest, coerce, definePath, field } from '@coffer/sdk';
+import type { FieldValues, ReadableView, RequestContext, Response } from '@coffer/sdk';
+import { X509Error, der, extensions, listContent, pemBlocks, pemOf, readRevocationList, signed } from '@coffer/x509';
+import type { ListMember, ListParts, Revocation } from '@coffer/x509';
+import { authorityKeyIdOf } from './crl.ts';
+import { listSigner } from './list-algorithm.ts';
+import { findIssuer } from '../issuers/issuers.ts';
+import type { FoundIssuer } from '../issuers/issuers.ts';
+import { keys } from '../issuers/keys.ts';
+import type { Key } from '../issuers/keys.ts';
+import { serialBytes, serialKey, serialTextOf } from '../pki.ts';
+import type { Pki } from '../pki.ts';
+
+const listFields = {
+  issuer_ref: field.name('The issuer that signs: an id, a name, or "default".'),
+  crl_number: field.int('Number of the list.', { default: 0 }),
+  delta_crl_base_number: field.int('Of the whole list that this one adds to; none if -1.', { default: -1 }),
+  next_update: field.duration('How long the list is good.', { default: 72 * 3600 }),
+  format: field.lowerCaseString('pem, or der (in base64).', { default: 'pem' }),
+};
+
+/** @throws RequestError where the issuer may not sign lists, or has no key here */
+async function listIssuer(view: ReadableView, reference: string): Promise<FoundIssuer & { readonly key: Key }> {
+  const found = await findIssuer(view, reference);
+  const key = await keys.get(view, found.issuer.keyId);
+  if (!key || !found.issuer.usages.includes('crl-signing'))
+    throw badRequest('the issuer signs no lists: it has no key here, or not the usage crl-signing');
+  return { ...found, key };
+}
+
+/** A list as its caller wants it. It is given out, and not kept. @throws RequestError */
+async function signList(
+  sent: FieldValues<typeof listFields>,
+  { issuer, certificate, key }: FoundIssuer & { readonly key: Key },
+  content: Pick<ListParts, 'revoked' | 'extensions'>,
+  { nowMs, offLoop }: RequestContext,
+): Promise<Response> {
+  if (sent.next_update <= 0) throw badRequest('next_update parameter must be greater than 0');
+  if (sent.crl_number < 0) throw badRequest('crl_number parameter must be 0 or greater');
+  const base = sent.delta_crl_base_number;
+  if (base < -1) throw badRequest('delta_crl_base_number parameter must be -1 or greater');
+  const signer = listSigner(issuer, key);
+  const list = await signed(
+    signer,
+    listContent(
+      {
+        ...content,
+        issuer: Buffer.from(certificate.subjectName, 'hex'),
+        thisUpdateMs: nowMs,
+        nextUpdateMs: nowMs + sent.next_update * 1000,
+        number: sent.crl_number,
+        ...(base < 0 ? {} : { baseNumber: base }),
+        authorityKeyId: authorityKeyIdOf(certificate, key),
+      },
+      signer,
+    ),
+    offLoop,
+  );
+  return {
+    data: { crl: sent.format === 'der' ? list.toString('base64') : `${pemOf('X509 CRL', list.toString('base64'))}\n` },
+  };
+}
+
+/** @throws RequestError */
+function checkListFormat(format: string): void {
+  if (format !== 'pem' && format !== 'der') throw badRequest(`unknown format value of ${format}`);
+}
+
+/** What a list names that the issuer signed. @throws RequestError */
+function ownList(text: string, index: number, { certificate }: FoundIssuer): readonly Revocation[] {
+  const place = `crls[${String(index)}]`;
+  if (pemBlocks(text, 'X509 CRL').length !== 1) throw badRequest(`${place}: expected one list in PEM`);
+  try {
+    const list = readRevocationList(Buffer.from(text));
+    if (list.isSignedBy(certificate)) return list.revocations();
+  } catch (error) {
+    if (error instanceof X509Error) throw badRequest(`${place}: ${error.message}`);
+    throw error;
+  }
+  throw badRequest(`${place}: it was not signed by requested issuer`);
+}
+
+/** Several clusters with one issuer each have a list of their own: clients want one. */
+const resignPath = definePath('issuer/:issuer_ref/resign-crls', {
+  fields: {
+    ...listFields,
+    crls: field.strings('Lists in PEM that the issuer signed.', { default: [], display: { editType: 'textarea' } }),
+  },
+  help: { synopsis: 'Makes one list of several of the same issuer.' },
+  update: {
+    summary: 'Sign several lists as one',
+    handler: async (_: Pki, sent, context): Promise<Response> => {
+      checkListFormat(sent.format);
+      const issuer = await listIssuer(context.view, sent.issuer_ref);
+      const oldest = new Map<string, number>();
+      for (const [index, text] of sent.crls.entries())
+        for (const { serialNumber, revokedMs } of ownList(text, index, issuer)) {
+          const known = oldest.get(serialNumber);
+          if (known !== undefined && known !== revokedMs)
+            context.warn(`${serialNumber} was revoked at several times: the first one counts`);
+          oldest.set(serialNumber, Math.min(known ?? revokedMs, revokedMs));
+        }
+      const revoked = [...oldest].map(([serial, revokedMs]) => ({
+        serialNumber: serialBytes(serialTextOf({ serialNumber: serial })),
+        revokedMs,
+      }));
+      return signList(sent, issuer, { revoked }, context);
+    },
+  },
+});
+
+type Members = Readonly<Record<string, unknown>>;
+
+/** The objects of a list. @throws RequestError */
+function membersOf(sent: unknown, place: string): readonly Members[] {
+  if (sent === undefined || sent === null || sent === '') return [];
+  if (!Array.isArray(sent)) throw badRequest(`${place}: expected a list`);
+  return sent.map((item: unknown, index) => {
+    if (typeof item !== 'object' || item === null || Array.isArray(item))
+      throw badRequest(`${place}[${String(index)}]: expected an object`);
+    return item as Members;
+  });
+}
+
+/** Those that say who signed the list, which it is, and which one it adds to: they are written here. */
+const RESERVED = ['2.5.29.35', '2.5.29.20', '2.5.29.27'];
+
+/** @throws RequestError */
+function extensionsOf(sent: unknown, place: string): readonly Uint8Array[] {
+  const seen = new Set<string>();
+  return membersOf(sent, place).map(({ id, critical, value }, index) => {
+    const here = `${place}[${String(index)}]`;
+    if (typeof id !== 'string' || !der.isObjectId(id)) throw badRequest(`${here}.id: expected an object identifier`);
+    if (RESERVED.includes(id)) throw badRequest(`${here}.id: ${id} is reserved`);
+    if (seen.has(id)) throw badRequest(`${here}.id: ${id} is there twice`);
+    seen.add(id);
+    const bytes = Buffer.from(typeof value === 'string' ? value : '', 'base64');
+    if (bytes.toString('base64') !== value) throw badRequest(`${here}.value: expected a text in base64`);
+    const isCritical = coerce(`${here}.critical`, field.bool(''), critical ?? false) === true;
+    return extensions.extension(id, isCritical, bytes);
+  });
+}
+
+/** @throws RequestError */
+function revokedIn(sent: unknown): readonly ListMember[] {
+  const seen = new Set<string>();
+  return membersOf(sent, 'revoked_certs').map((member, index) => {
+    const here = `revoked_certs[${String(index)}]`;
+    const serial = typeof member.serial_number === 'string' ? serialKey(member.serial_number) : undefined;
+    if (serial === undefined) throw badRequest(`${here}.serial_number: expected a number in hex`);
+    if (seen.has(serial)) throw badRequest(`${here}.serial_number: it is there twice`);
+    seen.add(serial);
+    if (member.revocation_time === undefined) throw badRequest(`${here}: missing 'revocation_time' field`);
+    const revokedMs = coerce(`${here}.revocation_time`, field.time(''), member.revocation_time) as number;
+    return {
+      serialNumber: serialBytes(serial),
+      revokedMs,
+      extensions: extensionsOf(member.extensions, `${here}.extensions`),
+    };
+  });
+}
+
+const signPath = definePath('issuer/:issuer_ref/sign-revocation-list', {
+  fields: {
+    ...listFields,
+    revoked_certs: field.slice('Objects with serial_number, revocation_time and extensions.'),
+    extensions: field.slice('Objects with id, critical and value (in base64).'),
+  },
+  help: { synopsis: 'Signs a list of revoked certificates that the caller says.' },
+  update: {
+    summary: 'Sign a list',
+    handler: async (_: Pki, sent, context): Promise<Response> => {
+      checkListFormat(sent.format);
+      const content = {
+        revoked: revokedIn(sent.revoked_certs),
+        extensions: extensionsOf(sent.extensions, 'extensions'),
+      };
+      return signList(sent, await listIssuer(context.view, sent.issuer_ref), content, context);
+    },
+  },
+});
+
+export const signedListPaths = [resignPath, signPath];

@@ -1,0 +1,65 @@
+import { badRequest, definePath, field } from '@coffer/sdk';
+import type { ReadableView, Response } from '@coffer/sdk';
+import { schedulePublishing } from '../inventory/certificate-counts.ts';
+import type { Pki } from '../pki.ts';
+import { STARTUP_BACKOFF, autoTidy, scheduleTidy } from './tidy.ts';
+import type { AutoTidy } from './tidy.ts';
+import { USUAL, hasTargets, wishFields, wishOf } from './tidy-wish.ts';
+
+const ownFields = {
+  enabled: field.bool('Tidies by itself.'),
+  interval_duration: field.duration('How often.'),
+  min_startup_backoff_duration: field.duration('Shortest wait for a run after a node has become the active one.'),
+  max_startup_backoff_duration: field.duration('Longest such wait.'),
+  maintain_stored_certificate_counts: field.bool('tidy-status reports how many certificates are stored and revoked.'),
+  publish_stored_certificate_count_metrics: field.bool('Publish these counts as metrics, too.'),
+};
+
+const configOf = async (view: ReadableView): Promise<Required<AutoTidy>> => ({
+  ...USUAL,
+  ...STARTUP_BACKOFF,
+  enabled: false,
+  interval_duration: 43_200,
+  maintain_stored_certificate_counts: false,
+  publish_stored_certificate_count_metrics: false,
+  ...(await autoTidy.get(view)),
+});
+
+/** @throws RequestError */
+function checkConfig(config: Required<AutoTidy>): void {
+  if (config.enabled && !hasTargets(config))
+    throw badRequest(
+      'Auto-tidy enabled but no tidy operations were requested. Enable at least one tidy operation to be run (tidy_cert_store / tidy_revoked_certs / tidy_expired_issuers / tidy_acme).',
+    );
+  if (config.min_startup_backoff_duration < 1)
+    throw badRequest('min_startup_backoff_duration must be greater than zero');
+  if (config.max_startup_backoff_duration < config.min_startup_backoff_duration)
+    throw badRequest('max_startup_backoff_duration must not be less than min_startup_backoff_duration');
+  if (config.publish_stored_certificate_count_metrics && !config.maintain_stored_certificate_counts)
+    throw badRequest('publish_stored_certificate_count_metrics needs maintain_stored_certificate_counts');
+}
+
+/** `tidy_invalid_certs` is OpenBao's: its clients look for the name. */
+const describeConfig = (config: AutoTidy): Response => ({ data: { ...config, tidy_invalid_certs: false } });
+
+export const autoTidyPath = definePath('config/auto-tidy', {
+  fields: { ...wishFields, ...ownFields },
+  help: { synopsis: 'Tidies now and then.' },
+  read: {
+    summary: 'The configuration',
+    handler: async (_: Pki, _fields, { view }): Promise<Response> => describeConfig(await configOf(view)),
+  },
+  update: {
+    summary: 'Change the configuration',
+    handler: async ({ mount }: Pki, sent, { view }): Promise<Response> => {
+      const before = await configOf(view);
+      const own = Object.entries(sent).filter(([name, value]) => name in ownFields && value !== undefined);
+      const config = { ...before, ...wishOf(sent, before), ...Object.fromEntries(own) };
+      checkConfig(config);
+      autoTidy.put(view, config);
+      await scheduleTidy(mount, view, config);
+      await schedulePublishing(mount, view, config);
+      return describeConfig(config);
+    },
+  },
+});
