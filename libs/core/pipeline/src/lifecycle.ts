@@ -2,6 +2,7 @@ import { Secret, assert } from '@coffer/kernel';
 import { timed } from '@coffer/core-api';
 import type { HeldRequest } from '@coffer/core-api';
 import { RequestError } from '@coffer/sdk';
+import { StorageError } from '@coffer/storage';
 import { confirmedFailure } from './assumed-lead.ts';
 import type { Answered, Outcome } from './outcome.ts';
 import { isUnsealed, newRun, withCaller } from './run.ts';
@@ -27,10 +28,18 @@ import { awaitState } from './stages/state.stage.ts';
  * numbers. A stage lets the request go on, throws, responds, or hands it to the active node. Never rejects.
  */
 export async function runLifecycle(run: AtLeast<Run>, context: StageContext): Promise<Passage> {
+  const { node } = context;
+  const services = node.services();
   const passage = await settle(run, admit(run, context));
+  // A restore stops the services as sealing does, but new ones follow: the request is tried again on those.
+  if (isSealedFailure(passage) && (node.replacing?.() || (node.services() ?? services) !== services))
+    return { kind: 'failure', error: new StorageError('epoch-lost', 'the state was replaced; nothing was done') };
   if (run.request.isTrial && passage.kind === 'answered' && passage.auth) return endTrial(run, passage);
   return run.released && isOutcome(passage) ? serveReleased(run, run.released, context) : passage;
 }
+
+const isSealedFailure = (passage: Passage): boolean =>
+  passage.kind === 'failure' && passage.error instanceof RequestError && passage.error.code === 'sealed';
 
 /** The stages before the caller is known. */
 async function admit(received: Run, context: StageContext): Promise<Outcome | Forward> {
