@@ -45,7 +45,7 @@ describe('the layouts of state.bin', () => {
     ['80', 'is cut short'],
     ['ffffff7f', 'is too long'],
     ['8080808080', 'is too long'],
-    ['020a09', 'ends early'],
+    ['020a09', 'is malformed'],
   ])('rejects the entries %s', async (hex, reason) => {
     await expect(read(inPieces(Buffer.from(hex, 'hex'), 2), 'entries')).rejects.toThrow(reason);
   });
