@@ -18,8 +18,9 @@ const folder = mkdtempSync(join(tmpdir(), 'coffer-lint-'));
 process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
 const file = join(folder, 'graph.json');
 run('node_modules/nx/dist/bin/nx.js', 'graph', `--file=${file}`);
-if (!JSON.parse(readFileSync(file, 'utf8')).graph.nodes['@coffer/kernel'])
-  throw new Error('the project graph lacks the packages');
+// After an error in a plugin, Nx still writes a partial graph and exits with 0.
+if (!JSON.parse(readFileSync(file, 'utf8')).graph.nodes['@coffer/kernel']?.data.targets.lint)
+  throw new Error('the project graph lacks the packages or their targets');
 run('tools/tidy/docs.mjs');
 run('tools/tidy/import-cycles.mjs');
 // Syntax trees are large and short-lived: with room for them, a sixth of the work falls away.

@@ -1,9 +1,10 @@
 'use strict';
 
-const { readFileSync } = require('node:fs');
+const { readFileSync, readdirSync } = require('node:fs');
 const { dirname, join } = require('node:path');
 const { createNodesFromFiles } = require('@nx/devkit');
 
+const CONVERSATIONS = 'e2e/conformance/conversations';
 const RECORDED = 'e2e/conformance/parts.json';
 
 /** What a package of an engine, an auth method or a core service is about: `kv`, `userpass`, `polic`. */
@@ -15,7 +16,8 @@ function subjectOf(folder) {
 
 /** Names of the recorded conversations and sessions that are replayed. */
 function recordings(workspaceRoot) {
-  const { conversations, transcripts } = JSON.parse(readFileSync(join(workspaceRoot, RECORDED), 'utf8'));
+  const { transcripts } = JSON.parse(readFileSync(join(workspaceRoot, RECORDED), 'utf8'));
+  const conversations = readdirSync(join(workspaceRoot, CONVERSATIONS), { recursive: true });
   return [...conversations, ...transcripts].map((part) => (typeof part === 'string' ? part : part.file));
 }
 
