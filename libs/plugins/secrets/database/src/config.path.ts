@@ -170,7 +170,12 @@ function connectionOf(fields: Fields, before: Connection | undefined): Connectio
 function warningsOf(connection: Connection): readonly string[] {
   const type = driverTypeOf(connection);
   const url = connection.details.connection_url ?? '';
-  const unused = type.warningsOf?.(settingsOf(connection)) ?? [];
+  const unused = [
+    ...Object.entries(connection.details)
+      .filter(([name, value]) => Boolean(value) && type.unusedFields.includes(name))
+      .map(([name]) => `${name} has no effect with ${type.pluginName}`),
+    ...(type.warningsOf?.(settingsOf(connection)) ?? []),
+  ];
   if (type.withoutPassword(url) === url) return unused;
   return [
     'Password found in connection_url, use a templated url to enable root rotation and prevent read access to password information.',

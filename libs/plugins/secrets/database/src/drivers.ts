@@ -41,6 +41,8 @@ export interface DriverType {
   readonly leadsElsewhere: (before: ConnectionSettings, after: ConnectionSettings) => boolean;
   /** About parameters of `connection_url` that have no effect. @throws DatabaseFailure `settings` */
   readonly warningsOf?: (settings: ConnectionSettings) => readonly string[];
+  /** Connection fields that only other database types read. */
+  readonly unusedFields: readonly string[];
   /** Client libraries are loaded when the first connection of their kind is used. */
   readonly load: () => Promise<OpenDriver>;
 }
@@ -50,6 +52,10 @@ export type OpenDriver = (
   settings: ConnectionSettings,
   world: { readonly clock: Clock; readonly random: Random },
 ) => DatabaseDriver;
+
+const HOST_FIELDS = ['host', 'port', 'tls'];
+const INFLUXDB_FIELDS = ['tls_min_version', 'connect_timeout'];
+const SQL_FIELDS = ['connection_url', 'tls_server_name', 'password_authentication'];
 
 /** Databases that understand SQL. */
 const SQL = {
@@ -73,6 +79,7 @@ const mysqlType = (pluginName: string, usernameTemplate: string, usernameBytesMa
     return { user, server: JSON.stringify([host, port, socket]) };
   },
   leadsElsewhere: mysql.leadsElsewhere,
+  unusedFields: [...HOST_FIELDS, ...INFLUXDB_FIELDS, 'password_authentication'],
   warningsOf: (settings) => mysql.dataSource(settings).warnings,
   load: async () => {
     const { MysqlDriver } = await import('./mysql/mysql.driver.ts');
@@ -103,6 +110,7 @@ const redisType = (pluginName: string): DriverType => ({
   creationStatements: ['~*', '+@read'],
   ...BY_HOST,
   urlOf: (place) => hostUrl('redis', place),
+  unusedFields: [...SQL_FIELDS, ...INFLUXDB_FIELDS, 'tls_certificate', 'private_key', 'tls_certificate_key'],
   load: async () => {
     const { RedisDriver } = await import('./redis/redis.driver.ts');
     return (settings, world) => new RedisDriver(settings, world);
@@ -126,6 +134,7 @@ export const DRIVERS: readonly DriverType[] = [
       return { user, server: JSON.stringify(hosts.map(({ host, port }) => [host, port])) };
     },
     leadsElsewhere,
+    unusedFields: [...HOST_FIELDS, ...INFLUXDB_FIELDS, 'tls_server_name', 'tls_skip_verify', 'insecure_tls'],
     warningsOf: (settings) => connectionTarget(settings).client.warnings,
     load: async () => {
       const { PostgresqlDriver } = await import('./postgresql/postgresql.driver.ts');
@@ -150,6 +159,7 @@ export const DRIVERS: readonly DriverType[] = [
     creationStatements: [`CREATE USER "{{username}}" WITH PASSWORD '{{password}}'`],
     ...BY_HOST,
     urlOf: (place) => hostUrl('http', { port: INFLUXDB_PORT, ...place }),
+    unusedFields: SQL_FIELDS,
     load: async () => {
       const { InfluxdbDriver } = await import('./influxdb/influxdb.driver.ts');
       return (settings) => new InfluxdbDriver(settings);
