@@ -7,7 +7,7 @@ import { tidy } from './tools/tidy/config.mjs';
 const plugins = ['scope:kernel', 'scope:outbound', 'scope:sdk', 'scope:sdk-nest'];
 const core = ['scope:kernel', 'scope:storage', 'scope:barrier', 'scope:sdk', 'scope:core-api', 'scope:config'];
 
-/** The table of docs/architecture.md, which says what each package may import, as a lint rule. */
+/** The table of docs/design/packages.md, which says what each package may import, as a lint rule. */
 const boundaries = [
   { sourceTag: 'scope:kernel', onlyDependOnLibsWithTags: [] },
   { sourceTag: 'scope:metrics', onlyDependOnLibsWithTags: ['scope:kernel'] },

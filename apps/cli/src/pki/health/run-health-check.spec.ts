@@ -37,6 +37,8 @@ describe('pki health-check', () => {
       const [status, body] = ANSWERS[request.url ?? ''] ?? [404, { errors: [] }];
       response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
     });
+    // The client does not retry here, and a busy machine can keep it waiting past the idle timeout.
+    server.keepAliveTimeout = 0;
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   });
   afterAll(() => void server.close().closeAllConnections());

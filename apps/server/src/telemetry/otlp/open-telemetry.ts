@@ -33,7 +33,8 @@ export interface OpenTelemetry {
 /**
  * Exports traces and metrics to a collector. Import this file only where one is configured: it loads the SDK.
  *
- * @param attributes of this process, such as `service.name`; `OTEL_RESOURCE_ATTRIBUTES` and `OTEL_SERVICE_NAME` override them
+ * @param attributes of this process, such as `service.name`; `OTEL_RESOURCE_ATTRIBUTES` and `OTEL_SERVICE_NAME`
+ * override them
  * @throws Error for an invalid URL, or a certificate file that cannot be read
  */
 export async function startOpenTelemetry(
