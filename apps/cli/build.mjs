@@ -48,7 +48,7 @@ const NOT_INSTALLED = ['@nestjs/microservices', '@nestjs/websockets', 'class-tra
 /** A thread finds its work by the file (`offLoopWork`), so that each module of that kind is a file of the bundle, too. */
 const works = globSync('{apps,libs}/**/src/**/*.work.ts', { cwd: root, exclude: ['**/node_modules', '**/dist'] });
 
-/** `libs/core/system/src/hash.work.ts` is `core-system-hash.work`. */
+/** `libs/plugins/shared/byte-tools/src/hash.work.ts` is `plugins-shared-byte-tools-hash.work`. */
 const nameOf = (work) => work.replace(/^\w+\/(.*)\/src\/(.*)\.ts$/, '$1-$2').replaceAll('/', '-');
 
 /** Programs of other apps: the folder is the name behind `coffer-`. */
@@ -77,6 +77,19 @@ const levelDb = {
         ? { path: 'classic-level/binding.js', external: true }
         : undefined,
     );
+  },
+};
+
+/**
+ * tsyringe, which `@peculiar/x509` uses, needs the metadata API when it loads but does not import it. Splitting can put it
+ * in a file that runs before its importer's polyfill.
+ */
+const metadataBeforeTsyringe = {
+  name: 'metadata-before-tsyringe',
+  setup(bundle) {
+    bundle.onLoad({ filter: /node_modules\/tsyringe\/dist\/\w+\/index\.js$/ }, async ({ path }) => ({
+      contents: `import 'reflect-metadata';\n${await readFile(path, 'utf8')}`,
+    }));
   },
 };
 
@@ -159,7 +172,7 @@ const { metafile } = await build({
   lineLimit: 120,
   legalComments: 'external',
   external: [...PACKAGES, ...NOT_INSTALLED],
-  plugins: [worksKnowTheirFile, levelDb, oursByNeed, nodeByNeed],
+  plugins: [worksKnowTheirFile, levelDb, metadataBeforeTsyringe, oursByNeed, nodeByNeed],
   alias: { rxjs: join(rxjs, 'index.js'), 'rxjs/operators': join(rxjs, 'operators/index.js') },
   metafile: process.env.METAFILE !== undefined,
   banner: {
