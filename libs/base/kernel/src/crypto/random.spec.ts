@@ -27,7 +27,7 @@ describe('the system’s random numbers', () => {
 });
 
 describe('the system’s random bytes', () => {
-  it('are never given out twice, nor left at nought, across many stocks', () => {
+  it('are never given out twice, nor left at nought', () => {
     const seen = new Set<string>();
     let noughtsAtEnds = 0;
     for (let round = 0; round < 5000; round++) {

@@ -22,8 +22,7 @@ export async function newCertificate(
   parts: NewCertificate,
   offLoop: OffLoop,
 ): Promise<{ readonly der: Buffer; readonly serialNumber: Buffer }> {
-  // In two halves: so few come from the stock for nonces, at a tenth of the cost.
-  const serialNumber = Buffer.concat([random.bytes(SERIAL_BYTES / 2), random.bytes(SERIAL_BYTES / 2)]);
+  const serialNumber = Buffer.from(random.bytes(SERIAL_BYTES));
   // Without a sign, so that it stays positive.
   serialNumber[0] = ((serialNumber[0] ?? 0) & 0x7f) | 0x01;
   const keyIds = [subjectKeyId(parts.ownKeyId ?? keyIdOf(parts.publicKey)), authorityKeyId(parts.issuerKeyId)];
