@@ -13,7 +13,7 @@ const [TRACE, PARENT] = ['a1'.repeat(16), 'b2'.repeat(8)];
 const QUICKLY = { OTEL_METRIC_EXPORT_INTERVAL: '300', OTEL_BSP_SCHEDULE_DELAY: '50' };
 const hex = (base64) => Buffer.from(base64 ?? '', 'base64').toString('hex');
 const attributesOf = ({ attributes }) =>
-  Object.fromEntries(attributes.map(({ key, value }) => [key, value.stringValue]));
+  Object.fromEntries(attributes.map(({ key, value }) => [key, value.stringValue ?? Number(value.intValue)]));
 
 let receiver;
 let ports;
@@ -68,7 +68,7 @@ for (const [protocol, contentType] of [
         const span = await eventually('the span', async () => spanIn(TRACE), 30_000);
         assert.deepEqual(
           [span.name, span.kind, hex(span.parentSpanId), attributesOf(span)['http.response.status_code']],
-          ['read /v1/secret/data/:path*', 'SPAN_KIND_SERVER', PARENT, '404'],
+          ['read /v1/secret/data/:path*', 'SPAN_KIND_SERVER', PARENT, 404],
         );
         await eventually('a new trace for the invalid header', async () =>
           spans().some(({ name, parentSpanId }) => name === span.name && !parentSpanId),

@@ -19,7 +19,7 @@ export function recordRequestSpan(tracer: Tracer, finished: AnsweredRequest, end
   const attributes = {
     'coffer.operation': operation,
     'coffer.request.id': request.id,
-    'http.response.status_code': String(status),
+    'http.response.status_code': status,
     ...(route === undefined ? {} : { 'http.route': route }),
     ...(mount ? { 'coffer.mount.type': mount.type } : {}),
   };
