@@ -2,7 +2,7 @@ import { AssertionFailure } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
 import type { Epoch, Transaction } from '@coffer/storage';
 import type { CoreServices, NodeStatus } from './node-status.ts';
-import { isPassing } from './passing.ts';
+import { isRetryable } from './retryable.ts';
 import type { AtLeast, Run, UnsealedRun } from './run.ts';
 
 /*
@@ -69,7 +69,7 @@ export async function confirmedFailure(run: AtLeast<Run>, error: unknown): Promi
   // Its write may take effect: no error may take its place on which the request would be tried again.
   const isInDoubt = error instanceof StorageError && error.code === 'in-doubt';
   try {
-    if (!isInDoubt && !isPassing(error) && !(error instanceof AssertionFailure)) await confirmLead(run);
+    if (!isInDoubt && !isRetryable(error) && !(error instanceof AssertionFailure)) await confirmLead(run);
     return error;
   } catch (unconfirmed) {
     run.headers = headers;

@@ -4,6 +4,7 @@ import type { HeldRequest } from '@coffer/core-api';
 import { RequestError } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import { confirmedFailure } from './assumed-lead.ts';
+import { classify } from './classify-error.ts';
 import type { Answered, Outcome } from './outcome.ts';
 import { isUnsealed, newRun, withCaller } from './run.ts';
 import type { AtLeast, CallerRun, LocatedRun, Run, UnsealedRun } from './run.ts';
@@ -32,16 +33,17 @@ export async function runLifecycle(run: AtLeast<Run>, context: StageContext): Pr
   const services = node.services();
   const passage = await settle(run, admit(run, context));
   // A restore stops the services as sealing does, but new ones follow: the request is tried again on those.
-  if (isSealedFailure(passage) && (node.replacing?.() || (node.services() ?? services) !== services))
+  const isReplaced = (): boolean => node.replacing?.() === true || (node.services() ?? services) !== services;
+  if (!run.isCommitted && isSealedFailure(passage) && isReplaced())
     return { kind: 'failure', error: new StorageError('epoch-lost', 'the state was replaced; nothing was done') };
   if (run.request.isTrial && passage.kind === 'answered' && passage.auth) return endTrial(run, passage);
   return run.released && isOutcome(passage) ? serveReleased(run, run.released, context) : passage;
 }
 
 const isSealedFailure = (passage: Passage): boolean =>
-  passage.kind === 'failure' && passage.error instanceof RequestError && passage.error.code === 'sealed';
+  passage.kind === 'failure' && classify(passage.error).code === 'sealed';
 
-/** The stages before the caller is known. */
+/** Stages 1 to 8, then `serveCaller`. */
 async function admit(received: Run, context: StageContext): Promise<Outcome | Forward> {
   // 1 locate
   const run = await locateOrReject(received, context);

@@ -12,7 +12,7 @@ import { ForwardPlaces } from './forward-places.ts';
 import type { ForwardSlots } from './forward-slots.ts';
 import { runLifecycle } from './lifecycle.ts';
 import type { Outcome, Rendered } from './outcome.ts';
-import { isPassing } from './passing.ts';
+import { isRetryable } from './retryable.ts';
 import { redirectTo } from './redirect.ts';
 import { render } from './render.ts';
 import type { RequestObserver } from './request-observer.ts';
@@ -80,7 +80,7 @@ export class Pipeline {
    */
   handleForwarded(request: Request): Promise<Rendered | undefined> {
     return this.#through(request, (passage) => {
-      const isUndone = passage.kind === 'forward' || isPassing(passage.error);
+      const isUndone = passage.kind === 'forward' || isRetryable(passage.error);
       return isUndone ? undefined : this.#failed(request, passage);
     });
   }
@@ -211,7 +211,7 @@ export class Pipeline {
           passage = { kind: 'failure', error };
         }
       }
-      const isFinal = passage.kind === 'failure' && !isPassing(passage.error) && !isUnanswered(passage.error);
+      const isFinal = passage.kind === 'failure' && !isRetryable(passage.error) && !isUnanswered(passage.error);
       if (isFinal || sending.isSuspect || clock.monotonicMs() >= giveUpMs || signal.aborted)
         return this.#failed(sending.request, sending.lastWord(passage, node.ha().role === 'active'));
       if (isCutOff(node.ha())) return this.#failed(sending.request, sending.lastWord(cutOff(), false));

@@ -27,10 +27,9 @@ describe('an answer that has its data at the top level, too', () => {
 });
 
 describe('an answer', () => {
-  it('has the JSON that its handler wrote, but not once the data was copied', () => {
+  it('has the data that is audited, whatever JSON its handler gave', () => {
     const data = withJson({ by: 'data' }, '{"by":"handler"}');
-    expect(rendered({ data }).data).toEqual({ by: 'handler' });
-    expect(rendered({ data: { ...data, more: 1 } }).data).toEqual({ by: 'data', more: 1 });
+    expect(rendered({ data }).data).toEqual({ by: 'data' });
   });
 
   it('says that it gives a token, and only where it does', () => {

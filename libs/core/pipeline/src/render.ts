@@ -1,6 +1,6 @@
 import { describeDemand } from './describe-demand.ts';
 import type { Outcome, Rendered } from './outcome.ts';
-import { dataJson, errorsInAList } from '@coffer/sdk';
+import { errorsInAList } from '@coffer/sdk';
 import type { ErrorCode, RawResponse, Request, Response, TokenAuth } from '@coffer/sdk';
 
 type Asked = Pick<Request, 'id' | 'operation'>;
@@ -108,7 +108,7 @@ export function envelope(request: Asked, outcome: Outcome & { readonly kind: 'an
   const { response, warnings } = outcome;
   const wrap = response?.wrapInfo;
   const lease = response?.lease;
-  const data = response?.data === undefined ? 'null' : dataJson(response.data);
+  const data = response?.data === undefined ? 'null' : JSON.stringify(response.data);
   const top = response?.alsoAtTopLevel && response.data ? atTopLevel(response.data) : '';
   return (
     `{"request_id":"${request.id}"` +
@@ -161,7 +161,7 @@ function describeWrap(wrap: NonNullable<Response['wrapInfo']>): Record<string, u
 }
 
 /** A token as `auth` of an answer. */
-export function describeAuth(auth: TokenAuth): Record<string, unknown> {
+function describeAuth(auth: TokenAuth): Record<string, unknown> {
   return {
     client_token: auth.clientToken,
     accessor: auth.accessor,

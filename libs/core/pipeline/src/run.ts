@@ -118,6 +118,8 @@ export interface ServingRun extends RoutedRun {
   leaseFromMs?: number;
   /** The approved request that this one has unwrapped: it is served next, and gives the response. */
   released?: HeldRequest;
+  /** The handler's transaction has committed: the request must not run again. */
+  isCommitted?: true;
   /** Work after the commit has begun: the node may have other services, or be sealed, when it is done. */
   afterCommit?: true;
 }

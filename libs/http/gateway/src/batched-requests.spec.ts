@@ -62,7 +62,7 @@ describe('requests', () => {
     expect(served).toEqual(['login']);
   });
 
-  it('are all answered where their client closes its half behind them', async () => {
+  it('that need no wait get responses where their client half-closes behind them', async () => {
     const { socket } = await open();
     await ask(socket, 'login');
     let heard = '';

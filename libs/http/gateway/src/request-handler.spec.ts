@@ -7,6 +7,14 @@ import { ask, closeServers, serve } from './serving.fixture.ts';
 afterEach(closeServers);
 
 describe('a request over HTTP', () => {
+  it('has its body overwritten after a sealed node has served it', async () => {
+    const served = await serve();
+    served.seal();
+    const body = '{"key":"share"}';
+    await fetch(`http://127.0.0.1:${String(served.port)}/v1/sys/unseal`, { method: 'POST', body });
+    expect([...(served.seen[0]?.rawBody ?? [])]).toEqual(new Array(body.length).fill(0));
+  });
+
   it.each([
     ['GET', '/v1/a/b', 'read', 'a/b'],
     ['GET', '/v1/a/b?list=true', 'list', 'a/b/'],

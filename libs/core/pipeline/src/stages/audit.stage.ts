@@ -6,7 +6,7 @@ import type { AuditEvent, AuditedNames, IndirectAccess } from '@coffer/core-api'
 import { classify, timeUnknown } from '../classify-error.ts';
 import type { CoreServices } from '../node-status.ts';
 import type { Answered, Outcome } from '../outcome.ts';
-import { isPassing } from '../passing.ts';
+import { isRetryable } from '../retryable.ts';
 import type { AtLeast, CallerRun, UnsealedRun } from '../run.ts';
 import type { StageContext } from '../stage.ts';
 import { spendUseOfRefused } from './use.stage.ts';
@@ -211,7 +211,7 @@ export async function auditFailure(run: CallerRun, error: unknown, context: Stag
     const outcome = { kind: 'failed', error: classify(error) } as const;
     await auditResponse(run, auditorsOf(run, context), outcome, context.clock.nowMs());
   } catch (cause) {
-    if (!isPassing(error)) throw cause;
+    if (!isRetryable(error)) throw cause;
     // The next try is recorded by itself, and may be on a node whose devices work.
     context.log.warn('the end of a try was not recorded', { requestId: run.request.id, error: cause });
   }

@@ -113,6 +113,7 @@ export async function serve(run: ServingRun): Promise<Answered> {
   const pass = mount.gate?.enter();
   try {
     const { outcome, hasWritten } = await commit(run, pass);
+    run.isCommitted = true;
     run.permit?.use();
     if (hasWritten) leadShown(run);
     if (run.assumedLead) await confirmLead(run);

@@ -3,7 +3,7 @@ import { RequestError, badRequest } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import type { TokenEntry } from '@coffer/core-api';
 import type { CoreServices } from '../node-status.ts';
-import { isPassing } from '../passing.ts';
+import { isRetryable } from '../retryable.ts';
 import type { AtLeast, CallerRun, ServingRun } from '../run.ts';
 
 /** The token of a request that costs it a use. */
@@ -79,7 +79,7 @@ async function endSpent({ tokens }: CoreServices, { saltedId }: TokenEntry): Pro
  * What would be tried again, here or on another node, would be refused there: the token is good for nothing any more.
  */
 function explained(error: unknown): unknown {
-  if (!isPassing(error)) return error;
+  if (!isRetryable(error)) return error;
   return new RequestError('standby', 'the active node changed, and the last use of the token is spent', {
     cause: error,
   });

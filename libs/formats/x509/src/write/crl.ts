@@ -30,7 +30,7 @@ export interface ListParts {
  * The signed part of a CRL (RFC 5280, section 5.1). `X509CrlGenerator` compares each entry with all earlier ones, which
  * rules out large CRLs, and writes an empty `crlEntryExtensions`, which the RFC forbids.
  */
-export function listContent(parts: ListParts, signer: Signer): Buffer {
+export function tbsCertList(parts: ListParts, signer: Signer): Buffer {
   const revoked = parts.revoked.map(({ serialNumber, revokedMs, extensions = [] }) =>
     sequence(integer(serialNumber), time(revokedMs), ...(extensions.length === 0 ? [] : [sequence(...extensions)])),
   );

@@ -9,7 +9,7 @@ import { certify } from '@coffer/testing/certificates';
 import { readCertificate, readRequest, readRevocationList } from '../index.ts';
 import {
   extensions,
-  listContent,
+  tbsCertList,
   signed,
   writeCertificate,
   writeCertificateSync,
@@ -83,7 +83,7 @@ describe('the library reads what the writer signs', () => {
     const times = { thisUpdateMs: EARLY_MS, nextUpdateMs: LATE_MS };
     const revoked = [{ serialNumber: Buffer.of(0, 0xff), revokedMs: EARLY_MS }];
     const authorityKeyId = extensions.authorityKeyId(Buffer.of(1));
-    const content = listContent({ issuer: NAME, ...times, number: 128, revoked, authorityKeyId }, signer);
+    const content = tbsCertList({ issuer: NAME, ...times, number: 128, revoked, authorityKeyId }, signer);
     const list = await signed(signer, content, offLoop);
     readBack(list, asn.CertificateList);
     expect(readRevocationList(list)).toMatchObject({ ...times, serialNumbers: ['255'] });
@@ -113,7 +113,7 @@ describe('the library reads what the writer signs', () => {
         { accessMethod: asn.id_ad_caIssuers, accessLocation: { uniformResourceIdentifier: 'http://i' } },
       ],
     );
-    const [point] = inside(extensions.listAddresses(['http://l']), asn.CRLDistributionPoints);
+    const [point] = inside(extensions.crlDistributionPoints(['http://l']), asn.CRLDistributionPoints);
     expect(point?.distributionPoint?.fullName?.[0]?.uniformResourceIdentifier).toBe('http://l');
     const limits = extensions.nameConstraints({ ...NO_NAMES, dnsNames: ['a'] }, { ...NO_NAMES, emails: ['b'] });
     const { permittedSubtrees: permitted, excludedSubtrees: excluded } = inside(limits, asn.NameConstraints);
@@ -187,7 +187,7 @@ describe('the writer makes the bytes that the library makes', () => {
       revoked: [{ serialNumber: Buffer.of(0xff), revokedMs: EARLY_MS }],
       authorityKeyId: extensions.authorityKeyId(Buffer.of(1)),
     };
-    expect(hex(listContent(parts, EC))).toBe(hex(AsnConvert.serialize(theirs)));
+    expect(hex(tbsCertList(parts, EC))).toBe(hex(AsnConvert.serialize(theirs)));
   });
 });
 

@@ -57,7 +57,7 @@ export const infoAccess = (ocspServers: readonly string[], issuers: readonly str
   derOf(new x509.AuthorityInfoAccessExtension({ ocsp: asciiUrls(ocspServers), caIssuers: asciiUrls(issuers) }));
 
 /** @param isDelta for Freshest CRL, which has the syntax of CRL Distribution Points (section 4.2.1.15) */
-export function listAddresses(addresses: readonly string[], isDelta = false): Buffer {
+export function crlDistributionPoints(addresses: readonly string[], isDelta = false): Buffer {
   const points = new x509.CRLDistributionPointsExtension(asciiUrls(addresses));
   return isDelta ? extension('2.5.29.46', false, new Uint8Array(points.value)) : derOf(points);
 }

@@ -1,5 +1,5 @@
 export { der } from '@coffer/kernel';
-export { listContent } from './crl.ts';
+export { tbsCertList } from './crl.ts';
 export type { ListMember, ListParts } from './crl.ts';
 export { writeCertificate, writeCertificateSync, writeRequest } from './generate.ts';
 export type { CertificateParts, RequestParts } from './generate.ts';

@@ -207,7 +207,7 @@ export class Listener {
     if (this.#options.tls) writePiecewise(socket, bodies.backlog(socket));
     const { place } = arrival;
     this.#connections.add(new Turnstile(socket, { turns, intake, place, backlog, refuse }));
-    // After the batch that its last request may wait for.
+    // A client that half-closes counts as gone: only what is served in this tick still gets a response.
     socket.once('end', () => setImmediate(() => socket.end()));
     socket.setNoDelay(true);
   }

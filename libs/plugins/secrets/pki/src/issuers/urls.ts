@@ -105,9 +105,9 @@ export function urlExtensions(urls: Urls): readonly Uint8Array[] {
   const { ocsp_servers: ocsp, issuing_certificates: issuing, crl_distribution_points: lists } = urls;
   return [
     ...(ocsp.length + issuing.length > 0 ? [extensions.infoAccess(ocsp, issuing)] : []),
-    ...(lists.length > 0 ? [extensions.listAddresses(lists)] : []),
+    ...(lists.length > 0 ? [extensions.crlDistributionPoints(lists)] : []),
     ...(urls.delta_crl_distribution_points.length > 0
-      ? [extensions.listAddresses(urls.delta_crl_distribution_points, true)]
+      ? [extensions.crlDistributionPoints(urls.delta_crl_distribution_points, true)]
       : []),
   ];
 }

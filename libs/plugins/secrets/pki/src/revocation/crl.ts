@@ -1,7 +1,7 @@
 import { loopShare, parseDurationSeconds } from '@coffer/kernel';
 import { collection, defineTask, singleton } from '@coffer/sdk';
 import type { MountContext, OffLoop, ReadableView, RequestContext, StorageView } from '@coffer/sdk';
-import { extensions, listContent, signed } from '@coffer/x509';
+import { extensions, tbsCertList, signed } from '@coffer/x509';
 import type { Certificate, ListMember } from '@coffer/x509';
 import { authorityOf, authorityWithId, idsOfAuthority } from '../issuers/authority.ts';
 import { revocations } from '../inventory/certificate-store.ts';
@@ -174,7 +174,7 @@ async function signLists(offLoop: OffLoop, plan: Plan, all: readonly Revoked[]):
   const signer = listSigner(issuer, key);
   /** @param base the whole list that it adds to */
   const list = async (own: number, base?: Pick<Lists, 'wholeNumber' | 'builtMs'>): Promise<string> => {
-    const content = listContent(
+    const content = tbsCertList(
       {
         issuer: Buffer.from(certificate.subjectName, 'hex'),
         thisUpdateMs: nowMs,

@@ -1,6 +1,6 @@
 import { badRequest, coerce, definePath, field } from '@coffer/sdk';
 import type { FieldValues, ReadableView, RequestContext, Response } from '@coffer/sdk';
-import { X509Error, der, extensions, listContent, pemBlocks, pemOf, readRevocationList, signed } from '@coffer/x509';
+import { X509Error, der, extensions, tbsCertList, pemBlocks, pemOf, readRevocationList, signed } from '@coffer/x509';
 import type { ListMember, ListParts, Revocation } from '@coffer/x509';
 import { authorityKeyIdOf } from './crl.ts';
 import { listSigner } from './list-algorithm.ts';
@@ -42,7 +42,7 @@ async function signList(
   const signer = listSigner(issuer, key);
   const list = await signed(
     signer,
-    listContent(
+    tbsCertList(
       {
         ...content,
         issuer: Buffer.from(certificate.subjectName, 'hex'),
