@@ -45,7 +45,7 @@ import { oidcRoles } from './oidc/records.ts';
 import type { OidcRole } from './oidc/records.ts';
 import type { IndexReader, ParsedReader } from './reader.ts';
 import type { StoredAlias, StoredEntity } from './records.ts';
-import { disabledFormerOwner, isDisabledByOperator } from './scim/former-logins.ts';
+import { formerOwner, isDisabledByOperator } from './scim/former-logins.ts';
 import { scimClients } from './scim/records.ts';
 import { Sweeper } from './sweeper.ts';
 import { upgradeEntities } from './upgrade-entities.ts';
@@ -153,9 +153,10 @@ export class IdentityService implements Identity {
     const known = await this.findAlias(tx, namespace.id, mountAccessor, claim.name);
     if (!known) {
       const login = { mountAccessor, name: this.spelled(mountAccessor, claim.name) };
-      const user =
-        (await disabledFormerOwner(tx, namespace.id, login)) ??
-        (await this.#userWithoutAlias(tx, mountAccessor, claim.name, namespace));
+      // A new entity for a user's former name would escape that user's MFA enforcements and deactivation.
+      const former = await formerOwner(tx, namespace.id, login);
+      if (former) return { id: former.id, disabled: true };
+      const user = await this.#userWithoutAlias(tx, mountAccessor, claim.name, namespace);
       if (user?.disabled) return { id: user.id, disabled: true };
       const entity = user ?? this.newEntity(namespace);
       const more = { metadata, ...(customMetadata && { customMetadata }) };

@@ -7,7 +7,7 @@ import type { StoredAlias, StoredEntity } from '../records.ts';
 /** `name` is in the auth method's spelling. */
 type Login = Pick<StoredAlias, 'mountAccessor' | 'name'>;
 
-/** Entity ids by the names that a directory took from disabled users. The auth method may still accept those names. */
+/** Entity ids by the names that a directory took from users. The auth method may still accept those names. */
 const formerLogins = new NamedRecords<string>('scim/former-login');
 
 const recordName = ({ mountAccessor, name }: Login): string =>
@@ -16,16 +16,15 @@ const recordName = ({ mountAccessor, name }: Login): string =>
 /** Disabled by an operator, which no directory can undo. */
 export const isDisabledByOperator = ({ disabled, scim }: StoredEntity): boolean => disabled && !scim?.isInactive;
 
-/** Records the alias names that a disabled user loses by a change. */
+/** Records the alias names that a user loses by a change. */
 export function recordFormerLogins(tx: Transaction, before: StoredEntity, after: StoredEntity): void {
-  if (!after.disabled) return;
   for (const alias of before.aliases)
     if (!after.aliases.some(({ id, name }) => id === alias.id && name === alias.name))
       formerLogins.put(tx, after.namespaceId, recordName(alias), after.id);
 }
 
-/** The entity that lost this name, while it is still disabled. A record that no longer applies is deleted. */
-export async function disabledFormerOwner(
+/** The entity that lost this name, while it exists. A record that no longer applies is deleted. */
+export async function formerOwner(
   tx: Transaction,
   namespaceId: string,
   login: Login,
@@ -33,7 +32,7 @@ export async function disabledFormerOwner(
   const id = await formerLogins.get(tx, namespaceId, recordName(login));
   if (id === undefined) return undefined;
   const entity = await entityOfToken(tx, id);
-  if (entity?.disabled) return entity;
+  if (entity) return entity;
   formerLogins.delete(tx, namespaceId, recordName(login));
   return undefined;
 }

@@ -13,6 +13,32 @@ export interface Patch {
 
 const MEMBER = /^[\w.:-]+\[\s*value\s+eq\s+"([^"\\]*)"\s*\]$/i;
 
+const isSchema = (schema: string, name: unknown): boolean =>
+  typeof name === 'string' && name.toLowerCase() === schema.toLowerCase();
+
+/** A change for each member of an object. Attributes may be nested under their schema's URN. @throws ScimFault */
+function patchesIn(schema: string, operation: Patch['operation'], attributes: unknown): readonly Patch[] {
+  if (typeof attributes !== 'object' || attributes === null || Array.isArray(attributes))
+    throw invalidValue('value: expected attributes and their values');
+  return Object.entries(attributes).flatMap(([name, value]: [string, unknown]) =>
+    isSchema(schema, name)
+      ? patchesIn(schema, operation, value)
+      : [{ operation, attribute: attributeIn(schema, name), value }],
+  );
+}
+
+/**
+ * What a POST or PUT sets by another spelling than that of its fields: attribute names are case-insensitive, and may
+ * carry their schema (RFC 7643, section 2.1; RFC 7644, section 3.10).
+ *
+ * @throws ScimFault
+ */
+export function respelledIn(schema: string, fields: readonly string[], body: object): readonly Patch[] {
+  const known = fields.map((name) => name.toLowerCase());
+  const others = Object.entries(body).filter(([name, value]) => !fields.includes(name) && value !== null);
+  return patchesIn(schema, 'replace', Object.fromEntries(others)).filter(({ attribute }) => known.includes(attribute));
+}
+
 /** @throws ScimFault */
 export function patchesOf(schema: string, operations: readonly unknown[]): readonly Patch[] {
   if (operations.length === 0) throw invalidValue('Operations: expected a list of changes');
@@ -26,15 +52,9 @@ export function patchesOf(schema: string, operations: readonly unknown[]): reado
     const operation = typeof op === 'string' ? op.toLowerCase() : '';
     if (operation !== 'add' && operation !== 'replace' && operation !== 'remove')
       throw new ScimFault(400, 'op: expected add, replace or remove', 'invalidSyntax');
-    if (path === undefined || path === '') {
+    if (path === undefined || path === '' || isSchema(schema, path)) {
       if (operation === 'remove') throw new ScimFault(400, 'path: expected what to remove', 'noTarget');
-      if (typeof value !== 'object' || value === null)
-        throw invalidValue('value: expected attributes and their values');
-      return Object.entries(value).map(([name, each]) => ({
-        operation,
-        attribute: attributeIn(schema, name),
-        value: each as unknown,
-      }));
+      return patchesIn(schema, operation, value);
     }
     if (typeof path !== 'string') throw new ScimFault(400, 'path: expected a text', 'invalidPath');
     const attribute = attributeIn(schema, path);

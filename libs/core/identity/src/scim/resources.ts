@@ -7,7 +7,7 @@ import type { IndexReader } from '../reader.ts';
 import { wantedBy } from './attributes.ts';
 import type { Resource, Selection, Wanted } from './attributes.ts';
 import { directoryOf, locationOf } from './directory.ts';
-import { patchesOf } from './patches.ts';
+import { patchesOf, respelledIn } from './patches.ts';
 import type { Patch } from './patches.ts';
 import type { ScimClient } from './records.ts';
 import { ScimFault, listAnswer, noContent, scimAnswer } from './scim-answer.ts';
@@ -65,7 +65,7 @@ export class Resources<T extends Searchable, V, F extends Fields> {
 
   async create(sent: FieldValues<F>, context: RequestContext): Promise<Response> {
     const client = await directoryOf(context);
-    const one = await this.#kind.save(this.#deps, client, this.#kind.sent(sent, undefined), undefined, context);
+    const one = await this.#kind.save(this.#deps, client, this.#sent(sent, undefined, context), undefined, context);
     return this.#written(one, context, 201);
   }
 
@@ -76,7 +76,7 @@ export class Resources<T extends Searchable, V, F extends Fields> {
   }
 
   replace(id: string, sent: FieldValues<F>, context: RequestContext): Promise<Response> {
-    return this.#change(id, context, (before) => this.#kind.sent(sent, before));
+    return this.#change(id, context, (before) => this.#sent(sent, before, context));
   }
 
   patch(id: string, operations: readonly unknown[], context: RequestContext): Promise<Response> {
@@ -90,6 +90,11 @@ export class Resources<T extends Searchable, V, F extends Fields> {
     await this.#kind.remove(this.#deps, transactionOf(context), one);
     this.#kind.index.strike(transactionOf(context), one);
     return noContent;
+  }
+
+  #sent(sent: FieldValues<F>, before: V | undefined, { request }: RequestContext): V {
+    const { schema, fields, patched } = this.#kind;
+    return respelledIn(schema, Object.keys(fields), request.data).reduce<V>(patched, this.#kind.sent(sent, before));
   }
 
   async #change(id: string, context: RequestContext, valuesOf: (before: V) => V): Promise<Response> {

@@ -1,5 +1,6 @@
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { world as identityWorld } from '../identity-world.fixture.ts';
+import { USER } from './attributes.ts';
 import { patchedGroup } from './groups.ts';
 import { withRoom } from './search.ts';
 import { patchedUser } from './users.ts';
@@ -82,7 +83,7 @@ describe('users of a directory', () => {
     expect(off).toMatchObject({ status: 200, body: { active: false } });
     expect(await service.isBarred(id)).toBe(true);
     const renamed = await scim('update', `Users/${id}`, { userName: 'ann', externalId: '00u2' });
-    expect(renamed.body).toMatchObject({ userName: 'ann', active: true, [METADATA]: { items: [{ key: 'team' }] } });
+    expect(renamed.body).toMatchObject({ userName: 'ann', active: false, [METADATA]: { items: [{ key: 'team' }] } });
     expect((await scim('read', 'Users', { filter: 'externalId eq "00u1"' })).body.totalResults).toBe(0);
 
     expect((await scim('delete', `Users/${id}`)).status).toBe(204);
@@ -110,12 +111,44 @@ describe('users of a directory', () => {
   });
 
   it('log in by the alias that they get', async () => {
-    const { scim, user, logIn } = await world({ alias_mount_accessor: 'userpass_1' });
+    const { scim, user, logIn, claim } = await world({ alias_mount_accessor: 'userpass_1' });
     const id = await user('Ann');
     expect(await logIn('ann')).toBe(id);
     await scim('patch', `Users/${id}`, { Operations: [{ op: 'replace', value: { userName: 'bea' } }] });
     expect(await logIn('bea')).toBe(id);
-    expect(await logIn('ann')).not.toBe(id);
+    // A new entity for the former name would escape the user's MFA enforcements and a later deactivation.
+    expect(await claim('ann')).toEqual({ id, disabled: true });
+    const next = await user('ann');
+    expect(await logIn('ann')).toBe(next);
+  });
+
+  it('are deactivated also after an operator gave their alias to another entity', async () => {
+    const { scim, user, ask, service, stranger } = await world({ alias_mount_accessor: 'userpass_1' });
+    const id = await user('bob');
+    const [alias] = (await ask('read', `entity/id/${id}`))?.data?.aliases as { id: string }[];
+    await ask('update', `entity-alias/id/${alias?.id ?? ''}`, { canonical_id: stranger });
+    const Operations = [{ op: 'replace', path: 'active', value: false }];
+    expect((await scim('patch', `Users/${id}`, { Operations })).status).toBe(200);
+    expect(await service.isBarred(id)).toBe(true);
+  });
+
+  it.each([
+    ['update', { userName: 'ann', Active: false }],
+    ['update', { userName: 'ann', [`${USER}:active`]: false }],
+    ['update', { userName: 'ann', [USER]: { active: false } }],
+    ['patch', { Operations: [{ op: 'replace', value: { [USER]: { active: false } } }] }],
+    ['patch', { Operations: [{ op: 'replace', path: USER, value: { active: false } }] }],
+  ] as const)('are deactivated by %s %j', async (operation, data) => {
+    const { scim, user, service } = await world();
+    const id = await user('ann');
+    expect((await scim(operation, `Users/${id}`, data)).status).toBe(200);
+    expect(await service.isBarred(id)).toBe(true);
+  });
+
+  it('are not patched by a list of attributes', async () => {
+    const { scim, user } = await world();
+    const Operations = [{ op: 'replace', value: [{ active: false }] }];
+    expect((await scim('patch', `Users/${await user('ann')}`, { Operations })).status).toBe(400);
   });
 
   it('log in by another auth method when the one of the directory is gone', async () => {

@@ -20,7 +20,7 @@ import type { UserValues } from './users.ts';
 const userFields = {
   userName: field.string('Name of the entity.', { spelling: 'folded', asWritten: true }),
   externalId: field.string("The directory's own id."),
-  active: field.bool('Whether tokens of the entity are good.', { default: true }),
+  active: field.bool('Whether tokens of the entity are valid. If omitted: true for a new user, else unchanged.'),
   [METADATA]: field.map('Metadata of the entity: `items`, each with `key` and `value`.'),
 };
 
@@ -35,7 +35,7 @@ const users: ResourceKind<StoredEntity, UserValues, typeof userFields> = {
   sent: ({ userName = '', externalId, active, [METADATA]: extension }, before) => {
     if (userName === '') throw invalidValue('userName: expected a text');
     const metadata = extension ? metadataIn(extension.items) : (before?.metadata ?? {});
-    return { userName, externalId, active, metadata };
+    return { userName, externalId, active: active ?? before?.active ?? true, metadata };
   },
   valuesOf: (_, __, entity) => valuesOfUser(entity),
   patched: patchedUser,

@@ -12,7 +12,7 @@ import type { StoredAlias, StoredEntity } from '../records.ts';
 import { METADATA, USER, selected } from './attributes.ts';
 import type { Resource, Wanted } from './attributes.ts';
 import { locationOf, metaOf } from './directory.ts';
-import { disabledFormerOwner, isDisabledByOperator, recordFormerLogins } from './former-logins.ts';
+import { formerOwner, isDisabledByOperator, recordFormerLogins } from './former-logins.ts';
 import { booleanOf, textOf, textsIn } from './patches.ts';
 import type { Patch } from './patches.ts';
 import { scimUsers } from './records.ts';
@@ -80,9 +80,11 @@ export async function saveUser(
   const start = known ?? deps.service().newEntity(context.request.namespace);
   await refuseTaken(tx, client, values, start);
   const isBarred = isDisabledByOperator(start);
+  // A deactivation must not fail because an operator has changed the user's alias.
+  const keepsAliases = !active && before?.name === userName;
   const entity: StoredEntity = {
     ...changedEntity(start, { name: userName, metadata, policies: undefined, disabled: isBarred || !active }, context),
-    aliases: await aliasesOf(deps, client, userName, start, context),
+    aliases: keepsAliases ? start.aliases : await aliasesOf(deps, client, userName, start, context),
     scim: {
       clientId: client.id,
       ...(externalId === undefined ? {} : { externalId }),
@@ -154,7 +156,7 @@ async function aliasesOf(
     throw taken(adoptsUsers || holder.entity.scim ? text : `${text}; ${ADOPTION}`);
   }
   const login = { mountAccessor: accessor, name: service().spelled(accessor, userName) };
-  const former = await disabledFormerOwner(transactionOf(context), namespaceId, login);
+  const former = await formerOwner(transactionOf(context), namespaceId, login);
   if (former && former.id !== id && isDisabledByOperator(former))
     throw taken(`userName: the login "${userName}" was that of the entity ${former.id}, which an operator disabled`);
   const own = aliases.find(({ mountAccessor }) => mountAccessor === accessor);
