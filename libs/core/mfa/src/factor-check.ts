@@ -69,7 +69,7 @@ export class FactorCheck {
     const mayEnrol = !(await hasKey(tx, rule.methodIds, entityIds));
     const reasons: string[] = [];
     for (const method of shown) {
-      const reason = await this.#check(method, mayEnrol);
+      const reason = await this.#check(method, mayEnrol && method.selfEnrolment);
       if (reason === undefined) return;
       reasons.push(reason);
     }

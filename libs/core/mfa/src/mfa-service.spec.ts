@@ -230,6 +230,14 @@ describe('users without a key', () => {
     expect((await logIn('ann', `${method}:${ann.code(1)}`)).auth).toBeDefined();
   });
 
+  it('get none after self-enrollment was turned off, even if it had begun', async () => {
+    const { waiting, validate, enrolIn, method, ask } = await newUser();
+    const id = await waiting('ann');
+    const ann = await enrolIn(id);
+    await ask('update', `mfa/method/totp/${method}`, { issuer: 'Coffer', enable_self_enrollment: false });
+    await expect(validate(id, { [method]: [ann.code()] })).rejects.toThrow('not present in entity');
+  });
+
   it('get none by which they pass by another factor that they have', async () => {
     const { rule, enrol, waiting, validate, enrolIn, method, ...w } = await newUser();
     const strong = await w.makeMethod();
