@@ -30,6 +30,15 @@ describe('the user of a connection', () => {
     },
   );
 
+  it.each([
+    ['keeper', 'KEEPER'],
+    ['k'.repeat(63), `${'k'.repeat(63)}x`],
+  ])('is not reached by a name that the database lowercases or truncates: %s', async (own, username) => {
+    const connection_url = 'postgresql://{{username}}:{{password}}@db/shop';
+    await engine.update('config/shop', { ...CONNECTION, connection_url, username: own });
+    await expect(engine.update('static-roles/mine', { ...role, username })).rejects.toThrow('the connection itself');
+  });
+
   it('does not become one whose password a static role changes', async () => {
     const connection = { ...CONNECTION, connection_url: 'postgresql://{{username}}:{{password}}@db/shop' };
     await engine.update('config/shop', connection);

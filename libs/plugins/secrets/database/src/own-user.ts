@@ -14,13 +14,23 @@ interface Login {
   /** Undefined for a connection that has none. */
   readonly user: string | undefined;
   readonly server: string;
+  readonly pluginName: string;
+}
+
+/** Whether a static role's name can lead to the login: PostgreSQL lowercases unquoted names and truncates long ones. */
+function isUserOf({ user, pluginName }: Login, username: string): boolean {
+  if (user === undefined || pluginName !== 'postgresql-database-plugin') return user === username;
+  const { usernameBytesMax } = driverTypeOf({ pluginName });
+  const cut = (name: string): string => Buffer.from(name).toString('utf8', 0, usernameBytesMax);
+  return [username, username.toLowerCase()].some((name) => cut(name) === cut(user));
 }
 
 /** @throws RequestError for settings that make no sense */
 function loginOf(connection: Connection): Login {
   try {
-    const { user, server } = driverTypeOf(connection).loginOf(settingsOf(connection));
-    return { user: connection.details.self_managed ? undefined : user, server };
+    const type = driverTypeOf(connection);
+    const { user, server } = type.loginOf(settingsOf(connection));
+    return { user: connection.details.self_managed ? undefined : user, server, pluginName: type.pluginName };
   } catch (error) {
     throw toldToClient(error);
   }
@@ -42,7 +52,7 @@ export async function refuseConnectionUser(view: ReadableView, dbName: string, u
   const server = (await storedLogin(view, dbName))?.server;
   for (const name of await connections.list(view)) {
     const login = await storedLogin(view, name);
-    if (login?.user !== username || login.server !== server) continue;
+    if (!login || !isUserOf(login, username) || login.server !== server) continue;
     const whose = name === dbName ? 'the connection itself' : `the connection "${name}"`;
     throw badRequest(
       `username: "${username}" is the user of ${whose}: write rotate-root to change its password, and name another user here`,
@@ -61,10 +71,11 @@ export async function refuseStaticUser(
   after: Connection,
 ): Promise<void> {
   if (before && LOGIN_DETAILS.every((detail) => before.details[detail] === after.details[detail])) return;
-  const { user, server } = loginOf(after);
+  const login = loginOf(after);
+  const { user, server } = login;
   if (user === undefined) return;
   for await (const [roleName, { username, dbName }] of allStaticRoles(view)) {
-    if (username !== user) continue;
+    if (!isUserOf(login, username)) continue;
     if (dbName !== name && (await storedLogin(view, dbName))?.server !== server) continue;
     throw badRequest(
       `username: "${user}" is the user of the static role "${roleName}", which changes its password: name another user here`,

@@ -33,6 +33,26 @@ describe('values in statements', () => {
     expect(() => fillStatement(`'{{password}}'`, { password: 'a\0b' })).toThrow('cannot stand in a statement');
   });
 
+  it.each([
+    [`EXECUTE 'ALTER ROLE "{{name}}" LOGIN'`, { name: 'app" CREATEDB --' }],
+    [`EXECUTE 'ALTER ROLE {{name}} LOGIN'`, { name: 'app CREATEDB' }],
+    [`EXECUTE 'ALTER ROLE app PASSWORD ''{{password}}'''`, { password: `x' CREATEDB --` }],
+    [`EXECUTE '{{name}}'' x'`, { name: 'a;b' }],
+  ])('rejects a value that would change the nested statement %s', (nested, sent) => {
+    expect(() => fillStatement(`DO $$ BEGIN ${nested}; END $$`, sent)).toThrow('quote_ident');
+  });
+
+  it('fills a nested statement with ordinary values', () => {
+    const template = `DO $$ EXECUTE 'ALTER ROLE "{{name}}" PASSWORD ''{{password}}'' VALID UNTIL ''{{expiration}}''' $$`;
+    expect(fillStatement(template, { name: 'v-app', password: 'a;"b', expiration: '2030-01-02 03:04' })).toBe(
+      `DO $$ EXECUTE 'ALTER ROLE "v-app" PASSWORD ''a;"b'' VALID UNTIL ''2030-01-02 03:04''' $$`,
+    );
+  });
+
+  it.each(['current_user', 'SESSION_USER', 'Current_Role'])('rejects the unquoted name %s', (name) => {
+    expect(() => fillStatement('ALTER ROLE {{name}}', { name })).toThrow('{{name}} needs quotation marks');
+  });
+
   it('fills each placeholder once, whatever the values look like', () => {
     expect(fillStatement(`"{{name}}" '{{password}}'`, { name: '{{password}}', password: '{{name}}' })).toBe(
       `"{{password}}" '{{name}}'`,

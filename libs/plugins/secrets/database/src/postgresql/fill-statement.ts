@@ -10,6 +10,8 @@ const PLACEHOLDER = /^\{\{(\w+)\}\}/;
 const DOLLAR_QUOTE = /^\$(?:[\p{L}_][\p{L}\p{N}_]*)?\$/u;
 /** What PostgreSQL takes for a name without quotation marks. */
 const PLAIN = /^[\p{L}_][\p{L}\p{N}_$]*$/u;
+/** Unquoted, these name the connection's own user. */
+const OWN_USER = /^(current_user|session_user|current_role)$/i;
 
 /**
  * Puts values into what an operator wrote. A value stays what it is, whatever is in it: quotation marks of the kind
@@ -24,12 +26,17 @@ export function fillStatement(template: string, values: StatementValues, budget 
   let place: Place = 'bare';
   /** `$$` or `$tag$`, within the body that it opened. */
   let dollars: string | undefined;
+  /** Where the present place began. */
+  let placeAt = 0;
   for (let at = 0; at < template.length;) {
     const rest = template.slice(at, at + 100);
     const [whole = '', name = ''] = PLACEHOLDER.exec(rest) ?? [];
     if (whole !== '' && Object.hasOwn(values, name)) {
       const value = values[name] ?? '';
       budget.spend(value.length);
+      const isWholeString = at === placeAt && /^'(?!')/.test(rest.slice(whole.length));
+      if (dollars !== undefined && (place === 'literal' || place === 'escapes') && !isWholeString)
+        checkNested(name, value);
       filled += quoted(value, place, whole, dollars);
       at += whole.length;
       continue;
@@ -45,9 +52,29 @@ export function fillStatement(template: string, values: StatementValues, budget 
     const step = stepAt(place, rest);
     filled += rest.slice(0, step.length);
     at += step.length;
+    if (step.place !== place) placeAt = at;
     place = step.place;
   }
   return filled;
+}
+
+/** @throws DatabaseFailure `settings` where a statement has the user's name without quotes */
+export function requireQuotedName(template: string): void {
+  fillStatement(template, { name: '-', username: '-' });
+}
+
+/**
+ * A string in a `DO` block may be SQL for `EXECUTE`, whose quoting cannot be known here.
+ *
+ * @throws DatabaseFailure `settings` for a value that could change such a statement
+ */
+function checkNested(name: string, value: string): void {
+  const unsafe = name === 'name' || name === 'username' ? /['"\\;\s]/ : /['\\]/;
+  if (!unsafe.test(value)) return;
+  throw new DatabaseFailure(
+    'settings',
+    `{{${name}}} has characters that are unsafe in a nested statement: use quote_ident('{{${name}}}') or quote_literal('{{${name}}}')`,
+  );
 }
 
 /** How many characters belong together here, and where we are after them. */
@@ -97,7 +124,7 @@ function quoted(value: string, place: Place, placeholder: string, dollars: strin
     case 'long-comment':
       return '';
     case 'bare':
-      if (PLAIN.test(value)) return value;
+      if (PLAIN.test(value) && !OWN_USER.test(value)) return value;
       throw new DatabaseFailure(
         'settings',
         `${placeholder} needs quotation marks in the statements: "{{name}}", '{{password}}', '{{expiration}}'`,

@@ -53,6 +53,20 @@ describe('the driver for PostgreSQL', () => {
     expect((await roleOf('timed'))?.until).toEqual(new Date(2030, 0, 2, 3, 4, 5));
   });
 
+  it('keeps backslashes in values where standard_conforming_strings is off', async () => {
+    const connectionUrl = `${settingsFor(server.port).connectionUrl}&standard_conforming_strings=off`;
+    const name = `z\\'; CREATE ROLE injected; --`;
+    await open({ connectionUrl }).createUser(user(name, `COMMENT ON ROLE "{{name}}" IS '{{name}}'`), signal);
+    expect(await roleOf(name)).toBeDefined();
+    expect(await roleOf('injected')).toBeUndefined();
+  });
+
+  it('creates no user whose unquoted name PostgreSQL would lowercase, and revocation would miss', async () => {
+    const creation = open().createUser({ ...user('v_App'), statements: ['CREATE ROLE {{name}} LOGIN'] }, signal);
+    await expect(creation).rejects.toThrow('{{name}} needs quotation marks');
+    expect(await roleOf('v_app')).toBeUndefined();
+  });
+
   it('removes a user with all that was given to it', async () => {
     const grants = `GRANT ALL ON items TO "{{name}}"; GRANT USAGE ON SCHEMA "My Own" TO "{{name}}";
       GRANT ALL ON ALL TABLES IN SCHEMA "My Own" TO "{{name}}"; GRANT ALL ON ALL SEQUENCES IN SCHEMA "My Own" TO "{{name}}";

@@ -15,7 +15,7 @@ import type {
 import { connectionTarget } from './connection-target.ts';
 import { LOCK_PATIENCE, dropRole, hasRole, lockOut, removalFailure } from './drop-role.ts';
 import type { InDatabase } from './drop-role.ts';
-import { fillStatement } from './fill-statement.ts';
+import { fillStatement, requireQuotedName } from './fill-statement.ts';
 import type { StatementValues } from './fill-statement.ts';
 import { beginWork, closeClient, isOpen, openClient } from './open-client.ts';
 import { scramHash } from './scram-hash.ts';
@@ -100,6 +100,8 @@ export class PostgresqlDriver implements DatabaseDriver {
     { name, password, values: others, expiresMs, statements }: NewUser,
     signal: AbortSignal,
   ): Promise<void> {
+    // PostgreSQL lowercases an unquoted name: nobody could log in by the one that we return, nor would we drop it.
+    if (/[A-Z]/.test(name)) statements.forEach(requireQuotedName);
     const stored = await this.#storedPassword(password);
     const values = { ...others, name, username: name, password: stored, expiration: serverTime(expiresMs) };
     await this.#transact(statements, values, [password, stored], signal);
@@ -191,6 +193,9 @@ export class PostgresqlDriver implements DatabaseDriver {
   ): Promise<void> {
     const budget = statementBudget();
     const [first = '', ...others] = statements.map((statement) => fillStatement(statement, values, budget));
+    // Otherwise a backslash escapes the quote behind it. Sent apart: the server parses a message before it runs it.
+    if (Object.values(values).some((value) => value.includes('\\')))
+      await client.query('SET standard_conforming_strings = on');
     await this.#inTurn(client, endMs, async () => {
       const askedMs = this.#clock.monotonicMs();
       // Each message wakes the server, which costs more than all else here. Most roles have one text.
