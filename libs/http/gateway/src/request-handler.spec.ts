@@ -1,4 +1,5 @@
 import { connect } from 'node:net';
+import { Readable } from 'node:stream';
 import { NEVER_ABORTED } from '@coffer/sdk';
 import type { CorsRules } from './response/cors.ts';
 import { ResponseHeaders } from './response/response-headers.ts';
@@ -7,6 +8,18 @@ import { ask, closeServers, serve } from './serving.fixture.ts';
 afterEach(closeServers);
 
 describe('a request over HTTP', () => {
+  it.each([
+    ['string', (): string => 'ü'],
+    ['stream', (): Readable => Readable.from([Buffer.from('ü')])],
+  ])('gets the bytes of its namespace header back with a %s body', async (_, body) => {
+    const served = await serve({}, undefined, { status: 200, headers: {}, body: body() });
+    const namespace = Buffer.from('büro').toString('latin1');
+    expect(await ask(served, 'GET', '/v1/a', { 'x-vault-namespace': namespace })).toMatchObject({
+      headers: { 'x-vault-namespace': namespace },
+      body: 'ü',
+    });
+  });
+
   it('has its body overwritten after a sealed node has served it', async () => {
     const served = await serve();
     served.seal();

@@ -12,7 +12,8 @@ const SILENCE_MS_MAX = 60_000;
  */
 export function sendStream(response: ServerResponse, body: AsyncIterable<Uint8Array>, log: Log): void {
   // The client knows that it is served, also while there is nothing to send yet.
-  response.flushHeaders();
+  // `flushHeaders` would encode the bytes of a non-ASCII header as UTF-8 once more.
+  response.write(Buffer.alloc(0));
   // What it holds (a view of the whole state, say) is not held for a client that takes nothing more.
   response.setTimeout(SILENCE_MS_MAX, () => {
     // A stream with nothing to send, such as a quiet log, stays open.
