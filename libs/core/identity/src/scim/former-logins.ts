@@ -16,11 +16,21 @@ const recordName = ({ mountAccessor, name }: Login): string =>
 /** Disabled by an operator, which no directory can undo. */
 export const isDisabledByOperator = ({ disabled, scim }: StoredEntity): boolean => disabled && !scim?.isInactive;
 
-/** Records the alias names that a user loses by a change. */
-export function recordFormerLogins(tx: Transaction, before: StoredEntity, after: StoredEntity): void {
-  for (const alias of before.aliases)
-    if (!after.aliases.some(({ id, name }) => id === alias.id && name === alias.name))
-      formerLogins.put(tx, after.namespaceId, recordName(alias), after.id);
+/**
+ * Records the names that a user loses by a change, and clears the records of those that it gains.
+ *
+ * @param userNames logins by `userName` that end, whether or not the user has an alias for them
+ */
+export function recordFormerLogins(
+  tx: Transaction,
+  before: StoredEntity,
+  after: StoredEntity,
+  userNames: readonly Login[],
+): void {
+  const [had, has] = [before.aliases.map(recordName), after.aliases.map(recordName)];
+  for (const name of [...had, ...userNames.map(recordName)])
+    if (!has.includes(name)) formerLogins.put(tx, after.namespaceId, name, after.id);
+  for (const name of has) if (!had.includes(name)) formerLogins.delete(tx, after.namespaceId, name);
 }
 
 /** The entity that lost this name, while it exists. A record that no longer applies is deleted. */

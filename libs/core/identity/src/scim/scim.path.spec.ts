@@ -132,6 +132,52 @@ describe('users of a directory', () => {
     expect(await service.isBarred(id)).toBe(true);
   });
 
+  describe('whose alias an operator changed', () => {
+    async function changed(change: 'renamed' | 'deleted') {
+      const all = await world({ alias_mount_accessor: 'userpass_1' });
+      const id = await all.user('al');
+      const [alias] = (await all.ask('read', `entity/id/${id}`))?.data?.aliases as { id: string }[];
+      await all.ask(change === 'renamed' ? 'update' : 'delete', `entity-alias/id/${alias?.id ?? ''}`, { name: 'al2' });
+      const patch = (value: object) => all.scim('patch', `Users/${id}`, { Operations: [{ op: 'replace', value }] });
+      return { ...all, id, patch };
+    }
+
+    it.each([
+      ['renamed', { active: false }],
+      ['deleted', { active: false, userName: 'gone-al' }],
+    ] as const)('cannot log in by their name after it was %s and %j', async (change, value) => {
+      const { id, patch, claim } = await changed(change);
+      await patch(value);
+      expect(await claim('al')).toEqual({ id, disabled: true });
+    });
+
+    it('keep that alias when something else changes', async () => {
+      const { id, patch, claim } = await changed('renamed');
+      await patch({ externalId: 'e' });
+      expect(await claim('al2')).toEqual({ id, disabled: false });
+    });
+
+    it('are deactivated by a name in another case', async () => {
+      const { patch, logIn } = await changed('renamed');
+      await logIn('al');
+      expect((await patch({ active: false, userName: 'AL' })).status).toBe(200);
+    });
+  });
+
+  it('free their former name once another user has had it', async () => {
+    const { scim, user, claim } = await world({ alias_mount_accessor: 'userpass_1' });
+    await scim('update', `Users/${await user('c')}`, { userName: 'c2' });
+    await scim('delete', `Users/${await user('c')}`);
+    expect(await claim('c')).toMatchObject({ disabled: false });
+  });
+
+  it('stay inactive when the attribute is removed', async () => {
+    const { scim, user, service } = await world();
+    const id = await user('ann', { active: false });
+    await scim('patch', `Users/${id}`, { Operations: [{ op: 'remove', path: 'active' }] });
+    expect(await service.isBarred(id)).toBe(true);
+  });
+
   it.each([
     ['update', { userName: 'ann', Active: false }],
     ['update', { userName: 'ann', [`${USER}:active`]: false }],

@@ -51,7 +51,7 @@ export function patchedUser(values: UserValues, patch: Patch): UserValues {
     case 'externalid':
       return { ...values, externalId: isRemoved ? undefined : textOf(patch) };
     case 'active':
-      return { ...values, active: isRemoved || booleanOf(patch) };
+      return { ...values, active: isRemoved ? values.active : booleanOf(patch) };
     case METADATA.toLowerCase(): {
       if (isRemoved) return { ...values, metadata: {} };
       const { value } = patch;
@@ -80,8 +80,11 @@ export async function saveUser(
   const start = known ?? deps.service().newEntity(context.request.namespace);
   await refuseTaken(tx, client, values, start);
   const isBarred = isDisabledByOperator(start);
-  // A deactivation must not fail because an operator has changed the user's alias.
-  const keepsAliases = !active && before?.name === userName;
+  const { aliasMountAccessor: mountAccessor } = client;
+  // An operator may have changed the user's alias: that is not undone, and must not make a deactivation fail.
+  const keepsAliases = active
+    ? before?.name === userName && before.aliases.some((alias) => alias.mountAccessor === mountAccessor)
+    : before?.name.toLowerCase() === userName.toLowerCase();
   const entity: StoredEntity = {
     ...changedEntity(start, { name: userName, metadata, policies: undefined, disabled: isBarred || !active }, context),
     aliases: keepsAliases ? start.aliases : await aliasesOf(deps, client, userName, start, context),
@@ -93,7 +96,10 @@ export async function saveUser(
   };
   await putEntity(tx, entity, known);
   scimUsers.enter(tx, entity, known);
-  recordFormerLogins(tx, start, entity);
+  const ends = before !== undefined && mountAccessor !== '' && (!active || before.name !== userName);
+  const ended = ends ? [before.name, userName] : [];
+  const logins = ended.map((name) => ({ mountAccessor, name: deps.service().spelled(mountAccessor, name) }));
+  recordFormerLogins(tx, start, entity, logins);
   return entity;
 }
 
