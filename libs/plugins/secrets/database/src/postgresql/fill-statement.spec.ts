@@ -37,9 +37,20 @@ describe('values in statements', () => {
     [`EXECUTE 'ALTER ROLE "{{name}}" LOGIN'`, { name: 'app" CREATEDB --' }],
     [`EXECUTE 'ALTER ROLE {{name}} LOGIN'`, { name: 'app CREATEDB' }],
     [`EXECUTE 'ALTER ROLE app PASSWORD ''{{password}}'''`, { password: `x' CREATEDB --` }],
+    [`EXECUTE 'ALTER ROLE {{name}} LOGIN'`, { name: 'current_user' }],
+    [`EXECUTE 'ALTER ROLE {{name}} LOGIN'`, { name: 'app/**/CREATEDB' }],
     [`EXECUTE '{{name}}'' x'`, { name: 'a;b' }],
   ])('rejects a value that would change the nested statement %s', (nested, sent) => {
     expect(() => fillStatement(`DO $$ BEGIN ${nested}; END $$`, sent)).toThrow('quote_ident');
+  });
+
+  it('rejects a name that would change a body in single quotes, or end an inner dollar quote', () => {
+    expect(() => fillStatement(`DO 'BEGIN ALTER ROLE "{{name}}"; END'`, { name: 'a" X' })).toThrow('quote_ident');
+    expect(() => fillStatement('DO $$ $q$"{{name}}"$q$ $$', { name: '$q$; x' })).toThrow('cannot stand');
+  });
+
+  it('fills a quoted name with spaces into a nested statement', () => {
+    expect(fillStatement(`DO $$ EXECUTE 'DROP ROLE "{{name}}"' $$`, { name: 'v a' })).toContain('"v a"');
   });
 
   it('fills a nested statement with ordinary values', () => {

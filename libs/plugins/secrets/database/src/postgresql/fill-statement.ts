@@ -12,6 +12,10 @@ const DOLLAR_QUOTE = /^\$(?:[\p{L}_][\p{L}\p{N}_]*)?\$/u;
 const PLAIN = /^[\p{L}_][\p{L}\p{N}_$]*$/u;
 /** Unquoted, these name the connection's own user. */
 const OWN_USER = /^(current_user|session_user|current_role)$/i;
+const NESTED_NAME = /^[\p{L}\p{N}_.@-]+$/u;
+const UNQUOTED_ROLE = /\b(ROLE|USER)\s+(IF\s+EXISTS\s+)?\{\{(user)?name\}\}/i;
+/** A code block in single quotes. */
+const QUOTED_BODY = /\b(DO|AS)\s+(LANGUAGE\s+\w+\s+)?E?'/i;
 
 /**
  * Puts values into what an operator wrote. A value stays what it is, whatever is in it: quotation marks of the kind
@@ -28,6 +32,8 @@ export function fillStatement(template: string, values: StatementValues, budget 
   let dollars: string | undefined;
   /** Where the present place began. */
   let placeAt = 0;
+  const hasQuotedBody = QUOTED_BODY.test(template);
+  const tags = [...new Set(template.match(/\$[\p{L}\p{N}_]*\$/gu))];
   for (let at = 0; at < template.length;) {
     const rest = template.slice(at, at + 100);
     const [whole = '', name = ''] = PLACEHOLDER.exec(rest) ?? [];
@@ -35,9 +41,10 @@ export function fillStatement(template: string, values: StatementValues, budget 
       const value = values[name] ?? '';
       budget.spend(value.length);
       const isWholeString = at === placeAt && /^'(?!')/.test(rest.slice(whole.length));
-      if (dollars !== undefined && (place === 'literal' || place === 'escapes') && !isWholeString)
-        checkNested(name, value);
-      filled += quoted(value, place, whole, dollars);
+      const isInCode = dollars !== undefined || hasQuotedBody;
+      if (isInCode && (place === 'literal' || place === 'escapes') && !isWholeString)
+        checkNested(name, value, template[at - 1]);
+      filled += quoted(value, place, whole, dollars === undefined ? [] : tags);
       at += whole.length;
       continue;
     }
@@ -58,22 +65,29 @@ export function fillStatement(template: string, values: StatementValues, budget 
   return filled;
 }
 
-/** @throws DatabaseFailure `settings` where a statement has the user's name without quotes */
-export function requireQuotedName(template: string): void {
-  fillStatement(template, { name: '-', username: '-' });
-}
+/** Whether statements would reach another role than `name`: PostgreSQL lowercases an unquoted name. */
+export const lowercasesName = (statements: readonly string[], name: string): boolean =>
+  /[A-Z]/.test(name) && statements.some((statement) => UNQUOTED_ROLE.test(statement));
+
+export const unquotedName = (): DatabaseFailure =>
+  new DatabaseFailure('settings', '{{name}} needs quotation marks in the statements, since the name has capitals');
 
 /**
- * A string in a `DO` block may be SQL for `EXECUTE`, whose quoting cannot be known here.
+ * A string in a code block may be SQL itself, for `EXECUTE`. Values are not escaped for that second level.
  *
+ * @param before the character before the placeholder
  * @throws DatabaseFailure `settings` for a value that could change such a statement
  */
-function checkNested(name: string, value: string): void {
-  const unsafe = name === 'name' || name === 'username' ? /['"\\;\s]/ : /['\\]/;
-  if (!unsafe.test(value)) return;
+function checkNested(name: string, value: string, before: string | undefined): void {
+  const isName = name === 'name' || name === 'username';
+  const isQuoted = before === '"' || before === "'";
+  const isUnsafe =
+    /['\\]/.test(value) ||
+    (isName && (isQuoted ? /[";]/.test(value) : !NESTED_NAME.test(value) || OWN_USER.test(value)));
+  if (!isUnsafe) return;
   throw new DatabaseFailure(
     'settings',
-    `{{${name}}} has characters that are unsafe in a nested statement: use quote_ident('{{${name}}}') or quote_literal('{{${name}}}')`,
+    `{{${name}}} is unsafe in a nested statement: use quote_ident('{{${name}}}') or quote_literal('{{${name}}}')`,
   );
 }
 
@@ -110,8 +124,8 @@ function wordLength(rest: string): number {
   return /^[\p{L}\p{N}_$][\p{L}\p{N}_]*/u.exec(rest)?.[0].length ?? 1;
 }
 
-function quoted(value: string, place: Place, placeholder: string, dollars: string | undefined): string {
-  if (value.includes('\0') || (dollars !== undefined && value.includes(dollars)))
+function quoted(value: string, place: Place, placeholder: string, tags: readonly string[]): string {
+  if (value.includes('\0') || tags.some((tag) => value.includes(tag)))
     throw new DatabaseFailure('settings', `${placeholder} has a value that cannot stand in a statement`);
   switch (place) {
     case 'identifier':

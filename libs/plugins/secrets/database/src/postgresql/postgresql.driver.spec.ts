@@ -67,6 +67,23 @@ describe('the driver for PostgreSQL', () => {
     expect(await roleOf('v_app')).toBeUndefined();
   });
 
+  it('rejects an unquoted name with capitals also in nested statements and rotations', async () => {
+    const nested = [`DO $$ BEGIN EXECUTE 'CREATE ROLE {{name}} LOGIN'; END $$`];
+    await expect(open().createUser({ ...user('v_Nested'), statements: nested }, signal)).rejects.toThrow('quotation');
+    await open().createUser(user('rep'), signal);
+    const change = { name: 'Rep', password: 'other', statements: [`ALTER ROLE {{name}} PASSWORD '{{password}}'`] };
+    await expect(open().changePassword(change, signal)).rejects.toThrow('quotation');
+  });
+
+  it.each([
+    ['v_Missed', 'DROP ROLE IF EXISTS {{name}}'],
+    ['v unfilled', `DO $$ BEGIN EXECUTE 'DROP ROLE {{name}}'; END $$`],
+  ])('locks out %s, whom the revocation statements cannot name', async (name, statement) => {
+    await open().createUser(user(name), signal);
+    await expect(open().deleteUser({ name, statements: [statement] }, signal)).rejects.toThrow('{{name}}');
+    expect(await roleOf(name)).toMatchObject({ rolcanlogin: false });
+  });
+
   it('removes a user with all that was given to it', async () => {
     const grants = `GRANT ALL ON items TO "{{name}}"; GRANT USAGE ON SCHEMA "My Own" TO "{{name}}";
       GRANT ALL ON ALL TABLES IN SCHEMA "My Own" TO "{{name}}"; GRANT ALL ON ALL SEQUENCES IN SCHEMA "My Own" TO "{{name}}";

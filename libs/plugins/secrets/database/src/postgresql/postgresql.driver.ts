@@ -15,7 +15,7 @@ import type {
 import { connectionTarget } from './connection-target.ts';
 import { LOCK_PATIENCE, dropRole, hasRole, lockOut, removalFailure } from './drop-role.ts';
 import type { InDatabase } from './drop-role.ts';
-import { fillStatement, requireQuotedName } from './fill-statement.ts';
+import { fillStatement, lowercasesName, unquotedName } from './fill-statement.ts';
 import type { StatementValues } from './fill-statement.ts';
 import { beginWork, closeClient, isOpen, openClient } from './open-client.ts';
 import { scramHash } from './scram-hash.ts';
@@ -100,8 +100,7 @@ export class PostgresqlDriver implements DatabaseDriver {
     { name, password, values: others, expiresMs, statements }: NewUser,
     signal: AbortSignal,
   ): Promise<void> {
-    // PostgreSQL lowercases an unquoted name: nobody could log in by the one that we return, nor would we drop it.
-    if (/[A-Z]/.test(name)) statements.forEach(requireQuotedName);
+    if (lowercasesName(statements, name)) throw unquotedName();
     const stored = await this.#storedPassword(password);
     const values = { ...others, name, username: name, password: stored, expiration: serverTime(expiresMs) };
     await this.#transact(statements, values, [password, stored], signal);
@@ -109,6 +108,7 @@ export class PostgresqlDriver implements DatabaseDriver {
 
   async changePassword(change: PasswordChange, signal: AbortSignal): Promise<void> {
     const { name, password, ownPassword } = change;
+    if (lowercasesName(change.statements, name)) throw unquotedName();
     const stored = await this.#storedPassword(password);
     const values = { name, username: name, password: stored };
     const statements = change.statements.length > 0 ? change.statements : [CHANGE_PASSWORD];
@@ -148,9 +148,12 @@ export class PostgresqlDriver implements DatabaseDriver {
     return this.#use('failed to remove the user', signal, [], async (client) => {
       if (statements.length === 0) return this.#inTurn(client, endMs, () => dropRole(client, name, inDatabase));
       try {
+        // A user whom an earlier version created by an unquoted name has the lowercase one, and is dropped by that.
+        if (lowercasesName(statements, name) && (await hasRole(client, name))) throw unquotedName();
         await this.#transaction(client, [LOCK_PATIENCE, ...statements], { name, username: name }, endMs);
       } catch (error) {
-        if (!isRefusal(error)) throw error;
+        const isUnusable = error instanceof DatabaseFailure && error.kind === 'settings';
+        if (!isRefusal(error) && !isUnusable) throw error;
         await client.query('ROLLBACK');
         // Statements that take something from a role fail where it is gone already.
         if ((error as { readonly code?: unknown }).code === UNDEFINED_OBJECT && !(await hasRole(client, name))) return;
