@@ -8,6 +8,15 @@ const exported = (file) => ({
   default: `./dist/${file}.js`,
 });
 
+/** @param folders of the packages that it uses, below `libs` */
+const tsconfig = (folders) =>
+  json({
+    extends: '../../../../tsconfig.base.json',
+    compilerOptions: { rootDir: 'src', outDir: 'dist', tsBuildInfoFile: 'dist/.tsbuildinfo' },
+    include: ['src'],
+    references: folders.map((each) => ({ path: `../../../${each}` })),
+  });
+
 /** @param files what to begin with, after the declaration */
 const readme = ({ name, packageName }, purpose, files) => `# ${packageName}
 
@@ -49,12 +58,7 @@ function filesOfBoth({ name, kind, moduleName, className, packageName }) {
       devDependencies: { '@coffer/testing': '0.1.0' },
       nx: { tags: ['scope:plugin'] },
     }),
-    'tsconfig.json': json({
-      extends: '../../../../tsconfig.base.json',
-      compilerOptions: { rootDir: 'src', outDir: 'dist', tsBuildInfoFile: 'dist/.tsbuildinfo' },
-      include: ['src'],
-      references: folders.map((each) => ({ path: `../../../${each}` })),
-    }),
+    'tsconfig.json': tsconfig(folders),
     'src/index.ts': `export * from './${name}.engine.ts';\nexport * from './${name}.module.ts';\n`,
     [`src/${name}.module.ts`]: `import { Module } from '@nestjs/common';
 import { ${className} } from './${name}.engine.ts';
@@ -65,13 +69,63 @@ export class ${moduleName} {}
   };
 }
 
-function filesOfSecret(names) {
-  const { name, className } = names;
+/** An external plugin is a program of its own, without Nest. @param begin the file of its paths, and what it has */
+function filesOfExternal({ name, kind, className, packageName }, purpose, [file, what]) {
+  const dependencies = ['kernel', 'plugin', 'sdk'].map((each) => [`@coffer/${each}`, '0.1.0']);
   return {
-    ...filesOfBoth(names),
-    'README.md': readme(names, `The secrets engine \`${name}\`: keeps one value under each name.`, [
-      ['items.path.ts', 'writes, reads and lists items'],
-    ]),
+    'package.json': json({
+      name: packageName,
+      version: '0.1.0',
+      private: true,
+      type: 'module',
+      scripts: { bundle: `node ../../../sdk/plugin/bundle.mjs src/main.ts dist/plugins/${name}` },
+      dependencies: Object.fromEntries(dependencies),
+      devDependencies: { '@coffer/testing': '0.1.0' },
+      nx: { tags: ['scope:external-plugin'] },
+    }),
+    'tsconfig.json': tsconfig(['base/kernel', 'sdk/plugin', 'sdk/sdk', 'testing']),
+    'README.md': `# ${packageName}
+
+${purpose}
+
+**Called by:** Coffer or Vault, as an external plugin. \`npm run bundle\` writes its file to \`dist/plugins\`.
+
+**Limits:** See [Writing a plugin](../../../../docs/internals/writing-a-plugin.md#limits).
+
+**Begin with:**
+
+- \`src/${name}.engine.ts\`: the declaration
+- \`src/${file}\`: ${what}
+- \`src/plugin.ts\`: the kind and version of the plugin
+`,
+    'src/plugin.ts': `import { ${className} } from './${name}.engine.ts';
+
+export const plugin = { kind: '${kind}', type: new ${className}(), version: 'v0.1.0' } as const;
+`,
+    'src/main.ts': `import { serve } from '@coffer/plugin';
+import { plugin } from './plugin.ts';
+
+serve(plugin);
+`,
+    'src/plugin.spec.ts': `import { checkPlugin } from '@coffer/plugin';
+import { plugin } from './plugin.ts';
+
+it('declares only what works in an external plugin', () => {
+  expect(() => checkPlugin(plugin)).not.toThrow();
+});
+`,
+  };
+}
+
+function filesOfSecret(names) {
+  const { name, className, external } = names;
+  const purpose = `The secrets engine \`${name}\`: keeps one value under each name.`;
+  const begin = ['items.path.ts', 'writes, reads and lists items'];
+  const builtIn = (text) => (external ? '' : text);
+  return {
+    ...(external
+      ? filesOfExternal(names, purpose, begin)
+      : { ...filesOfBoth(names), 'README.md': readme(names, purpose, [begin]) }),
     'src/items.path.ts': `import { badRequest, collection, definePath, field, listPath } from '@coffer/sdk';
 
 /** What is kept under a name. */
@@ -89,36 +143,34 @@ export const itemPath = definePath('items/:name', {
     value: field.string('What to keep.', { secret: true }),
   },
   help: { synopsis: 'Writes, reads and removes an item.' },
-  exists: (_: null, { name }, { view }) => items.has(view, name),
+  exists: (_: unknown, { name }, { view }) => items.has(view, name),
   read: {
     summary: 'Read an item',
-    handler: async (_: null, { name }, { view }) => {
+    handler: async (_: unknown, { name }, { view }) => {
       const item = await items.get(view, name);
       return item && { data: { value: item.value } };
     },
   },
   update: {
     summary: 'Write an item',
-    handler: (_: null, { name, value }, { view }): undefined => {
+    handler: (_: unknown, { name, value }, { view }): undefined => {
       if (value === undefined) throw badRequest('missing value');
       items.put(view, name, { value });
     },
   },
   delete: {
     summary: 'Remove an item',
-    handler: (_: null, { name }, { view }): undefined => {
+    handler: (_: unknown, { name }, { view }): undefined => {
       items.delete(view, name);
     },
   },
 });
 `,
     [`src/${name}.engine.ts`]: `import type { EngineType } from '@coffer/sdk';
-import { SecretsEngine } from '@coffer/sdk-nest';
-import { itemPath, itemsPath } from './items.path.ts';
+${builtIn("import { SecretsEngine } from '@coffer/sdk-nest';\n")}import { itemPath, itemsPath } from './items.path.ts';
 
 /** Keeps one value under each name. */
-@SecretsEngine()
-export class ${className} implements EngineType<null> {
+${builtIn('@SecretsEngine()\n')}export class ${className} implements EngineType<null> {
   readonly help = {
     synopsis: 'Keeps values by name.',
     description: 'Values are written to items/<name> and read from there.',
@@ -154,14 +206,12 @@ describe('${name}', () => {
   };
 }
 
-function filesOfAuth(names) {
-  const { name, className, loginName } = names;
+/** A built-in auth method, with its part of the command line. */
+function filesOfBuiltInAuth(names, purpose, begin) {
+  const { name, loginName } = names;
   return {
     ...filesOfBoth(names),
-    'README.md': readme(names, `The auth method \`${name}\`: logs in with the secret of a role.`, [
-      ['roles.path.ts', 'roles, and the login'],
-      [`${name}.login.ts`, `\`coffer login -method=${name}\``],
-    ]),
+    'README.md': readme(names, purpose, [begin, [`${name}.login.ts`, `\`coffer login -method=${name}\``]]),
     [`src/${name}.login.ts`]: `import { LoginError } from '@coffer/login-method';
 import type { LoginMethod } from '@coffer/login-method';
 
@@ -189,6 +239,23 @@ Configuration:
   },
 };
 `,
+  };
+}
+
+/** User lockout does not apply to external plugins. */
+const LOGIN_ALIAS = `  /** Logins that fail are counted by this name. */
+  loginAlias(_: MountContext, { name }: Readonly<Record<string, unknown>>): string | undefined {
+    return typeof name === 'string' ? name : undefined;
+  }
+
+`;
+
+function filesOfAuth(names) {
+  const { name, className, external } = names;
+  const purpose = `The auth method \`${name}\`: logs in with the secret of a role.`;
+  const builtIn = (text) => (external ? '' : text);
+  return {
+    ...(external ? filesOfExternal : filesOfBuiltInAuth)(names, purpose, ['roles.path.ts', 'roles, and the login']),
     'src/roles.path.ts': `import { createHmac } from 'node:crypto';
 import { equalInConstantTime } from '@coffer/kernel';
 import {
@@ -287,12 +354,10 @@ export const loginPath = definePath('login/:name', {
 `,
     [`src/${name}.engine.ts`]: `import { RequestError } from '@coffer/sdk';
 import type { EngineType, LoginAuth, LoginRenewal, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
-import { AuthMethod } from '@coffer/sdk-nest';
-import { loginPath, rolePath, roles, rolesPath } from './roles.path.ts';
+${builtIn("import { AuthMethod } from '@coffer/sdk-nest';\n")}import { loginPath, rolePath, roles, rolesPath } from './roles.path.ts';
 
 /** Logs in with the secret of a role. */
-@AuthMethod()
-export class ${className} implements EngineType<MountContext> {
+${builtIn('@AuthMethod()\n')}export class ${className} implements EngineType<MountContext> {
   readonly help = {
     synopsis: 'Logs in with the secret of a role.',
     description: 'Roles are made under roles/; logins go to login/<name>.',
@@ -315,12 +380,7 @@ export class ${className} implements EngineType<MountContext> {
     return { parameters: role.parameters, policies: role.parameters.policies };
   }
 
-  /** Logins that fail are counted by this name. */
-  loginAlias(_: MountContext, { name }: Readonly<Record<string, unknown>>): string | undefined {
-    return typeof name === 'string' ? name : undefined;
-  }
-
-  /** Quotas may be set for each role. */
+${builtIn(LOGIN_ALIAS)}  /** Quotas may be set for each role. */
   async loginRole(
     _: MountContext,
     { name }: Readonly<Record<string, unknown>>,

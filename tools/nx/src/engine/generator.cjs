@@ -11,7 +11,7 @@ const LIST_END = /\n\];\s*$/;
  * Names and places of a type: `two-words` is made by `TwoWordsEngine` or `TwoWordsMethod`. Many names are of both kinds
  * (`ldap`, `kubernetes`), so their modules differ as well.
  */
-function namesOf(name, kind) {
+function namesOf(name, kind, external) {
   const pascal = name
     .split('-')
     .map((word) => word[0].toUpperCase() + word.slice(1))
@@ -20,11 +20,12 @@ function namesOf(name, kind) {
   return {
     name,
     kind,
+    external,
     moduleName: `${pascal}${isAuth ? 'Auth' : ''}Module`,
     className: `${pascal}${isAuth ? 'Method' : 'Engine'}`,
     loginName: `${pascal[0].toLowerCase()}${pascal.slice(1)}Login`,
-    packageName: `@coffer/${isAuth ? 'auth' : 'engine'}-${name}`,
-    folder: `libs/plugins/${isAuth ? 'auth' : 'secrets'}/${name}`,
+    packageName: `@coffer/${external ? 'external' : isAuth ? 'auth' : 'engine'}-${name}`,
+    folder: `libs/plugins/${external ? 'external' : isAuth ? 'auth' : 'secrets'}/${name}`,
   };
 }
 
@@ -66,25 +67,29 @@ function addToShell(tree, { name, folder, packageName, loginName }) {
 }
 
 /**
- * `nx g @coffer/nx:engine NAME --kind=secret|auth`: a project that type-checks, passes its spec and serves.
+ * `nx g @coffer/nx:engine NAME --kind=secret|auth`: a project that type-checks, passes its spec and serves. With
+ * `--external` it is a plugin for Coffer and Vault, and no part of the server.
  *
  * @param {import('@nx/devkit').Tree} tree
- * @param {{ readonly name: string, readonly kind?: 'secret' | 'auth' }} options
+ * @param {{ readonly name: string, readonly kind?: 'secret' | 'auth', readonly external?: boolean }} options
  * @throws Error for a name that is not kebab-case or is taken
  */
-module.exports = async function engineGenerator(tree, { name, kind = 'secret' }) {
+module.exports = async function engineGenerator(tree, { name, kind = 'secret', external = false }) {
   if (!NAME.test(name)) throw new Error(`expected a name in kebab-case, not "${name}"`);
   if (kind !== 'secret' && kind !== 'auth') throw new Error(`expected the kind secret or auth, not "${kind}"`);
-  const names = namesOf(name, kind);
+  const names = namesOf(name, kind, external);
   if (tree.exists(names.folder)) throw new Error(`${names.folder} is there already`);
   const files = kind === 'auth' ? filesOfAuth(names) : filesOfSecret(names);
   for (const [path, text] of Object.entries(files)) tree.write(`${names.folder}/${path}`, text);
   addReference(tree, 'tsconfig.json', names.folder);
-  addToServer(tree, names);
-  if (kind === 'auth') addToShell(tree, names);
+  if (!external) addToServer(tree, names);
+  if (!external && kind === 'auth') addToShell(tree, names);
   await formatFiles(tree);
   return () => {
-    process.stdout.write(`\n${names.folder} is listed in apps/server/src/plugins.ts.\n`);
+    const next = external
+      ? `To bundle ${names.folder}, run: npm run bundle -w ${names.packageName}`
+      : `${names.folder} is listed in apps/server/src/plugins.ts.`;
+    process.stdout.write(`\n${next}\n`);
     // Links the new package; nothing is fetched that is not there.
     installPackagesTask(tree, true);
   };

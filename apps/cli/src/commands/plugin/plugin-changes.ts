@@ -1,5 +1,6 @@
+import { ApiError } from '@coffer/api-client';
 import { isVersion } from '@coffer/kernel';
-import type { Command } from '../../command.ts';
+import type { Command, CommandContext } from '../../command.ts';
 import { CommandError, withErrorPrefix } from '../../command-error.ts';
 import { UsageError } from '../../flags.ts';
 import { titledTable } from '../../output/table.ts';
@@ -9,16 +10,31 @@ const register: Command = {
   name: 'plugin register',
   synopsis: 'Registers a new plugin in the catalog',
   usage: '[options] TYPE NAME',
-  help: 'Registers an external plugin. A Coffer server rejects this: it runs built-in plugins only.\n\n    $ vault plugin register -sha256=d3f0a8b… secret my-plugin',
+  help: 'Registers an external plugin. Its binary must be in the plugin directory of every node.\n\n    $ vault plugin register -sha256=d3f0a8b… secret my-plugin',
   http: true,
   flags: [
-    { name: 'args', kind: 'texts', value: 'string', help: 'Arguments of the program, with commas between them.' },
-    { name: 'command', kind: 'text', value: 'string', help: 'The program; the name of the plugin if left out.' },
-    { name: 'env', kind: 'texts', value: 'string', help: 'A variable of its environment; may be given several times.' },
+    { name: 'args', kind: 'texts', value: 'string', help: 'Comma-separated arguments for the plugin.' },
+    {
+      name: 'command',
+      kind: 'text',
+      value: 'string',
+      help: 'Command that starts the plugin. The default is the plugin name.',
+    },
+    {
+      name: 'env',
+      kind: 'texts',
+      value: 'string',
+      help: 'An environment variable as key=value; may be given several times.',
+    },
     { name: 'download', kind: 'bool', help: 'Have the server fetch the plugin.' },
-    { name: 'oci_image', kind: 'text', value: 'string', help: 'The container image, instead of a program.' },
+    { name: 'oci_image', kind: 'text', value: 'string', help: 'OCI image to run instead of a binary.' },
     { name: 'runtime', kind: 'text', value: 'string', help: 'The plugin runtime of that image.' },
-    { name: 'sha256', kind: 'text', value: 'string', help: 'SHA-256 of the program in hex; needed without -version.' },
+    {
+      name: 'sha256',
+      kind: 'text',
+      value: 'string',
+      help: 'SHA-256 of the binary, in hex. Required without -version.',
+    },
     { name: 'version', kind: 'text', value: 'string', help: 'Semantic version of the plugin.' },
   ],
   arguments: { min: 1, max: 2, text: '1 or 2' },
@@ -45,11 +61,25 @@ const register: Command = {
   },
 };
 
+/** Undefined where the catalog lacks it. A token that may delete but not read goes on to delete. */
+async function registered(
+  client: CommandContext['client'],
+  path: string,
+  query: { readonly version: string },
+): Promise<{ readonly builtin?: unknown } | undefined> {
+  try {
+    return (await client.send({ method: 'GET', path, query }))?.data ?? undefined;
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+    return error.status === 404 ? undefined : {};
+  }
+}
+
 const deregister: Command = {
   name: 'plugin deregister',
   synopsis: 'Deregister an existing plugin in the catalog',
   usage: '[options] TYPE NAME',
-  help: 'Takes a plugin that was registered out of the catalog.\n\n    $ vault plugin deregister secret my-plugin',
+  help: 'Removes a registered plugin from the catalog.\n\n    $ vault plugin deregister secret my-plugin',
   http: true,
   flags: [{ name: 'version', kind: 'text', value: 'string', help: 'Semantic version of the plugin.' }],
   arguments: { min: 1, max: 2, text: '1 or 2' },
@@ -59,6 +89,13 @@ const deregister: Command = {
     if (version !== '' && !isVersion(version))
       throw new CommandError(`version "${version}" is not a valid semantic version`);
     const query = { version };
+    const found = args.length === 2 ? await registered(client, path, query) : { builtin: false };
+    const named = `Plugin "${name}" (type: "${String(args[0])}"`;
+    if (found?.builtin) throw new CommandError(`${named}) is a builtin plugin and cannot be deregistered`, 2);
+    if (!found) {
+      print.line(`${named}, version "${version}") does not exist in the catalog`);
+      return 0;
+    }
     await withErrorPrefix(`Error deregistering plugin named ${name}`, client.send({ method: 'DELETE', path, query }));
     print.line(`Success! Deregistered plugin (if it was registered): ${name}`);
     return 0;
@@ -69,13 +106,18 @@ const reload: Command = {
   name: 'plugin reload',
   synopsis: 'Reload mounted plugin backend',
   usage: '[options]',
-  help: 'Makes mounts anew, of one plugin or at some paths.\n\n    $ vault plugin reload -plugin=kv\n    $ vault plugin reload -mounts=secret/,team/',
+  help: 'Reloads all mounts of a plugin, or the mounts at the given paths.\n\n    $ vault plugin reload -plugin=kv\n    $ vault plugin reload -mounts=secret/,team/',
   http: true,
   flags: [
     { name: 'plugin', kind: 'text', value: 'string', help: 'Name of the plugin.' },
-    { name: 'mounts', kind: 'texts', value: 'string', help: 'Paths of mounts, with commas between them.' },
+    { name: 'mounts', kind: 'texts', value: 'string', help: 'Comma-separated mount paths.' },
     { name: 'type', kind: 'text', value: 'string', help: 'Type of the plugin: "auth", "database" or "secret".' },
-    { name: 'scope', kind: 'text', value: 'string', help: '"global" for all nodes; the active one if left out.' },
+    {
+      name: 'scope',
+      kind: 'text',
+      value: 'string',
+      help: '"global" reloads on all nodes. The default is the active node only.',
+    },
   ],
   arguments: { min: 0, max: Number.POSITIVE_INFINITY },
   async run({ client, flags, print }) {
@@ -85,7 +127,7 @@ const reload: Command = {
     if ((plugin === '') === (mounts.length === 0)) throw new UsageError('Expected one of -plugin and -mounts');
     if (scope !== '' && scope !== 'global') throw new UsageError(`Invalid reload scope: ${scope}`);
     const type = flags.text('type') ?? '';
-    if (type !== '' && plugin === '') throw new UsageError('Expected -plugin beside -type');
+    if (type !== '' && plugin === '') throw new UsageError('-type requires -plugin');
     const request =
       type === ''
         ? { path: 'sys/plugins/reload/backend', body: { plugin, mounts: mounts.length > 0 ? mounts : null, scope } }
@@ -107,7 +149,7 @@ const reloadStatus: Command = {
   name: 'plugin reload-status',
   synopsis: 'Get the status of an active or recently completed global plugin reload',
   usage: 'RELOAD_ID',
-  help: 'Shows how far each node has got with "plugin reload -scope=global".\n\n    $ vault plugin reload-status d60a3e83-a598-4f3a-879d-0ddd95f11d4e',
+  help: 'Shows the progress of "plugin reload -scope=global" on each node.\n\n    $ vault plugin reload-status d60a3e83-a598-4f3a-879d-0ddd95f11d4e',
   http: true,
   arguments: { min: 1, max: 1 },
   async run({ client, args, print }) {

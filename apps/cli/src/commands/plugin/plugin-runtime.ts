@@ -28,7 +28,7 @@ const register: Command = {
   name: 'plugin runtime register',
   synopsis: 'Registers a plugin runtime in the catalog',
   usage: '[options] NAME',
-  help: 'Stores how the containers of external plugins are to run. A Coffer server runs no such plugins.\n\n    $ vault plugin runtime register -type=container -oci_runtime=runc my-runtime',
+  help: 'Stores the container runtime settings for external plugins. Coffer runs no plugins in containers.\n\n    $ vault plugin runtime register -type=container -oci_runtime=runc my-runtime',
   http: true,
   flags: [
     typeFlag,

@@ -8,7 +8,18 @@ interface PluginDetails {
   readonly name: string;
   readonly type: string;
   readonly version?: string;
+  readonly builtin?: boolean;
+  readonly sha256?: string;
+  readonly oci_image?: string;
+  readonly runtime?: string;
   readonly deprecation_status?: string;
+}
+
+/** In Vault's order, and without those that are empty. */
+function printedDetails({ type, name, builtin, ...more }: PluginDetails): object {
+  const set = (...names: readonly (keyof typeof more)[]): object =>
+    Object.fromEntries(names.filter((member) => more[member]).map((member) => [member, more[member]]));
+  return { type, name, ...set('oci_image', 'runtime', 'version'), builtin, ...set('deprecation_status', 'sha256') };
 }
 
 const isType = (text: string): text is (typeof TYPES)[number] => TYPES.some((type) => type === text);
@@ -43,15 +54,16 @@ const list: Command = {
       (one) => type === '' || one.type === type,
     );
     const names = TYPES.filter((one) => type === '' || one === type).map((one) => [one, data[one] ?? []] as const);
-    if (print.value({ ...Object.fromEntries(names), details })) return 0;
+    if (print.value({ ...Object.fromEntries(names), details: details.map(printedDetails) })) return 0;
     const detailed = flags.bool('detailed');
     const withType = detailed || type === '';
-    const titles = ['Name', ...(withType ? ['Type'] : []), 'Version', ...(detailed ? ['Deprecation Status'] : [])];
+    const more = detailed ? ['Container', 'Deprecation Status'] : [];
+    const titles = ['Name', ...(withType ? ['Type'] : []), 'Version', ...more];
     const rows = details.map((one) => [
       one.name,
       ...(withType ? [one.type] : []),
       one.version ?? '',
-      ...(detailed ? [one.deprecation_status ?? ''] : []),
+      ...(detailed ? [String(Boolean(one.oci_image)), one.deprecation_status ?? ''] : []),
     ]);
     print.line(titledTable(titles, rows));
     return 0;
@@ -75,8 +87,9 @@ const info: Command = {
       client.send({ method: 'GET', path, ...(version === undefined ? {} : { query: { version } }) }),
     );
     if (!answer?.data) throw new CommandError(`No value found for plugin "${name}"`);
-    const { args: words, builtin, command, sha256, deprecation_status, version: found } = answer.data;
-    const details = { builtin, command, name: answer.data.name, sha256, deprecation_status, version: found };
+    const { args: words, builtin, command, sha256, deprecation_status = '', version: found } = answer.data;
+    const { name: shown, oci_image = '', runtime = '' } = answer.data;
+    const details = { builtin, command, deprecation_status, name: shown, oci_image, runtime, sha256, version: found };
     if (print.field === undefined && print.value({ args: words ?? null, ...details })) return 0;
     return print.secret({ data: { args: words ?? [], ...details } });
   },

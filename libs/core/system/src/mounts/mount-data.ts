@@ -59,17 +59,18 @@ export function lockoutData({ tuning: { userLockout } }: MountEntry): Record<str
  */
 export function mountData(entry: MountEntry, isBuiltIn: boolean, version: string): Record<string, unknown> {
   const lockout = lockoutData(entry);
+  const { external, pluginVersion } = entry;
   return {
     accessor: entry.accessor,
     config: { ...tuningData(entry, isBuiltIn), ...(lockout ? { user_lockout_config: lockout } : {}) },
-    ...(isBuiltIn ? {} : { deprecation_status: 'supported' }),
+    ...(isBuiltIn || external ? {} : { deprecation_status: 'supported' }),
     description: entry.description,
     external_entropy_access: entry.externalEntropyAccess,
     local: entry.local,
     options: entry.optionsNull || (isBuiltIn && Object.keys(entry.options).length === 0) ? null : entry.options,
-    plugin_version: entry.pluginVersion && runningVersion({ version }),
-    running_plugin_version: runningVersion({ version }),
-    running_sha256: '',
+    plugin_version: external ? pluginVersion : pluginVersion && runningVersion({ version }),
+    running_plugin_version: external?.version ?? runningVersion({ version }),
+    running_sha256: external?.sha256 ?? '',
     seal_wrap: entry.sealWrap,
     // Vault has no such field: it is there only where an operator has to know.
     ...(entry.tainted ? { tainted: true } : {}),

@@ -23,28 +23,32 @@ const durationText = { spelling: 'duration', asWritten: true } as const;
 /** The settings of a mount; `config` of a new one has the same. */
 export const tuneFields = {
   path: field.name('Path of the mount.', { spelling: 'folder' }),
-  default_lease_ttl: field.string('TTL of leases; "system" for the default of the system.', durationText),
-  max_lease_ttl: field.string('Longest TTL of leases; "system" for the limit of the system.', durationText),
-  description: field.string('What the mount is for.'),
-  audit_non_hmac_request_keys: field.commaStrings('Request fields that the audit log shows in clear.'),
-  audit_non_hmac_response_keys: field.commaStrings('Response fields that the audit log shows in clear.'),
+  default_lease_ttl: field.string('Default lease TTL, or "system" for the system default.', durationText),
+  max_lease_ttl: field.string('Maximum lease TTL, or "system" for the system maximum.', durationText),
+  description: field.string('Description of the mount.'),
+  audit_non_hmac_request_keys: field.commaStrings('Request fields that audit devices log without HMAC.'),
+  audit_non_hmac_response_keys: field.commaStrings('Response fields that audit devices log without HMAC.'),
   options: field.keyValues('Options of the mount.'),
-  listing_visibility: field.string("Whether unauthenticated listings show it: 'unauth' or 'hidden'."),
-  passthrough_request_headers: field.commaStrings('Headers that the engine gets to see.'),
-  allowed_response_headers: field.commaStrings('Headers that the engine may set.'),
-  delegated_auth_accessors: field.commaStrings('Auth methods at which the engine may have its clients logged in.'),
-  token_type: field.string('Type of the tokens of logins.', { sameValues: sameTokenTypes }),
-  user_lockout_config: field.map('Lockout of users after failed logins.'),
+  listing_visibility: field.string("Visibility in unauthenticated mount listings: 'unauth' or 'hidden'."),
+  passthrough_request_headers: field.commaStrings('Request headers to pass through to the engine.'),
+  allowed_response_headers: field.commaStrings('Response headers that the engine may set.'),
+  delegated_auth_accessors: field.commaStrings(
+    'Accessors of the auth methods to which the engine may delegate authentication.',
+  ),
+  token_type: field.string('Type of token that logins return.', { sameValues: sameTokenTypes }),
+  user_lockout_config: field.map('User lockout settings for failed logins.'),
   plugin_version: field.string('Version of the plugin.'),
-  trim_request_trailing_slashes: field.bool('Serve a write to a path that ends with a slash as if it had none.'),
+  trim_request_trailing_slashes: field.bool('Trim the trailing slash from the path of write requests.'),
   allowed_managed_keys: field.commaStrings('Managed keys that the mount may use.', {
     noEffect: 'managed keys are not supported',
   }),
-  identity_token_key: field.string('The key that signs plugin identity tokens.', {
-    noEffect: 'plugin identity tokens are not supported',
+  identity_token_key: field.string(
+    "Name of the identity/oidc key that signs plugin identity tokens. Defaults to 'default'.",
+  ),
+  force_no_cache: field.bool('Accepted for compatibility.', {
+    noEffect: 'it can be set only when the mount is enabled',
   }),
-  force_no_cache: field.bool('Sent by clients.', { noEffect: 'it can be set only when the mount is enabled' }),
-  tainted: field.bool('false: the mount serves again, whose removal has failed.'),
+  tainted: field.bool('Set to false to put a mount back in service after disabling it failed.'),
 };
 
 /** The mount at exactly this path, with or without a slash at its end. */
@@ -74,24 +78,25 @@ export function tunePath(
   };
   return definePath(pattern, {
     fields: tuneFields,
-    help: { synopsis: `Shows and changes the settings of a mounted ${NOUNS[table]}.` },
+    help: { synopsis: `Reads or tunes the configuration of a mounted ${NOUNS[table]}.` },
     ...rights,
     read: {
-      summary: 'The settings',
+      summary: 'Read the configuration',
       handler: (_: unknown, fields, context): Response => ({
         alsoAtTopLevel: true,
         data: settingsData(known(context, fields.path), deps),
       }),
     },
     update: {
-      summary: 'Change settings',
+      summary: 'Update the configuration',
       handler: async (_: unknown, fields, context): Promise<Response | undefined> => {
         const entry = known(context, fields.path);
         const sent = Object.keys(context.request.data).filter((name) => name in tuneFields);
         const running = runningVersion(deps);
+        const version = fields.plugin_version;
         const warnings = [
           ...judgeTuning(entry, mounts().traitsOf(entry), fields, sent),
-          ...checkMountVersion(fields.plugin_version ?? '', entry.type, running),
+          ...(entry.external ? [] : checkMountVersion(version ?? '', running)),
           ...unknownInLockout(fields.user_lockout_config),
         ];
         const tuning = readTuning({ ...fields, force_no_cache: undefined });
@@ -101,7 +106,7 @@ export function tunePath(
         await mounts().tune(entry, tuning, {
           ...(fields.description === undefined ? {} : { description: fields.description }),
           ...(fields.options && Object.keys(fields.options).length > 0 ? { options: fields.options } : {}),
-          ...(fields.plugin_version === undefined ? {} : { pluginVersion: fields.plugin_version && running }),
+          ...(version === undefined ? {} : { pluginVersion: entry.external ? version : version && running }),
           ...(fields.tainted === false ? { serves: true } : {}),
         });
         return warnings.length === 0 ? undefined : { warnings };
@@ -117,7 +122,9 @@ function settingsData(entry: MountEntry, deps: TuningDeps): Readonly<Record<stri
     description: entry.description,
     ...lockoutData(entry),
     ...(entry.externalEntropyAccess ? { external_entropy_access: true } : {}),
-    ...(entry.pluginVersion === '' ? {} : { plugin_version: runningVersion(deps) }),
+    ...(entry.pluginVersion === ''
+      ? {}
+      : { plugin_version: entry.external ? entry.pluginVersion : runningVersion(deps) }),
     ...(Object.keys(entry.options).length > 0 ? { options: entry.options } : {}),
   };
 }

@@ -1,7 +1,7 @@
-import { asFolder, withEndSlash } from '@coffer/kernel';
+import { UUID, asFolder, withEndSlash } from '@coffer/kernel';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, PluginInfo, RequestContext, Response } from '@coffer/sdk';
-import { hasRootToken, runningVersion } from '@coffer/core-api';
+import { checkSourceId, hasRootToken, runningVersion } from '@coffer/core-api';
 import type { MountEntry, PluginSource } from '@coffer/core-api';
 import { mountData, readTuning, unknownInLockout } from './mount-data.ts';
 import { NOUNS, findMount, tuneFields, tunePath } from './mount-tuning.path.ts';
@@ -14,22 +14,31 @@ export interface MountPathDeps extends TuningDeps {
 
 const mountFields = {
   path: field.name('Path to mount at.', { spelling: 'folder' }),
-  description: field.string('What the mount is for.'),
-  config: field.map('Settings of the mount.'),
-  local: field.bool('Shown as sent: nothing is replicated to other clusters.', { default: false }),
-  seal_wrap: field.bool('Key services that guard the seal encrypt the values, too.', { default: false }),
-  external_entropy_access: field.bool('Shown as sent: where a seal gives random bytes, all keys have them.', {
-    default: false,
-  }),
+  description: field.string('Description of the mount.'),
+  config: field.map('Configuration of the mount.'),
+  local: field.bool('Stored for compatibility: Coffer does not replicate between clusters.', { default: false }),
+  seal_wrap: field.bool('Enable seal wrapping: values are also encrypted by the auto-unseal KMS.', { default: false }),
+  external_entropy_access: field.bool(
+    'Stored for compatibility: entropy augmentation, if configured, applies to all mounts.',
+    {
+      default: false,
+    },
+  ),
   options: field.keyValues('Options of the engine.', { alsoIn: 'config' }),
   plugin_version: field.string('Version of the plugin.'),
-  accessor: field.string('The accessor that it had on another server; only root tokens may choose one.'),
+  accessor: field.string('Accessor to keep when migrating the mount from another server. Requires a root token.'),
+  uuid: field.string('UUID to keep when migrating the mount from another server. Requires a root token.'),
+  backend_uuid: field.string("Backend UUID to keep when migrating an external plugin's mount. Requires import_hold."),
+  import_hold: field.string(
+    'ID of the server that the mount is imported from. Until sys/import-cut-over, the mount revokes no leases and ' +
+      'changes no external credentials. Requires a root token.',
+  ),
 };
 
 /** The type of a new mount, which may go by several names. */
 const typeFields = (sameValues: readonly (readonly string[])[]) => ({
   type: field.string("Type of the engine, such as 'kv'.", { sameValues }),
-  plugin_name: field.string('Type of the engine, under its older name.', { newerName: 'type', sameValues }),
+  plugin_name: field.string('Deprecated alias of type.', { newerName: 'type', sameValues }),
 });
 
 /**
@@ -71,7 +80,7 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
   const noun = NOUNS[table];
   return definePath(pattern, {
     fields: { ...mountFields, ...typeFields(deps.plugins.list(table).flatMap(sameTypes)) },
-    help: { synopsis: `Mounts, shows and unmounts a ${noun}.` },
+    help: { synopsis: `Enables, reads or disables a mounted ${noun}.` },
     ...(table === 'auth' ? { sudo: ['read', 'update', 'delete'] as const } : {}),
     read: {
       summary: `One ${noun}`,
@@ -88,17 +97,13 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
       },
     },
     update: {
-      summary: `Mount a ${noun}`,
+      summary: `Enable the ${noun}`,
       handler: async (_: unknown, fields, context): Promise<Response | undefined> => {
         const type = typeOf(fields.type, fields.plugin_name);
         const config = fields.config ?? {};
         const version = String(config.plugin_version || fields.plugin_version || '');
-        const warnings = [
-          ...checkMountVersion(version, type, runningVersion(deps)),
-          ...unusedSettings(config),
-          ...unknownInLockout(config.user_lockout_config),
-        ];
-        await deps.mounts().enable({
+        const warnings = [...unusedSettings(config), ...unknownInLockout(config.user_lockout_config)];
+        const { external } = await deps.mounts().enable({
           table,
           namespace: context.request.namespace,
           path: fields.path,
@@ -112,13 +117,18 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
           sealWrap: fields.seal_wrap,
           externalEntropyAccess: fields.external_entropy_access,
           ...chosenAccessor(fields.accessor, context),
+          ...chosenUuid(fields.uuid, context),
+          ...chosenHold(fields.import_hold, context),
+          ...(fields.backend_uuid ? { backendUuid: fields.backend_uuid } : {}),
+          pluginVersion: version,
           tuning: readTuning(config),
         });
+        if (!external) warnings.unshift(...checkMountVersion(version, runningVersion(deps)));
         return warnings.length === 0 ? undefined : { warnings };
       },
     },
     delete: {
-      summary: `Unmount a ${noun}`,
+      summary: `Disable the ${noun}`,
       handler: async (_: unknown, fields, context): Promise<undefined> => {
         await deps.mounts().disable(table, context.request.namespace, fields.path);
         return undefined;
@@ -158,10 +168,25 @@ function unusedSettings(config: Readonly<Record<string, unknown>>): readonly str
   return unused.length === 0 ? [] : [`config: these settings have no effect: [${unused.join(' ')}]`];
 }
 
+/** It names the mount's storage. @throws RequestError unless the caller is root */
+function chosenUuid(uuid: string | undefined, context: RequestContext): { readonly uuid?: string } {
+  if (!uuid) return {};
+  if (!hasRootToken(context)) throw badRequest('uuid can only be set with a root token');
+  if (!UUID.test(uuid)) throw badRequest(`uuid: expected a UUID, got "${uuid}"`);
+  return { uuid };
+}
+
+/** A hold keeps leases from expiring. @throws RequestError unless the caller is root */
+function chosenHold(source: string | undefined, context: RequestContext): { readonly heldFor?: string } {
+  if (!source) return {};
+  if (!hasRootToken(context)) throw badRequest('import_hold can only be set with a root token');
+  return { heldFor: checkSourceId('import_hold', source) };
+}
+
 /** Aliases of a former mount would log in by a new one with its accessor. @throws RequestError for who is not root */
 function chosenAccessor(accessor: string | undefined, context: RequestContext): { readonly accessor?: string } {
   if (!accessor) return {};
-  if (!hasRootToken(context)) throw badRequest('accessor: only root tokens may choose one');
+  if (!hasRootToken(context)) throw badRequest('accessor can only be set with a root token');
   return { accessor };
 }
 

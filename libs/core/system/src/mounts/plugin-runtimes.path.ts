@@ -32,7 +32,7 @@ function checkType(type: string): void {
 const listFields = { type: field.string(`Only runtimes of this type: "${CONTAINER}".`, { default: '' }) };
 
 const listAll: OperationDeclaration<unknown, typeof listFields> = {
-  summary: 'The runtimes',
+  summary: 'List runtimes',
   handler: async (_: unknown, { type }, { view }): Promise<Response> => {
     if (type !== '' && type !== CONTAINER) throw badRequest(`"${type}" is not a supported plugin runtime type`);
     const found = [];
@@ -56,7 +56,7 @@ const runtimePath = definePath('plugins/runtimes/catalog/:type/:name', {
   },
   help: {
     synopsis: 'A runtime for containerized plugins.',
-    description: 'Runtimes are stored, but no plugin can use one: external plugins are not supported.',
+    description: 'Runtimes are stored, but no plugin can use one: plugins run as processes, not in containers.',
   },
   sudo: true,
   rootNamespaceOnly: true,

@@ -15,7 +15,7 @@ export interface RemountDeps {
  */
 async function endOf(namespaces: NamespaceTree, asking: NamespaceRef, text: string): Promise<MoveEnd> {
   const { namespace, path: plain } = await namespaces.resolve(asking.path, text.replace(/^\/+/, ''));
-  if (isNowhere(namespace)) throw badRequest(`"${text}" lies in no namespace`);
+  if (isNowhere(namespace)) throw badRequest(`no namespace found for "${text}"`);
   await namespaces.refuseClosed({ namespace, path: '' });
   return plain.startsWith('auth/')
     ? { table: 'auth', namespace, path: plain.slice(5) }
@@ -27,8 +27,8 @@ export function remountPaths({ mounts, namespaces }: RemountDeps): readonly Path
   return [
     definePath('remount', {
       fields: {
-        from: field.string('Where it is mounted.', { default: '', spelling: 'folder', asWritten: true }),
-        to: field.string('Where it is to be mounted.', { default: '', spelling: 'folder', asWritten: true }),
+        from: field.string('Current path of the mount.', { default: '', spelling: 'folder', asWritten: true }),
+        to: field.string('New path of the mount.', { default: '', spelling: 'folder', asWritten: true }),
       },
       help: { synopsis: 'Moves a mount.' },
       sudo: true,
@@ -39,16 +39,16 @@ export function remountPaths({ mounts, namespaces }: RemountDeps): readonly Path
           const { namespace } = context.request;
           const place = (path: string): Promise<MoveEnd> => endOf(namespaces(), namespace, path);
           const id = await mounts().move(await place(from), await place(to));
-          const warnings = [`The move of the mount has been queued; sys/remount/status/${id} tells how far it is`];
+          const warnings = [`Mount move has been queued; check its progress at sys/remount/status/${id}`];
           return { alsoAtTopLevel: true, data: { migration_id: id }, warnings };
         },
       },
     }),
     definePath('remount/status/:migration_id', {
-      fields: { migration_id: field.name('The id that the move was given.') },
-      help: { synopsis: 'Tells how far a move is.' },
+      fields: { migration_id: field.name('Migration ID returned by sys/remount.') },
+      help: { synopsis: 'Returns the status of a remount.' },
       read: {
-        summary: 'The state of a move',
+        summary: 'Read the remount status',
         runs: 'active',
         handler: async (_: unknown, { migration_id: id }, { request }): Promise<Response | undefined> => {
           const move = await mounts().moveStatus(id);

@@ -54,14 +54,17 @@ export function routingPaths({ router, wellKnownLabels }: RoutingDeps): readonly
     definePath('well-known', {
       fields: {},
       help: { synopsis: 'Lists the labels below /.well-known/ that mounts serve.' },
-      read: { summary: 'The labels', handler: async (): Promise<Response> => (await listLabels()) ?? { data: {} } },
-      list: { summary: 'The labels', handler: listLabels },
+      read: {
+        summary: 'List well-known labels',
+        handler: async (): Promise<Response> => (await listLabels()) ?? { data: {} },
+      },
+      list: { summary: 'List well-known labels', handler: listLabels },
     }),
     definePath('well-known/:label+', {
       fields: { label: field.name('The path below /.well-known/.') },
       help: { synopsis: 'The mount that serves a label below /.well-known/.' },
       read: {
-        summary: 'One label',
+        summary: 'Read a well-known label',
         handler: async (_: unknown, { label }): Promise<Response | undefined> => {
           const found = (await wellKnownLabels()).find((one) => one.label === label);
           return found && { data: { label, ...labelData(found) } };
@@ -70,10 +73,10 @@ export function routingPaths({ router, wellKnownLabels }: RoutingDeps): readonly
     }),
     definePath('internal/inspect/router/:tag', {
       fields: { tag: field.name('"root", "storage", "uuid" or "accessor".') },
-      help: { synopsis: 'The mounts of the root namespace, as the router of this node has them.' },
+      help: { synopsis: "Returns this node's routing table for the root namespace." },
       sudo: true,
       read: {
-        summary: 'The routes',
+        summary: 'Read the routing table',
         runs: 'local',
         handler: (_: unknown, { tag }, { request }): Response => {
           const summary = SUMMARIES.get(tag);

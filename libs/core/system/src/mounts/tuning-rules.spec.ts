@@ -53,7 +53,7 @@ describe('judgeTuning', () => {
   it('lets a mount serve again as long as its data is whole, and taints none', () => {
     expect(judge(entry('database', { tainted: true }), { tainted: false })).toEqual([]);
     expect(() => judge(entry('database', { isGoing: true }), { tainted: false })).toThrow('disable it again');
-    expect(() => judge(entry('database'), { tainted: true })).toThrow('expected false');
+    expect(() => judge(entry('database'), { tainted: true })).toThrow('can only be set to false');
   });
 
   it('makes a store one of version 2, and never one of version 1 again', () => {

@@ -35,9 +35,9 @@ export function judgeTuning(
   const lockout = asked.user_lockout_config;
   if (lockout && Object.keys(lockout).length > 0 && !traits.locksOut)
     throw badRequest(`tuning of user lockout configuration for auth type "${entry.type}" not allowed`);
-  if (asked.tainted) throw badRequest('tainted: expected false, for a mount whose removal has failed');
+  if (asked.tainted) throw badRequest('tainted can only be set to false, and only after disabling the mount failed');
   if (asked.tainted === false && entry.isGoing)
-    throw badRequest('tainted: the removal has begun to take the data of the mount away: disable it again');
+    throw badRequest("tainted: the mount's data is already partly deleted: disable it again to finish");
   if (asked.token_type !== undefined) {
     if (entry.table !== 'auth') throw badRequest("'token_type' can only be modified on auth mounts");
     if (traits.isBuiltIn) throw badRequest("'token_type' cannot be set for 'token' or 'ns_token' auth mounts");

@@ -1,0 +1,161 @@
+/** What plugins get from Coffer and cannot be compared with Vault Community, or differs in each run. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { X509Certificate, createPublicKey } from 'node:crypto';
+import { once } from 'node:events';
+import { readFileSync, rmSync } from 'node:fs';
+import { get } from 'node:https';
+import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import { after, before, describe, it } from 'node:test';
+import { createLocalJWKSet, jwtVerify } from 'jose';
+import { Cluster, call, must } from '../cluster.mjs';
+import { eventually, freePort } from '../program.mjs';
+import { buildPlugins, pluginDirectory, register, skipWithoutGo } from './programs.mjs';
+
+buildPlugins();
+
+describe('external plugins', { skip: skipWithoutGo }, () => {
+  let directory, cluster, server, tlsPort, cert, key;
+  const ask = (method, path, body) => call(server.url, method, path, { token: server.token, body });
+
+  before(async () => {
+    directory = pluginDirectory('secrets', 'auth', 'database');
+    const [certFile, keyFile] = ['cert.pem', 'key.pem'].map((name) => join(directory, name));
+    const options = '-x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=test'.split(' ');
+    const files = ['-addext', 'subjectAltName=IP:127.0.0.1', '-out', certFile, '-keyout', keyFile];
+    execFileSync('openssl', ['req', ...options, ...files], { stdio: 'pipe' });
+    [cert, key] = [certFile, keyFile].map((file) => readFileSync(file, 'utf8'));
+    tlsPort = await freePort();
+    const tcp = `address = "127.0.0.1:${tlsPort}"\ntls_cert_file = "${certFile}"\ntls_key_file = "${keyFile}"`;
+    const settings = `plugin_directory = "${directory}"\nlistener "tcp" {\n${tcp}\n}\n`;
+    cluster = await Cluster.start({ nodes: 1, settings });
+    server = { url: cluster.nodes[0].url, token: cluster.token };
+    await register(server, directory, 'secret', 'app', 'secrets');
+    await register(server, directory, 'auth', 'people', 'auth');
+    await register(server, directory, 'database', 'file', 'database');
+    await must(server, 'POST', 'sys/mounts/app', { type: 'app' });
+    await must(server, 'POST', 'sys/auth/people', { type: 'people' });
+    await must(server, 'POST', 'sys/mounts/db', { type: 'database' });
+  });
+  after(async () => {
+    await cluster?.stop();
+    rmSync(directory, { recursive: true });
+  });
+
+  it('get identity tokens that name their mount', async () => {
+    const issue = async (body) => (await must(server, 'POST', 'app/identity', { audience: 'cloud', ...body })).data;
+    const { token, ttl } = await issue({ ttl: '10m' });
+    const keys = createLocalJWKSet(await must(server, 'GET', 'identity/oidc/plugins/.well-known/keys'));
+    const { payload } = await jwtVerify(token, keys, { audience: 'cloud' });
+    const { accessor } = (await must(server, 'GET', 'sys/mounts/app')).data;
+    assert.deepEqual(
+      [payload.sub, payload.exp - payload.iat, ttl],
+      [`plugin-identity:root:secret:${accessor}`, 600, 600],
+    );
+    assert.deepEqual([(await issue({})).ttl, (await issue({ ttl: '48h' })).ttl], [3600, 24 * 3600]);
+    assert.match((await ask('POST', 'app/identity', {})).body.errors[0], /needs an audience/);
+    assert.match((await ask('POST', 'app/identity', { audience: 'a', ttl: '-1h' })).body.errors[0], /negative/);
+    await must(server, 'POST', 'identity/oidc/key/narrow', { allowed_client_ids: 'another' });
+    await must(server, 'POST', 'sys/mounts/app/tune', { identity_token_key: 'narrow' });
+    assert.match((await ask('POST', 'app/identity', { audience: 'cloud' })).body.errors[0], /allowed_client_ids/);
+  });
+
+  it("get the client's certificate if they are auth methods", async () => {
+    const names = async (identity) => {
+      const options = { ca: cert, headers: { 'X-Vault-Token': server.token }, agent: false, ...identity };
+      const [response] = await once(
+        get(`https://127.0.0.1:${tlsPort}/v1/auth/people/certificates`, options),
+        'response',
+      );
+      return (await json(response)).data.names;
+    };
+    assert.deepEqual([await names({ cert, key }), await names({})], [['test'], []]);
+  });
+
+  it('have their paths in the OpenAPI document, as far as the caller may see them', async () => {
+    const documentFor = async (token) => must({ ...server, token }, 'GET', 'sys/internal/specs/openapi');
+    const pathsIn = ({ paths }) => Object.keys(paths).filter((path) => /^\/(auth\/people|app\/items)/.test(path));
+    await must(server, 'POST', 'sys/auth/people-2', { type: 'people' });
+    const whole = await documentFor(server.token);
+    const operations = Object.values(whole.paths).flatMap((item) => Object.values(item));
+    const ids = operations.flatMap((operation) => operation.operationId ?? []);
+    assert.equal(new Set(ids).size, ids.length);
+    const { $ref } = whole.paths['/auth/people/users/{name}'].post.requestBody.content['application/json'].schema;
+    assert.equal(whole.components.schemas[$ref.split('/').at(-1)].properties.password.type, 'string');
+    assert.ok(pathsIn(whole).includes('/app/items/{name}'));
+    assert.deepEqual(pathsIn(await documentFor('')), []);
+    await must(server, 'POST', 'sys/auth/people/tune', { listing_visibility: 'unauth' });
+    const open = await documentFor('');
+    assert.deepEqual(pathsIn(open), ['/auth/people/login']);
+    assert.deepEqual(open.paths['/auth/people/login'].post.security, []);
+    assert.doesNotMatch(JSON.stringify(open), /token_bound_cidrs/);
+  });
+
+  describe('of databases', () => {
+    /** @returns {Promise<() => object>} gives the last call that the plugin got for this connection */
+    const connect = async (name, more) => {
+      const file = join(directory, name);
+      await must(server, 'POST', `db/config/${name}`, { plugin_name: 'file', allowed_roles: '*', file, ...more });
+      return () => JSON.parse(readFileSync(file, 'utf8').trim().split('\n').at(-1));
+    };
+
+    it('get the fields for Cloud SQL, of which only built-in drivers warn', async () => {
+      const fields = { use_psc: true, use_private_ip: true, service_account_json: '{}', verify_connection: false };
+      const written = await ask('POST', 'db/config/cloud', { plugin_name: 'file', ...fields });
+      assert.deepEqual([written.status, written.body], [204, undefined]);
+      assert.equal((await must(server, 'GET', 'db/config/cloud')).data.connection_details.use_psc, true);
+      const builtIn = { plugin_name: 'postgresql-database-plugin', connection_url: 'postgres://127.0.0.1/a' };
+      for (const path of ['config/built-in', 'import/config/imported']) {
+        const { warnings } = await must(server, 'POST', `db/${path}`, { ...builtIn, ...fields, color: 'red' });
+        assert.deepEqual(
+          warnings.map((text) => /"(\w+)" has no effect|\[(color)\]/.exec(text).findLast(Boolean)),
+          ['color', 'service_account_json', 'use_private_ip', 'use_psc'],
+        );
+      }
+    });
+
+    it('get the public key or the subject of a new user, and no password', async () => {
+      const last = await connect('keys');
+      const issue = async (type, config) => {
+        await must(server, 'POST', `db/roles/${type}`, {
+          db_name: 'keys',
+          credential_type: type,
+          credential_config: config,
+        });
+        return (await must(server, 'GET', `db/creds/${type}`)).data;
+      };
+      const { rsa_private_key: privateKey } = await issue('rsa_private_key', {});
+      const publicKey = createPublicKey(privateKey).export({ type: 'spki', format: 'pem' });
+      assert.deepEqual(
+        [last().type, last().public_key.trim(), last().password],
+        ['rsa_private_key', publicKey.trim(), ''],
+      );
+      const ca = { ca_cert: cert, ca_private_key: key, key_type: 'ec', key_bits: '256' };
+      const issued = await issue('client_certificate', { ...ca, common_name_template: 'of-{{.RoleName}}' });
+      assert.deepEqual(
+        [last().type, last().subject, last().password],
+        ['client_certificate', new X509Certificate(issued.client_certificate).subject, ''],
+      );
+    });
+
+    it("get a self-managed user's current password", async () => {
+      const last = await connect('own', { self_managed: true });
+      const role = { db_name: 'own', username: 'ann', password: 'first', rotation_period: '1h' };
+      await must(server, 'POST', 'db/static-roles/ann', role);
+      const { password } = (await must(server, 'GET', 'db/static-creds/ann')).data;
+      assert.deepEqual([last().own_password, last().password], ['first', password]);
+    });
+
+    it('go on with the new root password after the response to its rotation was lost', async () => {
+      const login = { username: 'admin', password: 'first', root_rotation_statements: 'lose the response' };
+      const last = await connect('lost', login);
+      await must(server, 'POST', 'db/roles/app', { db_name: 'lost' });
+      assert.match((await ask('POST', 'db/rotate-root/lost')).body.errors[0], /connection reset/);
+      await must(server, 'POST', 'sys/plugins/reload/database/file', {});
+      await eventually('credentials are issued', () => must(server, 'GET', 'db/creds/app'));
+      assert.equal(last().as, readFileSync(join(directory, 'lost.password'), 'utf8'));
+      assert.notEqual(last().as, 'first');
+    });
+  });
+});

@@ -1,0 +1,19 @@
+/** `soak.mjs [COUNT]`: 50 kills of the plugin, the leader and all nodes under load, with step-downs between them. */
+import { eventually } from '../program.mjs';
+import { killUnderLoad, pluginCluster } from './kills.mjs';
+import { buildPlugins } from './programs.mjs';
+
+/** Each fourth fault is a step-down. */
+const count = Math.ceil((Number(process.argv[2] ?? 50) * 4) / 3);
+
+buildPlugins(['secrets']);
+const world = await pluginCluster();
+try {
+  // The core calls it once a minute, which is too long for `npm test`.
+  const hasRun = async () => (await world.cluster.must('GET', 'app/periodic')).data;
+  await eventually("the plugin's periodic function", hasRun, 120_000, 1000);
+  const { handled, acknowledged } = await killUnderLoad(world, count, console.log);
+  console.log(`${handled} requests handled once, ${acknowledged} acknowledged and stored, no process left`);
+} finally {
+  await world.stop();
+}

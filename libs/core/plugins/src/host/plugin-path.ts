@@ -1,0 +1,127 @@
+import { coreContext } from '@coffer/core-api';
+import { BACKEND, ERROR_TYPES } from '@coffer/plugin-protocol';
+import { RequestError, definePath } from '@coffer/sdk';
+import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import type { Backend } from './backend.ts';
+import { malformed, replyOf, requestErrorOf } from './plugin-errors.ts';
+import type { Reply } from './plugin-errors.ts';
+import { loginOf } from './plugin-login.ts';
+import type { PluginMount } from './plugin-mount.ts';
+import { clientRequest } from './plugin-request.ts';
+import { responseOf } from './plugin-response.ts';
+import { grantOf, issuing, keptOf } from './plugin-secret.ts';
+import type { Issued } from './plugin-secret.ts';
+import { accessAt } from './special-paths.ts';
+import type { Access } from './special-paths.ts';
+
+/** All paths of a plugin that need the same access. The plugin does its own routing. */
+export function pluginPath(kind: 'secret' | 'auth', access: Access): PathDeclaration<PluginMount> {
+  const isOpen = access === 'unauthenticated';
+  const operation = {
+    summary: 'Served by the plugin',
+    // A read may write, too, and one process holds the plugin's locks.
+    runs: 'active',
+    handler: (mount: PluginMount, fields: object, context: RequestContext) => handle(mount, access, fields, context),
+  } as const;
+  return definePath('', {
+    fields: {},
+    help: { synopsis: 'A path of an external plugin.' },
+    hidden: true,
+    arbitraryFields: true,
+    answerHeaders: ['location'],
+    sudo: access === 'sudo',
+    unauthenticated: isOpen,
+    login: isOpen && kind === 'auth',
+    clientCertificates: kind === 'auth',
+    ...(isOpen ? {} : { exists }),
+    read: operation,
+    head: operation,
+    update: operation,
+    patch: operation,
+    delete: operation,
+    list: operation,
+    scan: operation,
+  });
+}
+
+/**
+ * By the typed fields, which are one object for the life of a request. A later check could find what the request itself
+ * has written.
+ */
+const existence = new WeakMap<object, Promise<boolean>>();
+
+/** A path without an existence check is always updated, never created. */
+function exists(mount: PluginMount, fields: object, context: RequestContext): Promise<boolean> {
+  const ask = async (backend: Backend, signal: AbortSignal): Promise<boolean> => {
+    const request = clientRequest(mount.context, 'create', context);
+    const reply = await backend.call(BACKEND.HandleExistenceCheck, { request }, signal);
+    if (reply.error?.type === ERROR_TYPES.unsupportedPath) return true;
+    if (reply.error) throw hidden(requestErrorOf(reply.error));
+    return !reply.checkFound || reply.exists;
+  };
+  let known = existence.get(fields);
+  if (!known) existence.set(fields, (known = mount.useFor(context.request, ask)));
+  return known;
+}
+
+/** The caller is not authorized yet, and learns only what is wrong with the request. */
+const hidden = (cause: RequestError): RequestError =>
+  cause.status < 500 ? cause : new RequestError('internal', "the plugin's existence check failed", { cause });
+
+async function operationOf(
+  mount: PluginMount,
+  access: Access,
+  fields: object,
+  context: RequestContext,
+): Promise<string> {
+  const { operation } = context.request;
+  if (operation === 'head') return 'header';
+  if (operation !== 'update' && operation !== 'create') return operation;
+  return access === 'unauthenticated' || (await exists(mount, fields, context)) ? 'update' : 'create';
+}
+
+interface Handled {
+  readonly reply: Reply | undefined;
+  readonly issued?: Issued;
+}
+
+async function handle(
+  mount: PluginMount,
+  access: Access,
+  fields: object,
+  context: RequestContext,
+): Promise<Response | undefined> {
+  const { relativePath: path } = context;
+  const operation = await operationOf(mount, access, fields, context);
+  const { reply, issued } = await mount.use((backend) =>
+    // The transaction around this handler may run again; `outside` then has the first result.
+    context.outside(issuing, async (begin, signal): Promise<Handled> => {
+      // Another version may have started since the request was authorized.
+      if (accessAt(mount.entry.external, path) !== access)
+        throw new RequestError('standby', `the plugin of ${mount.context.path()} has just changed; try again`);
+      const request = clientRequest(mount.context, operation, context);
+      const handled = await backend.call(BACKEND.HandleRequest, { request }, signal);
+      const reply = replyOf(handled, access === 'unauthenticated');
+      if (!reply?.secret) return { reply };
+      const issued = { kept: keptOf(reply.secret, context.nowMs), path, data: reply.data ?? {} };
+      // `begin` stores nothing for a request that has ended, and the secret exists all the same.
+      if (signal.aborted) (await issuing.record(mount.context, issued)).abandon();
+      await begin(issued);
+      return { reply, issued };
+    }),
+  );
+  if (!reply || isEmptyList(operation, reply)) return undefined;
+  const wrapTtlSeconds = reply.wrapInfo?.ttlSeconds ?? 0;
+  if (wrapTtlSeconds > 0) coreContext(context).wrapResponse?.(wrapTtlSeconds);
+  const response = responseOf(reply);
+  if (issued) return { ...response, secret: grantOf(issued) };
+  if (!reply.auth) return response;
+  if (mount.entry.table !== 'auth' || access !== 'unauthenticated') throw malformed('only a login can return a token');
+  return { ...response, login: loginOf(reply.auth, context) };
+}
+
+function isEmptyList(operation: string, { data, warnings }: Reply): boolean {
+  if ((operation !== 'list' && operation !== 'scan') || warnings.length > 0) return false;
+  const { keys, http_status_code: status } = data ?? {};
+  return status === undefined && (!Array.isArray(keys) || keys.length === 0);
+}

@@ -1,0 +1,2 @@
+export type { PluginService } from './plugin-service.ts';
+export { externalPlugins } from './plugins.part.ts';

@@ -1,0 +1,175 @@
+import { isBuiltInVersion, runningVersion } from '@coffer/core-api';
+import { ROOT_NAMESPACE, RequestError, badRequest, definePath, failedWith, field } from '@coffer/sdk';
+import type { FieldValues, RequestContext, Response } from '@coffer/sdk';
+import { PLUGIN_KINDS, catalogView, findVersion, isAllowedIn, isPluginKind } from './catalog.ts';
+import { putRegistration, readEntries, readEntry, writeEntry } from './catalog.ts';
+import type { PluginKind } from './catalog.ts';
+import type { PluginService } from './plugin-service.ts';
+import { canonicalVersion } from './plugin-version.ts';
+import { checkRegistration, registrationFields } from './registration.ts';
+
+export const pluginFields = {
+  type: field.name('"secret", "auth" or "database".'),
+  name: field.name('The name of the plugin.'),
+};
+
+/** @throws RequestError `unsupported-path` for a type of plugin that there is not */
+export function kindOf(type: string): PluginKind {
+  if (!isPluginKind(type)) throw new RequestError('unsupported-path');
+  return type;
+}
+
+/** The catalog decides which programs run on the servers. @throws RequestError `bad-request` */
+export function requireRootNamespace({ request }: RequestContext): void {
+  if (request.namespace.id !== ROOT_NAMESPACE.id) throw badRequest('operation only available in root namespace');
+}
+
+interface Listed {
+  readonly name: string;
+  readonly type: PluginKind;
+  readonly version: string;
+  readonly builtin: boolean;
+  readonly sha256?: string;
+  readonly deprecation_status?: string;
+}
+
+/** What the caller's namespace may use, by name. A plugin without a version hides the built-in one of its name. */
+async function listed(service: PluginService, type: PluginKind, context: RequestContext): Promise<readonly Listed[]> {
+  const external = [...(await readEntries(catalogView(context), type))].flatMap(([name, { versions }]) =>
+    versions
+      .filter((registration) => isAllowedIn(registration, context.request.namespace))
+      .map(({ version, sha256 }) => ({ name, type, version, builtin: false, sha256 })),
+  );
+  const version = runningVersion(service.deps);
+  const builtIn = service.catalog
+    .builtInNames(type)
+    .filter((name) => !external.some((plugin) => plugin.name === name && plugin.version === ''))
+    .map((name) => ({ name, type, builtin: true, deprecation_status: 'supported', version }));
+  return [...builtIn, ...external].sort((a, b) => Number(a.name > b.name) - Number(a.name < b.name));
+}
+
+/** As in Vault, plugins with a version are in the detailed list only. */
+const namesOf = (plugins: readonly Listed[]): readonly string[] =>
+  plugins.filter(({ builtin, version }) => builtin || version === '').map(({ name }) => name);
+
+async function register(
+  service: PluginService,
+  wantedKind: PluginKind | undefined,
+  name: string,
+  fields: FieldValues<typeof registrationFields>,
+  context: RequestContext,
+): Promise<undefined> {
+  requireRootNamespace(context);
+  const { kind, registration } = await checkRegistration(service, wantedKind, name, fields);
+  await putRegistration(catalogView(context), kind, name, registration);
+}
+
+async function deregister(kind: PluginKind, name: string, sent: string, context: RequestContext): Promise<undefined> {
+  requireRootNamespace(context);
+  const view = catalogView(context);
+  const entry = await readEntry(view, kind, name);
+  const found = findVersion(entry, canonicalVersion(sent));
+  if (!found) return;
+  if (found.version === entry.pinned) throw failedWith('cannot delete a pinned version');
+  writeEntry(view, kind, name, { ...entry, versions: entry.versions.filter((each) => each !== found) });
+}
+
+const catalogPath = definePath('plugins/catalog', {
+  fields: {},
+  help: { synopsis: 'The secrets engines, auth methods and database plugins that can be used.' },
+  read: {
+    summary: 'List all plugins',
+    handler: async (service: PluginService, _fields, context): Promise<Response> => {
+      const all = await Promise.all(PLUGIN_KINDS.map((kind) => listed(service, kind, context)));
+      const names = PLUGIN_KINDS.map((kind, index) => [kind, namesOf(all[index] ?? [])] as const);
+      return { data: { ...Object.fromEntries(names), detailed: all.flat() } };
+    },
+  },
+});
+
+/** Older clients name a plugin here, without its type. */
+const typePath = definePath('plugins/catalog/:type', {
+  fields: { type: pluginFields.type, ...registrationFields },
+  help: { synopsis: 'The plugins of one type.' },
+  sudo: true,
+  read: {
+    summary: 'Returns nothing: a plugin is read by type and name',
+    handler: (_: PluginService, { type }): Response => {
+      if (isPluginKind(type)) throw new RequestError('unsupported-operation');
+      return { status: 200, warnings: [`The plugin type is required: use sys/plugins/catalog/<type>/${type}`] };
+    },
+  },
+  update: {
+    summary: 'Register a plugin of this name, with the type that it reports',
+    handler: (service: PluginService, fields, context) => register(service, undefined, fields.type, fields, context),
+  },
+  delete: {
+    summary: 'Deregister the plugins of this name, of any type',
+    handler: async (_: PluginService, { type: name, version }, context): Promise<undefined> => {
+      for (const kind of PLUGIN_KINDS) await deregister(kind, name, version, context);
+    },
+  },
+  list: {
+    summary: 'List plugins of a type',
+    handler: async (service: PluginService, { type }, context): Promise<Response> => {
+      if (!isPluginKind(type)) throw new RequestError('unsupported-operation');
+      return { alsoAtTopLevel: true, data: { keys: namesOf(await listed(service, type, context)) } };
+    },
+  },
+});
+
+async function describe(
+  service: PluginService,
+  kind: PluginKind,
+  name: string,
+  version: string,
+  context: RequestContext,
+): Promise<Response['data']> {
+  const { namespace } = context.request;
+  const found = findVersion(await readEntry(catalogView(context), kind, name), version);
+  if (found && isAllowedIn(found, namespace)) {
+    const { command, args, sha256, allowedNamespaces } = found;
+    if (namespace.id !== ROOT_NAMESPACE.id) return { name, args: [], builtin: false, command: '', sha256, version };
+    const namespaces = allowedNamespaces.length > 0 ? { allowed_namespaces: allowedNamespaces } : {};
+    return { name, args, builtin: false, command, sha256, version, ...namespaces };
+  }
+  if (!service.catalog.builtInNames(kind).includes(name)) return undefined;
+  if (version !== '' && !isBuiltInVersion(version)) return undefined;
+  return {
+    name,
+    args: null,
+    builtin: true,
+    command: '',
+    declarative: false,
+    deprecation_status: 'supported',
+    oci: false,
+    sha256: '',
+    version: runningVersion(service.deps),
+  };
+}
+
+const pluginPath = definePath('plugins/catalog/:type/:name', {
+  fields: { ...pluginFields, ...registrationFields },
+  help: { synopsis: 'Registers, reads or deregisters a plugin in the catalog.' },
+  sudo: true,
+  read: {
+    summary: 'Read a plugin',
+    handler: async (service: PluginService, { type, name, version }, context): Promise<Response | undefined> => {
+      const data = isPluginKind(type) && (await describe(service, type, name, canonicalVersion(version), context));
+      return data ? { data } : undefined;
+    },
+  },
+  update: {
+    summary: 'Register a plugin',
+    handler: (service: PluginService, fields, context) =>
+      register(service, fields.type === 'unknown' ? undefined : kindOf(fields.type), fields.name, fields, context),
+  },
+  delete: {
+    summary: 'Deregister a plugin; its mounts run until they are restarted',
+    handler: (_: PluginService, { type, name, version }, context) =>
+      isPluginKind(type) ? deregister(type, name, version, context) : undefined,
+  },
+});
+
+/** `sys/plugins/catalog…`. */
+export const catalogPaths = [catalogPath, typePath, pluginPath];

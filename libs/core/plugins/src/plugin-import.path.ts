@@ -1,0 +1,36 @@
+import { MountView, coreContext, isHeld, needRootToken } from '@coffer/core-api';
+import { badRequest, definePath, field } from '@coffer/sdk';
+import type { PluginService } from './plugin-service.ts';
+
+/** `sys/plugins/import`. No process runs for a mount on hold, so no cache or lock of a plugin is bypassed. */
+export const importPath = definePath('plugins/import', {
+  fields: {
+    mount: field.string('Path of the mount, such as "gcp/" or "auth/azure/".', { default: '' }),
+    key: field.string("Key within the mount's storage.", { default: '' }),
+    value: field.string('The entry, in base64.', { default: '', secret: true }),
+    delete: field.bool('Delete the entry instead.', { default: false }),
+  },
+  help: {
+    synopsis: 'Imports one storage entry of an external plugin, as it is.',
+    description: 'Used by `coffer operator import`. Requires a root token, and a mount that is on hold.',
+  },
+  sudo: true,
+  update: {
+    summary: 'Import a storage entry',
+    handler: async ({ deps }: PluginService, sent, context): Promise<undefined> => {
+      needRootToken(context, "import a plugin's data");
+      const { transaction, request } = coreContext(context);
+      const mount = deps.router.mount(request.namespace, sent.mount);
+      const isOpen = mount?.prefix === sent.mount && mount.entry.external !== undefined && isHeld(mount);
+      if (!isOpen || !(await deps.mounts().stillServes(transaction, mount.entry)))
+        throw badRequest('mount: expected the path of an external plugin that an import has on hold');
+      if (sent.key === '' || sent.key.split('/').includes('..'))
+        throw badRequest('key: expected a storage key without ".." segments');
+      const value = Buffer.from(sent.value, 'base64');
+      if (value.toString('base64') !== sent.value) throw badRequest('value: expected base64');
+      const view = new MountView(transaction, mount.storagePrefix);
+      if (sent.delete) view.delete(sent.key);
+      else view.put(sent.key, value);
+    },
+  },
+});

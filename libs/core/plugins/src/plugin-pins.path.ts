@@ -1,0 +1,75 @@
+import { isBuiltInVersion } from '@coffer/core-api';
+import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
+import type { RequestContext, Response } from '@coffer/sdk';
+import { PLUGIN_KINDS, catalogView, findVersion, isAllowedIn, readEntries, readEntry, writeEntry } from './catalog.ts';
+import type { CatalogEntry } from './catalog.ts';
+import { kindOf, pluginFields, requireRootNamespace } from './plugin-catalog.path.ts';
+import type { PluginService } from './plugin-service.ts';
+import { canonicalVersion } from './plugin-version.ts';
+
+/** Undefined also where the caller's namespace may not use that version. */
+function visiblePin(entry: CatalogEntry, { request }: RequestContext): string | undefined {
+  const found = entry.pinned === undefined ? undefined : findVersion(entry, entry.pinned);
+  return found && isAllowedIn(found, request.namespace) ? found.version : undefined;
+}
+
+const pinsPath = definePath('plugins/pins', {
+  fields: {},
+  help: { synopsis: 'Lists pinned plugin versions.' },
+  read: {
+    summary: 'List pinned versions',
+    handler: async (_: PluginService, _fields, context): Promise<Response> => {
+      const pins = [];
+      for (const type of PLUGIN_KINDS)
+        for (const [name, entry] of await readEntries(catalogView(context), type))
+          pins.push({ name, type, version: visiblePin(entry, context) });
+      return { data: { pinned_versions: pins.filter(({ version }) => version !== undefined) } };
+    },
+  },
+});
+
+const pinPath = definePath('plugins/pins/:type/:name', {
+  fields: { ...pluginFields, version: field.string('The semantic version to pin.', { default: '' }) },
+  help: {
+    synopsis: 'The pinned version of an external plugin. Built-in plugins cannot be pinned.',
+    description: 'Every mount of the plugin runs this version from its next start or reload.',
+  },
+  read: {
+    summary: 'Read the pinned version',
+    handler: async (_: PluginService, { type, name }, context): Promise<Response> => {
+      const version = visiblePin(await readEntry(catalogView(context), kindOf(type), name), context);
+      if (version === undefined) throw new RequestError('not-found', 'no pinned version for this plugin');
+      return { data: { name, type, version } };
+    },
+  },
+  update: {
+    summary: 'Pin a version',
+    handler: async (_: PluginService, { type, name, version: sent }, context): Promise<Response> => {
+      const kind = kindOf(type);
+      requireRootNamespace(context);
+      if (sent === '') throw badRequest('missing plugin version');
+      const version = canonicalVersion(sent);
+      if (isBuiltInVersion(version)) throw badRequest(`cannot pin a builtin plugin: "${version}"`);
+      const view = catalogView(context);
+      const entry = await readEntry(view, kind, name);
+      if (!findVersion(entry, version))
+        throw badRequest(`plugin not found in the catalog: ${type} plugin "${name}" has no version ${version}`);
+      writeEntry(view, kind, name, { ...entry, pinned: version });
+      return { status: 200 };
+    },
+  },
+  delete: {
+    summary: 'Remove the pin, if there is one',
+    handler: async (_: PluginService, { type, name }, context): Promise<Response> => {
+      const kind = kindOf(type);
+      requireRootNamespace(context);
+      const view = catalogView(context);
+      const { pinned, versions } = await readEntry(view, kind, name);
+      if (pinned !== undefined) writeEntry(view, kind, name, { versions });
+      return { status: 200 };
+    },
+  },
+});
+
+/** `sys/plugins/pins…`. */
+export const pinPaths = [pinsPath, pinPath];

@@ -1,0 +1,120 @@
+import { prefixOf } from '@coffer/core-api';
+import type { MountEntry, Mounts } from '@coffer/core-api';
+import { asFolder } from '@coffer/kernel';
+import { ROOT_NAMESPACE, badRequest, definePath, field } from '@coffer/sdk';
+import type { NamespaceRef, RequestContext, Response } from '@coffer/sdk';
+import { DATABASE_KIND, catalogView, readEntry } from './catalog.ts';
+import { kindOf, pluginFields } from './plugin-catalog.path.ts';
+import type { PluginService } from './plugin-service.ts';
+
+/** Clients that do not know the type of a plugin send this one. */
+const ANY_TYPE = 'unknown';
+
+/** Mounts of the namespace that come from plugins: all others are the core's own. */
+const reloadable = (mounts: Mounts, namespace: NamespaceRef): readonly MountEntry[] =>
+  (['secret', 'auth'] as const)
+    .flatMap((table) => mounts.list(table, namespace))
+    .filter((entry) => !mounts.traitsOf(entry).isBuiltIn);
+
+/** Whether a mount runs the plugin. A built-in database plugin runs within the engine that brings it. */
+function runsPlugin({ deps: { plugins } }: PluginService, entry: MountEntry, type: string, name: string): boolean {
+  const runs = entry.external
+    ? { [entry.table]: entry.type === name }
+    : {
+        [entry.table]: plugins.info(entry.table, name)?.names.includes(entry.type),
+        database: plugins.info(entry.table, entry.type)?.databases?.includes(name),
+      };
+  return Object.entries(runs).some(([ofType, isRun]) => isRun && (type === ANY_TYPE || type === ofType));
+}
+
+/** @throws RequestError for a mount that there is not */
+function mountAt(all: readonly MountEntry[], path: string): MountEntry {
+  const plain = asFolder(path);
+  const entry = all.find((each) => prefixOf(each) === plain);
+  if (!entry) throw badRequest(`mounts: no reloadable mount at "${plain}"`);
+  return entry;
+}
+
+async function reloadMounts(
+  { deps }: PluginService,
+  entries: readonly MountEntry[],
+  scope: string,
+  context: RequestContext,
+): Promise<Response> {
+  await Promise.all(entries.map((entry) => deps.mounts().reload(entry)));
+  // External plugins run on the active node alone.
+  if (scope !== '' && !(entries.length > 0 && entries.every(({ external }) => external)))
+    context.warn('scope: the active node has reloaded its mounts; the other nodes have not.');
+  return { data: { reload_id: context.request.id }, ...(scope === 'global' ? { status: 202 } : {}) };
+}
+
+/** From the root namespace, an external plugin is reloaded in every namespace. */
+async function reloadPlugin(
+  service: PluginService,
+  { type, name, scope }: { readonly type: string; readonly name: string; readonly scope: string },
+  context: RequestContext,
+): Promise<Response> {
+  const { namespace } = context.request;
+  const mounts = service.deps.mounts();
+  const isRoot = namespace.id === ROOT_NAMESPACE.id;
+  const below = (isRoot ? mounts.awake() : [])
+    .filter((id) => id !== namespace.id)
+    .flatMap((id) => reloadable(mounts, { id, path: '' }))
+    .filter(({ external }) => external);
+  const entries = [...reloadable(mounts, namespace), ...below].filter((entry) =>
+    runsPlugin(service, entry, type, name),
+  );
+  const mayBeDatabase = type === DATABASE_KIND || type === ANY_TYPE;
+  const isDatabase = mayBeDatabase && (await readEntry(catalogView(context), DATABASE_KIND, name)).versions.length > 0;
+  if (isDatabase) service.reloadDatabases(name, isRoot ? undefined : namespace);
+  else if (entries.length === 0) context.warn('no plugins were reloaded');
+  return reloadMounts(service, entries, scope, context);
+}
+
+const scopeField = field.string('"global" asks for all nodes, but only the active one reloads.', { default: '' });
+const description = 'Runs on the active node. Requests to the mounts wait until the reload finishes.';
+
+const backendPath = definePath('plugins/reload/backend', {
+  fields: {
+    plugin: field.string('Plugin whose mounts to reload.', { default: '' }),
+    mounts: field.commaStrings('Paths of the mounts to reload, as an alternative to plugin.', {
+      default: [],
+      spelling: 'folder',
+    }),
+    scope: scopeField,
+  },
+  help: { synopsis: 'Reloads mounts. Their stored data is kept.', description },
+  update: {
+    summary: 'Reload a plugin or some mounts',
+    handler: async (service: PluginService, { plugin, mounts, scope }, context): Promise<Response> => {
+      if (plugin !== '' && mounts.length > 0) throw badRequest('plugin and mounts cannot be set at the same time');
+      if (plugin === '' && mounts.length === 0) throw badRequest('plugin or mounts must be provided');
+      const all = reloadable(service.deps.mounts(), context.request.namespace);
+      const entries = mounts.map((path) => mountAt(all, path));
+      const response = await (plugin === ''
+        ? reloadMounts(service, entries, scope, context)
+        : reloadPlugin(service, { type: ANY_TYPE, name: plugin, scope }, context));
+      return { ...response, alsoAtTopLevel: true };
+    },
+  },
+});
+
+const pluginPath = definePath('plugins/reload/:type/:name', {
+  fields: {
+    type: field.name(`"secret", "auth", "database", or "${ANY_TYPE}" for all three.`),
+    name: pluginFields.name,
+    scope: scopeField,
+  },
+  help: { synopsis: 'Reloads the mounts of one plugin.', description },
+  update: {
+    summary: 'Reload a plugin',
+    handler: (service: PluginService, fields, context): Promise<Response> => {
+      if (fields.type !== ANY_TYPE) kindOf(fields.type);
+      if (fields.scope !== '' && fields.scope !== 'global') throw badRequest('scope must be "global" or empty');
+      return reloadPlugin(service, fields, context);
+    },
+  },
+});
+
+/** `sys/plugins/reload/…`: new instances and processes in the place of those that serve. */
+export const reloadPaths = [backendPath, pluginPath];

@@ -1,0 +1,65 @@
+import { heldError, isHeld } from '@coffer/core-api';
+import type { ExternalPlugins, MountEntry, MountType, PartContext } from '@coffer/core-api';
+import type { DatabasePlugins, NamespaceRef } from '@coffer/sdk';
+import { Catalog, DATABASE_KIND } from './catalog.ts';
+import type { HostDeps } from './host/host-deps.ts';
+import type { PluginHost } from './host/plugin-host.ts';
+import { registerDirectory } from './register-directory.ts';
+
+export interface PluginServiceDeps
+  extends Omit<HostDeps, 'catalog'>, Pick<PartContext, 'barrier' | 'plugins' | 'transactor'> {
+  /** Of this program. */
+  readonly version: string;
+}
+
+/** See `ExternalPlugins`. */
+export class PluginService implements ExternalPlugins {
+  readonly deps: PluginServiceDeps;
+  readonly catalog: Catalog;
+  #host: PluginHost | undefined;
+
+  constructor(deps: PluginServiceDeps) {
+    this.deps = deps;
+    this.catalog = new Catalog(deps.barrier, deps.plugins);
+  }
+
+  /** Loads it at the first call. */
+  async host(): Promise<PluginHost> {
+    const { PluginHost } = await import('./host/plugin-host.ts');
+    return (this.#host ??= new PluginHost({ ...this.deps, catalog: this.catalog }));
+  }
+
+  select(kind: 'secret' | 'auth', name: string, version: string, namespace: NamespaceRef): Promise<string | undefined> {
+    return this.catalog.select(kind, name, version, namespace);
+  }
+
+  async mountType(kind: 'secret' | 'auth'): Promise<MountType> {
+    return (await this.host()).mountTypes[kind];
+  }
+
+  databasesFor(entry: () => MountEntry): DatabasePlugins {
+    return {
+      select: (name, version) => this.catalog.select(DATABASE_KIND, name, version, entry().namespace),
+      open: async (name, version) => {
+        if (isHeld({ entry: entry() })) throw heldError(entry(), 'connect to other servers');
+        return (await this.host()).openDatabase(name, version, entry);
+      },
+    };
+  }
+
+  /** Connections get a new process at their next use. @param namespace left out for all */
+  reloadDatabases(name: string, namespace?: NamespaceRef): void {
+    this.#host?.processes.retire(DATABASE_KIND, name, namespace);
+  }
+
+  /** For a development server: registers every plugin in the plugin directory. @throws Error */
+  async registerAll(): Promise<void> {
+    const { directory } = this.deps.settings;
+    if (directory !== undefined) await registerDirectory(this, directory);
+  }
+
+  /** Resolves when all have exited. Never rejects. */
+  async stopProcesses(): Promise<void> {
+    await this.#host?.processes.stopAll();
+  }
+}

@@ -1,0 +1,23 @@
+import { definePart } from '@coffer/core-api';
+import { catalogPaths } from './plugin-catalog.path.ts';
+import { importPath } from './plugin-import.path.ts';
+import { pinPaths } from './plugin-pins.path.ts';
+import { reloadPaths } from './plugin-reload.path.ts';
+import { PluginService } from './plugin-service.ts';
+
+/** The plugin catalog, and the processes of external plugins. */
+export const externalPlugins = definePart({
+  name: 'externalPlugins',
+  needs: ['router'],
+  uses: ['identity', 'mounts', 'wrapping'],
+  create: ({ settings, log, ...deps }) =>
+    new PluginService({
+      ...deps,
+      version: settings.version,
+      settings: settings.externalPlugins ?? {},
+      log: log.named('plugins'),
+    }),
+  deactivate: (service) => void service.stopProcesses(),
+  stop: (service) => service.stopProcesses(),
+  paths: [...catalogPaths, ...pinPaths, ...reloadPaths, importPath],
+});

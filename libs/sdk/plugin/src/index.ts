@@ -1,0 +1,3 @@
+export { checkPlugin } from './check-plugin.ts';
+export type { Plugin } from './plugin.ts';
+export { serve } from './serve.ts';
