@@ -16,7 +16,7 @@ export function indirectText(options: SealOptions, name: string): string | undef
   const found = kind === 'env' ? process.env[rest] : contentsOf(options, name, rest);
   if (found) return found;
   const what = kind === 'env' ? `the environment variable ${rest}` : `the file ${rest}`;
-  throw options.refuse(name, `${name}: expected ${what} to hold it`);
+  throw options.refuse(name, `${name}: ${what} is missing or empty`);
 }
 
 /** Editors end a file with an empty line. Undefined where it cannot be read. */

@@ -73,7 +73,7 @@ export class ClusterSnapshots implements NodeSnapshots {
     this.#deps = deps;
     // What a crash in the middle of a restore left.
     rm(deps.folder, { recursive: true, force: true }).catch((error: unknown) =>
-      deps.log.warn('what a restore left cannot be removed', { error }),
+      deps.log.warn('failed to remove the temporary files of a restore', { error }),
     );
     this.schedules = new SnapshotScheduler({
       clock: deps.clock,
@@ -82,6 +82,9 @@ export class ClusterSnapshots implements NodeSnapshots {
       verify: (archive) => this.verify(archive),
       openStore: async ({ pathPrefix, target }) => {
         if (target.kind === 'local') return new LocalStore(pathPrefix);
+        if (target.kind === 'azure-blob')
+          return new (await import('./azure-blob-store.ts')).AzureBlobStore(target, pathPrefix);
+        if (target.kind === 'google-gcs') return new (await import('./gcs-store.ts')).GcsStore(target, pathPrefix);
         const { S3Store } = await import('./s3-store.ts');
         return new S3Store(target, pathPrefix);
       },
@@ -161,7 +164,7 @@ export class ClusterSnapshots implements NodeSnapshots {
               if (bytes > RECORDS_BYTES_MAX)
                 throw new RequestError(
                   'too-large',
-                  'the snapshot has more of these than one request takes: ask for less',
+                  'the requested data in the snapshot is too large for one request: use a narrower path',
                 );
               keep(recordBytes);
               stored.set(key, value);
@@ -249,7 +252,7 @@ async function keysIn(contents: AsyncIterable<Uint8Array>): Promise<StoredKeys |
 function knownFormat(format: string): number {
   for (let known = FIRST_DATA_FORMAT; known <= DATA_FORMAT; known++) if (format === stateFormat(known)) return known;
   const ours = format.startsWith('coffer-snapshot/');
-  const made = ours ? `has the form ${JSON.stringify(format.slice(0, 40))}` : 'was made by another program';
+  const made = ours ? `has the format ${JSON.stringify(format.slice(0, 40))}` : 'was not created by Coffer';
   throw badRequest(`the snapshot ${made}; expected ${stateFormat(DATA_FORMAT)} or an earlier one`);
 }
 

@@ -20,12 +20,12 @@ describe('the key of a restored state, on a node that becomes active', () => {
     await rotating(Promise.resolve(false));
     expect(said).toEqual([]);
     await rotating(Promise.resolve(true));
-    expect(said).toEqual(['info: a new encryption key was added after the restore']);
+    expect(said).toEqual(['info: rotated the encryption key after the restore']);
   });
 
   it('keeps no node from leading, and the log says what to do', async () => {
     await rotating(Promise.reject(new StorageError('epoch-lost', 'another node became active; nothing was written')));
-    expect(said).toEqual([expect.stringMatching(/^warn: .*could not be rotated: have it rotated/)]);
+    expect(said).toEqual([expect.stringMatching(/^warn: .*failed to rotate the encryption key.*operator rotate/)]);
   });
 
   it('does not hide a defect', async () => {

@@ -12,9 +12,9 @@ export type Restore = (kept: readonly StateRecord[]) => Promise<unknown>;
  */
 export async function rotateRestored(barrier: Pick<AesGcmBarrier, 'rotateRestored'>, log: Log): Promise<void> {
   try {
-    if (await barrier.rotateRestored()) log.info('a new encryption key was added after the restore');
+    if (await barrier.rotateRestored()) log.info('rotated the encryption key after the restore');
   } catch (error) {
     if (error instanceof AssertionFailure) throw error;
-    log.warn('after the restore the encryption key could not be rotated: have it rotated', { error });
+    log.warn('failed to rotate the encryption key after the restore: run "operator rotate"', { error });
   }
 }

@@ -69,7 +69,7 @@ export class S3Store implements SnapshotStore {
 
   async read(name: string): Promise<AsyncIterable<Uint8Array>> {
     const { Body: body } = await this.#client.send(new GetObjectCommand(this.#object(name)));
-    if (!(body instanceof Readable)) throw new Error('the service answered without a body');
+    if (!(body instanceof Readable)) throw new Error('the S3 response has no body');
     return body;
   }
 

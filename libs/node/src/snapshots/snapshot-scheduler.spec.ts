@@ -262,7 +262,10 @@ describe('scheduled snapshots', () => {
     expect(files.size).toBe(0);
     expect(scheduler.figures).toEqual({ schedules: 2, failing: 0, resting: 2 });
     for (const name of ['old', 'a'])
-      expect(scheduler.status(name)).toMatchObject({ lastError: expect.stringContaining('it rests'), nextStartMs: 0 });
+      expect(scheduler.status(name)).toMatchObject({
+        lastError: expect.stringContaining('paused after a restore'),
+        nextStartMs: 0,
+      });
     stored.set(`${CONFIG}a`, { ...hourly, cluster: scheduler.cluster() });
     scheduler.changed();
     await pass(1000);

@@ -1,6 +1,12 @@
 import { join } from 'node:path';
-import { SCHEDULES, SCHEDULE_RESULTS } from '@coffer/core-system';
-import type { ScheduleResult, ScheduleStatus, SnapshotSchedule, SnapshotSchedules } from '@coffer/core-system';
+import { SCHEDULES, SCHEDULE_RESULTS, containerUrl, googleOrigin } from '@coffer/core-system';
+import type {
+  ScheduleResult,
+  ScheduleStatus,
+  SnapshotSchedule,
+  SnapshotSchedules,
+  SnapshotTarget,
+} from '@coffer/core-system';
 import { LONGEST_TIMER_MS, SerialQueue } from '@coffer/kernel';
 import type { CancelTimer, Clock, Log } from '@coffer/kernel';
 import type { MountContext } from '@coffer/sdk';
@@ -37,8 +43,8 @@ const RETRY_MS = 60_000;
 
 /** Shown as an error: nobody should take its silence for success. */
 const RESTS =
-  'it rests, since the state was restored from another cluster, whose snapshots may lie in the same place: write the configuration ' +
-  'anew to have this cluster take snapshots, too';
+  'paused after a restore from another cluster, which may use the same destination: write the configuration ' +
+  'again to resume snapshots';
 
 interface Running {
   readonly schedule: SnapshotSchedule;
@@ -91,7 +97,7 @@ export class SnapshotScheduler implements SnapshotSchedules {
   changed(): void {
     this.#loads
       .take(() => this.#load())
-      .catch((error: unknown) => this.#deps.log.error('the schedules of snapshots cannot be read', { error }));
+      .catch((error: unknown) => this.#deps.log.error('failed to read the snapshot schedules', { error }));
   }
 
   status(name: string): ScheduleStatus | undefined {
@@ -131,7 +137,7 @@ export class SnapshotScheduler implements SnapshotSchedules {
       };
       this.#running.set(name, running);
       if (running.rests) {
-        log.warn('a schedule of snapshots rests', { name, reason: RESTS });
+        log.warn('a snapshot schedule is paused', { name, reason: RESTS });
         continue;
       }
       // A changed configuration shows at once whether it works.
@@ -175,7 +181,7 @@ export class SnapshotScheduler implements SnapshotSchedules {
         lastError: '',
         lastUrl: running.url,
       };
-      log.info('a snapshot was taken and read back', { name, url: running.url });
+      log.info('saved and verified a snapshot', { name, url: running.url });
     } catch (error) {
       running.result = {
         ...before,
@@ -184,7 +190,7 @@ export class SnapshotScheduler implements SnapshotSchedules {
         lastEndMs: clock.nowMs(),
         lastError: error instanceof Error ? error.message : String(error),
       };
-      log.error('an automatic snapshot failed', { name, error });
+      log.error('an automated snapshot failed', { name, error });
     }
     running.startMs = 0;
     running.url = '';
@@ -202,7 +208,7 @@ export class SnapshotScheduler implements SnapshotSchedules {
       const { target } = schedule;
       const used = there.reduce((sum, { size }) => sum + size, 0);
       if (target.kind === 'local' && target.bytesMax > 0 && used >= target.bytesMax)
-        throw new Error(`the snapshots that are kept take up ${String(used)} bytes: local_max_space is reached`);
+        throw new Error(`retained snapshots use ${String(used)} bytes: local_max_space is reached`);
       const name = snapshotName(schedule.filePrefix, clock.nowMs(), cluster());
       running.url = store.url(name);
       const archive = await save();
@@ -236,13 +242,19 @@ export class SnapshotScheduler implements SnapshotSchedules {
         view.putJson(SCHEDULE_RESULTS + name, result);
       });
     } catch (error) {
-      this.#deps.log.warn('what became of a snapshot could not be noted', { name, error });
+      this.#deps.log.warn('failed to store the status of a snapshot', { name, error });
     }
   }
 }
 
 const destinationOf = ({ target, pathPrefix, filePrefix }: SnapshotSchedule): string =>
-  JSON.stringify([target.kind === 'local' ? [] : [target.endpoint, target.bucket], join(pathPrefix, filePrefix)]);
+  JSON.stringify([bucketOf(target), join(pathPrefix, filePrefix)]);
+
+function bucketOf(target: SnapshotTarget): readonly string[] {
+  if (target.kind === 'local') return [];
+  if (target.kind === 'azure-blob') return [containerUrl(target)];
+  return target.kind === 'google-gcs' ? [googleOrigin(target), target.googleBucket] : [target.endpoint, target.bucket];
+}
 
 /** What a clock that was ahead has noted would put off the next one until then. */
 const notAhead = (result: ScheduleResult, nowMs: number): ScheduleResult =>

@@ -41,8 +41,8 @@ describe('the layouts of state.bin', () => {
   });
 
   it.each([
-    ['070a0261', 'is cut short'],
-    ['80', 'is cut short'],
+    ['070a0261', 'is truncated'],
+    ['80', 'is truncated'],
     ['ffffff7f', 'is too long'],
     ['8080808080', 'is too long'],
     ['020a09', 'is malformed'],

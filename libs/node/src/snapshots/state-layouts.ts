@@ -67,7 +67,7 @@ async function* decodeEntries(contents: AsyncIterable<Uint8Array>): Pages {
     held = at < bytes.length ? [bytes.subarray(at)] : [];
     missingBytes = next ? next.end - bytes.length : 0;
   }
-  if (held.length > 0) throw damaged('is cut short');
+  if (held.length > 0) throw damaged('is truncated');
 }
 
 /** The records of `state.bin`, in pages. @throws StorageError `corrupt` */

@@ -54,7 +54,7 @@ export class StateReplacement {
     this.#node.cutOff();
     this.#served = turns
       .take(() => this.#serveOther())
-      .catch((error: unknown) => log.error('the other state cannot be served', { error }));
+      .catch((error: unknown) => log.error('the restored data cannot be loaded', { error }));
   }
 
   /** Leaves the cluster if that is due; before unsealing at the latest. */
@@ -70,7 +70,7 @@ export class StateReplacement {
       await node.stopServices();
       if (!node.sealed()) await node.startServices();
     } catch (error) {
-      node.log.error('the state that was put in the place of the former one cannot be served', { error });
+      node.log.error('failed to load the restored data', { error });
       node.seal();
     }
     if (node.sealed()) {
@@ -80,7 +80,9 @@ export class StateReplacement {
     this.#underWay--;
     node.wake();
     if (!node.sealed()) return;
-    node.log.warn('this node has sealed itself: it wants the shares that belong to the state that was put here');
+    node.log.warn(
+      "this node sealed itself after a restore: unless it has auto-unseal, unseal it with the snapshot's unseal keys",
+    );
     // In a turn of its own: who asked for the restore is answered over the cluster, too.
     this.#mustLeave = true;
     node.turns

@@ -2,6 +2,8 @@ import { randomUUID } from 'node:crypto';
 import { createServer } from 'node:http';
 import type { IncomingHttpHeaders, Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { createGunzip } from 'node:zlib';
 
 /** How a cloud answers: as it should, with a page, that nobody may do it, without end, or not at all. */
 export type CloudMood = 'well' | 'nonsense' | 'refusing' | 'silent';
@@ -14,7 +16,7 @@ export interface CloudRequest {
   readonly body: string;
 }
 
-export type CloudAnswer = readonly [status: number, body: object];
+export type CloudAnswer = readonly [status: number, body: object | string];
 
 /** What the stand-ins of clouds share: a server of its own, the tokens that it gave out, and its moods. */
 export abstract class CloudServer {
@@ -28,14 +30,14 @@ export abstract class CloudServer {
   constructor() {
     this.#server = createServer((request, response) => {
       void (async () => {
-        let body = '';
-        for await (const piece of request.setEncoding('utf8')) body += String(piece);
         const { method = 'GET', headers } = request;
+        const body = await text(headers['content-encoding'] === 'gzip' ? request.pipe(createGunzip()) : request);
         const url = new URL(request.url ?? '/', this.url);
         this.asked.push(`${method} ${url.pathname}`);
         if (this.mood === 'silent') return;
         if (this.mood === 'nonsense') return void response.end('<html>');
         const [status, answer] = this.mood === 'refusing' ? this.refusal : this.answer({ method, url, headers, body });
+        if (typeof answer === 'string') return void response.writeHead(status).end(answer);
         response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(answer));
       })();
     });
@@ -59,6 +61,11 @@ export abstract class CloudServer {
     });
   }
 
+  /** Whether it has issued this access token. */
+  accepts(token: string): boolean {
+    return this.#tokens.has(token);
+  }
+
   /** Tokens that were given out count no more. */
   forgetTokens(): void {
     this.#tokens.clear();
@@ -68,13 +75,12 @@ export abstract class CloudServer {
   protected abstract readonly refusal: CloudAnswer;
   protected abstract answer(request: CloudRequest): CloudAnswer;
 
-  protected newToken(): string {
-    const token = `canary-${randomUUID()}`;
+  protected newToken(token = `canary-${randomUUID()}`): string {
     this.#tokens.add(token);
     return token;
   }
 
   protected isKnown({ headers }: CloudRequest): boolean {
-    return this.#tokens.has(headers.authorization?.replace(/^Bearer /, '') ?? '');
+    return this.accepts(headers.authorization?.replace(/^Bearer /, '') ?? '');
   }
 }

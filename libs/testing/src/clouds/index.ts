@@ -1,5 +1,10 @@
 export { AwsEndpoints } from './aws-endpoints.ts';
 export { AzureCloud } from './azure-cloud.ts';
 export { GoogleCloud } from './google-cloud.ts';
+export { GoogleStorage } from './google-storage.ts';
 export { LaggingIam } from './lagging-iam.ts';
 export { SoftHsm } from './soft-hsm.ts';
+export { AzureTenant } from './azure-tenant.ts';
+export { GoogleProject } from './google-project.ts';
+export type { GoogleAccount } from './google-project.ts';
+export { rsaKey, signJwt, verifiedClaims } from './multi-host-cloud.ts';

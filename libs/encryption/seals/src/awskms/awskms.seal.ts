@@ -1,6 +1,6 @@
 import type { SealOptions, SealType } from '@coffer/sdk';
 import { indirectText, isInTheOpen } from '../indirect-text.ts';
-import { isPlainAddress } from '../plain-address.ts';
+import { isPlainAddress } from '@coffer/cloud-client/plain-address';
 import type { KmsIdentity } from './kms-client.ts';
 
 /** A key in AWS KMS. */
@@ -26,11 +26,9 @@ export const awskms: SealType = {
     if (endpoint !== '' && !/^https?:\/\/[^/\s]+/.test(endpoint))
       throw options.refuse('endpoint', 'endpoint: expected an address such as "https://kms.eu-west-1.amazonaws.com"');
     if (isPlainAddress(endpoint))
-      options.caution('AWS KMS is reached without TLS: who is on the way reads the key of the seal');
+      options.caution('the connection to AWS KMS has no TLS: the seal key can be intercepted');
     if (isInTheOpen(options, 'secret_key'))
-      options.caution(
-        'secret_key stands in the configuration: the environment, or a role of the machine, shows it to fewer',
-      );
+      options.caution('secret_key is in the configuration file: prefer an environment variable or an instance role');
     const identity = readIdentity(options, accessKey !== '');
     return async () => {
       const { KmsKey } = await import('./kms-key.ts');
@@ -52,7 +50,7 @@ function readIdentity(options: SealOptions, hasKeys: boolean): KmsIdentity {
     ...(tokenFile === '' ? [] : ['web_identity_token_file']),
   ];
   const [first, second] = sources;
-  if (second !== undefined) throw options.refuse(second, `${second}: expected either this or ${String(first)}`);
+  if (second !== undefined) throw options.refuse(second, `${second}: cannot be used together with ${String(first)}`);
   // On EKS, the environment has the pod's token and role.
   const podTokenFile = first === undefined ? options.environment('AWS_WEB_IDENTITY_TOKEN_FILE') : undefined;
   const usesPodRole = tokenFile !== '' || (podTokenFile !== undefined && sessionName !== '');

@@ -28,22 +28,22 @@ export class KmsKey implements KeyService {
   async encrypt(plaintext: Uint8Array, signal: AbortSignal): Promise<WrappedBytes> {
     const command = new EncryptCommand({ KeyId: this.#keyId, Plaintext: plaintext });
     const { KeyId: keyId, CiphertextBlob: ciphertext } = await askAws(
-      'AWS KMS does not encrypt',
+      'AWS KMS failed to encrypt',
       signal,
       this.#ended.signal,
       (options) => this.#client.send(command, options),
     );
-    if (keyId === undefined || ciphertext === undefined) throw new Error('AWS KMS answered without a ciphertext');
+    if (keyId === undefined || ciphertext === undefined) throw new Error('the response of AWS KMS has no ciphertext');
     return { keyId, ciphertext };
   }
 
   /** AWS knows the key by the ciphertext: it may be a former one, or the same in another region. */
   async decrypt(ciphertext: Uint8Array, signal: AbortSignal): Promise<Uint8Array> {
     const command = new DecryptCommand({ CiphertextBlob: ciphertext });
-    const { Plaintext: plaintext } = await askAws('AWS KMS does not decrypt', signal, this.#ended.signal, (options) =>
+    const { Plaintext: plaintext } = await askAws('AWS KMS failed to decrypt', signal, this.#ended.signal, (options) =>
       this.#decrypt(command, options),
     );
-    if (plaintext === undefined) throw new Error('AWS KMS answered without a plaintext');
+    if (plaintext === undefined) throw new Error('the response of AWS KMS has no plaintext');
     return plaintext;
   }
 
@@ -65,10 +65,13 @@ export class KmsKey implements KeyService {
 
   async random(count: number, signal: AbortSignal): Promise<Uint8Array> {
     const command = new GenerateRandomCommand({ NumberOfBytes: count });
-    const { Plaintext: bytes } = await askAws('AWS KMS gives no random bytes', signal, this.#ended.signal, (options) =>
-      this.#client.send(command, options),
+    const { Plaintext: bytes } = await askAws(
+      'AWS KMS failed to generate random bytes',
+      signal,
+      this.#ended.signal,
+      (options) => this.#client.send(command, options),
     );
-    if (bytes === undefined) throw new Error('AWS KMS answered without random bytes');
+    if (bytes === undefined) throw new Error('the response of AWS KMS has no random bytes');
     return bytes;
   }
 

@@ -1,6 +1,6 @@
 import type { KeyService, WrappedBytes } from '@coffer/sdk';
-import { CloudClient } from '../cloud/cloud-client.ts';
-import type { CloudAccess, JsonObject } from '../cloud/cloud-client.ts';
+import { CloudClient } from '@coffer/cloud-client';
+import type { CloudAccess, JsonObject } from '@coffer/cloud-client';
 
 const API_VERSION = '7.4';
 const ALGORITHM = 'RSA-OAEP-256';
@@ -23,14 +23,14 @@ export class AzureKey implements KeyService {
     const { key } = await this.#ask('', undefined, signal);
     const { kid } = (key ?? {}) as JsonObject;
     const version = typeof kid === 'string' ? (/\/([0-9a-zA-Z]+)$/.exec(kid)?.[1] ?? '') : '';
-    if (version === '') throw new Error('Azure Key Vault answered without the version of the key');
+    if (version === '') throw new Error('the response of Azure Key Vault has no key version');
     const value = await this.#use('wrapkey', version, Buffer.from(plaintext).toString('base64url'), signal);
     return { keyId: `${this.#keyName}/${version}`, ciphertext: new TextEncoder().encode(`${version}:${value}`) };
   }
 
   async decrypt(ciphertext: Uint8Array, signal: AbortSignal): Promise<Uint8Array> {
     const [version = '', value = ''] = new TextDecoder().decode(ciphertext).split(':');
-    if (!/^[0-9a-zA-Z]+$/.test(version)) throw new Error('that was not encrypted by a key of Azure Key Vault');
+    if (!/^[0-9a-zA-Z]+$/.test(version)) throw new Error('the value was not encrypted by an Azure Key Vault key');
     return Buffer.from(await this.#use('unwrapkey', version, value, signal), 'base64url');
   }
 
@@ -40,7 +40,7 @@ export class AzureKey implements KeyService {
 
   async #use(doing: 'wrapkey' | 'unwrapkey', version: string, value: string, signal: AbortSignal): Promise<string> {
     const answer = await this.#ask(`/${version}/${doing}`, { alg: ALGORITHM, value }, signal);
-    if (typeof answer.value !== 'string') throw new Error(`Azure Key Vault answered without a result of ${doing}`);
+    if (typeof answer.value !== 'string') throw new Error(`the response of Azure Key Vault has no result for ${doing}`);
     return answer.value;
   }
 

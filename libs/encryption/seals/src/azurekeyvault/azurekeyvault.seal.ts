@@ -1,8 +1,13 @@
 import type { SealOptions, SealType } from '@coffer/sdk';
-import type { CloudAccess } from '../cloud/cloud-client.ts';
+import type { CloudAccess } from '@coffer/cloud-client';
 import { indirectText, isInTheOpen } from '../indirect-text.ts';
-import { isPlainAddress } from '../plain-address.ts';
-import { federatedTokenRequest, machineTokenRequest, secretTokenRequest } from './azure-tokens.ts';
+import { isPlainAddress } from '@coffer/cloud-client/plain-address';
+import {
+  METADATA_HOST,
+  federatedTokenRequest,
+  machineTokenRequest,
+  secretTokenRequest,
+} from '@coffer/cloud-client/azure';
 
 /** Azure's clouds: who gives tokens, and where key vaults are. */
 const CLOUDS: ReadonlyMap<string, { readonly authority: string; readonly resource: string }> = new Map([
@@ -10,7 +15,6 @@ const CLOUDS: ReadonlyMap<string, { readonly authority: string; readonly resourc
   ['AZUREUSGOVERNMENTCLOUD', { authority: 'https://login.microsoftonline.us', resource: 'vault.usgovcloudapi.net' }],
   ['AZURECHINACLOUD', { authority: 'https://login.partner.microsoftonline.cn', resource: 'vault.azure.cn' }],
 ]);
-const METADATA_HOST = 'http://169.254.169.254';
 
 /** A key in Azure Key Vault. */
 export const azurekeyvault: SealType = {
@@ -29,12 +33,12 @@ export const azurekeyvault: SealType = {
     if (!cloud) throw options.refuse('environment', `environment: expected one of ${[...CLOUDS.keys()].join(', ')}`);
     const resource = options.overridable('resource', 'AZURE_AD_RESOURCE') ?? cloud.resource;
     if (!/^[\w-]+(\.[\w-]+)+$/.test(resource))
-      throw options.refuse('resource', 'resource: expected the end of a name, such as "managedhsm.azure.net"');
+      throw options.refuse('resource', 'resource: expected a DNS suffix, such as "managedhsm.azure.net"');
     const address = (options.text('endpoint') ?? `https://${vaultName}.${resource}`).replace(/\/+$/, '');
     if (!/^https?:\/\/[^/\s]+$/.test(address))
       throw options.refuse('endpoint', 'endpoint: expected an address such as "https://name.vault.azure.net"');
     if (isPlainAddress(address))
-      options.caution('Azure Key Vault is reached without TLS: who is on the way reads the key of the seal');
+      options.caution('the connection to Azure Key Vault has no TLS: the seal key can be intercepted');
     const access = readAccess(options, cloud.authority, `https://${resource}`);
     return async () => {
       const { AzureKey } = await import('./azure-key.ts');
@@ -67,15 +71,13 @@ function readAccess(options: SealOptions, cloudAuthority: string, resource: stri
     };
   }
   if (tenantId === undefined || !/^[\w.-]+$/.test(tenantId))
-    throw options.refuse('tenant_id', 'tenant_id: expected the id of the directory, or AZURE_TENANT_ID');
+    throw options.refuse('tenant_id', 'tenant_id: expected the directory (tenant) ID, or AZURE_TENANT_ID');
   if (clientId === undefined)
-    throw options.refuse('client_id', 'client_id: expected the id of the application, or AZURE_CLIENT_ID');
+    throw options.refuse('client_id', 'client_id: expected the application (client) ID, or AZURE_CLIENT_ID');
   const application = { authority, tenantId, clientId, resource };
   if (clientSecret === undefined)
     return { service, secrets: [], tokenRequest: () => federatedTokenRequest(application, tokenFile ?? '') };
   if (isInTheOpen(options, 'client_secret'))
-    options.caution(
-      'client_secret stands in the configuration: the environment, or an identity of the machine, shows it to fewer',
-    );
+    options.caution('client_secret is in the configuration file: prefer an environment variable or a managed identity');
   return { service, secrets: [clientSecret], tokenRequest: () => secretTokenRequest(application, clientSecret) };
 }

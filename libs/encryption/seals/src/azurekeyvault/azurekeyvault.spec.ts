@@ -69,7 +69,7 @@ describe('seal "azurekeyvault"', () => {
     azure.mood = 'nonsense';
     expect(String(await failureOf())).toContain('expected a JSON object');
     azure.mood = 'silent';
-    await expect((await open()).encrypt(Buffer.from('x'), AbortSignal.timeout(50))).rejects.toThrow(/no answer/);
+    await expect((await open()).encrypt(Buffer.from('x'), AbortSignal.timeout(50))).rejects.toThrow(/no response/);
   });
 
   it.each([
@@ -79,7 +79,7 @@ describe('seal "azurekeyvault"', () => {
     [{ resource: 'https://managedhsm.azure.net' }, 'resource | '],
     [{ tenant_id: '' }, 'AZURE_TENANT_ID'],
     [{ client_id: '' }, 'AZURE_CLIENT_ID'],
-    [{ client_secret: 'file:///nowhere' }, 'expected the file /nowhere to hold it'],
+    [{ client_secret: 'file:///nowhere' }, 'the file /nowhere is missing or empty'],
     [{ endpoint: 'azure' }, 'endpoint | '],
   ])('refuses %j', (options, expected) => {
     expect(() => openSeal(azurekeyvault, { ...place, ...application, client_secret: 'x', ...options })).toThrow(

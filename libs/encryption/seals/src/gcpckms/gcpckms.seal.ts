@@ -1,13 +1,11 @@
-import { readFailureOf, readTextFile } from '@coffer/kernel';
 import type { SealOptions, SealType } from '@coffer/sdk';
-import type { AccessToken, CloudAccess, SendTokenRequest } from '../cloud/cloud-client.ts';
+import type { CloudAccess } from '@coffer/cloud-client';
+import { fileAccess, machineAccess, readCredentials } from '@coffer/cloud-client/google';
 import { indirectText } from '../indirect-text.ts';
-import { isPlainAddress } from '../plain-address.ts';
-import { parseCredentials, secretsOf } from './credentials-file.ts';
-import { accountTokenRequest, machineTokenRequest, parseServiceAccount } from './service-account.ts';
+import { isPlainAddress } from '@coffer/cloud-client/plain-address';
 
 const ENDPOINT = 'https://cloudkms.googleapis.com';
-const METADATA_HOST = 'metadata.google.internal';
+const SCOPE = 'https://www.googleapis.com/auth/cloudkms';
 
 /** A key in Google Cloud KMS. */
 export const gcpckms: SealType = {
@@ -19,7 +17,7 @@ export const gcpckms: SealType = {
       if (text === undefined || !/^[\w.:-]+$/.test(text))
         throw options.refuse(
           name,
-          `${name}: expected a name, as in the console of Google Cloud, or ${String(variables.at(-1))}`,
+          `${name}: expected a name as shown in the Google Cloud console, or ${String(variables.at(-1))}`,
         );
       return text;
     };
@@ -31,7 +29,7 @@ export const gcpckms: SealType = {
     if (!/^https?:\/\/[^/\s]+$/.test(endpoint))
       throw options.refuse('endpoint', `endpoint: expected an address such as "${ENDPOINT}"`);
     if (isPlainAddress(endpoint))
-      options.caution('Google Cloud KMS is reached without TLS: who is on the way reads the key of the seal');
+      options.caution('the connection to Google Cloud KMS has no TLS: the seal key can be intercepted');
     const access = readAccess(options);
     const name = `projects/${project}/locations/${region}/keyRings/${ring}/cryptoKeys/${key}`;
     return async () => {
@@ -46,28 +44,7 @@ function readAccess(options: SealOptions): CloudAccess {
   const service = 'Google Cloud KMS';
   const configured = indirectText(options, 'credentials');
   const path = options.environment('GOOGLE_CREDENTIALS', 'GOOGLE_APPLICATION_CREDENTIALS') ?? configured;
-  if (path === undefined) {
-    const host = options.environment('GCE_METADATA_HOST') ?? METADATA_HOST;
-    return { service, secrets: [], isOfMachine: true, tokenRequest: () => machineTokenRequest(host) };
-  }
+  if (path === undefined) return machineAccess(service, options.environment('GCE_METADATA_HOST'));
   const refuse = (reason: string): Error => options.refuse('credentials', `credentials: ${reason}`);
-  const file = parseCredentials(readCredentials(path, refuse), refuse);
-  if (file.type !== 'service_account') {
-    const fetchToken = async (send: SendTokenRequest): Promise<AccessToken> =>
-      (await import('./library-token.ts')).libraryToken(file, send);
-    return { service, secrets: secretsOf(file), fetchToken };
-  }
-  // Google's library would ignore this file's token_uri.
-  const account = parseServiceAccount(file, refuse);
-  return { service, secrets: [], tokenRequest: (nowMs) => accountTokenRequest(account, nowMs) };
-}
-
-/** An indirect value, and the variable of some, hold the contents of the file. */
-function readCredentials(pathOrText: string, refuse: (reason: string) => Error): string {
-  if (pathOrText.trimStart().startsWith('{')) return pathOrText;
-  try {
-    return readTextFile(pathOrText);
-  } catch (error) {
-    throw refuse(`the file ${pathOrText} cannot be read: ${readFailureOf(error)}`);
-  }
+  return fileAccess({ service, scope: SCOPE }, readCredentials(path, refuse), refuse);
 }

@@ -123,8 +123,8 @@ describe('seal "gcpckms"', () => {
   it('notices what was changed on its way', async () => {
     const { ciphertext } = await (await open()).encrypt(Buffer.from('x'), signal);
     google.corrupts = true;
-    expect(String(await failureOf())).toContain('its checksum does not fit');
-    await expect((await open()).decrypt(ciphertext, signal)).rejects.toThrow('its checksum does not fit');
+    expect(String(await failureOf())).toContain('checksum mismatch');
+    await expect((await open()).decrypt(ciphertext, signal)).rejects.toThrow('checksum mismatch');
   });
 
   it('says why Google does not do it, and to strangers only a word', async () => {
@@ -141,7 +141,7 @@ describe('seal "gcpckms"', () => {
     expect(String(await failureOf())).toContain('expected a JSON object');
     google.mood = 'silent';
     const late = (await open()).encrypt(Buffer.from('x'), AbortSignal.timeout(50));
-    await expect(late).rejects.toThrow(/no answer/);
+    await expect(late).rejects.toThrow(/no response/);
     await google.close();
     expect(String(await failureOf())).toContain('ECONNREFUSED');
     await google.open();
@@ -153,7 +153,7 @@ describe('seal "gcpckms"', () => {
     [{ key_ring: '' }, 'VAULT_GCPCKMS_SEAL_KEY_RING'],
     [{ crypto_key: '' }, 'VAULT_GCPCKMS_SEAL_CRYPTO_KEY'],
     [{ credentials: '/nowhere' }, 'the file /nowhere cannot be read: ENOENT'],
-    [{ credentials: '{"canary"' }, 'credentials | credentials: expected the JSON'],
+    [{ credentials: '{"canary"' }, 'credentials | credentials: expected a Google credentials file'],
     [{ credentials: '{"type":"api_key"}' }, 'found "api_key"'],
     [{ credentials: '{"type":"authorized_user"}' }, 'expected client_id, client_secret, refresh_token'],
     [{ credentials: '{"type":"external_account"}' }, 'expected audience, subject_token_type, credential_source'],
@@ -173,7 +173,7 @@ describe('seal "gcpckms"', () => {
     const account = JSON.parse(google.credentials) as Readonly<Record<string, string>>;
     const refusal = (change: Readonly<Record<string, string>>) => () =>
       openSeal(gcpckms, { ...place, credentials: JSON.stringify({ ...account, ...change }) });
-    expect(refusal({ private_key: 'canary' })).toThrow('private_key is no key in PEM');
+    expect(refusal({ private_key: 'canary' })).toThrow('private_key is not a PEM-encoded key');
     expect(refusal({ token_uri: 'http://tokens.example' })).toThrow('expected a token_uri that begins with');
   });
 });

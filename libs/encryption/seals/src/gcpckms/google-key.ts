@@ -1,7 +1,7 @@
 import { crc32c } from '@coffer/kernel';
 import type { KeyService, WrappedBytes } from '@coffer/sdk';
-import { CloudClient } from '../cloud/cloud-client.ts';
-import type { CloudAccess, JsonObject } from '../cloud/cloud-client.ts';
+import { CloudClient } from '@coffer/cloud-client';
+import type { CloudAccess, JsonObject } from '@coffer/cloud-client';
 
 /** A symmetric key of Google Cloud KMS; it never leaves the service. Its primary version encrypts. */
 export class GoogleKey implements KeyService {
@@ -23,9 +23,9 @@ export class GoogleKey implements KeyService {
     const answer = await this.#ask('encrypt', checked('plaintext', plaintext), signal);
     const { name: keyId, verifiedPlaintextCrc32c: isVerified } = answer;
     // Google asks its clients to look at both: something between may have changed what was sent.
-    if (isVerified !== true) throw new Error('Google Cloud KMS did not say that the plaintext came as it was sent');
+    if (isVerified !== true) throw new Error('Google Cloud KMS did not verify the checksum of the plaintext');
     if (typeof keyId !== 'string' || !keyId.startsWith(`${this.#name}/cryptoKeyVersions/`))
-      throw new Error('Google Cloud KMS encrypted with another key than it was asked for');
+      throw new Error('Google Cloud KMS encrypted with a different key than requested');
     return { keyId, ciphertext: bytesOf('ciphertext', answer) };
   }
 
@@ -58,9 +58,9 @@ const checked = (name: string, bytes: Uint8Array): JsonObject => ({
 /** @throws Error for what is not there, or was changed on its way */
 function bytesOf(name: string, answer: JsonObject): Uint8Array {
   const text = answer[name];
-  if (typeof text !== 'string') throw new Error(`Google Cloud KMS answered without a ${name}`);
+  if (typeof text !== 'string') throw new Error(`the response of Google Cloud KMS has no ${name}`);
   const bytes = Buffer.from(text, 'base64');
   if (String(answer[`${name}Crc32c`]) !== String(crc32c(bytes)))
-    throw new Error(`the ${name} of Google Cloud KMS was changed on its way: its checksum does not fit`);
+    throw new Error(`the ${name} from Google Cloud KMS was corrupted in transit: checksum mismatch`);
   return bytes;
 }

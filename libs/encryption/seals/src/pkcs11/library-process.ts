@@ -30,12 +30,12 @@ export class LibraryProcess {
       serialization: 'advanced',
     });
     this.#process.on('message', (answer) => this.#waiting?.(answer as Answer));
-    this.#process.on('error', (error) => this.#failed(`does not run: ${error.message}`));
-    this.#process.once('exit', (code, signal) => this.#failed(`ended (${signal ?? `exit code ${String(code)}`})`));
+    this.#process.on('error', (error) => this.#failed(`failed to start: ${error.message}`));
+    this.#process.once('exit', (code, signal) => this.#failed(`exited (${signal ?? `exit code ${String(code)}`})`));
   }
 
   #failed(how: string): void {
-    this.#waiting?.({ failure: `the process of its library ${how}` });
+    this.#waiting?.({ failure: `the PKCS#11 library process ${how}` });
   }
 
   /** One at a time. @throws the reason of the signal, and the process is ended then */

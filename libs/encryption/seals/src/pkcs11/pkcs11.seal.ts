@@ -22,7 +22,7 @@ export const pkcs11: SealType = {
     const inToken =
       (truthOf(options, 'disable_software_encryption') ?? false) || truthOf(options, 'rsa_encrypt_local') === false;
     if (truthOf(options, 'generate_key'))
-      options.caution('generate_key has no effect: make the key with the tools of the HSM, before the first start');
+      options.caution("generate_key has no effect: create the key with the HSM's tools before the first start");
     if (setting(options, 'hmac_key_label') !== undefined)
       options.caution('hmac_key_label has no effect: AES-GCM and RSA-OAEP need no second key');
     return async () => {
@@ -53,10 +53,10 @@ const numberIn = (text: string): bigint | undefined =>
 function accessOf(options: SealOptions): TokenAccess {
   const library = setting(options, 'lib');
   if (library === undefined)
-    throw options.refuse('lib', 'lib: expected the path of the PKCS #11 library of the HSM, or VAULT_HSM_LIB');
+    throw options.refuse('lib', "lib: expected the path of the HSM's PKCS#11 library, or VAULT_HSM_LIB");
   // The system looks for a bare name in its own folders.
   if (library.includes('/') && !existsSync(library))
-    throw options.refuse('lib', `lib: expected a library, but there is no file ${library}`);
+    throw options.refuse('lib', `lib: the file ${library} does not exist`);
   const [slotText, tokenLabel] = [setting(options, 'slot'), setting(options, 'token_label')];
   const slot = slotText === undefined ? undefined : numberIn(slotText);
   if (slotText !== undefined && slot === undefined)
@@ -68,7 +68,7 @@ function accessOf(options: SealOptions): TokenAccess {
 
 function pinOf(options: SealOptions): string {
   if (isInTheOpen(options, 'pin'))
-    options.caution('pin stands in the configuration: the environment, or a file of its own, shows it to fewer');
+    options.caution('pin is in the configuration file: prefer an environment variable or a separate file');
   const pin = options.environment(...variablesOf('pin')) ?? indirectText(options, 'pin');
   if (pin === undefined) throw options.refuse('pin', "pin: expected the PIN of the token's user, or VAULT_HSM_PIN");
   return pin;

@@ -122,12 +122,12 @@ describe('seal "pkcs11"', () => {
   it('refuses a ciphertext of another seal, and one that names no key', async () => {
     const service = await open(aes);
     for (const other of ['vault:v1:abc', 'AES_GCM\0sha256\0\0\0text', 'AES_GCM\0md5\0\0aes\0text'])
-      await expect(service.decrypt(Buffer.from(other), signal)).rejects.toThrow('not encrypted by a key of a PKCS');
+      await expect(service.decrypt(Buffer.from(other), signal)).rejects.toThrow('not encrypted by a PKCS#11 key');
   });
 
   it.each([
     [{}, 'lib | '],
-    [{ ...aes, lib: '/no/such.so' }, 'there is no file /no/such.so'],
+    [{ ...aes, lib: '/no/such.so' }, 'the file /no/such.so does not exist'],
     [{ ...aes, token_label: '' }, 'token_label | '],
     [{ ...aes, slot: '-1' }, 'slot | '],
     [{ ...aes, slot: String(2n ** 64n) }, 'slot | '],
@@ -200,7 +200,7 @@ describe('an HSM in trouble', () => {
     hsm.unplug();
     const away = await roundTrip(service).catch(String);
     hsm.plugIn();
-    expect(away).toContain('the HSM does not do it');
+    expect(away).toContain('the HSM operation failed');
     expect(await roundTrip(service)).toBe('x');
   });
 });

@@ -35,8 +35,8 @@ export function decrypt(session: TokenSession, key: KeyChoice, bytes: Uint8Array
   const isAes = key.mechanism === 'AES_GCM';
   if (!isAes && (own.mechanism ? own.mechanism === 'AES_GCM' : keysOf(session, own, 'AES key').length > 0))
     throw new Error(
-      'that was encrypted by an RSA key, and the seal has an AES key. If the RSA key was the former one, ' +
-        'unseal with it, then name the AES key and send SIGHUP',
+      'the value was encrypted by an RSA key, but the seal has an AES key. If the RSA key is the previous key, ' +
+        'unseal with it, then configure the AES key and send SIGHUP',
     );
   const kind = isAes ? 'AES key' : 'private RSA key';
   const mechanism = isAes ? gcm(session, bytes.subarray(0, NONCE_BYTES)) : oaep(session, key.hash);
@@ -96,7 +96,7 @@ function theOne(session: TokenSession, key: KeyChoice, kind: Kind): bigint {
   const [first, second] = keysOf(session, key, kind);
   if (first === undefined) throw missing(key, kind);
   if (second !== undefined)
-    throw new Error(`the token has more than one ${kind} with ${nameOf(key)}: name one by key_label and key_id`);
+    throw new Error(`the token has more than one ${kind} with ${nameOf(key)}: select one with key_label and key_id`);
   return first;
 }
 

@@ -31,7 +31,7 @@ export class TokenKey implements KeyService {
     const [head = '', mechanism, hash, id = '', label = ''] =
       HEAD.exec(Buffer.from(ciphertext).toString('latin1')) ?? [];
     if ((mechanism !== 'AES_GCM' && mechanism !== 'RSA_PKCS_OAEP') || !isOaepHash(hash) || id + label === '')
-      throw new Error('that was not encrypted by a key of a PKCS #11 token');
+      throw new Error('the value was not encrypted by a PKCS#11 key');
     const key = { mechanism, hash, id, label: Buffer.from(label, 'latin1').toString() } as const;
     const work = { kind: 'decrypt', key, bytes: ciphertext.subarray(head.length), own: this.#key } as const;
     return (await this.#line.ask(work, signal)).bytes;

@@ -73,10 +73,10 @@ export class TokenLine {
   }
 
   #errorOf({ failure, refusal }: Failed): Error {
-    const message = `the HSM does not do it: ${failure}`;
+    const message = `the HSM operation failed: ${failure}`;
     if (!refusal) return new Error(message);
     if (WRONG_PIN.has(refusal.code)) {
-      const more = 'The PIN is not tried again until SIGHUP or a restart, so that the token does not lock itself';
+      const more = 'The PIN is not retried until SIGHUP or a restart, to avoid locking the token';
       return (this.#wrongPin = new KeyRefusal(`${message}. ${more}`, refusal.code));
     }
     // Why a ciphertext is refused helps to open another one (Manger, 2001): strangers are not told.

@@ -42,7 +42,7 @@ export class TokenSession {
     const where = slot === undefined ? '' : ` in slot ${String(slot)}`;
     if (first === undefined) throw new Error(`no token${where} has the label "${tokenLabel ?? ''}"`);
     if (second !== undefined)
-      throw new Error(`the tokens in the slots ${fitting.join(', ')} have the same label: name one as slot`);
+      throw new Error(`the tokens in slots ${fitting.join(', ')} have the same label: select one with slot`);
     return first;
   }
 

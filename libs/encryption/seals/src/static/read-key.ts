@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { NotTextError, decodeText, wipe } from '@coffer/kernel';
 
 const KEY_BYTES = 32;
-const FORMS = 'expected 32 bytes: in hex or base64, or as they are in a file';
+const FORMS = 'expected a 32-byte key: in hex or base64, or raw in a file';
 
 /**
  * A key as `file://…`, `env://…`, in hex or in base64. A file may hold the bytes themselves.
@@ -16,7 +16,7 @@ export function readKey(text: string, refuse: (reason: string) => Error): KeyObj
   if (bytes?.length !== KEY_BYTES) throw refuse(FORMS);
   try {
     // A key of zeros is a file that was never filled.
-    if (bytes.every((byte) => byte === 0)) throw refuse('expected 32 bytes by chance, and these are all zero');
+    if (bytes.every((byte) => byte === 0)) throw refuse('expected 32 random bytes, but all are zero');
     return createSecretKey(bytes);
   } finally {
     wipe(bytes);
@@ -28,7 +28,7 @@ function bytesOf(text: string, refuse: (reason: string) => Error): Uint8Array | 
   if (!text.startsWith('env://')) return decoded(text);
   const name = text.slice('env://'.length);
   const value = process.env[name];
-  if (value === undefined || value === '') throw refuse(`expected the environment variable ${name} to hold it`);
+  if (value === undefined || value === '') throw refuse(`the environment variable ${name} is empty or not set`);
   return decoded(value);
 }
 

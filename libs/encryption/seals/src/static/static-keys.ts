@@ -36,7 +36,7 @@ export class StaticKeys implements KeyService {
     const id = new TextDecoder().decode(ciphertext.subarray(0, Math.max(idEnd, 0)));
     const sealed = ciphertext.subarray(idEnd + 1);
     const named = this.#keys.find((one) => one.id === id);
-    if (!named) throw new Error(`the key "${id}" is wanted: neither current_key_id nor previous_key_id names it`);
+    if (!named) throw new Error(`the key "${id}" is required, but is neither current_key_id nor previous_key_id`);
     await Promise.resolve();
     try {
       const nonce = sealed.subarray(0, NONCE_BYTES);
@@ -44,7 +44,7 @@ export class StaticKeys implements KeyService {
       decipher.setAAD(Buffer.from(id)).setAuthTag(sealed.subarray(-TAG_BYTES));
       return Buffer.concat([decipher.update(sealed.subarray(NONCE_BYTES, -TAG_BYTES)), decipher.final()]);
     } catch (cause) {
-      throw new Error(`the key "${id}" is another one than that which encrypted: a key id stays with its key`, {
+      throw new Error(`the key "${id}" is not the key that encrypted the data: never reuse a key ID for another key`, {
         cause,
       });
     }

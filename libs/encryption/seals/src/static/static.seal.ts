@@ -12,7 +12,7 @@ export const staticKey: SealType = {
     if (!current) throw options.refuse('current_key', 'current_key: expected a key of 32 bytes, such as "file:///…"');
     const previous = keyOf(options, 'previous');
     if (previous?.id === current.id)
-      throw options.refuse('previous_key_id', 'previous_key_id: expected another one than current_key_id');
+      throw options.refuse('previous_key_id', 'previous_key_id: must differ from current_key_id');
     return () => Promise.resolve(new StaticKeys(previous ? [current, previous] : [current]));
   },
 };
@@ -21,15 +21,13 @@ function keyOf(options: SealOptions, which: 'current' | 'previous'): NamedKey | 
   const [idName, keyName] = [`${which}_key_id`, `${which}_key`];
   const [id, text] = [options.text(idName), options.text(keyName)];
   if (text === undefined && id === undefined) return undefined;
-  if (text === undefined) throw options.refuse(keyName, `${keyName}: expected the key that ${idName} names`);
+  if (text === undefined) throw options.refuse(keyName, `${keyName}: required when ${idName} is set`);
   if (id === undefined || id.includes('\0'))
-    throw options.refuse(idName, `${idName}: expected a name that stays with this key`);
+    throw options.refuse(idName, `${idName}: expected a permanent identifier for this key`);
   if (!/^(file|env):\/\//.test(text))
-    options.caution(
-      `${keyName} stands in the configuration itself: keep it in a file of its own, or in the environment`,
-    );
+    options.caution(`${keyName} is in the configuration file: prefer a separate file or an environment variable`);
   const key = readKey(text, (reason) => options.refuse(keyName, `${keyName}: ${reason}`));
-  if (isOpenToAll(text)) options.caution(`${keyName}: everybody on this machine may read that file`);
+  if (isOpenToAll(text)) options.caution(`${keyName}: the key file is world-readable`);
   return { id, key };
 }
 

@@ -44,27 +44,27 @@ describe('seal "static"', () => {
       chmodSync(join(folder, 'open'), mode);
       await openSeal(staticKey, { ...key, current_key }, {}, cautions);
     }
-    expect(cautions).toEqual(['current_key: everybody on this machine may read that file']);
+    expect(cautions).toEqual(['current_key: the key file is world-readable']);
   });
 
   it('says which key it wants, and that a key id stays with its key', async () => {
     const wrapped = await (await openSeal(staticKey, key)).encrypt(Buffer.from('x'), signal);
     await expect((await openSeal(staticKey, newer)).decrypt(wrapped.ciphertext, signal)).rejects.toThrow(
-      '"one" is wanted',
+      '"one" is required',
     );
     const swapped = await openSeal(staticKey, { ...newer, current_key_id: 'one' });
-    await expect(swapped.decrypt(wrapped.ciphertext, signal)).rejects.toThrow('a key id stays with its key');
+    await expect(swapped.decrypt(wrapped.ciphertext, signal)).rejects.toThrow('never reuse a key ID');
   });
 
   it.each([
     [{}, 'current_key | '],
     [{ current_key_id: 'a' }, 'current_key | '],
     [{ current_key: key.current_key }, 'current_key_id | '],
-    [{ ...key, current_key: 'short' }, 'expected 32 bytes'],
-    [{ ...key, current_key: '0'.repeat(64) }, 'all zero'],
+    [{ ...key, current_key: 'short' }, 'expected a 32-byte key'],
+    [{ ...key, current_key: '0'.repeat(64) }, 'all are zero'],
     [{ ...key, current_key: `file://${folder}/none` }, 'cannot be read: ENOENT'],
     [{ ...key, current_key: 'env://COFFER_NO_SUCH' }, 'COFFER_NO_SUCH'],
-    [{ ...key, previous_key_id: 'one', previous_key: key.current_key }, 'expected another one than'],
+    [{ ...key, previous_key_id: 'one', previous_key: key.current_key }, 'must differ from'],
   ])('refuses %j', (options, expected) => {
     expect(() => openSeal(staticKey, options)).toThrow(expected);
   });

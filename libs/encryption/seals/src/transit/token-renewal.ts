@@ -25,7 +25,7 @@ export class TokenRenewal {
 
   stop(): void {
     this.#cancel?.();
-    this.#ended.abort(new Error('the server ends'));
+    this.#ended.abort(new Error('the server is shutting down'));
   }
 
   #next(delayMs: number): void {

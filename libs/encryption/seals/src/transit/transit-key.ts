@@ -52,7 +52,7 @@ export class TransitKey implements KeyService {
     const path = `${this.#access.mountPath}/random/${String(count)}`;
     const { data } = await this.#post(path, { format: 'base64' }, 'random bytes', signal);
     const { random_bytes: text } = (data ?? {}) as Readonly<Record<string, unknown>>;
-    if (typeof text !== 'string') throw new Error(`${this.#access.address} answered without random bytes`);
+    if (typeof text !== 'string') throw new Error(`the response of ${this.#access.address} has no random bytes`);
     return Buffer.from(text, 'base64');
   }
 
@@ -67,7 +67,8 @@ export class TransitKey implements KeyService {
     const answer = (data as Readonly<Record<string, unknown>> | undefined)?.[
       doing === 'encrypt' ? 'ciphertext' : 'plaintext'
     ];
-    if (typeof answer !== 'string') throw new Error(`${this.#access.address} answered without a result of ${doing}`);
+    if (typeof answer !== 'string')
+      throw new Error(`the response of ${this.#access.address} has no result for ${doing}`);
     return answer;
   }
 
@@ -104,7 +105,7 @@ export class TransitKey implements KeyService {
     const reason = said.includes(token) ? '' : said;
     const names = [keyName, mountPath, namespace].filter((name) => name !== '');
     const isForAll = reason !== '' && !names.some((name) => reason.includes(name));
-    const text = `${what}: the server answered with status ${String(status)}${reason === '' ? '' : `: ${reason}`}`;
+    const text = `${what}: the server returned status ${String(status)}${reason === '' ? '' : `: ${reason}`}`;
     return new KeyRefusal(text, isForAll ? reason : undefined);
   }
 }

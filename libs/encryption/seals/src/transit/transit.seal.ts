@@ -1,7 +1,7 @@
 import { readFailureOf, readPemFile } from '@coffer/kernel';
 import type { SealOptions, SealType } from '@coffer/sdk';
 import { indirectText } from '../indirect-text.ts';
-import { isPlainAddress } from '../plain-address.ts';
+import { isPlainAddress } from '@coffer/cloud-client/plain-address';
 import type { TransitAccess } from './transit-key.ts';
 
 /** A key of the transit engine of another Coffer, or of any Vault. */
@@ -23,13 +23,17 @@ function readAccess(options: SealOptions): TransitAccess {
   const keyName = options.overridable('key_name', 'TRANSIT_WRAPPER_KEY_NAME', 'VAULT_TRANSIT_SEAL_KEY_NAME');
   const mountPath = options.overridable('mount_path', 'TRANSIT_WRAPPER_MOUNT_PATH', 'VAULT_TRANSIT_SEAL_MOUNT_PATH');
   if (address === undefined || !/^https?:\/\/[^/\s]+/.test(address))
-    throw options.refuse('address', 'address: expected that of a server, such as "https://vault.example:8200"');
-  if (token === undefined) throw options.refuse('token', 'token: expected one that may use the key, or VAULT_TOKEN');
-  if (keyName === undefined) throw options.refuse('key_name', 'key_name: expected the name of a key of transit');
+    throw options.refuse(
+      'address',
+      'address: expected the URL of the transit server, such as "https://vault.example:8200"',
+    );
+  if (token === undefined)
+    throw options.refuse('token', 'token: expected a token that may use the transit key, or VAULT_TOKEN');
+  if (keyName === undefined) throw options.refuse('key_name', 'key_name: expected the name of a transit key');
   if (mountPath === undefined)
-    throw options.refuse('mount_path', 'mount_path: expected where transit is mounted, such as "transit/"');
+    throw options.refuse('mount_path', 'mount_path: expected the mount path of the transit engine, such as "transit/"');
   if (isPlainAddress(address))
-    options.caution('transit is reached without TLS: who is on the way reads the key of the seal, and the token');
+    options.caution('the connection to the transit server has no TLS: the seal key and the token can be intercepted');
   return {
     address: address.replace(/\/+$/, ''),
     token,
@@ -58,7 +62,7 @@ function readTls(options: SealOptions): TransitAccess['tls'] {
     throw options.refuse('tls_client_cert', 'tls_client_cert: expected tls_client_cert and tls_client_key together');
   const trustsAnybody = options.bool('tls_skip_verify', 'VAULT_SKIP_VERIFY');
   if (trustsAnybody)
-    options.caution('tls_skip_verify: who is on the way can take the place of transit, and read the key of the seal');
+    options.caution('tls_skip_verify is set: an attacker can impersonate the transit server and obtain the seal key');
   const serverName = options.text('tls_server_name') ?? options.environment('VAULT_TLS_SERVER_NAME');
   return {
     ...(caPem === undefined ? {} : { caPem }),

@@ -11,7 +11,6 @@ export interface ServiceAccount {
   readonly tokenUrl: string;
 }
 
-const SCOPE = 'https://www.googleapis.com/auth/cloudkms';
 const GRANT_TYPE = 'urn:ietf:params:oauth:grant-type:jwt-bearer';
 const ASSERTION_SECONDS = 300;
 
@@ -23,15 +22,15 @@ export function parseServiceAccount(file: CredentialsFile, refuse: (reason: stri
   try {
     return { email, keyId, key: createPrivateKey(pem), tokenUrl };
   } catch {
-    throw refuse('private_key is no key in PEM');
+    throw refuse('private_key is not a PEM-encoded key');
   }
 }
 
 /** A token for what the account itself signs (RFC 7523, section 2.1). */
-export async function accountTokenRequest(account: ServiceAccount, nowMs: number): Promise<HttpRequest> {
+export async function accountTokenRequest(account: ServiceAccount, scope: string, nowMs: number): Promise<HttpRequest> {
   const { SignJWT } = await import('jose');
   const seconds = Math.floor(nowMs / 1000);
-  const assertion = await new SignJWT({ scope: SCOPE })
+  const assertion = await new SignJWT({ scope })
     .setProtectedHeader({ alg: 'RS256', typ: 'JWT', kid: account.keyId })
     .setIssuer(account.email)
     .setAudience(account.tokenUrl)
@@ -45,9 +44,3 @@ export async function accountTokenRequest(account: ServiceAccount, nowMs: number
     body: new URLSearchParams({ grant_type: GRANT_TYPE, assertion }).toString(),
   };
 }
-
-/** A token for the service account of the machine or pod, from the metadata server of Google's cloud. */
-export const machineTokenRequest = (host: string): HttpRequest => ({
-  url: `http://${host}/computeMetadata/v1/instance/service-accounts/default/token`,
-  headers: { 'metadata-flavor': 'Google' },
-});

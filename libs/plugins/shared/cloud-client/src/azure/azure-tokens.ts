@@ -2,6 +2,9 @@ import { readFile } from 'node:fs/promises';
 import type { HttpRequest } from '@coffer/http-client';
 import { decodeText } from '@coffer/kernel';
 
+/** The instance metadata service. `AZURE_POD_IDENTITY_AUTHORITY_HOST` overrides it. */
+export const METADATA_HOST = 'http://169.254.169.254';
+
 const ASSERTION_TYPE = 'urn:ietf:params:oauth:client-assertion-type:jwt-bearer';
 
 /** An application of Microsoft Entra ID, as which a token is asked for. */
@@ -20,10 +23,11 @@ export const secretTokenRequest = (application: AzureApplication, clientSecret: 
 
 /** By a token of a service account of Kubernetes, which is renewed in its file ("workload identity"). */
 export const federatedTokenRequest = async (application: AzureApplication, tokenFile: string): Promise<HttpRequest> =>
-  applicationRequest(application, {
-    client_assertion_type: ASSERTION_TYPE,
-    client_assertion: decodeText(await readFile(tokenFile)).trim(),
-  });
+  assertionTokenRequest(application, decodeText(await readFile(tokenFile)).trim());
+
+/** By a JWT that a federated credential of the application trusts (RFC 7523, section 2.2). */
+export const assertionTokenRequest = (application: AzureApplication, assertion: string): HttpRequest =>
+  applicationRequest(application, { client_assertion_type: ASSERTION_TYPE, client_assertion: assertion });
 
 function applicationRequest(
   { authority, tenantId, clientId, resource }: AzureApplication,
@@ -44,9 +48,15 @@ function applicationRequest(
  *
  * @param host `http://169.254.169.254`
  * @param clientId of one that was assigned to it; undefined for the only one
+ * @param objectId selects one in the same way
  */
-export function machineTokenRequest(host: string, resource: string, clientId: string | undefined): HttpRequest {
-  const identity = clientId === undefined ? {} : { client_id: clientId };
+export function machineTokenRequest(
+  host: string,
+  resource: string,
+  clientId: string | undefined,
+  objectId?: string,
+): HttpRequest {
+  const identity = { ...(clientId && { client_id: clientId }), ...(objectId && { object_id: objectId }) };
   const query = new URLSearchParams({ 'api-version': '2018-02-01', resource, ...identity });
   return { url: `${host}/metadata/identity/oauth2/token?${query.toString()}`, headers: { metadata: 'true' } };
 }

@@ -1,3 +1,4 @@
+import { isUrl } from '@coffer/kernel';
 import { isPlainAddress } from '../plain-address.ts';
 
 /** The types of Google's credentials files, with the members that each needs. */
@@ -22,7 +23,7 @@ export function parseCredentials(text: string, refuse: (reason: string) => Error
     parsed = JSON.parse(text);
   } catch {
     // The cause would quote the key.
-    throw refuse("expected the JSON of one of Google's credentials files");
+    throw refuse('expected a Google credentials file in JSON');
   }
   return validated(parsed, refuse);
 }
@@ -45,7 +46,7 @@ function validated(parsed: unknown, refuse: (reason: string) => Error): Credenti
 }
 
 const isSafeUrl = (url: unknown): boolean =>
-  typeof url === 'string' && URL.canParse(url) && /^https?:/.test(url) && !isPlainAddress(url);
+  typeof url === 'string' && isUrl(url) && /^https?:/.test(url) && !isPlainAddress(url);
 
 /** What no error may quote. */
 export const secretsOf = (file: Members): readonly string[] => [

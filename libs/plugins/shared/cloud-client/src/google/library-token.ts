@@ -9,7 +9,7 @@ import {
 } from 'google-auth-library';
 import type { AuthClient, OAuth2ClientOptions } from 'google-auth-library';
 import { assertNever } from '@coffer/kernel';
-import type { AccessToken, SendTokenRequest } from '../cloud/cloud-client.ts';
+import type { AccessToken, SendTokenRequest } from '../cloud-client.ts';
 import type { CredentialsFile } from './credentials-file.ts';
 
 /** Impersonation needs this scope, and it includes Cloud KMS. */
@@ -24,7 +24,7 @@ export async function libraryToken(file: CredentialsFile, send: SendTokenRequest
   // `send` chooses the proxy.
   const client = clientFor(file, { transporterOptions: { fetchImplementation: fetchBy(send), noProxy: [/./] } });
   const { token, res } = await client.getAccessToken();
-  if (!token) throw new Error('the response has none');
+  if (!token) throw new Error('missing from the response');
   const { expiry_date: endMs } = { ...(res?.data as { readonly expiry_date?: number }), ...client.credentials };
   // One without a known expiry is not cached.
   return { text: token, endMs: endMs ?? 0 };
@@ -34,7 +34,7 @@ function clientFor(file: CredentialsFile, options: Pick<OAuth2ClientOptions, 'tr
   const text = (name: string): string => String(file[name]);
   switch (file.type) {
     case 'external_account': {
-      const source = file['credential_source'] as Readonly<Record<string, unknown>>;
+      const source = (file['credential_source'] ?? {}) as Readonly<Record<string, unknown>>;
       const Client = source['environment_id']
         ? AwsClient
         : source['executable']

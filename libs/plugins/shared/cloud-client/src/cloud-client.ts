@@ -1,8 +1,10 @@
 import { httpClient } from '@coffer/http-client';
-import type { HttpAnswer, HttpClient, HttpRequest } from '@coffer/http-client';
+import type { HttpAnswer, HttpClient, HttpClientOptions, HttpRequest } from '@coffer/http-client';
 import { systemClock } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
-import { KeyRefusal } from '@coffer/sdk';
+import { KeyRefusal, RequestError } from '@coffer/sdk';
+import { CloudFailure } from './cloud-failure.ts';
+import { textOf } from './json-members.ts';
 
 export type JsonObject = Readonly<Record<string, unknown>>;
 
@@ -10,7 +12,9 @@ export type JsonObject = Readonly<Record<string, unknown>>;
 const REASON_CHARS_MAX = 300;
 /** A token is replaced so long before its end, in milliseconds: clocks differ, and requests take time. */
 const TOKEN_RESERVE_MS = 60_000;
+const NO_CONTENT = 204;
 const UNAUTHORIZED = 401;
+const NOT_FOUND = 404;
 
 export interface AccessToken {
   /** Secret. */
@@ -21,7 +25,26 @@ export interface AccessToken {
 /** Sends a request for a token. Any status is a response. */
 export type SendTokenRequest = (request: HttpRequest) => Promise<HttpAnswer>;
 
-/** The way into a cloud's key service. */
+/** Makes an HTTP client. */
+export type Connect = (options: HttpClientOptions) => HttpClient;
+
+/** A request to a cloud's API. */
+export interface CloudCall {
+  readonly url: string;
+  /** `POST` if there is a body, else `GET`. */
+  readonly method?: string;
+  readonly body?: JsonObject | undefined;
+  /** Whether it is safe to repeat. Default: true. */
+  readonly idempotent?: boolean;
+  readonly signal: AbortSignal;
+}
+
+/** Carries the status of a rejection, which `KeyRefusal` does not have. */
+class Rejection extends KeyRefusal {
+  httpStatus = 0;
+}
+
+/** The way into a cloud's service. */
 export type CloudAccess = {
   /** As the log names the service: `Google Cloud KMS`. */
   readonly service: string;
@@ -44,25 +67,39 @@ export type CloudAccess = {
 export class CloudClient {
   readonly #access: CloudAccess;
   readonly #clock: Clock;
-  readonly #client = httpClient();
+  readonly #client: HttpClient;
   readonly #tokenClient: HttpClient;
   #token: AccessToken | undefined;
 
-  constructor(access: CloudAccess, clock: Clock = systemClock) {
+  constructor(access: CloudAccess, clock: Clock = systemClock, connect: Connect = httpClient) {
     this.#access = access;
     this.#clock = clock;
-    this.#tokenClient = httpClient({ direct: access.isOfMachine ?? false });
+    this.#client = connect({});
+    this.#tokenClient = connect({ direct: access.isOfMachine ?? false });
   }
 
   /** GET where there is no body. @throws KeyRefusal where the service refuses, RequestError where it is away */
   async ask(url: string, body: JsonObject | undefined, signal: AbortSignal): Promise<JsonObject> {
-    let answer = await this.#send(url, body, signal);
-    if (answer.status === UNAUTHORIZED) {
-      // The token was taken back before its time.
-      this.#token = undefined;
-      answer = await this.#send(url, body, signal);
-    }
-    return this.#read(answer, this.#access.service);
+    return this.#read(await this.#authorized({ url, body, signal }), this.#access.service);
+  }
+
+  /**
+   * The same for a mount, whose errors clients may see.
+   *
+   * @returns undefined for status 404, an empty object for 204
+   * @throws RequestError `outside-failed`; a CloudFailure for an error status
+   */
+  call(call: CloudCall): Promise<JsonObject | undefined> {
+    return asRequest(async () => {
+      const response = await this.#authorized(call);
+      if (response.status === NOT_FOUND) return undefined;
+      return response.status === NO_CONTENT ? {} : this.#read(response, this.#access.service);
+    });
+  }
+
+  /** The access token itself. @throws as `call` */
+  token(signal: AbortSignal): Promise<string> {
+    return asRequest(() => this.#tokenText(signal));
   }
 
   close(): void {
@@ -71,16 +108,30 @@ export class CloudClient {
     this.#tokenClient.close();
   }
 
-  async #send(url: string, body: JsonObject | undefined, signal: AbortSignal): Promise<HttpAnswer> {
+  async #authorized(call: CloudCall): Promise<HttpAnswer> {
+    const response = await this.#send(call);
+    if (response.status !== UNAUTHORIZED) return response;
+    // The token was revoked before it expired.
+    this.#token = undefined;
+    return this.#send(call);
+  }
+
+  async #send({
+    url,
+    body,
+    method = body ? 'POST' : 'GET',
+    idempotent = true,
+    signal,
+  }: CloudCall): Promise<HttpAnswer> {
     const headers = { authorization: `Bearer ${await this.#tokenText(signal)}` };
-    if (!body) return this.#client.send({ url, headers, signal });
+    if (!body) return this.#client.send({ url, method, headers, idempotent, signal });
     return this.#client.send({
       url,
-      method: 'POST',
+      method,
       headers: { ...headers, 'content-type': 'application/json' },
       body: JSON.stringify(body),
-      // Encrypting and decrypting change nothing.
-      idempotent: true,
+      idempotent,
+      retriesRateLimit: true,
       signal,
     });
   }
@@ -109,7 +160,8 @@ export class CloudClient {
     const answer = this.#read(await send(await access.tokenRequest(nowMs)), what);
     // Azure's machines write the number as text.
     const [text, seconds] = [answer.access_token, Number(answer.expires_in)];
-    if (typeof text !== 'string' || text === '' || !(seconds > 0)) throw new Error(`${what}: the answer has none`);
+    if (typeof text !== 'string' || text === '' || !(seconds > 0))
+      throw new Error(`${what}: missing from the response`);
     return { text, endMs: nowMs + seconds * 1000 };
   }
 
@@ -126,10 +178,23 @@ export class CloudClient {
     const isSecret = [...this.#access.secrets, this.#token?.text ?? ''].some((one) => one !== '' && said.includes(one));
     const reason = isSecret || said === '' ? '' : `: ${said.replaceAll(/\s+/g, ' ').slice(0, REASON_CHARS_MAX)}`;
     // The text may name accounts and keys; the word is one of a list.
-    return new KeyRefusal(
-      `${what}: the server answered with status ${String(status)}${reason}`,
+    const rejection = new Rejection(
+      `${what}: the server returned status ${String(status)}${reason}`,
       !isSecret && /^\w+$/.test(word) ? word : undefined,
     );
+    rejection.httpStatus = status;
+    return rejection;
+  }
+}
+
+/** No error of this file quotes a credential, so its message may be shown. */
+async function asRequest<T>(work: () => Promise<T>): Promise<T> {
+  try {
+    return await work();
+  } catch (error) {
+    if (error instanceof RequestError) throw error;
+    if (error instanceof Rejection) throw new CloudFailure(error.message, error.httpStatus);
+    throw new RequestError('outside-failed', (error as Error).message, { cause: error });
   }
 }
 
@@ -140,8 +205,6 @@ function errorOf(answer: JsonObject | undefined): { readonly word: string; reado
   const { status, code, message } = (error ?? {}) as JsonObject;
   return { word: textOf(status) || textOf(code), text: textOf(message) };
 }
-
-const textOf = (value: unknown): string => (typeof value === 'string' ? value : '');
 
 /** Undefined for what is no JSON object: it may be a proxy's page. */
 function parseObject(body: Uint8Array): JsonObject | undefined {

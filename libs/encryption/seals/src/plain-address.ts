@@ -1,5 +1,0 @@
-import { isLocalHost } from '@coffer/kernel';
-
-/** Whether what is sent to a URL can be read on the way. */
-export const isPlainAddress = (address: string): boolean =>
-  address.startsWith('http:') && !isLocalHost(URL.parse(address)?.hostname ?? '');

@@ -1,0 +1,86 @@
+import { ClientCache, CloudClient } from '@coffer/cloud-client';
+import type { CloudAccess, Connect } from '@coffer/cloud-client';
+import { assertionTokenRequest } from '@coffer/cloud-client/azure';
+import { LoginLookups } from '@coffer/cloud-client/login-lookups';
+import { badRequest, identityTokenOf } from '@coffer/sdk';
+import type { MountContext } from '@coffer/sdk';
+import { environmentAccess, machineAccess, secretAccess } from '@coffer/cloud-client/azure-access';
+import type { Environment } from '@coffer/cloud-client/azure-access';
+import { cloudOf } from './config.ts';
+import type { Config } from './config.ts';
+import { ResourceManager } from './resource-manager.ts';
+import { Tenant } from './tenant.ts';
+
+/** One mount, with its clients for Azure. */
+export class AzureMount {
+  readonly mount: MountContext;
+  readonly lookups: LoginLookups;
+  readonly #connect: Connect;
+  readonly #environment: Environment;
+  readonly #tenant = new ClientCache<Tenant>();
+  readonly #resourceManager = new ClientCache<CloudClient>();
+
+  constructor(mount: MountContext, connect: Connect, environment: Environment) {
+    this.mount = mount;
+    this.lookups = new LoginLookups(mount, 'Azure');
+    this.#connect = connect;
+    this.#environment = environment;
+  }
+
+  /** The server's environment, where the mount may use it. */
+  get environment(): Environment {
+    return this.mount.system.nodeIdentity() === 'never' ? {} : this.#environment;
+  }
+
+  /** The configuration, with what it leaves empty taken from the server's environment. @throws RequestError */
+  complete(config: Config): Config {
+    const { AZURE_TENANT_ID, AZURE_AD_RESOURCE, AZURE_ENVIRONMENT, AZURE_CLIENT_ID } = this.environment;
+    const tenantId = config.tenantId || AZURE_TENANT_ID;
+    const resource = config.resource || AZURE_AD_RESOURCE;
+    if (!tenantId) throw badRequest('tenant_id is required');
+    if (!/^\w[\w.-]*$/.test(tenantId)) throw badRequest('tenant_id: expected the ID or a domain name of the tenant');
+    if (!resource) throw badRequest('resource is required');
+    const environment = config.environment || (AZURE_ENVIRONMENT ?? '');
+    return { ...config, tenantId, resource, environment, clientId: config.clientId || (AZURE_CLIENT_ID ?? '') };
+  }
+
+  tenant({ environment, tenantId, retriesMax }: Config): Tenant {
+    const url = `${cloudOf(environment).authority}/${tenantId}`;
+    return this.#tenant.get([url, retriesMax], () => new Tenant(url, this.#connect({ retriesMax }), this.mount));
+  }
+
+  resourceManager(config: Config, signal: AbortSignal): ResourceManager {
+    const url = cloudOf(config.environment).resourceManager;
+    const settings = [config, this.mount.system.nodeIdentity()];
+    const client = this.#resourceManager.get(settings, () => this.open('Azure Resource Manager', url, config));
+    return new ResourceManager(client, url, signal);
+  }
+
+  /** A new client with the mount's credentials. @throws RequestError if it has none */
+  open(service: string, resource: string, config: Config): CloudClient {
+    const connect: Connect = (options) => this.#connect({ ...options, retriesMax: config.retriesMax });
+    return new CloudClient(this.#access(service, resource, config), this.mount.clock, connect);
+  }
+
+  close(): void {
+    this.#tenant.close();
+    this.#resourceManager.close();
+  }
+
+  #access(service: string, resource: string, config: Config): CloudAccess {
+    const { tenantId, clientId, clientSecret, identityToken } = config;
+    const { system } = this.mount;
+    const application = { authority: cloudOf(config.environment).authority, tenantId, clientId, resource };
+    if (clientSecret !== '') return secretAccess(service, application, clientSecret);
+    if (identityToken.audience !== '') {
+      const tokenRequest = async () => assertionTokenRequest(application, await identityTokenOf(system, identityToken));
+      return { service, secrets: [], tokenRequest };
+    }
+    if (system.nodeIdentity() === 'never')
+      throw badRequest(
+        "client_secret or identity_token_audience is required: a mount in a namespace cannot use the server's identity",
+      );
+    const env = this.#environment;
+    return environmentAccess(service, application, env) ?? machineAccess(service, resource, env, { clientId });
+  }
+}

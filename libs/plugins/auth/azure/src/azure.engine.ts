@@ -1,0 +1,52 @@
+import type { Connect } from '@coffer/cloud-client';
+import { httpClient } from '@coffer/http-client';
+import { badRequest } from '@coffer/sdk';
+import type { EngineType, LoginRenewal, LoginToRenew, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
+import { AuthMethod } from '@coffer/sdk-nest';
+import type { Environment } from '@coffer/cloud-client/azure-access';
+import { AzureMount } from './azure-mount.ts';
+import { configPath } from './config.path.ts';
+import { loginPath } from './login.path.ts';
+import { roles } from './role.ts';
+import { rolePath, rolesPath } from './roles.path.ts';
+import { addingSecret, rootRotation, rotateRootPath, switchingSecret } from './rotate-root.path.ts';
+
+/** Logs in managed identities and service principals of Microsoft Entra ID. */
+@AuthMethod()
+export class AzureMethod implements EngineType<AzureMount> {
+  readonly help = {
+    synopsis: 'Authenticates Azure managed identities and service principals.',
+    description:
+      'A client presents an access token from Microsoft Entra ID. A role defines which principals, groups and Azure resources may log in, and the properties of their tokens.',
+  };
+  readonly paths = [configPath, rotateRootPath, rolesPath, rolePath, loginPath];
+  readonly intentTypes = [addingSecret];
+  readonly taskTypes = [switchingSecret, rootRotation];
+  protected readonly connect: Connect = httpClient;
+  protected readonly environment: Environment = process.env;
+
+  create(mount: MountContext): AzureMount {
+    return new AzureMount(mount, this.connect, this.environment);
+  }
+
+  stop(azure: AzureMount): void {
+    azure.close();
+  }
+
+  async renewLogin(_: AzureMount, { internal }: LoginToRenew, { view }: RequestContext): Promise<LoginRenewal> {
+    const name = String(internal?.role);
+    const role = await roles.get(view, name);
+    if (!role) throw badRequest(`role "${name}" no longer exists`);
+    return { parameters: role.parameters };
+  }
+
+  /** Quotas may be set for each role. */
+  async loginRole(
+    _: AzureMount,
+    { role }: Readonly<Record<string, unknown>>,
+    _path: string,
+    view: ReadableView,
+  ): Promise<string | undefined> {
+    return typeof role === 'string' && (await roles.has(view, role)) ? role : undefined;
+  }
+}

@@ -1,0 +1,2 @@
+export * from './azure.engine.ts';
+export * from './azure.module.ts';

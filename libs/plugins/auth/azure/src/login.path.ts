@@ -1,0 +1,101 @@
+import { InvalidJwt } from '@coffer/jwt-keys';
+import { badRequest, definePath, field } from '@coffer/sdk';
+import type { RequestContext, Response } from '@coffer/sdk';
+import type { AzureMount } from './azure-mount.ts';
+import { DEFAULT_CONFIG, configs } from './config.ts';
+import type { Config } from './config.ts';
+import { includes, isName, parseResourceId } from './resource-id.ts';
+import { NOBODY, admitsNobody, isSpecific, rejected, roles } from './role.ts';
+import type { Bounds } from './role.ts';
+import type { Principal } from './tenant.ts';
+import { bindsResources, confirmedByClaims, verifyResource } from './verify-resource.ts';
+import type { Place } from './verify-resource.ts';
+
+export const loginPath = definePath('login', {
+  fields: {
+    role: field.lowerCaseString('Name of the role.', { default: '' }),
+    jwt: field.string('Access token from Microsoft Entra ID.', { default: '', secret: true }),
+    subscription_id: field.string('Subscription of the resource that the client runs on.', { default: '' }),
+    resource_group_name: field.string('Resource group of that resource.', { default: '' }),
+    vm_name: field.string('Name of the virtual machine. Ignored if vmss_name is set.', { default: '' }),
+    vmss_name: field.string('Name of the virtual machine scale set.', { default: '' }),
+    resource_id: field.string('Full ID of another type of resource. Ignored if vm_name or vmss_name is set.', {
+      default: '',
+    }),
+  },
+  help: { synopsis: 'Authenticates with an access token from Microsoft Entra ID.' },
+  unauthenticated: true,
+  login: true,
+  update: {
+    summary: 'Log in',
+    handler: async (azure: AzureMount, { role: name, jwt, ...place }, context): Promise<Response> => {
+      if (jwt === '') throw badRequest('jwt is required');
+      if (name === '') throw badRequest('role is required');
+      const role = await roles.get(context.view, name);
+      if (!role) throw badRequest(`invalid role name "${name}"`);
+      checkForm(place);
+      const stored = await configs.get(context.view);
+      if (!stored && !azure.environment.AZURE_TENANT_ID)
+        throw rejected('the auth method is not configured: write tenant_id and resource to config');
+      const config = azure.complete(stored ?? DEFAULT_CONFIG);
+      const principal = await verifyToken(azure, config, jwt, context);
+      checkPrincipal(role.bounds, principal);
+      const confirmed = bindsResources(role.bounds)
+        ? await azure.lookups.run(context.request, 'failed to read the resource from Azure', (signal) =>
+            verifyResource(azure.resourceManager(config, signal), role.bounds, place, principal),
+          )
+        : confirmedByClaims(place, principal);
+      const metadata = metadataOf(confirmed, principal);
+      return {
+        login: {
+          displayName: principal.objectId,
+          policies: role.parameters.policies,
+          metadata: { ...metadata, role: name },
+          alias: { name: principal.objectId, metadata },
+          groupAliases: principal.groupIds,
+          parameters: role.parameters,
+          renewable: true,
+          internal: { role: name },
+        },
+      };
+    },
+  },
+});
+
+/** The client chooses these names, and they become parts of URLs. */
+function checkForm(place: Place): void {
+  for (const name of ['subscription_id', 'resource_group_name', 'vm_name', 'vmss_name'] as const)
+    if (place[name] !== '' && !isName(place[name])) throw badRequest(`${name}: not a valid Azure name`);
+  if (place.resource_id !== '' && !parseResourceId(place.resource_id))
+    throw badRequest('resource_id: expected /subscriptions/ID/resourceGroups/GROUP/providers/PROVIDER/TYPE/NAME');
+}
+
+async function verifyToken(
+  azure: AzureMount,
+  config: Config,
+  jwt: string,
+  { nowMs, request }: RequestContext,
+): Promise<Principal> {
+  try {
+    return await azure.lookups.masked("failed to fetch the tenant's signing keys", () =>
+      azure.tenant(config).verify(jwt, config.resource, nowMs, request),
+    );
+  } catch (error) {
+    throw error instanceof InvalidJwt ? rejected(error.message) : error;
+  }
+}
+
+function checkPrincipal(bounds: Bounds, { objectId, groupIds }: Principal): void {
+  const { bound_service_principal_ids: principals = [], bound_group_ids: groups = [] } = bounds;
+  if (admitsNobody(bounds)) throw rejected(NOBODY);
+  if (isSpecific(principals) && !includes(principals, objectId))
+    throw rejected(`service principal not authorized: ${objectId}`);
+  if (isSpecific(groups) && !groupIds.some((id) => includes(groups, id)))
+    throw rejected(`groups not authorized: [${groupIds.join(' ')}]`);
+}
+
+function metadataOf(place: Place, { appId }: Principal): Readonly<Record<string, string>> {
+  const { subscription_id, resource_group_name, ...names } = place;
+  const given = Object.entries({ ...names, app_id: appId }).filter(([, value]) => value !== '');
+  return { subscription_id, resource_group_name, ...Object.fromEntries(given) };
+}

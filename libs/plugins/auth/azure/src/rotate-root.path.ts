@@ -1,0 +1,107 @@
+import { defineRootRotation } from '@coffer/schedule';
+import type { RotationContext, StoreCredential } from '@coffer/schedule';
+import { badRequest, defineIntent, definePath, defineTask } from '@coffer/sdk';
+import { Application } from './application.ts';
+import type { ListedSecret } from './application.ts';
+import type { AzureMount } from './azure-mount.ts';
+import { configs } from './config.ts';
+import type { Config } from './config.ts';
+
+/** Entra ID takes a while to replicate a new secret. */
+const REPLICATION_MS = 60_000;
+const UNFINISHED = 'the previous rotation has not finished; try again in a minute';
+
+/** Removes a secret that was created but not stored. */
+export const addingSecret = defineIntent('client-secret', {
+  undo: async (azure: AzureMount, { displayName }: { readonly displayName: string }, signal: AbortSignal) => {
+    const config = await configs.get(azure.mount.view);
+    if (!config?.clientSecret) return;
+    await new Application(azure, config, signal).removeSecrets((secret) => secret.displayName === displayName);
+  },
+});
+
+/** Switches to the new secret once Entra ID accepts it, and then removes the former one. */
+export const switchingSecret = defineTask('switch-secret', {
+  run: async (azure: AzureMount, nextKeyId: string, { signal }) => {
+    const { mount } = azure;
+    const config = await configs.get(mount.view);
+    if (config?.rotation?.nextKeyId !== nextKeyId) return;
+    const { nextSecret: clientSecret = config.clientSecret, formerKeyId } = config.rotation;
+    const application = new Application(azure, { ...config, clientSecret }, signal);
+    /** @returns false if an operator has written other credentials meanwhile */
+    const store = (change: Partial<Config>): Promise<boolean> =>
+      mount.transact(async (view) => {
+        const now = await configs.get(view);
+        if (now?.rotation?.nextKeyId !== nextKeyId) return false;
+        configs.put(view, { ...now, ...change });
+        return true;
+      });
+    // Fails, and is retried, until the new secret works.
+    await application.read();
+    if (!(await store({ clientSecret, secretKeyId: nextKeyId, rotation: { nextKeyId, formerKeyId } }))) return;
+    await application.removeSecrets(({ keyId }) => keyId === formerKeyId);
+    await store({ rotation: undefined });
+  },
+});
+
+/** Graph shows only the first characters of a secret. Other secrets of the application may be in use elsewhere. */
+function keyIdOf({ secretKeyId, clientSecret }: Config, secrets: readonly ListedSecret[]): string | undefined {
+  const matching = secrets.filter(({ hint }) => hint !== '' && clientSecret.startsWith(hint));
+  return secretKeyId ?? (matching.length === 1 ? matching[0]?.keyId : undefined);
+}
+
+/** @throws RequestError */
+async function addSecret(
+  azure: AzureMount,
+  { outside }: RotationContext,
+  warn: (text: string) => void,
+): Promise<StoreCredential<void>> {
+  const { mount } = azure;
+  const { rotation, formerSecret } = await outside(addingSecret, async (begin, signal) => {
+    const config = await configs.get(mount.view);
+    if (!config?.clientSecret) throw badRequest('config has no client_secret to rotate');
+    if (config.rotation) throw badRequest(UNFINISHED);
+    const application = new Application(azure, config, signal);
+    const { id, secrets } = await application.read();
+    const displayName = `coffer-${mount.random.uuid()}`;
+    await begin({ displayName });
+    const endMs = mount.clock.nowMs() + config.secretTtlSeconds * 1000;
+    const { keyId, secret } = await application.addSecret(id, displayName, endMs);
+    return {
+      rotation: { nextSecret: secret, nextKeyId: keyId, formerKeyId: keyIdOf(config, secrets) },
+      formerSecret: config.clientSecret,
+    };
+  });
+  if (rotation.formerKeyId === undefined)
+    warn("the former client secret cannot be told from the application's others: remove it in Entra ID");
+  return async (view) => {
+    const config = await configs.get(view);
+    if (config?.clientSecret !== formerSecret)
+      throw badRequest('rotation canceled: client_secret changed during the rotation');
+    if (config.rotation) throw badRequest(UNFINISHED);
+    configs.put(view, { ...config, rotation });
+    await switchingSecret.at(mount, view, rotation.nextKeyId, mount.clock.nowMs() + REPLICATION_MS);
+  };
+}
+
+export const rootRotation = defineRootRotation({
+  configOf: async (view) => configs.get(view),
+  credential: 'client_secret',
+  hasCredential: ({ clientSecret }) => clientSecret !== '',
+  rotate: (azure: AzureMount, context) => addSecret(azure, context, (text) => azure.mount.log.warn(text)),
+});
+
+export const rotateRootPath = definePath('rotate-root', {
+  fields: {},
+  help: {
+    synopsis: 'Rotates the client secret of the mount. The new secret is never returned.',
+    description: 'The mount switches to the new secret after a minute, and then removes the former one.',
+  },
+  update: {
+    summary: 'Rotate the client secret',
+    handler: async (azure: AzureMount, _fields, context): Promise<undefined> => {
+      const store = await addSecret(azure, context, (text) => context.warn(text));
+      await store(context.view);
+    },
+  },
+});

@@ -1,0 +1,49 @@
+import type { Connect } from '@coffer/cloud-client';
+import { httpClient } from '@coffer/http-client';
+import type { EngineType, LoginRenewal, LoginToRenew, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
+import { AuthMethod } from '@coffer/sdk-nest';
+import { configPath } from './config.path.ts';
+import { GcpMount } from './gcp-mount.ts';
+import type { Environment } from './gcp-mount.ts';
+import { loginPath } from './login.path.ts';
+import { renew } from './renewal.ts';
+import { roles } from './role.ts';
+import { rolePaths } from './roles.path.ts';
+import { creatingKey, deletingFormerKey, rootRotation, rotateRootPath } from './rotate-root.path.ts';
+
+/** Logs in service accounts and Compute Engine instances of Google Cloud. */
+@AuthMethod()
+export class GcpMethod implements EngineType<GcpMount> {
+  readonly help = {
+    synopsis: 'Authenticates Google Cloud service accounts and Compute Engine instances.',
+    description:
+      'A service account presents a JWT that it signed, an instance its identity token. A role defines who may log in, and the properties of their tokens.',
+  };
+  readonly paths = [configPath, rotateRootPath, ...rolePaths, loginPath];
+  readonly intentTypes = [creatingKey];
+  readonly taskTypes = [deletingFormerKey, rootRotation];
+  protected readonly connect: Connect = httpClient;
+  protected readonly environment: Environment = process.env;
+
+  create(mount: MountContext): GcpMount {
+    return new GcpMount(mount, this.connect, this.environment);
+  }
+
+  stop(gcp: GcpMount): void {
+    gcp.close();
+  }
+
+  renewLogin(gcp: GcpMount, auth: LoginToRenew, context: RequestContext): Promise<LoginRenewal> {
+    return renew(gcp, auth, context);
+  }
+
+  /** Quotas may be set for each role. */
+  async loginRole(
+    _: GcpMount,
+    { role }: Readonly<Record<string, unknown>>,
+    _path: string,
+    view: ReadableView,
+  ): Promise<string | undefined> {
+    return typeof role === 'string' && (await roles.has(view, role)) ? role : undefined;
+  }
+}

@@ -1,0 +1,181 @@
+import { httpClient } from '@coffer/http-client';
+import type { HttpClientOptions } from '@coffer/http-client';
+import type { NodeIdentity } from '@coffer/sdk';
+import { describeEngine, openEngine } from '@coffer/testing';
+import type { EngineOptions, OpenEngine } from '@coffer/testing';
+import { GoogleProject } from '@coffer/testing/clouds';
+import type { GoogleAccount } from '@coffer/testing/clouds';
+import { GcpMethod } from './gcp.engine.ts';
+
+// e2e/vault/cloud-logins.test.mjs compares each bound with Vault.
+
+const WEB = 'projects/shop/zones/europe-west1-b/instances/web';
+const INSTANCE = { project_id: 'shop', zone: 'europe-west1-b', instance_name: 'web', instance_id: '4711' };
+
+describeEngine('gcp', new GcpMethod(), {
+  kind: 'auth',
+  prepare: async (engine) => {
+    await engine.update('role/plain', { type: 'gce' });
+  },
+  unanswered: ['config/rotate-root', 'import/role/:name', 'role/:name/service-accounts'],
+});
+
+describe('gcp', () => {
+  let google: GoogleProject;
+  let app: GoogleAccount;
+  let own: GoogleAccount;
+  let engine: OpenEngine;
+
+  beforeAll(async () => {
+    google = await new GoogleProject().open();
+    [app, own] = [await google.addAccount('app'), await google.addAccount('coffer')];
+  });
+  afterEach(() => engine.close());
+  afterAll(() => google.close());
+
+  async function mount(config = {}, options: EngineOptions = {}, timeoutMs = 10_000): Promise<void> {
+    class Mocked extends GcpMethod {
+      protected override readonly environment = { GCE_METADATA_HOST: new URL(google.url).host };
+      protected override readonly connect = (given: HttpClientOptions) =>
+        google.redirect(httpClient({ ...given, timeoutMs }));
+    }
+    engine = await openEngine(new Mocked(), { kind: 'auth', ...options });
+    Object.assign(google, { nowMs: () => engine.clock.nowMs(), mood: 'well' });
+    google.compute.set(WEB, { id: '4711', status: 'RUNNING' });
+    google.asked.length = 0;
+    await engine.update('config', { credentials: google.credentials(own), ...config });
+    await engine.update('role/iam', { type: 'iam', bound_service_accounts: app.email });
+    await engine.update('role/gce', { type: 'gce' });
+  }
+  const asAccount = (claims = {}) =>
+    engine.update('login', { role: 'iam', jwt: google.accountToken(app, { aud: 'vault/iam', ...claims }) });
+  const asInstance = () =>
+    engine.update('login', {
+      role: 'gce',
+      jwt: google.idToken(app, { aud: 'vault/gce', google: { compute_engine: INSTANCE } }),
+    });
+
+  it('names aliases as configured, and adds group aliases', async () => {
+    await mount();
+    expect((await asAccount())?.login?.alias?.name).toBe((await engine.read('role/iam'))?.data?.role_id);
+    await engine.update('config', { iam_alias: 'unique_id', gce_alias: 'instance_id', gce_metadata: 'zone' });
+    await engine.update('role/iam', { add_group_aliases: true });
+    expect((await asAccount())?.login).toMatchObject({
+      alias: { name: app.uniqueId },
+      groupAliases: ['project-shop', 'folder-22', 'organization-33'],
+    });
+    expect((await asInstance())?.login?.alias).toEqual({ name: 'gce-4711', metadata: { zone: 'europe-west1-b' } });
+  });
+
+  it.each([
+    [{ aud: 'vault/gce' }, 'must end in "vault/iam"'],
+    [{ aud: [] }, 'must end in "vault/iam"'],
+    [{ sub: '../../oauth2/v1/certs' }, 'invalid subject'],
+    [{ exp: 'never' }, 'no valid expiration time'],
+    [{ exp: 1 }, 'expired'],
+  ])('rejects a token with %j before any request', async (claims, message) => {
+    await mount();
+    await expect(asAccount(claims)).rejects.toThrow(message);
+    expect(google.asked).toEqual([]);
+  });
+
+  it("rejects an account's own signature under Google's name", async () => {
+    await mount();
+    const claims = { iss: 'https://accounts.google.com', aud: 'vault/gce', google: { compute_engine: INSTANCE } };
+    const jwt = google.accountToken(app, claims);
+    await expect(engine.update('login', { role: 'gce', jwt })).rejects.toThrow('no known key');
+  });
+
+  it('rejects a deleted key at once', async () => {
+    await mount();
+    const gone = await google.addAccount('gone');
+    await engine.update('role/iam/service-accounts', { add: gone.email });
+    const body = { role: 'iam', jwt: google.accountToken(gone, { aud: 'vault/iam' }) };
+    expect((await engine.update('login', body))?.login).toBeDefined();
+    gone.keys = [];
+    await expect(engine.update('login', body)).rejects.toThrow('no known key');
+  });
+
+  it('renews while the role accepts the caller and the instance runs', async () => {
+    await mount();
+    const [account, instance] = [await asAccount(), await asInstance()];
+    expect(await engine.renewLogin(account)).toMatchObject({ policies: [] });
+    await engine.update('role/iam/service-accounts', { add: own.email, remove: app.email });
+    await expect(engine.renewLogin(account)).rejects.toThrow('is not authorized for role');
+    await engine.update('role/gce/labels', { add: 'env:prod' });
+    await expect(engine.renewLogin(instance)).rejects.toThrow('missing the bound label "env:prod"');
+    await engine.update('role/gce/labels', { remove: 'env' });
+    expect(await engine.renewLogin(instance)).toBeDefined();
+    google.compute.set(WEB, { id: '4712', status: 'RUNNING' });
+    await expect(engine.renewLogin(instance)).rejects.toThrow('was not found');
+  });
+
+  it.each(['iam.googleapis.com', 'www.googleapis.com'])('retries when %s throttles, then says so', async (host) => {
+    await mount();
+    google.throttled.set(host, 1);
+    expect((await asAccount())?.login).toBeDefined();
+    google.throttled.set(host, 3);
+    await expect(asAccount()).rejects.toThrow('Google Cloud is rate limiting requests');
+  });
+
+  it.each(['silent', 'nonsense', 'refusing'] as const)('fails without details if Google is %s', async (mood) => {
+    await mount({}, {}, 300);
+    google.mood = mood;
+    await expect(asAccount()).rejects.toThrow(/^failed to fetch signing keys from Google Cloud; see the server log/);
+  });
+
+  it.each([
+    ['config', { credentials: 'canary' }, /^credentials: expected the JSON key file of a service account$/],
+    ['config', { credentials: '{"type":"external_account"}' }, 'missing private key'],
+    ['config', { iam_alias: 'email' }, 'iam_alias: expected'],
+    ['config', { gce_metadata: 'default,zone' }, 'gce_metadata: expected'],
+    ['config', { custom_endpoint: { iam: 'file:///etc' } }, 'custom_endpoint: iam'],
+    ['config', { identity_token_audience: 'pool' }, 'only one of'],
+    ['role/iam', { type: 'gce' }, 'cannot be changed'],
+    ['role/iam', { bound_zones: 'a' }, 'bound_zones is not valid for a role of type iam'],
+    ['role/iam', { max_jwt_exp: '2h' }, 'max_jwt_exp'],
+    ['role/gce', { bound_labels: 'env' }, 'invalid label'],
+    ['role/gce', { bound_instance_groups: 'front' }, 'requires bound_zones or bound_regions'],
+    ['role/none/labels', { add: 'a:b' }, 'not found'],
+    ['import/role/gce', { type: 'gce', role_id: 'other' }, 'already exists'],
+  ])('rejects %s with %j', async (path, data, message) => {
+    await mount();
+    await expect(engine.update(path, data)).rejects.toThrow(message);
+  });
+
+  it("uses the server's identity only where the mount may", async () => {
+    let nodeIdentity: NodeIdentity = 'own-places';
+    await mount({ credentials: '' }, { system: { nodeIdentity: () => nodeIdentity } });
+    google.machine = { account: own, instance: {} };
+    expect((await asAccount())?.login).toBeDefined();
+    nodeIdentity = 'never';
+    await expect(asAccount()).rejects.toThrow("cannot use the server's identity");
+    nodeIdentity = 'own-places';
+    await engine.update('config', { custom_endpoint: { iam: 'https://iam.example' } });
+    await expect(asAccount()).rejects.toThrow("cannot use the server's identity");
+  });
+
+  it('rotates its key, and deletes the former one', async () => {
+    await mount({}, { conflicts: true });
+    const keyId = (await engine.update('config/rotate-root'))?.data?.private_key_id;
+    await engine.clock.advance(0);
+    await engine.idle();
+    expect(own.keys.map(({ id }) => id)).toEqual([keyId]);
+    expect((await engine.read('config'))?.data?.private_key_id).toBe(keyId);
+    google.forgetTokens();
+    expect((await asAccount())?.login).toBeDefined();
+  });
+
+  it('rotates its key on a schedule', async () => {
+    own = await google.addAccount('scheduled');
+    await mount({ rotation_period: '1h' });
+    const former = (await engine.read('config'))?.data?.private_key_id;
+    for (const ms of [3_600_000, 1]) {
+      await engine.clock.advance(ms);
+      await engine.idle();
+    }
+    const keyId = (await engine.read('config'))?.data?.private_key_id;
+    expect(keyId).not.toBe(former);
+    expect(own.keys.map(({ id }) => id)).toEqual([keyId]);
+  });
+});

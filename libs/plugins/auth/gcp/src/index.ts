@@ -1,0 +1,2 @@
+export * from './gcp.engine.ts';
+export * from './gcp.module.ts';

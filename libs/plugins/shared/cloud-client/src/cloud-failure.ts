@@ -1,0 +1,30 @@
+import { readJson } from '@coffer/http-client';
+import type { HttpClient, HttpRequest } from '@coffer/http-client';
+import { RequestError } from '@coffer/sdk';
+
+/** A cloud responded with an error status. */
+export class CloudFailure extends RequestError {
+  readonly cloudStatus: number;
+
+  constructor(message: string, cloudStatus: number) {
+    super('outside-failed', message);
+    this.cloudStatus = cloudStatus;
+  }
+}
+
+/**
+ * Reads a JSON document that needs no credentials, such as signing keys.
+ *
+ * @returns undefined for status 404
+ * @throws RequestError `outside-failed`
+ */
+export async function readPublic(
+  client: HttpClient,
+  request: HttpRequest,
+): Promise<Readonly<Record<string, unknown>> | undefined> {
+  const response = await client.send(request);
+  const { status } = response;
+  if (status === 404) return undefined;
+  if (status > 299) throw new CloudFailure(`${request.url}: the server returned status ${String(status)}`, status);
+  return readJson(response, request.url);
+}

@@ -1,0 +1,11 @@
+export { parseCredentials } from './credentials-file.ts';
+export type { CredentialsFile } from './credentials-file.ts';
+export {
+  CLOUD_PLATFORM,
+  federatedAccess,
+  fileAccess,
+  machineAccess,
+  metadataUrl,
+  readCredentials,
+} from './google-access.ts';
+export type { GoogleService } from './google-access.ts';
