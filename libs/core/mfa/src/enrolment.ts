@@ -32,7 +32,7 @@ export async function keyForUser(
 export function refuseLongKeys(method: TotpMethod): void {
   const key = encodeBase32(new Uint8Array(method.keyBytes));
   const longest = urlOf(method, { ...method, key }, '語'.repeat(ACCOUNT_LENGTH_MAX));
-  if (longest.length > BARCODE_TEXT_MAX) throw badRequest('issuer and key_size: a QR code cannot hold that much');
+  if (longest.length > BARCODE_TEXT_MAX) throw badRequest('issuer and key_size are too large for a QR code');
 }
 
 function urlOf({ issuer }: TotpMethod, key: Omit<EnrolledKey, 'skewSteps' | 'lastStep'>, account: string): string {

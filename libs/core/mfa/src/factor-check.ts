@@ -3,13 +3,17 @@ import type { Transaction } from '@coffer/storage';
 import { decodeBase32, stepOf } from '@coffer/totp';
 import type { ShownFactors } from '@coffer/core-api';
 import type { Guesses } from './guesses.ts';
-import { methodsOf, readKey, writeKey } from './records.ts';
-import type { EnrolledKey, LoginRule, MfaConfig, TotpMethod } from './records.ts';
+import type { User, Verifier } from './providers/verifier.ts';
+import { isTotp, methodsOf, readKey, writeKey } from './records.ts';
+import type { EnrolledKey, LoginRule, Method, MfaConfig, ProviderMethod, TotpMethod } from './records.ts';
 
 export interface FactorCheckDeps {
   readonly tx: Transaction;
   readonly config: MfaConfig;
   readonly guesses: Guesses;
+  readonly verifier: Verifier;
+  /** Asked for only where a provider needs the user's name. */
+  readonly user: () => Promise<User>;
   /** Of the login; see `tenantOf`. */
   readonly tenant: string;
   /** Its own id, then those of entities that were merged into it. */
@@ -18,7 +22,6 @@ export interface FactorCheckDeps {
   readonly shown: ShownFactors;
   /** Keys that the login was given to enrol with. */
   readonly enrolling: Readonly<Record<string, EnrolledKey>>;
-  readonly nowMs: number;
 }
 
 /** One text for all that is wrong with a code: nobody learns that it was right and used. */
@@ -45,7 +48,7 @@ export class FactorCheck {
     this.#entityId = deps.entityIds[0] ?? '';
   }
 
-  /** @throws RequestError `permission-denied` where a rule is not satisfied; nothing is used then */
+  /** @throws RequestError `permission-denied` where a rule is not satisfied; nothing is used then. MustWait */
   async pass(rules: readonly LoginRule[]): Promise<void> {
     for (const rule of rules) await this.#satisfy(rule);
     const { tx, guesses } = this.#deps;
@@ -69,7 +72,9 @@ export class FactorCheck {
     const mayEnrol = !(await hasKey(tx, rule.methodIds, entityIds));
     const reasons: string[] = [];
     for (const method of shown) {
-      const reason = await this.#check(method, mayEnrol && method.selfEnrolment);
+      const reason = isTotp(method)
+        ? await this.#check(method, mayEnrol && method.selfEnrolment)
+        : await this.#ask(method);
       if (reason === undefined) return;
       reasons.push(reason);
     }
@@ -80,9 +85,18 @@ export class FactorCheck {
   }
 
   /** Clients of Vault put the path of a method's namespace before its name. */
-  #codesOf({ id, name, namespacePath = '' }: TotpMethod): readonly string[] | undefined {
+  #codesOf({ id, name, namespacePath = '' }: Method): readonly string[] | undefined {
     const { codes } = this.#deps.shown;
     return codes.get(id) ?? (name === '' ? undefined : (codes.get(namespacePath + name) ?? codes.get(name)));
+  }
+
+  async #ask(method: ProviderMethod): Promise<string | undefined> {
+    const { verifier, shown, user } = this.#deps;
+    const sent = (this.#codesOf(method) ?? []).filter((text) => text !== '');
+    const passcode = sent.length === 0 ? '' : onlyCode(sent);
+    if (passcode === undefined || passcode.includes('=') || (sent.length > 0 && passcode === ''))
+      return 'failed to parse MFA factor: expected one passcode, or none for a push notification';
+    return verifier.check(shown.request, method, await user(), passcode);
   }
 
   async #check(method: TotpMethod, mayEnrol: boolean): Promise<string | undefined> {
@@ -94,10 +108,10 @@ export class FactorCheck {
 
   /** Counts the code and looks at it, in one turn. */
   #look(method: TotpMethod, key: EnrolledKey): string | undefined {
-    const { guesses, tenant, requestId, nowMs } = this.#deps;
+    const { guesses, tenant, requestId, shown } = this.#deps;
     const code = onlyCode(this.#codesOf(method) ?? []);
     if (code?.length !== key.digits || !/^\d+$/.test(code)) return WRONG;
-    const step = stepOf(code, decodeBase32(key.key) ?? new Uint8Array(), key, nowMs, key.skewSteps);
+    const step = stepOf(code, decodeBase32(key.key) ?? new Uint8Array(), key, shown.sentMs, key.skewSteps);
     // Used, or older than one that was: no guess.
     if (step !== undefined && step <= key.lastStep) return WRONG;
     const max = method.attemptsMax;

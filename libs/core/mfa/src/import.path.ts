@@ -1,61 +1,109 @@
 import { coreContext, needRootToken } from '@coffer/core-api';
 import { UUID } from '@coffer/kernel';
 import { badRequest, definePath, field } from '@coffer/sdk';
-import type { PathDeclaration } from '@coffer/sdk';
+import type { PathDeclaration, RequestContext } from '@coffer/sdk';
 import { decodeBase32 } from '@coffer/totp';
 import type { MfaService } from './mfa-service.ts';
 import { keyBy } from './enrolment.ts';
-import { readConfig, writeConfig } from './records.ts';
+import { fieldsOf, providerMethodOf } from './provider-method.ts';
+import { PROVIDERS } from './providers/providers.ts';
+import { allMethods, deleteKey, isTotp, readConfig, withMethods, writeConfig } from './records.ts';
+import type { Method } from './records.ts';
 import { methodOf } from './totp-key.path.ts';
 import { totpFields, totpMethodOf } from './totp-method.ts';
 
 /** Codes of a key that somebody else knows let him log in. */
 const DEED = 'bring ids and keys';
 
+const replace = field.bool('Replace it if it exists.', { default: false });
+const description = 'An existing one is changed only with "replace".';
+
+const idField = field.name('ID of the method.');
+
+interface Imported {
+  readonly method_id: string;
+  readonly method_name: string | undefined;
+  readonly replace: boolean;
+}
+
+/** May replace a method of another type: earlier importers left a TOTP method in place of each of the others. */
+async function importMethod(
+  service: MfaService,
+  { method_id: id, method_name: name = '', replace: replaces }: Imported,
+  context: RequestContext,
+  make: (id: string, name: string) => Method,
+): Promise<undefined> {
+  needRootToken(context, DEED);
+  if (!UUID.test(id)) throw badRequest(`method_id: expected a UUID, got "${id}"`);
+  const { transaction } = coreContext(context);
+  const config = await readConfig(transaction, context.request.namespace);
+  const before = allMethods(config).find((known) => known.id === id);
+  if (before && !replaces) return;
+  const others = allMethods(config).filter((known) => known !== before);
+  if (name !== '' && others.some((known) => known.name === name))
+    throw badRequest(`method_name: another method has the name "${name}"`);
+  const method = make(id, name);
+  if (before && isTotp(before) && !isTotp(method)) service.forgetKeys(transaction, id);
+  writeConfig(transaction, context.request.namespace, withMethods(config, [...others, method]));
+}
+
 /** Takes over second factors of another server: clients name the ids of methods, and authenticators have the keys. */
 export const importPaths: readonly PathDeclaration<MfaService>[] = [
   definePath('mfa/import/totp/:method_id', {
-    fields: { ...totpFields, method_id: field.name('Id of the method.') },
-    help: { synopsis: 'Takes over a method of another server.', description: 'One that is there is never changed.' },
+    fields: { ...totpFields, method_id: idField, replace },
+    help: { synopsis: 'Imports a TOTP method with its ID.', description },
     sudo: true,
     rootNamespaceOnly: true,
     update: {
-      summary: 'Take over a method of second factors',
-      handler: async (_: MfaService, { method_id: id, ...sent }, context): Promise<undefined> => {
-        needRootToken(context, DEED);
-        if (!UUID.test(id)) throw badRequest(`method_id: expected a UUID, got "${id}"`);
-        const { transaction } = coreContext(context);
-        const config = await readConfig(transaction, context.request.namespace);
-        if (config.methods.some((known) => known.id === id)) return;
-        const name = sent.method_name ?? '';
-        if (name !== '' && config.methods.some((known) => known.name === name))
-          throw badRequest(`method_name: another method has the name "${name}"`);
-        const methods = [...config.methods, totpMethodOf(sent, id, name)];
-        writeConfig(transaction, context.request.namespace, { ...config, methods });
-      },
+      summary: 'Import a TOTP method',
+      handler: (service: MfaService, sent, context) =>
+        importMethod(service, sent, context, (id, name) => totpMethodOf(sent, id, name)),
     },
   }),
+  ...PROVIDERS.map((provider) =>
+    definePath(`mfa/import/${provider.type}/:method_id`, {
+      fields: { ...fieldsOf(provider), method_id: idField, replace },
+      help: { synopsis: `Imports an MFA method of ${provider.title} with its ID.`, description },
+      sudo: true,
+      rootNamespaceOnly: true,
+      update: {
+        summary: `Import a method of ${provider.title}`,
+        handler: (service: MfaService, sent, context) =>
+          importMethod(service, sent, context, (id, name) =>
+            providerMethodOf(provider, sent, { id, name }, context.warn),
+          ),
+      },
+    }),
+  ),
   definePath('mfa/import/totp-key', {
     fields: {
       ...totpFields,
-      method_id: field.string('Id of the method.', { default: '' }),
-      entity_id: field.string('Id of the entity.', { default: '' }),
-      key: field.string('The key in base32, as the authenticator has it.', { secret: true, default: '' }),
+      method_id: field.string('ID of the method.', { default: '' }),
+      entity_id: field.string('ID of the entity.', { default: '' }),
+      key: field.string('The key in base32.', { secret: true, default: '' }),
+      replace,
+      remove: field.bool('Delete the key instead, if the method and the entity exist.', { default: false }),
     },
     help: {
-      synopsis: 'Takes over the key of a user, with the settings that the authenticator was given.',
-      description: 'One that is there is never changed.',
+      synopsis: 'Imports the TOTP key of an entity, with its settings.',
+      description,
     },
     sudo: true,
     rootNamespaceOnly: true,
     update: {
-      summary: 'Take over the key of an entity',
+      summary: 'Import a TOTP key',
       handler: async (service: MfaService, sent, context): Promise<undefined> => {
         needRootToken(context, DEED);
+        const [{ transaction }, { namespace }] = [coreContext(context), context.request];
+        if (sent.remove) {
+          deleteKey(transaction, sent.method_id, sent.entity_id);
+          return;
+        }
         if (!decodeBase32(sent.key)?.length) throw badRequest('key: expected a key in base32');
         const method = await methodOf(service, sent.method_id, context);
         const key = keyBy(totpMethodOf(sent, method.id, method.name), sent.key);
-        await service.enrol(coreContext(context).transaction, context.request.namespace, method, sent.entity_id, key);
+        if (sent.replace) await service.dismiss(transaction, namespace, method, sent.entity_id);
+        await service.enrol(transaction, namespace, method, sent.entity_id, key);
       },
     },
   }),

@@ -4,7 +4,7 @@ import type { MaybePromise } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
-import { readConfig } from './records.ts';
+import { allMethods, readConfig, withMethods } from './records.ts';
 import type { MfaConfig } from './records.ts';
 
 /** The methods and rules that hold in a namespace: its own, and those of all namespaces above it. */
@@ -23,8 +23,8 @@ async function withThoseAbove(tx: Transaction, namespaces: Namespaces, namespace
   // Clients are told the rules by name: one that had the name of another would hide it.
   const taken = new Set(above.rules.map(({ name }) => name));
   const rules = own.rules.map((rule) => (taken.has(rule.name) ? { ...rule, name: path + rule.name } : rule));
-  const methods = own.methods.map((method) => ({ ...method, namespacePath: path }));
-  return { methods: [...above.methods, ...methods], rules: [...above.rules, ...rules] };
+  const methods = allMethods(own).map((method) => ({ ...method, namespacePath: path }));
+  return { ...withMethods(own, [...allMethods(above), ...methods]), rules: [...above.rules, ...rules] };
 }
 
 /** @throws RequestError `no-route` where it is gone: its rules must not be passed over */

@@ -1,17 +1,21 @@
-import { coreContext } from '@coffer/core-api';
+import { coreContext, needRootToken } from '@coffer/core-api';
+import { UUID } from '@coffer/kernel';
 import { IDS_MAX, badRequest, definePath, field, listResponse } from '@coffer/sdk';
 import type { FieldValues, NamespaceRef, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import type { MfaService } from './mfa-service.ts';
-import { readConfig, writeConfig } from './records.ts';
+import { allMethods, isTotp, methodsOf, readConfig, writeConfig } from './records.ts';
 import type { LoginRule, MfaConfig } from './records.ts';
 
 const ruleFields = {
-  name: field.name('Name of the rule.', { word: true }),
-  mfa_method_ids: field.commaStrings('Ids of methods; one of them is enough.', { required: true }),
-  auth_method_accessors: field.commaStrings('The rule holds for logins at these auth mounts.'),
-  auth_method_types: field.commaStrings('The rule holds for logins at auth mounts of these types.'),
-  identity_group_ids: field.commaStrings('The rule holds for members of these groups.'),
-  identity_entity_ids: field.commaStrings('The rule holds for these entities.', { itemsMax: IDS_MAX }),
+  name: field.name('Name of the login enforcement.', { word: true }),
+  mfa_method_ids: field.commaStrings('IDs of MFA methods. Any one of them satisfies the enforcement.', {
+    required: true,
+  }),
+  auth_method_accessors: field.commaStrings('Apply to logins on the auth mounts with these accessors.'),
+  auth_method_types: field.commaStrings('Apply to logins on auth methods of these types.'),
+  identity_group_ids: field.commaStrings('Apply to members of these groups.'),
+  identity_entity_ids: field.commaStrings('Apply to these entities.', { itemsMax: IDS_MAX }),
+  import_id: field.string('ID to keep when migrating the enforcement from another server. Requires a root token.'),
 };
 type Sent = FieldValues<typeof ruleFields>;
 
@@ -33,6 +37,7 @@ function describe(rule: LoginRule, { id, path }: NamespaceRef): Record<string, u
 function changed(before: LoginRule, sent: Sent): LoginRule {
   const rule = {
     ...before,
+    id: sent.import_id || before.id,
     methodIds: sent.mfa_method_ids ?? [],
     accessors: sent.auth_method_accessors ?? before.accessors,
     mountTypes: sent.auth_method_types ?? before.mountTypes,
@@ -50,12 +55,21 @@ function changed(before: LoginRule, sent: Sent): LoginRule {
 async function save(service: MfaService, sent: Sent, context: RequestContext): Promise<undefined> {
   const { transaction } = coreContext(context);
   const { namespace } = context.request;
+  if (sent.import_id) {
+    needRootToken(context, 'choose IDs');
+    if (!UUID.test(sent.import_id)) throw badRequest(`import_id: expected a UUID, got "${sent.import_id}"`);
+  }
   const config = await readConfig(transaction, namespace);
   const known = config.rules.find(({ name }) => name === sent.name);
   const empty = { accessors: [], mountTypes: [], groupIds: [], entityIds: [], methodIds: [] };
   const before = known ?? { id: service.newId(namespace), name: sent.name, ...empty };
   const rule = changed(before, sent);
   refuseUnknownMethods(rule, config);
+  const methods = methodsOf(config, rule);
+  if (!methods.every(isTotp) && methods.some((method) => isTotp(method) && method.selfEnrolment))
+    context.warn(
+      'a TOTP method of this enforcement has enable_self_enrollment: a user without a TOTP secret can enroll with the password alone, and so skip the other methods',
+    );
   await service.refuseUnknownSubjects(transaction, namespace, addedTo(before, rule));
   const rules = known ? config.rules.map((other) => (other === known ? rule : other)) : [...config.rules, rule];
   writeConfig(transaction, namespace, { ...config, rules });
@@ -76,7 +90,8 @@ function addedTo(before: LoginRule, rule: LoginRule): LoginRule {
   };
 }
 
-function refuseUnknownMethods({ methodIds }: LoginRule, { methods }: MfaConfig): void {
+function refuseUnknownMethods({ methodIds }: LoginRule, config: MfaConfig): void {
+  const methods = allMethods(config);
   if (!methodIds.every((id) => methods.some((method) => method.id === id)))
     throw badRequest("one of the provided method ids doesn't exist");
 }
@@ -85,9 +100,9 @@ function refuseUnknownMethods({ methodIds }: LoginRule, { methods }: MfaConfig):
 export const loginEnforcementPaths: readonly PathDeclaration<MfaService>[] = [
   definePath('mfa/login-enforcement', {
     fields: {},
-    help: { synopsis: 'Lists the rules that say which logins need a second factor.' },
+    help: { synopsis: 'Lists login enforcements, which define the logins that require MFA.' },
     list: {
-      summary: 'Names of rules',
+      summary: 'List login enforcements',
       handler: async (_: MfaService, _fields, context): Promise<Response | undefined> => {
         const { namespace } = context.request;
         const { rules } = await readConfig(coreContext(context).transaction, namespace);
@@ -99,11 +114,11 @@ export const loginEnforcementPaths: readonly PathDeclaration<MfaService>[] = [
   definePath('mfa/login-enforcement/:name', {
     fields: ruleFields,
     help: {
-      synopsis: 'Shows, makes, changes or removes a rule that says which logins need a second factor.',
-      description: 'A login that several rules hold for must satisfy each of them.',
+      synopsis: 'Reads, creates, updates or deletes a login enforcement, which defines the logins that require MFA.',
+      description: 'A login must satisfy every enforcement that applies to it.',
     },
     read: {
-      summary: 'A rule',
+      summary: 'Read a login enforcement',
       handler: async (_: MfaService, { name }, context): Promise<Response | undefined> => {
         const { namespace } = context.request;
         const { rules } = await readConfig(coreContext(context).transaction, namespace);
@@ -111,9 +126,9 @@ export const loginEnforcementPaths: readonly PathDeclaration<MfaService>[] = [
         return rule && { data: describe(rule, namespace) };
       },
     },
-    update: { summary: 'Make or change a rule', handler: save },
+    update: { summary: 'Create or update a login enforcement', handler: save },
     delete: {
-      summary: 'Remove a rule',
+      summary: 'Delete a login enforcement',
       handler: async (_: MfaService, { name }, context): Promise<undefined> => {
         const { transaction } = coreContext(context);
         const { namespace } = context.request;

@@ -3,7 +3,7 @@ import type { LiveMount } from '@coffer/core-api';
 import { badRequest, commonCidrs, policyNames } from '@coffer/sdk';
 import type { LoginAuth, RequestContext } from '@coffer/sdk';
 
-const OVER = 'the login is no longer good: log in again';
+const OVER = 'the login is no longer valid: log in again';
 
 /**
  * A login that has waited for its second factor, as its auth method answers for it now: the user may be gone, and have

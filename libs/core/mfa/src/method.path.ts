@@ -1,102 +1,157 @@
 import { coreContext } from '@coffer/core-api';
 import { RequestError, badRequest, definePath, field, listResponse } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { OTPAUTH_TYPE } from '@coffer/totp';
 import type { MfaService } from './mfa-service.ts';
-import { readConfig, writeConfig } from './records.ts';
-import type { MfaConfig } from './records.ts';
+import { describeProviderMethod, fieldsOf, providerMethodOf } from './provider-method.ts';
+import { PROVIDERS } from './providers/providers.ts';
+import { allMethods, isTotp, readConfig, typeOf, withMethods, writeConfig } from './records.ts';
+import type { Method, MfaConfig } from './records.ts';
 import { describeMethod, totpFields, totpMethodOf } from './totp-method.ts';
 
 const configOf = async (context: RequestContext): Promise<MfaConfig> =>
   readConfig(coreContext(context).transaction, context.request.namespace);
 
-async function list(context: RequestContext): Promise<Response | undefined> {
-  const { methods } = await configOf(context);
-  const info = methods.map((method) => [method.id, describeMethod(method, context.request.namespace)] as const);
+const described = (method: Method, { request: { namespace } }: RequestContext): Record<string, unknown> =>
+  isTotp(method) ? describeMethod(method, namespace) : describeProviderMethod(method, namespace);
+
+/** @param type undefined for all */
+async function list(type: string | undefined, context: RequestContext): Promise<Response | undefined> {
+  const methods = allMethods(await configOf(context)).filter((method) => (type ?? typeOf(method)) === typeOf(method));
+  const info = methods.map((method) => [method.id, described(method, context)] as const);
   return listResponse(
     methods.map(({ id }) => id),
     Object.fromEntries(info),
   );
 }
 
-async function read(id: string, context: RequestContext): Promise<Response | undefined> {
-  const method = (await configOf(context)).methods.find((known) => known.id === id);
-  return method && { data: describeMethod(method, context.request.namespace) };
+/** A policy for the paths of one type gives no access to methods of another. @throws RequestError `bad-request` */
+function requireType(method: Method | undefined, type: string): void {
+  if (method && typeOf(method) !== type)
+    throw badRequest(`the MFA method ${method.id} is of type ${typeOf(method)}, not ${type}`);
+}
+
+async function read(type: string | undefined, id: string, context: RequestContext): Promise<Response | undefined> {
+  const method = allMethods(await configOf(context)).find((known) => known.id === id);
+  if (type !== undefined) requireType(method, type);
+  return method && { data: described(method, context) };
+}
+
+type Named = Pick<typeof totpFields, 'method_name'>;
+
+interface MethodType<F extends Named> {
+  readonly type: string;
+  readonly title: string;
+  readonly fields: F;
+  /** Of the help of `<type>/<method_id>`. */
+  readonly description: string;
+  /** @param base has the ID and name, and what else the method had before */
+  readonly methodOf: (sent: FieldValues<F>, base: Pick<Method, 'id' | 'name'>, context: RequestContext) => Method;
 }
 
 /** @param id undefined: makes a method, or changes the one that has the name */
-async function save(
+async function save<F extends Named>(
   service: MfaService,
+  { type, methodOf }: MethodType<F>,
   id: string | undefined,
-  sent: FieldValues<typeof totpFields>,
+  sent: FieldValues<Named>,
   context: RequestContext,
 ): Promise<Response | undefined> {
   const config = await configOf(context);
+  const all = allMethods(config);
   const name = sent.method_name ?? '';
-  const named = config.methods.find((known) => name !== '' && known.name === name);
-  const before = id === undefined ? named : config.methods.find((known) => known.id === id);
+  const named = all.find((known) => name !== '' && known.name === name);
+  const before = id === undefined ? named : all.find((known) => known.id === id);
   if (id !== undefined && !before) throw new RequestError('not-found', `there is no MFA method with the ID ${id}`);
   if (before && named && before !== named)
     throw badRequest(`a login MFA method configuration with the method name ${name} already exists`);
-  const method = totpMethodOf(
-    sent,
-    before?.id ?? service.newId(context.request.namespace),
-    name === '' ? (before?.name ?? '') : name,
-  );
-  const methods = before
-    ? config.methods.map((known) => (known === before ? method : known))
-    : [...config.methods, method];
-  writeConfig(coreContext(context).transaction, context.request.namespace, { ...config, methods });
+  requireType(before, type);
+  const base = before
+    ? { ...before, name: name || before.name }
+    : { id: service.newId(context.request.namespace), name };
+  const method = methodOf(sent as FieldValues<F>, base, context);
+  const methods = before ? all.map((known) => (known === before ? method : known)) : [...all, method];
+  writeConfig(coreContext(context).transaction, context.request.namespace, withMethods(config, methods));
   return id === undefined ? { data: { method_id: method.id } } : undefined;
 }
 
-async function remove(service: MfaService, id: string, context: RequestContext): Promise<undefined> {
+async function remove(service: MfaService, type: string, id: string, context: RequestContext): Promise<undefined> {
   const config = await configOf(context);
+  const method = allMethods(config).find((known) => known.id === id);
+  requireType(method, type);
   const rule = config.rules.find(({ methodIds }) => methodIds.includes(id));
   if (rule) throw badRequest(`methodID is still used by an enforcement configuration with ID: ${rule.id}`);
-  const methods = config.methods.filter((known) => known.id !== id);
-  if (methods.length === config.methods.length) return;
+  if (!method) return;
   const { transaction } = coreContext(context);
-  writeConfig(transaction, context.request.namespace, { ...config, methods });
-  service.forgetKeys(transaction, id);
+  const methods = allMethods(config).filter((known) => known !== method);
+  writeConfig(transaction, context.request.namespace, withMethods(config, methods));
+  if (isTotp(method)) service.forgetKeys(transaction, id);
 }
 
-const idField = field.name('Id of the method.');
+const idField = field.name('ID of the MFA method.');
+
+function pathsOf<F extends Named>(kind: MethodType<F>): readonly PathDeclaration<MfaService>[] {
+  const { type, title, description } = kind;
+  const fields: Named = kind.fields;
+  const one = `${/^[AEIOU]/.test(title) ? 'an' : 'a'} ${title}`;
+  return [
+    definePath(`mfa/method/${type}`, {
+      fields,
+      help: { synopsis: `Creates or lists ${title} MFA methods.` },
+      list: { summary: 'Methods', handler: (_: MfaService, _fields, context) => list(type, context) },
+      update: {
+        summary: `Create ${one} method`,
+        handler: (service: MfaService, sent, context) => save(service, kind, undefined, sent, context),
+      },
+    }),
+    definePath(`mfa/method/${type}/:method_id`, {
+      fields: { ...fields, method_id: idField },
+      help: { synopsis: `Reads, updates or deletes ${one} MFA method.`, description },
+      read: {
+        summary: `Read ${one} method`,
+        handler: (_: MfaService, { method_id: id }, context) => read(type, id, context),
+      },
+      update: {
+        summary: `Update ${one} method`,
+        handler: (service: MfaService, { method_id: id, ...sent }, context) => save(service, kind, id, sent, context),
+      },
+      delete: {
+        summary: `Delete ${one} method`,
+        handler: (service: MfaService, { method_id: id }, context) => remove(service, type, id, context),
+      },
+    }),
+  ];
+}
 
 /** `identity/mfa/method`. */
 export const methodPaths: readonly PathDeclaration<MfaService>[] = [
   definePath('mfa/method', {
     fields: {},
-    help: { synopsis: 'Lists the methods of second factors, of all types.' },
-    list: { summary: 'Methods', handler: (_: MfaService, _fields, context) => list(context) },
+    help: { synopsis: 'Lists MFA methods of all types.' },
+    list: { summary: 'Methods', handler: (_: MfaService, _fields, context) => list(undefined, context) },
   }),
   definePath('mfa/method/:method_id', {
     fields: { method_id: idField },
-    help: { synopsis: 'Shows a method, whatever its type.' },
-    read: { summary: 'A method', handler: (_: MfaService, { method_id: id }, context) => read(id, context) },
+    help: { synopsis: 'Reads an MFA method of any type.' },
+    read: {
+      summary: 'Read an MFA method',
+      handler: (_: MfaService, { method_id: id }, context) => read(undefined, id, context),
+    },
   }),
-  definePath('mfa/method/totp', {
+  ...pathsOf({
+    type: OTPAUTH_TYPE,
+    title: 'TOTP',
     fields: totpFields,
-    help: { synopsis: 'Makes and lists methods whose codes change with the time (TOTP, RFC 6238).' },
-    list: { summary: 'Methods', handler: (_: MfaService, _fields, context) => list(context) },
-    update: {
-      summary: 'Make a method',
-      handler: (service: MfaService, sent, context) => save(service, undefined, sent, context),
-    },
+    description: 'Existing TOTP secrets keep the settings that they were generated with.',
+    methodOf: (sent, { id, name }) => totpMethodOf(sent, id, name),
   }),
-  definePath('mfa/method/totp/:method_id', {
-    fields: { ...totpFields, method_id: idField },
-    help: {
-      synopsis: 'Shows, changes or removes a method whose codes change with the time.',
-      description: 'Keys that users have already keep the settings with which they were made.',
-    },
-    read: { summary: 'A method', handler: (_: MfaService, { method_id: id }, context) => read(id, context) },
-    update: {
-      summary: 'Change a method',
-      handler: (service: MfaService, { method_id: id, ...sent }, context) => save(service, id, sent, context),
-    },
-    delete: {
-      summary: 'Remove a method',
-      handler: (service: MfaService, { method_id: id }, context) => remove(service, id, context),
-    },
-  }),
+  ...PROVIDERS.flatMap((provider) =>
+    pathsOf({
+      type: provider.type,
+      title: provider.title,
+      fields: fieldsOf(provider),
+      description: 'An update must send the credentials again. A read does not return them.',
+      methodOf: (sent, base, { warn }) => providerMethodOf(provider, sent, base, warn),
+    }),
+  ),
 ];

@@ -42,7 +42,7 @@ describe('identity/mfa/method', () => {
 
   it.each([
     [{ issuer: '' }, 'issuer must be set'],
-    [{ issuer: 'x'.repeat(2000) }, 'a QR code cannot hold that much'],
+    [{ issuer: 'x'.repeat(2000) }, 'too large for a QR code'],
     [{ digits: 5 }, 'digits can only be 6 or 8'],
     [{ period: 0 }, 'period must be greater than zero'],
     [{ skew: 2 }, 'skew must be 0 or 1'],
@@ -186,7 +186,7 @@ describe('sys/mfa/validate', () => {
     const { ask, validate } = world();
     await expect(ask('update', 'mfa/validate', {})).rejects.toThrow('missing request ID');
     await expect(validate('none', { a: ['123456'] })).rejects.toThrow('invalid request ID');
-    await expect(validate('none', { a: [123456] })).rejects.toThrow('expected a list of texts for each method');
-    await expect(validate('none', { a: { b: 'c' } })).rejects.toThrow('expected a list of texts for each method');
+    await expect(validate('none', { a: [123456] })).rejects.toThrow('expected a list of strings for each method');
+    await expect(validate('none', { a: { b: 'c' } })).rejects.toThrow('expected a list of strings for each method');
   });
 });

@@ -104,7 +104,7 @@ describe('a login that needs a second factor', () => {
     const answers = [undefined, { parameters: { ...NO_TOKEN_PARAMETERS, policies: ['fewer'] } }];
     for (const renewal of [...answers, { parameters: NO_TOKEN_PARAMETERS, policies: ['fewer'] }]) {
       w.renewing.answer = renewal;
-      await expect(validate(id, { [totp]: [ann.code()] })).rejects.toThrow('no longer good: log in again');
+      await expect(validate(id, { [totp]: [ann.code()] })).rejects.toThrow('no longer valid: log in again');
     }
     w.renewing.answer = { parameters: { ...NO_TOKEN_PARAMETERS, boundCidrs: ['10.0.0.0/8'] } };
     expect((await validate(id, { [totp]: [ann.code()] }))?.auth).toBeDefined();
@@ -225,7 +225,7 @@ describe('users without a key', () => {
     const other = await enrolIn(late);
     expect((await validate(id, { [method]: [ann.code()] }))?.auth).toBeDefined();
     await expect(validate(late, { [method]: [other.code()] })).rejects.toThrow(WRONG);
-    await expect(enrolIn(late)).rejects.toThrow('has a second factor already');
+    await expect(enrolIn(late)).rejects.toThrow('already enrolled in MFA');
     expect((await logIn('ann')).demand?.rules[0]?.any[0]?.mayEnrol).toBe(false);
     expect((await logIn('ann', `${method}:${ann.code(1)}`)).auth).toBeDefined();
   });
@@ -243,7 +243,7 @@ describe('users without a key', () => {
     const strong = await w.makeMethod();
     await rule('all', [strong, method]);
     await enrol(strong, 'ann');
-    await expect(enrolIn(await waiting('ann'))).rejects.toThrow('has a second factor already');
+    await expect(enrolIn(await waiting('ann'))).rejects.toThrow('already enrolled in MFA');
     // Another rule lets them enrol, which must not satisfy the first.
     await rule('more', [method]);
     const id = await waiting('ann');

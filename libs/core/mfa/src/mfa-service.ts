@@ -22,15 +22,18 @@ import { FactorCheck, hasKey } from './factor-check.ts';
 import { Guesses } from './guesses.ts';
 import { configInForce, parentOf } from './in-force.ts';
 import { loginNow } from './login-now.ts';
-import { deleteKey, folderOf, methodsOf, readKey, writeKey } from './records.ts';
-import type { EnrolledKey, LoginRule, MfaConfig, TotpMethod } from './records.ts';
+import { providerOf } from './providers/providers.ts';
+import { Verifier } from './providers/verifier.ts';
+import type { User } from './providers/verifier.ts';
+import { deleteKey, folderOf, isTotp, methodsOf, readKey, writeKey } from './records.ts';
+import type { EnrolledKey, LoginRule, Method, MfaConfig, TotpMethod } from './records.ts';
 import { Sweeper } from './sweeper.ts';
 import type { SweeperDeps } from './sweeper.ts';
 import { addWaiting, endWaiting, findWaiting, putWaiting } from './waiting-logins.ts';
 import type { WaitingLogin } from './waiting-logins.ts';
 
 export interface MfaServiceDeps extends SweeperDeps {
-  readonly identity: () => Pick<Identity, 'entity' | 'hasGroup' | 'idsOf'>;
+  readonly identity: () => Pick<Identity, 'entity' | 'entityIn' | 'hasGroup' | 'idsOf'>;
   readonly tokens: () => Pick<TokenStore, 'login'>;
   readonly router: () => Pick<Router, 'byAccessor'>;
   readonly mounts: () => Pick<Mounts, 'list' | 'stillServes'>;
@@ -46,11 +49,13 @@ export class MfaService implements SecondFactor {
   readonly #deps: MfaServiceDeps;
   readonly #guesses: Guesses;
   readonly #sweeper: Sweeper;
+  readonly #verifier: Verifier;
   readonly #unsubscribe: () => void;
 
   constructor(deps: MfaServiceDeps) {
     this.#deps = deps;
     this.#guesses = new Guesses(deps.clock);
+    this.#verifier = new Verifier(deps.clock, deps.log);
     this.#sweeper = new Sweeper(deps);
     this.#unsubscribe = deps.backend.subscribe((batch) => this.#sweeper.applied(batch));
   }
@@ -65,6 +70,7 @@ export class MfaService implements SecondFactor {
 
   close(): void {
     this.#unsubscribe();
+    this.#verifier.close();
   }
 
   /** The methods and rules that hold in a namespace: its own, and those of all above it. */
@@ -105,15 +111,23 @@ export class MfaService implements SecondFactor {
       tx,
       config,
       guesses: this.#guesses,
+      verifier: this.#verifier,
+      user: () => this.#user(tx, proven.entityId),
       tenant: tenantOf(proven.mount.namespace),
       entityIds: ids.own,
       requestId,
       shown,
       enrolling: waiting?.enrolling ?? {},
-      nowMs,
     });
     await check.pass(rules);
     return undefined;
+  }
+
+  async #user(tx: Transaction, entityId: string): Promise<User> {
+    const identity = this.#deps.identity();
+    const entity = await identity.entityIn(tx, entityId);
+    if (!entity) throw new RequestError('permission-denied');
+    return { entity, isNew: (await identity.entity(entityId)) === undefined };
   }
 
   #rulesFor({ rules }: MfaConfig, { mount }: ProvenLogin, ids: EntityIds): readonly LoginRule[] {
@@ -194,9 +208,10 @@ export class MfaService implements SecondFactor {
     const ids = await this.#deps.identity().idsOf(tx, entityId);
     const rules = this.#rulesFor(config, waiting.proven, ids).filter(({ methodIds }) => methodIds.includes(methodId));
     if (!method?.selfEnrolment || rules.length === 0)
-      throw badRequest(`the login cannot enrol by the MFA method "${methodId}": self-enrollment is not enabled for it`);
+      throw badRequest(`cannot enroll in MFA method "${methodId}": self-enrollment is not enabled for it`);
     const enrolled = await Promise.all(rules.map(({ methodIds }) => hasKey(tx, methodIds, ids.own)));
-    if (!enrolled.includes(false)) throw badRequest('the user has a second factor already, and must use that');
+    if (!enrolled.includes(false))
+      throw badRequest('the user is already enrolled in MFA and must use the existing method');
     const entity = await this.#entity(entityId, namespace.id);
     const given = Object.hasOwn(waiting.enrolling, methodId) ? waiting.enrolling[methodId] : undefined;
     const key = given ?? newKey(method, this.#deps.random);
@@ -284,6 +299,9 @@ export class MfaService implements SecondFactor {
   }
 }
 
-function offer({ id, name, selfEnrolment }: TotpMethod, mayEnrol: boolean): OfferedMethod {
-  return { id, name, type: OTPAUTH_TYPE, usesPasscode: true, mayEnrol: selfEnrolment && mayEnrol };
+function offer(method: Method, mayEnrol: boolean): OfferedMethod {
+  const { id, name } = method;
+  return isTotp(method)
+    ? { id, name, type: OTPAUTH_TYPE, usesPasscode: true, mayEnrol: method.selfEnrolment && mayEnrol }
+    : { id, name, type: method.type, usesPasscode: providerOf(method).usesPasscode(method.settings), mayEnrol: false };
 }

@@ -1,5 +1,5 @@
 import { silentLog, systemRandom } from '@coffer/kernel';
-import { NO_TOKEN_PARAMETERS, ROOT_NAMESPACE } from '@coffer/sdk';
+import { NEVER_ABORTED, NO_TOKEN_PARAMETERS, ROOT_NAMESPACE } from '@coffer/sdk';
 import type { EntityView, LoginRenewal, OffLoopWork, Response, TokenAuth } from '@coffer/sdk';
 import { servedPaths } from '@coffer/core-api';
 import type { LiveMount, MountEntry, ProvenLogin, TokenStore } from '@coffer/core-api';
@@ -71,7 +71,7 @@ export function world(store = new TestStore(), clock = new ManualClock()) {
   };
   const entity = (id: string): EntityView | undefined =>
     /^(ann|bob)/.test(id) && !deleted.has(id)
-      ? ({ id, name: `entity_${id}`, aliases: [{ name: id }] } as unknown as EntityView)
+      ? ({ id, name: `entity_${id}`, metadata: {}, aliases: [{ name: id }] } as unknown as EntityView)
       : undefined;
   const service = new MfaService({
     backend: store,
@@ -79,6 +79,7 @@ export function world(store = new TestStore(), clock = new ManualClock()) {
     log: silentLog,
     identity: () => ({
       entity,
+      entityIn: (_, id) => entity(id),
       idsOf: (_, id) => ({ own: id === '' ? [] : [id, ...(merged.get(id) ?? [])], groups: groups.get(id) ?? [] }),
       hasGroup: (_, id) => id === 'ops',
     }),
@@ -132,7 +133,15 @@ export function world(store = new TestStore(), clock = new ManualClock()) {
       path: `auth/userpass/login/${name}`,
       remoteAddress: '10.0.0.7',
       requestId,
-      ...(codes ? { shown: { codes } } : {}),
+      ...(codes
+        ? {
+            shown: {
+              codes,
+              request: { connection: { remoteAddress: '10.0.0.7', remotePort: 1 }, signal: NEVER_ABORTED },
+              sentMs: clock.nowMs(),
+            },
+          }
+        : {}),
     };
     return transactor.run((tx) => tokens.login(tx, login, entryOf(accessor), from));
   };

@@ -1,6 +1,7 @@
 import { encodeJson, namespaceIdOf, parseFrozen, placeOf, placeOfId } from '@coffer/core-api';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { KeyRange, Transaction } from '@coffer/storage';
+import { OTPAUTH_TYPE } from '@coffer/totp';
 import type { PasscodeSettings } from '@coffer/totp';
 
 /** A way to make codes, from which each entity gets a key of its own. */
@@ -22,6 +23,20 @@ export interface TotpMethod extends PasscodeSettings {
   readonly selfEnrolment: boolean;
 }
 
+/** A method whose users an external service verifies. */
+export interface ProviderMethod extends Pick<TotpMethod, 'id' | 'name' | 'namespacePath'> {
+  readonly type: string;
+  /** '' for the entity's name. */
+  readonly usernameFormat: string;
+  /** Of its `Provider`; holds credentials. */
+  readonly settings: object;
+}
+
+export type Method = TotpMethod | ProviderMethod;
+
+export const isTotp = (method: Method): method is TotpMethod => !('type' in method);
+export const typeOf = (method: Method): string => (isTotp(method) ? OTPAUTH_TYPE : method.type);
+
 /** Which logins need a second factor, and which methods count. */
 export interface LoginRule {
   readonly id: string;
@@ -38,11 +53,29 @@ export interface LoginRule {
 /** All of a namespace in one record: there are few, and a login looks at one key. */
 export interface MfaConfig {
   readonly methods: readonly TotpMethod[];
+  /**
+   * Apart from `methods`, all of which release 0.3.0 takes for TOTP. Its nodes keep this member when they write, and
+   * let no method that they cannot find satisfy a rule.
+   */
+  readonly providerMethods?: readonly ProviderMethod[];
   readonly rules: readonly LoginRule[];
 }
 
+export const allMethods = ({ methods, providerMethods = [] }: MfaConfig): readonly Method[] => [
+  ...methods,
+  ...providerMethods,
+];
+
+/** The configuration with these methods in place of its own. */
+export const withMethods = ({ rules }: MfaConfig, all: readonly Method[]): MfaConfig => ({
+  methods: all.filter(isTotp),
+  providerMethods: all.flatMap((method) => (isTotp(method) ? [] : [method])),
+  rules,
+});
+
 /** The methods of a rule, in its order. */
-export function methodsOf({ methods }: MfaConfig, { methodIds }: LoginRule): readonly TotpMethod[] {
+export function methodsOf(config: MfaConfig, { methodIds }: LoginRule): readonly Method[] {
+  const methods = allMethods(config);
   return methodIds.flatMap((id) => methods.find((method) => method.id === id) ?? []);
 }
 

@@ -36,6 +36,6 @@ export function codesOfPayload(payload: Readonly<Record<string, unknown>>): Read
 function textsOf(value: unknown): readonly string[] {
   const texts: readonly unknown[] = Array.isArray(value) ? value : [value ?? ''];
   if (!texts.every((text) => typeof text === 'string'))
-    throw badRequest('invalid mfa payload: expected a list of texts for each method');
+    throw badRequest('invalid mfa payload: expected a list of strings for each method');
   return texts;
 }

@@ -3,10 +3,11 @@ import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { keyForUser } from './enrolment.ts';
 import type { MfaService } from './mfa-service.ts';
+import { allMethods, isTotp } from './records.ts';
 import type { TotpMethod } from './records.ts';
 
-const methodField = field.string('Id of the method.', { required: true });
-const entityField = field.string('Id of the entity.', { required: true });
+const methodField = field.string('ID of the MFA method.', { required: true });
+const entityField = field.string('ID of the entity.', { required: true });
 
 /** A method of the request's namespace, or of one above. @throws RequestError `bad-request` */
 export async function methodOf(
@@ -15,9 +16,10 @@ export async function methodOf(
   context: RequestContext,
 ): Promise<TotpMethod> {
   if (!id) throw badRequest('missing method ID');
-  const { methods } = await service.inForce(coreContext(context).transaction, context.request.namespace);
-  const method = methods.find((known) => known.id === id);
+  const config = await service.inForce(coreContext(context).transaction, context.request.namespace);
+  const method = allMethods(config).find((known) => known.id === id);
   if (!method) throw badRequest(`configuration for method ID "${id}" does not exist`);
+  if (!isTotp(method)) throw badRequest(`method_id: the method is of type ${method.type}, and has no TOTP secrets`);
   return method;
 }
 
@@ -31,7 +33,7 @@ async function generate(
   if (!entityId) throw badRequest('missing entityID');
   // The key outlives the agent's token, and is the person's second factor at every login.
   if (context.caller?.actsForAnother)
-    throw new RequestError('permission-denied', 'an agent gets no TOTP key while it acts for a person');
+    throw new RequestError('permission-denied', 'an agent cannot generate a TOTP secret while it acts for a user');
   const enrolled = await service.enrol(coreContext(context).transaction, context.request.namespace, method, entityId);
   if (enrolled) return keyForUser(method, enrolled.key, enrolled.entity, context);
   context.warn(`Entity already has a secret for MFA method "${method.name}"`);
@@ -42,29 +44,29 @@ async function generate(
 export const totpKeyPaths: readonly PathDeclaration<MfaService>[] = [
   definePath('mfa/method/totp/generate', {
     fields: { method_id: methodField },
-    help: { synopsis: 'Gives the caller a key, unless there is one.' },
+    help: { synopsis: "Generates a TOTP secret for the caller's entity, unless it has one." },
     secretAnswer: true,
     update: {
-      summary: 'Make a key for the caller',
+      summary: 'Generate a TOTP secret for the caller',
       handler: (service: MfaService, { method_id: methodId }, context) =>
         generate(service, methodId, coreContext(context).token?.entityId, context),
     },
   }),
   definePath('mfa/method/totp/admin-generate', {
     fields: { method_id: methodField, entity_id: entityField },
-    help: { synopsis: 'Gives an entity a key, unless there is one.' },
+    help: { synopsis: 'Generates a TOTP secret for an entity, unless it has one.' },
     secretAnswer: true,
     update: {
-      summary: 'Make a key for an entity',
+      summary: 'Generate a TOTP secret for an entity',
       handler: (service: MfaService, { method_id: methodId, entity_id: entityId }, context) =>
         generate(service, methodId, entityId, context),
     },
   }),
   definePath('mfa/method/totp/admin-destroy', {
     fields: { method_id: methodField, entity_id: entityField },
-    help: { synopsis: 'Takes the key of an entity away, so that it can get another one.' },
+    help: { synopsis: 'Deletes the TOTP secret of an entity, so that it can enroll again.' },
     update: {
-      summary: 'Remove the key of an entity',
+      summary: 'Delete the TOTP secret of an entity',
       handler: async (
         service: MfaService,
         { method_id: methodId, entity_id: entityId },
@@ -78,17 +80,17 @@ export const totpKeyPaths: readonly PathDeclaration<MfaService>[] = [
   }),
   definePath('mfa/method/totp/self-enroll', {
     fields: {
-      mfa_request_id: field.string('Id of the login that waits for its second factor.', { required: true }),
+      mfa_request_id: field.string('MFA request ID of the pending login.', { required: true }),
       mfa_method_id: methodField,
     },
     help: {
-      synopsis: 'Gives a user without a key one during the login.',
-      description: 'The key counts once sys/mfa/validate has seen a code of it.',
+      synopsis: 'Enrolls a user who has no TOTP secret during login.',
+      description: 'The secret takes effect once sys/mfa/validate accepts a passcode from it.',
     },
     unauthenticated: true,
     secretAnswer: true,
     update: {
-      summary: 'Make a key for the user who logs in',
+      summary: 'Generate a TOTP secret during login',
       handler: async (service: MfaService, sent, context): Promise<Response> => {
         const { mfa_request_id: requestId, mfa_method_id: methodId } = sent;
         if (!requestId) throw badRequest('missing request ID');

@@ -10,22 +10,24 @@ const KEY_BYTES_MAX = 128;
 const ATTEMPTS_MAX = 5;
 
 export const totpFields = {
-  method_name: field.string('Name by which clients may say which method a code is for.'),
-  issuer: field.string('What authenticators show beside the user.', { required: true }),
-  period: field.duration('How long a code is shown, in seconds.', { default: 30 }),
+  method_name: field.string('Unique name that clients can use instead of the method ID.'),
+  issuer: field.string('Issuer name shown in authenticator apps.', { required: true }),
+  period: field.duration('Validity period of a passcode, in seconds.', { default: 30 }),
   key_size: field.int('Length of keys in bytes.', { default: 20, secret: false }),
   qr_size: field.int('Width of the QR code in pixels; 0 for none.', { default: 200 }),
-  algorithm: field.string('Hash of the codes. Many authenticators know SHA1 only.', {
+  algorithm: field.string('Hash algorithm. Many authenticator apps support only SHA1.', {
     default: 'SHA1',
     allowedValues: ALGORITHMS,
   }),
-  digits: field.int('Digits of a code.', { default: 6, allowedValues: [6, 8] }),
-  skew: field.int('Periods by which the clock of an authenticator may be wrong.', {
+  digits: field.int('Number of digits in a passcode.', { default: 6, allowedValues: [6, 8] }),
+  skew: field.int('Number of periods of clock skew to allow.', {
     default: 1,
     allowedValues: [0, 1],
   }),
-  max_validation_attempts: field.int('Wrong codes in a row before there is a pause.', { default: ATTEMPTS_MAX }),
-  enable_self_enrollment: field.bool('Gives users without a key one when they log in.', { default: false }),
+  max_validation_attempts: field.int('Consecutive failed passcodes before validation is temporarily blocked.', {
+    default: ATTEMPTS_MAX,
+  }),
+  enable_self_enrollment: field.bool('Let users without a TOTP secret enroll during login.', { default: false }),
 };
 
 /**

@@ -6,23 +6,27 @@ import { codesOfPayload } from './shown-codes.ts';
 /** `sys/mfa/validate`. */
 export const validatePath: PathDeclaration<MfaService> = definePath('mfa/validate', {
   fields: {
-    mfa_request_id: field.string('Id of the login that waits for its second factor.', { required: true }),
-    mfa_payload: field.map('Lists of codes, by the id or name of the method: {"METHOD": ["123456"]}.', {
-      required: true,
-      secret: true,
-    }),
+    mfa_request_id: field.string('MFA request ID of the pending login.', { required: true }),
+    mfa_payload: field.map(
+      'Passcodes by MFA method ID or name: {"METHOD": ["123456"]}, or an empty list for a push notification.',
+      {
+        required: true,
+        secret: true,
+      },
+    ),
   },
-  help: { synopsis: 'Ends a login that waits for its second factor, and answers with its token.' },
+  help: { synopsis: 'Completes a login that requires MFA and returns its token.' },
   unauthenticated: true,
   update: {
-    summary: 'Show a second factor',
+    summary: 'Validate MFA for a login',
     handler: async (
       service: MfaService,
       { mfa_request_id: waitingId, mfa_payload: payload },
       context,
     ): Promise<Response> => {
       if (!waitingId) throw badRequest('missing request ID');
-      return service.finish(context, { codes: codesOfPayload(payload ?? {}), waitingId });
+      const { request, nowMs: sentMs } = context;
+      return service.finish(context, { codes: codesOfPayload(payload ?? {}), request, sentMs, waitingId });
     },
   },
 });

@@ -64,7 +64,7 @@ export async function runEtcdCluster(count: number, tls?: ServerTls): Promise<re
           : []),
       ],
       user,
-      answers: async () => (await ask(`${place.metricsUrl}/health`)).ok,
+      answers: async () => (await ask(`${place.metricsUrl}/health`, 10_000)).ok,
     });
     const leads = async (): Promise<boolean> =>
       /^etcd_server_is_leader 1$/m.test(await (await ask(`${place.metricsUrl}/metrics`)).text());
@@ -74,4 +74,5 @@ export async function runEtcdCluster(count: number, tls?: ServerTls): Promise<re
   return members;
 }
 
-const ask = (url: string): Promise<Response> => fetch(url, { signal: AbortSignal.timeout(1000) });
+const ask = (url: string, timeoutMs = 1000): Promise<Response> =>
+  fetch(url, { signal: AbortSignal.timeout(timeoutMs) });

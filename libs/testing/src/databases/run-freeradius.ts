@@ -10,10 +10,16 @@ export interface RunningFreeradius {
   readonly port: number;
 }
 
-/** Starts a RADIUS server: Debian's `freeradius`. @param users their passwords, by name */
+/**
+ * Starts a RADIUS server: Debian's `freeradius`.
+ *
+ * @param users their passwords, by name
+ * @param isStrict whether requests need a Message-Authenticator, which Vault does not send
+ */
 export async function runFreeradius(
   secret: string,
   users: Readonly<Record<string, string>>,
+  isStrict = true,
 ): Promise<RunningFreeradius> {
   const user = unprivilegedUser('freerad');
   const folder = ownFolder('freeradius', user);
@@ -22,7 +28,7 @@ export async function runFreeradius(
     ([name, password]) => `${JSON.stringify(name)} Cleartext-Password := ${JSON.stringify(password)}\n`,
   );
   const files = {
-    'radiusd.conf': configuration(folder, port, secret),
+    'radiusd.conf': configuration(folder, port, secret, isStrict),
     dictionary: '$INCLUDE /usr/share/freeradius/dictionary\n',
     users: lines.join(''),
   };
@@ -42,7 +48,7 @@ export async function runFreeradius(
   return { program, port };
 }
 
-const configuration = (folder: string, port: number, secret: string): string => `
+const configuration = (folder: string, port: number, secret: string, isStrict: boolean): string => `
 prefix = /usr
 libdir = /usr/lib/freeradius
 run_dir = ${folder}
@@ -57,7 +63,7 @@ security {
 client test {
   ipaddr = 127.0.0.1
   secret = ${JSON.stringify(secret)}
-  require_message_authenticator = yes
+  require_message_authenticator = ${isStrict ? 'yes' : 'no'}
 }
 modules {
   pap {

@@ -10,6 +10,7 @@ import { runEtcd } from './run-etcd.ts';
 import { ServerProgram, ownFolder } from './server-program.ts';
 
 const PACKAGES = ['kubernetes-server=1.34.3', 'kubernetes-client=1.34.3', 'kubernetes-helm=3.19.0'];
+const STARTS_MAX = 3;
 const ADMIN = 'admin-token';
 const RUNS_UNTIL_STOPPED = ['--leader-elect=false', '--secure-port=0'];
 /** Those that need neither clouds nor signers. Machines live as long as the test. */
@@ -122,7 +123,7 @@ export async function runKubernetes(options: KubernetesOptions = {}): Promise<Ru
       answers: async () => (await ask('GET', '/readyz')).status === 200,
     });
     started.push(program);
-    await program.start();
+    await startPatiently(program);
     const kubeconfig = file('kubeconfig', kubeconfigOf(url, authority.certPem));
     chmodSync(kubeconfig, 0o600);
     if (controllers) {
@@ -144,6 +145,17 @@ export async function runKubernetes(options: KubernetesOptions = {}): Promise<Ru
     await remove();
     throw error;
   }
+}
+
+/** The API server exits if one of its start-up hooks times out, as they do on a busy machine. It keeps what is done. */
+async function startPatiently(program: ServerProgram): Promise<void> {
+  for (let attempt = 1; ; attempt++)
+    try {
+      return await program.start();
+    } catch (error) {
+      if (attempt === STARTS_MAX) throw error;
+      await program.end('SIGKILL');
+    }
 }
 
 /** What it does shows in the cluster alone. */

@@ -62,7 +62,7 @@ const isKeyType = (text: string): text is keyof typeof KEY_BITS => Object.hasOwn
 function checkAuthority(caCert: string, caPrivateKey: string): void {
   for (const [name, text] of Object.entries({ ca_cert: caCert, ca_private_key: caPrivateKey }))
     if (text === '' || text.length > PEM_MAX)
-      throw badRequest(`credential_config: ${name}: expected PEM of the authority that the database trusts`);
+      throw badRequest(`credential_config: ${name}: expected PEM of the CA that the database trusts`);
   if (!belongTogether(caCert, caPrivateKey))
     throw badRequest('credential_config: ca_cert, ca_private_key: expected a certificate and its key in PEM');
 }

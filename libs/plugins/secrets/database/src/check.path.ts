@@ -4,13 +4,13 @@ import type { Database } from './database.ts';
 
 export const checkPath = definePath('check/:name', {
   fields: { name: field.name('Name of the connection.', { word: true }) },
-  help: { synopsis: 'Says whether a database answers and lets the user of the connection in. It changes nothing.' },
+  help: { synopsis: "Tests that the database is reachable and accepts the connection's credentials. Changes nothing." },
   update: {
-    summary: 'Try a connection',
+    summary: 'Test a connection',
     handler: async (database: Database, { name }, { request, view }): Promise<undefined> => {
       const connection = await connectionNamed(view, name);
       if (connection.details.self_managed)
-        throw badRequest(`the connection "${name}" is self_managed: it has no user who could be let in`);
+        throw badRequest(`the connection "${name}" is self_managed: it has no credentials to test`);
       await database.check(connection, request.signal);
     },
   },

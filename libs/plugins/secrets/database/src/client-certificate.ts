@@ -38,7 +38,7 @@ export async function certify(
   const kind = { rsa: keyBits, ec: CURVES[keyBits] ?? '', ed25519: 'ed25519' }[keyType];
   const pair = await mount.offLoop(makingPair, kind);
   const [authority] = certificatesOf(caCert);
-  if (!authority) throw new Error('the role has no authority');
+  if (!authority) throw new Error('the role has no CA certificate');
   const caKey = createPrivateKey(normalizePem(config.caPrivateKey));
   const signer: Signer = {
     type: caKey.asymmetricKeyType as Signer['type'],

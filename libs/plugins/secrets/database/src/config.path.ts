@@ -1,109 +1,124 @@
 import { isDeepStrictEqual } from 'node:util';
 import { describeRotation, nextRotationMs, rotationOf } from '@coffer/schedule';
-import { badRequest, definePath, field, listPath } from '@coffer/sdk';
-import type { FieldValues, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, listPath, unknownParameters } from '@coffer/sdk';
+import type { FieldValues, JsonObject, RequestContext, Response } from '@coffer/sdk';
 import { TLS_VERSIONS, connections, driverTypeOf, rootUserOf, settingsOf } from './connection.ts';
 import type { Connection, ConnectionDetails } from './connection.ts';
 import type { Database } from './database.ts';
 import { DRIVERS } from './drivers.ts';
+import { refuseOtherKind, shownConfig } from './external/external-connection.ts';
 import { refuseLongTexts } from './long-texts.ts';
 import { refuseStaticUser } from './own-user.ts';
 import { rootRotation } from './root-rotation.ts';
 import { statementsField } from './statements-field.ts';
 import { keepPasswordHere, keepRolePasswordsHere } from './stored-password.ts';
 import { tell } from './tell.ts';
+import { statementWarnings } from './unused-statements.ts';
 import { newUserName } from './user-name.ts';
 
 export const connectionsPath = listPath('config', connections, 'Lists the connections.', 'The connections');
 
 /** They are stored and shown under these names. */
 const detailFields = {
-  connection_url: field.string('Where the database is; {{username}} and {{password}} are replaced.'),
-  host: field.string('Name or address of the server, in place of connection_url; Redis and InfluxDB only.'),
-  port: field.int('Port of that server.'),
-  tls: field.bool('Whether that server is spoken to by TLS.'),
-  insecure_tls: field.bool('Whether any certificate of that server will do.'),
-  ca_cert: field.string('Certificate of the authority that this server is judged by, as PEM.'),
-  pem_bundle: field.string('In place of ca_cert: an authority, or a certificate, its key and its authority, as PEM.', {
-    secret: true,
-  }),
-  pem_json: field.string('The same as JSON: certificate, private_key, and issuing_ca or ca_chain.', { secret: true }),
-  tls_min_version: field.string('Oldest TLS that is spoken, though none before 1.2; InfluxDB only.', {
+  connection_url: field.string('Connection string of the database; {{username}} and {{password}} are substituted.'),
+  host: field.string('Host name or IP address, instead of connection_url. Redis and InfluxDB only.'),
+  port: field.int('Port of the server. Redis and InfluxDB only.'),
+  tls: field.bool('Connect with TLS. Redis and InfluxDB only.'),
+  insecure_tls: field.bool('Skip verification of the server certificate. Redis and InfluxDB only.'),
+  ca_cert: field.string('CA certificate in PEM format to verify the server. Redis and InfluxDB only.'),
+  pem_bundle: field.string(
+    'Instead of ca_cert: a CA certificate, or a client certificate with its key and CA, in PEM format.',
+    {
+      secret: true,
+    },
+  ),
+  pem_json: field.string('pem_bundle as JSON: certificate, private_key, and issuing_ca or ca_chain.', { secret: true }),
+  tls_min_version: field.string('Minimum TLS version; never below 1.2. InfluxDB and SQL Server only.', {
     allowedValues: TLS_VERSIONS,
   }),
-  connect_timeout: field.string('How long an answer may take; 20s at most, and if not given. InfluxDB only.', {
+  connect_timeout: field.string('Timeout of InfluxDB requests and MongoDB connections; at most 20s.', {
     spelling: 'duration',
     asWritten: true,
   }),
-  username: field.string('User of this program, who makes the others.'),
+  username: field.string('Database user that Coffer connects as to manage other users.'),
   password: field.string('Password of that user.', { secret: true }),
-  max_open_connections: field.int('Connections that are open at a time; 4 if not given.'),
+  max_open_connections: field.int('Maximum number of open connections. Default: 4.'),
   max_idle_connections: field.int(
-    'Connections that are kept though nothing uses them; all if not given, none if negative.',
+    'Maximum number of idle connections; negative for none. Default: max_open_connections.',
   ),
-  max_connection_lifetime: field.string('How long a connection is used; for ever if not given.', {
+  max_connection_lifetime: field.string('Maximum time a connection is reused. Default: no limit.', {
     spelling: 'duration',
     asWritten: true,
   }),
-  tls_ca: field.string('Certificate of the authority that the database is judged by, as PEM.'),
-  tls_certificate: field.string('Certificate to show to the database, as PEM.'),
-  private_key: field.string('Key of that certificate, as PEM.', { secret: true }),
-  tls_certificate_key: field.string('Certificate and key in one text, as PEM, in place of those two.', {
+  tls_ca: field.string('CA certificate in PEM format to verify the database server.'),
+  tls_certificate: field.string('Client certificate in PEM format.'),
+  private_key: field.string('Private key of the client certificate in PEM format.', { secret: true }),
+  tls_certificate_key: field.string('Client certificate and private key in one PEM bundle.', {
     secret: true,
   }),
-  tls_server_name: field.string("Name that the database's certificate must have, if not that of the host; MySQL only."),
-  tls_skip_verify: field.bool('Whether any certificate of the database will do; MySQL only.'),
-  username_template: field.string('Template for the names of users.'),
-  password_authentication: field.string('How the database gets passwords: as they are, or hashed.', {
+  tls_server_name: field.string(
+    'Name to verify in the server certificate, if not the host name. MySQL, MongoDB and SQL Server only.',
+  ),
+  tls_skip_verify: field.bool('Skip verification of the server certificate. MySQL, MongoDB and SQL Server only.'),
+  username_template: field.string('Template for generated usernames.'),
+  password_authentication: field.string('Whether passwords are sent to the database in plaintext or hashed.', {
     allowedValues: ['password', 'scram-sha-256'],
     secret: false,
   }),
-  auth_type: field.string('How to log in; gcp_iam is not supported.'),
-  disable_escaping: field.bool('Name and password stand in connection_url as they are.'),
-  self_managed: field.bool('There is no user of this program: those of static roles change their own passwords.'),
+  auth_type: field.string('Authentication type; gcp_iam is not supported.'),
+  disable_escaping: field.bool('Do not escape the username and password in connection_url.'),
+  self_managed: field.bool('Use no root user: the users of static roles rotate their own passwords.'),
+  write_concern: field.string('Write concern as JSON: w or wmode, wtimeout and j. Default: majority. MongoDB only.'),
+  contained_db: field.bool('Manage users of a contained database instead of logins. SQL Server only.'),
 };
 
-const NO_CLOUD_SQL = { noEffect: 'the Cloud SQL connector is not available' };
-
-const connectionFields = {
+export const connectionFields = {
   name: field.name('Name of the connection.', { word: true }),
-  plugin_name: field.string('Kind of the database.', { allowedValues: DRIVERS.map(({ pluginName }) => pluginName) }),
-  plugin_version: field.string('Version of the plugin; there is only the one that is built in.'),
-  verify_connection: field.bool('Whether the database is asked before this is stored; true if not given.'),
-  allowed_roles: field.commaStrings(
-    'Names of the roles that may use it, with * at either end for more; none if not given.',
-  ),
+  plugin_name: field.string('Name of the database plugin.', {
+    allowedValues: DRIVERS.map(({ pluginName }) => pluginName),
+  }),
+  plugin_version: field.string('Version of an external plugin.'),
+  verify_connection: field.bool('Test the connection before storing it. Default: true.'),
+  allowed_roles: field.commaStrings('Roles allowed to use this connection; * is a glob at either end. Default: none.'),
   root_rotation_statements: statementsField(
-    'Statements that change the password of the user; {{username}} and {{password}} are replaced.',
+    'Statements that rotate the root password; {{username}} and {{password}} are substituted.',
   ),
-  password_policy: field.string('Policy for passwords of users.', { secret: false }),
-  skip_static_role_import_rotation: field.bool('New static roles keep their passwords until their first time comes.'),
-  rotation_period: field.duration('How often the password of the user is changed.'),
-  rotation_schedule: field.string('When it is changed, as in cron and in UTC, in place of a period.'),
-  rotation_window: field.duration('How long after a time of the schedule it may still be changed; an hour or more.'),
+  password_policy: field.string('Password policy for generated passwords.', { secret: false }),
+  skip_static_role_import_rotation: field.bool('Do not rotate the password when a static role is created.'),
+  rotation_period: field.duration('Interval of automatic root password rotation.'),
+  rotation_schedule: field.string('Cron schedule (UTC) of root password rotation, instead of rotation_period.'),
+  rotation_window: field.duration('How long after a scheduled time the rotation may still run; at least 1h.'),
   rotation_policy: field.string('Name of the policy for retries of a rotation.', {
     rejected: 'rotation policies are not available',
   }),
-  service_account_json: field.string('Google Cloud credentials for auth_type=gcp_iam.', {
-    ...NO_CLOUD_SQL,
+  service_account_json: field.string('Google Cloud credentials for auth_type=gcp_iam. External plugins only.', {
     secret: true,
   }),
-  use_private_ip: field.bool('Connects to the private address of a Cloud SQL instance.', NO_CLOUD_SQL),
-  use_psc: field.bool('Connects to Cloud SQL by Private Service Connect.', NO_CLOUD_SQL),
-  disable_automated_rotation: field.bool('Rests the rotation.'),
+  use_private_ip: field.bool('Connects to the private address of a Cloud SQL instance. External plugins only.'),
+  use_psc: field.bool('Connects to Cloud SQL by Private Service Connect. External plugins only.'),
+  disable_automated_rotation: field.bool('Suspends automatic root password rotation.'),
   ...detailFields,
 };
 
 type Fields = FieldValues<typeof connectionFields>;
 
-function describe(connection: Connection): Readonly<Record<string, unknown>> {
+function shownDetails(connection: Connection): JsonObject {
   const { connection_url: url, connect_timeout: timeout = '' } = connection.details;
   const details = Object.entries(connection.details).filter(
     ([name]) => !detailFields[name as keyof ConnectionDetails].secret,
   );
   return {
+    ...Object.fromEntries(details),
+    // Terraform sends whole seconds, and crashes unless it reads a number.
+    ...(/^\d{1,9}$/.test(timeout) ? { connect_timeout: Number(timeout) } : {}),
+    ...(url === undefined ? {} : { connection_url: driverTypeOf(connection).withoutPassword(url) }),
+  };
+}
+
+function describe(connection: Connection): Readonly<Record<string, unknown>> {
+  return {
     plugin_name: connection.pluginName,
-    plugin_version: '',
+    plugin_version: connection.external?.version ?? '',
     verify_connection: connection.verifies,
     allowed_roles: connection.allowedRoles,
     root_credentials_rotate_statements: connection.rotationStatements,
@@ -115,12 +130,7 @@ function describe(connection: Connection): Readonly<Record<string, unknown>> {
     rotation_policy: '',
     ...(connection.rotation ? describeRotation(connection.rotation) : {}),
     disable_automated_rotation: connection.rotationIsDisabled,
-    connection_details: {
-      ...Object.fromEntries(details),
-      // Terraform sends whole seconds, and crashes unless it reads a number.
-      ...(/^\d{1,9}$/.test(timeout) ? { connect_timeout: Number(timeout) } : {}),
-      ...(url === undefined ? {} : { connection_url: driverTypeOf(connection).withoutPassword(url) }),
-    },
+    connection_details: connection.external ? shownConfig(connection) : shownDetails(connection),
   };
 }
 
@@ -137,12 +147,43 @@ function detailsOf(fields: Fields, before: ConnectionDetails): ConnectionDetails
   return { ...before, ...(Object.fromEntries(sent) as ConnectionDetails) };
 }
 
-function connectionOf(fields: Fields, before: Connection | undefined): Connection {
+/** These are the plugin's to read, although no built-in driver does. */
+const PASSED_ON = ['service_account_json', 'use_private_ip', 'use_psc'];
+
+/** An external plugin gets all fields but the engine's own, as they were sent. Those that both read are typed. */
+function externalDetailsOf(fields: Fields, sent: JsonObject, before: ConnectionDetails): ConnectionDetails {
+  const isOwn = (name: string): boolean =>
+    Object.hasOwn(connectionFields, name) && !Object.hasOwn(detailFields, name) && !PASSED_ON.includes(name);
+  const { username, password, connection_url, self_managed } = fields;
+  const typed = Object.entries({ username, password, connection_url, self_managed });
+  return {
+    ...before,
+    ...Object.fromEntries(Object.entries(sent).filter(([name]) => !isOwn(name))),
+    ...Object.fromEntries(typed.filter(([, value]) => value !== undefined)),
+  };
+}
+
+/** A connection keeps its plugin unless the request names another one, or a version. @throws RequestError */
+async function externalOf(database: Database, fields: Fields, before?: Connection): Promise<Connection['external']> {
+  const { plugin_name: name = before?.pluginName ?? '', plugin_version: wanted = '' } = fields;
+  if (name === before?.pluginName && wanted === '') return before.external;
+  const version = await database.mount.system.databasePlugins?.select(name, wanted);
+  refuseOtherKind(before, version !== undefined);
+  return version === undefined ? undefined : { version };
+}
+
+function connectionOf(
+  fields: Fields,
+  sent: JsonObject,
+  before?: Connection,
+  external?: Connection['external'],
+): Connection {
   const pluginName = fields.plugin_name ?? before?.pluginName ?? '';
   if (pluginName === '') throw badRequest('empty plugin name: plugin_name is required');
-  if (fields.plugin_version && !/\+(.*\.)?builtin(\.|$)/.test(fields.plugin_version))
-    throw badRequest(`plugin_version: there is only the one that is built in, not "${fields.plugin_version}"`);
-  const details = detailsOf(fields, before?.details ?? {});
+  if (!external && fields.plugin_version && !/\+(.*\.)?builtin(\.|$)/.test(fields.plugin_version))
+    throw badRequest(`plugin_version: only the built-in version exists, got "${fields.plugin_version}"`);
+  const former = before?.details ?? {};
+  const details = external ? externalDetailsOf(fields, sent, former) : detailsOf(fields, former);
   // New credentials end a rotation that hung.
   const isTold =
     fields.password !== undefined ||
@@ -150,11 +191,12 @@ function connectionOf(fields: Fields, before: Connection | undefined): Connectio
     fields.connection_url?.includes('{{password}}') === false;
   const rotation = rotationOf(fields, before?.rotation);
   if (details.self_managed && (details.username || details.password))
-    throw badRequest('self_managed goes without username and password');
+    throw badRequest('self_managed cannot be combined with username and password');
   const rotationIsDisabled = fields.disable_automated_rotation ?? before?.rotationIsDisabled ?? false;
   if (rotation && !rotationIsDisabled) rootUserOf({ details });
   return {
     pluginName,
+    ...(external && { external }),
     verifies: !details.self_managed && (fields.verify_connection ?? before?.verifies ?? true),
     allowedRoles: fields.allowed_roles ?? before?.allowedRoles ?? [],
     rotationStatements: fields.root_rotation_statements ?? before?.rotationStatements ?? [],
@@ -184,9 +226,54 @@ function warningsOf(connection: Connection): readonly string[] {
   ];
 }
 
+/** Warnings of what was sent for a built-in driver, and only an external plugin could read. */
+function unusedByDrivers(fields: Fields, sent: JsonObject): readonly string[] {
+  const unused = PASSED_ON.filter((name) => Boolean(fields[name as keyof Fields]));
+  return [
+    ...unknownParameters(sent, connectionFields),
+    ...unused.map((name) => `"${name}" has no effect: the Cloud SQL connector is not available`),
+  ];
+}
+
+/** With `isOffline` it does not connect, whatever verify_connection says. @throws RequestError */
+export async function writeConnection(
+  database: Database,
+  fields: Fields,
+  context: RequestContext,
+  { isOffline = false } = {},
+): Promise<Response | undefined> {
+  const { name } = fields;
+  const { view, nowMs } = context;
+  refuseLongTexts(fields);
+  const before = await connections.get(view, name);
+  const { data, signal } = context.request;
+  const external = await externalOf(database, fields, before);
+  const wanted = connectionOf(fields, data, before, external);
+  const untried = before && fields.password === undefined ? keepPasswordHere(before, wanted) : wanted;
+  await keepRolePasswordsHere(view, name, before, untried);
+  if (!external) newUserName(untried, { DisplayName: '', RoleName: '' }, database.mount);
+  const tried = isOffline ? { ...untried, verifies: false } : untried;
+  // A plugin may connect whatever it is told.
+  const { details } = isOffline && external ? untried : await database.tryOut(tried, signal);
+  const connection = { ...untried, details };
+  await refuseStaticUser(view, name, before, connection);
+  connections.put(view, name, connection);
+  await tell(database, view, 'config-write', 'config', name);
+  const { rotation, rotationIsDisabled } = connection;
+  if (!rotation || rotationIsDisabled) await rootRotation.cancel(database.mount, view, name);
+  // The same one goes on: whoever writes a connection each hour would put it off for ever.
+  else if (before?.rotationIsDisabled || !isDeepStrictEqual(rotation, before?.rotation))
+    await rootRotation.at(database.mount, view, name, nextRotationMs(rotation, nowMs));
+  const warnings = external
+    ? []
+    : [...unusedByDrivers(fields, data), ...warningsOf(connection), ...statementWarnings(connection, fields)];
+  return warnings.length > 0 ? { warnings } : undefined;
+}
+
 export const connectionPath = definePath('config/:name', {
   fields: connectionFields,
-  help: { synopsis: 'Makes, shows, changes and removes connections to databases.' },
+  help: { synopsis: 'Manages database connections.' },
+  moreFields: true,
   exists: (_: Database, { name }, { view }) => connections.has(view, name),
   read: {
     summary: 'A connection, without its password',
@@ -196,31 +283,11 @@ export const connectionPath = definePath('config/:name', {
     },
   },
   update: {
-    summary: 'Make or change a connection',
-    handler: async (database: Database, fields, context): Promise<Response | undefined> => {
-      const { name } = fields;
-      const { view, nowMs } = context;
-      refuseLongTexts(fields);
-      const before = await connections.get(view, name);
-      const wanted = connectionOf(fields, before);
-      const connection = before && fields.password === undefined ? keepPasswordHere(before, wanted) : wanted;
-      await keepRolePasswordsHere(view, name, before, connection);
-      newUserName(connection, { DisplayName: '', RoleName: '' }, database.mount);
-      await database.tryOut(connection, context.request.signal);
-      await refuseStaticUser(view, name, before, connection);
-      connections.put(view, name, connection);
-      await tell(database, view, 'config-write', 'config', name);
-      const { rotation, rotationIsDisabled } = connection;
-      if (!rotation || rotationIsDisabled) await rootRotation.cancel(database.mount, view, name);
-      // The same one goes on: whoever writes a connection each hour would put it off for ever.
-      else if (before?.rotationIsDisabled || !isDeepStrictEqual(rotation, before?.rotation))
-        await rootRotation.at(database.mount, view, name, nextRotationMs(rotation, nowMs));
-      const warnings = warningsOf(connection);
-      return warnings.length > 0 ? { warnings } : undefined;
-    },
+    summary: 'Create or update a connection',
+    handler: (database: Database, fields, context) => writeConnection(database, fields, context),
   },
   delete: {
-    summary: 'Remove a connection; its users stay until there is one of that name again',
+    summary: 'Delete a connection; its users cannot be revoked until it is recreated',
     handler: async (database: Database, { name }, { view }): Promise<undefined> => {
       connections.delete(view, name);
       await tell(database, view, 'config-delete', 'config', name);

@@ -34,11 +34,15 @@ export interface ConnectionDetails extends PemFields {
   readonly auth_type?: string;
   readonly disable_escaping?: boolean;
   readonly self_managed?: boolean;
+  readonly write_concern?: string;
+  readonly contained_db?: boolean;
 }
 
 /** A database that roles refer to by its name. */
 export interface Connection {
   readonly pluginName: string;
+  /** Of a connection that an external plugin serves: `details` is then whatever that plugin stores. */
+  readonly external?: { readonly version: string };
   readonly verifies: boolean;
   /** Names, or patterns with `*` at either end. */
   readonly allowedRoles: readonly string[];
@@ -70,7 +74,7 @@ export async function connectionNamed(view: ReadableView, name: string): Promise
 export async function connectionForRole(view: ReadableView, name: string, role: string): Promise<Connection> {
   const connection = await connectionNamed(view, name);
   if (!allowsRole(connection, role))
-    throw badRequest(`"${role}" is not an allowed role: allowed_roles of the connection "${name}" lacks it`);
+    throw badRequest(`"${role}" is not an allowed role: add it to allowed_roles of the connection "${name}"`);
   return connection;
 }
 
@@ -121,6 +125,8 @@ export function settingsOf(connection: Connection): ConnectionSettings {
     skipsTlsVerification: details.tls_skip_verify || (details.insecure_tls ?? false),
     timeoutSeconds: secondsIn(details, 'connect_timeout'),
     needsTls13: details.tls_min_version === 'tls13',
+    writeConcern: details.write_concern ?? '',
+    isContained: details.contained_db ?? false,
     passwordAuthentication: details.password_authentication ?? '',
   };
 }
@@ -142,6 +148,6 @@ export function rootUserOf({ details }: Pick<Connection, 'details'>): {
   for (const [field, value] of Object.entries({ username, password }))
     if (value === '') throw badRequest(`unable to rotate root credentials: no ${field} in configuration`);
   if (details.connection_url !== undefined && !details.connection_url.includes('{{password}}'))
-    throw badRequest('unable to rotate root credentials: connection_url has no {{password}} for the new one');
+    throw badRequest('unable to rotate root credentials: connection_url has no {{password}} template');
   return { username, password };
 }

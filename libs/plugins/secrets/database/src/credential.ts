@@ -11,9 +11,9 @@ export type CredentialType = (typeof CREDENTIAL_TYPES)[number];
 
 /** What roles of both kinds say of the credentials that they give out. */
 export const credentialFields = {
-  credential_type: field.string('Kind of credentials.', { allowedValues: CREDENTIAL_TYPES, secret: false }),
+  credential_type: field.string('Type of credential to generate.', { allowedValues: CREDENTIAL_TYPES, secret: false }),
   credential_config: field.keyValues(
-    `Settings of that kind: password_policy; key_bits of an RSA key; ${CERTIFICATE_SETTINGS.join(', ')} of a certificate.`,
+    `Settings of the credential type: password_policy; key_bits of an RSA key; ${CERTIFICATE_SETTINGS.join(', ')} of a certificate.`,
     { secret: true },
   ),
 };

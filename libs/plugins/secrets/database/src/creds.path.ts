@@ -2,7 +2,9 @@ import { badRequest, definePath, field, statementsOf } from '@coffer/sdk';
 import type { RequestContext, Response } from '@coffer/sdk';
 import { connectionForRole, driverTypeOf } from './connection.ts';
 import type { Connection } from './connection.ts';
+import { toldToClient } from './database.ts';
 import type { Database } from './database.ts';
+import { makeExternalUser } from './external/external-user.ts';
 import { newCredential } from './new-credential.ts';
 import type { NewCredential } from './new-credential.ts';
 import { roles } from './role.ts';
@@ -14,9 +16,9 @@ import type { User } from './user.ts';
 
 export const credsPath = definePath('creds/:name', {
   fields: { name: field.name('Name of the role.', { word: true }) },
-  help: { synopsis: 'Makes a user, who lives as long as the lease.' },
+  help: { synopsis: 'Generates dynamic credentials: a database user that is dropped when its lease expires.' },
   read: {
-    summary: 'Name and password of a new user',
+    summary: 'Username and password of a new user',
     runs: 'active',
     handler: async (database: Database, { name }, context): Promise<Response> => {
       const role = await roles.get(context.view, name);
@@ -38,7 +40,8 @@ async function makeCreds(
 ): Promise<Response> {
   const terms = { ttlSeconds: role.defaultTtlSeconds, maxTtlSeconds: role.maxTtlSeconds };
   const { expiresMs } = context.leaseTerms(terms);
-  const { user, credential } = await makeUser(database, connection, name, role, withGrace(expiresMs), context);
+  const make = connection.external ? makeExternalUser : makeUser;
+  const { user, credential } = await make(database, connection, name, role, withGrace(expiresMs), context);
   await tell(database, context.view, 'creds-create', 'creds', name);
   if (user.mayComeAgain) namedUsers.put(context.view, nameKey(user), { id: user.id, role: name });
   return { data: { username: user.username, ...credential }, secret: userSecret.grant(user, terms) };
@@ -51,12 +54,13 @@ async function makeUser(
   role: Role,
   expiresMs: number,
   context: RequestContext,
-): Promise<{ readonly user: Required<User>; readonly credential: NewCredential['data'] }> {
+): Promise<{ readonly user: User & { readonly id: string }; readonly credential: NewCredential['data'] }> {
   const { dbName, revocationStatements, rollbackStatements } = role;
   const written = statementsOf(role.creationStatements);
   const statements = written.length > 0 ? written : driverTypeOf(connection).creationStatements;
   refuseKeys(connection, role);
   if (statements.length === 0) throw badRequest('empty creation statements: the role has no creation_statements');
+  const home = databaseOf(connection, statements);
   return context.outside(makingUser, async (begin, signal) => {
     const { mount, users } = database;
     const parts = { DisplayName: context.caller?.displayName ?? '', RoleName: roleName };
@@ -66,12 +70,13 @@ async function makeUser(
       // A user who was there before must not be dropped, also after a crash.
       if (
         mayComeAgain &&
-        (await database.ask(dbName, connection, signal, (driver, until) => driver.hasUser(username, until)))
+        (await database.ask(dbName, connection, signal, (driver, until) => driver.hasUser(username, until, home)))
       )
-        throw badRequest(`username_template made the name "${username}", and there is a user of that name already`);
+        throw badRequest(`username_template generated "${username}", but that user already exists`);
       const names = { ...parts, Username: username };
       const { data, password, values } = await newCredential(database, connection, role, names, context);
-      const user = { id: mount.random.uuid(), username, role: roleName, dbName, revocationStatements, mayComeAgain };
+      const place = { dbName, ...(home !== undefined && { database: home }) };
+      const user = { id: mount.random.uuid(), username, role: roleName, ...place, revocationStatements, mayComeAgain };
       const begun = { ...user, rollbackStatements };
       await begin(begun);
       const undoing = statementsOf(rollbackStatements);
@@ -84,8 +89,17 @@ async function makeUser(
   });
 }
 
+/** @throws RequestError for statements that the driver cannot read */
+function databaseOf(connection: Connection, statements: readonly string[]): string | undefined {
+  try {
+    return driverTypeOf(connection).databaseOf?.(statements);
+  } catch (error) {
+    throw toldToClient(error);
+  }
+}
+
 /** @throws RequestError where the database knows passwords alone */
 function refuseKeys(connection: Connection, { credential: { type = 'password' } }: Role): void {
   if (type !== 'password' && !driverTypeOf(connection).takesKeys)
-    throw badRequest(`credential_type "${type}": ${connection.pluginName} knows passwords alone`);
+    throw badRequest(`credential_type "${type}": ${connection.pluginName} supports only passwords`);
 }

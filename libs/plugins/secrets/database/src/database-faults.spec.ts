@@ -32,7 +32,7 @@ describe('the database engine, when something goes wrong', () => {
     const engine = await world.open();
     await engine.update('config/pg', { username_template: 'fixed-{{.RoleName}}' });
     const first = await engine.read('creds/app');
-    await expect(engine.read('creds/app')).rejects.toThrow('there is a user of that name already');
+    await expect(engine.read('creds/app')).rejects.toThrow('that user already exists');
     await engine.clock.advance(90_000);
     await wait(200);
     expect(await world.rolesLike('fixed-app')).toEqual(['fixed-app']);
@@ -118,7 +118,7 @@ describe('the database engine, when something goes wrong', () => {
     try {
       const asked = expect(engine.read('creds/app')).rejects.toMatchObject({
         status: 500,
-        clientTexts: ['no answer within 20 s'],
+        clientTexts: ['no response within 20 s'],
       });
       await wait(200);
       await engine.clock.advance(20_000);

@@ -5,6 +5,7 @@ import { connectionPath, connectionsPath } from './config.path.ts';
 import { connections } from './connection.ts';
 import { credsPath } from './creds.path.ts';
 import { Database } from './database.ts';
+import { importPaths } from './import.path.ts';
 import { reloadPath, resetPath } from './reset.path.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
 import { rootPassword, rootRotation } from './root-rotation.ts';
@@ -18,10 +19,10 @@ import { makingUser, sharedUser, userSecret } from './user.ts';
 @SecretsEngine()
 export class DatabaseEngine implements EngineType<Database> {
   readonly help = {
-    synopsis: 'Makes users in databases, who live as long as their leases.',
+    synopsis: 'Generates dynamic database credentials and rotates static ones.',
     description:
-      'config/<name> is a connection to a database, roles/<name> says how users are made, and creds/<name> makes one. ' +
-      'static-roles/<name> changes the password of a user who is there already.',
+      'config/<name> defines a connection, roles/<name> defines how users are created, and creds/<name> creates one. ' +
+      'static-roles/<name> rotates the password of an existing user.',
   };
   readonly paths = [
     connectionsPath,
@@ -37,6 +38,7 @@ export class DatabaseEngine implements EngineType<Database> {
     staticCredsPath,
     rotateRootPath,
     rotateRolePath,
+    ...importPaths,
   ];
   readonly secretTypes = [userSecret, sharedUser.secretType];
   readonly intentTypes = [makingUser, takingOver, rootPassword, staticPassword];

@@ -22,7 +22,13 @@ describe('the database engine', () => {
       await engine.update('roles/plain', { db_name: 'plain', creation_statements: CREATE });
     },
     // A name is either that of a role or of a static role: what these answer is shown below.
-    unanswered: ['static-roles', 'static-creds/:name', 'rotate-role/:name'],
+    unanswered: [
+      'import/config/:name',
+      'import/static-roles/:name',
+      'static-roles',
+      'static-creds/:name',
+      'rotate-role/:name',
+    ],
   });
 
   it('makes a user who lives as long as the lease', async () => {

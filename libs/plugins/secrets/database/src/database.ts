@@ -6,15 +6,18 @@ import type { Connection } from './connection.ts';
 import { DatabaseFailure, LATEST_MS } from './driver/database-driver.ts';
 import type { ConnectionSettings, DatabaseDriver, PasswordChange } from './driver/database-driver.ts';
 import { timedDriver } from './driver/timed-driver.ts';
+import { externalSettingsOf } from './external/external-connection.ts';
+import { ExternalDriver } from './external/external.driver.ts';
+import type { ExternalSettings } from './external/external.driver.ts';
 import { BegunUsers } from './begun-users.ts';
 
 /** Made once: its stack would tell nothing, and take its time for each user. */
-const LATE = new DatabaseFailure('unreachable', `no answer within ${String(LATEST_MS / 1000)} s`);
+const LATE = new DatabaseFailure('unreachable', `no response within ${String(LATEST_MS / 1000)} s`);
 
 interface OpenDatabase {
   /** As it was stored when the driver was made. */
   readonly settings: string;
-  readonly driver: DatabaseDriver;
+  readonly driver: Required<DatabaseDriver>;
 }
 
 /** One mount: its open connections, by name. */
@@ -40,16 +43,24 @@ export class Database {
     name: string,
     connection: Connection,
     signal: AbortSignal,
-    work: (driver: DatabaseDriver, signal: AbortSignal) => Promise<T>,
+    work: (driver: Required<DatabaseDriver>, signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
     return this.#limited(signal, async (until) => work(await this.#driver(name, connection), until));
   }
 
-  /** A connection that is not stored yet: its settings make sense, and the database lets us in. @throws RequestError */
-  async tryOut(connection: Connection, signal: AbortSignal): Promise<void> {
+  /**
+   * A connection that is not stored yet: its settings make sense, and the database lets us in.
+   *
+   * @returns the connection to store: an external plugin may change its details
+   * @throws RequestError
+   */
+  async tryOut(connection: Connection, signal: AbortSignal): Promise<Connection> {
     try {
+      const external = externalSettingsOf(connection);
+      if (external) return { ...connection, details: await this.#initialized(external, signal) };
       if (connection.verifies) await this.check(connection, signal);
       else (await this.#make(connection)).close();
+      return connection;
     } catch (error) {
       const failure = toldToClient(error);
       if (!(failure instanceof RequestError) || failure.cause === undefined) throw failure;
@@ -61,6 +72,16 @@ export class Database {
           cause: failure.cause,
         },
       );
+    }
+  }
+
+  async #initialized(settings: ExternalSettings, signal: AbortSignal): Promise<Connection['details']> {
+    const driver = new ExternalDriver(this.mount.system.databasePlugins, settings);
+    try {
+      const config = await this.#limited(signal, (until) => driver.initialize(until));
+      return Object.keys(config).length > 0 ? config : settings.config;
+    } finally {
+      driver.close();
     }
   }
 
@@ -130,8 +151,8 @@ export class Database {
     for (const name of this.#open.keys()) this.forget(name);
   }
 
-  async #driver(name: string, connection: Connection): Promise<DatabaseDriver> {
-    const settings = JSON.stringify(this.#settingsOf(connection));
+  async #driver(name: string, connection: Connection): Promise<Required<DatabaseDriver>> {
+    const settings = JSON.stringify(externalSettingsOf(connection) ?? this.#settingsOf(connection));
     const open = this.#open.get(name);
     if (open?.settings === settings) return open.driver;
     const driver = await this.#make(connection);
@@ -142,7 +163,10 @@ export class Database {
     return driver;
   }
 
-  async #make(connection: Connection): Promise<DatabaseDriver> {
+  async #make(connection: Connection): Promise<Required<DatabaseDriver>> {
+    const external = externalSettingsOf(connection);
+    const { databasePlugins } = this.mount.system;
+    if (external) return timedDriver(new ExternalDriver(databasePlugins, external), external.name, this.mount);
     const settings = this.#settingsOf(connection);
     const open = await driverTypeOf(connection).load();
     return timedDriver(open(settings, this.mount), connection.pluginName, this.mount);

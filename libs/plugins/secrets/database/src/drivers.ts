@@ -2,8 +2,13 @@ import type { Clock, Random } from '@coffer/kernel';
 import type { ConnectionSettings, DatabaseDriver } from './driver/database-driver.ts';
 import { badRequest } from '@coffer/sdk';
 import * as byHost from './driver/host-address.ts';
+import { withoutUrlPassword } from './driver/url-credentials.ts';
 import { bundledTls } from './influxdb/pem-bundle.ts';
 import type { PemFields } from './influxdb/pem-bundle.ts';
+import * as mongodb from './mongodb/deployment.ts';
+import { creationOf } from './mongodb/statements.ts';
+import * as mssqlString from './mssql/connection-string.ts';
+import * as mssql from './mssql/data-source.ts';
 import * as mysql from './mysql/data-source.ts';
 import { withoutPassword } from './postgresql/connection-string.ts';
 import { connectionTarget } from './postgresql/connection-target.ts';
@@ -27,6 +32,8 @@ export interface DriverType {
   readonly usernameTemplate: string;
   /** Longer names are cut: the database would do it, and then not know them by their whole length. In bytes. */
   readonly usernameBytesMax: number;
+  /** Characters that quote a name in this database alone. Generated names have none. */
+  readonly nameQuotes?: RegExp;
   /** For roles without `creation_statements`; empty: they need some. */
   readonly creationStatements: readonly string[];
   /** Whether users may get in by a key or a certificate. */
@@ -43,6 +50,10 @@ export interface DriverType {
   readonly warningsOf?: (settings: ConnectionSettings) => readonly string[];
   /** Connection fields that only other database types read. */
   readonly unusedFields: readonly string[];
+  /** How many statements of a field the driver runs, if not all. */
+  readonly statementsMax?: Readonly<Record<string, 0 | 1>>;
+  /** Where users belong to a database: the one that creation statements name. @throws DatabaseFailure `settings` */
+  readonly databaseOf?: (statements: readonly string[]) => string;
   /** Client libraries are loaded when the first connection of their kind is used. */
   readonly load: () => Promise<OpenDriver>;
 }
@@ -55,7 +66,8 @@ export type OpenDriver = (
 
 const HOST_FIELDS = ['host', 'port', 'tls'];
 const INFLUXDB_FIELDS = ['tls_min_version', 'connect_timeout'];
-const SQL_FIELDS = ['connection_url', 'tls_server_name', 'password_authentication'];
+const DRIVER_FIELDS = ['write_concern', 'contained_db'];
+const SQL_FIELDS = ['connection_url', 'tls_server_name', 'password_authentication', ...DRIVER_FIELDS];
 
 /** Databases that understand SQL. */
 const SQL = {
@@ -79,7 +91,7 @@ const mysqlType = (pluginName: string, usernameTemplate: string, usernameBytesMa
     return { user, server: JSON.stringify([host, port, socket]) };
   },
   leadsElsewhere: mysql.leadsElsewhere,
-  unusedFields: [...HOST_FIELDS, ...INFLUXDB_FIELDS, 'password_authentication'],
+  unusedFields: [...HOST_FIELDS, ...INFLUXDB_FIELDS, ...DRIVER_FIELDS, 'password_authentication'],
   warningsOf: (settings) => mysql.dataSource(settings).warnings,
   load: async () => {
     const { MysqlDriver } = await import('./mysql/mysql.driver.ts');
@@ -134,7 +146,14 @@ export const DRIVERS: readonly DriverType[] = [
       return { user, server: JSON.stringify(hosts.map(({ host, port }) => [host, port])) };
     },
     leadsElsewhere,
-    unusedFields: [...HOST_FIELDS, ...INFLUXDB_FIELDS, 'tls_server_name', 'tls_skip_verify', 'insecure_tls'],
+    unusedFields: [
+      ...HOST_FIELDS,
+      ...INFLUXDB_FIELDS,
+      ...DRIVER_FIELDS,
+      'tls_server_name',
+      'tls_skip_verify',
+      'insecure_tls',
+    ],
     warningsOf: (settings) => connectionTarget(settings).client.warnings,
     load: async () => {
       const { PostgresqlDriver } = await import('./postgresql/postgresql.driver.ts');
@@ -163,6 +182,58 @@ export const DRIVERS: readonly DriverType[] = [
     load: async () => {
       const { InfluxdbDriver } = await import('./influxdb/influxdb.driver.ts');
       return (settings) => new InfluxdbDriver(settings);
+    },
+  },
+  {
+    pluginName: 'mongodb-database-plugin',
+    usernameTemplate:
+      '{{ printf "v-%s-%s-%s-%s" (.DisplayName | truncate 15) (.RoleName | truncate 15) (random 20) (unix_time) | replace "." "-" | truncate 100 }}',
+    usernameBytesMax: 1024,
+    ...SQL,
+    takesKeys: false,
+    withoutPassword: withoutUrlPassword,
+    loginOf: (settings) => {
+      const { user, seeds } = mongodb.deploymentOf(settings);
+      return { user, server: JSON.stringify(seeds) };
+    },
+    leadsElsewhere: mongodb.leadsElsewhere,
+    unusedFields: [...HOST_FIELDS, 'tls_min_version', 'password_authentication', 'contained_db'],
+    warningsOf: (settings) => mongodb.deploymentOf(settings).warnings,
+    statementsMax: {
+      creation_statements: 1,
+      renew_statements: 0,
+      rotation_statements: 0,
+      root_rotation_statements: 0,
+    },
+    databaseOf: (statements) => creationOf(statements).database,
+    load: async () => {
+      const { MongodbDriver } = await import('./mongodb/mongodb.driver.ts');
+      return (settings, world) => new MongodbDriver(settings, world);
+    },
+  },
+  {
+    pluginName: 'mssql-database-plugin',
+    usernameTemplate:
+      '{{ printf "v-%s-%s-%s-%s" (.DisplayName | truncate 20) (.RoleName | truncate 20) (random 20) (unix_time) | truncate 128 }}',
+    usernameBytesMax: 128,
+    nameQuotes: /[[\]]/g,
+    ...SQL,
+    takesKeys: false,
+    withoutPassword: mssqlString.withoutPassword,
+    loginOf: (settings) => {
+      const { user, host, port, instance, database } = mssql.dataSource(settings);
+      return { user, server: JSON.stringify([host, port ?? instance, settings.isContained ? database : '']) };
+    },
+    leadsElsewhere: mssql.leadsElsewhere,
+    unusedFields: [
+      ...[...HOST_FIELDS, 'connect_timeout', 'password_authentication', 'write_concern'],
+      ...['tls_certificate', 'private_key', 'tls_certificate_key'],
+    ],
+    warningsOf: (settings) => mssql.dataSource(settings).warnings,
+    statementsMax: { renew_statements: 0 },
+    load: async () => {
+      const { MssqlDriver } = await import('./mssql/mssql.driver.ts');
+      return (settings, world) => new MssqlDriver(settings, world);
     },
   },
 ];

@@ -24,7 +24,7 @@ describe('the user of a connection', () => {
     async (url) => {
       await engine.update('config/shop', { ...CONNECTION, connection_url: url });
       await expect(engine.update('static-roles/mine', { ...role, username: 'keeper' })).rejects.toThrow(
-        'username: "keeper" is the user of the connection itself',
+        'username: "keeper" is the root user of the connection itself',
       );
       await engine.update('static-roles/mine', { ...role, username: 'clerk' });
     },
@@ -44,7 +44,7 @@ describe('the user of a connection', () => {
     await engine.update('config/shop', connection);
     await engine.update('static-roles/mine', { ...role, username: 'clerk' });
     await expect(engine.update('config/shop', { username: 'clerk', password: 'x' })).rejects.toThrow(
-      'username: "clerk" is the user of the static role "mine"',
+      'username: "clerk" is managed by the static role "mine"',
     );
     const elsewhere = connection.connection_url.replace('@db', '@other-db');
     await engine.update('config/other', { ...connection, connection_url: elsewhere, username: 'clerk' });
@@ -55,11 +55,11 @@ describe('the user of a connection', () => {
     await engine.update('config/shop', connection);
     await engine.update('config/other', { ...connection, username: 'clerk' });
     await expect(engine.update('static-roles/mine', { ...role, username: 'clerk' })).rejects.toThrow(
-      'username: "clerk" is the user of the connection "other"',
+      'username: "clerk" is the root user of the connection "other"',
     );
     await engine.update('static-roles/mine', { ...role, username: 'porter' });
     await expect(engine.update('config/other', { username: 'porter', password: 'x' })).rejects.toThrow(
-      'username: "porter" is the user of the static role "mine"',
+      'username: "porter" is managed by the static role "mine"',
     );
   });
 });

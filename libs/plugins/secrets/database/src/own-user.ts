@@ -3,6 +3,7 @@ import type { ReadableView } from '@coffer/sdk';
 import { connections, driverTypeOf, settingsOf } from './connection.ts';
 import type { Connection } from './connection.ts';
 import { toldToClient } from './database.ts';
+import { externalServerOf } from './external/external-connection.ts';
 import { allStaticRoles } from './static-role.ts';
 
 /*
@@ -19,6 +20,8 @@ interface Login {
 
 /** Whether a static role's name can lead to the login: PostgreSQL lowercases unquoted names and truncates long ones. */
 function isUserOf({ user, pluginName }: Login, username: string): boolean {
+  // Under the default collation, logins of SQL Server match in any case.
+  if (pluginName === 'mssql-database-plugin') return user?.toLowerCase() === username.toLowerCase();
   if (user === undefined || pluginName !== 'postgresql-database-plugin') return user === username;
   const { usernameBytesMax } = driverTypeOf({ pluginName });
   const cut = (name: string): string => Buffer.from(name).toString('utf8', 0, usernameBytesMax);
@@ -27,6 +30,13 @@ function isUserOf({ user, pluginName }: Login, username: string): boolean {
 
 /** @throws RequestError for settings that make no sense */
 function loginOf(connection: Connection): Login {
+  const { external, details, pluginName } = connection;
+  if (external)
+    return {
+      user: details.self_managed ? undefined : details.username,
+      server: externalServerOf(connection),
+      pluginName,
+    };
   try {
     const type = driverTypeOf(connection);
     const { user, server } = type.loginOf(settingsOf(connection));
@@ -55,7 +65,7 @@ export async function refuseConnectionUser(view: ReadableView, dbName: string, u
     if (!login || !isUserOf(login, username) || login.server !== server) continue;
     const whose = name === dbName ? 'the connection itself' : `the connection "${name}"`;
     throw badRequest(
-      `username: "${username}" is the user of ${whose}: write rotate-root to change its password, and name another user here`,
+      `username: "${username}" is the root user of ${whose}: rotate it with rotate-root, and use a different user here`,
     );
   }
 }
@@ -77,8 +87,6 @@ export async function refuseStaticUser(
   for await (const [roleName, { username, dbName }] of allStaticRoles(view)) {
     if (!isUserOf(login, username)) continue;
     if (dbName !== name && (await storedLogin(view, dbName))?.server !== server) continue;
-    throw badRequest(
-      `username: "${user}" is the user of the static role "${roleName}", which changes its password: name another user here`,
-    );
+    throw badRequest(`username: "${user}" is managed by the static role "${roleName}": use a different user here`);
   }
 }

@@ -12,9 +12,9 @@ async function reset(database: Database, name: string, signal: AbortSignal): Pro
 
 export const resetPath = definePath('reset/:name', {
   fields: { name: field.name('Name of the connection.', { word: true }) },
-  help: { synopsis: 'Closes a connection, and opens it again.' },
+  help: { synopsis: 'Closes and reopens a connection.' },
   update: {
-    summary: 'Close a connection and open it again',
+    summary: 'Reset a connection',
     handler: async (database: Database, { name }, { request, view }): Promise<undefined> => {
       await reset(database, name, request.signal);
       await tell(database, view, 'reset', 'reset', name);
@@ -23,10 +23,10 @@ export const resetPath = definePath('reset/:name', {
 });
 
 export const reloadPath = definePath('reload/:plugin_name', {
-  fields: { plugin_name: field.name('Kind of the databases.') },
-  help: { synopsis: 'Closes all connections to databases of a kind, and opens them again.' },
+  fields: { plugin_name: field.name('Name of the database plugin.') },
+  help: { synopsis: 'Closes and reopens all connections of a plugin.' },
   update: {
-    summary: 'Close all connections to databases of a kind and open them again',
+    summary: 'Reload all connections of a plugin',
     handler: async (database: Database, { plugin_name: plugin }, { view, request, warn }): Promise<Response> => {
       const done: string[] = [];
       for (const name of await connections.list(view)) {

@@ -1,5 +1,6 @@
 import { badRequest, definePath, field, listPath, sharingFields } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
+import { connections } from './connection.ts';
 import { credentialConfigOf, credentialFields, describeCredential } from './credential.ts';
 import type { Database } from './database.ts';
 import { refuseLongTexts } from './long-texts.ts';
@@ -8,6 +9,7 @@ import type { Role } from './role.ts';
 import { statementsField } from './statements-field.ts';
 import { staticRoles } from './static-role.ts';
 import { tell } from './tell.ts';
+import { statementWarnings } from './unused-statements.ts';
 
 export const rolesPath = listPath('roles', roles, 'Lists the roles.', 'The roles');
 
@@ -28,17 +30,17 @@ export const rolePath = definePath('roles/:name', {
     name: field.name('Name of the role.', { word: true }),
     db_name: field.string('Name of the connection.'),
     creation_statements: statementsField(
-      'Statements that make a user; {{name}}, {{password}} and {{expiration}} are replaced.',
+      'Statements that create a user; {{name}}, {{password}} and {{expiration}} are substituted.',
     ),
-    revocation_statements: statementsField("Statements that remove a user; the database's own way if not given."),
-    rollback_statements: statementsField('Statements that remove a user who was not given out.'),
-    renew_statements: statementsField('Statements that let a user live until {{expiration}}.'),
-    default_ttl: field.duration("How long users live; the mount's default if not given."),
-    max_ttl: field.duration("How long users live at most; the mount's maximum if not given."),
+    revocation_statements: statementsField("Statements that revoke a user. Default: the plugin's own."),
+    rollback_statements: statementsField('Statements that roll back a failed user creation.'),
+    renew_statements: statementsField("Statements that extend a user's validity to {{expiration}} on renewal."),
+    default_ttl: field.duration("Default lease TTL. Default: the mount's default TTL."),
+    max_ttl: field.duration("Maximum lease TTL. Default: the mount's maximum TTL."),
     ...credentialFields,
     ...sharingFields,
   },
-  help: { synopsis: 'Makes, shows, changes and removes roles that make users.' },
+  help: { synopsis: 'Manages roles for dynamic credentials.' },
   exists: (_: Database, { name }, { view }) => roles.has(view, name),
   read: {
     summary: 'A role',
@@ -48,8 +50,8 @@ export const rolePath = definePath('roles/:name', {
     },
   },
   update: {
-    summary: 'Make or change a role',
-    handler: async (database: Database, fields, { view }): Promise<undefined> => {
+    summary: 'Create or update a role',
+    handler: async (database: Database, fields, { view }): Promise<Response | undefined> => {
       const { name } = fields;
       refuseLongTexts(fields);
       if (await staticRoles.has(view, name)) throw badRequest('Role and Static Role names must be unique');
@@ -68,10 +70,12 @@ export const rolePath = definePath('roles/:name', {
         isSharedPerEntity: fields.share_per_entity ?? before?.isSharedPerEntity ?? false,
       });
       await tell(database, view, before ? 'role-update' : 'role-create', 'roles', name);
+      const warnings = statementWarnings(await connections.get(view, dbName), fields);
+      return warnings.length > 0 ? { warnings } : undefined;
     },
   },
   delete: {
-    summary: 'Remove a role; its users live until their leases end',
+    summary: 'Delete a role; its users remain until their leases expire',
     handler: async (database: Database, { name }, { view }): Promise<undefined> => {
       roles.delete(view, name);
       await tell(database, view, 'role-delete', 'roles', name);

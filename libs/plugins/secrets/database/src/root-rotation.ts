@@ -16,7 +16,9 @@ export const rootRotation = defineTask('connection', {
     if (!connection?.rotation || connection.rotationIsDisabled) return;
     if (!hasMissedWindow(connection.rotation, dueMs, mount.clock.nowMs()))
       return rootPassword.inTask(database, name, signal);
-    mount.log.warn('a connection was not rotated within its window; it waits for the next one', { connection: name });
+    mount.log.warn('root credential rotation missed its window; waiting for the next scheduled time', {
+      connection: name,
+    });
     await mount.transact(async (view) => schedule(database, view, name, await connections.get(view, name)));
   },
 });

@@ -7,9 +7,9 @@ import { staticPassword } from './static-rotation.ts';
 
 export const rotateRootPath = definePath('rotate-root/:name', {
   fields: { name: field.name('Name of the connection.', { word: true }) },
-  help: { synopsis: "Changes the password of the connection's own user, which nobody sees any more." },
+  help: { synopsis: 'Rotates the root credentials of a connection. The new password cannot be read.' },
   update: {
-    summary: 'Change the password of the connection',
+    summary: 'Rotate the root credentials',
     handler: async (database: Database, { name }, context): Promise<undefined> => {
       // Not by the view of the handler, which would run again: the change writes the connection.
       rootUserOf(await connectionNamed(database.mount.view, name));
@@ -20,9 +20,9 @@ export const rotateRootPath = definePath('rotate-root/:name', {
 
 export const rotateRolePath = definePath('rotate-role/:name', {
   fields: { name: field.name('Name of the static role.', { word: true }) },
-  help: { synopsis: 'Changes the password of a static role before its time.' },
+  help: { synopsis: 'Rotates the password of a static role immediately.' },
   update: {
-    summary: 'Change the password of a static role',
+    summary: 'Rotate the password of a static role',
     handler: async (database: Database, { name }, context): Promise<undefined> => {
       const { view } = database.mount;
       const role = await staticRoles.get(view, name);

@@ -7,16 +7,16 @@ import { staticRoles } from './static-role.ts';
 
 export const staticCredsPath = definePath('static-creds/:name', {
   fields: { name: field.name('Name of the static role.', { word: true }) },
-  help: { synopsis: 'Shows the present password of a static role.' },
+  help: { synopsis: 'Returns the current credentials of a static role.' },
   read: {
-    summary: 'Name and password of the user, and how long the password is good',
+    summary: 'Username, password and time until the next rotation',
     handler: async (_: Database, { name }, { view, nowMs }): Promise<Response> => {
       const role = await staticRoles.get(view, name);
       if (!role) throw badRequest(`unknown role: ${name}`);
       await connectionForRole(view, role.dbName, name);
       const { username, password, changedMs, rotation } = role;
       if (password === '')
-        throw badRequest(`the password of "${name}" is known after its first rotation: write rotate-role/${name}`);
+        throw badRequest(`the password of "${name}" is not known until its first rotation: write rotate-role/${name}`);
       return {
         data: {
           username,

@@ -13,6 +13,7 @@ import { staticRoles } from './static-role.ts';
 import type { StaticRole } from './static-role.ts';
 import { setPassword, staticRotation } from './static-rotation.ts';
 import { tell } from './tell.ts';
+import { statementWarnings } from './unused-statements.ts';
 
 export const staticRolesPath = listPath('static-roles', staticRoles, 'Lists the static roles.', 'The static roles');
 
@@ -46,7 +47,10 @@ export const takingOver = defineIntent('own-password', {
       await database.ask(dbName, connection, signal, (driver, until) => driver.changePassword(change, until));
     } catch (error) {
       if (!isNotLetIn(error)) throw error;
-      database.mount.log.warn('a user has neither the former nor the new password: it stays as it is', { username });
+      database.mount.log.warn(
+        'the database accepts neither the old nor the new password of a user; leaving it unchanged',
+        { username },
+      );
     }
   },
 });
@@ -55,23 +59,23 @@ export const staticRolePath = definePath('static-roles/:name', {
   fields: {
     name: field.name('Name of the static role.', { word: true }),
     db_name: field.string('Name of the connection.'),
-    username: field.string('Name of the user, who is there already.'),
-    rotation_period: field.duration('How often the password is changed; 5 seconds or more.'),
-    rotation_schedule: field.string('When the password is changed, as in cron and in UTC, in place of a period.'),
-    rotation_window: field.duration('How long after a time of the schedule it may still be changed; an hour or more.'),
+    username: field.string('Name of the existing database user.'),
+    rotation_period: field.duration('Interval of password rotation; at least 5 seconds.'),
+    rotation_schedule: field.string('Cron schedule (UTC) of password rotation, instead of rotation_period.'),
+    rotation_window: field.duration('How long after a scheduled time the rotation may still run; at least 1h.'),
     rotation_statements: statementsField(
-      "Statements that change the password; {{name}} and {{password}} are replaced. The database's own way if not given.",
+      "Statements that rotate the password; {{name}} and {{password}} are substituted. Default: the plugin's own.",
     ),
-    password: field.string('Present password of the user, for connections that are self_managed.', { secret: true }),
-    self_managed_password: field.string('The same, under an older name.', {
+    password: field.string('Current password of the user, for self_managed connections.', { secret: true }),
+    self_managed_password: field.string('Deprecated alias of password.', {
       secret: true,
       deprecated: true,
       newerName: 'password',
     }),
-    skip_import_rotation: field.bool('Leave the password as it is until its first time comes.'),
+    skip_import_rotation: field.bool('Do not rotate the password when the role is created.'),
     ...credentialFields,
   },
-  help: { synopsis: 'Makes, shows, changes and removes roles for users who are there already.' },
+  help: { synopsis: 'Manages static roles, which rotate the passwords of existing users.' },
   exists: (_: Database, { name }, { view }) => staticRoles.has(view, name),
   read: {
     summary: 'A static role, without the password',
@@ -81,8 +85,8 @@ export const staticRolePath = definePath('static-roles/:name', {
     },
   },
   update: {
-    summary: 'Make or change a static role; a new one gets another password',
-    handler: async (database: Database, fields, context): Promise<undefined> => {
+    summary: 'Create or update a static role; creating it rotates the password',
+    handler: async (database: Database, fields, context): Promise<Response | undefined> => {
       const { name } = fields;
       const { view, nowMs } = context;
       refuseLongTexts(fields);
@@ -96,15 +100,17 @@ export const staticRolePath = definePath('static-roles/:name', {
       await refuseConnectionUser(view, dbName, username);
       const rotation = rotationOf(fields, before?.rotation);
       if (!rotation)
-        throw badRequest('rotation_period is required to create static accounts, or rotation_schedule in its place');
+        throw badRequest('rotation_period is required to create static accounts, unless rotation_schedule is set');
       // Forms send empty texts for what nobody wrote.
       const sentPassword = fields.password || fields.self_managed_password || undefined;
       const isMoved = before?.password && before.dbName !== dbName && sentPassword === undefined;
       if (isMoved && (await connections.get(view, dbName))?.details.self_managed)
-        throw badRequest('password: expected again, since the user of the role logs in to another database with it');
+        throw badRequest(
+          'password must be sent again, because the role would use it to log in to a different database',
+        );
       const credential = credentialConfigOf(fields, before?.credential);
       if ((credential.type ?? 'password') !== 'password')
-        throw badRequest(`credential_type "${String(credential.type)}": users who are there keep to passwords`);
+        throw badRequest(`credential_type "${String(credential.type)}": static roles support only passwords`);
       const after: StaticRole = {
         ...before,
         dbName,
@@ -121,10 +127,12 @@ export const staticRolePath = definePath('static-roles/:name', {
       staticRoles.put(view, name, stored);
       await tell(database, view, before ? 'static-role-update' : 'static-role-create', 'static-roles', name);
       await staticRotation.at(database.mount, view, name, stored.nextChangeMs);
+      const warnings = statementWarnings(await connections.get(view, dbName), fields);
+      return warnings.length > 0 ? { warnings } : undefined;
     },
   },
   delete: {
-    summary: 'Remove a static role; the user stays, with the present password',
+    summary: 'Delete a static role; the user keeps its current password',
     handler: async (database: Database, { name }, { view }): Promise<undefined> => {
       staticRoles.delete(view, name);
       await tell(database, view, 'static-role-delete', 'static-roles', name);
@@ -144,7 +152,7 @@ async function takeOver(
   const connection = await connectionForRole(context.view, role.dbName, name);
   const isOwn = connection.details.self_managed ?? false;
   if (isOwn && role.password === '')
-    throw badRequest('password is required: the user changes it by itself, since the connection is self_managed');
+    throw badRequest('password is required: the connection is self_managed, so the user rotates its own password');
   if (skips ?? connection.skipImportRotation) return { ...role, skippedImportRotation: true };
   return context.outside(takingOver, async (begin, signal) => {
     const password = await newPassword(database, connection, role.credential);

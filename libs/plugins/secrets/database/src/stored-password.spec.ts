@@ -25,7 +25,7 @@ describe('the stored password of a connection', () => {
     ['another CA file', { connection_url: `${URL}&sslrootcert=/other.pem` }],
     ['an address without it, to put it back later', { connection_url: 'host=evil user=keeper password=x' }],
   ])('is not sent to %s', async (_, change) => {
-    await expect(engine.update('config/shop', change)).rejects.toThrow('password: expected again where');
+    await expect(engine.update('config/shop', change)).rejects.toThrow('password must be sent again when');
     expect((await engine.stored()).get('config/shop')).toContain(URL);
     await engine.update('config/shop', { ...change, password: 'keeper-pw' });
   });
@@ -35,7 +35,7 @@ describe('the stored password of a connection', () => {
     `${URL}&application_name={{password}}`,
     URL.replace('/shop', '/{{password}}'),
   ])('stands for nothing else: %s', async (url) => {
-    const wrong = '{{password}} stands for the password alone';
+    const wrong = '{{password}} may be used only as the password';
     await expect(engine.update('config/shop', { connection_url: url })).rejects.toThrow(wrong);
     await expect(engine.update('config/shop', { connection_url: url, disable_escaping: true })).rejects.toThrow(wrong);
   });
@@ -71,7 +71,9 @@ describe('the password of a static role', () => {
     await engine.delete('config/own');
     await expect(engine.update('config/own', evil)).rejects.toThrow(refusal);
     await engine.update('config/evil', evil);
-    await expect(engine.update('static-roles/clerk', { db_name: 'evil' })).rejects.toThrow('password: expected again');
+    await expect(engine.update('static-roles/clerk', { db_name: 'evil' })).rejects.toThrow(
+      'password must be sent again',
+    );
     await engine.close();
   });
 });

@@ -3,6 +3,7 @@ import type { ReadableView } from '@coffer/sdk';
 import { driverTypeOf, settingsOf } from './connection.ts';
 import type { Connection } from './connection.ts';
 import { DatabaseFailure } from './driver/database-driver.ts';
+import { externalLeadsElsewhere } from './external/external-connection.ts';
 import { allStaticRoles } from './static-role.ts';
 
 /**
@@ -18,7 +19,7 @@ export function keepPasswordHere(before: Connection, after: Connection): Connect
   if (!usesPassword(before) && !usesPassword(after))
     return { ...after, details: { ...after.details, password: '' }, nextPassword: undefined };
   throw badRequest(
-    'password: expected again where the host, port or user changes, or the server is judged otherwise by TLS. Nobody knows it after rotate-root: give the user a new one in the database, and send that',
+    'password must be sent again when the host, port, user or TLS verification changes. After rotate-root it is unknown: set a new password in the database, and send that',
   );
 }
 
@@ -37,16 +38,17 @@ export async function keepRolePasswordsHere(
   for await (const [roleName, { dbName, password }] of allStaticRoles(view))
     if (dbName === name && password !== '')
       throw badRequest(
-        `self_managed: the password of the static role "${roleName}" would be sent to another server: remove the role first, and write it again with its password`,
+        `self_managed: the password of the static role "${roleName}" would be sent to another server: delete the role first, then recreate it with its password`,
       );
 }
 
 /** A connection_url without the placeholder brings credentials of its own. Drivers with a host have no URL. */
-function usesPassword({ details: { host, connection_url: url = '' } }: Connection): boolean {
-  return Boolean(host) || url.includes('{{password}}');
+function usesPassword({ external, details: { host, connection_url: url = '' } }: Connection): boolean {
+  return external !== undefined || Boolean(host) || url.includes('{{password}}');
 }
 
 function leadsElsewhere(before: Connection, after: Connection): boolean {
+  if (after.external) return externalLeadsElsewhere(before, after);
   try {
     return driverTypeOf(after).leadsElsewhere(settingsOf(before), settingsOf(after));
   } catch (error) {

@@ -6,6 +6,8 @@ const ADDRESSES: Record<string, object> = {
   mysql: { connection_url: 'app@tcp(db:3306)/' },
   redis: { host: 'db', port: 6379 },
   influxdb: { host: 'db' },
+  mongodb: { connection_url: 'mongodb://db' },
+  mssql: { connection_url: 'sqlserver://db' },
 };
 
 async function warningsOf(type: string, fields: object) {
@@ -26,6 +28,9 @@ describe('connection fields of another database type', () => {
     ['redis', 'connection_url', 'redis://other'],
     ['redis', 'connect_timeout', '5s'],
     ['influxdb', 'tls_server_name', 'db.example'],
+    ['postgresql', 'write_concern', '{}'],
+    ['mongodb', 'contained_db', true],
+    ['mssql', 'write_concern', '{}'],
   ])('%s warns of %s', async (type, name, value) => {
     expect(await warningsOf(type, { [name]: value })).toEqual([`${name} has no effect with ${type}-database-plugin`]);
   });

@@ -29,6 +29,6 @@ describe('names of users', () => {
   });
 
   it('are not made of texts without end', () => {
-    expect(() => nameOf('a'.repeat(20_000))).toThrow('username_template: expected texts of at most 10000 characters');
+    expect(() => nameOf('a'.repeat(20_000))).toThrow('username_template: expected at most 10000 characters');
   });
 });

@@ -25,7 +25,8 @@ export function newUserName(
   parts: NameParts,
   world: Pick<MountContext, 'clock' | 'random'>,
 ): string {
-  const { usernameTemplate, usernameBytesMax } = driverTypeOf(connection);
+  const { usernameTemplate, usernameBytesMax, nameQuotes } = driverTypeOf(connection);
   const text = connection.details.username_template || usernameTemplate;
-  return firstBytes(harmless(userNameBy(text, { ...parts }, world)), usernameBytesMax);
+  const name = harmless(userNameBy(text, { ...parts }, world));
+  return firstBytes(nameQuotes ? name.replace(nameQuotes, '_') : name, usernameBytesMax);
 }

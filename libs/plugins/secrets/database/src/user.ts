@@ -12,6 +12,8 @@ export interface User {
   readonly username: string;
   readonly role: string;
   readonly dbName: string;
+  /** Where users belong to a database, as in MongoDB: the one that it was created in. */
+  readonly database?: string | undefined;
   /** Of the role as it was, which may be gone by then. */
   readonly revocationStatements: readonly string[];
   /** An operator's template may make the same name again. */
@@ -27,7 +29,8 @@ export interface BegunUser extends User {
 /** Users whose names may come again, while they live: who undoes or revokes one must not take away the next. */
 export const namedUsers = collection<Pick<User, 'id' | 'role'>>('named-user/');
 
-export const nameKey = ({ dbName, username }: User): string => `${dbName}/${encodeURIComponent(username)}`;
+export const nameKey = ({ dbName, username, database }: User): string =>
+  [dbName, ...[username, database ?? []].flat().map(encodeURIComponent)].join('/');
 
 /**
  * The database's clock may be ahead, and a lease is revoked a little after its end: the user lives that much longer. In
@@ -40,20 +43,20 @@ export const withGrace = (expiresMs: number): number => expiresMs + GRACE_MS;
 async function remove(
   database: Database,
   view: ReadableView,
-  { username, dbName, revocationStatements }: User,
+  { username, dbName, revocationStatements, database: home }: User,
   signal: AbortSignal,
 ): Promise<void> {
   const connection = await connectionNamed(view, dbName);
   const statements = statementsOf(revocationStatements);
   await database.ask(dbName, connection, signal, (driver, until) =>
-    driver.deleteUser({ name: username, statements }, until),
+    driver.deleteUser({ name: username, statements, database: home }, until),
   );
 }
 
 /** @throws Error while the same name is being given to somebody else: then it is tried again */
 async function removeBegun(database: Database, user: BegunUser, signal: AbortSignal): Promise<void> {
   const { mount, users } = database;
-  if (users.isWanted(user)) throw new Error('another user of the same name is being made');
+  if (users.isWanted(user)) throw new Error('another user with the same name is being created');
   if (user.mayComeAgain && (await namedUsers.has(mount.view, nameKey(user)))) return;
   const { rollbackStatements, revocationStatements } = user;
   const statements = rollbackStatements.length > 0 ? rollbackStatements : revocationStatements;
@@ -69,7 +72,9 @@ async function wasNotMade(database: Database, user: BegunUser, signal: AbortSign
   if (!database.users.wasRefused(user)) return false;
   if (mayComeAgain) return true;
   const connection = await connectionNamed(database.mount.view, dbName);
-  return !(await database.ask(dbName, connection, signal, (driver, until) => driver.hasUser(username, until)));
+  return !(await database.ask(dbName, connection, signal, (driver, until) =>
+    driver.hasUser(username, until, user.database),
+  ));
 }
 
 export const makingUser = defineIntent('user', {

@@ -1,3 +1,5 @@
+import type { PluginUser } from '@coffer/sdk';
+
 /** What a driver needs to know of a connection. As it is stored; each driver reads what it knows. */
 export interface ConnectionSettings {
   /** Of the database's kind, with `{{username}}` and `{{password}}`; see `settingsText`. */
@@ -21,9 +23,14 @@ export interface ConnectionSettings {
   /** The name that the server's certificate must have, if not that of the host. */
   readonly tlsServerName: string;
   readonly skipsTlsVerification: boolean;
-  /** InfluxDB alone reads these two. The longest wait for an answer; 0: `LATEST_MS`. */
+  /** `connect_timeout`; 0: the driver's default. */
   readonly timeoutSeconds?: number;
+  /** InfluxDB and SQL Server read it. */
   readonly needsTls13?: boolean;
+  /** MongoDB alone reads it. JSON, or base64 of it. */
+  readonly writeConcern?: string;
+  /** SQL Server alone reads it: users have passwords of their own, and no logins. */
+  readonly isContained?: boolean;
   /** `password`, or how the database is to get hashed ones. */
   readonly passwordAuthentication: string;
   /**
@@ -38,7 +45,7 @@ export function refuseSocket({ refusesSockets = false }: Pick<ConnectionSettings
   if (!refusesSockets) return;
   throw new DatabaseFailure(
     'settings',
-    'connection_url: expected a host and a port: Unix sockets of the server are for mounts of the root namespace',
+    'connection_url: expected a host and a port: Unix sockets are allowed only in the root namespace',
   );
 }
 
@@ -71,6 +78,8 @@ export interface ExpiryChange {
 }
 
 export interface UserToDelete {
+  /** Where the user was created; see `DriverType.databaseOf`. */
+  readonly database?: string | undefined;
   readonly name: string;
   readonly statements: readonly string[];
 }
@@ -85,11 +94,13 @@ export interface DatabaseDriver {
   /** Proves that this program may make users, where the database says so without a change. */
   verifyRights?(signal: AbortSignal): Promise<void>;
   /** Whether there is a user, or anything else that has the name for itself. */
-  hasUser(name: string, signal: AbortSignal): Promise<boolean>;
+  hasUser(name: string, signal: AbortSignal, database?: string): Promise<boolean>;
   /**
    * A user that is not there `LATEST_MS` after the call began does not come any more, whatever became of the answer.
    */
   createUser(user: NewUser, signal: AbortSignal): Promise<void>;
+  /** Of external plugins, in the place of `createUser`. @returns the name that the plugin has chosen */
+  createNamedUser?(user: PluginUser, signal: AbortSignal): Promise<string>;
   changePassword(change: PasswordChange, signal: AbortSignal): Promise<void>;
   changeExpiry(change: ExpiryChange, signal: AbortSignal): Promise<void>;
   /** Tolerates that there is no such user. */

@@ -23,12 +23,15 @@ export interface DriverUnderTest {
   /** Statements that make a user who may log in, and then one that fails. */
   readonly create: readonly string[];
   readonly fail: string;
+  /** Whether a user is made by one statement: `fail` then replaces it. */
+  readonly takesOneStatement?: boolean;
 }
 
 const PASSWORD = `p'"\\$$w {{name}}`;
 
 /** What each kind of database promises the engine. A new one is listed in `driver.spec.ts`. */
-export function describeDriver(name: string, { start, open, create, fail }: DriverUnderTest): void {
+export function describeDriver(name: string, underTest: DriverUnderTest): void {
+  const { start, open, create, fail, takesOneStatement } = underTest;
   describe(`${name}, as every driver`, () => {
     let server: ServerUnderTest;
     let driver: DatabaseDriver;
@@ -79,7 +82,7 @@ export function describeDriver(name: string, { start, open, create, fail }: Driv
     });
 
     it('makes no half of a user, and says what the database said, without the password', async () => {
-      const broken = { ...user('bob'), statements: [...create, fail] };
+      const broken = { ...user('bob'), statements: takesOneStatement ? [fail] : [...create, fail] };
       const made = driver.createUser(broken, signal);
       await expect(made).rejects.toMatchObject({ name: 'DatabaseFailure', kind: 'refused' });
       await expect(made).rejects.not.toThrow(PASSWORD);

@@ -1,3 +1,4 @@
+import { assert } from '@coffer/kernel';
 import type { MountContext } from '@coffer/sdk';
 import type { DatabaseDriver } from './database-driver.ts';
 
@@ -16,10 +17,10 @@ export function timedDriver(
     meter.took(`database.${name}`, tookMs);
     meter.took(`database.{type}.${name}`, tookMs, labels);
   };
-  const timed = async (name: string, work: () => Promise<void>): Promise<void> => {
+  const timed = async <T>(name: string, work: () => Promise<T>): Promise<T> => {
     const begunMs = clock.monotonicMs();
     try {
-      await work();
+      return await work();
     } catch (error) {
       meter.count(`database.${name}.error`);
       meter.count(`database.{type}.${name}.error`, 1, labels);
@@ -31,8 +32,13 @@ export function timedDriver(
   return {
     verify: (signal) => timed('Initialize', () => driver.verify(signal)),
     verifyRights: async (signal) => driver.verifyRights?.(signal),
-    hasUser: (name, signal) => driver.hasUser(name, signal),
+    hasUser: (name, signal, database) => driver.hasUser(name, signal, database),
     createUser: (user, signal) => timed('NewUser', () => driver.createUser(user, signal)),
+    createNamedUser: (user, signal) =>
+      timed('NewUser', () => {
+        assert(driver.createNamedUser !== undefined, 'only external plugins are asked to name a user');
+        return driver.createNamedUser(user, signal);
+      }),
     changePassword: (change, signal) => timed('UpdateUser', () => driver.changePassword(change, signal)),
     changeExpiry: (change, signal) => timed('UpdateUser', () => driver.changeExpiry(change, signal)),
     deleteUser: (user, signal) => timed('DeleteUser', () => driver.deleteUser(user, signal)),

@@ -19,7 +19,7 @@ describe('statements of InfluxQL', () => {
   });
 
   it('refuse a value that needs quotation marks, and texts without end', () => {
-    expect(() => fillStatements(['DROP USER {{username}}'], values)).toThrow('{{username}} needs quotation marks');
+    expect(() => fillStatements(['DROP USER {{username}}'], values)).toThrow('{{username}} must be quoted');
     expect(() => fillStatements(['"{{long}}"'.repeat(200)], { long: 'x'.repeat(1000) })).toThrow('statements:');
   });
 });

@@ -28,7 +28,7 @@ export function fillStatements(statements: readonly string[], values: Readonly<R
       if (PLAIN.test(value)) return value;
       throw new DatabaseFailure(
         'settings',
-        `${placeholder} needs quotation marks in the statements: "{{username}}", '{{password}}'`,
+        `${placeholder} must be quoted in the statements: "{{username}}", '{{password}}'`,
       );
     });
   const text = statements.join('\n;');

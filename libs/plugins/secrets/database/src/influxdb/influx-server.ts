@@ -58,7 +58,10 @@ export class InfluxServer {
     const reason = reasonIn(answer);
     if (reason === undefined) return;
     if (answer.status === 401)
-      throw new DatabaseFailure('not-let-in', `the server does not let "${username}" in: wrong name or password`);
+      throw new DatabaseFailure(
+        'not-let-in',
+        `authentication failed for user "${username}": wrong username or password`,
+      );
     const own = [password, nextPassword ?? password].flatMap((each) => [basic(username, each), each]);
     const text = withoutSecrets(reason, [...secrets.map(escaped), ...secrets, ...own]);
     const isPassing = answer.status >= 500 || answer.status === 429 || PASSING.test(reason);
@@ -99,7 +102,10 @@ function reasonIn(answer: HttpAnswer): string | undefined {
   const { error, results } = 'x-influxdb-version' in headers ? membersIn(answer) : {};
   if (typeof error === 'string') return error;
   if (status !== 200 || !Array.isArray(results))
-    throw new DatabaseFailure('unreachable', `the answer with status ${String(status)} is not that of InfluxDB`);
+    throw new DatabaseFailure(
+      'unreachable',
+      `unexpected response with status ${String(status)}: the server does not look like InfluxDB`,
+    );
   return (results as readonly (Result | null)[])
     .map((result) => result?.error)
     .find((text) => typeof text === 'string');

@@ -53,7 +53,7 @@ describe('the database engine on InfluxDB', () => {
     expect(server.ask('SHOW USERS')).not.toContain('_half_');
     await engine.update('config/taken', { ...connection(), username_template: 'steward' });
     await engine.update('roles/taken', { db_name: 'taken' });
-    await expect(engine.read('creds/taken')).rejects.toThrow('there is a user of that name already');
+    await expect(engine.read('creds/taken')).rejects.toThrow('that user already exists');
     expect(server.ask('SHOW USERS')).toContain('"steward"');
   });
 
@@ -118,13 +118,13 @@ describe('the database engine on InfluxDB', () => {
     });
     expect((await engine.read('config/json'))?.data).toMatchObject({ connection_details: { connect_timeout: 5 } });
     expect(JSON.stringify(await engine.read('config/issued'))).not.toContain('BEGIN');
-    await expect(engine.update('config/series', { insecure_tls: true })).rejects.toThrow('password: expected again');
+    await expect(engine.update('config/series', { insecure_tls: true })).rejects.toThrow('password must be sent again');
   });
 
   it.each([
     [{ host: '' }, 'host cannot be empty'],
     [{ username: '' }, 'username cannot be empty'],
-    [{ password: 'wrong' }, 'does not let "steward" in'],
+    [{ password: 'wrong' }, 'authentication failed for user "steward"'],
     [{ port: 1 }, 'ECONNREFUSED'],
     [{ pem_bundle: 'words' }, 'pem_bundle: expected a certificate in PEM'],
     [{ pem_json: '{}' }, 'pem_json: expected a certificate in PEM'],
@@ -147,7 +147,7 @@ describe('the database engine on InfluxDB', () => {
   const page: RequestListener = (_, response) => response.end('{"results":[]}');
 
   it('takes no page of a proxy for an answer', async () => {
-    await expect(connectTo(createServer(page))).rejects.toThrow('is not that of InfluxDB');
+    await expect(connectTo(createServer(page))).rejects.toThrow('does not look like InfluxDB');
   });
 
   it('tells nobody its own password that a server repeats', async () => {
@@ -159,7 +159,7 @@ describe('the database engine on InfluxDB', () => {
   });
 
   it('waits no longer than connect_timeout', async () => {
-    await expect(connectTo(createServer(), { connect_timeout: '1s' })).rejects.toThrow('no answer within 1 s');
+    await expect(connectTo(createServer(), { connect_timeout: '1s' })).rejects.toThrow('no response within 1 s');
   });
 
   it('speaks no older TLS than tls_min_version', async () => {
@@ -167,7 +167,7 @@ describe('the database engine on InfluxDB', () => {
     const tls = { cert: readFileSync(certFile), key: readFileSync(keyFile), maxVersion: 'TLSv1.2' } as const;
     const by = (version: string) =>
       connectTo(createSecureServer(tls, page), { pem_bundle: caPem(), tls_min_version: version });
-    await expect(by('tls12')).rejects.toThrow('is not that of InfluxDB');
+    await expect(by('tls12')).rejects.toThrow('does not look like InfluxDB');
     await expect(by('tls13')).rejects.toThrow('protocol version');
   });
 });

@@ -53,7 +53,7 @@ export class InfluxdbDriver implements DatabaseDriver {
     signal: AbortSignal,
   ): Promise<void> {
     // Somebody else's user must not be removed below. And a server that hangs would make ours whenever it goes on.
-    if (await this.hasUser(name, signal)) throw new DatabaseFailure('refused', `there is a user "${name}" already`);
+    if (await this.hasUser(name, signal)) throw new DatabaseFailure('refused', `user "${name}" already exists`);
     try {
       await this.#run(statements, name, signal, password);
     } catch (error) {

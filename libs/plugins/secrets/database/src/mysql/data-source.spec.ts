@@ -45,13 +45,13 @@ describe('connection strings of MySQL', () => {
     ['words', 'missing the slash'],
     ['a:b@udp(x)/', 'expected tcp(HOST:PORT) or unix(/PATH)'],
     ['a:b@tcp(x:99999)/', 'expected tcp(HOST:PORT)'],
-    ['a:b@tcp({{password}})/', 'stands for the password alone'],
+    ['a:b@tcp({{password}})/', 'may be used only as the password'],
     ['a:b@tcp(x)/?tls=maybe', 'tls: expected'],
-    ['a:b@tcp(x)/?allowAllFiles=true', 'could take files'],
-    ['a:b@tcp(x)/?x;y=1', 'expected names of parameters'],
-    ['a:b@tcp(x)/?wait_timeout=1;DROP USER root', 'wait_timeout: expected a word, a number or a text'],
-    ["a:b@tcp(x)/?sql_mode=(SELECT 'a')", 'sql_mode: expected a word, a number or a text'],
-    [String.raw`a:b@tcp(x)/?sql_mode='\';DROP USER root%23'`, 'sql_mode: expected a word, a number or a text'],
+    ['a:b@tcp(x)/?allowAllFiles=true', 'could read local files'],
+    ['a:b@tcp(x)/?x;y=1', 'invalid parameter name'],
+    ['a:b@tcp(x)/?wait_timeout=1;DROP USER root', 'wait_timeout: expected a word, a number or a quoted string'],
+    ["a:b@tcp(x)/?sql_mode=(SELECT 'a')", 'sql_mode: expected a word, a number or a quoted string'],
+    [String.raw`a:b@tcp(x)/?sql_mode='\';DROP USER root%23'`, 'sql_mode: expected a word, a number or a quoted string'],
   ])('are refused: %s', (url, message) => {
     expect(() => dataSource(at(url))).toThrow(message);
   });

@@ -33,7 +33,7 @@ const PORT = 3306;
 export function dataSource(settings: Source): DataSource {
   const { way, credentials, rest } = partsOf(settings.connectionUrl);
   for (const text of [way, rest])
-    if (text.includes('{{password}}')) throw wrong('{{password}} stands for the password alone');
+    if (text.includes('{{password}}')) throw wrong('{{password}} may be used only as the password');
   // In one go: a name could make a placeholder of what stands beside it.
   const fill = (text: string): string =>
     text.replace(/\{\{(?:username|password)\}\}/g, (found) =>

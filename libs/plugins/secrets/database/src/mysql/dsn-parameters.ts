@@ -28,7 +28,7 @@ const FALSE = /^(0|false)$/i;
 type Rule = readonly [names: RegExp, reason: string, harmless?: RegExp];
 
 const REJECTED: readonly Rule[] = [
-  [/^allowAllFiles$/, 'a server could take files of this machine', FALSE],
+  [/^allowAllFiles$/, 'the server could read local files', FALSE],
   [/^allowNativePasswords$/, 'mysql_native_password cannot be turned off', TRUE],
   [/^serverPubKey$/, "the server's key cannot be pinned: use tls_ca"],
 ];
@@ -40,8 +40,12 @@ const WITHOUT_EFFECT: readonly Rule[] = [
   [/^(read|write)Timeout$/, 'each change times out after 20 s', /^0s?$/],
   [/^(checkConnLiveness|rejectReadOnly)$/, 'a connection that fails or is closed is never reused', TRUE],
   [/^multiStatements$/, 'several statements are always allowed', TRUE],
-  [/^(clientFoundRows|columnsWithAlias|compress|interpolateParams|parseTime)$/, "it is for Go's driver", FALSE],
-  [/^(connectionAttributes|loc|maxAllowedPacket|timeTruncate)$/, "it is for Go's driver"],
+  [
+    /^(clientFoundRows|columnsWithAlias|compress|interpolateParams|parseTime)$/,
+    'it applies only to the Go driver',
+    FALSE,
+  ],
+  [/^(connectionAttributes|loc|maxAllowedPacket|timeTruncate)$/, 'it applies only to the Go driver'],
 ];
 
 const APPLIED = ['tls', 'timeout', 'allowCleartextPasswords', 'allowFallbackToPlaintext'];
@@ -107,8 +111,8 @@ function variablesOf(parameters: readonly [string, string][]): Pick<DsnParameter
       warnings.push(`connection_url: ${name} has no effect: ${reason}`);
       continue;
     }
-    if (!/^[A-Za-z_][\w.]*$/.test(name)) throw wrong('expected names of parameters');
-    if (!LITERAL.test(value)) throw wrong(`${name}: expected a word, a number or a text in quotation marks`);
+    if (!/^[A-Za-z_][\w.]*$/.test(name)) throw wrong('invalid parameter name');
+    if (!LITERAL.test(value)) throw wrong(`${name}: expected a word, a number or a quoted string`);
     variables[name] = value;
   }
   return { variables, warnings };

@@ -30,12 +30,12 @@ describe('statements for MySQL', () => {
   });
 
   it('refuses a value without quotation marks that needs some', () => {
-    expect(() => fillStatements('DROP USER {{name}}', VALUES)).toThrow('{{name}} needs quotation marks');
+    expect(() => fillStatements('DROP USER {{name}}', VALUES)).toThrow('{{name}} must be quoted');
   });
 
   it('makes no statements without end', () => {
     const long = { name: 'x'.repeat(1000) };
-    expect(() => fillStatements('"{{name}}"'.repeat(100), long)).toThrow('texts of at most 100000 characters');
-    expect(() => fillStatements('x'.repeat(100_001), {})).toThrow('texts of at most 100000 characters');
+    expect(() => fillStatements('"{{name}}"'.repeat(100), long)).toThrow('at most 100000 characters');
+    expect(() => fillStatements('x'.repeat(100_001), {})).toThrow('at most 100000 characters');
   });
 });

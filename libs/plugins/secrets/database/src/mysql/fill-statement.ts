@@ -72,7 +72,7 @@ function stepAt(place: Place, rest: string): { readonly length: number; readonly
 
 function quoted(value: string, place: Place, placeholder: string): string {
   if (value.includes('\0'))
-    throw new DatabaseFailure('settings', `${placeholder} has a value that cannot stand in a statement`);
+    throw new DatabaseFailure('settings', `${placeholder} has a value that is not allowed in a statement`);
   switch (place) {
     case 'single':
       return value.replaceAll('\\', '\\\\').replaceAll("'", "''");
@@ -87,7 +87,7 @@ function quoted(value: string, place: Place, placeholder: string): string {
       if (PLAIN.test(value)) return value;
       throw new DatabaseFailure(
         'settings',
-        `${placeholder} needs quotation marks in the statements: '{{name}}'@'%', '{{password}}'`,
+        `${placeholder} must be quoted in the statements: '{{name}}'@'%', '{{password}}'`,
       );
   }
 }

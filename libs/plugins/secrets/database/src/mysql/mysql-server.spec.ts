@@ -63,7 +63,9 @@ describe('the database engine with MySQL', () => {
   it('names the reason for rejecting a certificate', async () => {
     const tls_ca = pem(ca.caFile);
     await expect(connect(at('', 'localhost'), { tls_ca })).rejects.toThrow("does not match certificate's altnames");
-    await expect(connect(at(), { tls_ca, tls_server_name: '127.0.0.9' })).rejects.toThrow('127.0.0.9 is not in');
+    await expect(connect(at(), { tls_ca, tls_server_name: '127.0.0.9' })).rejects.toThrow(
+      "127.0.0.9 does not match certificate's altnames: it is valid for IP Address:127.0.0.1",
+    );
     await expect(connect(at('tls=true'))).rejects.toThrow('unable to verify the first certificate');
     await expect(connect(at('tls=true&allowFallbackToPlaintext=true'))).rejects.toThrow('unable to verify');
   });

@@ -118,7 +118,7 @@ describe('a server that answers without end', () => {
     await new Promise((resolve) => server.once('listening', resolve));
     const { port } = server.address() as AddressInfo;
     const driver = new MysqlDriver(settingsFor(port), { clock: systemClock });
-    await expect(driver.verify(AbortSignal.timeout(4000))).rejects.toThrow('answers with more than 1048576 bytes');
+    await expect(driver.verify(AbortSignal.timeout(4000))).rejects.toThrow('response is larger than 1048576 bytes');
     driver.close();
   });
 });

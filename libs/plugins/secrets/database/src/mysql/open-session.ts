@@ -73,7 +73,7 @@ export class Session {
       const measure = (): void => {
         cancel = this.#clock.after(MEASURE_MS, measure);
         if (this.#socket.bytesRead - startBytes <= ANSWER_BYTES_MAX) return;
-        reject(new Error(`the server answers with more than ${String(ANSWER_BYTES_MAX)} bytes`));
+        reject(new Error(`the server's response is larger than ${String(ANSWER_BYTES_MAX)} bytes`));
         this.close();
       };
       measure();
@@ -92,7 +92,7 @@ export class Session {
 export async function openSession(settings: ConnectionSettings, clock: Clock, signal: AbortSignal): Promise<Session> {
   const source = dataSource(settings);
   if (source.user === '')
-    throw new DatabaseFailure('settings', 'connection_url: there is no user in it: write {{username}}:{{password}}@');
+    throw new DatabaseFailure('settings', 'connection_url has no user: add {{username}}:{{password}}@');
   try {
     return await openOne(source, settings, clock, signal);
   } catch (error) {
@@ -122,7 +122,7 @@ async function openOne(
       throw new DatabaseFailure(isWrong ? 'not-let-in' : 'unreachable', `ping: ${whyOf(error, source)}`);
     }
   }
-  throw new DatabaseFailure('unreachable', 'ping: no way to connect');
+  throw new DatabaseFailure('unreachable', 'ping: unable to connect');
 }
 
 const isWithoutTls = (error: unknown): boolean =>
@@ -131,7 +131,7 @@ const isWithoutTls = (error: unknown): boolean =>
 /** The system's reason of a socket would tell which files and folders there are. */
 function whyOf(error: unknown, { socket, password }: DataSource): string {
   const isOfSystem = (error as { readonly syscall?: unknown }).syscall !== undefined;
-  return socket !== undefined && isOfSystem ? 'no server answers at this socket' : textOf(error, [password]);
+  return socket !== undefined && isOfSystem ? 'no server is listening on this socket' : textOf(error, [password]);
 }
 
 async function connect(

@@ -1,3 +1,4 @@
+import { messageOf } from '@coffer/kernel';
 import { DatabaseFailure } from '../driver/database-driver.ts';
 import { withoutSecrets } from '../driver/without-secrets.ts';
 
@@ -25,16 +26,9 @@ export const codeOf = (error: unknown): number | undefined => {
 
 /** As the tools of MySQL write it: `Error 1045 (28000): Access denied for user …`. */
 export function textOf(error: unknown, secrets: readonly string[]): string {
-  const { sqlState, sqlMessage, message, code, errors } = error as {
-    readonly sqlState?: string;
-    readonly sqlMessage?: string;
-    readonly message?: string;
-    readonly code?: string;
-    readonly errors?: readonly Error[];
-  };
+  const { sqlState, sqlMessage } = error as { readonly sqlState?: string; readonly sqlMessage?: string };
   const number = codeOf(error);
-  // Of a name with several addresses each has its own error.
-  const text = sqlMessage ?? (message || errors?.map((each) => each.message).join(', ') || code || String(error));
+  const text = sqlMessage ?? messageOf(error);
   const told = number === undefined ? text : `Error ${String(number)} (${String(sqlState)}): ${text}`;
   return withoutSecrets(told, secrets);
 }

@@ -79,7 +79,7 @@ describe('a server that answers without end', () => {
     ['one long message', Buffer.concat([LET_IN, READY]), numbers(68, 127, 0, 0, 0), LONG_ROW, '16777216 bytes'],
     ['a greeting', LET_IN, Buffer.alloc(0), many(message('S', 'a\0b\0')), '100000 messages and values'],
   ])('is left: %s', async (_, greeting, answer, endless, limit) => {
-    await expect(verify(greeting, answer, endless)).rejects.toThrow(`the server answers with more than ${limit}`);
+    await expect(verify(greeting, answer, endless)).rejects.toThrow(`the server's response has more than ${limit}`);
     expect(sent).toBeLessThan(64 * 1024 * 1024);
   });
 });
@@ -98,7 +98,7 @@ describe('a server that sends messages without an end', () => {
     await once(server, 'listening');
     const { port } = server.address() as AddressInfo;
     const driver = new PostgresqlDriver(settingsFor(port), { clock: systemClock, random: systemRandom });
-    await expect(driver.verify(AbortSignal.timeout(4000))).rejects.toThrow(/without an end|out of range|outside/);
+    await expect(driver.verify(AbortSignal.timeout(4000))).rejects.toThrow(/truncated message|out of range|outside/);
     driver.close();
     server.close();
   });
@@ -131,6 +131,6 @@ describe('a server that has the password hashed', () => {
   });
 
   it('is left where it asks again', async () => {
-    expect(await proofs(4096, 'more than one question for the password')).toBe(1);
+    expect(await proofs(4096, 'more than one authentication request')).toBe(1);
   });
 });

@@ -56,7 +56,7 @@ export class AnswerLimit {
   #countParts({ name, fieldCount = 0 }: Message): void {
     // Each has the password hashed thousands of times.
     if (name === 'authenticationSASLContinue') {
-      if (this.#isProved) this.#end('one question for the password');
+      if (this.#isProved) this.#end('one authentication request');
       this.#isProved = true;
     }
     if (name === 'rowDescription') this.#columns = fieldCount;
@@ -69,6 +69,6 @@ export class AnswerLimit {
     // What has arrived already is read to its end.
     for (const event of ['rowDescription', 'dataRow', 'commandComplete', 'authenticationSASLContinue'])
       this.#wire.removeAllListeners(event);
-    this.#wire.stream.destroy(new Error(`the server answers with more than ${limit}`));
+    this.#wire.stream.destroy(new Error(`the server's response has more than ${limit}`));
   }
 }

@@ -101,7 +101,7 @@ function decoded(text: string): string {
     return decodeURIComponent(text);
   } catch (error) {
     if (error instanceof URIError)
-      throw wrongUrl('"%" is followed by two hexadecimal digits: write %25 for the sign itself');
+      throw wrongUrl('"%" must be followed by two hexadecimal digits: write %25 for a literal "%"');
     throw error;
   }
 }

@@ -63,7 +63,7 @@ describe('connection strings', () => {
   it.each(['sslrootcert=/c', 'sslcert=/c', 'ssl%6bey=system'])('rejects %s in a mount of a namespace', (parameter) => {
     const settings = { username: '', password: '', disableEscaping: false, refusesSockets: true };
     expect(() => connectionTarget({ ...settings, connectionUrl: `postgresql://a/?${parameter}` })).toThrow(
-      'files of the server are for mounts of the root namespace',
+      'server-side files are allowed only in the root namespace',
     );
   });
 
@@ -93,13 +93,13 @@ describe('connection strings', () => {
     ['postgresql://a/?x', 'expected parameters'],
     ['postgresql://a/%zz', 'write %25'],
     ['postgresql://a/?connect_timeout=x', 'connect_timeout: expected seconds'],
-    ['postgresql://a/?-c%20x=1', 'expected names of parameters'],
-    ['postgresql://a/?sslinline=true', 'sslinline: not supported: write the PEM texts into tls_ca'],
-    ['host=a passfile=/p', 'into password'],
+    ['postgresql://a/?-c%20x=1', 'invalid parameter name'],
+    ['postgresql://a/?sslinline=true', 'sslinline: not supported: send the PEM contents in tls_ca'],
+    ['host=a passfile=/p', 'in the password field'],
     [`host=${'a,'.repeat(16)}a`, 'expected at most 16 hosts, got 17'],
-    ['service=x', 'write host, port and dbname'],
+    ['service=x', 'set host, port and dbname'],
     ['postgresql://a:1/2@b/x', 'write %2F for "/" in a password'],
-    ['postgresql://{{password}}.a/', '{{password}} stands for the password alone'],
+    ['postgresql://{{password}}.a/', '{{password}} may be used only as the password'],
     ['postgresql://a/?target_session_attrs=x', 'target_session_attrs: expected any, read-write, primary'],
   ])('refuses %j: %s', (url, reason) => {
     expect(() => target(url)).toThrow(reason);

@@ -63,7 +63,7 @@ export function connectionTarget(
   // Hosts, and names in errors, would tell it.
   for (const [name, value] of parameters)
     if (name !== 'password' && `${name}=${value}`.includes('{{password}}'))
-      throw wrongUrl('{{password}} stands for the password alone');
+      throw wrongUrl('{{password}} may be used only as the password');
   const filled = disableEscaping
     ? readConnectionString(fill(connectionUrl)).parameters
     : new Map([...parameters].map(([name, value]) => [name, fill(value)]));
@@ -74,7 +74,7 @@ export function connectionTarget(
     [];
   if (file !== undefined && settings.refusesSockets)
     throw wrongUrl(
-      `${file}: files of the server are for mounts of the root namespace: use tls_ca, tls_certificate and private_key`,
+      `${file}: server-side files are allowed only in the root namespace: use tls_ca, tls_certificate and private_key`,
     );
   return target;
 }
@@ -138,13 +138,13 @@ function clientParametersOf(parameters: Parameters): ClientParameters {
  * server's own secrets to whatever host the connection names.
  */
 const FILES: Readonly<Record<string, string>> = {
-  sslinline: 'write the PEM texts into tls_ca, tls_certificate and private_key',
-  sslcrl: 'lists of revoked certificates are not read',
-  sslcrldir: 'lists of revoked certificates are not read',
-  sslkeylogfile: 'keys of sessions are not written',
-  passfile: 'write the password itself into password',
-  service: 'write host, port and dbname themselves',
-  servicefile: 'write host, port and dbname themselves',
+  sslinline: 'send the PEM contents in tls_ca, tls_certificate and private_key',
+  sslcrl: 'CRLs are not checked',
+  sslcrldir: 'CRLs are not checked',
+  sslkeylogfile: 'TLS session keys are not logged',
+  passfile: 'send the password in the password field',
+  service: 'set host, port and dbname directly',
+  servicefile: 'set host, port and dbname directly',
 };
 
 function refuseFiles(parameters: Parameters): void {
@@ -165,7 +165,7 @@ function hostsOf(hosts: string, addresses: string, ports: string): readonly Host
   return names.map((name, index) => {
     const text = (numbers.length === 1 ? numbers[0] : numbers[index]) ?? '';
     const port = text === '' ? PORT : Number(text);
-    if (!Number.isInteger(port) || port < 1 || port > 65_535) throw wrongUrl('port: expected a number of 1 to 65535');
+    if (!Number.isInteger(port) || port < 1 || port > 65_535) throw wrongUrl('port: expected a number from 1 to 65535');
     const tlsName = tlsNames[index];
     return { host: name || tlsName || 'localhost', port, ...(tlsName ? { name: tlsName } : {}) };
   });
@@ -174,7 +174,7 @@ function hostsOf(hosts: string, addresses: string, ports: string): readonly Host
 function sessionSettingsOf(parameters: Parameters): Readonly<Record<string, string>> {
   const settings: Record<string, string> = {};
   for (const [name, value] of parameters) {
-    if (!/^[A-Za-z_][\w.]*$/.test(name)) throw wrongUrl('expected names of parameters');
+    if (!/^[A-Za-z_][\w.]*$/.test(name)) throw wrongUrl('invalid parameter name');
     settings[name] = value;
   }
   return settings;

@@ -25,12 +25,14 @@ describe('values in statements', () => {
   it('puts plain names where no quotation marks are, and refuses others', () => {
     expect(fillStatement('DROP ROLE {{name}}', { name: 'APP_17' })).toBe('DROP ROLE APP_17');
     for (const name of ['x SUPERUSER', 'a-b', '1a', '', 'a;b', 'a--'])
-      expect(() => fillStatement('CREATE ROLE {{name}}', { name })).toThrow('{{name}} needs quotation marks');
+      expect(() => fillStatement('CREATE ROLE {{name}}', { name })).toThrow('{{name}} must be quoted');
   });
 
   it('refuses what would end the body that it stands in, and what no text of PostgreSQL holds', () => {
-    expect(() => fillStatement(`DO $$ '{{password}}' $$`, { password: 'a$$b' })).toThrow('cannot stand in a statement');
-    expect(() => fillStatement(`'{{password}}'`, { password: 'a\0b' })).toThrow('cannot stand in a statement');
+    expect(() => fillStatement(`DO $$ '{{password}}' $$`, { password: 'a$$b' })).toThrow(
+      'is not allowed in a statement',
+    );
+    expect(() => fillStatement(`'{{password}}'`, { password: 'a\0b' })).toThrow('is not allowed in a statement');
   });
 
   it.each([
@@ -46,7 +48,9 @@ describe('values in statements', () => {
 
   it('rejects a name that would change a body in single quotes, or end an inner dollar quote', () => {
     expect(() => fillStatement(`DO 'BEGIN ALTER ROLE "{{name}}"; END'`, { name: 'a" X' })).toThrow('quote_ident');
-    expect(() => fillStatement('DO $$ $q$"{{name}}"$q$ $$', { name: '$q$; x' })).toThrow('cannot stand');
+    expect(() => fillStatement('DO $$ $q$"{{name}}"$q$ $$', { name: '$q$; x' })).toThrow(
+      'is not allowed in a statement',
+    );
   });
 
   it('fills a quoted name with spaces into a nested statement', () => {
@@ -61,7 +65,7 @@ describe('values in statements', () => {
   });
 
   it.each(['current_user', 'SESSION_USER', 'Current_Role'])('rejects the unquoted name %s', (name) => {
-    expect(() => fillStatement('ALTER ROLE {{name}}', { name })).toThrow('{{name}} needs quotation marks');
+    expect(() => fillStatement('ALTER ROLE {{name}}', { name })).toThrow('{{name}} must be quoted');
   });
 
   it('fills each placeholder once, whatever the values look like', () => {
@@ -72,7 +76,7 @@ describe('values in statements', () => {
 
   it('makes no statements without end', () => {
     const long = { name: 'x'.repeat(1000) };
-    expect(() => fillStatement('"{{name}}"'.repeat(100), long)).toThrow('texts of at most 100000 characters');
-    expect(() => fillStatement('x'.repeat(100_001), {})).toThrow('texts of at most 100000 characters');
+    expect(() => fillStatement('"{{name}}"'.repeat(100), long)).toThrow('at most 100000 characters');
+    expect(() => fillStatement('x'.repeat(100_001), {})).toThrow('at most 100000 characters');
   });
 });

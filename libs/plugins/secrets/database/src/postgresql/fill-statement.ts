@@ -70,7 +70,7 @@ export const lowercasesName = (statements: readonly string[], name: string): boo
   /[A-Z]/.test(name) && statements.some((statement) => UNQUOTED_ROLE.test(statement));
 
 export const unquotedName = (): DatabaseFailure =>
-  new DatabaseFailure('settings', '{{name}} needs quotation marks in the statements, since the name has capitals');
+  new DatabaseFailure('settings', '{{name}} must be quoted in the statements, because the name has uppercase letters');
 
 /**
  * A string in a code block may be SQL itself, for `EXECUTE`. Values are not escaped for that second level.
@@ -126,7 +126,7 @@ function wordLength(rest: string): number {
 
 function quoted(value: string, place: Place, placeholder: string, tags: readonly string[]): string {
   if (value.includes('\0') || tags.some((tag) => value.includes(tag)))
-    throw new DatabaseFailure('settings', `${placeholder} has a value that cannot stand in a statement`);
+    throw new DatabaseFailure('settings', `${placeholder} has a value that is not allowed in a statement`);
   switch (place) {
     case 'identifier':
       return value.replaceAll('"', '""');
@@ -141,7 +141,7 @@ function quoted(value: string, place: Place, placeholder: string, tags: readonly
       if (PLAIN.test(value) && !OWN_USER.test(value)) return value;
       throw new DatabaseFailure(
         'settings',
-        `${placeholder} needs quotation marks in the statements: "{{name}}", '{{password}}', '{{expiration}}'`,
+        `${placeholder} must be quoted in the statements: "{{name}}", '{{password}}', '{{expiration}}'`,
       );
   }
 }

@@ -8,6 +8,6 @@ describe('new settings of a connection', () => {
     const refused = { ...settings, connectionUrl: 'host=127.0.0.1 port=1 passfile=/pgpass' };
     expect(leadsElsewhere(settings, settings)).toBe(false);
     expect(leadsElsewhere(refused, settings)).toBe(true);
-    expect(() => leadsElsewhere(settings, refused)).toThrow('write the password itself into password');
+    expect(() => leadsElsewhere(settings, refused)).toThrow('send the password in the password field');
   });
 });

@@ -145,7 +145,7 @@ describe('connection parameters', () => {
 
   it('verify the certificate for host, and connect to hostaddr', async () => {
     const connected = connect(at('hostaddr=127.0.0.1', 'db.example'), { tls_ca: pem(ca.caFile) });
-    await expect(connected).rejects.toThrow('Host: db.example.');
+    await expect(connected).rejects.toThrow("db.example does not match certificate's altnames");
   });
 
   it.each([
@@ -206,7 +206,7 @@ describe('connection parameters', () => {
     for (const demand of ['channel_binding=require', 'require_auth=scram-sha-256']) {
       await connect(at(`sslmode=require&${demand}`), {}, 'strict');
       const weakened = engine.update('config/strict', { connection_url: at('sslmode=require') });
-      await expect(weakened).rejects.toThrow('password: expected again');
+      await expect(weakened).rejects.toThrow('password must be sent again');
     }
   });
 });

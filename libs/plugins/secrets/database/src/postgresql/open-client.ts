@@ -41,10 +41,7 @@ export async function openClient(
   });
   const target = targetFor(settings.password);
   if (target.user === '')
-    throw new DatabaseFailure(
-      'settings',
-      'connection_url: there is no user in it: write {{username}} and {{password}}',
-    );
+    throw new DatabaseFailure('settings', 'connection_url has no user: add {{username}} and {{password}}');
   try {
     return await openAny(target, settings, signal);
   } catch (error) {
@@ -104,10 +101,10 @@ async function openAny(target: ConnectionTarget, stored: ConnectionSettings, sig
 }
 
 function whyOf(error: unknown, { host }: Host, { connectTimeoutSeconds, password }: ConnectionTarget): string {
-  if (isLate(error)) return `no answer within ${String(connectTimeoutSeconds)} s`;
+  if (isLate(error)) return `no response within ${String(connectTimeoutSeconds)} s`;
   // The system's reason would tell which files and folders there are.
   const isOfSystem = (error as { readonly syscall?: unknown }).syscall !== undefined;
-  return host.startsWith('/') && isOfSystem ? 'no server answers at this socket' : textOf(error, [password]);
+  return host.startsWith('/') && isOfSystem ? 'no server is listening on this socket' : textOf(error, [password]);
 }
 
 /** The client library tells these two by their texts alone. */

@@ -63,16 +63,18 @@ describe('the driver for PostgreSQL', () => {
 
   it('creates no user whose unquoted name PostgreSQL would lowercase, and revocation would miss', async () => {
     const creation = open().createUser({ ...user('v_App'), statements: ['CREATE ROLE {{name}} LOGIN'] }, signal);
-    await expect(creation).rejects.toThrow('{{name}} needs quotation marks');
+    await expect(creation).rejects.toThrow('{{name}} must be quoted');
     expect(await roleOf('v_app')).toBeUndefined();
   });
 
   it('rejects an unquoted name with capitals also in nested statements and rotations', async () => {
     const nested = [`DO $$ BEGIN EXECUTE 'CREATE ROLE {{name}} LOGIN'; END $$`];
-    await expect(open().createUser({ ...user('v_Nested'), statements: nested }, signal)).rejects.toThrow('quotation');
+    await expect(open().createUser({ ...user('v_Nested'), statements: nested }, signal)).rejects.toThrow(
+      'must be quoted',
+    );
     await open().createUser(user('rep'), signal);
     const change = { name: 'Rep', password: 'other', statements: [`ALTER ROLE {{name}} PASSWORD '{{password}}'`] };
-    await expect(open().changePassword(change, signal)).rejects.toThrow('quotation');
+    await expect(open().changePassword(change, signal)).rejects.toThrow('must be quoted');
   });
 
   it.each([
@@ -108,7 +110,7 @@ describe('the driver for PostgreSQL', () => {
     await driver.createUser(user('owner', 'CREATE TABLE own (id int); ALTER TABLE own OWNER TO "{{name}}"'), signal);
     const removed = driver.deleteUser({ name: 'owner', statements: [] }, signal);
     await expect(removed).rejects.toThrow(
-      'role "owner" cannot be dropped because some objects depend on it (SQLSTATE 2BP01)',
+      'role "owner" cannot be dropped because some objects depend on it: owner of table own (SQLSTATE 2BP01)',
     );
     expect(await roleOf('owner')).toMatchObject({ rolcanlogin: false });
     expect((await steward.query('SELECT * FROM own')).rowCount).toBe(0);

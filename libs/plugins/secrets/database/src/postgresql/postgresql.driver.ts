@@ -83,14 +83,14 @@ export class PostgresqlDriver implements DatabaseDriver {
   }
 
   verify(signal: AbortSignal): Promise<void> {
-    return this.#use('failed to ask', signal, [], async (client) => {
+    return this.#use('failed to query the database', signal, [], async (client) => {
       await client.query('SELECT 1');
     });
   }
 
   async hasUser(name: string, signal: AbortSignal): Promise<boolean> {
     let isThere = false;
-    await this.#use('failed to ask', signal, [], async (client) => {
+    await this.#use('failed to query the database', signal, [], async (client) => {
       isThere = await hasRole(client, name);
     });
     return isThere;

@@ -1,5 +1,8 @@
+import { messageOf } from '@coffer/kernel';
 import { DatabaseFailure } from '../driver/database-driver.ts';
 import { withoutSecrets } from '../driver/without-secrets.ts';
+
+const DEPENDENT_OBJECTS = '2BP01';
 
 /**
  * What PostgreSQL, or the way to it, says of a failure.
@@ -7,14 +10,14 @@ import { withoutSecrets } from '../driver/without-secrets.ts';
  * @param secrets what must not be told
  */
 export function textOf(error: unknown, secrets: readonly string[]): string {
-  const { message, code, errors, severity } = error as {
-    readonly message?: string;
+  const { code, detail, severity } = error as {
     readonly code?: string;
+    readonly detail?: string;
     readonly severity?: string;
-    readonly errors?: readonly Error[];
   };
-  // Of a name with several addresses each has its own error.
-  const text = message || errors?.map((each) => each.message).join(', ') || code || String(error);
+  // Other details can quote rows.
+  const objects = code === DEPENDENT_OBJECTS && detail !== undefined ? `: ${detail.replaceAll('\n', '; ')}` : '';
+  const text = messageOf(error) + objects;
   const told = severity === undefined || code === undefined ? text : `${severity}: ${text} (SQLSTATE ${code})`;
   return withoutSecrets(told, secrets);
 }

@@ -16,7 +16,7 @@ const { string: read } = BufferReader.prototype;
  * the end of the message, for ever, while nothing else runs on this node.
  */
 BufferReader.prototype.string = function string(this: BufferReader, length: number): string {
-  if (this['offset'] + length > this['buffer'].length) throw new Error('the server sends messages without an end');
+  if (this['offset'] + length > this['buffer'].length) throw new Error('the server sent a truncated message');
   return read.call(this, length);
 };
 

@@ -97,7 +97,7 @@ export async function openRedis(settings: ConnectionSettings, signal: AbortSigna
   try {
     for (const each of [password, ...(nextPassword === undefined ? [] : [nextPassword])])
       if (await isLetIn(session, username, each)) return session;
-    throw new DatabaseFailure('not-let-in', `the server does not let "${username}" in: wrong name or password`);
+    throw new DatabaseFailure('not-let-in', `authentication failed for user "${username}": wrong username or password`);
   } catch (error) {
     session.close();
     throw signal.aborted ? signal.reason : error;

@@ -72,7 +72,7 @@ describe('the database engine on Redis', () => {
 
   it('makes no users with keys, which the server does not know', async () => {
     await engine.update('roles/key', { db_name: 'cache', credential_type: 'rsa_private_key' });
-    await expect(engine.read('creds/key')).rejects.toThrow('redis-database-plugin knows passwords alone');
+    await expect(engine.read('creds/key')).rejects.toThrow('redis-database-plugin supports only passwords');
   });
 
   it('removes users for good: a server that starts again does not know them', async () => {
@@ -96,7 +96,7 @@ describe('the database engine on Redis', () => {
     await engine.update('static-roles/clerk', { db_name: 'own', username: 'clerk', rotation_period: '1h' });
     expect(ask((await engine.read('static-creds/clerk'))?.data, 'PING')).toBe('PONG');
     const same = { db_name: 'cache', username: 'keeper', rotation_period: '1h' };
-    await expect(engine.update('static-roles/same', same)).rejects.toThrow('is the user of the connection "own"');
+    await expect(engine.update('static-roles/same', same)).rejects.toThrow('is the root user of the connection "own"');
   });
 
   it('loses no password and leaves no user behind where the server cannot save its users', async () => {
@@ -131,7 +131,7 @@ describe('the database engine on Redis', () => {
     await engine.update('config/careless', { ...secure, insecure_tls: true });
     const bundled = { ...connection(), port: server.securePort, pem_bundle: readFileSync(authority.caFile, 'utf8') };
     await engine.update('config/bundled', bundled);
-    await expect(engine.update('config/secure', { insecure_tls: true })).rejects.toThrow('password: expected again');
+    await expect(engine.update('config/secure', { insecure_tls: true })).rejects.toThrow('password must be sent again');
   });
 
   it('sends the host name in TLS (SNI)', async () => {
@@ -156,7 +156,7 @@ describe('the database engine on Redis', () => {
       [{ host: 'a/b' }, 'host: expected a name or an address'],
       [{ port: 0 }, 'port: expected 1 to 65535'],
       [{ username: '' }, 'username cannot be empty'],
-      [{ password: 'wrong' }, 'does not let "steward" in'],
+      [{ password: 'wrong' }, 'authentication failed for user "steward"'],
       [{ port: 1 }, 'ECONNREFUSED'],
     ] as const)
       await expect(engine.update('config/new', { ...connection(), ...fields })).rejects.toMatchObject({
@@ -164,7 +164,7 @@ describe('the database engine on Redis', () => {
         message: expect.stringContaining(message) as string,
       });
     const elsewhere = { host: '127.0.0.2', verify_connection: false };
-    await expect(engine.update('config/cache', elsewhere)).rejects.toThrow('password: expected again');
+    await expect(engine.update('config/cache', elsewhere)).rejects.toThrow('password must be sent again');
     expect((await engine.read('config/cache'))?.data?.connection_details).toEqual({
       host: '127.0.0.1',
       port: server.port,

@@ -91,7 +91,7 @@ async function hasUser(session: RedisSession, name: string): Promise<boolean> {
 
 async function setPassword(session: RedisSession, name: string, password: string): Promise<void> {
   // Otherwise it would make one.
-  if (!(await hasUser(session, name))) throw new DatabaseFailure('refused', `there is no user "${name}"`);
+  if (!(await hasUser(session, name))) throw new DatabaseFailure('refused', `user "${name}" does not exist`);
   // With a full disk the user would have a password that was never stored.
   await save(session);
   await session.ask(['ACL', 'SETUSER', name, 'resetpass', hashed(password)], [password]);

@@ -23,10 +23,10 @@ describe('answers of Redis', () => {
   it('are given up where they are none, or do not end', () => {
     const endless = new ReplyReader();
     for (const [reader, text, message] of [
-      [new ReplyReader(), 'HTTP/1.1 400\r\n', 'does not speak the protocol'],
-      [new ReplyReader(), '$x\r\n', 'does not speak the protocol'],
-      [new ReplyReader(), `+${'a'.repeat(9000)}`, 'a line that does not end'],
-      [endless, `$9999999\r\n${'a'.repeat(2_000_000)}`, 'more than 1048576 bytes'],
+      [new ReplyReader(), 'HTTP/1.1 400\r\n', 'is not in the Redis protocol'],
+      [new ReplyReader(), '$x\r\n', 'is not in the Redis protocol'],
+      [new ReplyReader(), `+${'a'.repeat(9000)}`, 'an unterminated line'],
+      [endless, `$9999999\r\n${'a'.repeat(2_000_000)}`, 'larger than 1048576 bytes'],
     ] as const)
       expect(() => reader.read(bytes(text))).toThrow(message);
   });

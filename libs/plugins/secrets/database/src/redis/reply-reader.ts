@@ -28,7 +28,7 @@ export class ReplyReader {
   read(data: Uint8Array): Reply | undefined {
     this.#bytes += data.length;
     if (this.#bytes > ANSWER_BYTES_MAX)
-      throw new Error(`the server answers with more than ${String(ANSWER_BYTES_MAX)} bytes`);
+      throw new Error(`the server's response is larger than ${String(ANSWER_BYTES_MAX)} bytes`);
     const bytes = Buffer.from(data.buffer, data.byteOffset, data.length);
     for (let at = 0; at < bytes.length && !this.#isWhole;)
       at = this.#skipped > 0 ? this.#skip(bytes, at) : this.#readLine(bytes, at);
@@ -54,7 +54,7 @@ export class ReplyReader {
     const end = bytes.indexOf('\n', at);
     const next = end === -1 ? bytes.length : end + 1;
     this.#line += bytes.toString('utf8', at, next);
-    if (this.#line.length > LINE_BYTES_MAX) throw new Error('the server answers with a line that does not end');
+    if (this.#line.length > LINE_BYTES_MAX) throw new Error("the server's response has an unterminated line");
     if (this.#line.endsWith(LINE_END)) {
       this.#take(this.#line.slice(0, -LINE_END.length));
       this.#line = '';
@@ -74,7 +74,7 @@ export class ReplyReader {
     if (sign === '-') return { kind: 'error', text };
     const count = /^-?\d{1,15}$/.test(text) ? Number(text) : undefined;
     if (count === undefined || !':$*'.includes(sign))
-      throw new Error('the server does not speak the protocol of Redis');
+      throw new Error("the server's response is not in the Redis protocol");
     if (sign === ':') return { kind: 'number', text };
     if (count < 0) return { kind: 'nothing', text: '' };
     if (sign === '*') {

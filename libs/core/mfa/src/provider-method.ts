@@ -1,0 +1,45 @@
+import { field } from '@coffer/sdk';
+import type { FieldValues, Fields, NamespaceRef } from '@coffer/sdk';
+import type { Provider } from './providers/provider.ts';
+import { providerOf } from './providers/providers.ts';
+import { isUsableFormat } from './providers/username.ts';
+import type { ProviderMethod } from './records.ts';
+import { totpFields } from './totp-method.ts';
+
+const commonFields = {
+  method_name: totpFields.method_name,
+  username_format: field.string(
+    "Template for the user's name at the provider, such as {{identity.entity.metadata.email}}. Default: the entity's name.",
+  ),
+};
+
+/** What is sent to write a method of any provider. */
+export type ProviderFields = typeof commonFields;
+
+export const fieldsOf = ({ fields }: Provider): ProviderFields => ({ ...fields, ...commonFields });
+
+/**
+ * A method as it was sent. Only `username_format` stays where it is left out.
+ *
+ * @throws RequestError `bad-request` that names the field
+ */
+export function providerMethodOf(
+  provider: Provider,
+  sent: FieldValues<ProviderFields>,
+  { id, name, usernameFormat: before = '' }: { readonly id: string; readonly name: string; usernameFormat?: string },
+  warn: (text: string) => void,
+): ProviderMethod {
+  const settings = provider.settingsOf(sent as FieldValues<Fields>);
+  const usernameFormat = sent.username_format ?? before;
+  if (!isUsableFormat(usernameFormat))
+    warn(
+      'username_format has an unknown or unclosed placeholder, so this method rejects every login: use one such as {{identity.entity.name}}',
+    );
+  return { type: provider.type, id, name, usernameFormat, settings };
+}
+
+export function describeProviderMethod(method: ProviderMethod, namespace: NamespaceRef): Record<string, unknown> {
+  const { id, name, type, settings, usernameFormat } = method;
+  const own = providerOf(method).describe(settings, usernameFormat);
+  return { ...own, id, name, namespace_id: namespace.id, namespace_path: namespace.path, type };
+}

@@ -1,0 +1,55 @@
+import type { HttpClient } from '@coffer/http-client';
+import { isUrl } from '@coffer/kernel';
+import type { Clock } from '@coffer/kernel';
+import { RequestError, badRequest } from '@coffer/sdk';
+import type { FieldValues, Fields } from '@coffer/sdk';
+
+/** One attempt to verify a user. */
+export interface Challenge {
+  /** As the provider knows the user. */
+  readonly username: string;
+  /** '' for a push notification. */
+  readonly passcode: string;
+  /** The client's IP address; '' if it has none. */
+  readonly remoteAddress: string;
+  readonly http: HttpClient;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
+
+/** An external service that verifies users. `S` is what a method stores for it, credentials included. */
+export interface Provider<F extends Fields = Fields, S extends object = object> {
+  /** As in `identity/mfa/method/<type>`. */
+  readonly type: string;
+  /** For help and errors. */
+  readonly title: string;
+  readonly fields: F;
+  /** @throws RequestError `bad-request` that names the field */
+  settingsOf(sent: FieldValues<F>): S;
+  /** What a read returns: no credentials. */
+  describe(settings: S, usernameFormat: string): Readonly<Record<string, unknown>>;
+  /** Whether clients should prompt for a passcode. */
+  usesPasscode(settings: S): boolean;
+  /**
+   * Resolves only if the provider has approved the user.
+   *
+   * @throws RequestError `permission-denied` where it has not, `outside-failed` where it could not be asked
+   */
+  verify(settings: S, challenge: Challenge): Promise<void>;
+}
+
+/** Infers the types of the fields and settings. */
+export const defineProvider = <const F extends Fields, S extends object>(provider: Provider<F, S>): Provider<F, S> =>
+  provider;
+
+/** The provider did not approve the user. */
+export const denied = (reason: string): RequestError => new RequestError('permission-denied', reason);
+
+/** Pause between two polls of a push notification, in milliseconds. */
+export const POLL_MS = 1000;
+
+/** @throws RequestError `bad-request` for anything but a host name with an optional port */
+export function requireHost(name: string, host: string, example: string): void {
+  if (/[/\\?#@\s]/.test(host) || !isUrl(`https://${host}`))
+    throw badRequest(`${name}: expected a host name without a scheme or path, such as ${example}`);
+}

@@ -1,0 +1,103 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { MustWait } from '@coffer/core-api';
+import { silentLog } from '@coffer/kernel';
+import type { EntityView } from '@coffer/sdk';
+import { ManualClock } from '@coffer/testing';
+import { world } from '../mfa-world.fixture.ts';
+import { readConfig } from '../records.ts';
+import { pingid } from './pingid.ts';
+import { Verifier } from './verifier.ts';
+
+const DUO = { integration_key: 'i', secret_key: 's', api_hostname: '127.0.0.1:1' };
+const pingFile = (idpUrl: string): string => btoa(`use_base64_key=a2V5\ntoken=t\norg_alias=o\nidp_url=${idpUrl}`);
+
+async function withDuo(more: Readonly<Record<string, unknown>> = {}) {
+  const made = world();
+  const id = String((await made.ask('update', 'mfa/method/duo', { ...DUO, ...more }))?.data?.method_id);
+  await made.rule('people', [id]);
+  return { ...made, id };
+}
+
+describe('methods of MFA providers', () => {
+  it.each([
+    ['duo', {}, 'secret_key is empty'],
+    ['duo', { ...DUO, api_hostname: 'https://api.example' }, 'api_hostname: expected a host name'],
+    ['okta', { org_name: 'acme' }, 'api_token must be set'],
+    ['okta', { org_name: 'evil.example/', api_token: 't' }, 'org_name and base_url: expected a host name'],
+    ['pingid', { settings_file_base64: '!' }, 'settings_file_base64: expected base64'],
+    ['pingid', { settings_file_base64: btoa('a-key') }, 'line 1 is not in key=value format'],
+    ['pingid', { settings_file_base64: btoa('token=t') }, 'the file has no idp_url'],
+    ['pingid', { settings_file_base64: btoa('idp_url=http://a\nuse_base64_key=!') }, 'use_base64_key is not base64'],
+    ['pingid', { settings_file_base64: pingFile('ftp://a') }, 'idp_url is not an HTTP or HTTPS URL'],
+  ])('rejects %s %j', async (type, sent, message) => {
+    await expect(world().ask('update', `mfa/method/${type}`, sent)).rejects.toThrow(message);
+  });
+
+  it('are out of reach of the paths of other types', async () => {
+    const { ask, id, makeMethod, enrol } = await withDuo({ method_name: 'phone' });
+    for (const operation of ['read', 'update', 'delete'] as const)
+      await expect(ask(operation, `mfa/method/totp/${id}`, { issuer: 'a' })).rejects.toThrow('of type duo, not totp');
+    await expect(makeMethod({ method_name: 'phone' })).rejects.toThrow('of type duo, not totp');
+    await expect(enrol(id, 'ann')).rejects.toThrow('has no TOTP secrets');
+    await expect(ask('delete', `mfa/method/duo/${id}`)).rejects.toThrow('still used by an enforcement');
+  });
+
+  it('are not stored where release 0.3.0 would take them for TOTP', async () => {
+    const { store, id } = await withDuo();
+    const config = await store.transactor().run((tx) => readConfig(tx, { id: 'root' }));
+    expect(config).toMatchObject({ methods: [], rules: [{ methodIds: [id] }] });
+  });
+
+  it.each(['{{alias.name}}', '{{identity.entity.name', 'x{{identity.entity.metadata.none}}'])(
+    'ask no provider about a part of the name %s',
+    async (format) => {
+      const { logIn, id } = await withDuo({ username_format: format });
+      await expect(logIn('ann', id)).rejects.toThrow('username_format: no value could be found');
+    },
+  );
+});
+
+describe('a verification that gets no response', () => {
+  const server = createServer();
+  beforeAll(() => once(server.listen(0, '127.0.0.1'), 'listening'));
+  afterAll(() => void server.close());
+
+  /** Resolves once the provider has the request. */
+  async function begin() {
+    const [clock, deadline] = [new ManualClock(), new AbortController()];
+    const verifier = new Verifier(clock, silentLog);
+    const url = `http://127.0.0.1:${String((server.address() as AddressInfo).port)}`;
+    const settings = pingid.settingsOf({ settings_file_base64: pingFile(url) });
+    const method = { type: 'pingid', id: 'an-id', name: '', usernameFormat: '', settings };
+    const request = { connection: { remoteAddress: '10.0.0.7', remotePort: 1 }, signal: deadline.signal };
+    const check = () => verifier.check(request, method, { entity: { name: 'ann' } as EntityView, isNew: false }, '');
+    const thrown: unknown = await Promise.resolve()
+      .then(check)
+      .catch((error: unknown) => error);
+    if (!(thrown instanceof MustWait)) throw new Error('it did not wait');
+    const ended = thrown.wait().catch((error: unknown) => error);
+    await once(server, 'request');
+    return { clock, deadline, verifier, check, ended };
+  }
+
+  it("ends at the request's deadline", async () => {
+    const { deadline, ended } = await begin();
+    deadline.abort();
+    expect(await ended).toMatchObject({ code: 'gateway-timeout' });
+  });
+
+  it('ends when the node is sealed', async () => {
+    const { verifier, ended } = await begin();
+    verifier.close();
+    expect(await ended).toMatchObject({ code: 'sealed' });
+  });
+
+  it('denies the login after five minutes', async () => {
+    const { clock, check, ended } = await begin();
+    await clock.advance(5 * 60_000);
+    await ended;
+    expect(check()).toBe('PingID gave no result within five minutes');
+  });
+});

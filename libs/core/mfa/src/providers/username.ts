@@ -1,0 +1,20 @@
+import { IdentityTexts, PLACEHOLDER, isIdentityExpression } from '@coffer/sdk';
+import type { EntityView } from '@coffer/sdk';
+
+/** Whether each placeholder of a `username_format` is closed, and can have a value. */
+export const isUsableFormat = (format: string): boolean =>
+  !/\{\{|\}\}/.test(
+    format.replaceAll(PLACEHOLDER, (whole, expression: string) =>
+      isIdentityExpression(expression.trim()) ? '' : whole,
+    ),
+  );
+
+/**
+ * The name by which a provider knows an entity: by default, the entity's name.
+ *
+ * @returns undefined where a placeholder has no value: a part of a name may be somebody else's
+ */
+export function usernameOf(format: string, entity: EntityView): string | undefined {
+  if (format === '') return entity.name;
+  return isUsableFormat(format) ? new IdentityTexts(entity).fill(format, true) : undefined;
+}

@@ -1,0 +1,112 @@
+import { isDeepStrictEqual } from 'node:util';
+import { MustWait, namespaceIdOf } from '@coffer/core-api';
+import type { FactorRequest } from '@coffer/core-api';
+import { httpClient } from '@coffer/http-client';
+import { within } from '@coffer/kernel';
+import type { Clock, Log } from '@coffer/kernel';
+import { FairTurns, RequestError } from '@coffer/sdk';
+import type { EntityView } from '@coffer/sdk';
+import type { ProviderMethod } from '../records.ts';
+import { providerOf } from './providers.ts';
+import { usernameOf } from './username.ts';
+
+/** The user of a login. */
+export interface User {
+  readonly entity: EntityView;
+  /** This transaction creates the entity, so each run gives it another ID and name. */
+  readonly isNew: boolean;
+}
+
+interface Verdict {
+  /** What it holds for. */
+  readonly subject: { readonly method: ProviderMethod; readonly username: string; readonly isNew: boolean };
+  /** Why the user was not approved; undefined: approved. */
+  readonly reason: string | undefined;
+}
+
+/** Verifications under way for the methods of one namespace, and for how long further ones queue. */
+const UNDER_WAY_MAX = 256;
+const QUEUE_SECONDS = 10;
+/** Of one verification, unless the request's deadline comes first. */
+const LIMIT_MS = 5 * 60_000;
+
+/** Has Duo, Okta or PingID verify users: once for each request and method, and outside of any transaction. */
+export class Verifier {
+  readonly #clock: Clock;
+  readonly #log: Log;
+  readonly #verdicts = new WeakMap<FactorRequest, Map<string, Verdict>>();
+  /** By namespace: a provider that does not respond takes no other tenant's places. */
+  readonly #turns = new Map<string, FairTurns>();
+  readonly #closing = new AbortController();
+
+  constructor(clock: Clock, log: Log) {
+    this.#clock = clock;
+    this.#log = log;
+  }
+
+  /**
+   * @param passcode '' for a push notification
+   * @returns why the user is not approved; undefined where the provider has approved
+   * @throws MustWait until the provider was asked
+   */
+  check(request: FactorRequest, method: ProviderMethod, { entity, isNew }: User, passcode: string): string | undefined {
+    const username = usernameOf(method.usernameFormat, entity);
+    if (username === undefined) return 'username_format: no value could be found for one of the template directives';
+    const verdicts = this.#verdicts.get(request) ?? new Map<string, Verdict>();
+    this.#verdicts.set(request, verdicts);
+    const verdict = verdicts.get(method.id);
+    if (!verdict)
+      throw new MustWait(async () => {
+        const reason = await this.#ask(request, method, username, passcode);
+        verdicts.set(method.id, { subject: { method, username, isNew }, reason });
+      });
+    const { subject } = verdict;
+    const isSameUser = subject.username === username || (subject.isNew && isNew);
+    if (isSameUser && isDeepStrictEqual(subject.method, method)) return verdict.reason;
+    return 'the MFA method or the entity changed during validation: try again';
+  }
+
+  /** Ends the verifications under way. */
+  close(): void {
+    this.#closing.abort();
+  }
+
+  /** @throws RequestError 503 where too many are under way or the node was sealed, 504 at the request's deadline */
+  async #ask(request: FactorRequest, method: ProviderMethod, username: string, passcode: string) {
+    const [clock, provider] = [this.#clock, providerOf(method)];
+    const { remoteAddress } = request.connection;
+    const late = new RequestError('outside-failed', `${provider.title} gave no result within five minutes`);
+    // Providers hold a connection while the user decides, so each verification has its own.
+    const http = httpClient({ timeoutMs: LIMIT_MS });
+    try {
+      await this.#turnsOf(method).take(request, QUEUE_SECONDS, () =>
+        within(clock, LIMIT_MS, late, (limit) => {
+          const signal = AbortSignal.any([request.signal, this.#closing.signal, limit]);
+          return provider
+            .verify(method.settings, { username, passcode, remoteAddress, http, clock, signal })
+            .catch((error: unknown) => {
+              throw limit.aborted ? late : error;
+            });
+        }),
+      );
+      return undefined;
+    } catch (error) {
+      if (this.#closing.signal.aborted) throw new RequestError('sealed');
+      if (request.signal.aborted) throw new RequestError('gateway-timeout', undefined, { cause: error });
+      if (!(error instanceof RequestError) || error.code === 'standby') throw error;
+      if (error.code !== 'permission-denied')
+        this.#log.warn('failed to verify a login with an MFA provider', { method: method.id, error: error.message });
+      return error.message;
+    } finally {
+      http.close();
+    }
+  }
+
+  #turnsOf({ id }: ProviderMethod): FairTurns {
+    const turns =
+      this.#turns.get(namespaceIdOf(id)) ??
+      new FairTurns(this.#clock, UNDER_WAY_MAX, 'too many logins are waiting for an MFA provider; try again');
+    this.#turns.set(namespaceIdOf(id), turns);
+    return turns;
+  }
+}

@@ -1,0 +1,71 @@
+import { importedUser, importedUserFields } from '@coffer/schedule';
+import { badRequest, definePath, field } from '@coffer/sdk';
+import { connectionFields, writeConnection } from './config.path.ts';
+import { connectionNamed, connections } from './connection.ts';
+import { credentialConfigOf, credentialFields } from './credential.ts';
+import type { Database } from './database.ts';
+import { refuseLongTexts } from './long-texts.ts';
+import { refuseConnectionUser } from './own-user.ts';
+import { roles } from './role.ts';
+import { statementsField } from './statements-field.ts';
+import { staticRoles } from './static-role.ts';
+import { staticRotation } from './static-rotation.ts';
+
+const connectionPath = definePath('import/config/:name', {
+  fields: connectionFields,
+  help: {
+    synopsis: 'Imports a connection from another server, without connecting to the database.',
+    description: 'Used by `coffer operator import`. An existing connection is never overwritten.',
+  },
+  sudo: true,
+  moreFields: true,
+  update: {
+    summary: 'Import a connection',
+    handler: async (database: Database, sent, context) => {
+      if (await connections.has(context.view, sent.name))
+        throw badRequest(`the connection "${sent.name}" already exists`);
+      return writeConnection(database, sent, context, { isOffline: true });
+    },
+  },
+});
+
+const staticRolePath = definePath('import/static-roles/:name', {
+  fields: {
+    name: field.name('Name of the static role.', { word: true }),
+    db_name: field.string('Name of the connection.', { default: '' }),
+    ...importedUserFields,
+    rotation_statements: statementsField('Statements that rotate the password.'),
+    skip_import_rotation: field.bool('Whether the role was created without a rotation.', { default: false }),
+    ...credentialFields,
+  },
+  help: {
+    synopsis: 'Imports a static role from another server, keeping its password and its rotation schedule.',
+    description: 'Used by `coffer operator import`. An existing role is never overwritten.',
+  },
+  sudo: true,
+  update: {
+    summary: 'Import a static role',
+    handler: async ({ mount }: Database, sent, { view, nowMs }): Promise<undefined> => {
+      const { name, db_name: dbName } = sent;
+      refuseLongTexts(sent);
+      if ((await roles.has(view, name)) || (await staticRoles.has(view, name)))
+        throw badRequest(`the role "${name}" already exists`);
+      const user = importedUser(sent, nowMs);
+      const credential = credentialConfigOf(sent, undefined);
+      if ((credential.type ?? 'password') !== 'password')
+        throw badRequest('credential_type: static roles support only passwords');
+      await connectionNamed(view, dbName);
+      await refuseConnectionUser(view, dbName, user.username);
+      staticRoles.put(view, name, {
+        ...user,
+        dbName,
+        credential,
+        rotationStatements: sent.rotation_statements ?? [],
+        skippedImportRotation: sent.skip_import_rotation,
+      });
+      await staticRotation.at(mount, view, name, user.nextChangeMs);
+    },
+  },
+});
+
+export const importPaths = [connectionPath, staticRolePath];

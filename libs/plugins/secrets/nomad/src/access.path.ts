@@ -1,0 +1,82 @@
+import { isUrl } from '@coffer/kernel';
+import { badRequest, defineIntent, definePath, field } from '@coffer/sdk';
+import type { Response } from '@coffer/sdk';
+import { access } from './access.ts';
+import type { Access } from './access.ts';
+import { NomadApi } from './nomad-api.ts';
+import type { Nomad } from './nomad.ts';
+
+/** Nomad returns its first token once: a handler that runs again gets the same one. It cannot be undone. */
+export const bootstrapping = defineIntent('bootstrap', { undo: () => undefined });
+
+const EMPTY: Access = { address: '', token: '', tokenNameMax: 0, caCert: '', clientCert: '', clientKey: '' };
+
+export const accessPath = definePath('config/access', {
+  fields: {
+    address: field.string('URL of Nomad, such as https://nomad.example.com:4646.'),
+    token: field.string('Nomad management token. If there is none, Coffer bootstraps the ACL system.', {
+      secret: true,
+    }),
+    max_token_name_length: field.int("Maximum length of token names in bytes. Default: Nomad's limit, 256.", {
+      secret: false,
+    }),
+    ca_cert: field.string('CA certificate in PEM format to verify Nomad.'),
+    client_cert: field.string('Client certificate in PEM format for mutual TLS.'),
+    client_key: field.string('Private key of the client certificate in PEM format.', { secret: true }),
+  },
+  help: { synopsis: 'Configures the connection to Nomad.' },
+  exists: async (_: Nomad, _fields, { view }) => (await access.get(view)) !== undefined,
+  read: {
+    summary: 'The configuration, without the token and the private key',
+    handler: async (_: Nomad, _fields, { view }): Promise<Response | undefined> => {
+      const found = await access.get(view);
+      if (!found) return undefined;
+      const { address, tokenNameMax, caCert, clientCert } = found;
+      return { data: { address, max_token_name_length: tokenNameMax, ca_cert: caCert, client_cert: clientCert } };
+    },
+  },
+  update: {
+    summary: 'Create or update the configuration',
+    handler: async (_: Nomad, sent, { view, outside, warn }): Promise<undefined> => {
+      const before = (await access.get(view)) ?? EMPTY;
+      const config: Access = {
+        address: sent.address ?? before.address,
+        token: sent.token ?? before.token,
+        tokenNameMax: sent.max_token_name_length ?? before.tokenNameMax,
+        caCert: sent.ca_cert ?? before.caCert,
+        clientCert: sent.client_cert ?? before.clientCert,
+        clientKey: sent.client_key ?? before.clientKey,
+      };
+      if (!/^https?:\/\/[^?#@\s]+$/.test(config.address) || !isUrl(config.address))
+        throw badRequest('address: expected the URL of Nomad, such as https://nomad.example.com:4646');
+      const isOtherServer = config.address !== before.address || config.caCert !== before.caCert;
+      if (isOtherServer && sent.token === undefined && before.token !== '')
+        throw badRequest(
+          'token: send it again with another address or ca_cert, or the stored one could go to another server',
+        );
+      if (config.tokenNameMax < 0) throw badRequest('max_token_name_length must not be negative');
+      if ((config.clientCert === '') !== (config.clientKey === ''))
+        warn('client_cert and client_key have no effect without each other');
+      for (const name of ['ca_cert', 'client_cert', 'client_key'] as const)
+        if (sent[name] && !sent[name].includes('-----BEGIN '))
+          warn(`${name} is not in PEM format, so TLS connections to Nomad will fail`);
+      const token = config.token || (await outside(bootstrapping, (_begin, signal) => bootstrap(config, signal)));
+      access.put(view, { ...config, token });
+    },
+  },
+  delete: {
+    summary: 'Delete the configuration; no token can be revoked until it is written again',
+    handler: (_: Nomad, _fields, { view }): undefined => {
+      access.delete(view);
+    },
+  },
+});
+
+async function bootstrap(config: Access, signal: AbortSignal): Promise<string> {
+  const api = new NomadApi(config);
+  try {
+    return (await api.bootstrap(signal)).secretId;
+  } finally {
+    api.close();
+  }
+}

@@ -1,0 +1,28 @@
+import { badRequest, definePath, field } from '@coffer/sdk';
+import type { Response } from '@coffer/sdk';
+import { leaseTermsOf } from './lease.path.ts';
+import type { Nomad } from './nomad.ts';
+import { roles } from './role.path.ts';
+import { createToken, tokenSecret } from './token.ts';
+
+export const credsPath = definePath('creds/:name', {
+  fields: { name: field.name('Name of the role.', { word: true }) },
+  help: { synopsis: 'Generates a Nomad token that is revoked when its lease expires.' },
+  secretAnswer: true,
+  read: {
+    summary: 'A new token',
+    runs: 'active',
+    handler: async (nomad: Nomad, { name }, context): Promise<Response> => {
+      const role = await roles.get(context.view, name);
+      if (!role) throw badRequest(`role "${name}" not found`);
+      const terms = await leaseTermsOf(context.view);
+      // Fails before Nomad is asked if the caller could get no lease.
+      context.leaseTerms(terms);
+      const { accessorId, secretId } = await createToken(nomad, name, role, context);
+      return {
+        data: { secret_id: secretId, accessor_id: accessorId },
+        secret: tokenSecret.grant({ accessorId }, terms),
+      };
+    },
+  },
+});

@@ -1,0 +1,2 @@
+export * from './nomad.engine.ts';
+export * from './nomad.module.ts';

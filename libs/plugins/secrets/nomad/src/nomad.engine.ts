@@ -1,0 +1,29 @@
+import type { EngineType, MountContext } from '@coffer/sdk';
+import { SecretsEngine } from '@coffer/sdk-nest';
+import { accessPath, bootstrapping } from './access.path.ts';
+import { credsPath } from './creds.path.ts';
+import { leasePath } from './lease.path.ts';
+import { Nomad } from './nomad.ts';
+import { rolePath, rolesPath } from './role.path.ts';
+import { creatingToken, tokenSecret } from './token.ts';
+
+/** Generates Nomad ACL tokens. */
+@SecretsEngine()
+export class NomadEngine implements EngineType<Nomad> {
+  readonly help = {
+    synopsis: 'Generates dynamic Nomad ACL tokens.',
+    description:
+      'config/access defines the connection, role/<name> defines permissions, and creds/<name> creates a token.',
+  };
+  readonly paths = [accessPath, leasePath, rolesPath, rolePath, credsPath];
+  readonly secretTypes = [tokenSecret];
+  readonly intentTypes = [creatingToken, bootstrapping];
+
+  create(mount: MountContext): Nomad {
+    return new Nomad(mount);
+  }
+
+  stop(nomad: Nomad): void {
+    nomad.close();
+  }
+}

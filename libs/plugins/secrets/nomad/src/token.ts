@@ -1,0 +1,63 @@
+import { defineIntent, defineSecretType } from '@coffer/sdk';
+import type { RequestContext } from '@coffer/sdk';
+import { leaseTermsOf } from './lease.path.ts';
+import type { CreatedToken } from './nomad-api.ts';
+import type { Nomad } from './nomad.ts';
+import type { Role } from './role.path.ts';
+
+/** As a lease keeps it. */
+export interface Token {
+  readonly accessorId: string;
+}
+
+/** Nomad's limit, in bytes. */
+const NAME_MAX = 256;
+
+/** Nomad may still act on a request for this long after it timed out. In milliseconds. */
+const LATEST_MS = 10_000;
+
+/** Nomad chooses the IDs, so a token whose response was lost can only be found by its name. */
+export const creatingToken = defineIntent('token', {
+  latestMs: LATEST_MS,
+  async undo(nomad: Nomad, begun: Token | { readonly name: string }, signal: AbortSignal) {
+    const api = await nomad.api();
+    const ids = 'name' in begun ? await api.accessorsNamed(begun.name, signal) : [begun.accessorId];
+    for (const id of ids) await api.deleteToken(id, signal);
+  },
+});
+
+export const tokenSecret = defineSecretType('token', {
+  async renew(_: Nomad, _token: Token, { view, incrementSeconds }) {
+    const { ttlSeconds, maxTtlSeconds } = await leaseTermsOf(view);
+    return { ttlSeconds: incrementSeconds || ttlSeconds, maxTtlSeconds };
+  },
+  async revoke(nomad: Nomad, { accessorId }: Token, { request }) {
+    await (await nomad.api()).deleteToken(accessorId, request.signal);
+  },
+});
+
+/** Cuts no character in half. */
+const cut = (text: string, bytes: number): string =>
+  text.slice(0, new TextEncoder().encodeInto(text, new Uint8Array(bytes)).read);
+
+/** @throws RequestError */
+export function createToken(
+  nomad: Nomad,
+  roleName: string,
+  role: Role,
+  { outside, caller, nowMs }: RequestContext,
+): Promise<CreatedToken> {
+  return outside(creatingToken, async (begin, signal) => {
+    const api = await nomad.api();
+    // Nanoseconds, as in Vault. Random digits stand for those that the clock lacks, and make the name unique.
+    const digits = String(nomad.mount.random.below(1_000_000)).padStart(6, '0');
+    const whole = `vault-${roleName}-${caller?.displayName ?? ''}-${String(Math.floor(nowMs))}${digits}`;
+    const name = cut(whole, Math.min(api.tokenNameMax || NAME_MAX, NAME_MAX));
+    // Other tokens may have the same shortened name.
+    if (name === whole) await begin({ name });
+    const body = { Name: name, Type: role.tokenType, Policies: role.policies, Global: role.isGlobal };
+    const token = await api.createToken(body, signal);
+    if (name !== whole) await begin({ accessorId: token.accessorId });
+    return token;
+  });
+}
