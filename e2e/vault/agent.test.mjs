@@ -30,7 +30,7 @@ for (const { title, program, startServer } of PAIRS)
 
     before(async () => {
       server = await startServer();
-      agents = await Agents.beside(server, environment({ TZ: 'UTC' }));
+      agents = await Agents.beside(server, environment({ TZ: 'UTC', FOO: 'bar' }));
     });
     after(async () => {
       await agents?.stop();
@@ -116,9 +116,9 @@ for (const { title, program, startServer } of PAIRS)
     });
 
     it("the agent renders what Coffer's template functions are tested against", async () => {
-      const vectors = JSON.parse(
-        readFileSync(join(root, 'libs/clients/agent/testdata/vault-functions.json'), 'utf8'),
-      ).filter(({ text }) => text);
+      const vectors = ['functions.json', 'vault-functions.json']
+        .flatMap((name) => JSON.parse(readFileSync(join(root, 'libs/clients/agent/testdata', name), 'utf8')))
+        .filter(({ text }) => text);
       const templates = vectors.map(
         ({ template }, at) =>
           `template { source = "${agents.write(`${at}.tpl`, template)}" destination = "${agents.at(`${at}.out`)}" }`,

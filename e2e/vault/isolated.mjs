@@ -4,14 +4,30 @@
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { motoRequirements, pythonPrograms } from '../../libs/testing/dist/databases/index.js';
-import { terraform } from './programs.mjs';
+import {
+  kubernetesPrograms,
+  mongodbPrograms,
+  motoRequirements,
+  nomadPrograms,
+  pythonPrograms,
+} from '../../libs/testing/dist/databases/index.js';
+import { buildPlugins } from '../plugins/programs.mjs';
+import { hvacPython, terraform } from './programs.mjs';
 
 const NAMESPACE = ['unshare', '--net', 'sh', '-ec', 'PATH=$PATH:/usr/sbin:/sbin ip link set lo up; exec "$@"', 'sh'];
 
-// The Terraform test needs moto, and pip needs the network.
-if (process.argv.some((argument) => argument.endsWith('terraform.test.mjs')) && existsSync(terraform))
+// Installing moto and Kubernetes needs the network.
+if (process.argv.some((argument) => /(terraform|import-engines)\.test\.mjs$/.test(argument)) && existsSync(terraform))
   pythonPrograms('e2e-moto', motoRequirements);
+if (process.argv.some((argument) => argument.endsWith('import-engines.test.mjs'))) kubernetesPrograms();
+if (process.argv.some((argument) => argument.endsWith('database-drivers.test.mjs'))) mongodbPrograms();
+if (process.argv.some((argument) => argument.endsWith('nomad.test.mjs'))) nomadPrograms();
+if (process.argv.some((argument) => argument.endsWith('cut-over.test.mjs')) && existsSync(terraform)) hvacPython();
+
+// So does Go.
+if (process.argv.some((argument) => argument.endsWith('plugins.test.mjs'))) buildPlugins();
+if (process.argv.some((argument) => argument.endsWith('plugins/bench.mjs'))) buildPlugins(['secrets'], []);
+if (process.argv.some((argument) => argument.endsWith('google.mjs'))) buildPlugins(['gcp']);
 
 const run = ([program, ...args], stdio) => spawnSync(program, args, { stdio }).status;
 const prefix = run([...NAMESPACE, 'true'], 'ignore') === 0 ? NAMESPACE : [];

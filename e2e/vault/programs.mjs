@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
+import { pythonPrograms } from '../../libs/testing/dist/databases/index.js';
 import { cleanEnvironment, startDevServer } from '../cluster.mjs';
 import { root } from '../program.mjs';
 
@@ -11,6 +12,10 @@ export const vault = join(prefix, 'bin/vault');
 export const terraform = join(prefix, 'bin/terraform');
 /** The directory for Terraform's `filesystem_mirror`. */
 export const providerMirror = join(prefix, 'plugins');
+
+/** Python with hvac. The first call needs the network, so isolated.mjs makes it. */
+export const hvacPython = () =>
+  join(pythonPrograms('e2e-python', join(root, 'e2e/clients/python/requirements.txt')), 'python');
 
 /** For these programs: without the user's Vault settings, and without checks for new versions. */
 export const environment = (more = {}) => ({

@@ -265,7 +265,7 @@ describe("a company's Terraform configuration", { skip }, () => {
   });
 });
 
-describe('the example of docs/terraform.md', { skip }, () => {
+describe('the example of docs/clients/terraform.md', { skip }, () => {
   it('runs as printed', async (t) => {
     const server = await startDevServer();
     const directory = mkdtempSync(join(tmpdir(), 'coffer-terraform-'));
@@ -273,7 +273,7 @@ describe('the example of docs/terraform.md', { skip }, () => {
       await server.stop();
       rmSync(directory, { recursive: true });
     });
-    const page = readFileSync(join(root, 'docs/terraform.md'), 'utf8');
+    const page = readFileSync(join(root, 'docs/clients/terraform.md'), 'utf8');
     const section = page.slice(page.indexOf('\n## Provider setup'), page.indexOf('\n## Moving'));
     const blocks = (language) =>
       [...section.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\``, 'gms'))].map(([, text]) => text).join('\n');

@@ -179,6 +179,9 @@ export const REVISIONS = {
     node_identities: [['edge-1:dc1'], NONE],
     max_ttl: [3600, 0],
   },
+  'jobs/config/access': { address: ['https://127.0.0.1:1', 'https://127.0.0.1:2'] },
+  'jobs/config/lease': { ttl: [3600, 1800] },
+  'jobs/role/deploy': { 'policies.length': [2, 1] },
   'cluster/roles/viewer': { allowed_kubernetes_namespaces: [['lending', 'payments'], ['payments']] },
   'cluster/roles/debugger': {
     extra_labels: [{ team: 'platform', tier: 'debug' }, { team: 'platform' }],

@@ -3,13 +3,11 @@ export const UNUSED_TYPES = [
   {
     reason: 'Coffer does not have the secrets engine or auth method',
     types:
-      /^(?:data\.|ephemeral\.)?(ad|alicloud|azure|cf|gcp|keymgmt|kmip|mongodbatlas|nomad|oci|os|pki_external_ca|saml|scep|terraform|transform)_/,
+      /^(?:data\.|ephemeral\.)?(ad|alicloud|azure|cf|gcp|keymgmt|kmip|mongodbatlas|oci|os|pki_external_ca|saml|scep|terraform|transform)_/,
   },
-  {
-    reason: 'Coffer has no external plugins',
-    types: /^(plugin|plugin_pinned_version|plugin_runtime|data\.plugin_runtimes)$/,
-  },
-  { reason: 'Coffer has no MFA by Duo, Okta or PingID', types: /^identity_mfa_(duo|okta|pingid)$/ },
+  { reason: 'they need a plugin binary: plugins.test.mjs applies them', types: /^plugin(_pinned_version)?$/ },
+  { reason: 'Coffer runs no plugin in a container', types: /^(plugin_runtime|data\.plugin_runtimes)$/ },
+  { reason: 'it needs a Nomad server; nomad.test.mjs reads the same path', types: /^data\.nomad_access_token$/ },
   { reason: "Coffer has login MFA, not Vault Enterprise's step-up MFA", types: /^mfa_/ },
   {
     reason: 'Coffer does not have the feature of Vault Enterprise',

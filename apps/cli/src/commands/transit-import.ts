@@ -50,7 +50,7 @@ const importing = (name: string, operation: string, what: string, example: strin
   name: `transit ${name}`,
   synopsis: what,
   usage: name === 'import' ? 'PATH KEY [options...]' : 'PATH KEY [...]',
-  help: `${what}. The key leaves this machine wrapped for the mount alone.\n\nPATH is that of the key in the API. KEY is in base64, or a private key in PEM; "@FILE" reads a file, and "-" standard input. What follows goes to the server as it is.\n\n    $ vault transit ${name} ${example}`,
+  help: `${what}. The key is encrypted with the mount's wrapping key before it is sent.\n\nPATH is the API path of the key. KEY is in base64, or a private key in PEM; "@FILE" reads a file, and "-" standard input. Remaining options are passed to the server unchanged.\n\n    $ vault transit ${name} ${example}`,
   http: true,
   arguments: { min: 2, max: Number.POSITIVE_INFINITY, text: '2+' },
   async run({ client, probe, args, print, readInput }) {

@@ -1,5 +1,5 @@
 import { ApiError, ConnectionError } from '@coffer/api-client';
-import { SourceError } from '@coffer/import';
+import { ImportError, SourceError } from '@coffer/import';
 import { boundedText } from './bounded-report.ts';
 
 /** What the person is told, and what is for the log. */
@@ -10,7 +10,7 @@ interface Fault {
 
 /** Why the source refuses, by the status of its answer. */
 const SOURCE_REFUSALS: Readonly<Record<number, string>> = {
-  403: 'it refuses the token: expected a root token of it',
+  403: 'it rejects the token: expected its root token',
   503: 'it is sealed, or has no active node',
 };
 
@@ -19,18 +19,21 @@ const SOURCE_REFUSALS: Readonly<Record<number, string>> = {
  * this node reaches.
  */
 export function explainFault(error: unknown): Fault {
+  if (error instanceof ImportError) return { error: boundedText(error.message) };
   if (error instanceof SourceError) {
     const { cause } = error;
     if (!(cause instanceof ApiError)) return { error: boundedText(error.message) };
-    const reason = SOURCE_REFUSALS[cause.status] ?? `it answers ${String(cause.status)} where sys/raw is read`;
-    return { error: `the other server cannot be read: ${reason}` };
+    const reason = SOURCE_REFUSALS[cause.status] ?? `it returned status ${String(cause.status)}`;
+    return { error: `the source server cannot be read: ${reason}` };
   }
   if (error instanceof ApiError)
-    return { error: boundedText(`this cluster refuses it (${String(error.status)}): ${error.errors.join('; ')}`) };
-  if (error instanceof ConnectionError) return { error: 'this cluster does not answer' };
+    return {
+      error: boundedText(`this cluster rejected the request (${String(error.status)}): ${error.errors.join('; ')}`),
+    };
+  if (error instanceof ConnectionError) return { error: 'this cluster does not respond' };
   if (!(error instanceof Error)) return { error: 'unknown error' };
   if ('code' in error && error.code === 'ENOSPC') return { error: 'the disk of the active node is full' };
   // Messages of others may quote what they could not read.
   const trace = error.stack?.split('\n').filter((line) => /^ {4}at /.test(line));
-  return { error: 'the program made a mistake; the log of the active node says where', trace: trace?.join('\n') ?? '' };
+  return { error: 'internal error: see the log of the active node', trace: trace?.join('\n') ?? '' };
 }

@@ -20,7 +20,9 @@ const storageOf =
     const { pathname, searchParams } = new URL(request.url ?? '', 'http://old');
     const key = decodeURIComponent(pathname.slice('/v1/sys/raw'.length).replace(/^\//, ''));
     const value = Buffer.from(JSON.stringify(entries[key] ?? null)).toString('base64');
-    const data = searchParams.has('list') ? { keys: Object.keys(entries) } : { value };
+    const folder = key === '' ? '' : `${key}/`;
+    const keys = Object.keys(entries).flatMap((each) => (each.startsWith(folder) ? [each.slice(folder.length)] : []));
+    const data = searchParams.has('list') ? { keys } : { value };
     response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify({ data }));
   };
 
@@ -48,14 +50,14 @@ describe('Importer', () => {
     const api = join(folder, 'api');
     await listen(({ method = '', url = '' }, response) => {
       asked.push(`${method} ${url}`);
-      response.writeHead(200).end('{"data":{"secret":["kv"]}}');
+      response.writeHead(200).end('{"data":{"secret":["kv"],"pages":[]}}');
     }, api);
     const { port } = (await listen(source, 0)).address() as AddressInfo;
     const told: ImportNews[] = [];
     const ended = Promise.withResolvers<void>();
     const importer = new Importer(Readable.from([]), async (news) => {
       told.push(news);
-      if (news.kind === 'ready') importer.take({ kind: 'run' });
+      if (news.kind === 'ready') importer.take({ kind: 'run', hold: false, dryRun: false });
       if (news.kind === 'done' || news.kind === 'failed') ended.resolve();
       await Promise.resolve();
     });
@@ -70,14 +72,16 @@ describe('Importer', () => {
     const kinds = told.map(({ kind }) => kind);
     expect(kinds.filter((kind) => kind !== 'part' && kind !== 'result')).toEqual(['surveying', 'ready', 'done']);
     expect(kinds.indexOf('result')).toBeGreaterThan(kinds.indexOf('ready'));
-    expect(JSON.stringify(told)).toContain('entries at policy-app');
+    expect(JSON.stringify(told)).toContain('unrecognized data (policy-app)');
   });
 
   it('asks this cluster for nothing out of the place of an import', async () => {
     const mounts = { entries: [{ type: 'system', uuid: '../../database/creds/admin', path: 'sys/' }] };
     const told = await newsOf(storageOf({ 'core/mounts': mounts }));
     expect(asked).toEqual([]);
-    expect(told).toEqual([{ kind: 'failed', error: expect.stringContaining('the id of the system mount') as unknown }]);
+    expect(told).toEqual([
+      { kind: 'failed', error: expect.stringContaining('the system mount has an invalid UUID') as unknown },
+    ]);
   });
 
   it('leaves secrets behind that would be written elsewhere, and says so', async () => {
@@ -111,7 +115,7 @@ describe('Importer', () => {
       (to: string): RequestListener =>
       (_, response) =>
         void response.writeHead(307, { location: address + to }).end();
-    expect(await newsOf(redirect('/v1/sys/raw?list=true'))).toEqual([
+    expect(await newsOf(redirect('/v1/sys/raw/core?list=true'))).toEqual([
       { kind: 'failed', error: `${failure}: ${address}` },
     ]);
     rmSync(join(folder, 'api'), { force: true });
@@ -120,10 +124,10 @@ describe('Importer', () => {
   });
 
   it.each([
-    [403, 'it refuses the token: expected a root token of it'],
-    [400, 'it answers 400 where sys/raw is read'],
+    [403, 'it rejects the token: expected its root token'],
+    [400, 'it returned status 400'],
   ])('shows nothing that the source answers (%i)', async (status, reason) => {
     const told = await newsOf((_, response) => void response.writeHead(status).end('<p>the salaries</p>'));
-    expect(told).toEqual([{ kind: 'failed', error: `the other server cannot be read: ${reason}` }]);
+    expect(told).toEqual([{ kind: 'failed', error: `the source server cannot be read: ${reason}` }]);
   });
 });

@@ -1,10 +1,19 @@
 import { ANSWER_BYTES_MAX, ApiClient } from '@coffer/api-client';
 import type { ClientSettings } from '@coffer/api-client';
-import { SnapshotSource, SourceError, openImport } from '@coffer/import';
-import type { Import, ImportSource, PartResult } from '@coffer/import';
-import { wipe } from '@coffer/kernel';
+import {
+  SnapshotSource,
+  SourceError,
+  auditReport,
+  compareServers,
+  comparisonReport,
+  evaluateAuditLog,
+  openImport,
+} from '@coffer/import';
+import type { Import, ImportSource, NamedResult, VerificationReport } from '@coffer/import';
+import { assert, wipe } from '@coffer/kernel';
 import type { ImportNews, ImportOrder, ImportOrigin } from '@coffer/server/import-messages';
-import { boundedReport, boundedText } from './bounded-report.ts';
+import { withScratchServer } from '../commands/operator/scratch-server.ts';
+import { boundedReport, boundedText, boundedVerification } from './bounded-report.ts';
 import { explainFault } from './explain-fault.ts';
 
 /** How long either server may take to answer, in milliseconds. */
@@ -22,12 +31,17 @@ const SETTINGS: Omit<ClientSettings, 'address'> = {
   retriesMax: 2,
 };
 
+type RunOrder = Extract<ImportOrder, { kind: 'run' }>;
+
+const sourceClient = ({ address, token, caCert }: Extract<ImportOrigin, { address: string }>): ApiClient =>
+  new ApiClient({ ...SETTINGS, address, token, caCertPem: caCert, answerBytesMax: SOURCE_ANSWER_BYTES_MAX });
+
 /** Does one import, step by step, as the server tells it. */
 export class Importer {
   readonly #archive: AsyncIterable<Uint8Array>;
   readonly #tell: (news: ImportNews) => Promise<void>;
   #keys = Promise.withResolvers<readonly Uint8Array[]>();
-  readonly #mayRun = Promise.withResolvers<void>();
+  #mayRun = Promise.withResolvers<RunOrder>();
 
   constructor(archive: AsyncIterable<Uint8Array>, tell: (news: ImportNews) => Promise<void>) {
     this.#archive = archive;
@@ -36,28 +50,37 @@ export class Importer {
 
   take(order: ImportOrder): void {
     if (order.kind === 'keys') this.#keys.resolve(order.keys);
-    else if (order.kind === 'run') this.#mayRun.resolve();
+    else if (order.kind === 'run') this.#mayRun.resolve(order);
     else void this.#work(order);
   }
 
   /** Never rejects: what goes wrong is told. */
   async #work(origin: ImportOrigin): Promise<void> {
     try {
-      const source = await this.#open(origin);
-      const opened = await openImport(source, new ApiClient({ ...SETTINGS, address: `unix://${origin.api}` }));
-      await this.#goThrough(opened);
+      const client = new ApiClient({ ...SETTINGS, address: `unix://${origin.api}` });
+      const report = await this.#verify(origin, client);
+      if (report) return await this.#tell({ kind: 'verified', verification: boundedVerification(report) });
+      await this.#goThrough(await openImport(await this.#open(origin), client));
       await this.#tell({ kind: 'done' });
     } catch (error) {
       await this.#tell({ kind: 'failed', ...explainFault(error) });
     }
   }
 
+  /** @returns undefined if the job is an import */
+  async #verify(origin: ImportOrigin, client: ApiClient): Promise<VerificationReport | undefined> {
+    if (origin.kind === 'audit-log') return auditReport(await evaluateAuditLog(this.#archive, client));
+    if (origin.kind !== 'verify') return undefined;
+    return comparisonReport(await compareServers(sourceClient(origin), client, { progress: this.#progress }));
+  }
+
+  readonly #progress = (name: string, count: number): void => {
+    if (count % TOLD_EACH === 1) void this.#tell({ kind: 'current', name: boundedText(name), count });
+  };
+
   async #open(origin: ImportOrigin): Promise<ImportSource> {
-    if (origin.kind === 'server') {
-      const { address, token, caCert: caCertPem } = origin;
-      const settings = { ...SETTINGS, address, token, caCertPem, answerBytesMax: SOURCE_ANSWER_BYTES_MAX };
-      return { server: new ApiClient(settings) };
-    }
+    assert(origin.kind !== 'audit-log', 'an audit log is no source');
+    if (origin.kind !== 'snapshot') return { server: sourceClient(origin) };
     const { folder, stateBytesMax } = origin;
     const snapshot = await SnapshotSource.receive({
       pieces: this.#archive,
@@ -97,21 +120,28 @@ export class Importer {
   async #goThrough(opened: Import): Promise<void> {
     await this.#tell({ kind: 'surveying' });
     for await (const part of opened.survey()) await this.#tell({ kind: 'part', part: boundedReport(part) });
-    await this.#tell({ kind: 'ready' });
-    await this.#mayRun.promise;
-    const results = opened.run((name, count) => {
-      if (count % TOLD_EACH === 1) void this.#tell({ kind: 'current', name: boundedText(name), count });
-    });
+    for (;;) {
+      await this.#tell({ kind: 'ready' });
+      const { hold, dryRun } = await this.#mayRun.promise;
+      if (!dryRun) return this.#tellResults(opened.run(this.#progress, { hold }));
+      this.#mayRun = Promise.withResolvers();
+      await withScratchServer((scratch) => this.#tellResults(opened.dryRun(scratch, this.#progress, { hold })));
+    }
+  }
+
+  async #tellResults(results: AsyncIterable<NamedResult>): Promise<void> {
     for await (const result of results) await this.#tell({ kind: 'result', result: shown(result) });
   }
 }
 
-const shown = ({ name, made, there, failures }: PartResult & { readonly name: string }) => ({
+const shown = ({ name, made, updated, deleted, there, failures }: NamedResult) => ({
   name: boundedText(name),
   made,
+  updated,
+  deleted,
   there,
   refused: failures.length,
   failures: failures
     .slice(0, SHOWN_MAX)
-    .map(({ path, reason }) => ({ path: boundedText(path), reason: boundedText(reason) })),
+    .map(({ path, object = path, reason }) => ({ path: boundedText(object), reason: boundedText(reason) })),
 });

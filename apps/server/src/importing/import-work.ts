@@ -50,7 +50,7 @@ export class ImportWork {
     this.#means = means;
     this.#heard = heard;
     this.#api = new OwnApi(means.front, person, means.log, () =>
-      heard({ kind: 'failed', error: 'the token of the person who began it has ended' }),
+      heard({ kind: 'failed', error: 'the token that started the import expired or was revoked' }),
     );
   }
 
@@ -74,8 +74,10 @@ export class ImportWork {
     const started = fork(PROGRAM, { env, stdio: ['pipe', 'ignore', 'ignore', 'ipc'], serialization: 'advanced' });
     const failed = (error: string): void => this.#heard({ kind: 'failed', error });
     started.on('message', (news) => this.#heard(news as ImportNews));
-    started.once('error', (error) => failed(`its process could not be started: ${error.message}`));
-    started.once('exit', (code, signal) => failed(`its process ended (${signal ?? `exit code ${String(code)}`})`));
+    started.once('error', (error) => failed(`the import process could not be started: ${error.message}`));
+    started.once('exit', (code, signal) =>
+      failed(`the import process exited (${signal ?? `exit code ${String(code)}`})`),
+    );
     return started;
   }
 
@@ -109,7 +111,7 @@ export class ImportWork {
     try {
       await rm(this.#means.folder, { recursive: true, force: true });
     } catch (error) {
-      this.#means.log.warn('the folder of an import cannot be removed', { error });
+      this.#means.log.warn('failed to remove the import directory', { error });
     }
   }
 }

@@ -29,7 +29,7 @@ export class OwnApi {
         if (response.statusCode !== 403) return;
         front.isKnown(this.person).then(
           (isKnown) => isKnown || refused(),
-          (error: unknown) => log.warn('it is not known whether the token of an import is good', { error }),
+          (error: unknown) => log.warn('failed to validate the token of an import', { error }),
         );
       });
       front.handle(message, response);

@@ -9,8 +9,9 @@ import type { ImportNews, ImportOrder } from './messages.ts';
 import { WatchedImports } from './watched-imports.ts';
 
 const person = { token: new Secret('mine'), displayName: 'root', remoteAddress: '10.0.0.1' };
+const RUN = { hold: true, dryRun: false };
 const part = { name: 'first/ (kv)', comes: { secrets: 1 }, stays: [], unneeded: [] };
-const result = { name: 'first/ (kv)', made: 1, there: 0, refused: 0, failures: [] };
+const result = { name: 'first/ (kv)', made: 1, updated: 0, deleted: 0, there: 0, refused: 0, failures: [] };
 
 describe('WatchedImports', () => {
   let folder: string;
@@ -52,6 +53,28 @@ describe('WatchedImports', () => {
     imports.connect({ handle: () => undefined, isKnown: () => Promise.resolve(true) });
     return { clock, told, opened, ended, imports, say: (news: ImportNews) => tell(news) };
   }
+  it('returns to the report after a dry run, and forgets its results at the run', async () => {
+    const { imports, say } = world();
+    await imports.openServer({ address: 'https://old', token: new Secret('theirs'), caCert: undefined }, person);
+    say({ kind: 'ready' });
+    imports.run(person, { hold: true, dryRun: true });
+    say({ kind: 'result', result });
+    say({ kind: 'ready' });
+    expect(imports.status()).toMatchObject({ state: 'ready', isDryRun: true, results: [result] });
+    imports.run(person, RUN);
+    expect(imports.status()).toMatchObject({ state: 'running', isDryRun: false, results: [] });
+  });
+
+  it('keeps the result of a verification, and ends its process', async () => {
+    const { imports, say, ended } = world();
+    const server = { address: 'https://old', token: new Secret('theirs'), caCert: undefined };
+    await imports.verifyServer(server, person);
+    await expect(imports.openServer(server, person)).rejects.toThrow('stop it first');
+    say({ kind: 'verified', verification: { result: 'passed', tables: [] } });
+    expect(imports.status()).toMatchObject({ state: 'verified', verification: { result: 'passed' } });
+    expect(ended).toHaveLength(1);
+  });
+
   async function* archive(fails = false): AsyncGenerator<Uint8Array> {
     yield new Uint8Array(5);
     await Promise.resolve();
@@ -85,9 +108,9 @@ describe('WatchedImports', () => {
     expect(imports.status().error).toBeUndefined();
     say({ kind: 'surveying' });
     say({ kind: 'part', part });
-    expect(() => imports.run(person)).toThrow('there is no whole report');
+    expect(() => imports.run(person, RUN)).toThrow('the import report is not ready');
     say({ kind: 'ready' });
-    imports.run(person);
+    imports.run(person, RUN);
     say({ kind: 'result', result });
     expect(ended).toEqual([]);
     say({ kind: 'done' });
@@ -98,7 +121,9 @@ describe('WatchedImports', () => {
   it('is one at a time, until it is stopped', async () => {
     const { imports, ended, say } = await locked();
     const server = { address: 'https://old:8200', token: new Secret('theirs'), caCert: undefined };
-    await expect(imports.openServer(server, person)).rejects.toThrow('an import of root is under way: stop it first');
+    await expect(imports.openServer(server, person)).rejects.toThrow(
+      'an import started by root is running: stop it first',
+    );
     imports.stop();
     expect(ended).toEqual([0]);
     say({ kind: 'ready' });
@@ -140,12 +165,12 @@ describe('WatchedImports', () => {
     const { imports, say, told, ended } = world();
     await expect(imports.openSnapshot(bodyOf(archive(true)), person)).rejects.toMatchObject({
       status: 400,
-      message: 'the snapshot did not arrive as a whole',
+      message: 'the snapshot upload is incomplete',
     });
     const opening = imports.openSnapshot(bodyOf(archive()), person);
     while (told.length < 2) await new Promise(setImmediate);
-    say({ kind: 'failed', error: 'the file is no whole snapshot' });
-    await expect(opening).rejects.toThrow('the file is no whole snapshot');
+    say({ kind: 'failed', error: 'the file is not a complete snapshot' });
+    await expect(opening).rejects.toThrow('the file is not a complete snapshot');
     expect(ended).toHaveLength(2);
     expect(imports.status().state).toBe('failed');
   });

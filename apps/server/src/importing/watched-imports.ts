@@ -1,6 +1,13 @@
 import { rm, statfs } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
-import type { ImportJobs, ImportPerson, ImportServer, ImportState, ImportStatus } from '@coffer/core-system';
+import type {
+  ImportJobs,
+  ImportPerson,
+  ImportRunOptions,
+  ImportServer,
+  ImportState,
+  ImportStatus,
+} from '@coffer/core-system';
 import { wipe } from '@coffer/kernel';
 import type { Clock, Secret } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
@@ -16,7 +23,7 @@ const PART_OF_FREE_SPACE = 1 / 3;
 const WAIT_MS_MAX = 3_600_000;
 
 const NONE: ImportStatus = { state: 'none', parts: [], results: [] };
-const OVER: ReadonlySet<ImportState> = new Set(['none', 'done', 'failed']);
+const OVER: ReadonlySet<ImportState> = new Set(['none', 'done', 'verified', 'failed']);
 const WAITING: ReadonlySet<ImportState> = new Set(['locked', 'ready']);
 
 /** What is taken from an import: in specs, no process is started. */
@@ -49,7 +56,7 @@ export class WatchedImports implements ImportJobs {
     this.#start = deps.start ?? ((...args) => new ImportWork(...args));
     // What a node that was killed has left.
     this.#cleared = rm(deps.folder, { recursive: true, force: true }).catch((error: unknown) =>
-      deps.log.warn('what an import left cannot be removed', { error }),
+      deps.log.warn('failed to remove the files of an earlier import', { error }),
     );
   }
 
@@ -84,7 +91,7 @@ export class WatchedImports implements ImportJobs {
           yield piece;
         }
       } catch (error) {
-        this.#hear(work, { kind: 'failed', error: 'the snapshot did not arrive as a whole' });
+        this.#hear(work, { kind: 'failed', error: `the ${this.#status.source ?? 'file'} upload is incomplete` });
         throw error;
       }
     };
@@ -100,21 +107,40 @@ export class WatchedImports implements ImportJobs {
     await this.#begin(address, person, (api) => ({ kind: 'server', api, address, token: token.reveal(), caCert }));
   }
 
+  async verifyServer({ address, token, caCert }: ImportServer, person: ImportPerson): Promise<void> {
+    const order = (api: string): ImportOrder => ({ kind: 'verify', api, address, token: token.reveal(), caCert });
+    await this.#begin(address, person, order, 'verifying');
+  }
+
+  async verifyAuditLog(log: BodyStream, person: ImportPerson): Promise<void> {
+    const work = await this.#begin('audit log', person, (api) => ({ kind: 'audit-log', api }), 'verifying');
+    const ended = this.#opened.promise;
+    await this.#send(log, work);
+    await ended;
+    if (this.#status.state !== 'verified') throw badRequest(this.#status.error ?? 'the verification was stopped');
+  }
+
   /** @param orderFor makes the first order, for a socket of the API @throws RequestError */
   async #begin(
     source: string,
     person: ImportPerson,
     orderFor: (api: string) => ImportOrder | Promise<ImportOrder>,
+    first: ImportState = 'reading',
   ): Promise<ReturnType<StartWork>> {
     const { state, begunBy } = this.#status;
-    if (!OVER.has(state)) throw badRequest(`an import of ${begunBy ?? 'somebody'} is under way: stop it first`);
+    if (!OVER.has(state))
+      throw badRequest(`an import started by ${begunBy ?? 'another user'} is running: stop it first`);
     if (!this.#front) throw new RequestError('standby');
     const { clock, log } = this.#deps;
     const work = this.#start({ ...this.#deps, front: this.#front }, person, (news) => this.#hear(work, news));
     this.#work = work;
     this.#opened = Promise.withResolvers();
-    this.#status = { ...NONE, state: 'reading', source, begunMs: clock.nowMs(), begunBy: person.displayName };
-    log.info('an import has begun', { source, by: person.displayName });
+    this.#status = { ...NONE, state: first, source, begunMs: clock.nowMs(), begunBy: person.displayName };
+    if (first === 'verifying') this.#status = { ...this.#status, isVerification: true };
+    log.info(first === 'verifying' ? 'import verification started' : 'import started', {
+      source,
+      by: person.displayName,
+    });
     try {
       await this.#cleared;
       const order = this.#work === work && (await orderFor(await work.open()));
@@ -123,7 +149,7 @@ export class WatchedImports implements ImportJobs {
         return work;
       }
     } catch (error) {
-      this.#hear(work, { kind: 'failed', error: 'this node cannot work on it: its log says why' });
+      this.#hear(work, { kind: 'failed', error: 'this node cannot run the import: see its log' });
       throw error;
     }
     throw badRequest('the import was stopped');
@@ -131,7 +157,7 @@ export class WatchedImports implements ImportJobs {
 
   unlock(keys: readonly Secret<Uint8Array>[]): void {
     const { state, keysNeeded = 0 } = this.#status;
-    if (state !== 'locked') throw badRequest('no snapshot waits for unseal keys');
+    if (state !== 'locked') throw badRequest('no snapshot is waiting for unseal keys');
     if (keys.length < keysNeeded)
       throw badRequest(`keys: expected ${String(keysNeeded)} unseal keys, got ${String(keys.length)}`);
     const bytes = keys.map((key) => key.reveal());
@@ -140,16 +166,17 @@ export class WatchedImports implements ImportJobs {
     this.#enter('reading');
   }
 
-  run(person: ImportPerson): void {
-    if (this.#status.state !== 'ready') throw badRequest('there is no whole report to go by');
+  run(person: ImportPerson, options: ImportRunOptions): void {
+    if (this.#status.state !== 'ready') throw badRequest('the import report is not ready');
     if (this.#work) this.#work.person = person;
-    this.#work?.tell({ kind: 'run' });
-    this.#deps.log.info('an import takes data over', { source: this.#status.source, by: person.displayName });
-    this.#enter('running');
+    this.#work?.tell({ kind: 'run', ...options });
+    if (!options.dryRun)
+      this.#deps.log.info('import is writing data', { source: this.#status.source, by: person.displayName });
+    this.#enter('running', { results: [], isDryRun: options.dryRun });
   }
 
   stop(): void {
-    if (!OVER.has(this.#status.state)) this.#deps.log.info('an import was stopped', { source: this.#status.source });
+    if (!OVER.has(this.#status.state)) this.#deps.log.info('import stopped', { source: this.#status.source });
     this.#end();
     this.#status = NONE;
   }
@@ -175,13 +202,17 @@ export class WatchedImports implements ImportJobs {
         this.#status = { ...this.#status, results: [...results, news.result] };
         break;
       case 'failed':
-        this.#deps.log.warn('an import has failed', { error: news.error, trace: news.trace });
+        this.#deps.log.warn('import failed', { error: news.error, trace: news.trace });
         this.#enter('failed', { error: news.error });
         this.#end();
         break;
       case 'done':
-        this.#deps.log.info('an import is done', { source: this.#status.source });
+        this.#deps.log.info('import finished', { source: this.#status.source });
         this.#enter('done');
+        this.#end();
+        break;
+      case 'verified':
+        this.#enter('verified', { verification: news.verification });
         this.#end();
         break;
       default:

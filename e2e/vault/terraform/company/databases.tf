@@ -93,3 +93,30 @@ resource "vault_database_secret_backend_connection" "metrics" {
     tls      = false
   }
 }
+
+resource "vault_database_secret_backend_connection" "documents" {
+  backend           = vault_mount.ledger.path
+  name              = "documents"
+  verify_connection = false
+
+  mongodb {
+    connection_url    = "mongodb://{{username}}:{{password}}@127.0.0.1:1/admin"
+    username          = "steward"
+    password          = "steward-pw"
+    username_template = var.revised ? "{{random 12}}" : "{{random 10}}"
+  }
+}
+
+resource "vault_database_secret_backend_connection" "tables" {
+  backend           = vault_mount.ledger.path
+  name              = "tables"
+  verify_connection = false
+
+  mssql {
+    connection_url       = "sqlserver://{{username}}:{{password}}@127.0.0.1:1"
+    username             = "steward"
+    password             = "steward-pw"
+    contained_db         = true
+    max_open_connections = var.revised ? 8 : 4
+  }
+}

@@ -75,9 +75,27 @@ resource "vault_identity_mfa_totp" "authenticator" {
   max_validation_attempts = 3
 }
 
+resource "vault_identity_mfa_duo" "push" {
+  api_hostname    = "127.0.0.1:1"
+  integration_key = "DIEXAMPLE"
+  secret_key      = "duo-secret-key"
+  use_passcode    = var.revised
+  username_format = "{{identity.entity.name}}@example.com"
+}
+
+resource "vault_identity_mfa_okta" "verify" {
+  org_name  = "127"
+  base_url  = var.revised ? "0.0.1:2" : "0.0.1:1"
+  api_token = "okta-api-token"
+}
+
+resource "vault_identity_mfa_pingid" "swipe" {
+  settings_file_base64 = base64encode("use_base64_key=a2V5\nuse_signature=true\ntoken=t\nidp_url=https://127.0.0.1:1\norg_alias=bank\n")
+}
+
 resource "vault_identity_mfa_login_enforcement" "staff" {
   name                  = "staff"
-  mfa_method_ids        = [vault_identity_mfa_totp.authenticator.method_id]
+  mfa_method_ids        = [vault_identity_mfa_totp.authenticator.method_id, vault_identity_mfa_duo.push.method_id]
   auth_method_accessors = [vault_okta_auth_backend.branches.accessor]
   auth_method_types     = var.revised ? ["github"] : ["github", "radius"]
   identity_group_ids    = [vault_identity_group.engineers.id]

@@ -1,4 +1,4 @@
-# Accounts in the directory, the message broker, Consul and Kubernetes.
+# Accounts in the directory, the message broker, Consul, Nomad and Kubernetes.
 resource "vault_ldap_secret_backend" "directory" {
   path            = "directory"
   url             = var.outside.ldap_url
@@ -106,6 +106,22 @@ resource "vault_consul_secret_backend_role" "web" {
   node_identities    = var.revised ? null : ["edge-1:dc1"]
   ttl                = 600
   max_ttl            = var.revised ? null : 3600
+}
+
+resource "vault_nomad_secret_backend" "jobs" {
+  backend = "jobs"
+  address = var.revised ? "https://127.0.0.1:2" : "https://127.0.0.1:1"
+  token   = "management-token"
+  ttl     = var.revised ? 1800 : 3600
+  max_ttl = 7200
+}
+
+resource "vault_nomad_secret_role" "deploy" {
+  backend  = vault_nomad_secret_backend.jobs.backend
+  role     = "deploy"
+  type     = "client"
+  global   = true
+  policies = var.revised ? ["submit"] : ["submit", "logs"]
 }
 
 resource "vault_kubernetes_secret_backend" "cluster" {

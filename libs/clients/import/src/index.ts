@@ -1,6 +1,14 @@
 export { openImport } from './run/open-import.ts';
-export type { Import, ImportSource } from './run/open-import.ts';
-export type { PartReport, Staying } from './run/report.ts';
-export type { Failure, PartResult } from './run/take-over.ts';
+export { ImportError } from './run/import-error.ts';
+export type { Import, ImportOptions, RunOptions } from './run/open-import.ts';
+export type { Conflict, PartReport, Staying } from './run/report.ts';
+export type { Failure, NamedResult, PartResult } from './run/take-over.ts';
+export type { ImportSource } from './source/open-source.ts';
 export { SourceError } from './source/source-error.ts';
 export { SnapshotSource } from './source/snapshot-source.ts';
+export type { AuditEvaluation } from './verify/audit-findings.ts';
+export { compareServers } from './verify/compare-servers.ts';
+export type { Comparison } from './verify/comparison.ts';
+export { evaluateAuditLog } from './verify/evaluate-audit-log.ts';
+export { auditReport, comparisonReport } from './verify/report.ts';
+export type { VerificationReport, VerificationResult } from './verify/report.ts';

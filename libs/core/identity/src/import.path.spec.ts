@@ -25,7 +25,7 @@ describe('identity/entity/import', () => {
       merged_entity_ids: sent.merged_entity_ids,
       creation_time: '2020-02-03T04:05:06.000Z',
     });
-    expect(await tell('update', 'entity/import', sent, ROOT)).toEqual([400, expect.stringContaining('there already')]);
+    expect(await tell('update', 'entity/import', sent, ROOT)).toEqual([400, expect.stringContaining('already exists')]);
   });
 
   it.each<[string, Record<string, unknown>]>([

@@ -3,14 +3,25 @@ import { UUID } from '@coffer/kernel';
 import { IDS_MAX, badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext } from '@coffer/sdk';
 import { checkCustomMetadata } from './check-metadata.ts';
-import { entityById, putEntity, redirectEntity } from './entities.ts';
+import { entityByAliasId, entityById, putEntity, putGroupIds, redirectEntity } from './entities.ts';
 import { refuseMount } from './entity-alias.path.ts';
 import { changedEntity, entityFields } from './entity.path.ts';
-import { groupById } from './group/groups.ts';
+import { groupByAlias, groupByAliasId, groupById, putGroup, withoutAlias } from './group/groups.ts';
+import { addMember } from './group/members.ts';
+import type { StoredGroup, StoredGroupAlias } from './group/records.ts';
 import { saveGroup } from './group/save-group.ts';
-import { transactionOf } from './identity-paths.ts';
+import { ofNamespace, transactionOf } from './identity-paths.ts';
 import type { IdentityPathDeps } from './identity-paths.ts';
 import { NAME_LENGTH_MAX } from './identity-service.ts';
+import {
+  bringBack,
+  dropEntityAlias,
+  dropOtherMembers,
+  freeEntityName,
+  freeGroupAlias,
+  freeGroupName,
+  mountGone,
+} from './import-replace.ts';
 import type { StoredAlias } from './records.ts';
 
 /** An id brings the rights of all tokens that name it. @throws RequestError */
@@ -20,6 +31,9 @@ function checkId(id: string, context: RequestContext): void {
 }
 
 interface SentAlias {
+  readonly id?: unknown;
+  readonly metadata?: unknown;
+  readonly creation_time?: unknown;
   readonly mount_accessor?: unknown;
   readonly name?: unknown;
   readonly custom_metadata?: unknown;
@@ -28,42 +42,145 @@ interface SentAlias {
 function aliasOf(deps: IdentityPathDeps, sent: SentAlias, context: RequestContext): StoredAlias {
   const { mount_accessor: accessor, name, custom_metadata: custom } = sent;
   if (typeof accessor !== 'string' || typeof name !== 'string' || name === '')
-    throw badRequest('aliases: expected mount_accessor and name of each');
+    throw badRequest('aliases: each needs mount_accessor and name');
   if (name.length > NAME_LENGTH_MAX) throw badRequest('aliases: the name of the alias is too long');
   refuseMount(deps, accessor, context);
   const customMetadata = (custom ?? {}) as Readonly<Record<string, string>>;
   checkCustomMetadata(customMetadata);
-  return { ...deps.service().newAlias(accessor, name, { customMetadata }), displayName: name };
+  const alias = deps.service().newAlias(accessor, name, { customMetadata, metadata: metadataOf(sent) });
+  return { ...alias, ...originOf(sent, alias), displayName: name };
 }
+
+/** @throws RequestError */
+function metadataOf({ metadata }: SentAlias): StoredAlias['metadata'] {
+  if (metadata === undefined || metadata === null) return null;
+  if (
+    typeof metadata !== 'object' ||
+    Array.isArray(metadata) ||
+    Object.values(metadata).some((value) => typeof value !== 'string')
+  )
+    throw badRequest('metadata of an alias: expected an object of strings');
+  return Object.keys(metadata).length > 0 ? (metadata as Readonly<Record<string, string>>) : null;
+}
+
+type Origin = Pick<StoredAlias, 'id' | 'createdMs'>;
+
+/** The ID and creation time that an alias had, where they were sent. @throws RequestError */
+function originOf({ id, creation_time: time }: SentAlias, otherwise: Origin): Origin {
+  if (id !== undefined && (typeof id !== 'string' || !UUID.test(id)))
+    throw badRequest('id of an alias: expected a UUID');
+  const parsedMs = typeof time === 'string' ? Date.parse(time) : Number.NaN;
+  if (time !== undefined && Number.isNaN(parsedMs))
+    throw badRequest('creation_time of an alias: expected an RFC 3339 time');
+  return { id: id ?? otherwise.id, createdMs: time === undefined ? otherwise.createdMs : parsedMs };
+}
+
+/** @throws RequestError */
+async function groupAliasOf(
+  deps: IdentityPathDeps,
+  sent: SentAlias,
+  replace: boolean,
+  context: RequestContext,
+): Promise<StoredGroupAlias> {
+  const { mount_accessor: mountAccessor, name } = sent;
+  if (typeof mountAccessor !== 'string' || typeof name !== 'string' || name === '' || name.length > NAME_LENGTH_MAX)
+    throw badRequest('alias: expected mount_accessor and name');
+  const [tx, { namespace }] = [transactionOf(context), context.request];
+  if (deps.router().byAccessor(mountAccessor)?.entry.namespace.id !== namespace.id)
+    throw badRequest(`invalid mount accessor "${mountAccessor}"`);
+  const origin = originOf(sent, { id: deps.service().newId(), createdMs: context.nowMs });
+  await bringBack(tx, mountGone(mountAccessor, context));
+  if (replace) await freeGroupAlias({ id: origin.id, mountAccessor, name }, context);
+  const holder =
+    (await groupByAlias(tx, namespace.id, mountAccessor, name)) ?? (await groupByAliasId(tx, namespace.id, origin.id));
+  if (holder) throw badRequest(`the alias ${name} already belongs to the group ${holder.id}`);
+  return { ...origin, mountAccessor, name, updatedMs: context.nowMs };
+}
+
+/** Records the members as their logins did, so the next login or renewal updates them. @throws RequestError */
+async function addExternalMembers(
+  { id }: StoredGroup,
+  entityIds: readonly string[],
+  context: RequestContext,
+): Promise<void> {
+  const tx = transactionOf(context);
+  const wanted = new Set(entityIds);
+  const present = await dropOtherMembers(tx, id, wanted);
+  for (const entityId of wanted) {
+    if (present.has(entityId)) continue;
+    const entity = ofNamespace(await entityById(tx, entityId), context);
+    if (!entity) throw badRequest(`invalid entity ID "${entityId}"`);
+    await addMember(tx, id, entityId);
+    putGroupIds(tx, entity, [...entity.groupIds, id]);
+  }
+}
+
+/** @throws RequestError */
+async function aliasesOf(
+  deps: IdentityPathDeps,
+  entityId: string,
+  sent: { readonly aliases: readonly unknown[]; readonly replace: boolean },
+  context: RequestContext,
+): Promise<readonly StoredAlias[]> {
+  const [tx, { id: namespaceId }] = [transactionOf(context), context.request.namespace];
+  const aliases: StoredAlias[] = [];
+  for (const each of sent.aliases) {
+    const alias = aliasOf(deps, each as SentAlias, context);
+    await bringBack(tx, mountGone(alias.mountAccessor, context));
+    const known = await deps.service().findAlias(tx, namespaceId, alias.mountAccessor, alias.name);
+    if (known && known.entity.id !== entityId) {
+      if (!sent.replace) throw badRequest(`the alias ${alias.name} already belongs to the entity ${known.entity.id}`);
+      await dropEntityAlias(tx, known.entity, known.alias.id);
+    }
+    const holder = await entityByAliasId(tx, namespaceId, alias.id);
+    if (aliases.some((other) => other.id === alias.id) || (holder && !sent.replace))
+      throw badRequest(`the alias ID ${alias.id} is already in use`);
+    if (holder && holder.id !== entityId) await dropEntityAlias(tx, holder, alias.id);
+    aliases.push(alias);
+  }
+  return aliases;
+}
+
+const replaceField = field.bool('Replace it if it exists, and take its name and aliases from others that have them.', {
+  default: false,
+});
 
 const entityPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
   definePath('entity/import', {
     fields: {
       ...entityFields,
-      aliases: field.slice('Its aliases: `mount_accessor`, `name`, `custom_metadata`.', { default: [] }),
+      aliases: field.slice(
+        'Aliases, each with `mount_accessor`, `name`, and optionally `id`, `metadata`, `custom_metadata` and `creation_time`.',
+        { default: [] },
+      ),
       merged_entity_ids: field.strings('Entities that were merged into it.', { itemsMax: IDS_MAX, default: [] }),
-      creation_time: field.time('When it was made.'),
+      creation_time: field.time('When the entity was created.'),
+      replace: replaceField,
     },
-    help: { synopsis: 'Takes over an entity of another server.', description: 'One that is there is never changed.' },
+    help: {
+      synopsis: 'Imports an entity with its ID.',
+      description: 'An existing entity is changed only with "replace".',
+    },
     sudo: true,
     rootNamespaceOnly: true,
     update: {
-      summary: 'Take over an entity',
+      summary: 'Import an entity',
       handler: async (_: null, sent, context): Promise<undefined> => {
         const { id = '' } = sent;
         checkId(id, context);
         const tx = transactionOf(context);
-        if (await entityById(tx, id)) throw badRequest(`the entity ${id} is there already`);
-        const aliases: StoredAlias[] = [];
-        for (const each of sent.aliases) {
-          const alias = aliasOf(deps, each as SentAlias, context);
-          const known = await deps
-            .service()
-            .findAlias(tx, context.request.namespace.id, alias.mountAccessor, alias.name);
-          if (known) throw badRequest(`the alias ${alias.name} belongs to the entity ${known.entity.id} here`);
-          aliases.push(alias);
+        if (!sent.replace && (await entityById(tx, id))) throw badRequest(`the entity ${id} already exists`);
+        if (sent.replace) {
+          for (const mergedId of sent.merged_entity_ids) {
+            const merged = await entityById(tx, mergedId);
+            if (merged) await deps.service().remove(tx, merged);
+          }
+          await freeEntityName(deps.service(), id, sent.name ?? '', context);
         }
-        const start = deps.service().newEntity(context.request.namespace);
+        const aliases = await aliasesOf(deps, id, sent, context);
+        const before = await entityById(tx, id);
+        if (before && !ofNamespace(before, context)) throw badRequest(`the entity ${id} is in another namespace`);
+        const start = before ?? deps.service().newEntity(context.request.namespace);
         const taken = {
           ...start,
           id,
@@ -71,7 +188,7 @@ const entityPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
           ...(sent.merged_entity_ids.length > 0 ? { mergedIds: sent.merged_entity_ids } : {}),
           createdMs: sent.creation_time ?? start.createdMs,
         };
-        await putEntity(tx, changedEntity(taken, sent, context));
+        await putEntity(tx, changedEntity(taken, sent, context), before);
         for (const merged of sent.merged_entity_ids) redirectEntity(tx, merged, id);
       },
     },
@@ -80,27 +197,53 @@ const entityPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
 const groupPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
   definePath('group/import', {
     fields: {
-      id: field.string('Id of the group.', { default: '' }),
+      id: field.string('ID of the group.', { default: '' }),
       name: field.string('Name of the group.', { spelling: 'folded', asWritten: true }),
       type: field.string('internal or external.'),
       metadata: field.keyValues('Metadata, as key=value.'),
       policies: field.commaStrings('Policies of its members.', { spelling: 'policy-name', asWritten: true }),
-      member_entity_ids: field.commaStrings('Ids of its members.', { itemsMax: IDS_MAX }),
-      member_group_ids: field.commaStrings('Ids of groups that are members.', { itemsMax: IDS_MAX }),
+      member_entity_ids: field.commaStrings('IDs of its member entities, also for an external group.', {
+        itemsMax: IDS_MAX,
+      }),
+      member_group_ids: field.commaStrings('IDs of its member groups.', { itemsMax: IDS_MAX }),
+      alias: field.map(
+        'Alias of an external group: `mount_accessor`, `name`, and optionally `id` and `creation_time`.',
+      ),
+      creation_time: field.time('When the group was created.'),
+      replace: replaceField,
     },
-    help: { synopsis: 'Takes over a group of another server.', description: 'One that is there is never changed.' },
+    help: {
+      synopsis: 'Imports a group with its ID.',
+      description: 'An existing group is changed only with "replace".',
+    },
     sudo: true,
     rootNamespaceOnly: true,
     update: {
-      summary: 'Take over a group',
-      handler: async (_: null, { id, ...sent }, context): Promise<undefined> => {
+      summary: 'Import a group',
+      handler: async (
+        _: null,
+        { id, alias, replace, creation_time: createdMs, ...sent },
+        context,
+      ): Promise<undefined> => {
         checkId(id, context);
-        if (await groupById(transactionOf(context), id)) throw badRequest(`the group ${id} is there already`);
+        const tx = transactionOf(context);
+        if (replace) await freeGroupName(deps.service(), id, sent.name ?? '', context);
+        const before = await groupById(tx, id);
+        if (before && !(replace && ofNamespace(before, context))) throw badRequest(`the group ${id} already exists`);
+        await bringBack(tx, { what: 'group', id });
         const newGroup: ReturnType<IdentityPathDeps['service']>['newGroup'] = (namespace) => ({
           ...deps.service().newGroup(namespace),
           id,
+          ...(createdMs !== undefined && { createdMs }),
         });
-        await saveGroup({ newGroup }, sent, undefined, context);
+        const isExternal = sent.type === 'external';
+        if (alias && !isExternal) throw badRequest("alias can't be set on an internal group");
+        const change = isExternal ? { ...sent, member_entity_ids: undefined } : sent;
+        const saved = await saveGroup({ newGroup }, change, before, context);
+        const group = saved.alias ? withoutAlias(saved) : saved;
+        if (saved.alias) await putGroup(tx, group, saved);
+        if (alias) await putGroup(tx, { ...group, alias: await groupAliasOf(deps, alias, replace, context) }, group);
+        if (isExternal) await addExternalMembers(group, sent.member_entity_ids ?? [], context);
       },
     },
   });

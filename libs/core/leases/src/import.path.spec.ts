@@ -1,7 +1,7 @@
 import { servedPaths } from '@coffer/core-api';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { askPaths, outcomeOf } from '@coffer/testing';
-import { importPath } from './import.path.ts';
+import { forgetPath, importPath } from './import.path.ts';
 import { leaseWorld } from './lease-world.fixture.ts';
 
 const ID = 'database/creds/app/old';
@@ -9,13 +9,14 @@ const SENT = { lease_id: ID, token: 's.old', type: 'user', internal: { user: 'an
 
 function importing(root = true) {
   const made = leaseWorld();
-  const paths = servedPaths([importPath], () => made.leases);
+  const paths = servedPaths([importPath, forgetPath], () => made.leases);
   const asker = askPaths(paths, made.transactor, () => made.clock.nowMs());
   const times = { issue_time: new Date(made.clock.nowMs()), expire_time: new Date(made.clock.nowMs() + 3_600_000) };
   const sent = { ...SENT, ...Object.fromEntries(Object.entries(times).map(([name, time]) => [name, time.toJSON()])) };
   const context = { request: { namespace: ROOT_NAMESPACE }, acl: { describe: () => ({ root }) } } as never;
   const take = (own: object = {}) => outcomeOf(asker.ask('update', 'leases/import', { ...sent, ...own }, context));
-  return { ...made, take };
+  const forget = () => outcomeOf(asker.ask('delete', `leases/import/${ID}`, {}, context));
+  return { ...made, take, forget };
 }
 
 describe('sys/leases/import', () => {
@@ -41,6 +42,17 @@ describe('sys/leases/import', () => {
     await leases.revokeByToken('salted-s.old');
     await clock.advance(1000);
     expect(revoked).toEqual(['ann']);
+    leases.stop();
+  });
+
+  it('lets only root delete a lease, which revokes nothing', async () => {
+    const { clock, counted, forget, leases, revoked, take } = importing();
+    leases.activate();
+    await take();
+    expect(await forget()).toBeUndefined();
+    await clock.advance(7_200_000);
+    expect([revoked, [...counted], await leases.get(ROOT_NAMESPACE, ID)]).toEqual([[], [], undefined]);
+    expect(await importing(false).forget()).toEqual([400, expect.stringContaining('root token')]);
     leases.stop();
   });
 

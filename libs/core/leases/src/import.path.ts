@@ -19,7 +19,10 @@ export const importPath: PathDeclaration<LeaseService> = definePath('leases/impo
     max_ttl: field.duration('How long it may live at most; as the mount says if 0.', { default: 0 }),
     renewable: field.bool('Whether it can be renewed.', { default: false }),
   },
-  help: { synopsis: 'Takes over a lease of another server.', description: 'One that is there is never changed.' },
+  help: {
+    synopsis: 'Takes over a lease of another server.',
+    description: 'An existing lease is replaced only while its mount is on hold.',
+  },
   sudo: true,
   rootNamespaceOnly: true,
   update: {
@@ -41,6 +44,23 @@ export const importPath: PathDeclaration<LeaseService> = definePath('leases/impo
         maxTtlSeconds: sent.max_ttl,
         secret: { type: sent.type, internal: sent.internal, data: sent.data },
       });
+    },
+  },
+});
+
+export const forgetPath: PathDeclaration<LeaseService> = definePath('leases/import/:lease_id+', {
+  fields: { lease_id: field.name('ID of the lease.') },
+  help: {
+    synopsis: 'Deletes an imported lease that the source server has revoked.',
+    description: 'Used by `coffer operator import`. The credential is not revoked.',
+  },
+  sudo: true,
+  rootNamespaceOnly: true,
+  delete: {
+    summary: 'Delete a lease without revoking its credential',
+    handler: async (leases: LeaseService, { lease_id: id }, context): Promise<undefined> => {
+      needRootToken(context, 'delete imported leases');
+      await leases.forget(coreContext(context).transaction, context.request.namespace, id);
     },
   },
 });

@@ -13,7 +13,7 @@ const MOUNTS = Buffer.from(JSON.stringify({ entries: [{ type: 'system', uuid: 'o
 function serve(isSealed: boolean): Server {
   return createServer((request, response) => {
     const isList = request.url?.includes('list=true');
-    const data = isList ? { keys: ['core/mounts'] } : { value: MOUNTS.toString('base64') };
+    const data = isList ? { keys: ['mounts'] } : { value: MOUNTS.toString('base64') };
     response.writeHead(isSealed ? 503 : 200, { 'content-type': 'application/json' });
     response.end(JSON.stringify(isSealed ? { errors: ['Vault is sealed'] } : { data }));
   });
@@ -31,14 +31,8 @@ describe('operator import', () => {
     return `http://127.0.0.1:${String((server.address() as AddressInfo).port)}`;
   };
 
-  it("says what to name in the place of a server's folder", async () => {
-    await expect(importing?.run({ args: ['.'] } as unknown as CommandContext)).rejects.toThrow(
-      '. is a folder: expected a Raft snapshot, or the address of a running server',
-    );
-  });
-
   it.each([
-    ['Error taking over', false, true],
+    ['Error importing', false, true],
     ['Error reading the source', true, false],
   ])('says which server fails: %s', async (text, isSourceSealed, isTargetSealed) => {
     const [source, address] = [await start(isSourceSealed), await start(isTargetSealed)];

@@ -10,12 +10,19 @@ import { Question } from '../../parts/question.tsx';
 import { say } from '../../parts/said.tsx';
 import { Wait } from '../../parts/wait.tsx';
 import { moment } from '../../words/time.ts';
+import { Hold } from './hold.tsx';
 import { KeysForm } from './keys-form.tsx';
-import { Report } from './report.tsx';
+import { Report, Start } from './report.tsx';
 import { Results } from './results.tsx';
-import { SourceForm } from './source-form.tsx';
+import { SourceForm, VerifyForm } from './source-form.tsx';
 import { sentenceOn } from './sentence-on.ts';
+import { Table } from './table.tsx';
 import './import.css';
+
+const SOURCES = new Map([
+  ['snapshot', 'a snapshot'],
+  ['audit log', 'an audit log'],
+]);
 
 /** Takes over the data of a Vault or OpenBao, step by step. */
 export function ImportScreen(): ReactElement {
@@ -33,13 +40,13 @@ export function ImportScreen(): ReactElement {
   return (
     <>
       <PageHead
-        title="Moving in"
+        title="Import"
         copies={{ 'Command line': commandOf('operator import', [], 'vault.snap') }}
         action={job && isUnderWay(job) && <Stop job={job} stopped={() => setStopped(true)} />}
       >
         <p className="read" aria-live="polite">
           {isLost
-            ? 'The import was broken off: its node is away, or does not lead any more. What came along stays. Choose the source again to go on.'
+            ? 'The import was interrupted: its node is down or is no longer the leader. Imported data is kept. Choose the source again to resume.'
             : job && sentenceOn(job)}
         </p>
       </PageHead>
@@ -52,16 +59,22 @@ export function ImportScreen(): ReactElement {
 
 /** What there is to do and to see now. */
 function Step({ job, begun }: { readonly job: ImportJob; readonly begun: () => void }): ReactElement {
-  const { state, source, begun_at: begunAt, begun_by: begunBy, parts, results } = job;
+  const { state, source, begun_at: begunAt, begun_by: begunBy, parts, results, dry_run: isDryRun = false } = job;
   return (
     <>
+      {job.verification?.tables.map((table) => (
+        <Table key={table.title} {...table} />
+      ))}
+      {!isUnderWay(job) && <Hold state={state} />}
       {!isUnderWay(job) && <SourceForm isAgain={state !== 'none'} begun={begun} />}
+      {!isUnderWay(job) && <VerifyForm begun={begun} />}
+      {state === 'ready' && <Start parts={parts} />}
       {state === 'locked' && <KeysForm key={job.error} needed={job.keys_needed} failure={job.error} />}
-      {results.length > 0 && <Results results={results} />}
-      {parts.length > 0 && <Report parts={parts} isReady={state === 'ready'} isOld={results.length > 0} />}
+      {results.length > 0 && <Results results={results} isDryRun={isDryRun} />}
+      {parts.length > 0 && <Report parts={parts} isOld={results.length > 0 && !isDryRun} />}
       {begunAt !== null && (
         <p className="foot">
-          From {source === 'snapshot' ? 'a snapshot' : source}, begun by {begunBy} on {moment(begunAt)}.
+          From {SOURCES.get(source) ?? source}, started by {begunBy} on {moment(begunAt)}.
         </p>
       )}
     </>
@@ -85,10 +98,10 @@ function Stop({ job, stopped }: { readonly job: ImportJob; readonly stopped: () 
       {isAsking && (
         <Question title="Stop the import?" action="Stop" takesAway act={stop} close={() => setAsking(false)}>
           <p>
-            {job.state === 'running'
-              ? 'What came along stays. You can go on later: give the source again.'
+            {job.state === 'running' && !job.dry_run
+              ? 'Imported data is kept. To resume later, provide the source again.'
               : 'Nothing was changed yet.'}{' '}
-            The snapshot, the keys and the token of the other server are forgotten.
+            The snapshot, the keys and the token of the source server are discarded.
           </p>
         </Question>
       )}

@@ -26,7 +26,7 @@ export function KeysForm({ needed, failure }: KeysFormProps): ReactElement {
     }
     await queries.invalidateQueries({ queryKey: ['import-job'] });
   };
-  const wrong = refusal || (failure && `Not opened: ${failure}.`);
+  const wrong = refusal || (failure && `Could not open the snapshot: ${failure}.`);
   return (
     <form
       className="import-source"
@@ -48,7 +48,7 @@ export function KeysForm({ needed, failure }: KeysFormProps): ReactElement {
           />
         </label>
       ))}
-      <p className="hint">They are never stored, and forgotten when the import ends.</p>
+      <p className="hint">The keys are never stored, and are discarded when the import ends.</p>
       {wrong !== '' && (
         <p className="refused" role="alert">
           {wrong}

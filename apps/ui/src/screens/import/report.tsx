@@ -1,110 +1,109 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
-import { takeOver } from '../../import/import-job.ts';
-import type { ImportPart } from '../../import/import-job.ts';
+import { sentenceOf } from '../../api/api-error.ts';
+import { dryRun, takeOver } from '../../import/import-job.ts';
+import type { ImportPart, ReportTable } from '../../import/import-job.ts';
 import { Question } from '../../parts/question.tsx';
 import { ago } from '../../words/time.ts';
+import { Table } from './table.tsx';
 
 interface ReportProps {
   readonly parts: readonly ImportPart[];
-  /** It is whole, and a person decides. */
-  readonly isReady: boolean;
-  /** Data has come along since: only what stays behind is still to be done. */
+  /** Data was imported since: only what is left out still matters. */
   readonly isOld: boolean;
 }
 
-/** What comes along, and what does not. */
-export function Report({ parts, isReady, isOld }: ReportProps): ReactElement {
-  const comes = parts.flatMap(({ name, came_at: cameAt, comes: kinds }) =>
-    Object.entries(kinds).map(([what, count]) => ({
-      name,
-      what,
-      count,
-      note: cameAt === null ? 'new' : `came along ${ago(cameAt)}: left as it is`,
-    })),
+function noteOf({ came_at: cameAt, skipped, changes }: ImportPart): string {
+  if (cameAt === null) return 'new';
+  return `imported ${ago(cameAt)}: ${skipped ? 'skipped' : changes ? 'changed in the source' : 'unchanged in the source'}`;
+}
+
+/** What is imported, and what is not. */
+export function Report({ parts, isOld }: ReportProps): ReactElement {
+  const comes = parts.flatMap((part) =>
+    Object.entries(part.comes).map(([what, count]) => [part.name, what, count, noteOf(part)]),
   );
-  const rows = (which: 'stays' | 'unneeded'): readonly Row[] =>
-    parts.flatMap(({ name, [which]: all }) => all.map(({ why: note, ...rest }) => ({ name, note, ...rest })));
+  const changes = parts.flatMap(({ name, changes: counts }) =>
+    counts ? [[name, counts.create, counts.update, counts.delete]] : [],
+  );
+  const rows = (which: 'stays' | 'unneeded'): ReportTable['rows'] =>
+    parts.flatMap(({ name, [which]: all }) =>
+      all.map(({ what, count, why, remedy }) => [name, what, count, remedy ? `${why}. Remedy: ${remedy}` : why]),
+    );
   const [stays, unneeded] = [rows('stays'), rows('unneeded')];
+  const columns = ['Component', 'Item', 'Count'];
   return (
     <>
-      {isReady && comes.length > 0 && <TakeOver />}
-      {!isOld && <h2>Comes along</h2>}
-      {!isOld && <Rows rows={comes} last="Note" none="Nothing comes along." />}
-      <h2>Stays behind</h2>
-      <Rows rows={stays} last="Why" none="Nothing stays behind." />
+      {!isOld && parts.some(({ came_at: cameAt }) => cameAt !== null) && (
+        <Table
+          title="Changes since the last import"
+          columns={['Component', 'Create', 'Update', 'Delete']}
+          rows={changes}
+        />
+      )}
+      <Table title="Will not be imported" columns={[...columns, 'Consequence and remedy']} rows={stays} />
+      {stays.length === 0 && <p className="read">Nothing is left out.</p>}
+      {!isOld && <Table title="Will be imported" columns={[...columns, 'Note']} rows={comes} />}
       {unneeded.length > 0 && (
         <details>
           <summary>Not needed here</summary>
-          <Rows rows={unneeded} last="Why" none="" />
+          <Table title="Internal entries" columns={[...columns, 'Reason']} rows={unneeded} />
         </details>
       )}
     </>
   );
 }
 
-interface Row {
-  readonly name: string;
-  readonly what: string;
-  readonly count: number;
-  readonly note: string;
-}
-
-function Rows({
-  rows,
-  last,
-  none,
-}: {
-  readonly rows: readonly Row[];
-  readonly last: string;
-  readonly none: string;
-}): ReactElement {
-  if (rows.length === 0) return <p className="read">{none}</p>;
-  return (
-    <table className="import-rows">
-      <thead>
-        <tr>
-          <th>Part</th>
-          <th>What</th>
-          <th className="n">Count</th>
-          <th>{last}</th>
-        </tr>
-      </thead>
-      <tbody>
-        {rows.map(({ name, what, count, note }, at) => (
-          <tr key={at}>
-            <th scope="row">{name}</th>
-            <td>{what}</td>
-            <td className="n">{count.toLocaleString('en-GB')}</td>
-            <td>{note}</td>
-          </tr>
-        ))}
-      </tbody>
-    </table>
-  );
-}
-
-function TakeOver(): ReactElement {
+/** Starts the import or a dry run, or says why neither can start. */
+export function Start({ parts }: { readonly parts: readonly ImportPart[] }): ReactElement {
   const queries = useQueryClient();
   const [isAsking, setAsking] = useState(false);
-  const run = async (): Promise<void> => {
-    await takeOver();
-    await queries.invalidateQueries({ queryKey: ['import-job'] });
-  };
+  const [hold, setHold] = useState(true);
+  const refresh = (): Promise<void> => queries.invalidateQueries({ queryKey: ['import-job'] });
+  const [failure, setFailure] = useState('');
+  const tryOut = (): void => void dryRun().then(refresh, (error: unknown) => setFailure(sentenceOf(error)));
+  const conflicts = parts.flatMap((part) => (part.conflicts ?? []).map(({ object, reason }) => [object, reason]));
+  if (conflicts.length > 0)
+    return (
+      <>
+        <p className="refused" role="alert">
+          The import would overwrite changes made in Coffer. To discard them, run{' '}
+          <code>coffer operator import -overwrite</code>.
+        </p>
+        <Table title="Conflicts" columns={['Object', 'Reason']} rows={conflicts} />
+      </>
+    );
   return (
-    <p className="row">
+    <div className="row">
       <button type="button" className="button primary" onClick={() => setAsking(true)}>
-        Take this over
+        Start import
       </button>
+      <button type="button" className="button" onClick={tryOut}>
+        Dry run
+      </button>
+      {failure !== '' && (
+        <span className="refused" role="alert">
+          {failure}
+        </span>
+      )}
       {isAsking && (
-        <Question title="Take this over?" action="Take over" act={run} close={() => setAsking(false)}>
+        <Question
+          title="Start the import?"
+          action="Import"
+          act={() => takeOver(hold).then(refresh)}
+          close={() => setAsking(false)}
+        >
           <p>
-            What is here already is never changed. Tokens of the other server become good here, too: so do those that
-            somebody may have copied.
+            Objects of an earlier import are updated or deleted to match the source. Its tokens become valid here too,
+            including any that may have leaked.
           </p>
+          <label className="check">
+            <input type="checkbox" checked={hold} onChange={({ target }) => setHold(target.checked)} />
+            Revoke no leases and rotate no passwords until the cut-over
+          </label>
         </Question>
       )}
-    </p>
+    </div>
   );
 }

@@ -1,27 +1,38 @@
 import type { ReactElement } from 'react';
 import type { ImportResult } from '../../import/import-job.ts';
 
+interface ResultsProps {
+  readonly results: readonly ImportResult[];
+  readonly isDryRun: boolean;
+}
+
 /** The parts that were gone through, each with what became of it. */
-export function Results({ results }: { readonly results: readonly ImportResult[] }): ReactElement {
+export function Results({ results, isDryRun }: ResultsProps): ReactElement {
   const refused = results.filter((result) => result.refused > 0);
-  const touched = results.filter((result) => result.made + result.there + result.refused > 0);
+  const touched = results.filter(
+    ({ made, updated = 0, deleted = 0, there, refused: count }) => made + updated + deleted + there + count > 0,
+  );
   return (
     <>
-      <h2>What was done</h2>
+      <h2>{isDryRun ? 'Results of the dry run' : 'Results'}</h2>
       <table className="import-rows">
         <thead>
           <tr>
-            <th>Part</th>
-            <th className="n">New</th>
-            <th className="n">There already</th>
-            <th className="n">Refused</th>
+            <th>Component</th>
+            <th className="n">Created</th>
+            <th className="n">Updated</th>
+            <th className="n">Deleted</th>
+            <th className="n">Already present</th>
+            <th className="n">Rejected</th>
           </tr>
         </thead>
         <tbody>
-          {touched.map(({ name, made, there, refused: count }) => (
+          {touched.map(({ name, made, updated = 0, deleted = 0, there, refused: count }) => (
             <tr key={name}>
               <th scope="row">{name}</th>
               <td className="n">{made.toLocaleString('en-GB')}</td>
+              <td className="n">{updated.toLocaleString('en-GB')}</td>
+              <td className="n">{deleted.toLocaleString('en-GB')}</td>
               <td className="n">{there.toLocaleString('en-GB')}</td>
               <td className={count > 0 ? 'n warn' : 'n'}>{count.toLocaleString('en-GB')}</td>
             </tr>
@@ -30,7 +41,7 @@ export function Results({ results }: { readonly results: readonly ImportResult[]
       </table>
       {refused.map(({ name, refused: count, failures }) => (
         <section key={name}>
-          <h2>Refused of {name}</h2>
+          <h2>Rejected in {name}</h2>
           <ul className="import-refusals">
             {failures.map(({ path, reason }) => (
               <li key={path}>

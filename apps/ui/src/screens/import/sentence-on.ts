@@ -3,8 +3,31 @@ import { count } from '../../words/time.ts';
 
 const MEGABYTE = 1_000_000;
 
-const sumOf = (results: readonly ImportResult[], what: 'made' | 'there' | 'refused'): number =>
-  results.reduce((sum, each) => sum + each[what], 0);
+const sumOf = (results: readonly ImportResult[], what: 'made' | 'updated' | 'deleted' | 'there' | 'refused'): number =>
+  results.reduce((sum, each) => sum + (each[what] ?? 0), 0);
+
+const VERIFIED = {
+  passed: 'Verification passed: no differences in what was checked.',
+  different: 'Verification failed: there are differences.',
+  incomplete: 'Verification is incomplete: no differences were found, but not everything could be checked.',
+} as const;
+
+function doneSentence(results: readonly ImportResult[]): string {
+  const others = (
+    [
+      ['updated', 'updated'],
+      ['deleted', 'deleted'],
+      ['there', 'already present'],
+    ] as const
+  )
+    .filter(([what]) => sumOf(results, what) > 0)
+    .map(([what, words]) => `, ${String(sumOf(results, what))} ${words}`);
+  const refused = sumOf(results, 'refused');
+  return [
+    `Done: ${count(sumOf(results, 'made'), 'item')} imported${others.join('')}.`,
+    refused > 0 ? `${count(refused, 'item')} rejected: fix the cause and run the import again.` : '',
+  ].join(' ');
+}
 
 /** The answer to "how far is it?", in a sentence or two. */
 export function sentenceOn({
@@ -15,33 +38,36 @@ export function sentenceOn({
   current,
   results,
   error,
+  dry_run: isDryRun,
+  verification,
+  verifies: isVerification,
 }: ImportJob): string {
   switch (state) {
     case 'none':
-      return 'Take over the data of a Vault or OpenBao: secrets, policies, logins, keys and tokens. You see first what comes along.';
+      return 'Import secrets, policies, auth methods, keys and tokens from Vault or OpenBao. You review a plan first.';
     case 'reading':
       return source === 'snapshot'
         ? `Reading the snapshot: ${count(Math.floor(bytes / MEGABYTE), 'megabyte')} so far. Nothing is changed.`
         : `Reading ${source}. Nothing is changed.`;
     case 'locked':
-      return 'The whole snapshot is here. The unseal keys of its server open it.';
+      return 'The snapshot is uploaded. Enter the unseal keys of the source server to open it.';
     case 'surveying':
-      return `Looking at what comes along: ${count(parts.length, 'part')} so far. Nothing is changed.`;
+      return `Planning the import: ${count(parts.length, 'component')} so far. Nothing is changed.`;
     case 'ready':
-      return 'This comes along, and this stays behind. Nothing is changed yet.';
+      if (isDryRun) return `The dry run rejected ${count(sumOf(results, 'refused'), 'item')}. Nothing is changed yet.`;
+      return 'Review what will and will not be imported. Nothing is changed yet.';
     case 'running':
+      if (isDryRun) return 'Dry run: importing into a temporary server. Nothing is changed.';
       return current
-        ? `Taking over ${current.name}: ${count(current.count, 'thing')} so far. You may close this page.`
-        : 'Taking over. You may close this page.';
-    case 'done': {
-      const refused = sumOf(results, 'refused');
-      const there = sumOf(results, 'there');
-      return [
-        `Done: ${count(sumOf(results, 'made'), 'thing')} came along${there > 0 ? `, ${String(there)} were here already` : ''}.`,
-        refused > 0 ? `${count(refused, 'thing')} were refused: mend the cause and begin again.` : '',
-      ].join(' ');
-    }
+        ? `Importing ${current.name}: ${count(current.count, 'item')} so far. You may close this page.`
+        : 'Importing. You may close this page.';
+    case 'done':
+      return doneSentence(results);
+    case 'verifying':
+      return `Verifying${current ? ` ${current.name}: ${count(current.count, 'object')} so far` : ''}. Nothing is changed.`;
+    case 'verified':
+      return VERIFIED[verification?.result ?? 'incomplete'];
     case 'failed':
-      return `The import has failed: ${error}. ${results.length > 0 ? 'What came along stays.' : 'Nothing was changed.'}`;
+      return `The ${isVerification ? 'verification' : 'import'} failed: ${error}. ${results.length > 0 && !isDryRun ? 'Imported data is kept.' : 'Nothing was changed.'}`;
   }
 }

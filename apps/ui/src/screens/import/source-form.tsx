@@ -1,12 +1,13 @@
 import { useState } from 'react';
-import type { ReactElement } from 'react';
+import type { ReactElement, ReactNode } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
 import { sentenceOf } from '../../api/api-error.ts';
-import { readServer, sendSnapshot } from '../../import/import-job.ts';
-import type { ImportJob } from '../../import/import-job.ts';
+import { readServer, sendSnapshot, verifyAuditLog, verifyServer } from '../../import/import-job.ts';
+import type { ImportJob, OldServer } from '../../import/import-job.ts';
 import { ChoiceBar } from '../../parts/choice-bar.tsx';
 
 const KINDS = ['Snapshot', 'Running server'] as const;
+const CHECKS = ['Compare servers', 'Audit log'] as const;
 
 interface SourceFormProps {
   /** There was one before. */
@@ -14,14 +15,15 @@ interface SourceFormProps {
   readonly begun: () => void;
 }
 
-/** Asks where the data is. */
-export function SourceForm({ isAgain, begun }: SourceFormProps): ReactElement {
+/** Starts a job, and gives the message for one that did not start. */
+function useBegin(begun: () => void): readonly [FormProps['begin'], ReactElement | false] {
   const queries = useQueryClient();
-  const [kind, setKind] = useState<(typeof KINDS)[number]>('Snapshot');
   const [failure, setFailure] = useState('');
   const begin = async (work: () => Promise<unknown>): Promise<void> => {
     setFailure('');
     begun();
+    // The progress and the result appear at the top.
+    window.scrollTo(0, 0);
     const look = (): Promise<void> => queries.invalidateQueries({ queryKey: ['import-job'] });
     try {
       await Promise.all([work(), look()]);
@@ -30,51 +32,107 @@ export function SourceForm({ isAgain, begun }: SourceFormProps): ReactElement {
       await look();
       // The head of the page says what the node found in the source.
       if (queries.getQueryData<ImportJob>(['import-job'])?.state !== 'failed')
-        setFailure(`Not begun. ${sentenceOf(error)}`);
+        setFailure(`The import did not start. ${sentenceOf(error)}`);
     }
   };
+  const message = failure !== '' && (
+    <p className="refused" role="alert">
+      {failure}
+    </p>
+  );
+  return [begin, message];
+}
+
+/** Asks where the data is. */
+export function SourceForm({ isAgain, begun }: SourceFormProps): ReactElement {
+  const [kind, setKind] = useState<(typeof KINDS)[number]>('Snapshot');
+  const [begin, failure] = useBegin(begun);
   return (
     <section className="import-source">
-      <h2>{isAgain ? 'Begin another import' : 'Where is the data?'}</h2>
+      <h2>{isAgain ? 'Start another import' : 'Choose the source'}</h2>
       <ChoiceBar label="Source" choices={KINDS} chosen={kind} choose={setKind} />
-      {kind === 'Snapshot' ? <SnapshotForm begin={begin} /> : <ServerForm begin={begin} />}
-      {failure !== '' && (
-        <p className="refused" role="alert">
-          {failure}
-        </p>
+      {kind === 'Snapshot' ? (
+        <FileForm begin={begin} send={sendSnapshot} label="Raft snapshot" action="Read the snapshot">
+          On the source server: <code>vault operator raft snapshot save vault.snap</code>
+        </FileForm>
+      ) : (
+        <ServerForm begin={begin} send={readServer} action="Read the server">
+          For servers without Raft, or with auto-unseal. Set <code>raw_storage_endpoint = true</code> there, and restart
+          it.
+        </ServerForm>
       )}
+      {failure}
     </section>
   );
 }
 
-interface FormProps {
+/** Asks what to verify. It is closed at first: there is nothing to verify before an import. */
+export function VerifyForm({ begun }: Pick<SourceFormProps, 'begun'>): ReactElement {
+  const [kind, setKind] = useState<(typeof CHECKS)[number]>();
+  const [begin, failure] = useBegin(begun);
+  return (
+    <section className="import-source">
+      <h2>Verify an import</h2>
+      {kind === undefined ? (
+        <p>
+          <button type="button" className="button" onClick={() => setKind(CHECKS[0])}>
+            Verify…
+          </button>
+        </p>
+      ) : (
+        <ChoiceBar label="Check" choices={CHECKS} chosen={kind} choose={setKind} />
+      )}
+      {kind === 'Compare servers' && (
+        <ServerForm begin={begin} send={verifyServer} action="Compare">
+          Compares both servers object by object. It changes neither, and shows no secret.
+        </ServerForm>
+      )}
+      {kind === 'Audit log' && (
+        <FileForm begin={begin} send={verifyAuditLog} label="Audit log of Vault" action="Evaluate">
+          Lists the recorded requests that Coffer would handle differently. None is executed.
+        </FileForm>
+      )}
+      {failure}
+    </section>
+  );
+}
+
+interface FormProps<T = unknown> {
+  readonly send: (input: T) => Promise<void>;
+  readonly action: string;
+  /** The hint. */
+  readonly children: ReactNode;
   readonly begin: (work: () => Promise<unknown>) => Promise<void>;
 }
 
-function SnapshotForm({ begin }: FormProps): ReactElement {
+function FileForm({
+  begin,
+  send,
+  label,
+  action,
+  children,
+}: FormProps<Blob> & { readonly label: string }): ReactElement {
   const [file, setFile] = useState<File>();
   return (
     <form
       onSubmit={(event) => {
         event.preventDefault();
-        if (file) void begin(() => sendSnapshot(file));
+        if (file) void begin(() => send(file));
       }}
     >
-      <p className="hint">
-        On the old server: <code>vault operator raft snapshot save vault.snap</code>
-      </p>
+      <p className="hint">{children}</p>
       <label className="field">
-        Raft snapshot
+        {label}
         <input type="file" required onChange={({ target }) => setFile(target.files?.[0])} />
       </label>
       <p>
-        <button className="button primary">Read the snapshot</button>
+        <button className="button primary">{action}</button>
       </p>
     </form>
   );
 }
 
-function ServerForm({ begin }: FormProps): ReactElement {
+function ServerForm({ begin, send, action, children }: FormProps<OldServer>): ReactElement {
   const [address, setAddress] = useState('');
   const [token, setToken] = useState('');
   const [caCert, setCaCert] = useState('');
@@ -83,13 +141,10 @@ function ServerForm({ begin }: FormProps): ReactElement {
       onSubmit={(event) => {
         event.preventDefault();
         setToken('');
-        void begin(() => readServer({ address: address.trim(), token: token.trim(), caCert: caCert.trim() }));
+        void begin(() => send({ address: address.trim(), token: token.trim(), caCert: caCert.trim() }));
       }}
     >
-      <p className="hint">
-        For servers without Raft, or with auto-unseal. Set <code>raw_storage_endpoint = true</code> there, and restart
-        it.
-      </p>
+      <p className="hint">{children}</p>
       <label className="field">
         Address
         <input
@@ -112,7 +167,7 @@ function ServerForm({ begin }: FormProps): ReactElement {
         />
       </label>
       <label className="field">
-        Authority of its certificate, if the node does not know it
+        CA certificate, if this node does not already trust it
         <textarea
           spellCheck={false}
           placeholder="-----BEGIN CERTIFICATE-----"
@@ -121,7 +176,7 @@ function ServerForm({ begin }: FormProps): ReactElement {
         />
       </label>
       <p>
-        <button className="button primary">Read the server</button>
+        <button className="button primary">{action}</button>
       </p>
     </form>
   );

@@ -1,5 +1,9 @@
 import type { ApiClient } from '@coffer/api-client';
+import { mountIdOf } from '../translate/make-mount.ts';
 import type { OldMount } from '../translate/mount.ts';
+import { ImportError } from './import-error.ts';
+import { keyOf } from './journal.ts';
+import type { Journal } from './journal.ts';
 
 type Data = Readonly<Record<string, unknown>>;
 interface MountHere {
@@ -7,49 +11,140 @@ interface MountHere {
   readonly accessor: string;
   readonly options: Readonly<Record<string, string>> | null;
 }
+type Mounts = Readonly<Record<OldMount['table'], Readonly<Record<string, MountHere>>>>;
+
+/** What is the same for all namespaces. */
+interface Cluster {
+  readonly source: string;
+  readonly journal: Journal;
+  readonly hasRaft: boolean;
+  readonly catalog: Data;
+  /** Parts that were imported without rejections, or accepted by the operator, with the time. */
+  readonly parts: Data;
+  /** For parts that were imported with rejections: the digests of the rejected steps. */
+  readonly pending: Data;
+  /** Sources whose last run was interrupted. */
+  readonly interrupted: readonly string[];
+  /** Sources that have held mounts. */
+  readonly held: readonly string[];
+  readonly cutOvers: Readonly<Record<string, string>>;
+}
 
 const read = async (client: ApiClient, path: string): Promise<Data> =>
   (await client.send({ method: 'GET', path }))?.data ?? {};
 
+const mountsOf = async (client: ApiClient): Promise<Mounts> =>
+  ({ mounts: await read(client, 'sys/mounts'), auth: await read(client, 'sys/auth') }) as Mounts;
+
 /** What the server has already, as far as an import has to know before it begins. */
 export class Here {
-  readonly #mounts: Readonly<Record<OldMount['table'], Readonly<Record<string, MountHere>>>>;
-  readonly #catalog: Data;
-  /** Parts that came along as a whole, by the time. */
-  readonly #parts: Data;
+  readonly #cluster: Cluster;
+  readonly #namespace: string;
+  readonly #mounts: Mounts;
 
-  private constructor(mounts: Data, auth: Data, catalog: Data, parts: Data) {
-    this.#mounts = { mounts, auth } as Readonly<Record<OldMount['table'], Readonly<Record<string, MountHere>>>>;
-    this.#catalog = catalog;
-    this.#parts = parts;
+  private constructor(cluster: Cluster, client: ApiClient, mounts: Mounts) {
+    this.#cluster = cluster;
+    this.#namespace = client.settings.namespace ?? '';
+    this.#mounts = mounts;
   }
 
-  /** @param source the id of the cluster that the data is from @throws ApiError, ConnectionError */
-  static async ask(client: ApiClient, source: string): Promise<Here> {
-    const { parts = {} } = await read(client, `sys/import/${source}`);
-    const catalog = await read(client, 'sys/plugins/catalog');
-    return new Here(await read(client, 'sys/mounts'), await read(client, 'sys/auth'), catalog, parts as Data);
+  /**
+   * @param source the id of the cluster that the data is from
+   * @param journal of that source; it is brought up to date
+   * @throws ApiError, ConnectionError
+   */
+  static async ask(client: ApiClient, source: string, journal: Journal): Promise<Here> {
+    const { parts = {}, pending = {}, pages, interrupted = [] } = await read(client, `sys/import/${source}`);
+    if (pages === undefined)
+      throw new ImportError('old-server', 'the server is older than this command: upgrade all its nodes first');
+    const { mounts = [], cut_overs: cutOvers = {} } = await read(client, 'sys/import-hold');
+    const status = (await client.send({ method: 'GET', path: 'sys/seal-status' })) as Data | undefined;
+    await journal.load(Number(pages));
+    const cluster = {
+      source,
+      journal,
+      hasRaft: status?.storage_type === 'raft',
+      catalog: await read(client, 'sys/plugins/catalog'),
+      held: (mounts as readonly { readonly source: string }[]).map((mount) => mount.source),
+      ...({ parts, pending, interrupted, cutOvers } as Pick<Cluster, 'parts' | 'pending' | 'interrupted' | 'cutOvers'>),
+    };
+    return new Here(cluster, client, await mountsOf(client));
   }
 
-  /** The same for a namespace. @param client undefined where it is not there yet @throws ApiError, ConnectionError */
-  async within(client: ApiClient | undefined): Promise<Here> {
-    const [mounts, auth] = client ? [await read(client, 'sys/mounts'), await read(client, 'sys/auth')] : [{}, {}];
-    return new Here(mounts, auth, this.#catalog, this.#parts);
+  /** The same for a namespace. @throws ApiError, ConnectionError */
+  async within(client: ApiClient, exists: boolean): Promise<Here> {
+    return new Here(this.#cluster, client, exists ? await mountsOf(client) : { mounts: {}, auth: {} });
   }
 
-  mountAt({ table, path }: OldMount): MountHere | undefined {
-    return this.#mounts[table][path];
+  get hasRaft(): boolean {
+    return this.#cluster.hasRaft;
+  }
+
+  get journal(): Journal {
+    return this.#cluster.journal;
+  }
+
+  get isHeld(): boolean {
+    return this.#cluster.held.includes(this.#cluster.source);
+  }
+
+  /** In RFC 3339. */
+  get cutOverAt(): string | undefined {
+    return this.#cluster.cutOvers[this.#cluster.source];
+  }
+
+  /** Other clusters whose migration into this one is unfinished. */
+  get otherSources(): readonly string[] {
+    const { source, held, interrupted, cutOvers } = this.#cluster;
+    return [...held, ...interrupted.filter((id) => !(id in cutOvers))].filter((id) => id !== source);
+  }
+
+  /** A mount of Coffer's own at the same path: one that the journal does not have as imported. */
+  mountAt(mount: OldMount): MountHere | undefined {
+    const isImported = this.journal.owns(keyOf({ namespace: this.#namespace, id: mountIdOf(mount) }));
+    return isImported ? undefined : this.#mounts[mount.table][mount.path];
   }
 
   /** Whether the server has engines of a type. */
   knows(table: OldMount['table'], type: string): boolean {
-    const names = this.#catalog[table === 'auth' ? 'auth' : 'secret'];
-    return Array.isArray(names) && names.includes(type);
+    const names = this.#cluster.catalog[table === 'auth' ? 'auth' : 'secret'];
+    return (Array.isArray(names) && names.includes(type)) || this.hasPlugin(table, type);
+  }
+
+  /** Whether an external plugin of that name is registered. */
+  hasPlugin(table: OldMount['table'], name: string): boolean {
+    return this.#externalPlugins(table === 'auth' ? 'auth' : 'secret').includes(name);
+  }
+
+  /** Names of the external ones that are registered. */
+  get databasePlugins(): readonly string[] {
+    return this.#externalPlugins('database');
+  }
+
+  #externalPlugins(kind: string): readonly string[] {
+    const detailed = (this.#cluster.catalog.detailed ?? []) as readonly Data[];
+    return detailed.filter(({ builtin, type }) => builtin === false && type === kind).map(({ name }) => String(name));
+  }
+
+  /** The steps of a part that were rejected (`digestOf`); undefined if none was. */
+  pendingOf(part: string): ReadonlySet<string> | undefined {
+    const digests = this.#cluster.pending[part];
+    return Array.isArray(digests) ? new Set(digests as readonly string[]) : undefined;
+  }
+
+  /** The parts that have rejected steps. */
+  get pendingParts(): readonly string[] {
+    return Object.keys(this.#cluster.pending);
+  }
+
+  /** Whether the operator has accepted a part since its last rejections. */
+  isAccepted(part: string): boolean {
+    return part in this.#cluster.parts && !(part in this.#cluster.pending);
   }
 
   /** When a part came along, in RFC 3339. */
-  cameAt(part: string): string | undefined {
-    const time = this.#parts[part];
+  cameAt({ name, formerName = name }: { readonly name: string; readonly formerName?: string }): string | undefined {
+    const time = this.#cluster.parts[name] ?? this.#cluster.parts[formerName];
     return typeof time === 'string' ? time : undefined;
   }
 }

@@ -1,81 +1,225 @@
+import { ApiError } from '@coffer/api-client';
 import type { ApiClient } from '@coffer/api-client';
+import { systemClock } from '@coffer/kernel';
 import { hasDotSegment } from '../source/dot-segments.ts';
-import type { AskShare } from '../source/old-barrier.ts';
-import { RawSource } from '../source/raw-source.ts';
-import { SnapshotSource } from '../source/snapshot-source.ts';
+import { openSource } from '../source/open-source.ts';
+import type { ImportSource } from '../source/open-source.ts';
 import { SourceError } from '../source/source-error.ts';
 import type { Source } from '../source/source.ts';
 import { Entries } from '../translate/entries.ts';
 import { readMounts } from '../translate/mount-tables.ts';
 import { Moved } from '../translate/moved.ts';
+import { checkTarget } from './conflicts.ts';
 import { Here } from './here.ts';
+import { Journal } from './journal.ts';
+import { keyedDigest } from './objects.ts';
 import { partsOf } from './part.ts';
 import type { Part } from './part.ts';
+import { PatientClient } from './patient-client.ts';
+import { compare } from './plan.ts';
+import type { Plan, Planning } from './plan.ts';
+import {
+  refuseAfterCutOver,
+  refuseConflicts,
+  refuseOlderSource,
+  refuseOtherSource,
+  refuseSuperseded,
+  refuseUnknownOrder,
+} from './refusals.ts';
 import type { PartReport } from './report.ts';
 import { spacesFrom } from './space.ts';
-import type { Space } from './space.ts';
-import { survey } from './survey.ts';
-import { takeOver } from './take-over.ts';
-import type { PartResult } from './take-over.ts';
+import { Survey } from './survey.ts';
+import { TakeOver } from './take-over.ts';
+import type { NamedResult, RunSettings } from './take-over.ts';
+import { Reader, clusterWriter, dryWriter } from './target.ts';
 
-/**
- * Where data comes from: a Raft snapshot with unseal keys, one that is open already, or a running server with
- * `sys/raw`.
- */
-export type ImportSource =
-  | { readonly file: string; readonly share: AskShare }
-  | { readonly snapshot: SnapshotSource }
-  | { readonly server: ApiClient };
-
-function opened(from: ImportSource): Promise<Source> {
-  if ('snapshot' in from) return Promise.resolve(from.snapshot);
-  return 'file' in from ? SnapshotSource.open(from.file, from.share) : RawSource.open(from.server);
+/** What stays the same from the report to the run. */
+export interface ImportOptions {
+  /** Discard changes made in Coffer to imported objects, instead of refusing. It reads every imported object. */
+  readonly overwrite?: boolean;
+  /** Only `dryRun` will follow the survey, so the attempt is not recorded. */
+  readonly isDry?: boolean;
+  /** Gets how many objects of a part were read so far for the report. */
+  readonly reading?: (part: string, count: number) => void;
 }
+
+export interface RunOptions {
+  /** Hold the new mounts until the cut-over. They always are if the source is already held. */
+  readonly hold?: boolean;
+}
+
+type Tell = (part: string, count: number) => void;
+
+/** The source and the cluster, as read at one time. */
+interface Comparison {
+  readonly planning: Planning;
+  readonly parts: readonly Part[];
+  readonly plan: Plan;
+  readonly reports: readonly PartReport[];
+  readonly timeMs: number;
+}
+
+/** After a longer wait for the confirmation, the run compares again: Coffer may have been changed meanwhile. */
+const COMPARISON_AGE_MS_MAX = 5000;
+
+/** How often a run tries to take the journal from another that keeps writing to it. */
+const ATTEMPTS_MAX = 20;
 
 /** A source that is open, and the server that takes it over. */
 export class Import {
   readonly #source: Source;
-  readonly #sourceId: string;
+  /** The UUID of the source's system mount. */
+  readonly sourceId: string;
   readonly #client: ApiClient;
-  readonly #here: Here;
-  readonly #spaces: readonly Space[];
-  readonly #parts: readonly Part[];
+  readonly #options: ImportOptions;
+  readonly #journal: Journal;
+  #begun: Promise<void> | undefined;
+  #comparison: Comparison | undefined;
 
-  constructor(source: Source, sourceId: string, root: Space, spaces: readonly Space[], parts: readonly Part[]) {
+  constructor(source: Source, sourceId: string, client: ApiClient, options: ImportOptions) {
     this.#source = source;
-    this.#sourceId = sourceId;
-    this.#client = root.client;
-    this.#here = root.here;
-    this.#spaces = spaces;
-    this.#parts = parts;
+    this.sourceId = sourceId;
+    this.#client = new PatientClient(client.settings);
+    this.#options = options;
+    this.#journal = new Journal(this.#client, sourceId);
   }
 
-  /** Reads everything, and changes nothing. @throws SourceError for the first entry that cannot be read */
-  survey(): AsyncIterable<PartReport> {
-    return survey(this.#spaces, this.#parts, this.#here);
+  /** The API path of this source's journal. */
+  get journalPath(): string {
+    return `sys/import/${this.sourceId}`;
   }
 
   /**
-   * Takes over all parts that did not come along as a whole before.
+   * Reads everything, and changes no object. If the source is on hold, it records the attempt: any earlier run is
+   * stopped, and the cut-over is rejected until a run has finished.
    *
-   * @param tell gets how many things of a part were looked at so far
-   * @throws as `takeOver`
+   * @throws SourceError for the first entry that cannot be read; ImportError, except for conflicts; ApiError and
+   *   ConnectionError
    */
-  async *run(tell: (part: string, count: number) => void): AsyncGenerator<PartResult & { readonly name: string }> {
-    for (const part of this.#parts) {
-      const { name } = part;
-      if (part.refusal !== undefined || this.#here.cameAt(name) !== undefined) continue;
-      const result = await takeOver(part, (count) => tell(name, count));
-      if (result.failures.length === 0)
-        await this.#client.send({ method: 'POST', path: `sys/import/${this.#sourceId}`, body: { part: name } });
-      yield { name, ...result };
+  async *survey(): AsyncGenerator<PartReport> {
+    this.#comparison = await this.#compare();
+    yield* this.#comparison.reports;
+  }
+
+  /** Lets a caller stop before it asks for a confirmation. @throws ImportError if the last survey found conflicts */
+  refuseConflicts(): void {
+    if (this.#comparison) refuseConflicts(this.#comparison.plan);
+  }
+
+  /**
+   * Creates, changes and removes what differs from the last import.
+   *
+   * @param tell gets how many objects of a part were handled so far
+   * @throws ImportError before anything is changed; as `survey`
+   */
+  async *run(tell: Tell, options: RunOptions = {}): AsyncGenerator<NamedResult> {
+    yield* this.#apply(await this.#checked(), options, { tell });
+  }
+
+  /**
+   * As `run`, but it changes nothing in the cluster. It imports the whole source into a scratch server, whose
+   * responses stand in for the cluster's.
+   *
+   * @param scratch a client of an empty server, with a root token
+   */
+  async *dryRun(scratch: ApiClient, tell: Tell, options: RunOptions = {}): AsyncGenerator<NamedResult> {
+    const comparison = await this.#checked();
+    const rejections = new Map<string, ApiError>();
+    if (comparison.plan.actions.size > 0) {
+      const trial = new Import(this.#source, this.sourceId, scratch, {});
+      await Array.fromAsync(trial.#apply(await trial.#compare(), { hold: true }, { tell, rejections }));
     }
+    yield* this.#apply(comparison, options, { tell: () => undefined, writer: dryWriter(rejections) });
   }
 
   close(): Promise<void> {
     return this.#source.close();
   }
+
+  /** Records the attempt, if a cut-over could follow. @throws ImportError */
+  async #begin(): Promise<void> {
+    const { overwrite = false, isDry = false } = this.#options;
+    const journal = this.#journal;
+    const index = await this.#confirmSource();
+    for (let attempt = 1; ; attempt++) {
+      const here = await Here.ask(this.#client, this.sourceId, journal);
+      refuseOtherSource(here);
+      if (!overwrite) refuseOlderSource(journal, index);
+      if (isDry || !here.isHeld || here.cutOverAt !== undefined) return;
+      try {
+        // Nothing is imported yet: the index can rise, but does not become known or unknown.
+        return await journal.append([{ parts: [], index: journal.index && Math.max(journal.index, index ?? 0) }]);
+      } catch (error) {
+        if (!(error instanceof ApiError) || error.status !== 400 || attempt === ATTEMPTS_MAX) throw error;
+      }
+    }
+  }
+
+  /** See `RunSettings.confirmSource`. */
+  async #confirmSource(): Promise<number | undefined> {
+    const { running, index } = this.#source;
+    if (!running) return index;
+    const applied = await running.index();
+    if ((await idOf(this.#source)) === this.sourceId) return applied;
+    throw new SourceError(
+      'unreadable',
+      'another server responds at its address now: check it, and run the import again',
+    );
+  }
+
+  async #compare(): Promise<Comparison> {
+    const { overwrite = false, reading = () => undefined } = this.#options;
+    await (this.#begun ??= this.#begin());
+    const { pages } = this.#journal;
+    const here = await Here.ask(this.#client, this.sourceId, this.#journal);
+    refuseSuperseded(here, pages);
+    refuseOtherSource(here);
+    const source = (await this.#source.running?.list()) ?? this.#source;
+    const [client, all, journal] = [this.#client, new Entries(source), this.#journal];
+    const salt = await new Entries(source).bytes('sys/token/salt');
+    const reader = new Reader(client, keyedDigest(salt ?? Buffer.from(this.sourceId)));
+    const planning: Planning = { here, journal, reader, overwrite };
+    const spaces = await Array.fromAsync(spacesFrom(all, { path: '', entries: all, client, here }));
+    const parts: Part[] = [];
+    const moved = new Moved();
+    for (const space of spaces) parts.push(...(await partsOf(space, moved)));
+    const survey = new Survey(client, planning);
+    const plan = await compare(parts, planning, survey, reading);
+    await this.#confirmSource();
+    await checkTarget(plan, planning);
+    refuseAfterCutOver(here, plan);
+    if (!overwrite) refuseUnknownOrder(journal, source, plan);
+    return { planning, parts, plan, reports: survey.reports(spaces, plan), timeMs: systemClock.nowMs() };
+  }
+
+  /** A comparison serves one run. @throws ImportError */
+  async #checked(): Promise<Comparison> {
+    const last = this.#comparison;
+    this.#comparison = undefined;
+    const comparison = last && systemClock.nowMs() - last.timeMs < COMPARISON_AGE_MS_MAX ? last : await this.#compare();
+    refuseConflicts(comparison.plan);
+    return comparison;
+  }
+
+  #apply(
+    { plan, planning, parts }: Comparison,
+    { hold = false }: RunOptions,
+    settings: Pick<RunSettings, 'tell' | 'rejections'> & Partial<RunSettings>,
+  ): AsyncIterable<NamedResult> {
+    const { here, reader, journal } = planning;
+    const isHeld = (hold || here.isHeld) && here.cutOverAt === undefined;
+    return new TakeOver(plan, planning, {
+      writer: clusterWriter(this.#client, this.sourceId, reader, journal),
+      holdFor: isHeld ? this.sourceId : undefined,
+      confirmSource: () => this.#confirmSource(),
+      ...settings,
+    }).run(parts);
+  }
 }
+
+/** Of the mounts that each server has, the ids are its own. */
+const idOf = async (source: Source): Promise<string | undefined> =>
+  (await readMounts(new Entries(source))).find(({ type }) => type === 'system')?.uuid;
 
 /**
  * Opens a source for a server.
@@ -84,25 +228,13 @@ export class Import {
  * @throws SourceError; ApiError and ConnectionError of the server that takes it over; and what the file system throws
  *   for a file that cannot be read
  */
-export async function openImport(from: ImportSource, client: ApiClient): Promise<Import> {
-  const source = await opened(from);
+export async function openImport(from: ImportSource, client: ApiClient, options: ImportOptions = {}): Promise<Import> {
+  const source = await openSource(from);
   try {
-    const all = new Entries(source);
-    const mounts = await readMounts(all);
-    // Of the mounts that each server has, the ids are its own.
-    const id = mounts.find(({ type }) => type === 'system')?.uuid;
-    if (id === undefined)
-      throw new SourceError('unreadable', 'there is no table of mounts: this is no storage of a Vault');
-    if (hasDotSegment(id)) throw new SourceError('unreadable', `the id of the system mount is no id: ${id}`);
-    const root: Space = { path: '', entries: all, client, here: await Here.ask(client, id) };
-    const spaces: Space[] = [];
-    const parts: Part[] = [];
-    const moved = new Moved();
-    for await (const space of spacesFrom(all, root)) {
-      spaces.push(space);
-      parts.push(...(await partsOf(space, moved)));
-    }
-    return new Import(source, id, root, spaces, parts);
+    const id = await idOf(source);
+    if (id === undefined) throw new SourceError('unreadable', 'the mount table is missing: this is not Vault storage');
+    if (hasDotSegment(id)) throw new SourceError('unreadable', `the system mount has an invalid UUID: ${id}`);
+    return new Import(source, id, client, options);
   } catch (error) {
     await source.close();
     throw error;

@@ -29,7 +29,7 @@ describe('partsOf', () => {
     const settings = { address: 'http://127.0.0.1:1', skipVerify: false, timeoutMs: 1, retriesMax: 0 };
     const token = { type: 'token', accessor: 'token-here' };
     const mountAt = ({ type }: OldMount) => (type === 'token' ? token : undefined);
-    const here = { mountAt, knows: () => true } as unknown as Here;
+    const here = { mountAt, knows: () => true, hasPlugin: () => false } as unknown as Here;
     return partsOf({ path, entries, client: new ApiClient(settings), here }, new Moved());
   };
   const foundIn = async (path: string, name: string): Promise<readonly Found[]> => {
@@ -42,7 +42,7 @@ describe('partsOf', () => {
   it('lets nobody log in before entities and the rules of second factors are there', async () => {
     const parts = await partsAt('');
     const names = parts.map(({ name }) => name);
-    const order = ['auth/users/', 'identity/ (identity)', 'logins that need a second factor', 'auth/users/ (userpass)'];
+    const order = ['auth/users/', 'identity/ (identity)', 'MFA login enforcements', 'auth/users/ (userpass)'];
     expect(names.filter((name) => order.includes(name))).toEqual(order);
     expect(parts.filter(({ mount: made }) => made?.path === 'sys/auth/users')).toMatchObject([{ name: 'auth/users/' }]);
   });
@@ -50,8 +50,8 @@ describe('partsOf', () => {
   it('brings entities without those of their aliases that have no auth method', async () => {
     const [left, entity] = await foundIn('', 'identity/ (identity)');
     expect(left).toMatchObject({ left: 'aliases of entities' });
-    const { body } = entity as Step & { readonly body: () => unknown };
-    expect(body()).toMatchObject({ aliases: [{ mount_accessor: 'token-here' }, { mount_accessor: 'userpass' }] });
+    const { body } = entity as Step;
+    expect(body).toMatchObject({ aliases: [{ mount_accessor: 'token-here' }, { mount_accessor: 'userpass' }] });
   });
 
   it('leaves leases of namespaces to the report', async () => {

@@ -2,12 +2,14 @@ import type { ApiClient } from '@coffer/api-client';
 import { DOT_SEGMENTS, hasDotSegment } from '../source/dot-segments.ts';
 import type { Entries } from '../translate/entries.ts';
 import type { Found, Step } from '../translate/found.ts';
-import { makeMount, typeOf } from '../translate/make-mount.ts';
+import { makeMount, mountIdOf, typeOf } from '../translate/make-mount.ts';
 import { readMounts } from '../translate/mount-tables.ts';
 import { apiPath } from '../translate/mount.ts';
-import type { OldMount } from '../translate/mount.ts';
+import type { MountTranslator, OldMount } from '../translate/mount.ts';
 import type { Moved } from '../translate/moved.ts';
-import { FIRST, LAST, MOUNT_TRANSLATORS } from '../translate/translators.ts';
+import { namespaceRestrictions } from '../translate/namespace-restrictions.ts';
+import { makePluginMount, pluginTranslate } from '../translate/plugin.ts';
+import { FIRST, LAST, MOUNT_TRANSLATORS, POLICIES, RESTRICTIONS } from '../translate/translators.ts';
 import type { Here } from './here.ts';
 import { inPlace } from './in-place.ts';
 import type { Space } from './space.ts';
@@ -16,6 +18,12 @@ import type { Space } from './space.ts';
 export interface Part {
   /** `secret/ (kv)`, `policies`. */
   readonly name: string;
+  /** See `CoreTranslator.formerName`. */
+  readonly formerName?: string;
+  /** '' or undefined for the root. */
+  readonly namespace?: string;
+  /** See `CoreTranslator.access`. */
+  readonly access?: 'restricts' | 'grants';
   /** Speaks to its namespace. */
   readonly client: ApiClient;
   readonly entries: Entries;
@@ -23,17 +31,18 @@ export interface Part {
   readonly refusal?: string;
   /** Makes the mount or namespace, without which nothing else can come. */
   readonly mount?: Step;
+  /** The ID of the step that makes its mount, unless Coffer had that mount already. */
+  readonly mountId?: string;
   readonly found: () => AsyncIterable<Found>;
   readonly unneeded?: Readonly<Record<string, string>>;
 }
 
 /** They are always there, on each server, and have their entries elsewhere. */
-const BUILT_IN = new Set(['system', 'ns_system', 'token', 'ns_token']);
+const BUILT_IN = new Set(['system', 'ns_system', 'token', 'ns_token', 'cubbyhole']);
 /** Why what lies in others that are always there stays. */
 const STAYS: Readonly<Record<string, string>> = {
-  cubbyhole: 'what tokens keep for themselves lies below hashes of them',
-  ns_cubbyhole: 'what tokens keep for themselves lies below hashes of them',
-  ns_identity: 'entities of namespaces name them by ids that they had there: logins make new ones',
+  ns_cubbyhole: 'tokens of child namespaces are not imported, so neither are their cubbyholes',
+  ns_identity: 'entities and groups of child namespaces are not imported: logins create new entities',
 };
 
 async function* nothing(): AsyncGenerator<Found> {}
@@ -46,9 +55,17 @@ export async function partsOf(space: Space, moved: Moved): Promise<Part[]> {
   const core = (translators: typeof FIRST): readonly Part[] =>
     translators
       .filter(({ rootOnly }) => isRoot || !rootOnly)
-      .map(({ name, prefix, translate }) => {
+      .map(({ name, formerName, access, raftOnly, prefix, translate }) => {
         const entries = all.within(prefix);
-        return { name: named(name), client, entries, found: () => inPlace(translate(entries, moved, all)) };
+        return {
+          name: named(name),
+          ...(formerName && { formerName: named(formerName) }),
+          ...(access && { access }),
+          ...(raftOnly && !here.hasRaft && { refusal: 'Coffer does not use Raft storage' }),
+          client,
+          entries,
+          found: () => inPlace(translate(entries, moved, all)),
+        };
       });
   const everyMount = await readMounts(all);
   for (const mount of everyMount) noteMount(mount, here, moved);
@@ -67,12 +84,20 @@ export async function partsOf(space: Space, moved: Moved): Promise<Part[]> {
       name: named(apiPath(mount)),
       client,
       entries: all.within('core/auth/'),
-      mount: makeMount(mount),
+      mount: mountStepOf(mount, here),
+      mountId: mountIdOf(mount),
       found: nothing,
     }));
-  // Entities and rules of second factors name auth methods. Nobody may log in by these before the rules are there.
-  const people = [...methods, ...ofMounts(isIdentity), ...core(LAST), ...ofMounts(isLogin)];
-  return [...(made ? [made] : []), ...core(FIRST), ...engines, ...people];
+  // Entities and MFA enforcements name auth methods. Nobody may log in before all restrictions are in place.
+  const restrictions = [
+    ...methods,
+    ...core(POLICIES),
+    ...ofMounts(isIdentity).map((part) => ({ ...part, access: 'restricts' as const })),
+    ...core(isRoot ? RESTRICTIONS : [namespaceRestrictions]),
+  ];
+  const logins = ofMounts(isLogin).map((part) => ({ ...part, access: 'grants' as const }));
+  const parts = [...(made ? [made] : []), ...core(FIRST), ...engines, ...restrictions, ...logins, ...core(LAST)];
+  return parts.map((part) => ({ ...part, namespace: path }));
 }
 
 /** Also those that each server has: tokens can have aliases. */
@@ -80,8 +105,19 @@ function noteMount(mount: OldMount, here: Here, moved: Moved): void {
   const type = typeOf(mount);
   const known = here.mountAt(mount);
   if (known?.type === type) moved.note(mount.accessor, known.accessor);
-  if (refusalOf(mount, type, here) === undefined) moved.noteMount(mount.accessor);
+  if (refusalOf(mount, type, here) === undefined) moved.noteMount(mount.accessor, mountIdOf(mount));
+  if (isPluginMount(mount, here)) moved.notePluginMount(mount.accessor);
 }
+
+const translatorOf = ({ table, type }: OldMount): MountTranslator | undefined =>
+  MOUNT_TRANSLATORS.find((each) => each.table === table && each.types.includes(type));
+
+/** An external plugin serves it here: one did in the source, or Coffer has no importer of its own for the type. */
+const isPluginMount = (mount: OldMount, here: Here): boolean =>
+  (Boolean(mount.running_sha256) || !translatorOf(mount)) && here.hasPlugin(mount.table, mount.type);
+
+const mountStepOf = (mount: OldMount, here: Here): Step =>
+  isPluginMount(mount, here) ? makePluginMount(mount) : makeMount(mount);
 
 const isLogin = ({ table }: OldMount): boolean => table === 'auth';
 
@@ -92,7 +128,7 @@ function namespacePart(name: string, all: Entries, made: NonNullable<Space['toBe
     what: 'namespace',
     path: `sys/namespaces/${made.name}`,
     body: { custom_metadata: made.metadata },
-    seen: 'twice',
+    replace: 'overwrite',
   };
   return { name, client: made.parent, entries: all.within('core/namespaces/'), mount, found: nothing };
 }
@@ -101,15 +137,19 @@ function partOf({ path: space, entries: all, here }: Space, mount: OldMount, mov
   const { table, path, uuid } = mount;
   const type = typeOf(mount);
   const known = here.mountAt(mount);
-  const translator = MOUNT_TRANSLATORS.find((each) => each.table === table && each.types.includes(mount.type));
+  const translator: Partial<MountTranslator> | undefined = isPluginMount(mount, here)
+    ? { translate: pluginTranslate }
+    : translatorOf(mount);
   const entries = all.within(`${table === 'auth' ? 'auth' : 'logical'}/${uuid}/`);
+  const server = space === '' ? all : undefined;
   const refusal = STAYS[type] ?? refusalOf(mount, type, here);
   return {
     name: `${table === 'auth' ? 'auth/' : ''}${path} (${type.replace('ns_', '')})`,
     entries,
     ...(refusal === undefined ? {} : { refusal }),
-    ...(known || refusal !== undefined || isLogin(mount) ? {} : { mount: makeMount(mount) }),
-    found: () => inPlace(translator?.translate(entries, mount, moved, space === '' ? all : undefined) ?? nothing()),
+    ...(known || refusal !== undefined || isLogin(mount) ? {} : { mount: mountStepOf(mount, here) }),
+    ...(known || refusal !== undefined ? {} : { mountId: mountIdOf(mount) }),
+    found: () => inPlace(translator?.translate?.(entries, mount, moved, server, here.databasePlugins) ?? nothing()),
     unneeded: translator?.unneeded?.(mount) ?? {},
   };
 }
@@ -119,11 +159,11 @@ const versionOf = (options: OldMount['options'] | undefined): string => options?
 function refusalOf(mount: OldMount, type: string, here: Here): string | undefined {
   if (hasDotSegment(mount.path)) return DOT_SEGMENTS;
   // The names in it follow its path at once.
-  if (!mount.path.endsWith('/')) return 'its path has no "/" at its end';
+  if (!mount.path.endsWith('/')) return 'its path does not end with "/"';
   const known = here.mountAt(mount);
-  if (known && known.type !== type) return `an engine of type ${known.type} is mounted there`;
+  if (known && known.type !== type) return `Coffer already has a mount of type ${known.type} at this path`;
   if (known && type === 'kv' && versionOf(known.options) !== versionOf(mount.options))
-    return `version ${versionOf(known.options)} of kv is mounted there, and this is version ${versionOf(mount.options)}`;
-  if (!known && !here.knows(mount.table, type)) return `there are no engines of type ${type} here`;
+    return `Coffer already has KV version ${versionOf(known.options)} at this path, and this is version ${versionOf(mount.options)}`;
+  if (!known && !here.knows(mount.table, type)) return `Coffer does not support the type ${type}`;
   return undefined;
 }

@@ -2,17 +2,34 @@
 export interface Staying {
   readonly what: string;
   readonly count: number;
+  /** The cause and its consequence. */
   readonly why: string;
+  readonly remedy?: string;
+}
+
+/** An object that was changed in Coffer, and that the import would overwrite or delete. */
+export interface Conflict {
+  /** Its API path, as far as it has one. */
+  readonly object: string;
+  readonly reason: string;
 }
 
 /** What an import finds in one part of the source. */
 export interface PartReport {
   readonly name: string;
-  /** When it came along, in RFC 3339: it is left as it is here. */
+  /** When it was last imported without rejections, in RFC 3339. */
   readonly cameAt?: string;
+  /** An earlier release imported it, or the operator excluded it, so changes in the source are not applied. */
+  readonly skipped?: true;
+  /** How many objects the import writes and removes. Left out if there are none. */
+  readonly changes?: { readonly create: number; readonly update: number; readonly delete: number };
+  /** With any, the import is refused. */
+  readonly conflicts?: readonly Conflict[];
   /** How many things come along, by what they are. */
   readonly comes: Readonly<Record<string, number>>;
   readonly stays: readonly Staying[];
+  /** How many of `stays` the import is known to reject or hold back. */
+  readonly rejected?: number;
   /** What does not come along, and nobody will miss. */
   readonly unneeded: readonly Staying[];
 }
@@ -21,9 +38,10 @@ export interface PartReport {
 export class Tally {
   readonly #counts = new Map<string, Staying>();
 
-  add(what: string, why: string): void {
+  add(what: string, why: string, remedy?: string, count = 1): void {
     const key = JSON.stringify([what, why]);
-    this.#counts.set(key, { what, why, count: (this.#counts.get(key)?.count ?? 0) + 1 });
+    const before = this.#counts.get(key)?.count ?? 0;
+    this.#counts.set(key, { what, why, ...(remedy !== undefined && { remedy }), count: before + count });
   }
 
   get all(): readonly Staying[] {

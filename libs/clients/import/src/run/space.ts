@@ -1,9 +1,12 @@
-import { ApiClient, ApiError } from '@coffer/api-client';
+import { ApiError } from '@coffer/api-client';
+import type { ApiClient } from '@coffer/api-client';
 import { hasDotSegment } from '../source/dot-segments.ts';
 import { SourceError } from '../source/source-error.ts';
 import { NAMESPACES } from '../translate/entries.ts';
 import type { Entries } from '../translate/entries.ts';
 import type { Here } from './here.ts';
+import { keyOf } from './journal.ts';
+import { PatientClient } from './patient-client.ts';
 
 /** A namespace of the source, and what takes it over. */
 export interface Space {
@@ -13,7 +16,7 @@ export interface Space {
   /** Speaks to the namespace, whether it is there yet or not. */
   readonly client: ApiClient;
   readonly here: Here;
-  /** Of a namespace that is not there yet. */
+  /** Of a namespace that the import has created, or is to create. */
   readonly toBeMade?: { readonly name: string; readonly parent: ApiClient; readonly metadata: unknown };
 }
 
@@ -37,16 +40,17 @@ export async function* spacesFrom(all: Entries, space: Space): AsyncGenerator<Sp
 
 async function spaceOf(old: OldNamespace, entries: Entries, { client: parent, here, path }: Space): Promise<Space> {
   const name = old.path.slice(path.length).replace(/\/$/, '');
-  if (hasDotSegment(name)) throw new SourceError('unreadable', `no namespace can have this name: ${name}`);
+  if (hasDotSegment(name)) throw new SourceError('unreadable', `invalid namespace name: ${name}`);
   const { settings } = parent;
-  const client = new ApiClient({ ...settings, namespace: `${settings.namespace ?? ''}${name}/` });
+  const client = new PatientClient({ ...settings, namespace: `${settings.namespace ?? ''}${name}/` });
   const isThere = await hasNamespace(parent, name);
+  const isImported = here.journal.owns(keyOf({ namespace: settings.namespace ?? '', id: `sys/namespaces/${name}` }));
   return {
     path: old.path,
     entries,
     client,
-    here: await here.within(isThere ? client : undefined),
-    ...(isThere ? {} : { toBeMade: { name, parent, metadata: old.custom_metadata ?? {} } }),
+    here: await here.within(client, isThere),
+    ...(isThere && !isImported ? {} : { toBeMade: { name, parent, metadata: old.custom_metadata ?? {} } }),
   };
 }
 

@@ -1,8 +1,13 @@
+import type { ApiClient } from '@coffer/api-client';
 import { DOT_SEGMENTS, hasDotSegment } from '../source/dot-segments.ts';
 import type { Entries } from '../translate/entries.ts';
+import type { Left, Step } from '../translate/found.ts';
 import { STAYS, UNNEEDED } from '../translate/translators.ts';
-import type { Here } from './here.ts';
+import { AccessGuard } from './access-guard.ts';
 import type { Part } from './part.ts';
+import { isUntracked } from './plan.ts';
+import type { Action, Plan, Planning } from './plan.ts';
+import { policyError } from './policy-checks.ts';
 import { Tally } from './report.ts';
 import type { PartReport } from './report.ts';
 import type { Space } from './space.ts';
@@ -10,81 +15,150 @@ import type { Space } from './space.ts';
 /** How many segments of a key tell what kind of entry it is. */
 const TELLING = { ofMount: 1, ofServer: 2 } as const;
 
-/**
- * Reads the whole source, and says what an import would do with it. Nothing is written. Entries that no translator
- * reads are in the report.
- *
- * @throws SourceError for the first entry that cannot be read
- */
-export async function* survey(
-  spaces: readonly Space[],
-  parts: readonly Part[],
-  here: Here,
-): AsyncGenerator<PartReport> {
-  for (const part of parts) yield surveyPart(part, here);
-  // The root last: all others lie in it.
-  for (const { path, entries } of spaces.toReversed())
-    yield {
-      name: path === '' ? 'the server itself' : path,
+const BATCH_TOKENS = [
+  'batch tokens (counted by role)',
+  'the source does not store them, so they are invalid in Coffer',
+  'have their clients log in again',
+] as const;
+const FIX_AND_RETRY = 'fix the cause in the source or in Coffer, and import again';
+const REPLACE_MOUNT = 'resolve the cause and import again, or move its clients to another mount';
+
+class Counts {
+  readonly comes: Record<string, number> = {};
+  readonly stays = new Tally();
+  readonly unneeded = new Tally();
+  rejected = 0;
+}
+
+/** Collects the report while the source is read, one part after the other. It includes what no translator reads. */
+export class Survey {
+  readonly #root: ApiClient;
+  readonly #planning: Planning;
+  readonly #guard = new AccessGuard();
+  readonly #reports: PartReport[] = [];
+  #counts = new Counts();
+
+  constructor(root: ApiClient, planning: Planning) {
+    this.#root = root;
+    this.#planning = planning;
+  }
+
+  noteLeft({ left, why, remedy, unneeded }: Left): void {
+    (unneeded ? this.#counts.unneeded : this.#counts.stays).add(left, why, remedy);
+  }
+
+  /** @throws ApiError, ConnectionError */
+  async noteStep(part: Part, step: Step, action: Action | undefined): Promise<void> {
+    const counts = this.#counts;
+    if (issuesBatchTokens(step)) counts.stays.add(...BATCH_TOKENS);
+    const reason = await this.#knownRejection(part, step, action);
+    if (reason === undefined) {
+      counts.comes[step.what] = (counts.comes[step.what] ?? 0) + 1;
+      return;
+    }
+    counts.rejected++;
+    this.#guard.noteFailure(part, step);
+    counts.stays.add(step.policyName === undefined ? step.what : `policy "${step.policyName}"`, reason, FIX_AND_RETRY);
+  }
+
+  /** Why the import will not write a step, as far as that can be known without writing. */
+  async #knownRejection(part: Part, step: Step, action: Action | undefined): Promise<string | undefined> {
+    if (action === undefined && isUntracked(part, this.#planning)) return undefined;
+    const reason = this.#guard.check(part, step) ?? (typeof action === 'object' ? action.rejected : undefined);
+    return reason ?? (action === 'create' || action === 'replace' ? policyError(this.#root, step) : undefined);
+  }
+
+  finishPart(part: Part): void {
+    const { name, entries, refusal } = part;
+    const { comes, stays, unneeded, rejected } = this.#counts;
+    this.#counts = new Counts();
+    if (refusal !== undefined) {
+      const count = entries.takeUnread().reduce((sum) => sum + 1, 0);
+      if (count > 0) stays.add('all stored data', refusal, REPLACE_MOUNT, count);
+      this.#reports.push({ name, comes, stays: stays.all, unneeded: [] });
+      return;
+    }
+    const rest = restOf(entries, part.unneeded ?? {}, {}, TELLING.ofMount);
+    const cameAt = this.#planning.here.cameAt(part);
+    this.#reports.push({
+      name,
+      ...(cameAt !== undefined && { cameAt }),
+      ...(isUntracked(part, this.#planning) && { skipped: true }),
+      comes,
+      ...(rejected > 0 && { rejected }),
+      stays: [...stays.all.toSorted((one, other) => one.what.localeCompare(other.what)), ...rest.stays],
+      unneeded: [...unneeded.all, ...rest.unneeded],
+    });
+  }
+
+  /** Call it once, after all parts. Parts that the source no longer has are reported for what is removed. */
+  reports(spaces: readonly Space[], plan: Plan): readonly PartReport[] {
+    const { records } = this.#planning.journal;
+    const changes = new Map<string, { create: number; update: number; delete: number }>();
+    const count = (part: string, kind: 'create' | 'update' | 'delete', more = 1): void => {
+      const counts = changes.get(part) ?? { create: 0, update: 0, delete: 0 };
+      changes.set(part, { ...counts, [kind]: counts[kind] + more });
+    };
+    for (const [part, more] of plan.newObjects) count(part, 'create', more);
+    for (const [key, { part }] of records) {
+      const action = plan.actions.get(key);
+      if (action === 'create' || action === 'replace') count(part, action === 'create' ? 'create' : 'update');
+      if (plan.removals.has(key)) count(part, 'delete');
+    }
+    const conflicts = Map.groupBy(plan.conflicts, ({ part }) => part);
+    const named = new Set(this.#reports.map(({ name }) => name));
+    const gone = [...changes.keys()].filter((name) => !named.has(name));
+    const parts = [...this.#reports, ...gone.map((name) => ({ name, comes: {}, stays: [], unneeded: [] }))];
+    // The root last: all others lie in it.
+    const servers = spaces.toReversed().map(({ path, entries }) => ({
+      name: path === '' ? 'system' : path,
       comes: {},
       ...restOf(entries, UNNEEDED, STAYS, TELLING.ofServer),
-    };
+    }));
+    return [...parts, ...servers].map((report) => {
+      const [changed, conflicting] = [changes.get(report.name), conflicts.get(report.name)];
+      return {
+        ...report,
+        ...(changed && { changes: changed }),
+        ...(conflicting && { conflicts: conflicting.map(({ object, reason }) => ({ object, reason })) }),
+      };
+    });
+  }
 }
 
-async function surveyPart(part: Part, here: Here): Promise<PartReport> {
-  const { name, entries, refusal } = part;
-  if (refusal !== undefined) {
-    const count = entries.takeUnread().reduce((sum) => sum + 1, 0);
-    return { name, comes: {}, stays: count === 0 ? [] : [{ what: 'entries', count, why: refusal }], unneeded: [] };
-  }
-  const comes: Record<string, number> = part.mount ? { [part.mount.what]: 1 } : {};
-  const stays = new Tally();
-  const unneeded = new Tally();
-  for await (const found of part.found()) {
-    if (!('left' in found)) comes[found.what] = (comes[found.what] ?? 0) + 1;
-    else (found.unneeded ? unneeded : stays).add(found.left, found.why);
-  }
-  const rest = restOf(entries, part.unneeded ?? {}, {}, TELLING.ofMount);
-  const cameAt = here.cameAt(name);
-  return {
-    name,
-    ...(cameAt === undefined ? {} : { cameAt }),
-    comes,
-    stays: [...stays.all, ...rest.stays],
-    unneeded: [...unneeded.all, ...rest.unneeded],
-  };
+function issuesBatchTokens({ body }: Step): boolean {
+  if (typeof body === 'function') return false;
+  const { token_type: type } = (body.config ?? body) as { readonly token_type?: unknown };
+  return type === 'batch' || type === 'default-batch';
 }
 
-type Reasons = Readonly<Record<string, string>>;
-
-/** What nothing read, by the beginnings of the keys: a table of reasons has them, or so many segments tell. */
+/** What nothing read, by the beginnings of the keys: a table has them, or so many segments tell. */
 function restOf(
   entries: Entries,
-  unneeded: Reasons,
-  stays: Reasons,
+  unneeded: Readonly<Record<string, string>>,
+  stays: Readonly<Record<string, Left>>,
   segments: number,
 ): Pick<PartReport, 'stays' | 'unneeded'> {
   const [needed, rest] = [new Tally(), new Tally()];
+  const [useless, known] = [Object.entries(unneeded), Object.entries(stays)];
   for (const key of entries.takeUnread()) {
-    const noUse = reasonFor(key, unneeded);
-    if (hasDotSegment(key)) needed.add(key, DOT_SEGMENTS);
-    else if (noUse) rest.add(`entries at ${noUse.beginning}`, noUse.why);
+    const noUse = useless.find(([beginning]) => key.startsWith(beginning));
+    if (hasDotSegment(key)) needed.add(key, DOT_SEGMENTS, 'copy it to another path in the source');
+    else if (noUse) rest.add(`entries at ${noUse[0]}`, noUse[1]);
     else {
-      const known = reasonFor(key, stays) ?? { beginning: folderOf(key, segments), why: UNKNOWN };
-      needed.add(`entries at ${known.beginning}`, known.why);
+      const { left, why, remedy } =
+        known.find(([beginning]) => key.startsWith(beginning))?.[1] ?? unknown(key, segments);
+      needed.add(left, why, remedy);
     }
   }
   return { stays: needed.all, unneeded: rest.all };
 }
 
-const UNKNOWN = 'nothing here reads them yet: set it up again';
-
-function reasonFor(key: string, reasons: Reasons): { readonly beginning: string; readonly why: string } | undefined {
-  const found = Object.entries(reasons).find(([beginning]) => key.startsWith(beginning));
-  return found && { beginning: found[0], why: found[1] };
-}
-
-function folderOf(key: string, segments: number): string {
+function unknown(key: string, segments: number): Left {
   const all = key.split('/');
-  return all.slice(0, segments).join('/') + (all.length > segments ? '/' : '');
+  return {
+    left: `unrecognized data (${all.slice(0, segments).join('/')}${all.length > segments ? '/' : ''})`,
+    why: 'Coffer has no importer for it, so the feature that stores it has its default settings',
+    remedy: 'configure the feature again if you use it',
+  };
 }

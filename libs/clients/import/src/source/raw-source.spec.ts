@@ -12,9 +12,13 @@ const ENTRIES = new Map([
   ['up/../b', 'z'],
 ]);
 
+/** While it is set, the response to every request. */
+let substitute: { readonly status: number; readonly body: string } | undefined;
+
 /** Answers as `sys/raw` does, or 404 to all where it is turned off. */
 function rawServer(isOn: boolean): Server {
   return createServer((request, response) => {
+    if (substitute) return void response.writeHead(substitute.status).end(substitute.body);
     const { pathname, searchParams } = new URL(request.url ?? '', 'http://x');
     const path = decodeURIComponent(pathname.slice('/v1/sys/raw/'.length));
     const isList = searchParams.get('list') === 'true';
@@ -39,6 +43,7 @@ describe('RawSource', () => {
     return RawSource.open(new ApiClient(settings));
   };
   afterEach(() => {
+    substitute = undefined;
     server.close().closeAllConnections();
   });
 
@@ -53,6 +58,30 @@ describe('RawSource', () => {
   it('gives nothing for an entry that vanished since it was listed', async () => {
     const source = await open(true);
     await expect(source.get('logical/1/gone')).resolves.toBeUndefined();
+  });
+
+  it.each([
+    [404, '404 page not found'],
+    [404, '{"message":"no route"}'],
+    [404, '{"errors":["unsupported path"]}'],
+    [200, '{}'],
+    [200, 'null'],
+    [204, ''],
+  ])('does not take the response %d %s for a deletion', async (status, body) => {
+    const source = await open(true);
+    substitute = { status, body };
+    await expect(source.get('logical/1/a')).rejects.toMatchObject({ code: 'unreadable' });
+    await expect(source.running.list()).rejects.toMatchObject({ code: 'unreadable' });
+  });
+
+  it.each([
+    [{ is_self: true, raft_applied_index: 7 }, 7],
+    [{ is_self: false, raft_applied_index: 7 }, undefined],
+    [{ is_self: true }, undefined],
+  ])('takes the Raft index from the active node only: %j', async (leader, index) => {
+    const source = await open(true);
+    substitute = { status: 200, body: JSON.stringify(leader) };
+    await expect(source.running.index()).resolves.toBe(index);
   });
 
   it('says what to turn on where there is no such endpoint', async () => {

@@ -1,7 +1,10 @@
 import { ApiClient, ApiError, ConnectionError } from '@coffer/api-client';
+import type { ApiRequest } from '@coffer/api-client';
+import { jsonObjectIn } from '@coffer/kernel';
 import { hasDotSegment } from './dot-segments.ts';
+import { KEYRING } from './old-barrier.ts';
 import { SourceError } from './source-error.ts';
-import type { Source } from './source.ts';
+import type { RunningSource, Source } from './source.ts';
 
 /** Folders that are listed at a time. */
 const LISTED_AT_ONCE = 8;
@@ -9,21 +12,27 @@ const LISTED_AT_ONCE = 8;
 /** A running Vault or OpenBao whose operator turned `raw_storage_endpoint` on: it decrypts its storage itself. */
 export class RawSource implements Source {
   readonly keys: readonly string[];
+  readonly running: RunningSource;
   readonly #client: ApiClient;
 
   private constructor(client: ApiClient, keys: readonly string[]) {
     this.#client = client;
     this.keys = keys;
+    this.running = { list: () => RawSource.open(client), index: () => appliedIndex(client) };
   }
 
-  /** @param given has a root token of the server @throws SourceError */
-  static async open(given: ApiClient): Promise<RawSource> {
+  /**
+   * @param given has a root token of the server
+   * @param top the folder to list; all of the storage by default
+   * @throws SourceError
+   */
+  static async open(given: ApiClient, top = ''): Promise<RawSource> {
     // A redirect could lead this machine, and the token, to any other.
     const client = new ApiClient({ ...given.settings, disableRedirects: true });
     const keys: string[] = [];
-    const folders = [''];
+    const folders = [top];
     while (folders.length > 0) {
-      const listed = await Promise.all(folders.splice(0, LISTED_AT_ONCE).map((folder) => list(client, folder)));
+      const listed = await Promise.all(folders.splice(0, LISTED_AT_ONCE).map((folder) => list(client, folder, top)));
       // A request for `a/../` would list another folder.
       for (const name of listed.flat()) (name.endsWith('/') && !hasDotSegment(name) ? folders : keys).push(name);
     }
@@ -31,10 +40,14 @@ export class RawSource implements Source {
   }
 
   async get(key: string): Promise<Uint8Array | undefined> {
+    // `sys/raw` rejects requests for it.
+    if (key === KEYRING) return undefined;
     const query = { encoding: 'base64', compressed: 'false' };
-    const answer = await ask(this.#client, key, query);
-    const value = answer?.value;
-    return typeof value === 'string' ? Buffer.from(value, 'base64') : undefined;
+    const data = await readRaw(this.#client, key, query);
+    // Vault gives null for an empty entry.
+    if (data === undefined || data.value === null) return undefined;
+    if (typeof data.value !== 'string') throw notRaw();
+    return Buffer.from(data.value, 'base64');
   }
 
   close(): Promise<void> {
@@ -42,36 +55,61 @@ export class RawSource implements Source {
   }
 }
 
-/** Whole names: folders end with `/`. */
-async function list(client: ApiClient, folder: string): Promise<readonly string[]> {
-  const answer = await ask(client, folder, { list: 'true' });
-  if (!answer && folder === '')
-    throw new SourceError(
-      'unreadable',
-      'the server has no sys/raw: set raw_storage_endpoint = true in its configuration and restart it, or take a snapshot',
-    );
-  return ((answer?.keys ?? []) as readonly string[]).map((name) => folder + name);
+const notRaw = (): SourceError =>
+  new SourceError(
+    'unreadable',
+    'the server has no sys/raw, or a proxy responded in its place. Check the address, and set ' +
+      'raw_storage_endpoint = true in its configuration and restart it; or take a snapshot',
+  );
+
+/** Whole names: folders end with `/`. @param top a folder that every server has */
+async function list(client: ApiClient, folder: string, top: string): Promise<readonly string[]> {
+  const data = await readRaw(client, folder, { list: 'true' });
+  if (data === undefined && folder !== top) return [];
+  if (!Array.isArray(data?.keys)) throw notRaw();
+  return (data.keys as readonly string[]).map((name) => folder + name);
 }
 
 type Data = Readonly<Record<string, unknown>>;
 
+/** A standby's index may be behind what is read through it. */
+async function appliedIndex(client: ApiClient): Promise<number | undefined> {
+  const { is_self: isActive, raft_applied_index: index } =
+    (await ask(client, { method: 'GET', path: 'sys/leader' })) ?? {};
+  return isActive === true && typeof index === 'number' && index > 0 ? index : undefined;
+}
+
+/** The server goes on while it is read: what was listed may be gone. @returns undefined for what is not there */
+async function readRaw(
+  client: ApiClient,
+  key: string,
+  query: Readonly<Record<string, string>>,
+): Promise<Data | undefined> {
+  const response = await ask(client, { method: 'GET', path: `sys/raw/${key}`, query });
+  return response && ((response.data ?? {}) as Data);
+}
+
+/** Vault's own 404 for an entry, unlike that of a proxy, or of a server without `sys/raw`. */
+const isNoSuchEntry = ({ body }: ApiError): boolean => Array.isArray(body?.errors) && body.errors.length === 0;
+
 /**
- * The server goes on while it is read: what was listed may be gone.
- *
  * @returns undefined for what is not there
  * @throws SourceError `unreadable` where it refuses or is away: the server that takes the data over has errors, too
  */
-async function ask(client: ApiClient, key: string, query: Readonly<Record<string, string>>): Promise<Data | undefined> {
-  const request = { method: 'GET', path: `sys/raw/${key}`, query } as const;
+async function ask(client: ApiClient, request: ApiRequest): Promise<Data | undefined> {
   try {
     const { status, headers, body } = await client.transfer(request);
     if (status >= 300) throw redirected(client.url(request), headers.location);
-    return (JSON.parse(body.toString('utf8')) as { readonly data?: Data } | null)?.data;
+    const response = jsonObjectIn(body.toString('utf8'));
+    if (!response) throw new SourceError('unreadable', 'the response of the server is not JSON');
+    return response;
   } catch (error) {
-    if (error instanceof ApiError && error.status === 404) return undefined;
+    if (error instanceof ApiError && error.status === 404) {
+      if (isNoSuchEntry(error)) return undefined;
+      throw notRaw();
+    }
     if (error instanceof ApiError || error instanceof ConnectionError)
       throw new SourceError('unreadable', error.message, { cause: error });
-    if (error instanceof SyntaxError) throw new SourceError('unreadable', 'the server answers sys/raw with no JSON');
     throw error;
   }
 }

@@ -9,7 +9,7 @@ const CHECKSUM = 4;
 /** Of one chunk, by the format. */
 const CHUNK_BYTES_MAX = 65_536;
 
-const damaged = (): SourceError => new SourceError('unreadable', 'an entry that is packed with Snappy is damaged');
+const damaged = (): SourceError => new SourceError('unreadable', 'a Snappy-compressed entry is corrupt');
 
 /**
  * Unpacks a stream of Snappy (https://github.com/google/snappy/blob/main/framing_format.txt). Its checksums are not

@@ -38,7 +38,7 @@ describe('SnapshotSource', () => {
   });
 
   it.each([
-    ['keys of another cluster', () => new OldServer().shares, 'the unseal keys do not open this snapshot'],
+    ['keys of another cluster', () => new OldServer().shares, 'the unseal keys do not decrypt this snapshot'],
     ['the same key twice', (own: readonly Uint8Array[]) => [own[0], own[0]], 'the unseal keys do not belong together'],
     ['what is no key', () => [Buffer.from('x'), Buffer.from('y')], 'the unseal keys do not belong together'],
   ])('refuses %s, and leaves nothing behind', async (_, keys, text) => {
@@ -80,7 +80,7 @@ describe('SnapshotSource', () => {
     stored[stored.length - 1] = (stored.at(-1) ?? 0) ^ 1;
     await server.save(file);
     const source = await SnapshotSource.open(file, givenBy(server.shares));
-    await expect(source.get('a/1')).rejects.toThrow('the entry a/1 does not open');
+    await expect(source.get('a/1')).rejects.toThrow('the entry a/1 cannot be decrypted');
     await source.close();
   });
 });

@@ -4,8 +4,9 @@ import type { FileHandle } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ArchiveError, readArchive } from '@coffer/snapshot';
+import type { SourceSeal } from './auto-unseal.ts';
 import { readMessage } from './message.ts';
-import { OldBarrier } from './old-barrier.ts';
+import { KEYRING, OldBarrier } from './old-barrier.ts';
 import type { AskShare } from './old-barrier.ts';
 import { SourceError } from './source-error.ts';
 import type { Source } from './source.ts';
@@ -28,11 +29,13 @@ export interface IncomingSnapshot {
  */
 export class SnapshotSource implements Source {
   readonly keys: readonly string[];
+  readonly index: number;
   readonly #index: StateIndex;
   readonly #state: FileHandle;
   #barrier: OldBarrier | undefined;
 
-  private constructor(index: StateIndex, state: FileHandle) {
+  private constructor({ index, raftIndex }: Unpacked, state: FileHandle) {
+    this.index = raftIndex;
     this.keys = index.keys();
     this.#index = index;
     this.#state = state;
@@ -42,10 +45,10 @@ export class SnapshotSource implements Source {
    * @param share asks for an unseal key
    * @throws SourceError, and what the file system throws for a file that cannot be read
    */
-  static async open(file: string, share: AskShare): Promise<SnapshotSource> {
+  static async open(file: string, share: AskShare, seals?: readonly SourceSeal[]): Promise<SnapshotSource> {
     const source = await SnapshotSource.receive({ pieces: createReadStream(file), name: file });
     try {
-      await source.unlock(share);
+      await source.unlock(share, seals);
       return source;
     } catch (error) {
       await source.close();
@@ -65,11 +68,12 @@ export class SnapshotSource implements Source {
   }
 
   /** @throws SourceError; after `wrong-keys` others may be tried */
-  async unlock(share: AskShare): Promise<void> {
-    this.#barrier = await OldBarrier.open((key) => this.#stored(key), share);
+  async unlock(share: AskShare, seals?: readonly SourceSeal[]): Promise<void> {
+    this.#barrier = await OldBarrier.open((key) => this.#stored(key), share, seals);
   }
 
   async get(key: string): Promise<Uint8Array | undefined> {
+    if (key === KEYRING) return this.#barrier?.keyringSettings;
     const value = await this.#stored(key);
     return value && this.#barrier?.decrypt(key, value);
   }
@@ -97,16 +101,23 @@ async function openNameless(within: string): Promise<FileHandle> {
   }
 }
 
-/** @throws SourceError `unreadable` for a file that is no whole snapshot */
+interface Unpacked {
+  readonly index: StateIndex;
+  readonly raftIndex: number;
+}
+
+/** @throws SourceError `unreadable` for a file that is not a complete snapshot */
 async function unpackInto(
   state: FileHandle,
   { pieces: archive, name, stateBytesMax = Number.MAX_SAFE_INTEGER }: IncomingSnapshot,
-): Promise<StateIndex> {
+): Promise<Unpacked> {
   const index = new StateIndex();
+  let raftIndex = 0;
   try {
     await readArchive(archive, {
       stateBytesMax,
-      state: async (pieces, { Format: format }) => {
+      state: async (pieces, { Format: format, Index }) => {
+        raftIndex = Index;
         if (format !== '')
           throw new SourceError('unreadable', `${name} is a snapshot of Coffer: restore it instead of importing it`);
         for await (const piece of pieces) {
@@ -118,8 +129,10 @@ async function unpackInto(
     });
   } catch (error) {
     if (!(error instanceof ArchiveError)) throw error;
-    const fault = error.code === 'too-large' ? 'is too large' : 'is no whole snapshot';
+    if (error.code === 'newer-version')
+      throw new SourceError('unreadable', `${name} has a newer storage version: upgrade Coffer`, { cause: error });
+    const fault = error.code === 'too-large' ? 'is too large' : 'is not a complete snapshot';
     throw new SourceError('unreadable', `${name} ${fault}: ${error.message}`, { cause: error });
   }
-  return index;
+  return { index, raftIndex };
 }

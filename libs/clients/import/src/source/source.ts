@@ -2,11 +2,23 @@
 export interface Source {
   /** All keys, in their order. */
   readonly keys: readonly string[];
+  /** The Raft index of a snapshot or a data directory. */
+  readonly index?: number;
+  /** Only for a running server. */
+  readonly running?: RunningSource;
   /**
-   * Of one of the keys; undefined where it vanished since they were listed.
+   * Of one of the keys; undefined where it vanished since they were listed. `core/keyring` has its settings only.
    *
    * @throws SourceError `unreadable` for an entry that does not open, or a server that fails
    */
   get(key: string): Promise<Uint8Array | undefined>;
   close(): Promise<void>;
+}
+
+/** A source that changes while it is read. All methods throw SourceError. */
+export interface RunningSource {
+  /** The source with all keys that it has now. */
+  list(): Promise<Source>;
+  /** The Raft index that it has applied by now; undefined if it does not tell. */
+  index(): Promise<number | undefined>;
 }

@@ -57,8 +57,5 @@ function lengthAt(bytes: Uint8Array, start: number): { readonly value: number; r
     if (value > ENTRY_BYTES_MAX) break;
     if (byte < 0x80) return { value, end: start + count + 1 };
   }
-  throw new SourceError(
-    'unreadable',
-    'the state of the snapshot has another form: expected entries of a Vault or OpenBao',
-  );
+  throw new SourceError('unreadable', 'the snapshot has an unknown format: expected Vault or OpenBao entries');
 }

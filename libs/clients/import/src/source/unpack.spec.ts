@@ -31,11 +31,11 @@ describe('packed entries', () => {
     ['a chunk that ends early', stream([2, 0x04, 97, 98]).subarray(0, -1)],
     ['more than a chunk may hold', stream([0xff, 0xff, 0x7f, 0x04, 97, 98])],
   ])('are refused with %s', (_, bytes) => {
-    expect(() => unpackSnappy(bytes)).toThrow('Snappy is damaged');
+    expect(() => unpackSnappy(bytes)).toThrow('Snappy-compressed entry is corrupt');
   });
 
   it('are refused where they are no JSON', () => {
-    expect(() => parseEntry(Buffer.from('{'))).toThrow('no JSON');
-    expect(() => parseEntry(Buffer.from('Gx'))).toThrow('cannot be unpacked');
+    expect(() => parseEntry(Buffer.from('{'))).toThrow('not valid JSON');
+    expect(() => parseEntry(Buffer.from('Gx'))).toThrow('cannot be decompressed');
   });
 });

@@ -19,7 +19,7 @@ export function unpack(entry: Uint8Array): Uint8Array {
   try {
     return unpacked(entry.subarray(1));
   } catch (cause) {
-    throw new SourceError('unreadable', 'an entry cannot be unpacked', { cause });
+    throw new SourceError('unreadable', 'an entry cannot be decompressed', { cause });
   }
 }
 
@@ -33,6 +33,6 @@ export function parseEntry(entry: Uint8Array): unknown {
   try {
     return parseExactJson(text);
   } catch (cause) {
-    throw new SourceError('unreadable', 'an entry is no JSON', { cause });
+    throw new SourceError('unreadable', 'an entry is not valid JSON', { cause });
   }
 }

@@ -12,6 +12,8 @@ interface OldRole extends OldTokenParameters {
   readonly hmac_key: string;
   readonly bind_secret_id: boolean;
   readonly secret_id_bound_cidrs: readonly string[] | null;
+  /** The same in older roles. */
+  readonly bound_cidr_list_list?: readonly string[] | null;
   readonly secret_id_num_uses: unknown;
   readonly secret_id_ttl: unknown;
   /** `secret_id/` or `secret_id_local/`. */
@@ -39,15 +41,25 @@ export const approle: MountTranslator = {
     const roles: [name: string, role: OldRole][] = [];
     for await (const [name, role] of entries.each<OldRole>('role/')) {
       roles.push([name, role]);
-      yield { what: 'roles', path: `${apiPath(mount)}role/${name}`, body: roleOf(role) };
+      const [path, body] = [`${apiPath(mount)}role/${name}`, roleOf(role)];
+      yield {
+        what: 'roles',
+        path,
+        body,
+        // Deleting it would delete its secret IDs.
+        replace: [
+          { path, body: { alias_metadata: {}, ...body, secret_id_bound_cidrs: body.secret_id_bound_cidrs ?? [] } },
+        ],
+        generation: role.hmac_key,
+      };
     }
     for (const [name, role] of roles) yield* secretIdsOf(entries, `${apiPath(mount)}role/${name}`, name, role);
   },
   unneeded: () => ({
-    'role_id/': 'found by the roles',
-    'accessor/': 'found by the secret ids',
-    'accessor_local/': 'found by the secret ids',
-    salt: 'hashes are made anew',
+    'role_id/': 'index, rebuilt from the roles',
+    'accessor/': 'index, rebuilt from the secret IDs',
+    'accessor_local/': 'index, rebuilt from the secret IDs',
+    salt: 'Coffer has its own salt',
   }),
 };
 
@@ -57,7 +69,7 @@ function roleOf(role: OldRole): Readonly<Record<string, unknown>> {
     role_id: role.role_id,
     bind_secret_id: role.bind_secret_id,
     local_secret_ids: role.secret_id_prefix === 'secret_id_local/',
-    secret_id_bound_cidrs: role.secret_id_bound_cidrs ?? [],
+    secret_id_bound_cidrs: role.secret_id_bound_cidrs ?? role.bound_cidr_list_list ?? undefined,
     secret_id_num_uses: numberOf(role.secret_id_num_uses),
     secret_id_ttl: secondsOf(role.secret_id_ttl),
   };
@@ -68,13 +80,15 @@ async function* secretIdsOf(entries: Entries, path: string, name: string, role: 
   const folder = `${role.secret_id_prefix || SECRET_IDS}${createHmac('sha256', role.hmac_key).update(name).digest('hex')}/`;
   for await (const [hash, secretId] of entries.each<OldSecretId>(folder)) {
     const expires = timeOf(secretId.expiration_time);
+    const named = { secret_id_accessor: secretId.secret_id_accessor };
     yield {
-      what: 'secret ids',
+      what: 'secret IDs',
+      id: `${path}/secret-id-accessor/${secretId.secret_id_accessor}`,
       path: `${path}/secret-id/import`,
-      seen: {
-        path: `${path}/secret-id-accessor/lookup`,
-        body: { secret_id_accessor: secretId.secret_id_accessor },
-      },
+      seen: { path: `${path}/secret-id-accessor/lookup`, body: named, ignore: 'all' },
+      remove: [{ path: `${path}/secret-id-accessor/destroy`, body: named }],
+      dependsOn: [path],
+      expires,
       body: {
         hmac_key: role.hmac_key,
         secret_id_hmac: hash,

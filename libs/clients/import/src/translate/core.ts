@@ -6,6 +6,11 @@ import type { Moved } from './moved.ts';
 export interface CoreTranslator {
   /** In the report. */
   readonly name: string;
+  /** Its name in the journal, where earlier releases recorded it under another. */
+  readonly formerName?: string;
+  /** Whether it limits access, or holds credentials: see `AccessGuard`. */
+  readonly access?: 'restricts' | 'grants';
+  readonly raftOnly?: true;
   /** Where its entries lie. */
   readonly prefix: string;
   /** Others than the root namespace have none, or such that name the namespace by an id that it had there. */

@@ -1,19 +1,24 @@
-import type { Entries } from './entries.ts';
-import type { Found } from './found.ts';
 import { secondsOf } from '../go-values.ts';
-import { leasesOf } from './leases.ts';
-import type { InternalOf } from './leases.ts';
+import type { Left, Step } from './found.ts';
+import { REVOKE_FIRST, leasesOf, unfinishedOperations } from './leases.ts';
 import { apiPath } from './mount.ts';
 import type { MountTranslator } from './mount.ts';
+import { externalVersionOf } from './plugin.ts';
+import { rotationFields, staticAccountFields } from './static-account.ts';
+import type { OldRotation, OldStaticAccount } from './static-account.ts';
 
 type Data = Readonly<Record<string, unknown>>;
 
-interface OldConnection {
+interface OldConnection extends OldRotation {
   readonly plugin_name: string;
-  readonly connection_details: Readonly<Record<string, unknown>>;
+  readonly plugin_version?: string;
+  readonly connection_details: Data;
   readonly allowed_roles: readonly string[] | null;
   readonly root_credentials_rotate_statements: readonly string[] | null;
   readonly password_policy: string;
+  readonly verify_connection?: boolean;
+  readonly skip_static_role_import_rotation?: boolean;
+  readonly disable_automated_rotation?: boolean;
 }
 
 interface OldRole {
@@ -22,89 +27,158 @@ interface OldRole {
   readonly default_ttl: unknown;
   readonly max_ttl: unknown;
   readonly credential_type: unknown;
-  readonly credential_config: Readonly<Record<string, unknown>> | null;
+  readonly credential_config: Data | null;
+}
+
+interface OldStaticRole extends OldRole {
+  readonly static_account: OldStaticAccount & { readonly self_managed_password?: string };
+  readonly skip_import_rotation?: boolean;
 }
 
 /** By the numbers that are stored. */
 const CREDENTIALS = ['password', 'rsa_private_key', 'client_certificate'];
 
+/** Vault's built-in database plugins that Coffer does not have. */
+export const MISSING_PLUGINS: readonly string[] = [
+  ...['cassandra', 'couchbase', 'elasticsearch', 'hana', 'mongodbatlas'],
+  ...['redis-elasticache', 'redshift', 'snowflake'],
+].map((name) => `${name}-database-plugin`);
+
 export const database: MountTranslator = {
   table: 'mounts',
   types: ['database'],
-  async *translate(entries, mount, _, server) {
+  async *translate(entries, mount, _, server, plugins = []) {
     const base = apiPath(mount);
-    /** Connections of this cluster that have the name of an old one, and lead to another database. */
+    /** Connections in Coffer that have the name of one in the source, but lead to another database. */
     const others = new Set<unknown>();
     const refusal = (name: unknown) => (): string | undefined =>
-      others.has(name) ? `the connection "${String(name)}" leads to another database here` : undefined;
+      others.has(name) ? `Coffer's connection "${String(name)}" leads to another database` : undefined;
+    /** Plugins that Coffer does not have, by connection. */
+    const missing = new Map<unknown, string>();
+    const unsupported = (left: string, name: unknown, remedy = KEEP_VAULT): Left | undefined =>
+      missing.has(name)
+        ? { left, why: `Coffer has no ${missing.get(name) ?? ''}, so it cannot manage these credentials`, remedy }
+        : undefined;
+
+    const mongodb = new Set<unknown>();
+    /** By role. The source's leases do not say in which database of MongoDB their users are. */
+    const homes = new Map<unknown, { readonly dbName: string; readonly database: string | undefined }>();
+
     for await (const [name, connection] of entries.each<OldConnection>('config/')) {
+      const plugin = connection.plugin_name;
+      if (plugin === 'mongodb-database-plugin') mongodb.add(name);
+      if (MISSING_PLUGINS.includes(plugin) && !plugins.includes(plugin)) missing.set(name, plugin);
       const isThere = ({ connection_details: here }: Data): true => {
         if (placeOf(here as Data) !== placeOf(connection.connection_details)) others.add(name);
         return true;
       };
-      const path = `${base}config/${name}`;
-      yield { what: 'connections with their passwords', path, body: bodyOf(connection), seen: { isThere } };
+      yield (
+        unsupported(`connection "${name}"`, name) ?? {
+          what: 'connections',
+          path: `${base}import/config/${name}`,
+          body: connectionFields(connection),
+          seen: { path: `${base}config/${name}`, isThere },
+        }
+      );
     }
-    for await (const found of rolesOf(entries, base))
-      yield 'left' in found ? found : { ...found, refusal: refusal((found.body as Data).db_name) };
-    for await (const found of leasesOf(mount, server, 'creds', userOf))
-      yield 'left' in found ? found : { ...found, refusal: refusal(((found.body as Data).internal as Data).dbName) };
+    for await (const [name, role] of entries.each<OldRole>('role/')) {
+      if (mongodb.has(role.db_name)) homes.set(name, { dbName: role.db_name, database: mongodbDatabaseOf(role) });
+      yield (
+        unsupported(`role "${name}"`, role.db_name) ?? {
+          ...roleStep(base, name, role),
+          refusal: refusal(role.db_name),
+        }
+      );
+    }
+    for await (const [name, role] of entries.each<OldStaticRole>('static-role/'))
+      yield (
+        unsupported(`static role "${name}"`, role.db_name) ?? {
+          ...staticRoleStep(base, name, role),
+          refusal: refusal(role.db_name),
+        }
+      );
+    yield* leasesOf(mount, server, (old) => {
+      if (old.secret_type !== 'creds') return undefined;
+      const { username, role, db_name: dbName } = old;
+      const revocationStatements = old.revocation_statements ?? [];
+      const home = homes.get(role);
+      const place = { dbName, ...(home?.database && home.dbName === dbName && { database: home.database }) };
+      const internal = { username, role, ...place, revocationStatements, mayComeAgain: false };
+      return unsupported('leases', dbName, REVOKE_FIRST) ?? { type: 'creds', internal, refusal: refusal(dbName) };
+    });
+    yield* unfinishedOperations(entries);
   },
-  unneeded: () => ({ 'wal/': 'changes that the other server was about to make' }),
 };
 
-/** Where a connection leads, without user and password: those here may have been changed since. */
-function placeOf({ connection_url: url, host, port }: Data): string {
-  const place = String(url ?? '').replace(/^.*@/s, '');
-  return [place.replace(/\b(user|password)=('[^']*'|[^\s&]*)/gi, ''), host ?? '', port ?? ''].map(String).join(' ');
+const KEEP_VAULT =
+  'Register the plugin in Coffer, keep this database on the source server, or manage its users in another way.';
+
+/** The `db` of a role's creation statement, unless it has none or is no JSON. */
+function mongodbDatabaseOf({ statements: { creation } }: OldRole): string | undefined {
+  const [statement = ''] = Array.isArray(creation) ? creation.map(String) : [];
+  try {
+    const members = Object.entries(Object(JSON.parse(statement)) as Data);
+    const [, db] = members.find(([key]) => key.toLowerCase() === 'db') ?? [];
+    return typeof db === 'string' ? db : undefined;
+  } catch (error) {
+    if (error instanceof SyntaxError) return undefined;
+    throw error;
+  }
 }
 
-/** What revokes a user. */
-const userOf: InternalOf = (old) =>
-  old.secret_type === 'creds'
-    ? {
-        username: old.username,
-        role: old.role,
-        dbName: old.db_name,
-        revocationStatements: old.revocation_statements ?? [],
-        mayComeAgain: false,
-      }
-    : undefined;
+/** Where a connection leads, without user and password, which may have been rotated. */
+function placeOf({ connection_url: url, host, port }: Data): string {
+  const place = String(url ?? '').replace(/^.*@/s, '');
+  return [place.replace(/\b(user|user id|uid|password|pwd)=('[^']*'|[^\s&;]*)/gi, ''), host ?? '', port ?? '']
+    .map(String)
+    .join(' ');
+}
 
-/** The database may be away, or not let this machine in yet: it is asked when it is used. */
-const bodyOf = (connection: OldConnection): Readonly<Record<string, unknown>> => ({
+const connectionFields = (connection: OldConnection): Data => ({
   ...connection.connection_details,
   plugin_name: connection.plugin_name,
+  plugin_version: externalVersionOf(connection) || undefined,
   allowed_roles: connection.allowed_roles ?? [],
   root_rotation_statements: connection.root_credentials_rotate_statements ?? [],
   password_policy: connection.password_policy,
-  verify_connection: false,
+  verify_connection: connection.verify_connection,
+  skip_static_role_import_rotation: connection.skip_static_role_import_rotation,
+  disable_automated_rotation: connection.disable_automated_rotation,
+  ...rotationFields(connection),
 });
 
-async function* rolesOf(entries: Entries, base: string): AsyncGenerator<Found> {
-  for await (const [name, role] of entries.each<OldRole>('role/')) {
-    const { statements } = role;
-    yield {
-      what: 'roles',
-      path: `${base}roles/${name}`,
-      body: {
-        db_name: role.db_name,
-        creation_statements: statements.creation ?? [],
-        revocation_statements: statements.revocation ?? [],
-        rollback_statements: statements.rollback ?? [],
-        renew_statements: statements.renewal ?? [],
-        default_ttl: secondsOf(role.default_ttl),
-        max_ttl: secondsOf(role.max_ttl),
-        credential_type: CREDENTIALS[Number(role.credential_type ?? 0)] ?? role.credential_type,
-        credential_config: role.credential_config ?? {},
-      },
-    };
-  }
-  for (const key of entries.keys('static-role/')) {
-    await entries.json(key);
-    yield {
-      left: 'static roles',
-      why: 'taking one over changes its password at once: write it here when the old server is off',
-    };
-  }
+const credentialFields = (role: OldRole): Data => ({
+  db_name: role.db_name,
+  credential_type: CREDENTIALS[Number(role.credential_type ?? 0)] ?? role.credential_type,
+  credential_config: role.credential_config ?? {},
+});
+
+const roleStep = (base: string, name: string, role: OldRole): Step => ({
+  what: 'roles',
+  path: `${base}roles/${name}`,
+  body: {
+    ...credentialFields(role),
+    creation_statements: role.statements.creation ?? [],
+    revocation_statements: role.statements.revocation ?? [],
+    rollback_statements: role.statements.rollback ?? [],
+    renew_statements: role.statements.renewal ?? [],
+    default_ttl: secondsOf(role.default_ttl),
+    max_ttl: secondsOf(role.max_ttl),
+  },
+});
+
+function staticRoleStep(base: string, name: string, role: OldStaticRole): Step {
+  const account = role.static_account;
+  return {
+    what: 'static roles',
+    external: true,
+    path: `${base}import/static-roles/${name}`,
+    seen: { path: `${base}static-roles/${name}` },
+    body: {
+      ...credentialFields(role),
+      ...staticAccountFields({ ...account, password: account.password || (account.self_managed_password ?? '') }),
+      rotation_statements: role.statements.rotation ?? [],
+      skip_import_rotation: role.skip_import_rotation,
+    },
+  };
 }

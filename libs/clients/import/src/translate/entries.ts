@@ -13,9 +13,10 @@ export const NAMESPACES = 'core/namespaces/';
 export class Entries {
   readonly #source: Source;
   readonly #prefix: string;
-  readonly #read: Set<string>;
+  /** For each key of the source, whether it was read. */
+  readonly #read: Uint8Array;
 
-  constructor(source: Source, prefix = '', read = new Set<string>()) {
+  constructor(source: Source, prefix = '', read: Uint8Array = new Uint8Array(source.keys.length)) {
     this.#source = source;
     this.#prefix = prefix;
     this.#read = read;
@@ -40,9 +41,10 @@ export class Entries {
 
   /** Those that nothing read so far; they count as read from then on. */
   *takeUnread(): Generator<string> {
+    let at = firstFrom(this.#source.keys, this.#prefix) - 1;
     for (const key of this.keys()) {
-      if (this.#read.has(this.#prefix + key)) continue;
-      this.#read.add(this.#prefix + key);
+      if (this.#read[++at] === 1) continue;
+      this.#read[at] = 1;
       yield key;
     }
   }
@@ -50,7 +52,7 @@ export class Entries {
   /** Those with `..` in their keys stay unread: nothing can have such a path here. @throws SourceError `unreadable` */
   async bytes(key: string): Promise<Uint8Array | undefined> {
     if (!this.has(key) || hasDotSegment(this.#prefix + key)) return undefined;
-    this.#read.add(this.#prefix + key);
+    this.#read[firstFrom(this.#source.keys, this.#prefix + key)] = 1;
     return this.#source.get(this.#prefix + key);
   }
 

@@ -1,15 +1,11 @@
 import type { ProtobufMessage } from '@coffer/protobuf';
-import { readMessage } from '../source/message.ts';
-import { unpack } from '../source/unpack.ts';
 import type { Entries } from './entries.ts';
-import type { Found } from './found.ts';
+import type { Claim, Found, Step } from './found.ts';
+import { ENTITIES, GROUPS, itemsIn, localAliases } from './identity-buckets.ts';
 import type { MountTranslator } from './mount.ts';
 import type { Moved } from './moved.ts';
 import { openid } from './openid.ts';
 import { factorKeys } from './second-factors.ts';
-
-const ENTITIES = 'packer/buckets/';
-const GROUPS = 'packer/group/buckets/';
 
 const timeText = (milliseconds: number): string => new Date(milliseconds).toISOString();
 
@@ -18,82 +14,149 @@ export const identity: MountTranslator = {
   table: 'mounts',
   types: ['identity'],
   async *translate(entries, _, moved, server) {
-    for await (const entity of itemsIn(entries, ENTITIES)) yield* entityOf(entity, moved, server);
+    const local = await localAliases(entries);
+    const entityIds = new Set<string>();
+    for await (const entity of itemsIn(entries, ENTITIES)) {
+      entityIds.add(entity.text(2));
+      yield* entityOf(entity, local.get(entity.text(2)) ?? [], moved, server);
+    }
     const groups: ProtobufMessage[] = [];
     for await (const group of itemsIn(entries, GROUPS)) groups.push(group);
     const members = membersOf(groups);
-    for (const group of membersFirst(groups, members)) yield* groupOf(group, members, moved);
+    for (const group of membersFirst(groups, members)) yield* groupOf(group, members, entityIds, moved);
     yield* openid(entries);
   },
   unneeded: () => ({
-    'packer/local-aliases/': 'they lie in their entities here',
-    'oidc_tokens/public_keys/': 'the tokens that they signed are at their end',
+    'oidc_tokens/public_keys/': 'the tokens that they signed have expired',
   }),
 };
 
-/** A bucket holds many: a list of them, or a map by their ids, each in an envelope that tells its type. */
-async function* itemsIn(entries: Entries, folder: string): AsyncGenerator<ProtobufMessage> {
-  for (const key of entries.keys(folder)) {
-    const bucket = readMessage(unpack((await entries.bytes(key)) ?? new Uint8Array()));
-    for (const item of [...bucket.messages(2), ...bucket.messages(3)]) {
-      const envelope = item.message(2);
-      if (envelope) yield readMessage(envelope.bytes(2));
-    }
-  }
-}
+/** An alias of an entity or group. */
+const aliasOf = (alias: ProtobufMessage, moved: Moved): Readonly<Record<string, unknown>> => ({
+  ...(alias.text(1) !== '' && { id: alias.text(1) }),
+  mount_accessor: moved.idOf(alias.text(4)),
+  name: alias.text(7),
+  creation_time: timeText(alias.milliseconds(8)),
+});
 
-async function* entityOf(entity: ProtobufMessage, moved: Moved, server?: Entries): AsyncGenerator<Found> {
+const leftAlias = (owners: string): Found => ({
+  left: `aliases of ${owners}`,
+  why: 'their auth method was disabled, or is not imported, so nobody logs in through them',
+  remedy: 'create them again for the auth method that replaces it',
+});
+
+async function* entityOf(
+  entity: ProtobufMessage,
+  local: readonly ProtobufMessage[],
+  moved: Moved,
+  server?: Entries,
+): AsyncGenerator<Found> {
   const id = entity.text(2);
-  const aliases = entity.messages(1).filter((alias) => moved.hasMount(alias.text(4)));
-  for (let gone = entity.messages(1).length - aliases.length; gone > 0; gone--)
-    yield { left: 'aliases of entities', why: 'their auth method is gone, or does not come along' };
+  const own = entity.messages(1);
+  const all = [...own, ...local.filter((alias) => !own.some((other) => other.text(1) === alias.text(1)))];
+  const aliases = all.filter((alias) => moved.hasMount(alias.text(4)));
+  for (let gone = all.length - aliases.length; gone > 0; gone--) yield leftAlias('entities');
+  const name = entity.text(3);
+  const body = {
+    id,
+    name,
+    metadata: entity.pairs(4),
+    policies: entity.texts(8),
+    disabled: entity.flag(11),
+    merged_entity_ids: entity.texts(7),
+    creation_time: timeText(entity.milliseconds(5)),
+    aliases: aliases.map((alias) => ({
+      ...aliasOf(alias, moved),
+      metadata: alias.pairs(6),
+      custom_metadata: alias.pairs(12),
+    })),
+  };
   yield {
-    what: 'entities with their aliases',
+    what: 'entities',
+    restricts: true,
     path: 'identity/entity/import',
-    seen: { path: `identity/entity/id/${id}` },
-    body: () => ({
-      id,
-      name: entity.text(3),
-      metadata: entity.pairs(4),
-      policies: entity.texts(8),
-      disabled: entity.flag(11),
-      merged_entity_ids: entity.texts(7),
-      creation_time: timeText(entity.milliseconds(5)),
-      aliases: aliases.map((alias) => ({
-        mount_accessor: moved.idOf(alias.text(4)),
-        name: alias.text(7),
-        custom_metadata: alias.pairs(12),
-      })),
-    }),
+    body,
+    seen: { path: `identity/entity/id/${id}`, ignore: ENTITY_ACTIVITY },
+    ...replacing('entity', body, aliases, moved),
   };
   if (server) yield* factorKeys(id, entity.messages(10), server);
 }
 
-function* groupOf(group: ProtobufMessage, members: Members, moved: Moved): Generator<Found> {
+function* groupOf(
+  group: ProtobufMessage,
+  members: Members,
+  entityIds: ReadonlySet<string>,
+  moved: Moved,
+): Generator<Found> {
   const id = group.text(1);
   const isExternal = group.text(12) === 'external';
   const within = (members.get(id) ?? []).map((member) => member.text(1));
+  const alias = group.message(11);
+  const hasAlias = alias !== undefined && moved.hasMount(alias.text(4));
+  if (alias && !hasAlias) yield leftAlias('groups');
+  const body = {
+    id,
+    name: group.text(2),
+    type: group.text(12),
+    policies: group.texts(3),
+    metadata: group.pairs(6),
+    creation_time: timeText(group.milliseconds(7)),
+    member_entity_ids: group.texts(5).filter((member) => entityIds.has(member)),
+    ...(!isExternal && { member_group_ids: within }),
+    ...(hasAlias && { alias: aliasOf(alias, moved) }),
+  };
   yield {
     what: 'groups',
+    restricts: true,
     inTurn: true,
     path: 'identity/group/import',
-    seen: { path: `identity/group/id/${id}` },
-    body: {
-      id,
-      name: group.text(2),
-      type: group.text(12),
-      policies: group.texts(3),
-      metadata: group.pairs(6),
-      ...(isExternal ? {} : { member_entity_ids: group.texts(5), member_group_ids: within }),
+    body,
+    seen: {
+      path: `identity/group/id/${id}`,
+      ignore: [...GROUP_ACTIVITY, ...(isExternal ? ['member_entity_ids'] : [])],
     },
+    ...replacing('group', body, hasAlias ? [alias] : [], moved),
   };
-  const alias = group.message(11);
-  if (!alias) return;
-  yield {
-    what: 'aliases of groups',
-    path: 'identity/group-alias',
-    seen: { path: `identity/group/id/${id}`, isThere: (data) => Object.keys(data.alias ?? {}).length > 0 },
-    body: () => ({ name: alias.text(7), mount_accessor: moved.idOf(alias.text(4)), canonical_id: id }),
+}
+
+/** Fields that logins, and changes to other objects, update. */
+const ENTITY_ACTIVITY = ['last_update_time', 'group_ids', 'direct_group_ids', 'inherited_group_ids'].concat(
+  ['last_update_time', 'metadata', 'mount_path', 'mount_type'].map((field) => `aliases.${field}`),
+);
+const GROUP_ACTIVITY = ['last_update_time', 'modify_index', 'parent_group_ids', 'alias.mount_path', 'alias.mount_type'];
+
+/** An entity that a login created, and that nobody has given anything since. */
+const isFromLogin = ({ name, aliases, policies, metadata, disabled }: Readonly<Record<string, unknown>>): boolean =>
+  String(name).startsWith('entity_') &&
+  (aliases as readonly unknown[]).length === 1 &&
+  !disabled &&
+  [policies, metadata].every((value) => Object.keys(value ?? {}).length === 0);
+
+/** Deleting an entity or group would also delete its memberships and MFA keys, so it is replaced in place. */
+function replacing(
+  kind: 'entity' | 'group',
+  body: { readonly name: string },
+  aliases: readonly ProtobufMessage[],
+  moved: Moved,
+): Pick<Step, 'replace' | 'claims' | 'dependsOn'> {
+  const claim = (what: string, by: Readonly<Record<string, string>>): Claim => ({
+    what,
+    lookup: { path: `identity/lookup/${kind}`, body: by },
+    holder: `identity/${kind}/id/`,
+  });
+  const ofAliases = aliases.map((alias) =>
+    claim(`the alias "${alias.text(7)}"`, {
+      alias_name: alias.text(7),
+      alias_mount_accessor: moved.idOf(alias.text(4)),
+    }),
+  );
+  return {
+    replace: [{ path: `identity/${kind}/import`, body: { ...body, replace: true } }],
+    claims: [
+      claim(`the name "${body.name}"`, { name: body.name }),
+      ...ofAliases.map((each) => ({ ...each, ...(kind === 'entity' && { isLeftover: isFromLogin }) })),
+    ],
+    dependsOn: moved.mountIds(aliases.map((alias) => alias.text(4))),
   };
 }
 

@@ -8,8 +8,8 @@ export const kv: MountTranslator = {
   translate: (entries, mount, moved, all) =>
     (mount.options?.version === '2' ? kv2Translate : kv1Translate)(entries, mount, moved, all),
   unneeded: ({ backend_aware_uuid: id = '' }) => ({
-    [`${id}/policy/`]: 'keys that hid the names of secrets',
-    [`${id}/archive/`]: 'keys that hid the names of secrets',
-    [`${id}/upgrading`]: 'a note of the other program',
+    [`${id}/policy/`]: 'keys that encrypt the names of secrets',
+    [`${id}/archive/`]: 'keys that encrypt the names of secrets',
+    [`${id}/upgrading`]: 'internal state of the source',
   }),
 };

@@ -4,5 +4,5 @@ import type { MountTranslator } from './mount.ts';
 /** Version 1 keeps what was written under the very path. */
 export const kv1Translate: MountTranslator['translate'] = async function* (entries, mount) {
   for await (const [name, body] of entries.each<Readonly<Record<string, unknown>>>())
-    yield { what: 'secrets', path: apiPath(mount) + name, body };
+    yield { what: 'secrets', path: apiPath(mount) + name, body, replace: 'overwrite' };
 };

@@ -1,12 +1,14 @@
 import { createHash } from 'node:crypto';
 import type { ProtobufMessage } from '@coffer/protobuf';
 import { readMessage } from '../source/message.ts';
-import { SourceError } from '../source/source-error.ts';
 import { parseEntry } from '../source/unpack.ts';
 import type { Entries } from './entries.ts';
 import { unlessSet } from './found.ts';
+import type { Found, Step } from './found.ts';
 import { apiPath } from './mount.ts';
 import type { MountTranslator } from './mount.ts';
+
+type Body = Readonly<Record<string, unknown>>;
 
 const timeText = (milliseconds: number): string => (milliseconds === 0 ? '' : new Date(milliseconds).toISOString());
 
@@ -18,19 +20,13 @@ export const kv2Translate: MountTranslator['translate'] = async function* (all, 
   const entries = all.within(`${mount.backend_aware_uuid ?? ''}/`);
   const base = apiPath(mount);
   const config = await entries.bytes('config');
-  if (config) yield { what: 'settings', path: `${base}config`, body: configOf(readMessage(config)), seen: unlessSet };
+  if (config)
+    yield { what: 'settings', path: `${base}config`, body: configOf(readMessage(config)), seen: unlessSet, remove: [] };
   const salt = Buffer.from((await entries.bytes('salt')) ?? []).toString('utf8');
   for (const key of entries.keys('metadata/')) {
     const stored = await entries.bytes(key);
     if (!stored) continue;
-    const metadata = readMessage(stored);
-    const name = metadata.text(1);
-    yield {
-      what: 'secrets with all versions',
-      path: `${base}import/${name}`,
-      body: await secretOf(entries, salt, metadata),
-      seen: { path: `${base}metadata/${name}` },
-    };
+    yield* secretOf(entries, base, salt, readMessage(stored));
   }
 };
 
@@ -45,43 +41,86 @@ const configOf = (config: ProtobufMessage): Readonly<Record<string, unknown>> =>
   metadata_cas_required: config.flag(400),
 });
 
-async function secretOf(
+/** A secret with more data than this is sent version by version, since a request has a limited size. */
+const BYTES_PER_REQUEST = 1024 * 1024;
+
+async function* secretOf(
   entries: Entries,
+  base: string,
   salt: string,
   metadata: ProtobufMessage,
-): Promise<Readonly<Record<string, unknown>>> {
+): AsyncGenerator<Found> {
+  const name = metadata.text(1);
+  const path = `${base}import/${name}`;
   const versions: Record<string, unknown> = {};
-  for (const pair of metadata.messages(2)) {
-    const number = pair.number(1);
-    const version = pair.message(2);
-    const destroyed = version?.flag(3) ?? false;
-    versions[number] = {
-      created_time: timeText(version?.milliseconds(1) ?? 0),
+  let bytes = 0;
+  for (const pair of metadata.messages(2).toSorted((a, b) => a.number(1) - b.number(1))) {
+    const [number, version] = [pair.number(1), pair.message(2)];
+    const created = { created_time: timeText(version?.milliseconds(1) ?? 0) };
+    const state = {
+      ...created,
       deletion_time: timeText(version?.milliseconds(2) ?? 0),
-      destroyed,
-      ...(destroyed ? {} : { data: await dataOf(entries, salt, metadata.text(1), number) }),
+      created_by: authorOf(version?.message(4)),
+      deleted_by: authorOf(version?.message(5)),
     };
+    const isDestroyed = version?.flag(3) ?? false;
+    const json = isDestroyed ? undefined : await dataOf(entries, salt, name, number);
+    if (!json) {
+      if (!isDestroyed) yield missingVersion(name, number);
+      versions[number] = { ...state, destroyed: true };
+      continue;
+    }
+    const data = parseEntry(json);
+    bytes += json.length;
+    if (bytes <= BYTES_PER_REQUEST) versions[number] = { ...state, data };
+    else {
+      versions[number] = { ...state, staged: true };
+      const body = { stage: true, versions: { [number]: { ...created, data } } };
+      // The secret's own step deletes the data of versions that are gone.
+      const id = `${base}data/${name}?version=${String(number)}`;
+      yield { what: 'versions of large secrets', id, ...overwriting(path, body), seen: 'twice', remove: [] };
+    }
   }
-  return {
-    versions,
-    ...timesOf({ created_time: metadata.milliseconds(5), updated_time: metadata.milliseconds(6) }),
-    current_version: metadata.number(3),
-    oldest_version: metadata.number(4),
-    max_versions: metadata.number(7),
-    cas_required: metadata.flag(8),
-    delete_version_after: metadata.milliseconds(9) / 1000,
-    custom_metadata: metadata.pairs(10),
-    metadata_cas_required: metadata.flag(400),
-    current_metadata_version: metadata.number(401),
+  yield {
+    what: 'secrets with all versions',
+    ...overwriting(path, { versions, ...metadataOf(metadata) }),
+    seen: { path: `${base}metadata/${name}` },
   };
 }
 
-/** @throws SourceError `unreadable` where a version is not there */
-async function dataOf(entries: Entries, salt: string, name: string, version: number): Promise<unknown> {
+const overwriting = (path: string, body: Body): Pick<Step, 'path' | 'body' | 'replace'> => ({
+  path,
+  body,
+  replace: [{ path, body: { ...body, replace: true } }],
+});
+
+const missingVersion = (name: string, version: number): Found => ({
+  left: `version ${String(version)} of the secret "${name}"`,
+  why: 'the source has no data for it, as happens while a secret is being deleted: it is imported as destroyed',
+  remedy: 'Import a newer snapshot, or write the secret again.',
+});
+
+const authorOf = (author: ProtobufMessage | undefined): Body | undefined =>
+  author && { actor: author.text(1), operation: author.text(2), client_id: author.text(4) };
+
+const metadataOf = (metadata: ProtobufMessage): Body => ({
+  ...timesOf({ created_time: metadata.milliseconds(5), updated_time: metadata.milliseconds(6) }),
+  last_updated_by: authorOf(metadata.message(11)),
+  current_version: metadata.number(3),
+  oldest_version: metadata.number(4),
+  max_versions: metadata.number(7),
+  cas_required: metadata.flag(8),
+  delete_version_after: metadata.milliseconds(9) / 1000,
+  custom_metadata: metadata.pairs(10),
+  metadata_cas_required: metadata.flag(400),
+  current_metadata_version: metadata.number(401),
+});
+
+/** The JSON of a version. */
+async function dataOf(entries: Entries, salt: string, name: string, version: number): Promise<Uint8Array | undefined> {
   const hash = createHash('sha256')
     .update(`${salt}${name}|${String(version)}`)
     .digest('hex');
   const stored = await entries.bytes(`versions/${hash.slice(0, 3)}/${hash.slice(3)}`);
-  if (!stored) throw new SourceError('unreadable', `version ${String(version)} of the secret ${name} is missing`);
-  return parseEntry(readMessage(stored).bytes(1));
+  return stored && readMessage(stored).bytes(1);
 }

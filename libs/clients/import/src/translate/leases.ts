@@ -1,14 +1,15 @@
+import { createHash, createHmac } from 'node:crypto';
 import { secondsOf, timeOf } from '../go-values.ts';
 import type { Entries } from './entries.ts';
-import type { Found } from './found.ts';
+import type { Found, Left, Step } from './found.ts';
 import type { OldMount } from './mount.ts';
 import { apiPath } from './mount.ts';
 
 type Data = Readonly<Record<string, unknown>>;
 
-interface OldLease {
+export interface OldLease {
   readonly lease_id: string;
-  readonly client_token: string;
+  readonly client_token?: string;
   readonly data: Data | null;
   readonly secret: {
     readonly lease: unknown;
@@ -21,39 +22,87 @@ interface OldLease {
   readonly expire_time: string;
 }
 
-/** What revokes a secret here, made of what the old engine kept; undefined for secrets of other kinds. */
-export type InternalOf = (old: Data) => Data | undefined;
+/** What Coffer's engine needs to renew and revoke a secret. */
+interface LeasedSecret extends Pick<Step, 'refusal'> {
+  readonly type: string;
+  readonly internal: Data;
+}
 
-/**
- * Leases of what a mount gave out: it is renewed and revoked here from then on.
- *
- * @param server entries of the server itself; undefined in other namespaces, which are named by old ids in leases
- */
+/** Converts the source engine's internal data of a lease. Undefined for an unknown kind of secret. */
+export type SecretOf = (old: Data, lease: OldLease) => LeasedSecret | Left | undefined;
+
+/** What the IDs of their steps begin with. */
+export const LEASE_IDS = 'sys/leases/';
+
+export const REVOKE_FIRST = 'Revoke them in the source before the cut-over: vault lease revoke -prefix PATH.';
+
+const UNKNOWN_KIND: Left = {
+  left: 'leases',
+  why: 'Coffer does not issue this kind of credential, so it cannot renew or revoke them',
+  remedy: REVOKE_FIRST,
+};
+
+/** @param server entries of the server itself; undefined in child namespaces, whose leases are not imported */
+export async function* oldLeases(mount: OldMount, server: Entries | undefined): AsyncGenerator<OldLease> {
+  for await (const [, lease] of server?.each<OldLease>(`sys/expire/id/${apiPath(mount)}`) ?? []) yield lease;
+}
+
+/** The accessor of the token that obtained a lease; undefined for a batch token. */
+export async function accessorOf(server: Entries, { client_token: token = '' }: OldLease): Promise<string | undefined> {
+  const salt = Buffer.from((await server.bytes('sys/token/salt')) ?? []);
+  // Tokens with a custom ID, and those from before Vault 1.0, have no prefix and are stored under a SHA-1.
+  const salted = token.includes('.')
+    ? `h${createHmac('sha256', salt).update(token).digest('hex')}`
+    : createHash('sha1').update(salt).update(token).digest('hex');
+  return (await server.json<{ readonly accessor: string }>(`sys/token/id/${salted}`))?.accessor;
+}
+
+/** The leases of a mount, which Coffer renews and revokes from the cut-over on. */
 export async function* leasesOf(
   mount: OldMount,
   server: Entries | undefined,
-  type: string,
-  internalOf: InternalOf,
+  secretOf: SecretOf,
 ): AsyncGenerator<Found> {
   if (!server) return;
-  for await (const [, lease] of server.each<OldLease>(`sys/expire/id/${apiPath(mount)}`)) {
-    const { secret } = lease;
-    const internal = internalOf(secret?.internal_data ?? {});
-    if (!secret || !internal) {
-      yield { left: 'leases', why: 'of a kind that is not given out here: revoke them on the old server' };
+  for await (const lease of oldLeases(mount, server)) {
+    const { secret, lease_id: id } = lease;
+    const converted = secret && secretOf(secret.internal_data ?? {}, lease);
+    if (!secret || !converted || 'left' in converted) {
+      yield (converted as Left | undefined) ?? UNKNOWN_KIND;
       continue;
     }
+    const { type, internal, refusal } = converted;
     const renewed = timeOf(lease.last_renewal_time);
+    const accessor = await accessorOf(server, lease);
     yield {
       what: 'leases',
+      external: true,
+      id: LEASE_IDS + id,
       path: 'sys/leases/import',
       body: {
-        ...{ lease_id: lease.lease_id, token: lease.client_token, type, internal, data: lease.data ?? {} },
+        ...{ lease_id: id, token: lease.client_token, type, internal, data: lease.data ?? {} },
         ...{ issue_time: lease.issue_time, expire_time: lease.expire_time },
         ...(renewed === undefined ? {} : { last_renewal_time: renewed }),
         ...{ ttl: secondsOf(secret.lease), max_ttl: secondsOf(secret.max_ttl), renewable: secret.renewable },
       },
-      seen: { path: 'sys/leases/lookup', body: { lease_id: lease.lease_id } },
+      seen: { path: 'sys/leases/lookup', body: { lease_id: id }, ignore: 'all' },
+      // The source has already revoked the credential.
+      remove: [{ method: 'DELETE', path: `sys/leases/import/${id}` }],
+      expires: lease.expire_time,
+      ...(accessor && { dependsOn: [`auth/token/accessors/${accessor}`] }),
+      ...(refusal && { refusal }),
+    };
+  }
+}
+
+/** Write-ahead log entries: the engine was creating a credential or rotating a password when the source was read. */
+export async function* unfinishedOperations(entries: Entries): AsyncGenerator<Left> {
+  for (const key of entries.keys('wal/')) {
+    await entries.bytes(key);
+    yield {
+      left: 'unfinished operations',
+      why: 'the source was creating a credential or rotating a password: Coffer may have the old password, and does not roll the operation back',
+      remedy: "Import a newer snapshot. If they remain, see the source's log for the operation that keeps failing.",
     };
   }
 }

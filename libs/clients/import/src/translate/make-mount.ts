@@ -1,3 +1,4 @@
+import { UUID } from '@coffer/kernel';
 import type { Step } from './found.ts';
 import { numberOf, secondsOf, tokenTypeOf } from '../go-values.ts';
 import type { OldMount } from './mount.ts';
@@ -5,19 +6,47 @@ import type { OldMount } from './mount.ts';
 /** The type as it is called here. */
 export const typeOf = ({ type }: OldMount): string => (type === 'generic' ? 'kv' : type);
 
+export const mountIdOf = ({ table, path }: OldMount): string => `sys/${table}/${path.replace(/\/$/, '')}`;
+
+/** A tune request keeps what it does not name, and the source does not store what is empty. */
+export const EMPTY_LISTS = {
+  audit_non_hmac_request_keys: [],
+  audit_non_hmac_response_keys: [],
+  passthrough_request_headers: [],
+  allowed_response_headers: [],
+} as const;
+
 /** Makes the mount with all its settings, and with the accessor that policies and aliases name. */
 export function makeMount(mount: OldMount): Step {
-  const { table, path, accessor, description, options, local, seal_wrap } = mount;
+  const { accessor, uuid, description, options, local, seal_wrap } = mount;
+  const [path, type, config] = [mountIdOf(mount), typeOf(mount), tuningOf(mount)];
+  const ids = { accessor, ...(UUID.test(uuid) && { uuid }) };
   return {
     what: 'mount',
-    seen: 'twice',
-    path: `sys/${table}/${path.replace(/\/$/, '')}`,
-    body: { type: typeOf(mount), description, options, local, seal_wrap, accessor, config: tuningOf(mount) },
+    path,
+    body: { type, description, options, local, seal_wrap, ...ids, config },
+    seen: { isThere: (data) => data.accessor === accessor, ignore: ['running_plugin_version', 'plugin_version'] },
+    generation: `${uuid} ${type === 'kv' ? (options?.version ?? '1') : type}`,
+    replace: [{ path: `${path}/tune`, body: retuning(mount) }],
+  };
+}
+
+function retuning(mount: OldMount): Readonly<Record<string, unknown>> {
+  const { default_lease_ttl: ttl, max_lease_ttl: maxTtl, ...rest } = tuningOf(mount);
+  return {
+    ...EMPTY_LISTS,
+    listing_visibility: '',
+    ...rest,
+    // It cannot be tuned.
+    force_no_cache: undefined,
+    default_lease_ttl: ttl || 'system',
+    max_lease_ttl: maxTtl || 'system',
+    description: mount.description,
   };
 }
 
 /** What is left out has the system's default. */
-function tuningOf({ table, config }: OldMount): Readonly<Record<string, unknown>> {
+export function tuningOf({ table, config }: OldMount): Readonly<Record<string, unknown>> {
   const {
     default_lease_ttl: ttl,
     max_lease_ttl: maxTtl,

@@ -13,6 +13,9 @@ export interface OldMount {
   /** Some engines keep their entries below this id. */
   readonly backend_aware_uuid?: string;
   readonly accessor: string;
+  readonly plugin_version?: string;
+  /** Of an external plugin. */
+  readonly running_sha256?: string;
   readonly config: Readonly<Record<string, unknown>>;
   readonly options: Readonly<Record<string, string>> | null;
   readonly local: boolean;
@@ -29,8 +32,15 @@ export interface MountTranslator {
   /**
    * @param accessors those that mounts have here
    * @param server entries of the server itself; undefined in namespaces below the root, whose leases stay
+   * @param databasePlugins names of the external ones that Coffer has
    */
-  readonly translate: (entries: Entries, mount: OldMount, accessors: Moved, server?: Entries) => AsyncIterable<Found>;
+  readonly translate: (
+    entries: Entries,
+    mount: OldMount,
+    accessors: Moved,
+    server?: Entries,
+    databasePlugins?: readonly string[],
+  ) => AsyncIterable<Found>;
   /** Entries that need not come along, by the beginning of their keys, with the reason. */
   readonly unneeded?: (mount: OldMount) => Readonly<Record<string, string>>;
 }

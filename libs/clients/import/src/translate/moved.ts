@@ -1,15 +1,30 @@
 /** Ids that things got here, by those that they had. */
 export class Moved {
   readonly #ids = new Map<string, string>();
-  readonly #mounts = new Set<string>();
+  readonly #mounts = new Map<string, string>();
+  readonly #pluginMounts = new Set<string>();
 
   note(old: string, id: unknown): void {
     if (typeof id === 'string' && id !== '' && id !== old) this.#ids.set(old, id);
   }
 
-  /** A mount that is here when the import gets to entities. */
-  noteMount(accessor: string): void {
-    this.#mounts.add(accessor);
+  /** A mount that is here when the import gets to entities. @param id that of its step */
+  noteMount(accessor: string, id: string): void {
+    this.#mounts.set(accessor, id);
+  }
+
+  /** A mount that an external plugin serves here. */
+  notePluginMount(accessor: string): void {
+    this.#pluginMounts.add(accessor);
+  }
+
+  isPluginMount(accessor: string): boolean {
+    return this.#pluginMounts.has(accessor);
+  }
+
+  /** For `Step.dependsOn`: the IDs of the mounts that have these accessors. */
+  mountIds(accessors: readonly string[]): readonly string[] {
+    return accessors.flatMap((accessor) => this.#mounts.get(accessor) ?? []);
   }
 
   hasMount(accessor: string): boolean {

@@ -1,7 +1,7 @@
 import { secondsOf, timeOf } from '../go-values.ts';
 import type { Entries } from './entries.ts';
 import { unlessSet } from './found.ts';
-import type { Found } from './found.ts';
+import type { Found, Step } from './found.ts';
 
 type Jwk = Readonly<Record<string, unknown>>;
 
@@ -47,11 +47,17 @@ const CONFIG = 'oidc_tokens/config/';
 export async function* openid(entries: Entries): AsyncGenerator<Found> {
   const config = await entries.json<{ readonly issuer?: string }>(CONFIG);
   if (config?.issuer)
-    yield { what: 'issuer of tokens', path: 'identity/oidc/config', body: { issuer: config.issuer }, seen: unlessSet };
+    yield {
+      what: 'identity token issuer',
+      path: 'identity/oidc/config',
+      body: { issuer: config.issuer },
+      seen: unlessSet,
+      remove: [{ path: 'identity/oidc/config', body: { issuer: '' } }],
+    };
   for await (const [name, key] of entries.each<OldKey>('oidc_tokens/named_keys/')) yield* keyOf(name, key, entries);
   for await (const [name, role] of entries.each<OldRole>('oidc_tokens/roles/'))
     yield {
-      what: 'roles of signed tokens',
+      what: 'identity token roles',
       path: `identity/oidc/role/${name}`,
       body: { key: role.key, template: role.template, client_id: role.client_id, ttl: secondsOf(role.token_ttl) },
     };
@@ -61,7 +67,7 @@ export async function* openid(entries: Entries): AsyncGenerator<Found> {
 async function* keyOf(name: string, key: OldKey, entries: Entries): AsyncGenerator<Found> {
   const { signing_key: current, next_signing_key: next } = key;
   if (!current || !next) {
-    yield { left: 'keys without pairs', why: 'they get some when somebody first signs by them', unneeded: true };
+    yield { left: 'OIDC keys without key material', why: 'it is generated on first use', unneeded: true };
     return;
   }
   const former = [];
@@ -71,9 +77,8 @@ async function* keyOf(name: string, key: OldKey, entries: Entries): AsyncGenerat
     if (jwk && expires !== undefined) former.push({ key: jwk, expire_time: expires });
   }
   yield {
-    what: 'keys of signed tokens',
-    path: `identity/oidc/import/key/${name}`,
-    body: {
+    what: 'OIDC signing keys',
+    ...imported('key', name, {
       algorithm: key.signing_algorithm,
       verification_ttl: secondsOf(key.verification_ttl),
       rotation_period: secondsOf(key.rotation_period),
@@ -82,20 +87,38 @@ async function* keyOf(name: string, key: OldKey, entries: Entries): AsyncGenerat
       next_signing_key: next,
       next_rotation: key.next_rotation,
       former_keys: former,
-    },
-    seen: 'twice',
+    }),
+  };
+}
+
+/** The import path sees for itself whether Coffer has the same one. Roles and providers prevent deleting it. */
+function imported(kind: 'key' | 'client', name: string, body: Jwk): Omit<Step, 'what'> {
+  const [path, own] = [`identity/oidc/import/${kind}/${name}`, `identity/oidc/${kind}/${name}`];
+  // The default key cannot be deleted.
+  const remove = own === 'identity/oidc/key/default' ? [] : [{ method: 'DELETE', path: own } as const];
+  return {
+    path,
+    body,
+    seen: { path: own, isThere: () => false },
+    remove,
+    replace: [{ path, body: { ...body, replace: true } }],
   };
 }
 
 /** What logs users in to applications. What is always there has no use. */
 async function* provider(entries: Entries): AsyncGenerator<Found> {
   for await (const [name, body] of entries.each<Readonly<Record<string, unknown>>>('oidc_provider/assignment/'))
-    if (name !== 'allow_all') yield { what: 'assignments', path: `identity/oidc/assignment/${name}`, body };
+    if (name !== 'allow_all')
+      yield {
+        what: 'OIDC assignments',
+        path: `identity/oidc/assignment/${name}`,
+        body: { entity_ids: body.entity_ids ?? [], group_ids: body.group_ids ?? [] },
+        replace: 'overwrite',
+      };
   for await (const [name, client] of entries.each<OldClient>('oidc_provider/client/'))
     yield {
-      what: 'applications that log users in',
-      path: `identity/oidc/import/client/${name}`,
-      body: {
+      what: 'OIDC clients',
+      ...imported('client', name, {
         redirect_uris: client.redirect_uris ?? [],
         assignments: client.assignments ?? [],
         key: client.key,
@@ -104,11 +127,10 @@ async function* provider(entries: Entries): AsyncGenerator<Found> {
         client_type: TYPES[Number(client.type)],
         client_id: client.client_id,
         client_secret: client.client_secret,
-      },
-      seen: 'twice',
+      }),
     };
   for await (const [name, body] of entries.each<Readonly<Record<string, unknown>>>('oidc_provider/scope/'))
-    yield { what: 'scopes', path: `identity/oidc/scope/${name}`, body };
+    yield { what: 'OIDC scopes', path: `identity/oidc/scope/${name}`, body, replace: 'overwrite' };
   for await (const [name, old] of entries.each<OldProvider>('oidc_provider/provider/')) {
     const body = {
       issuer: old.issuer,
@@ -116,16 +138,29 @@ async function* provider(entries: Entries): AsyncGenerator<Found> {
       scopes_supported: old.scopes_supported ?? [],
     };
     const isAsAlways = name === 'default' && JSON.stringify(Object.values(body)) === '["",["*"],[]]';
-    if (!isAsAlways) yield { what: 'providers', path: `identity/oidc/provider/${name}`, body, ...seenAs(name) };
+    if (!isAsAlways)
+      yield {
+        what: 'OIDC providers',
+        path: `identity/oidc/provider/${name}`,
+        body,
+        replace: 'overwrite',
+        ...seenAs(name),
+      };
   }
 }
 
 /** The default one is always there. */
-const seenAs = (name: string): Pick<Extract<Found, { what: string }>, 'seen'> =>
+const seenAs = (name: string): Pick<Step, 'seen' | 'remove'> =>
   name === 'default'
     ? {
         seen: {
           isThere: (data) => JSON.stringify([data.allowed_client_ids, data.scopes_supported]) !== '[["*"],[]]',
         },
+        remove: [
+          {
+            path: 'identity/oidc/provider/default',
+            body: { issuer: '', allowed_client_ids: ['*'], scopes_supported: [] },
+          },
+        ],
       }
     : {};

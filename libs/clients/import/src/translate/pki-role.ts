@@ -17,6 +17,8 @@ const DURATIONS: Readonly<Record<string, string>> = {
 };
 /** What programs of before 2018 wrote in the place of others. */
 const OLDER = new Set(['lease', 'lease_max', 'ttl', 'max_ttl', 'allowed_domains', 'key_usage', 'ou', 'organization']);
+/** Vault Community stores it as true in every role, and does not return it. Terraform would plan to change it. */
+const HIDDEN = 'no_store_metadata';
 
 interface Block {
   readonly IP: string;
@@ -36,7 +38,7 @@ function cidrOf({ IP: address, Mask: mask }: Block): string {
 export function pkiRole(old: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
   const fields: [string, unknown][] = [];
   for (const [name, value] of Object.entries(old)) {
-    if (value === null || OLDER.has(name)) continue;
+    if (value === null || OLDER.has(name) || name === HIDDEN) continue;
     if (name in DURATIONS) fields.push([DURATIONS[name] ?? name, secondsOf(value)]);
     else if (name === 'allowed_ip_sans_cidr') fields.push([name, (value as readonly Block[]).map(cidrOf)]);
     else fields.push([RENAMED[name] ?? name, isRawJson(value) ? Number(value.rawJSON) : value]);

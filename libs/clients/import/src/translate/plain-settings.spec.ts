@@ -2,7 +2,7 @@ import { Entries } from './entries.ts';
 import type { Found } from './found.ts';
 import type { OldMount } from './mount.ts';
 import { Moved } from './moved.ts';
-import { plainSettings } from './plain-settings.ts';
+import { MOUNT_TRANSLATORS } from './translators.ts';
 
 const HOUR_NS = 3_600_000_000_000;
 
@@ -12,7 +12,7 @@ async function stepsOf(table: string, type: string, stored: Readonly<Record<stri
     get: (key) => Promise.resolve(Buffer.from(JSON.stringify(stored[key]))),
     close: () => Promise.resolve(),
   });
-  const translator = plainSettings.find((one) => one.table === table && one.types.includes(type));
+  const translator = MOUNT_TRANSLATORS.find((one) => one.table === table && one.types.includes(type));
   const mount = { table, type, path: 'a/' } as unknown as OldMount;
   const found: Found[] = [];
   for await (const one of translator?.translate(entries, mount, new Moved(), undefined) ?? []) found.push(one);
@@ -20,11 +20,10 @@ async function stepsOf(table: string, type: string, stored: Readonly<Record<stri
 }
 
 describe('mounts that have nothing but settings', () => {
-  it('bring the settings of a directory, and leave its static roles', async () => {
+  it('bring the settings of a directory', async () => {
     const stored = {
       config: { LDAP: { url: 'ldap://a', bindpass: 'b', ClientTLSKey: 'c' }, password_policy: 'long' },
       'role/app': { creation_ldif: 'dn: a', default_ttl: HOUR_NS },
-      'static-role/app': { username: 'app' },
     };
     expect(await stepsOf('mounts', 'openldap', stored)).toMatchObject([
       { path: 'a/config', body: { url: 'ldap://a', bindpass: 'b', client_tls_key: 'c', password_policy: 'long' } },
@@ -45,17 +44,27 @@ describe('mounts that have nothing but settings', () => {
     ]);
   });
 
-  it('leave a schedule of root rotation behind, and say so', async () => {
-    const found = await stepsOf('auth', 'ldap', { config: { url: 'ldap://a', rotation_period: HOUR_NS } });
-    expect(found).toMatchObject([{ left: 'schedules of root rotation' }, { body: { url: 'ldap://a' } }]);
-    expect(found[1]).not.toHaveProperty('body.rotation_period');
+  it('bring the schedule of root rotation', async () => {
+    const config = { url: 'ldap://a', rotation_period: HOUR_NS, rotation_policy: 'retry' };
+    const found = await stepsOf('auth', 'ldap', { config });
+    expect(found).toMatchObject([{ body: { url: 'ldap://a', rotation_period: 3600 }, external: true }]);
+    expect(found[0]).not.toHaveProperty('body.rotation_policy');
   });
 
   it('tell the two configurations of Kerberos apart', async () => {
     const stored = { config: { keytab: 'a' }, 'config/ldap': { url: 'ldap://a', token_ttl: HOUR_NS } };
     expect(await stepsOf('auth', 'kerberos', stored)).toMatchObject([
-      { path: 'auth/a/config', body: { keytab: 'a' } },
       { path: 'auth/a/config/ldap', body: { url: 'ldap://a', token_ttl: 3600 } },
+      { path: 'auth/a/config', body: { keytab: 'a' } },
+    ]);
+  });
+
+  it('keep LDAP logins disabled until case-sensitive mappings are written', async () => {
+    const stored = { config: { CaseSensitiveNames: true }, 'group/Ops': { Policies: ['deny'] } };
+    expect(await stepsOf('auth', 'ldap', stored)).toMatchObject([
+      { path: 'auth/a/config', body: { case_sensitive_names: true, token_bound_cidrs: ['192.0.2.0/32'] } },
+      { path: 'auth/a/groups/Ops', restricts: true },
+      { path: 'auth/a/config', body: { token_bound_cidrs: [] } },
     ]);
   });
 });

@@ -1,14 +1,11 @@
 import { numberOf, secondsOf } from '../go-values.ts';
 import type { Entries } from './entries.ts';
 import type { Found, Step } from './found.ts';
-import { leasesOf } from './leases.ts';
-import type { InternalOf } from './leases.ts';
-import { apiPath } from './mount.ts';
-import type { MountTranslator } from './mount.ts';
+import { rotationFields } from './static-account.ts';
 import { OLDER_NAMES, tokenFields } from './token-parameters.ts';
 
 /** Entries that are stored nearly as a request has them. */
-interface Kind {
+export interface Kind {
   readonly what: string;
   /** The beginning of their keys, and of their path. */
   readonly from: string;
@@ -27,6 +24,9 @@ interface Kind {
   readonly ofTokens?: true;
   readonly added?: Readonly<Record<string, unknown>>;
   readonly seen?: Step['seen'];
+  /** In place of `seen`: the beginning of the path that reads them. */
+  readonly readAt?: string;
+  readonly restricts?: true;
 }
 
 function bodyOf(stored: Readonly<Record<string, unknown>>, kind: Kind): Readonly<Record<string, unknown>> {
@@ -43,166 +43,51 @@ function bodyOf(stored: Readonly<Record<string, unknown>>, kind: Kind): Readonly
   return { ...Object.fromEntries(fields), ...(ofTokens ? tokenFields(old) : {}), ...added };
 }
 
-/** Of Vault Enterprise. With a value in one of them, the whole configuration would be rejected. */
+/** Stored in other units than a request has; `rotation_policy` would be rejected. */
 const ROTATION_FIELDS = new Set(['rotation_period', 'rotation_schedule', 'rotation_window', 'rotation_policy']);
 
-async function* stepsOf(entries: Entries, base: string, kind: Kind): AsyncGenerator<Found> {
+/** Marks a configuration whose credential Coffer would rotate: the source needs it until the cut-over. */
+export const rotationEffectOf = (config: Readonly<Record<string, unknown>>): Pick<Step, 'external'> =>
+  (numberOf(config.rotation_period) > 0 || config.rotation_schedule) && !config.disable_automated_rotation
+    ? { external: true }
+    : {};
+
+/** What the operator must do for a configuration that uses plugin identity tokens. */
+export function* federationLeftOf(config: Readonly<Record<string, unknown>>): Generator<Found> {
+  if (config.identity_token_audience)
+    yield {
+      left: "clouds' trust in plugin identity tokens",
+      why: "Coffer's tokens may have another issuer and subject, so the mount cannot call its cloud yet",
+      remedy: "add Coffer's issuer and the mount's subject to the federation in the cloud",
+    };
+}
+
+export async function* stepsOf(entries: Entries, base: string, kind: Kind): AsyncGenerator<Found> {
   for await (const [name, old] of entries.each<Readonly<Record<string, unknown>>>(kind.from)) {
     if (kind.isSingle && name !== '') continue;
     const path = base + kind.to + name;
     const all = bodyOf(old, kind);
-    if (numberOf(all.rotation_period) > 0 || all.rotation_schedule)
-      yield { left: 'schedules of root rotation', why: 'call rotate-root from a job of your own' };
-    const body = Object.fromEntries(Object.entries(all).filter(([field]) => !ROTATION_FIELDS.has(field)));
-    yield { what: kind.what, path, body, ...(kind.seen ? { seen: kind.seen } : {}) };
+    yield* federationLeftOf(all);
+    const body = {
+      ...Object.fromEntries(Object.entries(all).filter(([field]) => !ROTATION_FIELDS.has(field))),
+      ...('rotation_period' in all && rotationFields(all)),
+    };
+    const seen = kind.readAt === undefined ? kind.seen : { path: base + kind.readAt + name };
+    yield {
+      what: kind.what,
+      path,
+      body,
+      ...rotationEffectOf(all),
+      ...(seen && { seen }),
+      ...(kind.restricts && { restricts: true }),
+      ...(kind.restricts && kind.readAt === undefined && { replace: 'overwrite' }),
+    };
   }
 }
 
-const translator = (
-  table: MountTranslator['table'],
-  types: readonly string[],
-  kinds: readonly Kind[],
-  userOf?: InternalOf,
-): MountTranslator => ({
-  table,
-  types,
-  async *translate(entries, mount, _, server) {
-    for (const kind of kinds) yield* stepsOf(entries, apiPath(mount), kind);
-    if (userOf) yield* leasesOf(mount, server, 'creds', userOf);
-  },
-});
-
-const ROLES = { what: 'roles', from: 'role/', to: 'role/', ofTokens: true } as const;
-const GROUPS = { what: 'groups', from: 'group/', to: 'groups/', renamed: { Policies: 'policies' } } as const;
-const OF_DIRECTORY = {
+export const OF_DIRECTORY = {
   CaseSensitiveNames: 'case_sensitive_names',
   ClientTLSCert: 'client_tls_cert',
   ClientTLSKey: 'client_tls_key',
   EnableSamaccountnameLogin: 'enable_samaccountname_login',
 } as const;
-
-/** Mounts that ask others to do their work: all that they have is settings. */
-export const plainSettings: readonly MountTranslator[] = [
-  translator(
-    'auth',
-    ['jwt', 'oidc'],
-    [
-      // The provider may not let this machine in yet.
-      { what: 'settings', from: 'config', to: 'config', added: { skip_jwks_validation: true } },
-      { ...ROLES, durations: ['expiration_leeway', 'not_before_leeway', 'clock_skew_leeway', 'max_age'] },
-    ],
-  ),
-  translator(
-    'auth',
-    ['kubernetes'],
-    [
-      {
-        what: 'settings',
-        from: 'config',
-        to: 'config',
-        renamed: { host: 'kubernetes_host', ca_cert: 'kubernetes_ca_cert' },
-      },
-      ROLES,
-    ],
-  ),
-  translator(
-    'auth',
-    ['ldap'],
-    [
-      {
-        what: 'settings',
-        from: 'config',
-        to: 'config',
-        ofTokens: true,
-        renamed: OF_DIRECTORY,
-        seen: { isThere: ({ userdn, binddn }) => userdn !== '' || binddn !== '' },
-      },
-      GROUPS,
-      { what: 'users', from: 'user/', to: 'users/', renamed: { Policies: 'policies', Groups: 'groups' } },
-    ],
-  ),
-  translator(
-    'auth',
-    ['cert'],
-    [
-      {
-        what: 'certificates that may log in',
-        from: 'cert/',
-        to: 'certs/',
-        durations: ['OcspThisUpdateMaxAge'],
-        ofTokens: true,
-        renamed: {
-          Name: 'name',
-          Certificate: 'certificate',
-          DisplayName: 'display_name',
-          AllowedNames: 'allowed_names',
-          AllowedCommonNames: 'allowed_common_names',
-          AllowedDNSSANs: 'allowed_dns_sans',
-          AllowedEmailSANs: 'allowed_email_sans',
-          AllowedURISANs: 'allowed_uri_sans',
-          AllowedOrganizationalUnits: 'allowed_organizational_units',
-          AllowedOrganizations: 'allowed_organizations',
-          RequiredExtensions: 'required_extensions',
-          AllowedMetadataExtensions: 'allowed_metadata_extensions',
-          OcspCaCertificates: 'ocsp_ca_certificates',
-          OcspEnabled: 'ocsp_enabled',
-          OcspServersOverride: 'ocsp_servers_override',
-          OcspFailOpen: 'ocsp_fail_open',
-          OcspQueryAllServers: 'ocsp_query_all_servers',
-          OcspMaxRetries: 'ocsp_max_retries',
-          OcspThisUpdateMaxAge: 'ocsp_this_update_max_age',
-        },
-      },
-    ],
-  ),
-  translator(
-    'auth',
-    ['radius'],
-    [
-      { what: 'settings', from: 'config', to: 'config', ofTokens: true },
-      { what: 'users', from: 'user/', to: 'users/', renamed: { Policies: 'policies' } },
-    ],
-  ),
-  translator(
-    'auth',
-    ['kerberos'],
-    [
-      { what: 'settings', from: 'config', to: 'config', isSingle: true },
-      { what: 'settings', from: 'config/ldap', to: 'config/ldap', ofTokens: true, renamed: OF_DIRECTORY },
-      GROUPS,
-    ],
-  ),
-  translator(
-    'mounts',
-    ['ldap', 'openldap'],
-    [
-      // Static roles and libraries stay: two servers would change the same password in turn.
-      { what: 'settings', from: 'config', to: 'config', nested: 'LDAP', renamed: OF_DIRECTORY },
-      { what: 'roles', from: 'role/', to: 'role/', durations: ['default_ttl', 'max_ttl'] },
-    ],
-  ),
-  translator(
-    'mounts',
-    ['kubernetes'],
-    [
-      { what: 'settings', from: 'config', to: 'config' },
-      { what: 'roles', from: 'roles/', to: 'roles/', durations: ['token_default_ttl', 'token_max_ttl'] },
-    ],
-  ),
-  translator(
-    'mounts',
-    ['rabbitmq'],
-    [
-      {
-        what: 'the connection with its password',
-        from: 'config/connection',
-        to: 'config/connection',
-        added: { verify_connection: false },
-        seen: 'never',
-      },
-      { what: 'settings', from: 'config/lease', to: 'config/lease', durations: ['ttl', 'max_ttl'] },
-      { what: 'roles', from: 'role/', to: 'roles/', inJson: ['vhosts', 'vhost_topics'] },
-    ],
-    ({ secret_type: type, username }) => (type === 'creds' ? { username } : undefined),
-  ),
-];

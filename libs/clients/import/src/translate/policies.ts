@@ -12,9 +12,20 @@ interface OldPolicy {
   readonly AllowSlashesInIdentityTemplates?: boolean;
 }
 
+/** The pattern of a rule, in HCL (`path "a" {`) or in JSON (`"a": {`), where it also finds harmless other keys. */
+const RULE = /\bpath\s*("(?:[^"\\\n]|\\.)*")|("(?:[^"\\\n]|\\.)*")\s*[:=]\s*\[?\s*\{/g;
+
+/** Denies each path that a policy has a rule for. Beside any other policies, that grants no more than the policy. */
+export function denying(text: string): string {
+  const patterns = new Set(text.matchAll(RULE).map(([, hcl, json]) => hcl ?? json ?? ''));
+  const rules = [...patterns].map((pattern) => `path ${pattern} { capabilities = ["deny"] }\n`);
+  return `# "operator import" could not import the current version of this policy.\n${rules.join('')}`;
+}
+
 /** Rules of access. They may name accessors of mounts and ids of groups, which are those of here then. */
 export const policies: CoreTranslator = {
   name: 'policies',
+  access: 'restricts',
   prefix: 'sys/policy/',
   async *translate(entries, accessors) {
     for await (const [name, policy] of entries.each<OldPolicy>()) {
@@ -22,6 +33,7 @@ export const policies: CoreTranslator = {
       const expiration = timeOf(policy.Expiration);
       yield {
         what: 'policies',
+        policyName: name,
         path: `sys/policies/acl/${name}`,
         body: () => ({
           policy: accessors.in(policy.Raw),
@@ -30,6 +42,9 @@ export const policies: CoreTranslator = {
           allow_slashes_in_identity_templates: policy.AllowSlashesInIdentityTemplates ?? false,
           ...(expiration === undefined ? {} : { expiration }),
         }),
+        // While it is missing, its `deny` rules would not apply.
+        replace: 'overwrite',
+        ifRejected: () => ({ path: `sys/policies/acl/${name}`, body: { policy: denying(accessors.in(policy.Raw)) } }),
         // There is always one of that name: the first version is the server's own.
         ...(name === 'default' ? { seen: { isThere: ({ version }) => Number(version) > 1 } } : {}),
       };
@@ -42,6 +57,6 @@ export const passwordPolicies: CoreTranslator = {
   prefix: 'sys/password_policy/',
   async *translate(entries) {
     for await (const [name, policy] of entries.each<{ readonly policy: string }>())
-      yield { what: 'password policies', path: `sys/policies/password/${name}`, body: policy };
+      yield { what: 'password policies', path: `sys/policies/password/${name}`, body: policy, replace: 'overwrite' };
   },
 };

@@ -1,5 +1,8 @@
 import type { CoreTranslator } from './core.ts';
 import { numberOf, secondsOf } from '../go-values.ts';
+import { mountIdOf } from './make-mount.ts';
+import { readMounts } from './mount-tables.ts';
+import { apiPath } from './mount.ts';
 
 interface OldRateLimit {
   readonly name: string;
@@ -17,11 +20,14 @@ export const rateLimits: CoreTranslator = {
   name: 'rate limits',
   prefix: 'sys/quotas/rate-limit/',
   rootOnly: true,
-  async *translate(entries) {
+  async *translate(entries, _, all) {
+    const mounts = await readMounts(all);
     for await (const [name, limit] of entries.each<OldRateLimit>()) {
       yield {
         what: 'rate limits',
         path: `sys/quotas/rate-limit/${name}`,
+        replace: 'overwrite',
+        dependsOn: mounts.filter((mount) => apiPath(mount) === limit.mount_path).map(mountIdOf),
         body: {
           path: limit.namespace_path + limit.mount_path + limit.path_suffix,
           role: limit.role,

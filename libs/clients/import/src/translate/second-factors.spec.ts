@@ -24,17 +24,17 @@ describe('rules of second factors', () => {
     return found;
   }
 
-  it('go on asking for codes where another method stays behind, and say where nothing is asked for', async () => {
+  it('keep all their methods', async () => {
     expect(await translated(stored)).toMatchObject([
-      { path: 'identity/mfa/login-enforcement/both', body: { mfa_method_ids: ['codes'] } },
-      { left: 'the rule calls', why: expect.stringContaining('NO second factor') as unknown },
+      { path: 'identity/mfa/login-enforcement/both', body: { mfa_method_ids: ['codes', 'calls'] } },
+      { path: 'identity/mfa/login-enforcement/calls', body: { mfa_method_ids: ['calls'] } },
     ]);
   });
 
   it('say that users of namespaces need new keys for a rule for types of logins', async () => {
     const found = await translated(new Map([...stored, ['core/namespaces/1', new Uint8Array()]]));
     expect(found.slice(0, 2)).toMatchObject([
-      { left: 'keys for the rule both in namespaces below the root' },
+      { left: 'TOTP keys for the enforcement both in child namespaces' },
       { path: 'identity/mfa/login-enforcement/both' },
     ]);
   });

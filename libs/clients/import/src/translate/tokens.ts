@@ -1,10 +1,22 @@
 import type { CoreTranslator } from './core.ts';
+import { cubbyholeOf, secretsIn, tokenIdOf, wrappingFields } from './cubbyholes.ts';
 import type { Entries } from './entries.ts';
+import type { Found } from './found.ts';
+import { aliasesWithMetadata } from './identity-buckets.ts';
+import type { AliasMetadata } from './identity-buckets.ts';
+import { loginOf } from './logins.ts';
+import { readMounts } from './mount-tables.ts';
+import { apiPath } from './mount.ts';
+import type { OldMount } from './mount.ts';
+import type { Moved } from './moved.ts';
+import { pluginLoginOf } from './plugin.ts';
+import type { OldAuth } from './plugin.ts';
 import { numberOf, secondsOf, timeOf, tokenTypeOf } from '../go-values.ts';
 import { tokenFields } from './token-parameters.ts';
 import type { OldTokenParameters } from './token-parameters.ts';
 
 interface OldToken {
+  readonly cubbyhole_id?: string;
   readonly id: string;
   readonly accessor: string;
   readonly parent: string;
@@ -27,33 +39,154 @@ interface OldToken {
 interface OldTokenLease {
   readonly expire_time: string;
   readonly last_renewal_time: string;
-  readonly auth: { readonly renewable?: boolean } | null;
+  readonly auth: OldAuth | null;
 }
 
-/** Tokens that whoever holds them goes on using. Their ends stand in their leases. */
+/** Service tokens stay valid and renewable. Their expiry and what their auth method needs are in their leases. */
 export const tokens: CoreTranslator = {
   name: 'tokens',
+  access: 'grants',
   prefix: 'sys/token/id/',
   rootOnly: true,
-  async *translate(entries, _, all) {
-    for await (const [salted, token] of entries.each<OldToken>()) {
+  async *translate(entries, moved, all) {
+    const mounts = await readMounts(all);
+    const aliases = await aliasesWithMetadata(all);
+    const owners: { readonly token: OldToken; readonly cubbyhole: Entries; readonly expiry: object }[] = [];
+    /** By token: when it or an ancestor expires. */
+    const ends = new Map<string, string | undefined>();
+    for await (const { salted, token, parentAccessor, inTurn } of parentsFirst(entries)) {
       const lease = await leaseOf(all, token, salted);
       const expires = timeOf(lease?.expire_time);
-      const isRoot = token.policies?.includes('root') ?? false;
-      if (token.inline_policy !== '' || token.policies?.includes('response-wrapping'))
-        yield { left: 'tokens with rules of their own', why: 'wrapped answers are unwrapped where they were made' };
-      else if (numberOf(token.num_uses) < 0 || (!isRoot && expires === undefined))
-        yield { left: 'tokens that are at their end', why: 'the server was about to revoke them', unneeded: true };
-      else
-        yield {
-          what: 'tokens',
-          path: 'auth/token/import',
-          seen: { path: 'auth/token/lookup-accessor', body: { accessor: token.accessor } },
-          body: { ...fieldsOf(token, lease), ...(expires === undefined ? {} : { expire_time: expires }) },
-        };
+      const ancestorsEnd = ends.get(token.parent);
+      const end = earlierOf(expires, ancestorsEnd);
+      ends.set(token.id, end);
+      const cubbyhole = await cubbyholeOf(all, mounts, token);
+      const isWrapping = token.policies?.includes('response-wrapping') ?? false;
+      const wrapping = isWrapping ? await wrappingFields(cubbyhole) : {};
+      const left = reasonToLeave(token, expires, wrapping !== undefined);
+      if (left) {
+        yield left;
+        continue;
+      }
+      const expiry = expires === undefined ? {} : { expire_time: expires };
+      const mount = mounts.find((each) => each.table === 'auth' && token.path.startsWith(apiPath(each)));
+      const renewal: Renewal = token.path.startsWith('auth/token/') ? {} : renewalOf(token, lease, mount, moved);
+      if (lease?.auth?.renewable && renewal.renewable === false) yield NOT_RENEWABLE;
+      const alias = aliasFields(aliases.get(token.entity_id) ?? [], mount, moved);
+      const body = {
+        ...fieldsOf(token, lease),
+        ...expiry,
+        ...renewal,
+        ...alias,
+        ...wrapping,
+        ancestor_expire_time: ancestorsEnd,
+      };
+      const { accessor } = token;
+      yield {
+        what: isWrapping ? 'wrapping tokens' : 'tokens',
+        id: tokenIdOf(accessor),
+        path: 'auth/token/import',
+        body,
+        seen: { path: 'auth/token/lookup-accessor', body: { accessor }, ignore: 'all' },
+        // Revoking it would also revoke its children and leases.
+        replace: [{ path: 'auth/token/import', body: { ...body, replace: true } }],
+        remove: [{ path: 'auth/token/revoke-accessor', body: { accessor } }],
+        expires: end,
+        ...(parentAccessor !== undefined && { dependsOn: [tokenIdOf(parentAccessor)] }),
+        ...(inTurn && { inTurn }),
+      };
+      if (!isWrapping && cubbyhole?.keys().next().done === false)
+        owners.push({ token, cubbyhole, expiry: { expire_time: end } });
     }
+    for (const { token, cubbyhole, expiry } of owners) yield* secretsIn(cubbyhole, token, expiry);
   },
 };
+
+const earlierOf = (one: string | undefined, other: string | undefined): string | undefined =>
+  one === undefined || (other !== undefined && Date.parse(other) < Date.parse(one)) ? other : one;
+
+interface PlacedToken {
+  readonly salted: string;
+  readonly token: OldToken;
+  readonly parentAccessor?: string | undefined;
+  /** The first of its generation. */
+  readonly inTurn?: boolean;
+}
+
+/** An expired parent that is replaced takes its children with it, so these are written after it. */
+async function* parentsFirst(entries: Entries): AsyncGenerator<PlacedToken> {
+  const accessors = new Map<string, string>();
+  /** By parent: the keys of its children. */
+  const children = new Map<string, string[]>();
+  let parents: string[] = [];
+  for await (const [salted, token] of entries.each<OldToken>()) {
+    accessors.set(token.id, token.accessor);
+    const siblings = children.get(token.parent);
+    if (token.parent === '') {
+      parents.push(token.id);
+      yield { salted, token };
+    } else if (siblings) siblings.push(salted);
+    else children.set(token.parent, [salted]);
+  }
+  while (children.size > 0) {
+    const keys = parents.flatMap((parent) => {
+      const own = children.get(parent) ?? [];
+      children.delete(parent);
+      return own;
+    });
+    // Once the trees are done, those remain whose parents are missing, or each other's.
+    parents = keys.length === 0 ? [...children.keys()] : [];
+    for (const salted of keys) {
+      const token = await entries.json<OldToken>(salted);
+      if (!token) continue;
+      yield { salted, token, parentAccessor: accessors.get(token.parent), inTurn: parents.length === 0 };
+      parents.push(token.id);
+    }
+  }
+}
+
+const NOT_RENEWABLE: Found = {
+  left: 'renewal of tokens',
+  why: 'their auth method is not imported. They are valid until they expire',
+  remedy: 'move their clients to another auth method',
+};
+
+function reasonToLeave(token: OldToken, expires: string | undefined, isWhole: boolean): Found | undefined {
+  if (token.inline_policy !== '')
+    return {
+      left: 'tokens with an inline policy',
+      why: 'Coffer does not support them, so they are invalid',
+      remedy: 'have their clients log in again',
+    };
+  if (!isWhole || numberOf(token.num_uses) < 0 || (!token.policies?.includes('root') && expires === undefined))
+    return { left: 'expired or used-up tokens', why: 'the source was about to revoke them', unneeded: true };
+  return undefined;
+}
+
+interface Renewal {
+  readonly renewable?: boolean;
+  readonly login?: object;
+}
+
+/** A token that no auth method could check again must not be renewed. */
+function renewalOf(
+  token: OldToken,
+  lease: OldTokenLease | undefined,
+  mount: OldMount | undefined,
+  moved: Moved,
+): Renewal {
+  if (!lease?.auth?.renewable || !mount || !moved.hasMount(mount.accessor)) return { renewable: false };
+  const login = moved.isPluginMount(mount.accessor)
+    ? pluginLoginOf(lease.auth, token.path.slice(apiPath(mount).length), numberOf(token.creation_time) * 1000, moved)
+    : loginOf(mount.type, lease.auth);
+  return login ? { renewable: true, login } : { renewable: false };
+}
+
+/** In Coffer, templated policies see the alias metadata of the token's own login. Otherwise take the newest. */
+function aliasFields(aliases: readonly AliasMetadata[], mount: OldMount | undefined, moved: Moved): object {
+  const alias = aliases.find(({ accessor }) => accessor === mount?.accessor) ?? aliases[0];
+  return alias ? { alias_mount_accessor: moved.idOf(alias.accessor), alias_metadata: alias.metadata } : {};
+}
 
 const leaseOf = (all: Entries, { path }: OldToken, salted: string): Promise<OldTokenLease | undefined> =>
   all.json<OldTokenLease>(`sys/expire/id/${path}/${salted}`);
@@ -108,13 +241,15 @@ const FOR_LOGINS = new Set([
 ]);
 
 export const tokenRoles: CoreTranslator = {
-  name: 'roles of tokens',
+  name: 'token roles',
+  formerName: 'roles of tokens',
+  access: 'grants',
   prefix: 'sys/token/roles/',
   async *translate(entries) {
     for await (const [name, role] of entries.each<OldTokenRole>()) {
       const fields = Object.entries(tokenFields(role)).filter(([field]) => !FOR_LOGINS.has(field));
       yield {
-        what: 'roles of tokens',
+        what: 'token roles',
         path: `auth/token/roles/${name}`,
         body: {
           ...Object.fromEntries(fields),

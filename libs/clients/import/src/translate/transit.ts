@@ -1,27 +1,49 @@
+import type { Entries } from './entries.ts';
 import { unlessSet } from './found.ts';
+import type { Found } from './found.ts';
 import { apiPath } from './mount.ts';
 import type { MountTranslator } from './mount.ts';
 
-/** A key and its archive, side by side, are what a backup holds: they are restored, exportable or not. */
+const WRAPPING_KEY = 'import/wrapping-key';
+
+/** Settings by storage key, with their path. */
+const SETTINGS = { 'config/keys': 'config/keys', 'config/cache': 'cache-config' };
+
 export const transit: MountTranslator = {
   table: 'mounts',
   types: ['transit'],
   async *translate(entries, mount) {
+    const base = apiPath(mount);
     for await (const [name, policy] of entries.each<unknown>('policy/')) {
-      const archived = (await entries.json(`archive/${name}`)) ?? { keys: [] };
-      const backup = JSON.stringify({ policy, archived_keys: archived });
-      yield {
-        what: 'keys with all versions',
-        path: `${apiPath(mount)}restore/${name}`,
-        body: { backup: Buffer.from(backup).toString('base64') },
-        seen: { path: `${apiPath(mount)}keys/${name}` },
-      };
+      const body = { backup: await backupOf(entries, name, policy) };
+      yield name === WRAPPING_KEY
+        ? { what: 'wrapping key', path: base + WRAPPING_KEY, body, seen: 'twice', remove: [] }
+        : keyStep(base, name, body);
     }
-    const config = await entries.json<{ readonly disable_upsert?: boolean }>('config/keys');
-    if (config) yield { what: 'settings', path: `${apiPath(mount)}config/keys`, body: config, seen: unlessSet };
+    for (const [key, path] of Object.entries(SETTINGS)) {
+      const body = await entries.json<Readonly<Record<string, unknown>>>(key);
+      if (body) yield { what: 'settings', path: base + path, body, seen: unlessSet, remove: [] };
+    }
   },
-  unneeded: () => ({
-    'import/': 'the key that wraps imported keys is made anew',
-    'config/cache': 'caches have no size to set',
-  }),
 };
+
+/** A backup is a key with its archive. It can be restored whether or not the key is exportable. */
+async function backupOf(entries: Entries, name: string, policy: unknown): Promise<string> {
+  const archived = (await entries.json(`archive/${name}`)) ?? { keys: [] };
+  return Buffer.from(JSON.stringify({ policy, archived_keys: archived })).toString('base64');
+}
+
+function keyStep(base: string, name: string, body: { readonly backup: string }): Found {
+  const [path, key] = [`${base}restore/${name}`, `${base}keys/${name}`];
+  return {
+    what: 'keys with all versions',
+    path,
+    body,
+    seen: { path: key },
+    replace: [{ path, body: { ...body, force: true } }],
+    remove: [
+      { path: `${key}/config`, body: { deletion_allowed: true } },
+      { method: 'DELETE', path: key },
+    ],
+  };
+}

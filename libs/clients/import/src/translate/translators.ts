@@ -1,71 +1,108 @@
 import { approle } from './approle.ts';
+import { authSettings } from './auth-settings.ts';
+import { awsAuth } from './aws-auth.ts';
+import { azureAuth, gcpAuth } from './cloud-auth.ts';
 import type { CoreTranslator } from './core.ts';
-import { database } from './database.ts';
+import { ENGINE_TRANSLATORS } from './engines.ts';
+import type { Left } from './found.ts';
 import { identity } from './identity.ts';
-import { kv } from './kv.ts';
-import { plainSettings } from './plain-settings.ts';
+import { ldapAuth } from './ldap-auth.ts';
 import type { MountTranslator } from './mount.ts';
 import { passwordPolicies, policies } from './policies.ts';
-import { pki } from './pki.ts';
 import { rateLimits } from './quotas.ts';
 import { factorMethods, factorRules } from './second-factors.ts';
-import { ssh } from './ssh.ts';
+import { builtInTuning, systemSettings } from './system-settings.ts';
 import { tokenRoles, tokens } from './tokens.ts';
-import { totp } from './totp.ts';
-import { transit } from './transit.ts';
 import { userpass } from './userpass.ts';
 
 /** One for each type of mount whose data comes along. */
 export const MOUNT_TRANSLATORS: readonly MountTranslator[] = [
-  kv,
-  transit,
-  pki,
-  database,
-  ssh,
-  totp,
+  ...ENGINE_TRANSLATORS,
   userpass,
   approle,
+  awsAuth,
+  azureAuth,
+  gcpAuth,
+  ldapAuth,
+  ...authSettings,
   identity,
-  ...plainSettings,
 ];
 
 /** Before the mounts, which name them. */
 export const FIRST: readonly CoreTranslator[] = [passwordPolicies, factorMethods];
 
-/** After the mounts and entities that they name. */
-export const LAST: readonly CoreTranslator[] = [policies, rateLimits, tokenRoles, tokens, factorRules];
+/** Before everything that names them. */
+export const POLICIES: readonly CoreTranslator[] = [policies];
 
-/** Entries of the server itself that nobody will miss, by the beginning of their keys. */
+/** After the mounts and entities that they name, and before anybody can log in. */
+export const RESTRICTIONS: readonly CoreTranslator[] = [builtInTuning, factorRules];
+
+/** Tokens need their configured auth methods. Rate limits come last, since they would apply to the import. */
+export const LAST: readonly CoreTranslator[] = [tokenRoles, tokens, ...systemSettings, rateLimits];
+
+const OWN = 'Coffer has its own';
+const SEAL_KEYS = 'barrier and seal keys: Coffer has its own';
+
+/** Entries of the server itself that are not needed, by key prefix. */
 export const UNNEEDED: Readonly<Record<string, string>> = {
-  'core/cluster/': 'the cluster has its own',
-  'core/hsm/': 'keys of the seal',
-  'core/index-header-hmac-key': 'the cluster has its own',
-  'core/initialize-lock': 'a note of the other program',
-  'core/keyring': 'keys of the encryption',
-  'core/leader/': 'the cluster has its own',
-  'core/lock': 'the cluster has its own',
-  'core/master': 'keys of the encryption',
-  'core/raft/': 'the cluster has its own',
-  'core/root-key': 'keys of the encryption',
-  'core/seal-config': 'the cluster has its own',
-  'core/recovery-': 'the cluster has its own',
-  'core/shamir-kek': 'keys of the seal',
-  'core/versions/': 'the versions of the other program',
-  'core/wrapping/': 'a key for answers that the other server wrapped',
-  'sys/counters/': 'statistics',
-  'sys/expire/token/': 'found by the leases',
-  'sys/mfa/totpkeys/': 'second factors of users that are gone',
-  'sys/token/accessor/': 'found by the tokens',
-  'sys/token/parent/': 'found by the tokens',
-  'sys/token/salt': 'hashes are made anew',
+  'core/canary-keyring': SEAL_KEYS,
+  'core/cluster/': OWN,
+  'core/hsm/': SEAL_KEYS,
+  'core/index-header-hmac-key': OWN,
+  'core/initialize-lock': OWN,
+  'core/keyring': SEAL_KEYS,
+  'core/leader/': OWN,
+  'core/lock': OWN,
+  'core/master': SEAL_KEYS,
+  'core/raft/': OWN,
+  'core/root-key': SEAL_KEYS,
+  'core/seal-config': OWN,
+  'core/recovery-': OWN,
+  'core/shamir-kek': SEAL_KEYS,
+  'core/versions/': 'version history of the source',
+  'core/wrapping/': OWN,
+  'audit/': 'salts of audit devices: a new device gets its own',
+  'pki-certificate-counts/': 'usage statistics',
+  'sys/billing/': 'usage statistics',
+  'sys/counters/': 'usage statistics',
+  'sys/expire/token/': 'index, rebuilt from the leases',
+  'sys/mfa/totpkeys/': 'TOTP keys of deleted entities',
+  'sys/quotas/default_rate_limit_exempt_paths_toggle': 'internal flag of the source',
+  'sys/token/accessor/': 'index, rebuilt from the tokens',
+  'sys/token/parent/': 'index, rebuilt from the tokens',
+  'sys/token/salt': OWN,
 };
 
-/** Of the others, those of which more can be said than that nothing reads them. */
-export const STAYS: Readonly<Record<string, string>> = {
-  'sys/expire/id/':
-    'leases of secrets: what they gave out stays good, and nobody revokes it. Revoke them on the old server before you turn it off',
-  'core/audit': 'audit devices: their files belong to a machine. Enable them here with "audit enable"',
-  'core/local-audit': 'audit devices: their files belong to a machine. Enable them here with "audit enable"',
-  'namespaces/': 'a namespace with a seal of its own: only its own keys open it',
-  'sys/token/id/': 'tokens of namespaces name them by ids that they had there: clients log in again',
+/** Other entries that are not imported, by key prefix. */
+export const STAYS: Readonly<Record<string, Left>> = {
+  'sys/expire/id/': {
+    left: 'leases of secrets',
+    why: 'their secrets engine or namespace has no imported leases: the credentials stay valid, and Coffer never revokes them',
+    remedy: 'revoke them in the source before you shut it down',
+  },
+  'core/login/': {
+    left: 'user lockouts',
+    why: 'locked users can try to log in again',
+    remedy: 'disable the entities of those who must stay locked out',
+  },
+  'core/plugin-catalog/': {
+    left: 'registered plugins',
+    why: 'their programs are not in the storage; their mounts are imported only if they are registered in Coffer',
+    remedy: 'register them in Coffer, and import with -hold',
+  },
+  'core/plugin-runtime-catalog/': {
+    left: 'plugin runtimes',
+    why: 'Coffer does not run plugins in containers',
+    remedy: 'register the binaries of these plugins in Coffer',
+  },
+  'namespaces/': {
+    left: 'namespaces with their own seal',
+    why: 'only their own keys decrypt them, so none of their data is imported',
+    remedy: 'copy their data through the API',
+  },
+  'sys/token/id/': {
+    left: 'tokens of namespaces',
+    why: 'they are invalid in Coffer',
+    remedy: 'have their clients log in again',
+  },
 };

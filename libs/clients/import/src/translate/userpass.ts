@@ -14,8 +14,12 @@ export const userpass: MountTranslator = {
   async *translate(entries, mount) {
     for await (const [name, user] of entries.each<OldUser>('user/')) {
       yield {
-        what: 'users with their passwords',
+        what: 'users',
         path: `${apiPath(mount)}users/${name}`,
+        // Unlike the user's own path, this one shows a change of the password.
+        seen: { path: `${apiPath(mount)}import/users/${name}` },
+        id: `${apiPath(mount)}users/${name}`,
+        remove: [{ method: 'DELETE', path: `${apiPath(mount)}users/${name}` }],
         body: { ...tokenFields(user), password_hash: Buffer.from(user.PasswordHash, 'base64').toString('utf8') },
       };
     }

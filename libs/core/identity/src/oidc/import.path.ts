@@ -68,20 +68,24 @@ async function checkPairs(key: NamedKey): Promise<void> {
     }
 }
 
+const replaceField = field.bool('Replace it if it exists.', { default: false });
+const description = 'An existing one is changed only with "replace".';
+
 const keyPath = definePath('oidc/import/key/:name', {
   fields: {
     ...keyFields,
-    signing_key: field.map('The pair that signs, as a JWK.', { secret: true, default: {} }),
-    next_signing_key: field.map('The pair that is next, as a JWK.', { secret: true, default: {} }),
-    next_rotation: field.time('When it is its turn; after `rotation_period` if left out.'),
-    former_keys: field.slice('Pairs whose tokens are still good: `key`, a public JWK, and `expire_time`.', {
+    signing_key: field.map('The current signing key, as a JWK.', { secret: true, default: {} }),
+    next_signing_key: field.map('The next signing key, as a JWK.', { secret: true, default: {} }),
+    next_rotation: field.time('Time of the next rotation. Default: after `rotation_period`.'),
+    former_keys: field.slice('Earlier keys that still verify tokens: `key`, a public JWK, and `expire_time`.', {
       default: [],
     }),
+    replace: replaceField,
   },
-  help: { synopsis: 'Takes over a key of another server.', description: 'One that is there is never changed.' },
+  help: { synopsis: 'Imports a signing key.', description },
   sudo: true,
   update: {
-    summary: 'Take over a key that signs tokens',
+    summary: 'Import a signing key',
     handler: async (_: null, sent, context): Promise<undefined> => {
       needRootToken(context, DEED);
       const tx = transactionOf(context);
@@ -96,7 +100,7 @@ const keyPath = definePath('oidc/import/key/:name', {
       };
       await checkPairs(key);
       const known = await namedKeys.get(tx, namespaceId, sent.name);
-      if (!known) putKey(tx, namespaceId, sent.name, key, undefined);
+      if (!known || sent.replace) putKey(tx, namespaceId, sent.name, key, known);
       else if (!publicKeys(known, context.nowMs).some(({ kid }) => kid === key.current.publicKey.kid))
         throw badRequest(`the key "${sent.name}" is there already, with other pairs`);
     },
@@ -107,18 +111,23 @@ const clientPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
   definePath('oidc/import/client/:name', {
     fields: {
       ...clientFields,
-      client_id: field.string('By which the application is known.', { default: '' }),
-      client_secret: field.string('By which it proves itself, unless it is public.', { secret: true, default: '' }),
+      client_id: field.string('The client ID.', { default: '' }),
+      client_secret: field.string('The client secret, unless the client is public.', { secret: true, default: '' }),
+      replace: replaceField,
     },
-    help: { synopsis: 'Takes over a client of another server.', description: 'One that is there is never changed.' },
+    help: {
+      synopsis: 'Imports an OIDC client with its ID and secret.',
+      description,
+    },
     sudo: true,
     update: {
-      summary: 'Take over an application whose users log in here',
-      handler: async (_: null, { client_id: clientId, client_secret: clientSecret, ...sent }, context) => {
+      summary: 'Import an OIDC client',
+      handler: async (_: null, { client_id: clientId, client_secret: clientSecret, replace, ...sent }, context) => {
         needRootToken(context, DEED);
         if (clientId === '') throw badRequest('client_id: expected the id of the client');
         if (clientSecret === '' && sent.client_type !== 'public')
           throw badRequest('client_secret: expected one, or client_type=public');
+        if (replace) oidcClients.delete(transactionOf(context), context.request.namespace.id, sent.name);
         const all = await oidcClients.all(transactionOf(context), context.request.namespace.id);
         const [, known] = all.find(([name]) => name === sent.name) ?? [];
         if (known?.clientId === clientId) return undefined;

@@ -15,6 +15,8 @@ function world(isRoot = true) {
     openServer: async ({ address, token, caCert }) => void told.push([address, token.reveal(), caCert]),
     unlock: (keys) => void told.push(keys.map((key) => Buffer.from(key.reveal()).toString('hex'))),
     run: ({ token, remoteAddress }) => void told.push([token.reveal(), remoteAddress]),
+    verifyServer: async ({ address, token }) => void told.push(['verify', address, token.reveal()]),
+    verifyAuditLog: async (log) => void told.push(['verify', log]),
     stop: () => void told.push('stop'),
   };
   const { call } = caller(importJobPaths(jobs));
@@ -41,7 +43,7 @@ const PATHS: readonly (readonly [Operation, string])[] = [
 describe('sys/import-job', () => {
   it.each(PATHS)('is for root tokens alone: %s %s', async (operation, path) => {
     const { ask, told } = world(false);
-    expect(await ask(operation, path)).toEqual([403, 'only root tokens may take over the data of another server']);
+    expect(await ask(operation, path)).toEqual([403, 'only root tokens may import data from another server']);
     expect(told).toEqual([]);
     expect(importJobPaths({} as ImportJobs).every(({ sudo }) => sudo === true)).toBe(true);
   });

@@ -2,7 +2,14 @@ import { hasRootToken } from '@coffer/core-api';
 import { Secret, parseUrl } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, PathTraits, RequestContext, Response } from '@coffer/sdk';
-import type { ImportJobs, ImportPart, ImportPerson, ImportRemainder, ImportStatus } from './import-job.ts';
+import type {
+  ImportJobs,
+  ImportPart,
+  ImportPerson,
+  ImportRemainder,
+  ImportServer,
+  ImportStatus,
+} from './import-job.ts';
 import { decodeShare } from '../seal/seal.path.ts';
 
 /** A root token is wanted besides: who chooses ids, accessors and tokens can become anybody. */
@@ -12,7 +19,7 @@ const RIGHTS = { sudo: true, neverWrapped: true, rootNamespaceOnly: true } as co
 function personOf(context: RequestContext): ImportPerson {
   const { request, caller } = context;
   if (!request.token || !caller || !hasRootToken(context))
-    throw new RequestError('permission-denied', 'only root tokens may take over the data of another server');
+    throw new RequestError('permission-denied', 'only root tokens may import data from another server');
   return {
     token: request.token,
     displayName: caller.displayName,
@@ -32,7 +39,9 @@ const done = (work: () => Promise<void> | void): Response => ({
 
 /** `sys/import-job…`: what `coffer operator import` does, for people at a browser. */
 export function importJobPaths(jobs: ImportJobs): readonly PathDeclaration<unknown>[] {
-  return [statusPath(jobs), snapshotPath(jobs), serverPath(jobs), keysPath(jobs), runPath(jobs)];
+  return [statusPath, snapshotPath, serverPath, keysPath, runPath, verifyPath, verifyAuditLogPath].map((path) =>
+    path(jobs),
+  );
 }
 
 /** `GET`: how far it is. `DELETE`: ends it. */
@@ -41,11 +50,11 @@ function statusPath(jobs: ImportJobs): PathDeclaration<unknown> {
     ...RIGHTS,
     fields: NO_FIELDS,
     help: {
-      synopsis: 'Takes over the data of a Vault or OpenBao, step by step.',
-      description: 'The active node holds it in memory. What is here already is never changed.',
+      synopsis: 'Imports data from Vault or OpenBao.',
+      description: 'The job is kept in the memory of the active node.',
     },
     read: {
-      summary: 'How far it is, with its report',
+      summary: 'Read the progress and the report',
       runs: 'active',
       handler: (_: unknown, _fields, context): Response => {
         personOf(context);
@@ -53,7 +62,7 @@ function statusPath(jobs: ImportJobs): PathDeclaration<unknown> {
       },
     },
     delete: {
-      summary: 'End it; what came along stays',
+      summary: 'Stop the import; imported data is kept',
       handler: (_: unknown, _fields, context): Response => {
         personOf(context);
         return done(() => jobs.stop());
@@ -89,26 +98,37 @@ function isServer(address: string): boolean {
   return ['http:', 'https:'].includes(protocol) && username + password + search + hash === '';
 }
 
+const SERVER_FIELDS = {
+  address: field.string('Address of the source server: "https://old.example.com:8200".', {
+    default: '',
+    required: true,
+  }),
+  token: field.string('Root token of the source server.', { default: '', required: true, secret: true }),
+  ca_cert: field.string('CA certificate of the source server, in PEM.', { default: '' }),
+};
+
+/** @throws RequestError `bad-request` */
+function serverOf({ address, token, ca_cert: caCert }: Record<keyof typeof SERVER_FIELDS, string>): ImportServer {
+  if (!isServer(address))
+    throw badRequest('address: expected the URL of a server, such as "https://old.example.com:8200"');
+  if (token === '') throw badRequest('missing token: expected a root token of the other server');
+  return { address, token: new Secret(token), caCert: caCert || undefined };
+}
+
 /** `POST`: reads a running server. */
 function serverPath(jobs: ImportJobs): PathDeclaration<unknown> {
   return definePath('import-job/server', {
     ...RIGHTS,
-    fields: {
-      address: field.string('Its address: "https://old.example.com:8200".', { default: '', required: true }),
-      token: field.string('A root token of it.', { default: '', required: true, secret: true }),
-      ca_cert: field.string('The authority of its certificate, in PEM.', { default: '' }),
-    },
+    fields: SERVER_FIELDS,
     help: {
       synopsis: 'Reads a running server that has raw_storage_endpoint = true, and changes nothing.',
     },
     update: {
       summary: 'Read a server',
-      handler: (_: unknown, { address, token, ca_cert: caCert }, context): Response => {
+      handler: (_: unknown, fields, context): Response => {
         const person = personOf(context);
-        if (!isServer(address))
-          throw badRequest('address: expected the URL of a server, such as "https://old.example.com:8200"');
-        if (token === '') throw badRequest('missing token: expected a root token of the other server');
-        return done(() => jobs.openServer({ address, token: new Secret(token), caCert: caCert || undefined }, person));
+        const server = serverOf(fields);
+        return done(() => jobs.openServer(server, person));
       },
     },
   });
@@ -121,9 +141,9 @@ function keysPath(jobs: ImportJobs): PathDeclaration<unknown> {
     fields: {
       keys: field.strings('Unseal keys of the other server, in base64 or hex.', { default: [], secret: true }),
     },
-    help: { synopsis: 'Opens the snapshot by the unseal keys of its server.' },
+    help: { synopsis: 'Decrypts the snapshot with the unseal keys of the source.' },
     update: {
-      summary: 'Give the unseal keys',
+      summary: 'Submit the unseal keys',
       handler: (_: unknown, { keys }, context): Response => {
         personOf(context);
         const shares = keys.map((text, at) => decodeShare(text.trim(), `keys[${String(at)}]`));
@@ -137,24 +157,66 @@ function keysPath(jobs: ImportJobs): PathDeclaration<unknown> {
 function runPath(jobs: ImportJobs): PathDeclaration<unknown> {
   return definePath('import-job/run', {
     ...RIGHTS,
-    fields: NO_FIELDS,
-    help: { synopsis: 'Takes over what the report says.' },
+    fields: {
+      hold: field.bool('Holds the imported mounts until the cut-over.', { default: false }),
+      dry_run: field.bool('Imports into a temporary in-memory server instead, to show what would be rejected.', {
+        default: false,
+      }),
+    },
+    help: { synopsis: 'Imports what the report lists.' },
     update: {
-      summary: 'Take it over',
+      summary: 'Run the import',
+      handler: (_: unknown, { hold, dry_run: dryRun }, context): Response => {
+        const person = personOf(context);
+        return done(() => jobs.run(person, { hold, dryRun }));
+      },
+    },
+  });
+}
+
+function verifyPath(jobs: ImportJobs): PathDeclaration<unknown> {
+  return definePath('import-job/verify', {
+    ...RIGHTS,
+    fields: SERVER_FIELDS,
+    help: { synopsis: 'Compares a running server with this one, object by object, and changes neither.' },
+    update: {
+      summary: 'Compare with a server',
+      handler: (_: unknown, fields, context): Response => {
+        const person = personOf(context);
+        const server = serverOf(fields);
+        return done(() => jobs.verifyServer(server, person));
+      },
+    },
+  });
+}
+
+function verifyAuditLogPath(jobs: ImportJobs): PathDeclaration<unknown> {
+  return definePath('import-job/verify-audit-log', {
+    ...RIGHTS,
+    fields: NO_FIELDS,
+    help: { synopsis: 'Evaluates the requests of the Vault audit log in the request body, and executes none.' },
+    streamedBody: true,
+    update: {
+      summary: 'Evaluate an audit log',
       handler: (_: unknown, _fields, context): Response => {
         const person = personOf(context);
-        return done(() => jobs.run(person));
+        const { bodyStream } = context.request;
+        if (!bodyStream) throw badRequest('expected an audit log as the body of the request');
+        return done(() => jobs.verifyAuditLog(bodyStream, person));
       },
     },
   });
 }
 
 const remainder = (all: readonly ImportRemainder[]): readonly Record<string, unknown>[] =>
-  all.map(({ what, count, why }) => ({ what, count, why }));
+  all.map(({ what, count, why, remedy = '' }) => ({ what, count, why, remedy }));
 
-const partData = ({ name, cameAt, comes, stays, unneeded }: ImportPart): Record<string, unknown> => ({
+const partData = ({ name, cameAt, comes, stays, unneeded, ...part }: ImportPart): Record<string, unknown> => ({
   name,
   came_at: cameAt ?? null,
+  skipped: part.skipped ?? false,
+  changes: part.changes ?? null,
+  conflicts: part.conflicts ?? [],
   comes,
   stays: remainder(stays),
   unneeded: remainder(unneeded),
@@ -171,4 +233,7 @@ const statusData = (status: ImportStatus): Record<string, unknown> => ({
   parts: status.parts.map(partData),
   current: status.current ?? null,
   results: status.results,
+  dry_run: status.isDryRun ?? false,
+  verifies: status.isVerification ?? false,
+  verification: status.verification ?? null,
 });

@@ -1,17 +1,27 @@
-import { coreContext, encodeJson, parseFrozen } from '@coffer/core-api';
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { IMPORT_PENDING, coreContext, encodeJson, parseFrozen } from '@coffer/core-api';
+import { IDS_MAX, badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { checkSource, importLogPaths, logStatus } from './import-log.path.ts';
 
 /** By the part that came along: when it had, in milliseconds since 1970. */
 type Journal = Readonly<Record<string, number>>;
 
 const JOURNAL = 'core/import/';
-const SOURCE = /^[\w-]{1,64}$/;
 
 const parseJournal = (bytes: Uint8Array): Journal => parseFrozen(bytes) as Journal;
 
 const journalOf = async (source: string, context: RequestContext): Promise<Journal> =>
   (await coreContext(context).transaction.getParsed(JOURNAL + source, parseJournal)) ?? {};
+
+async function pendingOf(source: string, context: RequestContext): Promise<Readonly<Record<string, unknown>>> {
+  const { transaction } = coreContext(context);
+  const prefix = `${IMPORT_PENDING}${source}/`;
+  const keys = await transaction.keys({ from: prefix, to: `${prefix}\u{10ffff}` });
+  const parts = keys.map(
+    async (key) => [key.slice(prefix.length), await transaction.getParsed(key, parseFrozen)] as const,
+  );
+  return Object.fromEntries(await Promise.all(parts));
+}
 
 /**
  * `sys/import/…`: which parts of which server came along. They are not taken over again: what was deleted here since
@@ -20,30 +30,48 @@ const journalOf = async (source: string, context: RequestContext): Promise<Journ
 export const importPaths: readonly PathDeclaration<unknown>[] = [
   definePath('import/:source', {
     fields: {
-      source: field.name('Id of the cluster that the data is from.'),
-      part: field.string('A part that came along as a whole.', { default: '' }),
+      source: field.name('ID of the source cluster.'),
+      part: field.string('Name of a component that was imported. Later imports do not retry what was rejected of it.', {
+        default: '',
+      }),
+      pending: field.strings(
+        'Digests of the objects of the component that were rejected. Later imports retry only these.',
+        {
+          itemsMax: IDS_MAX,
+          default: [],
+        },
+      ),
     },
-    help: { synopsis: 'Remembers what "operator import" took over.' },
+    help: { synopsis: 'Records what "operator import" has imported.' },
     sudo: true,
     rootNamespaceOnly: true,
     read: {
-      summary: 'The parts that came along',
+      summary: 'Read the import journal',
       handler: async (_: unknown, { source }, context): Promise<Response> => {
         const times = Object.entries(await journalOf(source, context)).map(([part, timeMs]) => [
           part,
           new Date(timeMs).toISOString(),
         ]);
-        return { data: { parts: Object.fromEntries(times) as unknown } };
+        const [parts, pending] = [Object.fromEntries(times) as unknown, await pendingOf(source, context)];
+        return { data: { parts, pending, ...(await logStatus(source, context)) } };
       },
     },
     update: {
-      summary: 'Note a part',
-      handler: async (_: unknown, { source, part }, context): Promise<undefined> => {
-        if (!SOURCE.test(source)) throw badRequest('source: expected the id of a cluster');
+      summary: 'Record a component as imported',
+      handler: async (_: unknown, { source, part, pending }, context): Promise<undefined> => {
+        checkSource(source);
         if (part === '') throw badRequest('missing part');
+        const { transaction } = coreContext(context);
+        const pendingKey = `${IMPORT_PENDING}${source}/${part}`;
+        if (pending.length > 0) {
+          transaction.put(pendingKey, encodeJson(pending));
+          return;
+        }
+        transaction.delete(pendingKey);
         const journal = { ...(await journalOf(source, context)), [part]: context.nowMs };
-        coreContext(context).transaction.put(JOURNAL + source, encodeJson(journal));
+        transaction.put(JOURNAL + source, encodeJson(journal));
       },
     },
   }),
+  ...importLogPaths,
 ];

@@ -13,30 +13,30 @@ const HMAC = /^[0-9a-f]{64}$/;
 export const importPath = definePath('role/:role_name/secret-id/import', {
   fields: {
     role_name: secretIdFields.role_name,
-    hmac_key: field.string('The key of the HMACs; the same for all secret ids of the role.', { secret: true }),
-    secret_id_hmac: field.string('HMAC-SHA-256 of the secret id, in hex.', { secret: true }),
-    secret_id_accessor: field.string('Its accessor.'),
-    secret_id_num_uses: field.int('How often it may still be used; 0 is without limit.', { default: 0 }),
-    secret_id_ttl: field.duration('How long it lived at first.', { default: 0 }),
-    creation_time: field.time('When it was made.', { default: 0 }),
-    expiration_time: field.time('When it ends; 0 is never.', { default: 0 }),
-    last_updated_time: field.time('When it was used last.', { default: 0 }),
-    metadata: field.keyValues('Texts that go to the tokens.', { default: {} }),
+    hmac_key: field.string('HMAC key of the role in the source.', { secret: true }),
+    secret_id_hmac: field.string('HMAC-SHA-256 of the secret ID, in hex.', { secret: true }),
+    secret_id_accessor: field.string('Accessor of the secret ID.'),
+    secret_id_num_uses: field.int('Remaining uses; 0 for unlimited.', { default: 0 }),
+    secret_id_ttl: field.duration('Its initial TTL.', { default: 0 }),
+    creation_time: field.time('When it was created.', { default: 0 }),
+    expiration_time: field.time('When it expires; 0 for never.', { default: 0 }),
+    last_updated_time: field.time('When it was last used.', { default: 0 }),
+    metadata: field.keyValues('Metadata of its tokens.', { default: {} }),
     cidr_list: field.commaStrings('CIDR blocks from which it may be used.', { default: [] }),
     token_bound_cidrs: field.commaStrings('CIDR blocks of the tokens.', { default: [] }),
   },
-  help: { synopsis: 'Takes over a secret id of another server.', description: 'One that is there is never changed.' },
+  help: { synopsis: 'Imports a secret ID by its HMAC.', description: 'An existing secret ID is never changed.' },
   sudo: true,
   update: {
-    summary: 'Take over a secret id',
+    summary: 'Import a secret ID',
     handler: async (engine: AppRole, sent, { view }): Promise<undefined> => {
       const role = await engine.knownRole(view, sent.role_name);
       const { hmac_key: key, secret_id_hmac: hmac = '', secret_id_accessor: accessor } = sent;
       if (!key || !HMAC.test(hmac)) throw badRequest('hmac_key and secret_id_hmac: expected an HMAC-SHA-256 in hex');
       if (!accessor) throw badRequest('missing secret_id_accessor');
       if (role.formerKey !== undefined && role.formerKey !== key)
-        throw badRequest('hmac_key: the role has secret ids of another server already');
-      if (await engine.byAccessor(view, role, accessor)) throw badRequest('the secret id is there already');
+        throw badRequest('hmac_key: the role already has secret IDs from another server');
+      if (await engine.byAccessor(view, role, accessor)) throw badRequest('the secret ID already exists');
       if (role.formerKey === undefined) roles.put(view, roleKey(role.name), { ...role, formerKey: key });
       engine.putSecretId(view, role, formerName(hmac), {
         accessor,

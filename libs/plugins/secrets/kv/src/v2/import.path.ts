@@ -1,21 +1,33 @@
 import { parseIsoTime } from '@coffer/kernel';
 import { badRequest, definePath, field } from '@coffer/sdk';
+import type { StorageView } from '@coffer/sdk';
 import { checkCustomMetadata } from './custom-metadata.ts';
 import { refuseFolder } from '../refuse-folder.ts';
 import type { Kv2 } from './kv2.ts';
 import { keyRecords } from './records.ts';
-import type { VersionData, VersionRecord } from './records.ts';
-import { putData } from './version-store.ts';
+import type { Author, KeyRecord, VersionData, VersionRecord } from './records.ts';
+import { deleteData, getData, putData } from './version-store.ts';
 
 interface SentVersion extends VersionRecord {
   readonly data: VersionData | undefined;
+  /** An earlier request with `stage` has stored its data. */
+  readonly isStaged: boolean;
 }
 
 /** RFC 3339, or '' for none. @throws RequestError */
 function timeMs(value: unknown, name: string): number {
   const time = value === '' || value === undefined || value === null ? 0 : parseIsoTime(String(value));
-  if (time === undefined) throw badRequest(`${name}: expected a time as in RFC 3339`);
+  if (time === undefined) throw badRequest(`${name}: expected an RFC 3339 time`);
   return time;
+}
+
+/** @throws RequestError */
+function authorIn(value: unknown, name: string): Author | undefined {
+  if (value === undefined || value === null) return undefined;
+  const { actor = '', client_id: clientId = '', operation = '' } = value as Readonly<Record<string, unknown>>;
+  if (typeof actor !== 'string' || typeof clientId !== 'string' || typeof operation !== 'string')
+    throw badRequest(`${name}: expected actor, client_id and operation to be strings`);
+  return { actor, client_id: clientId, operation };
 }
 
 /** @throws RequestError naming the version and what was expected */
@@ -24,18 +36,46 @@ function versionOf(name: string, value: unknown): SentVersion {
   const isMap = (each: unknown): each is Readonly<Record<string, unknown>> =>
     typeof each === 'object' && each !== null && !Array.isArray(each);
   if (!Number.isSafeInteger(number) || number < 1 || !isMap(value))
-    throw badRequest(`versions: expected a map for each whole number, and "${name}" has none`);
+    throw badRequest(`versions: expected version numbers that map to objects, but "${name}" does not`);
   const destroyed = value.destroyed === true;
   const { data } = value;
-  if (destroyed ? data !== undefined : data !== null && !isMap(data))
-    throw badRequest(`versions: expected data of version ${name}, unless it is destroyed`);
+  const isStaged = value.staged === true && !destroyed;
+  if (destroyed || isStaged ? data !== undefined : data !== null && !isMap(data))
+    throw badRequest(`versions: expected data of version ${name}, unless it is destroyed or staged`);
   return {
     version: number,
     createdMs: timeMs(value.created_time, `versions: created_time of ${name}`),
     deletedMs: timeMs(value.deletion_time, `versions: deletion_time of ${name}`),
     destroyed,
+    createdBy: authorIn(value.created_by, `versions: created_by of ${name}`),
+    deletedBy: authorIn(value.deleted_by, `versions: deleted_by of ${name}`),
+    isStaged,
     data: data as VersionData | undefined,
   };
+}
+
+/** @throws RequestError for a staged version without stored data */
+async function storeData(view: StorageView, path: string, sent: SentVersion): Promise<void> {
+  const { version, data, destroyed, isStaged } = sent;
+  // An import of an older snapshot may have stored it.
+  if (destroyed) deleteData(view, path, sent);
+  else if (!isStaged) putData(view, path, version, JSON.stringify(data ?? null));
+  else if ((await getData(view, path, sent)) === undefined)
+    throw badRequest(`versions: no data of version ${String(version)} has been staged`);
+}
+
+/** Staging a version that the secret does not have yet, or the same data again, changes nothing that can be read. */
+async function changesData(
+  view: StorageView,
+  path: string,
+  { versions }: KeyRecord,
+  sent: ReadonlyMap<number, SentVersion>,
+): Promise<boolean> {
+  for (const stored of versions) {
+    const version = sent.get(stored.version);
+    if (version && JSON.stringify(version.data) !== JSON.stringify(await getData(view, path, stored))) return true;
+  }
+  return false;
 }
 
 /**
@@ -44,41 +84,60 @@ function versionOf(name: string, value: unknown): SentVersion {
 export const importPath = definePath('import/:path*', {
   fields: {
     path: field.name('Location of the secret.'),
-    versions: field.any('By number: `created_time`, `deletion_time`, `destroyed` and `data`.', { secret: true }),
-    created_time: field.time('When the secret was made.', { default: 0 }),
-    updated_time: field.time('When it was changed last.', { default: 0 }),
-    current_version: field.int('The number of its newest version.', { default: 0 }),
-    oldest_version: field.int('The number of its oldest version; 0 until versions have fallen off.', { default: 0 }),
-    max_versions: field.int('How many versions it keeps.', { default: 0 }),
-    cas_required: field.bool('Whether every write must name the current version.', { default: false }),
-    delete_version_after: field.signedDuration('How long new versions live; below 0: for ever.', { default: 0 }),
-    custom_metadata: field.any('Texts beside the secret, a map.'),
-    metadata_cas_required: field.bool('Whether every write of metadata must name its version.', { default: false }),
-    current_metadata_version: field.int('The version of its metadata.', { default: 0 }),
+    versions: field.any(
+      'Versions by number, each with `created_time`, `deletion_time`, `destroyed`, and `data` or `staged`.',
+      {
+        secret: true,
+      },
+    ),
+    stage: field.bool(
+      'Store only the data of these versions, for a later request that lists them as `staged`. For secrets that are too large for one request.',
+      { default: false },
+    ),
+    replace: field.bool('Overwrite an existing secret, with all its versions.', { default: false }),
+    created_time: field.time('Creation time of the secret.', { default: 0 }),
+    updated_time: field.time('Time of the last update.', { default: 0 }),
+    last_updated_by: field.any(
+      'Author of the last update: `actor`, `client_id` and `operation`. Versions have `created_by` and `deleted_by` in the same form.',
+    ),
+    current_version: field.int('Number of the latest version.', { default: 0 }),
+    oldest_version: field.int('Number of the oldest version; 0 if none has been pruned.', { default: 0 }),
+    max_versions: field.int('Number of versions to keep.', { default: 0 }),
+    cas_required: field.bool('Require check-and-set (cas) on every write.', { default: false }),
+    delete_version_after: field.signedDuration('Time after which new versions are deleted; negative for never.', {
+      default: 0,
+    }),
+    custom_metadata: field.any('Custom metadata, a map of strings.'),
+    metadata_cas_required: field.bool('Require check-and-set on every metadata write.', { default: false }),
+    current_metadata_version: field.int('Version of the metadata.', { default: 0 }),
   },
   help: {
-    synopsis: 'Takes over a secret of another server, with all its versions.',
-    description: 'A secret that is there is never changed.',
+    synopsis: 'Imports a secret from another server, with all its versions.',
+    description: 'An existing secret is overwritten only with `replace`.',
   },
   sudo: true,
   update: {
-    summary: 'Take over a secret',
+    summary: 'Import a secret',
     handler: async (_: Kv2, sent, { view }): Promise<undefined> => {
       refuseFolder(sent.path);
-      if (await keyRecords.has(view, sent.path)) throw badRequest(`there is a secret at ${sent.path} already`);
       const named = Object.entries(sent.versions ?? {}).map(([name, value]) => versionOf(name, value));
       // "1" and "01" are one version: the last counts.
       const once = new Map(named.map((each) => [each.version, each]));
       const versions = [...once.values()].sort((left, right) => left.version - right.version);
+      const before = await keyRecords.get(view, sent.path);
+      if (before && !sent.replace && (!sent.stage || (await changesData(view, sent.path, before, once))))
+        throw badRequest(`a secret already exists at ${sent.path}`);
+      for (const version of versions) await storeData(view, sent.path, version);
+      if (sent.stage) return;
       const newest = versions.at(-1)?.version ?? 0;
       if (newest !== sent.current_version)
-        throw badRequest(`current_version: expected ${String(newest)}, the newest of the versions`);
-      for (const { version, data, destroyed } of versions)
-        if (!destroyed) putData(view, sent.path, version, JSON.stringify(data ?? null));
+        throw badRequest(`current_version: expected ${String(newest)}, the highest number in versions`);
+      for (const former of before?.versions ?? []) if (!once.has(former.version)) deleteData(view, sent.path, former);
       const custom = sent.custom_metadata ? checkCustomMetadata(sent.custom_metadata) : {};
       keyRecords.put(view, sent.path, {
         createdMs: sent.created_time,
         updatedMs: sent.updated_time,
+        updatedBy: authorIn(sent.last_updated_by, 'last_updated_by'),
         currentVersion: sent.current_version,
         oldestVersion: sent.oldest_version,
         maxVersions: sent.max_versions,
@@ -88,11 +147,13 @@ export const importPath = definePath('import/:path*', {
         customMetadata: Object.keys(custom).length === 0 ? null : custom,
         metadataVersion: sent.current_metadata_version,
         isPacked: false,
-        versions: versions.map(({ version, createdMs, deletedMs, destroyed }) => ({
+        versions: versions.map(({ version, createdMs, deletedMs, destroyed, createdBy, deletedBy }) => ({
           version,
           createdMs,
           deletedMs,
           destroyed,
+          createdBy,
+          deletedBy,
         })),
       });
     },

@@ -6,9 +6,9 @@ import type { Key } from './keys.ts';
 import type { Pki } from '../pki.ts';
 
 /** Keeps a key from elsewhere, and gives it to the issuers whose certificates came first. @returns its id */
-export async function importKey(pki: Pki, key: Key, context: RequestContext): Promise<string> {
+export async function importKey(pki: Pki, key: Key, context: RequestContext, wantedId?: string): Promise<string> {
   const { view } = context;
-  const keyId = await keepKey(pki, view, key);
+  const keyId = await keepKey(pki, view, key, wantedId);
   const given = [];
   for (const { id, issuer, certificate } of await allIssuers(view)) {
     if (issuer.keyId !== '') continue;

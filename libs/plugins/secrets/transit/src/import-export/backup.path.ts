@@ -8,10 +8,10 @@ import { backupOf, readBackup } from './vault-backup.ts';
 
 export const backupPath = definePath('backup/:name', {
   fields: { name: field.name('Name of the key.', { word: true }) },
-  help: { synopsis: 'Shows a whole key, to be restored here or elsewhere.' },
+  help: { synopsis: 'Returns a plaintext backup of a key with all its versions.' },
   secretAnswer: true,
   read: {
-    summary: 'The key in plain text',
+    summary: 'The plaintext backup',
     // It notes when that was.
     runs: 'active',
     handler: async (_: Transit, { name }, { view, nowMs }): Promise<Response> => {
@@ -26,13 +26,13 @@ export const backupPath = definePath('backup/:name', {
 });
 
 const restoreFields = {
-  backup: field.string('What backup/NAME answered, here or in Vault.', { secret: true }),
-  force: field.bool('Takes the place of a key that is there.', { default: false }),
+  backup: field.string('Backup returned by backup/NAME, from Coffer or Vault.', { secret: true }),
+  force: field.bool('Overwrite an existing key of the same name.', { default: false }),
 };
 
 const restoreAt = (pattern: 'restore' | 'restore/:name+') =>
   definePath(pattern, {
-    fields: { ...restoreFields, name: field.string('Name of the key; that of the backup if not given.') },
+    fields: { ...restoreFields, name: field.string('Name of the key. Default: the name in the backup.') },
     help: { synopsis: 'Restores a key from its backup.' },
     update: {
       summary: 'Restore a key',

@@ -45,12 +45,12 @@ function versionsOf(key: Key, wanted: string | undefined): readonly (readonly [s
 
 export const exportPath = definePath('export/:type/:name/:version?', {
   fields: {
-    type: field.name(`What to show: ${KINDS.join(', ')}.`),
+    type: field.name(`Type of key to export: ${KINDS.join(', ')}.`),
     name: field.name('Name of the key.', { word: true }),
-    version: field.string('A version, or "latest"; all if not given.'),
-    format: field.string('raw, der or pem; the usual form of the key if not given.', { default: '' }),
+    version: field.string('Version number or "latest". Default: all versions.'),
+    format: field.string('Output format: raw, der or pem. The default depends on the key type.', { default: '' }),
   },
-  help: { synopsis: 'Shows a key, where its configuration allows it.' },
+  help: { synopsis: 'Exports a key, if its configuration allows it.' },
   secretAnswer: true,
   read: {
     summary: 'The key',

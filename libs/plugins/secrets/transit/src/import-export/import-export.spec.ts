@@ -69,7 +69,7 @@ describe('an export', () => {
     const public_key = newPair().publicKey.export({ format: 'pem', type: 'spki' });
     await engine.update('keys/public/import', { type: 'ecdsa-p256', public_key, exportable: true });
     await engine.update('keys/to', { type: 'rsa-2048' });
-    await expect(engine.read('byok-export/to/public')).rejects.toThrow('no private half');
+    await expect(engine.read('byok-export/to/public')).rejects.toThrow('no private key');
   });
 
   it('refuses a format that the key does not have', async () => {

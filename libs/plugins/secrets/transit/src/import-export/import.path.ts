@@ -17,7 +17,7 @@ import { pemOf } from '@coffer/x509';
 
 export const wrappingKeyPath = definePath('wrapping_key', {
   fields: {},
-  help: { synopsis: 'Shows the public key by which keys are wrapped for this mount.' },
+  help: { synopsis: 'Returns the public key used to wrap keys for import into this mount.' },
   read: {
     summary: 'The public key',
     // The first who asks makes it.
@@ -30,9 +30,9 @@ export const wrappingKeyPath = definePath('wrapping_key', {
 
 const importFields = {
   name: field.name('Name of the key.', { word: true }),
-  ciphertext: field.string('The key, wrapped for this mount, in base64.'),
-  public_key: field.string('Of a pair the public half alone, as PEM.'),
-  hash_function: field.string('Hash function of OAEP.', { default: 'SHA256' }),
+  ciphertext: field.string('Base64-encoded key material, wrapped with the wrapping key of this mount.'),
+  public_key: field.string('Public key in PEM format, to import without its private key.'),
+  hash_function: field.string('Hash function for RSA-OAEP.', { default: 'SHA256' }),
 };
 
 interface SentKey {
@@ -59,17 +59,22 @@ async function versionFrom(
 export const importPath = definePath('keys/:name/import', {
   fields: {
     ...importFields,
-    type: field.string('What the key can do, and how.', { default: 'aes256-gcm96', allowedValues: KEY_TYPE_NAMES }),
+    type: field.string('Key type, which determines the algorithm and the supported operations.', {
+      default: 'aes256-gcm96',
+      allowedValues: KEY_TYPE_NAMES,
+    }),
     parameter_set: parameterSetField,
-    derived: field.bool('Each request has a key of its own, made from this one and its context.', { default: false }),
+    derived: field.bool('Enable key derivation: each request uses a key derived from its context.', { default: false }),
     context: field.string('Context of a derived key.', { noEffect: 'pass it to the requests that use the key' }),
-    convergent_encryption: field.bool('Must be false: a key from elsewhere cannot be convergent.', { default: false }),
-    exportable: field.bool('The key may be read. This cannot be taken back.', { default: false }),
-    allow_plaintext_backup: field.bool('The key may be backed up. This cannot be taken back.', { default: false }),
-    allow_rotation: field.bool('Further versions may be made here.', { default: false }),
-    auto_rotate_period: field.duration('How often the key gets another version; never if 0.', { default: 0 }),
+    convergent_encryption: field.bool('Must be false: imported keys cannot be convergent.', { default: false }),
+    exportable: field.bool('Allow exporting the key. Cannot be disabled again.', { default: false }),
+    allow_plaintext_backup: field.bool('Allow plaintext backups of the key. Cannot be disabled again.', {
+      default: false,
+    }),
+    allow_rotation: field.bool('Allow rotating the imported key in Coffer.', { default: false }),
+    auto_rotate_period: field.duration('Interval of automatic rotation; 0 disables it.', { default: 0 }),
   },
-  help: { synopsis: 'Takes a key that was made elsewhere.' },
+  help: { synopsis: 'Imports an externally generated key.' },
   update: {
     summary: 'Import a key',
     handler: async (transit: Transit, sent, context): Promise<undefined> => {
@@ -116,8 +121,8 @@ function completed(key: Key, number: number, { secret, publicKey }: KeyVersion):
 }
 
 export const importVersionPath = definePath('keys/:name/import_version', {
-  fields: { ...importFields, version: field.int('The version that gets its private half; a new one if not given.') },
-  help: { synopsis: 'Takes another version of a key that was made elsewhere.' },
+  fields: { ...importFields, version: field.int('Version to add the private key to. Default: create a new version.') },
+  help: { synopsis: 'Imports a new version of an imported key.' },
   update: {
     summary: 'Import a version of a key',
     handler: async (transit: Transit, sent, context): Promise<undefined> => {
@@ -137,12 +142,12 @@ export const importVersionPath = definePath('keys/:name/import_version', {
 
 export const byokExportPath = definePath('byok-export/:destination/:source/:version?', {
   fields: {
-    destination: field.name('Name of the key that has the public half of the other mount.', { word: true }),
-    source: field.name('Name of the key that is to go there.', { word: true }),
-    version: field.string('A version, or "latest"; all if not given.'),
-    hash: field.string('Hash function of OAEP.', { default: 'SHA256' }),
+    destination: field.name("Name of the key that holds the destination's public wrapping key.", { word: true }),
+    source: field.name('Name of the key to export.', { word: true }),
+    version: field.string('Version number or "latest". Default: all versions.'),
+    hash: field.string('Hash function for RSA-OAEP.', { default: 'SHA256' }),
   },
-  help: { synopsis: 'Wraps a key for another mount, which imports it.' },
+  help: { synopsis: 'Exports a key wrapped for import into another mount (BYOK).' },
   read: {
     summary: 'The wrapped key',
     handler: async (_: Transit, { destination, source, version, hash }, { view }): Promise<Response> => {
@@ -158,7 +163,7 @@ export const byokExportPath = definePath('byok-export/:destination/:source/:vers
       const { publicKey } = versionOf(to, to.latestVersion);
       const wrapped = await mapSharing(numbers, (number) => {
         const { secret } = versionOf(from, Number(number));
-        if (secret === '') throw badRequest(`version ${number} of the key has no private half here`);
+        if (secret === '') throw badRequest(`version ${number} of the key has no private key`);
         return [number, wrapKey(publicKey, oaepHash(hash), Buffer.from(secret, 'base64')).toString('base64')] as const;
       });
       return { data: { name: source, type: from.type, keys: Object.fromEntries(wrapped) } };

@@ -67,13 +67,12 @@ function checkedPublic(key: Key, publicKey: KeyObject): string {
       ? kind === 'ec' && details?.namedCurve === curve.name
       : kind === (wholeSigner ?? kem ?? 'ed25519');
   if (!fits) throw badRequest(`error importing key: expected a key of type ${key.type}`);
-  if (isDearKey(publicKey))
-    throw badRequest('error importing key: expected one with a short public exponent, which takes no time to use');
+  if (isDearKey(publicKey)) throw badRequest('error importing key: the RSA public exponent is too large');
   checkSound(publicKey);
   return publicKey.export({ format: 'der', type: 'spki' }).toString('base64');
 }
 
 /** @throws RequestError */
 function checkSound(key: KeyObject): void {
-  if (!isSoundKey(key)) throw badRequest('error importing key: expected one whose numbers fit each other');
+  if (!isSoundKey(key)) throw badRequest('error importing key: the key parameters are inconsistent');
 }

@@ -41,7 +41,7 @@ export async function unwrapKey(secret: string, hash: string, wrapped: Buffer, o
     return Buffer.concat([opening.update(wrapped.subarray(WRAPPED_KEY_BYTES)), opening.final()]);
   } catch {
     // OpenSSL says no more than that it failed.
-    throw badRequest('ciphertext: the key in it was wrapped otherwise than by AES-KWP');
+    throw badRequest('ciphertext: failed to unwrap the key: it must be wrapped with AES-KWP');
   }
 }
 

@@ -41,7 +41,7 @@ describe('a backup', () => {
     await engine.update('keys/short', { type: 'rsa-2048', exportable: true, allow_plaintext_backup: true });
     const json = atob(String((await engine.read('backup/short'))?.data?.backup));
     const backup = btoa(json.replace('"type":3,', '"type":4,'));
-    await expect(engine.update('restore/k', { backup })).rejects.toThrow('is no key of type rsa-4096');
+    await expect(engine.update('restore/k', { backup })).rejects.toThrow('is not a valid rsa-4096 key');
   });
 
   it('is refused with a version that cannot be counted up', async () => {

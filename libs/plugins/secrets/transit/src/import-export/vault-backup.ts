@@ -129,14 +129,14 @@ export async function readBackup(
   const { policy, archived_keys: archive } = parsedBackup(text);
   checkKinds(policy);
   const type = typeIn(policy);
-  if (!type) throw badRequest(`backup: keys of Vault's type ${String(policy.type)} are not known here`);
+  if (!type) throw badRequest(`backup: Vault key type ${String(policy.type)} is not supported`);
   if (policy.derived && policy.kdf !== HKDF)
-    throw badRequest('backup: the key derives others in a way that Vault gave up in 2015');
+    throw badRequest("backup: the key uses Vault's legacy key derivation function, which is not supported");
   checkNumbers(policy, archive.keys.length + Object.keys(policy.keys).length);
   checkSettings(policy);
   if (type.isHmac) checkHmacBytes(type, policy.key_size ?? 0);
   const versions = await versionsOf(type, policy, archive.keys);
-  if (!versions[String(policy.latest_version)]) throw badRequest('backup: it lacks versions that it names');
+  if (!versions[String(policy.latest_version)]) throw badRequest('backup: some referenced key versions are missing');
   const key: Key = {
     type: type.name,
     ...(type.parameterSet === undefined ? {} : { parameterSet: type.parameterSet }),
@@ -160,7 +160,9 @@ export async function readBackup(
       : {}),
   };
   if (hasFormerNonces(policy))
-    warn('The key is convergent in a way from before 2018: a text gets another ciphertext here than it has there.');
+    warn(
+      'The key uses a legacy convergent encryption version: the same plaintext now gives a different ciphertext than in Vault.',
+    );
   return { name: String(policy.name), key };
 }
 
@@ -179,7 +181,7 @@ async function versionsOf(
     try {
       versions[String(number)] = fromVault(type, version);
     } catch (error) {
-      const text = `backup: version ${String(number)} is no key of type ${type.name}`;
+      const text = `backup: version ${String(number)} is not a valid ${type.name} key`;
       throw new RequestError('bad-request', text, { cause: error });
     }
   }
@@ -196,10 +198,10 @@ function checkNumbers(policy: VaultKey, versionsMax: number): void {
   const { latest_version: latest, min_available_version: oldest, min_decryption_version: decrypting } = policy;
   const numbers = [oldest, decrypting, policy.min_encryption_version];
   if (!Number.isSafeInteger(latest) || latest < 1 || !numbers.every((each) => Number.isSafeInteger(each) && each >= 0))
-    throw badRequest('backup: expected versions to have whole numbers');
-  if (latest > VERSION_MAX) throw badRequest(`backup: expected latest_version to be ${String(VERSION_MAX)} at most`);
+    throw badRequest('backup: version numbers must be integers');
+  if (latest > VERSION_MAX) throw badRequest(`backup: latest_version must be at most ${String(VERSION_MAX)}`);
   if (latest - oldest > versionsMax || numbers.some((each) => each > latest))
-    throw badRequest('backup: it lacks versions that it names');
+    throw badRequest('backup: some referenced key versions are missing');
   checkAutoRotation(Number(policy.auto_rotate_period) / NANOSECONDS);
 }
 
@@ -207,7 +209,7 @@ function checkNumbers(policy: VaultKey, versionsMax: number): void {
 function checkKinds(policy: VaultKey): void {
   const plain = ['name', 'type', 'key_size', 'parameter_set', 'auto_rotate_period', 'convergent_version'] as const;
   const odd = plain.find((name) => typeof (policy[name] ?? '') === 'object');
-  if (odd !== undefined) throw badRequest(`backup: expected ${odd} to be a text or a number`);
+  if (odd !== undefined) throw badRequest(`backup: expected ${odd} to be a string or a number`);
 }
 
 const SWITCHES = [
@@ -226,7 +228,7 @@ function checkSettings(policy: VaultKey): void {
   const odd = SWITCHES.find((name) => typeof (policy[name] ?? false) !== 'boolean');
   if (odd !== undefined) throw badRequest(`backup: expected ${odd} to be true or false`);
   if (policy.version_template && policy.version_template !== 'vault:v{{version}}:')
-    throw badRequest('backup: expected no version_template: ciphertexts begin with vault:v here');
+    throw badRequest('backup: version_template is not supported: ciphertexts always begin with vault:v');
   const { backup_info: info, key_size: size = 0 } = policy;
   if (!Number.isSafeInteger(size)) throw badRequest('backup: expected key_size to be a whole number');
   if (
@@ -244,5 +246,5 @@ function parsedBackup(text: string): VaultBackup {
   } catch {
     // It may be anything; what was expected is said below.
   }
-  throw badRequest('backup: expected what backup/NAME answered');
+  throw badRequest('backup: expected the value returned by backup/NAME');
 }

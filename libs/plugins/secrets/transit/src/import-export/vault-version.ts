@@ -51,11 +51,11 @@ export function fromVault(type: KeyType, version: VaultVersion): KeyVersion {
   const jwk = jwkOf(type, version);
   if (!jwk) return { ...common, secret: version.key ?? '', publicKey: '' };
   const publicKey = createPublicKey({ key: jwk, format: 'jwk' });
-  if (isDearKey(publicKey)) throw new Error('expected a key with a short public exponent');
+  if (isDearKey(publicKey)) throw new Error('the RSA public exponent is too large');
   if (type.rsaBits && publicKey.asymmetricKeyDetails?.modulusLength !== type.rsaBits)
     throw new Error(`expected a key of ${String(type.rsaBits)} bits`);
   const privateKey = jwk.d === undefined ? undefined : createPrivateKey({ key: jwk, format: 'jwk' });
-  if (!isSoundKey(privateKey ?? publicKey)) throw new Error('expected numbers that fit each other');
+  if (!isSoundKey(privateKey ?? publicKey)) throw new Error('the key parameters are inconsistent');
   return { ...common, secret: privateKey ? der(privateKey, 'pkcs8') : '', publicKey: der(publicKey, 'spki') };
 }
 
@@ -69,7 +69,7 @@ function checkTexts({ key, hmac_key: hmacKey, certificate_chain: chain }: VaultV
 /** A pair that Vault has no form for. @throws Error for one of another kind */
 function pairFrom(kind: string, { key, public_key: pem }: VaultVersion): Pick<KeyVersion, 'secret' | 'publicKey'> {
   const text = key ? pemOf('PRIVATE KEY', key) : pem;
-  if (pemBringsOwnCurve(text) || pemHoldsDearSecret(text)) throw new Error('expected a key that takes no time to read');
+  if (pemBringsOwnCurve(text) || pemHoldsDearSecret(text)) throw new Error('the key is too expensive to parse');
   const publicKey = createPublicKey(text);
   if (publicKey.asymmetricKeyType !== kind) throw new Error(`expected a key of ${kind}`);
   return { secret: key ?? '', publicKey: der(publicKey, 'spki') };

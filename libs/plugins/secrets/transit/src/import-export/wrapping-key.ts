@@ -3,7 +3,7 @@ import type { OffLoop, StorageView } from '@coffer/sdk';
 import { makingPair } from '@coffer/x509';
 import type { Pair } from '@coffer/x509';
 
-const wrappingKey = singleton<Pair>('wrapping-key');
+export const wrappingKey = singleton<Pair>('wrapping-key');
 const BITS = 4096;
 
 /** The pair by whose public half keys come here encrypted. Made when it is first asked for. */
@@ -23,6 +23,6 @@ export async function wrappingPair(view: StorageView, offLoop: OffLoop): Promise
 export async function wrappingSecret(view: StorageView): Promise<Pair['secret']> {
   const found = await wrappingKey.get(view);
   if (!found)
-    throw badRequest('ciphertext is not wrapped for this mount: read wrapping_key first, and wrap the key by it');
+    throw badRequest('ciphertext is not wrapped for this mount: read wrapping_key first, and wrap the key with it');
   return found.secret;
 }

@@ -1,0 +1,69 @@
+import { ApiError } from '@coffer/api-client';
+import type { CommandContext } from '../../command.ts';
+import { afterImport, importHoldCommands, wantsHold } from './import-hold.ts';
+
+const NONE = { mounts: [], cut_overs: {} };
+const HELD = { mounts: [{ path: 'db/', type: 'database', source: 'vault' }], cut_overs: {} };
+const CUT_OVER = { mounts: [], cut_overs: { vault: '2026-01-01T00:00:00Z' } };
+
+/** @param status undefined for a server that predates the hold */
+function cli(flags: readonly string[], status: object | undefined, args: readonly string[] = []) {
+  const errors: string[] = [];
+  const writes: unknown[] = [];
+  const send = ({ method, body }: { readonly method: string; readonly body?: unknown }) => {
+    if (method !== 'GET') writes.push(body);
+    const notFound = Object.assign(Object.create(ApiError.prototype) as ApiError, { status: 404 });
+    return status ? Promise.resolve({ data: status }) : Promise.reject(notFound);
+  };
+  const context = {
+    args,
+    program: 'coffer',
+    client: { send },
+    flags: { bool: (name: string) => flags.includes(name) },
+    print: { format: 'table', line: () => undefined, error: (text: string) => errors.push(text) },
+  } as unknown as CommandContext;
+  return { context, errors, writes };
+}
+
+describe('whether operator import holds the copy', () => {
+  it.each([
+    [[], NONE, true],
+    [['yes', 'hold'], NONE, true],
+    [['yes', 'cut-over'], NONE, true],
+    [['yes'], HELD, true],
+    [[], CUT_OVER, false],
+  ])('with %j and %j: %s', async (flags, status, expected) => {
+    const { context, errors } = cli(flags, status);
+    expect([await wantsHold(context, 'vault'), errors]).toEqual([expected, []]);
+  });
+
+  it.each([NONE, undefined])('not for a script that only passes -yes, which gets a warning (%j)', async (status) => {
+    const { context, errors } = cli(['yes'], status);
+    expect([await wantsHold(context, 'vault'), errors]).toEqual([false, [expect.stringContaining('-hold')]]);
+  });
+
+  it('rejects -hold for a server that would ignore it', async () => {
+    await expect(wantsHold(cli(['hold'], undefined).context, 'vault')).rejects.toThrow('upgrade all its nodes');
+  });
+});
+
+describe('the cut-over', () => {
+  it.each([
+    [['cut-over'], false, [{ source: 'vault' }]],
+    [['cut-over'], true, []],
+    [['yes'], false, []],
+  ])('after an import with %j, rejections: %s', async (flags, rejected, expected) => {
+    const { context, writes } = cli(flags, HELD);
+    await afterImport(context, 'vault', { hold: true, rejected });
+    expect(writes).toEqual(expected);
+  });
+
+  it.each([
+    [['non-interactive'], [], 'Run it again with -yes'],
+    [['yes'], ['other'], 'No mounts of other are on hold'],
+  ])('changes nothing with %j %j', async (flags, args, message) => {
+    const { context, writes } = cli(flags, HELD, args);
+    await expect(importHoldCommands[0]?.run(context)).rejects.toThrow(message);
+    expect(writes).toEqual([]);
+  });
+});

@@ -1,0 +1,170 @@
+import { ApiError } from '@coffer/api-client';
+import { visibleLine } from '@coffer/kernel';
+import type { Command, CommandContext } from '../../command.ts';
+import { CommandError, withErrorPrefix } from '../../command-error.ts';
+import { UsageError } from '../../flags.ts';
+import type { FlagSpec } from '../../flags.ts';
+import { titledTable } from '../../output/table.ts';
+import { confirm } from './import-confirm.ts';
+
+interface HeldMount {
+  readonly path: string;
+  readonly type: string;
+  readonly source: string;
+}
+
+interface HoldStatus {
+  readonly mounts: readonly HeldMount[];
+  readonly cut_overs: Readonly<Record<string, string>>;
+  readonly unfinished?: readonly string[];
+  readonly rejected?: Readonly<Record<string, readonly string[]>>;
+}
+
+/** The flags of `operator import` that choose whether the copy is held. */
+export const holdFlags: readonly FlagSpec[] = [
+  {
+    name: 'hold',
+    kind: 'bool',
+    help: 'Keep the imported mounts from revoking leases and rotating credentials until "operator import cut-over". The default, except for a first import with -yes.',
+  },
+  { name: 'cut-over', kind: 'bool', help: 'Import on hold, then cut over if nothing was rejected.' },
+];
+
+/** @returns undefined for a server that predates the hold */
+async function readStatus({ client }: CommandContext): Promise<HoldStatus | undefined> {
+  try {
+    return (await client.send({ method: 'GET', path: 'sys/import-hold' }))?.data as HoldStatus | undefined;
+  } catch (error) {
+    if (error instanceof ApiError && error.status === 404) return undefined;
+    throw error;
+  }
+}
+
+const unsupported = (): CommandError =>
+  new CommandError('The server cannot hold an import: upgrade all its nodes to this version first.');
+
+/**
+ * Whether the mounts of this import are to be held. Scripts written before the hold existed pass `-yes` and never cut
+ * over, so that flag alone imports without a hold, unless an earlier import of the source is on hold.
+ *
+ * @throws CommandError if the server cannot hold an import
+ */
+export async function wantsHold(context: CommandContext, sourceId: string): Promise<boolean> {
+  const { flags, print } = context;
+  if (flags.bool('hold') && flags.bool('cut-over')) throw new UsageError('-hold and -cut-over exclude each other');
+  const status = await readStatus(context);
+  if (status?.mounts.some(({ source }) => source === sourceId)) return true;
+  if (status && Object.hasOwn(status.cut_overs, sourceId)) return false;
+  const isChosen = flags.bool('hold') || flags.bool('cut-over');
+  if (isChosen && !status) throw unsupported();
+  if (isChosen || (status && !flags.bool('yes'))) return true;
+  if (!flags.bool('dry-run'))
+    print.error(
+      'WARNING! This import takes effect at once: Coffer will revoke the imported leases when they expire, and ' +
+        'rotate the imported passwords. Use -hold for a rehearsal, or -cut-over for the final import.',
+    );
+  return false;
+}
+
+async function cutOver(
+  { client }: CommandContext,
+  source: string | undefined,
+  force = false,
+): Promise<readonly HeldMount[]> {
+  const sent = client.send({ method: 'POST', path: 'sys/import-cut-over', body: { source, ...(force && { force }) } });
+  return ((await withErrorPrefix('Error cutting over', sent))?.data?.mounts ?? []) as readonly HeldMount[];
+}
+
+const cutOverText = ({ length }: readonly HeldMount[]): string =>
+  `Success! Cut over: Coffer now manages the leases and credentials of ${String(length)} imported mounts.`;
+
+/** Cuts over if `-cut-over` asks for it, or says what is left to do. Writes to standard error only. */
+export async function afterImport(
+  context: CommandContext,
+  sourceId: string,
+  { hold, rejected }: { readonly hold: boolean; readonly rejected: boolean },
+): Promise<void> {
+  const { flags, print, program } = context;
+  if (!hold) return;
+  if (flags.bool('cut-over') && !rejected) return print.error(`\n${cutOverText(await cutOver(context, sourceId))}`);
+  print.error(
+    `\n${flags.bool('cut-over') ? 'Did not cut over, because objects were rejected. ' : ''}The imported mounts are ` +
+      'on hold: they revoke no leases, rotate no passwords and issue no dynamic credentials. Once the source ' +
+      `server is stopped, run: ${program} operator import cut-over`,
+  );
+}
+
+async function requireStatus(context: CommandContext): Promise<HoldStatus> {
+  const status = await withErrorPrefix('Error reading the status of the import', readStatus(context));
+  if (!status) throw unsupported();
+  return status;
+}
+
+const mountTable = (mounts: readonly HeldMount[]): string =>
+  titledTable(
+    ['Path', 'Type', 'Source'],
+    mounts.map(({ path, type, source }) => [path, type, source]),
+  );
+
+const statusCommand: Command = {
+  name: 'operator import status',
+  synopsis: 'Shows which imported mounts are on hold',
+  usage: '[options]',
+  help: 'Lists the imported mounts that are on hold, the sources that were cut over, and imports that are unfinished or have rejected objects.\n\n    $ vault operator import status',
+  http: true,
+  output: 'format',
+  arguments: { min: 0, max: 0 },
+  async run(context) {
+    const { print } = context;
+    const status = await requireStatus(context);
+    if (print.format !== 'table') return print.value(status) ? 0 : 1;
+    if (status.mounts.length === 0) print.line('No mounts are on hold.');
+    else print.line(`On hold until the cut-over:\n\n${mountTable(status.mounts)}`);
+    for (const [source, time] of Object.entries(status.cut_overs)) print.line(`Cut over from ${source} at ${time}.`);
+    for (const source of status.unfinished ?? [])
+      print.line(
+        `The last import from ${source} is running or was interrupted, or has failed. Run it to its end before the cut-over.`,
+      );
+    for (const [source, parts] of Object.entries(status.rejected ?? {}))
+      print.line(
+        visibleLine(
+          `The last import from ${source} has rejected objects in: ${parts.join(', ')}. Fix the causes and run it again.`,
+        ),
+      );
+    return 0;
+  },
+};
+
+const cutOverCommand: Command = {
+  name: 'operator import cut-over',
+  synopsis: 'Ends the hold on imported mounts',
+  usage: '[options] [SOURCE_ID]',
+  help: 'Makes Coffer responsible for the imported leases and credentials: it revokes expired leases, rotates passwords and issues dynamic credentials. Stop or seal the source server first. This cannot be undone, and no catch-up is possible afterwards. SOURCE_ID selects one source, if several are on hold.\n\n    $ vault operator import cut-over',
+  http: true,
+  output: 'format',
+  flags: [
+    { name: 'yes', kind: 'bool', help: 'Do not ask for confirmation.' },
+    {
+      name: 'force',
+      kind: 'bool',
+      help: 'Cut over even if the last import did not reach its end, or rejected objects.',
+    },
+  ],
+  arguments: { min: 0, max: 1 },
+  async run(context) {
+    const { args, print } = context;
+    const [source] = args;
+    const status = await requireStatus(context);
+    const held = status.mounts.filter((mount) => source === undefined || mount.source === source);
+    if (held.length === 0 && source !== undefined && !Object.hasOwn(status.cut_overs, source))
+      throw new CommandError(`No mounts of ${source} are on hold. "operator import status" lists the sources.`);
+    const notice = `${mountTable(held)}\n\nThese mounts will revoke leases and rotate passwords. Stop the source first.`;
+    if (held.length > 0) await confirm(context, 'cut over', 'Cut over?', notice);
+    const mounts = held.length > 0 ? await cutOver(context, source, context.flags.bool('force')) : [];
+    if (print.format !== 'table') return print.value({ mounts }) ? 0 : 1;
+    print.line(held.length > 0 ? cutOverText(mounts) : 'No mounts are on hold.');
+    return 0;
+  },
+};
+
+export const importHoldCommands: readonly Command[] = [cutOverCommand, statusCommand];

@@ -1,0 +1,74 @@
+import type { Conflict, NamedResult, PartReport } from '@coffer/import';
+import { visibleLine } from '@coffer/kernel';
+import type { CommandContext } from '../../command.ts';
+import { titledTable } from '../../output/table.ts';
+
+/** Rejections that are shown of each part, unless `-details` asks for all. */
+const SHOWN_MAX = 20;
+
+type Rows = readonly (readonly string[])[];
+
+const rowsOf = (reports: readonly PartReport[], which: 'stays' | 'unneeded'): Rows =>
+  reports.flatMap(({ name, [which]: all }) =>
+    all.map(({ what, count, why, remedy }) => [name, what, String(count), remedy ? `${why}. Remedy: ${remedy}` : why]),
+  );
+
+function noteOf({ cameAt, skipped, changes }: PartReport): string {
+  if (cameAt === undefined) return 'new';
+  if (skipped) return `imported at ${cameAt} without a record of its objects: skipped, unless you use -overwrite`;
+  return `imported at ${cameAt}: ${changes ? 'changed' : 'unchanged'} in the source`;
+}
+
+/** What an import is going to do. */
+export function showReport({ print, flags }: CommandContext, reports: readonly PartReport[]): void {
+  const show = (title: string, titles: readonly string[], rows: Rows): void =>
+    print.line(`\n${title}:\n\n${titledTable(['Component', ...titles], rows)}`);
+  const comes = reports.flatMap((report) =>
+    Object.entries(report.comes).map(([what, count]) => [report.name, what, String(count), noteOf(report)]),
+  );
+  if (comes.length === 0) print.line('There is nothing to import.');
+  else show('Imported from the source', ['What', 'Count', 'Note'], comes);
+  const changes = reports.flatMap(({ name, changes: counts }) =>
+    counts ? [[name, ...[counts.create, counts.update, counts.delete].map(String)]] : [],
+  );
+  if (changes.length > 0 && reports.some(({ cameAt }) => cameAt !== undefined))
+    show('Changes since the last import', ['Create', 'Update', 'Delete'], changes);
+  const [stays, unneeded] = [rowsOf(reports, 'stays'), rowsOf(reports, 'unneeded')];
+  if (stays.length === 0) print.line('\nNothing is left out of the import.');
+  // Scripts look for the first two words.
+  else show('Stays behind (not imported)', ['What', 'Count', 'Consequence and remedy'], stays);
+  if (unneeded.length === 0) return;
+  if (flags.bool('details')) show('Not needed', ['What', 'Count', 'Why'], unneeded);
+  else
+    print.line(`\n${String(unneeded.length)} kinds of internal entries are not needed in Coffer. -details lists them.`);
+}
+
+export function showConflicts({ print }: CommandContext, conflicts: readonly Conflict[]): void {
+  print.error('\nConflicts with changes made in Coffer:');
+  for (const { object, reason } of conflicts) print.error(visibleLine(`  ${object}: ${reason}`));
+}
+
+/** What an import has done, or a dry run found that it would do. */
+export function showResults({ print, flags }: CommandContext, results: readonly NamedResult[], journal: string): void {
+  const rows = results
+    .map(({ name, made, there, failures, updated, deleted }) => [
+      name,
+      ...[made, there, failures.length, updated, deleted].map(String),
+    ])
+    .filter(([, ...counts]) => counts.some((count) => count !== '0'));
+  const titles = ['Component', 'New', 'Existing', 'Rejected', 'Updated', 'Deleted'];
+  print.line(rows.length > 0 ? `\n${titledTable(titles, rows)}` : '\nThere was nothing left to import.');
+  const rejected = results.filter(({ failures }) => failures.length > 0);
+  for (const { name, failures } of rejected) {
+    print.error(`\nRejected in ${name}:`);
+    const shown = flags.bool('details') ? failures : failures.slice(0, SHOWN_MAX);
+    for (const { path, object = path, reason } of shown) print.error(`  ${object}: ${reason}`);
+    if (shown.length < failures.length)
+      print.error(`  and ${String(failures.length - shown.length)} more, which -details lists`);
+  }
+  if (rejected.length > 0)
+    print.error(
+      '\nFix the causes and run the import again: it retries what was rejected or held back. To accept a component ' +
+        `as it is, for example after you rewrote its policies, first run: vault write ${journal} part="COMPONENT"`,
+    );
+}

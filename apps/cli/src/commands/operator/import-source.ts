@@ -1,0 +1,70 @@
+import { ApiClient } from '@coffer/api-client';
+import type { ImportSource } from '@coffer/import';
+import { decodeText } from '@coffer/kernel';
+import { askHidden } from '../../ask-hidden.ts';
+import type { CommandContext } from '../../command.ts';
+import { CommandError } from '../../command-error.ts';
+import type { FlagSpec } from '../../flags.ts';
+import { readText } from '../../key-values.ts';
+
+/** The flags of `operator import` that say how to decrypt the source. */
+export const sourceFlags: readonly FlagSpec[] = [
+  {
+    name: 'keys-file',
+    kind: 'text',
+    value: 'string',
+    help: 'File with the unseal keys of the source, one per line; "-" is standard input.',
+  },
+  {
+    name: 'seal-config',
+    kind: 'text',
+    value: 'string',
+    help: 'For a source with auto-unseal: its configuration file, of which only the seal block is read. A transit seal without a token uses VAULT_SOURCE_SEAL_TOKEN.',
+  },
+];
+
+/** An unseal key as Vault shows it: in base64 or in hex. */
+function keyFrom(text: string): Uint8Array {
+  const plain = text.trim();
+  return Buffer.from(plain, /^([0-9a-f]{2}){32,}$/i.test(plain) ? 'hex' : 'base64');
+}
+
+/** From a file with one on each line, or from the terminal. */
+function keysOf(context: CommandContext): (number: number, needed: number) => Promise<Uint8Array> {
+  const file = context.flags.text('keys-file');
+  if (file === undefined)
+    return async (number, needed) =>
+      keyFrom(await askHidden(context, `Unseal Key ${String(number)} of ${String(needed)} (will be hidden): `));
+  const lines = (file === '-' ? context.readInput() : readText(file, decodeText))
+    .split('\n')
+    .filter((line) => line.trim());
+  return (number, needed) => {
+    const line = lines[number - 1];
+    if (line !== undefined) return Promise.resolve(keyFrom(line));
+    throw new CommandError(`${file} has ${String(lines.length)} unseal keys, and ${String(needed)} are needed`, 1);
+  };
+}
+
+/** @param source a path, or the address of a server @throws CommandError for a seal configuration that is invalid */
+export async function sourceOf(context: CommandContext, source: string): Promise<ImportSource> {
+  const { client, env, flags, print } = context;
+  if (/^https?:\/\//.test(source)) {
+    const token = env.VAULT_SOURCE_TOKEN ?? (await askHidden(context, `Root token of ${source} (will be hidden): `));
+    const settings = { ...client.settings, address: source, token, namespace: undefined, wrapTtl: undefined };
+    return { server: new ApiClient(settings) };
+  }
+  const onDisk = { file: source, share: keysOf(context) };
+  const config = flags.text('seal-config');
+  if (config === undefined) return onDisk;
+  const [{ sourceSeals }, { ConfigError }] = await Promise.all([
+    import('@coffer/server/source-seals'),
+    import('@coffer/config'),
+  ]);
+  try {
+    return { ...onDisk, seals: sourceSeals(config, env, (text) => print.error(`WARNING! ${text}`)) };
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    const text = error.message.replace('VAULT_TOKEN', 'VAULT_SOURCE_SEAL_TOKEN');
+    throw new CommandError(`Error reading -seal-config: ${text}`);
+  }
+}

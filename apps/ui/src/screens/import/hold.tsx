@@ -1,0 +1,94 @@
+import { useState } from 'react';
+import type { ReactElement } from 'react';
+import { useQueryClient } from '@tanstack/react-query';
+import { cutOver, useImportHold } from '../../import/import-hold.ts';
+import type { ImportHold } from '../../import/import-hold.ts';
+import type { ImportState } from '../../import/import-job.ts';
+import { Failure } from '../../parts/failure.tsx';
+import { Question } from '../../parts/question.tsx';
+import { say } from '../../parts/said.tsx';
+import { count, moment } from '../../words/time.ts';
+
+/** The imported mounts that are on hold, and the cut-over. */
+export function Hold({ state }: { readonly state: ImportState }): ReactElement | null {
+  const { data: hold, error, refetch } = useImportHold(state);
+  if (error) return <Failure error={error} path="sys/import-hold" retry={refetch} />;
+  if (!hold) return null;
+  const sources = [...new Set(hold.mounts.map(({ source }) => source))];
+  return (
+    <>
+      {sources.map((id) => (
+        <Source key={id} id={id} hold={hold} />
+      ))}
+      {Object.entries(hold.cut_overs).map(([id, time]) => (
+        <p key={id} className="read">
+          Cut over from the source <code>{id}</code> on {moment(time)}.
+        </p>
+      ))}
+    </>
+  );
+}
+
+/** Why the server would reject the cut-over. */
+function obstacleOf({ unfinished, rejected }: ImportHold, id: string): string | undefined {
+  if (unfinished?.includes(id)) return 'The last import is unfinished. Run it to its end before the cut-over.';
+  const components = rejected?.[id]?.join(', ');
+  return components && `The last import has rejected objects in: ${components}. Fix the causes and run it again.`;
+}
+
+function Source({ id, hold }: { readonly id: string; readonly hold: ImportHold }): ReactElement {
+  const mounts = hold.mounts.filter(({ source }) => source === id);
+  const obstacle = obstacleOf(hold, id);
+  const queries = useQueryClient();
+  const [isAsking, setAsking] = useState(false);
+  const [isStopped, setStopped] = useState(false);
+  const act = async (): Promise<void> => {
+    await cutOver(id);
+    say('Cut over.');
+    await queries.invalidateQueries({ queryKey: ['import-hold'] });
+  };
+  return (
+    <section className="import-source">
+      <h2>On hold until the cut-over</h2>
+      <p className="read">
+        Imported mounts that are on hold revoke no leases, rotate no passwords and issue no dynamic credentials. Import
+        a newer snapshot to catch up, verify, and then cut over.
+      </p>
+      <details>
+        <summary>
+          {count(mounts.length, 'mount')} of the source <code>{id}</code>
+        </summary>
+        <p className="import-paths">{mounts.map(({ path }) => path).join(', ')}</p>
+      </details>
+      {obstacle !== undefined && (
+        <p className="read">
+          {obstacle} To cut over regardless, run <code>coffer operator import cut-over -force</code>.
+        </p>
+      )}
+      <p>
+        <button type="button" className="button" disabled={obstacle !== undefined} onClick={() => setAsking(true)}>
+          Cut over…
+        </button>
+      </p>
+      {isAsking && (
+        <Question
+          title="Cut over to Coffer?"
+          action="Cut over"
+          takesAway
+          isReady={isStopped}
+          act={act}
+          close={() => setAsking(false)}
+        >
+          <p>
+            Coffer starts to revoke the imported leases when they expire, and to rotate passwords. This cannot be
+            undone, and no catch-up is possible afterwards.
+          </p>
+          <label className="check">
+            <input type="checkbox" checked={isStopped} onChange={({ target }) => setStopped(target.checked)} />
+            The source server is stopped or sealed
+          </label>
+        </Question>
+      )}
+    </section>
+  );
+}

@@ -1,0 +1,132 @@
+import { randomUUID } from 'node:crypto';
+import type { ApiClient } from '@coffer/api-client';
+import type { Call } from '../translate/found.ts';
+
+/** The request that reads an object back. */
+export interface ReadBack extends Call {
+  /** See `Sight.ignore`. */
+  readonly ignore?: readonly string[] | 'all' | undefined;
+}
+
+/** What the journal knows of one object. It is enough to check and remove the object without the source. */
+export interface JournalRecord {
+  /** Where its requests go: '' for the root. */
+  readonly namespace: string;
+  readonly id: string;
+  readonly part: string;
+  /**
+   * `creating`, `replacing`: the request may or may not have been applied. `kept`: Coffer has its own version.
+   * `rejected`: it was never created.
+   */
+  readonly status: 'creating' | 'replacing' | 'imported' | 'kept' | 'rejected';
+  /** Of the source's version that was written; empty if Coffer has none of them. */
+  readonly digest: string;
+  /** The digest of the source's version that was last rejected. */
+  readonly rejected?: string | undefined;
+  /** A digest of `Step.generation`. */
+  readonly generation?: string | undefined;
+  /** The digest of its read-back after the import wrote it. */
+  readonly state?: string | undefined;
+  readonly read?: ReadBack | undefined;
+  /** Undefined if there is no way to remove it. */
+  readonly remove?: readonly Call[] | undefined;
+  /** See `Step.inTurn`: it is removed on its own, in reverse order. */
+  readonly inTurn?: true | undefined;
+  /** The ID of the imported mount that holds it. */
+  readonly mount?: string | undefined;
+  readonly dependsOn?: readonly string[] | undefined;
+  readonly expires?: string | undefined;
+  readonly access?: 'restricts' | 'grants' | undefined;
+}
+
+export type JournalEvent =
+  | { readonly put: JournalRecord }
+  | { readonly imported: string; readonly state: string | undefined }
+  | { readonly drop: string }
+  /** The run tracks the objects of these parts, and has read its source up to this Raft index. */
+  | { readonly parts: readonly string[]; readonly index: number | undefined }
+  | { readonly finished: true };
+
+export const keyOf = ({ namespace, id }: Pick<JournalRecord, 'namespace' | 'id'>): string => `${namespace}\n${id}`;
+
+/** A page is closed once it has this many characters, well below the limits on requests. */
+const PAGE_LENGTH = 128 * 1024;
+
+/** The objects that were imported from one source, stored in the target as an append-only log of events. */
+export class Journal {
+  /** By `keyOf`, in the order of their first import. */
+  readonly records = new Map<string, JournalRecord>();
+  /** The parts whose objects are tracked. Earlier releases recorded whole parts only. */
+  readonly parts = new Set<string>();
+  /** Identifies this run as the writer of its pages. */
+  readonly run = randomUUID();
+  readonly #client: ApiClient;
+  readonly #path: string;
+  #pages = 0;
+  #index: number | undefined;
+  #hasFinished = false;
+
+  /** It is empty until `load`. */
+  constructor(client: ApiClient, source: string) {
+    this.#client = client;
+    this.#path = `sys/import/${source}/log`;
+  }
+
+  /** Reads those of the pages that it does not have yet. @throws ApiError, ConnectionError */
+  async load(pages: number): Promise<void> {
+    for (; this.#pages < pages; this.#pages++) {
+      const page = await this.#client.send({ method: 'GET', path: `${this.#path}/${String(this.#pages)}` });
+      for (const event of JSON.parse(String(page?.data?.events)) as readonly JournalEvent[]) this.#apply(event);
+    }
+  }
+
+  get pages(): number {
+    return this.#pages;
+  }
+
+  /** The Raft index of the source of the last run, finished or not; undefined if unknown. */
+  get index(): number | undefined {
+    return this.#index;
+  }
+
+  /** Whether a run has reached its end, which makes the next one a catch-up. */
+  get hasFinished(): boolean {
+    return this.#hasFinished;
+  }
+
+  /** Whether an import has, or may have, created the object. */
+  owns(key: string): boolean {
+    const status = this.records.get(key)?.status;
+    return status !== undefined && status !== 'kept' && status !== 'rejected';
+  }
+
+  /** @throws ConnectionError; ApiError, also if another import has written to the journal since it was loaded */
+  async append(events: readonly JournalEvent[]): Promise<void> {
+    let texts: string[] = [];
+    let length = 0;
+    for (const [at, event] of events.entries()) {
+      const text = JSON.stringify(event);
+      texts.push(text);
+      length += text.length;
+      if (length < PAGE_LENGTH && at < events.length - 1) continue;
+      const body = { events: `[${texts.join(',')}]`, writer: this.run, finished: 'finished' in event };
+      await this.#client.send({ method: 'POST', path: `${this.#path}/${String(this.#pages)}`, body });
+      this.#pages++;
+      [texts, length] = [[], 0];
+    }
+    for (const event of events) this.#apply(event);
+  }
+
+  #apply(event: JournalEvent): void {
+    if ('put' in event) this.records.set(keyOf(event.put), event.put);
+    else if ('drop' in event) this.records.delete(event.drop);
+    else if ('finished' in event) this.#hasFinished = true;
+    else if ('imported' in event) {
+      const record = this.records.get(event.imported);
+      if (record) this.records.set(event.imported, { ...record, status: 'imported', state: event.state });
+    } else {
+      for (const part of event.parts) this.parts.add(part);
+      this.#index = event.index;
+    }
+  }
+}

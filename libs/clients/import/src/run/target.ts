@@ -1,0 +1,99 @@
+import { ApiError } from '@coffer/api-client';
+import type { ApiClient } from '@coffer/api-client';
+import type { Call } from '../translate/found.ts';
+import type { Journal, JournalEvent, JournalRecord, ReadBack } from './journal.ts';
+import type { Digest } from './objects.ts';
+import { ABSENT_STATUSES, PatientClient } from './patient-client.ts';
+
+type Data = Readonly<Record<string, unknown>>;
+
+/** The states of an object that have no digest. */
+export const ABSENT = 'absent';
+export const PRESENT = 'present';
+
+/** As in Vault, an unknown PKI issuer or key is a 500. */
+const meansAbsent = ({ status, errors }: ApiError): boolean =>
+  ABSENT_STATUSES.includes(status) || errors.some((text) => text.includes('unable to find PKI'));
+
+/** Reads objects from the cluster that is imported into. All methods throw ApiError and ConnectionError. */
+export class Reader {
+  readonly #root: ApiClient;
+  readonly digest: Digest;
+
+  constructor(root: ApiClient, digest: Digest) {
+    this.#root = root;
+    this.digest = digest;
+  }
+
+  clientOf(namespace: string): ApiClient {
+    const { settings } = this.#root;
+    return namespace === (settings.namespace ?? '') ? this.#root : new PatientClient({ ...settings, namespace });
+  }
+
+  /** @returns undefined if the object does not exist */
+  async read(namespace: string, call: Call | { readonly method: 'LIST'; path: string }): Promise<Data | undefined> {
+    try {
+      return (await this.clientOf(namespace).send({ method: 'POST', ...call }))?.data ?? {};
+    } catch (error) {
+      if (error instanceof ApiError && meansAbsent(error)) return undefined;
+      throw error;
+    }
+  }
+
+  /** A digest of the object as Coffer has it now; undefined if it cannot be read back. */
+  async stateOf({ namespace, read }: Pick<JournalRecord, 'namespace' | 'read'>): Promise<string | undefined> {
+    if (!read) return undefined;
+    const data = await this.read(namespace, callOf(read));
+    if (!data) return ABSENT;
+    return read.ignore === 'all' ? PRESENT : this.digest(without(data, read.ignore ?? []));
+  }
+}
+
+export const callOf = ({ method = 'POST', path, body }: ReadBack): Call => ({ method, path, ...(body && { body }) });
+
+/** Sorts the fields, and leaves some out: `a.b` is the field `b` in `a`, or in each item of `a`. */
+function without(value: unknown, fields: readonly string[], prefix = ''): unknown {
+  if (Array.isArray(value)) return value.map((item) => without(item, fields, prefix));
+  if (typeof value !== 'object' || value === null) return value;
+  const kept = Object.entries(value).filter(([name]) => !fields.includes(prefix + name));
+  kept.sort(([one], [other]) => (one < other ? -1 : 1));
+  return { fields: kept.map(([name, inner]) => [name, without(inner, fields, `${prefix}${name}.`)]) };
+}
+
+/** All that a run changes, so that a dry run can replace it. All methods throw ApiError and ConnectionError. */
+export interface Writer {
+  /** @param key of the object that the request writes; undefined for a removal */
+  send(namespace: string, call: Call, key?: string): Promise<void>;
+  stateOf(record: JournalRecord): Promise<string | undefined>;
+  append(events: readonly JournalEvent[]): Promise<void>;
+  /** @param pending the digests of its rejected steps (`digestOf`) */
+  markPart(part: string, pending: readonly string[]): Promise<void>;
+}
+
+export function clusterWriter(root: ApiClient, source: string, reader: Reader, journal: Journal): Writer {
+  // The server rejects these requests once another run, or the cut-over, has written to the journal.
+  const headers = { 'X-Coffer-Import-Run': `${source}/${journal.run}` };
+  return {
+    send: async (namespace, call) => {
+      await reader.clientOf(namespace).send({ method: 'POST', ...call, headers });
+    },
+    stateOf: (record) => reader.stateOf(record),
+    append: (events) => journal.append(events),
+    markPart: async (part, pending) => {
+      await root.send({ method: 'POST', path: `sys/import/${source}`, body: { part, pending }, headers });
+    },
+  };
+}
+
+/** Writes nothing. @param rejections what a scratch server responded, by the key of the object */
+export function dryWriter(rejections: ReadonlyMap<string, ApiError>): Writer {
+  return {
+    send: (_namespace, _call, key = '') => {
+      const rejection = rejections.get(key);
+      return rejection ? Promise.reject(rejection) : Promise.resolve();
+    },
+    stateOf: () => Promise.resolve(undefined),
+    append: () => Promise.resolve(),
+    markPart: () => Promise.resolve(),
+  };
+}

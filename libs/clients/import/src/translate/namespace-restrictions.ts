@@ -1,0 +1,33 @@
+import type { CoreTranslator } from './core.ts';
+import type { Step } from './found.ts';
+import { ENTITIES, GROUPS, identityEntries, itemsIn } from './identity-buckets.ts';
+
+const unsupported = (what: string, path: string): Step => ({
+  what,
+  path,
+  body: {},
+  restricts: true,
+  unsupported: 'not imported in child namespaces: recreate them, then record this component as imported',
+});
+
+/** Identity and MFA of child namespaces are not imported. Where they may deny access, logins there are held back. */
+export const namespaceRestrictions: CoreTranslator = {
+  name: 'identity restrictions',
+  access: 'restricts',
+  prefix: 'sys/login-mfa/enforcement/',
+  async *translate(enforcements, _, all) {
+    // Not `takeUnread`: it finds them only the first time.
+    if ((await Promise.all(enforcements.keys().map((key) => enforcements.bytes(key)))).length > 0)
+      yield unsupported('MFA login enforcements', 'identity/mfa/login-enforcement');
+    const denying = new Set<string>();
+    for await (const [name, { Raw: text }] of all.each<{ readonly Raw: string }>('sys/policy/'))
+      if (/deny|denied_parameters|allowed_parameters|required_parameters|wrapping_ttl/i.test(text)) denying.add(name);
+    const denies = (policies: readonly string[]): boolean => policies.some((name) => denying.has(name.toLowerCase()));
+    const entries = await identityEntries(all);
+    for await (const entity of itemsIn(entries, ENTITIES))
+      if (entity.flag(11) || denies(entity.texts(8)))
+        yield unsupported('disabled or restricted entities', `identity/entity/name/${entity.text(3)}`);
+    for await (const group of itemsIn(entries, GROUPS))
+      if (denies(group.texts(3))) yield unsupported('restricted groups', `identity/group/name/${group.text(2)}`);
+  },
+};

@@ -1,0 +1,97 @@
+import type { AuditEntry } from './audit-entry.ts';
+import { LISTED_MAX } from './comparison.ts';
+import type { Evaluation } from './evaluations.ts';
+
+/** Requests with the same path, operation and policies that Coffer would not handle as Vault did. */
+export interface AuditFinding {
+  /** `denied` and `allowed` are what Coffer would do. `unknown`: it could not be evaluated. */
+  readonly kind: 'denied' | 'allowed' | 'not-served' | 'batch-token' | 'unknown';
+  readonly operation: string;
+  readonly path: string;
+  readonly policies: readonly string[];
+  readonly reason: string;
+  count: number;
+  /** The first `CLIENTS_MAX`, by display name and address. */
+  readonly clients: string[];
+}
+
+/** What `evaluateAuditLog` found. It has no parameter of a request. */
+export interface AuditEvaluation {
+  /** Numbers of requests. `skipped`: Vault evaluated no policy for them. */
+  readonly requests: Readonly<Record<'same' | 'different' | 'unknown' | 'skipped', number>>;
+  /** The first `LISTED_MAX`; `requests` counts all. */
+  readonly findings: readonly Readonly<AuditFinding>[];
+  readonly damaged: {
+    readonly count: number;
+    /** The first `DAMAGED_MAX`. */
+    readonly lines: readonly { readonly line: number; readonly reason: string }[];
+  };
+}
+
+const CLIENTS_MAX = 20;
+const DAMAGED_MAX = 100;
+const PATH_LENGTH_MAX = 1000;
+
+const NOT_SERVED = {
+  'no-mount': 'Coffer has no mount at this path',
+  'no-path': 'the mount has no such path in Coffer',
+  'no-operation': 'the path does not support this operation in Coffer',
+} as const;
+
+/** Old clients put tokens into paths, which Vault logs as they are. */
+const withoutTokens = (path: string): string =>
+  path
+    .slice(0, PATH_LENGTH_MAX)
+    .replace(/(auth\/token\/(?:lookup|renew|revoke|revoke-orphan)\/).+/, '$1(redacted)')
+    .replaceAll(/\b(?:hv)?[sbr]\.[\w-]{24,}/g, '(redacted)');
+
+function findingOf(
+  entry: AuditEntry,
+  { decision, reason, route }: Evaluation,
+): [AuditFinding['kind'], string] | undefined {
+  const wasAllowed = entry.outcome === 'allow';
+  // Neither server has the path, so the request fails either way.
+  if (route !== 'served' && entry.isUnsupported) return undefined;
+  if (route !== 'served') return wasAllowed ? ['not-served', NOT_SERVED[route]] : undefined;
+  if (decision === 'unknown') return ['unknown', reason];
+  if (wasAllowed !== (decision === 'allow')) return [wasAllowed ? 'denied' : 'allowed', reason];
+  if (wasAllowed && entry.isBatchToken)
+    return ['batch-token', "Vault's batch tokens are not valid in Coffer: the client must log in again"];
+  return undefined;
+}
+
+/** Counts and groups the results for an audit log. */
+export class AuditFindings {
+  readonly #requests = { same: 0, different: 0, unknown: 0, skipped: 0 };
+  readonly #findings = new Map<string, AuditFinding>();
+  readonly #damaged = { count: 0, lines: [] as { readonly line: number; readonly reason: string }[] };
+
+  add(entry: AuditEntry, evaluation: Evaluation): void {
+    const [kind, reason = ''] = findingOf(entry, evaluation) ?? [];
+    this.#requests[kind === undefined ? 'same' : kind === 'unknown' ? kind : 'different']++;
+    if (kind === undefined) return;
+    // A batch token fails whatever it asks for.
+    const [operation, path] = kind === 'batch-token' ? ['*', '*'] : [entry.operation, withoutTokens(entry.path)];
+    const group = { kind, operation, path, policies: entry.policies, reason };
+    const key = JSON.stringify(group);
+    if (!this.#findings.has(key) && this.#findings.size >= LISTED_MAX) return;
+    const finding = this.#findings.get(key) ?? { ...group, count: 0, clients: [] as string[] };
+    this.#findings.set(key, finding);
+    finding.count++;
+    const client = [entry.displayName, entry.address].filter(Boolean).join(' from ');
+    if (finding.clients.length < CLIENTS_MAX && !finding.clients.includes(client)) finding.clients.push(client);
+  }
+
+  skip(): void {
+    this.#requests.skipped++;
+  }
+
+  damaged(line: number, reason: string): void {
+    if (this.#damaged.count++ < DAMAGED_MAX) this.#damaged.lines.push({ line, reason });
+  }
+
+  result(): AuditEvaluation {
+    const findings = [...this.#findings.values()].sort((a, b) => a.kind.localeCompare(b.kind) || b.count - a.count);
+    return { requests: this.#requests, findings, damaged: this.#damaged };
+  }
+}

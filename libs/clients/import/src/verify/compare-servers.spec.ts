@@ -1,0 +1,62 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { ApiClient } from '@coffer/api-client';
+import { compareServers } from './compare-servers.ts';
+
+describe('compareServers', () => {
+  const servers: Server[] = [];
+  const asked: string[] = [];
+  afterEach(() => {
+    for (const server of servers.splice(0)) server.close().closeAllConnections();
+    asked.length = 0;
+  });
+
+  /** @param responses data by path; a number is a status, and 0 drops the connection */
+  async function serve(responses: Readonly<Record<string, object | number>>): Promise<ApiClient> {
+    const all: typeof responses = { 'auth/token/lookup-self': {}, 'sys/seal-status': {}, ...responses };
+    const server = createServer(({ url = '', socket }, response) => {
+      asked.push(url);
+      const data = all[url.slice('/v1/'.length)] ?? 404;
+      if (data === 0) socket.destroy();
+      else if (typeof data === 'number') response.writeHead(data).end('{"errors":["canary"]}');
+      else response.end(JSON.stringify({ data }));
+    });
+    servers.push(server);
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const address = `http://127.0.0.1:${String((server.address() as AddressInfo).port)}`;
+    return new ApiClient({ address, skipVerify: false, timeoutMs: 0, retriesMax: 0 });
+  }
+  const kv = { 'sys/mounts': { 'a/': { type: 'kv' } } };
+
+  it('counts nothing as equal that it cannot read, and leaves no mount by a name', async () => {
+    const responses = {
+      'sys/mounts': { 'a/': { type: 'kv' }, 'b/': { type: 'own-plugin' } },
+      'a?list=true': { keys: ['../db/creds/admin', 'failing', 'gone'] },
+      'a/failing': 500,
+    };
+    const comparison = await compareServers(await serve(responses), await serve(responses));
+    expect(comparison.failures.map(({ object }) => object)).toEqual([
+      'a/../db/creds/admin',
+      'a/failing',
+      'a/gone',
+      'b/',
+    ]);
+    expect(comparison.parts).toContainEqual({ name: 'a/', equal: 0, different: 0, failed: 3, ignored: 0 });
+    expect(JSON.stringify([asked, comparison])).not.toMatch(/v1\/db|canary/);
+  });
+
+  it('reads nothing in a mount that has another type in Coffer', async () => {
+    const target = await serve({ 'sys/mounts': { 'a/': { type: 'database' } } });
+    const { differences } = await compareServers(await serve(kv), target);
+    expect(differences).toEqual([{ object: 'sys/mounts/a/', kind: 'changed', fields: ['type'] }]);
+    expect(asked.filter((url) => /^\/v1\/a\b/.test(url))).toEqual([]);
+  });
+
+  it('says which server went away', async () => {
+    const [good, bad] = [await serve(kv), await serve({ ...kv, 'a?list=true': 0 })];
+    await expect(compareServers(bad, good)).rejects.toMatchObject({ name: 'SourceError' });
+    await expect(compareServers(good, bad)).rejects.toMatchObject({ name: 'ConnectionError' });
+  });
+});

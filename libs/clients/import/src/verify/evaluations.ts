@@ -1,0 +1,84 @@
+import { ConnectionError, parseExactJson } from '@coffer/api-client';
+import type { ApiClient } from '@coffer/api-client';
+import type { AuditEntry } from './audit-entry.ts';
+
+/** A result of `sys/import-evaluate`. */
+export interface Evaluation {
+  readonly decision: 'allow' | 'deny' | 'unknown';
+  readonly reason: string;
+  readonly route: 'served' | 'no-mount' | 'no-path' | 'no-operation';
+}
+
+/** Most requests of a log are repeats. */
+const CACHED_MAX = 20_000;
+/** Below the server's limits for the paths of one call, and for the strings of a JSON body. */
+const CALL_CHARACTERS_MAX = 100_000;
+
+const requestOf = (entry: AuditEntry, withValues: boolean): string =>
+  JSON.stringify({
+    path: entry.path,
+    operation: entry.operation,
+    policies: entry.policies,
+    entity_id: entry.entityId,
+    display_name: entry.entityId === '' ? undefined : entry.displayName,
+    token_namespace: entry.tokenNamespace,
+    client_address: entry.address,
+    wrap_ttl: entry.wrapTtlSeconds,
+    parameters: withValues ? entry.parameters : {},
+    hidden_parameters: [...entry.hashedParameters, ...(withValues ? [] : Object.keys(entry.parameters))],
+  });
+
+const TOO_LARGE: Evaluation = { decision: 'unknown', reason: 'the request is too large to evaluate', route: 'served' };
+const PATH_LENGTH_MAX = 4000;
+/** Below the server's limit for the length of a JSON array. */
+const PARAMETERS_MAX = 5000;
+
+/** Has Coffer evaluate requests. */
+export class Evaluations {
+  readonly #client: ApiClient;
+  readonly #cache = new Map<string, Evaluation>();
+
+  constructor(client: ApiClient) {
+    this.#client = client;
+  }
+
+  /** @throws ApiError, ConnectionError */
+  async of(entries: readonly AuditEntry[]): Promise<readonly (readonly [AuditEntry, Evaluation])[]> {
+    if (this.#cache.size > CACHED_MAX) this.#cache.clear();
+    // Values may be secrets, and few policies look at them: they are sent only where the decision depends on them.
+    const first = await this.#evaluate(entries, false);
+    const open = first.filter(([, { decision }]) => decision === 'unknown').map(([entry]) => entry);
+    const second = new Map(await this.#evaluate(open, true));
+    return first.map(([entry, evaluation]) => [entry, second.get(entry) ?? evaluation]);
+  }
+
+  async #evaluate(entries: readonly AuditEntry[], withValues: boolean): Promise<(readonly [AuditEntry, Evaluation])[]> {
+    const requests = entries.map((entry) => [entry, requestOf(entry, withValues)] as const);
+    let call = new Set<string>();
+    let length = 0;
+    for (const [{ path, parameters, hashedParameters }, request] of requests) {
+      if (hashedParameters.length + Object.keys(parameters).length > PARAMETERS_MAX) continue;
+      if (this.#cache.has(request) || call.has(request)) continue;
+      if (request.length > CALL_CHARACTERS_MAX || path.length > PATH_LENGTH_MAX) continue;
+      if (length + request.length > CALL_CHARACTERS_MAX) {
+        await this.#send([...call]);
+        [call, length] = [new Set(), 0];
+      }
+      call.add(request);
+      length += request.length;
+    }
+    if (call.size > 0) await this.#send([...call]);
+    return requests.map(([entry, request]) => [entry, this.#cache.get(request) ?? TOO_LARGE]);
+  }
+
+  async #send(requests: readonly string[]): Promise<void> {
+    const body = { requests: requests.map((request) => parseExactJson(request)) };
+    const response = await this.#client.send({ method: 'POST', path: 'sys/import-evaluate', body });
+    const results = (response?.data?.results ?? []) as readonly Evaluation[];
+    for (const [index, request] of requests.entries()) {
+      const result = results[index];
+      if (!result) throw new ConnectionError('the response of sys/import-evaluate is incomplete');
+      this.#cache.set(request, result);
+    }
+  }
+}

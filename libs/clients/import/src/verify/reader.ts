@@ -1,0 +1,102 @@
+import { ApiClient, ApiError, ConnectionError } from '@coffer/api-client';
+import type { ApiRequest } from '@coffer/api-client';
+import { jsonObjectIn } from '@coffer/kernel';
+import { hasDotSegment } from '../source/dot-segments.ts';
+import { SourceError } from '../source/source-error.ts';
+import { isData } from './objects.ts';
+import type { Data } from './objects.ts';
+
+/** An object could not be read. The message has no text of the server, which may quote a secret. */
+export class Unreadable extends Error {
+  override readonly name = 'Unreadable';
+}
+
+/** How servers say that an object does not exist, other than with 404. */
+const ABSENT = new RegExp(
+  [
+    'invalid accessor|bad token|invalid lease|failed to find accessor entry',
+    "not (been )?configured|haven't been configured|no default issuer|configuration not found|does not exist|not found",
+    'no (configuration|config)',
+  ].join('|'),
+  'i',
+);
+
+/**
+ * Reads one of the two servers. It sends GET, LIST, and the POST requests that look up an object.
+ * In place of an ApiError or ConnectionError of the source, it throws SourceError.
+ */
+export class Reader {
+  readonly #client: ApiClient;
+  readonly #name: 'the source' | 'Coffer';
+
+  constructor(client: ApiClient, name: 'the source' | 'Coffer') {
+    // A redirect could lead the token to any other server. A wrapped response would create a token.
+    this.#client = new ApiClient({
+      ...client.settings,
+      namespace: undefined,
+      wrapTtl: undefined,
+      disableRedirects: true,
+    });
+    this.#name = name;
+  }
+
+  /** @returns undefined if there is no such object @throws Unreadable, ConnectionError */
+  read(path: string, version?: string): Promise<Data | undefined> {
+    return this.#send({ method: 'GET', path, ...(version !== undefined && { query: { version } }) });
+  }
+
+  /** As `read`. */
+  lookUp(path: string, body: Data): Promise<Data | undefined> {
+    return this.#send({ method: 'POST', path, body });
+  }
+
+  /** @throws Unreadable, ConnectionError */
+  async list(path: string): Promise<readonly string[]> {
+    const keys = (await this.#send({ method: 'GET', path, query: { list: 'true' } }))?.keys;
+    return Array.isArray(keys) ? keys.map(String) : [];
+  }
+
+  /** The server's `api_addr`, as far as it tells. @throws Unreadable, ConnectionError */
+  async ownAddress(): Promise<string> {
+    const address = (await this.read('sys/leader'))?.leader_address;
+    return typeof address === 'string' && address !== '' ? address : this.#client.settings.address;
+  }
+
+  /** For what the comparison cannot do without. @throws ApiError, ConnectionError */
+  async require(path: string): Promise<Data> {
+    try {
+      const { status, body } = await this.#client.transfer({ method: 'GET', path });
+      return this.#dataOf(status, body);
+    } catch (error) {
+      throw this.#fatal(error instanceof Unreadable ? new ConnectionError(error.message) : error);
+    }
+  }
+
+  #fatal(error: unknown): unknown {
+    const isOfSource = this.#name === 'the source' && (error instanceof ApiError || error instanceof ConnectionError);
+    return isOfSource ? new SourceError('unreadable', error.message, { cause: error }) : error;
+  }
+
+  async #send(request: ApiRequest): Promise<Data | undefined> {
+    // The client would resolve these, and read another path.
+    if (hasDotSegment(request.path) || request.path.includes('//'))
+      throw new Unreadable('the name has an empty, "." or ".." segment');
+    try {
+      const { status, body } = await this.#client.transfer(request);
+      return status === 204 ? undefined : this.#dataOf(status, body);
+    } catch (error) {
+      if (!(error instanceof ApiError)) throw this.#fatal(error);
+      if (error.status === 404 && !error.body) throw new Unreadable(`the 404 response of ${this.#name} is not JSON`);
+      if (error.status === 404 || (!request.query?.list && ABSENT.test(error.errors.join()))) return undefined;
+      const hint = error.status === 403 ? ' (permission denied)' : '';
+      throw new Unreadable(`${this.#name} responded with status ${String(error.status)}${hint}`);
+    }
+  }
+
+  #dataOf(status: number, body: Buffer): Data {
+    if (status >= 300) throw new Unreadable(`${this.#name} redirects requests: give the address of its active node`);
+    const response = jsonObjectIn(body.toString('utf8'));
+    if (!response) throw new Unreadable(`the response of ${this.#name} is not JSON`);
+    return isData(response.data) ? response.data : response;
+  }
+}

@@ -1,0 +1,114 @@
+import { visibleLine } from '@coffer/kernel';
+import type { AuditEvaluation } from './audit-findings.ts';
+import type { Comparison } from './comparison.ts';
+
+/** `incomplete`: no difference was found, but something could not be checked. */
+export type VerificationResult = 'passed' | 'different' | 'incomplete';
+
+export interface ReportTable {
+  readonly title: string;
+  readonly columns: readonly string[];
+  readonly rows: readonly (readonly (string | number)[])[];
+  /** How many more there are than `rows` has. */
+  readonly omitted: number;
+}
+
+/** The outcome of a check as the CLI and the web UI show it. */
+export interface VerificationReport {
+  readonly result: VerificationResult;
+  readonly tables: readonly ReportTable[];
+}
+
+const DIFFERENCES = { missing: 'missing in Coffer', extra: 'only in Coffer', changed: 'differs in' } as const;
+
+const AUDIT_TITLES = {
+  denied: 'Allowed by Vault, denied by Coffer',
+  allowed: 'Denied by Vault, allowed by Coffer',
+  'not-served': 'Not served by Coffer',
+  'batch-token': 'Clients with batch tokens',
+  unknown: 'Could not be evaluated',
+} as const;
+
+/** None without rows. Names come from the servers and their clients. */
+function table(
+  title: string,
+  columns: readonly string[],
+  rows: ReportTable['rows'],
+  total = rows.length,
+): ReportTable[] {
+  const visible = rows.map((row) => row.map((cell) => (typeof cell === 'string' ? visibleLine(cell) : cell)));
+  return rows.length === 0 ? [] : [{ title, columns, rows: visible, omitted: total - rows.length }];
+}
+
+const resultOf = (different: number, unchecked: number): VerificationResult =>
+  different > 0 ? 'different' : unchecked > 0 ? 'incomplete' : 'passed';
+
+export function comparisonReport({ parts, differences, failures, unreadable }: Comparison): VerificationReport {
+  const sum = (name: 'different' | 'failed'): number => parts.reduce((total, part) => total + part[name], 0);
+  const tables = [
+    table(
+      'Differences',
+      ['Object', 'Difference'],
+      differences.map(({ object, kind, fields }) => [object, `${DIFFERENCES[kind]} ${fields.join(', ')}`.trim()]),
+      sum('different'),
+    ),
+    table(
+      'Not compared',
+      ['Object', 'Reason'],
+      failures.map(({ object, reason }) => [object, reason]),
+      sum('failed'),
+    ),
+    table(
+      'Objects',
+      ['Component', 'Equal', 'Different', 'Not compared', 'Ignored'],
+      parts.map(({ name, equal, different, failed, ignored }) => [name, equal, different, failed, ignored]),
+    ),
+    table(
+      'Never compared',
+      ['Component', 'What cannot be read'],
+      unreadable.map(({ part, what }) => [part, what]),
+    ),
+  ];
+  return { result: resultOf(sum('different'), sum('failed')), tables: tables.flat() };
+}
+
+export function auditReport({ requests, findings, damaged }: AuditEvaluation): VerificationReport {
+  const { same, different, unknown, skipped } = requests;
+  const unlisted = different + unknown - findings.reduce((total, { count }) => total + count, 0);
+  const isEmpty = same + different + unknown === 0;
+  const notes = [
+    ...(isEmpty ? [['The log has no request to evaluate. It must be in the JSON format.']] : []),
+    ...(unlisted > 0 ? [[`${String(unlisted)} more requests differ or were not evaluated, and are not listed.`]] : []),
+  ];
+  const tables = [
+    table(
+      'Requests',
+      ['Same decision', 'Different', 'Not evaluated', 'Skipped'],
+      [[same, different, unknown, skipped]],
+    ),
+    ...Object.entries(AUDIT_TITLES).map(([kind, title]) =>
+      table(
+        title,
+        ['Operation', 'Path', 'Count', 'Policies', 'Clients', 'Reason'],
+        findings
+          .filter((finding) => finding.kind === kind)
+          .map((row) => [
+            row.operation,
+            row.path,
+            row.count,
+            row.policies.join(', '),
+            row.clients.join(', '),
+            row.reason,
+          ]),
+      ),
+    ),
+    table(
+      'Damaged lines',
+      ['Line', 'Reason'],
+      damaged.lines.map(({ line, reason }) => [line, reason]),
+      damaged.count,
+    ),
+    table('Notes', ['Note'], notes),
+  ];
+  return { result: resultOf(different, unknown + damaged.count + Number(isEmpty)), tables: tables.flat() };
+}

@@ -1,0 +1,55 @@
+import { checkSourceId, needRootToken } from '@coffer/core-api';
+import { definePath, field } from '@coffer/sdk';
+import type { PathDeclaration, Response } from '@coffer/sdk';
+import type { HeldMount } from './import-hold.ts';
+import type { MountService } from './mount-service.ts';
+
+const shown = ({ path, type, accessor, source }: HeldMount): object => ({ path, type, accessor, source });
+
+/** `sys/import-hold` and `sys/import-cut-over`. */
+export const importHoldPaths: readonly PathDeclaration<MountService>[] = [
+  definePath('import-hold', {
+    fields: {},
+    help: { synopsis: 'Shows which imported mounts are on hold, and which sources were cut over.' },
+    rootNamespaceOnly: true,
+    read: {
+      summary: 'Read the status of the import hold',
+      handler: async ({ hold }: MountService): Promise<Response> => {
+        const mounts = await hold.mounts();
+        const times = [...(await hold.cutOvers())].map(([id, ms]) => [id, new Date(ms).toISOString()] as const);
+        const [unfinished, rejected] = [await hold.unfinished(), await hold.rejected()];
+        const data = { held: mounts.length > 0, mounts: mounts.map(shown), cut_overs: Object.fromEntries(times) };
+        return {
+          data: {
+            ...data,
+            ...(unfinished.length > 0 && { unfinished }),
+            ...(rejected.size > 0 && { rejected: Object.fromEntries(rejected) }),
+          },
+        };
+      },
+    },
+  }),
+  definePath('import-cut-over', {
+    fields: {
+      source: field.string('ID of the source to cut over from. Default: all sources with mounts on hold.'),
+      force: field.bool('Cut over even if the last import did not reach its end, or rejected objects.', {
+        default: false,
+      }),
+    },
+    help: {
+      synopsis: 'Ends the hold on imported mounts.',
+      description: 'From then on they revoke leases, rotate passwords and issue credentials. This cannot be undone.',
+    },
+    sudo: true,
+    rootNamespaceOnly: true,
+    update: {
+      summary: 'Cut over',
+      runs: 'active',
+      handler: async ({ hold }: MountService, { source, force }, context): Promise<Response> => {
+        needRootToken(context, 'cut over');
+        const released = await hold.cutOver(source === undefined ? undefined : checkSourceId('source', source), force);
+        return { data: { mounts: released.map(shown) } };
+      },
+    },
+  }),
+];

@@ -1,0 +1,150 @@
+import type { Barrier } from '@coffer/barrier';
+import {
+  IMPORT_HEADS,
+  IMPORT_PENDING,
+  encodeJson,
+  importHeadOf,
+  parseFrozen,
+  prefixOf,
+  putImportPage,
+} from '@coffer/core-api';
+import type { ImportHead, MountEntry } from '@coffer/core-api';
+import { badRequest } from '@coffer/sdk';
+import type { Clock, Log } from '@coffer/kernel';
+import type { Transaction, Transactor } from '@coffer/storage';
+
+/** An index of the held mounts by UUID, so that finding them loads no namespace. `MountEntry.heldFor` decides. */
+const HELD = 'core/import-held/';
+/** By source ID: when it was cut over, in milliseconds since 1970. */
+const CUT_OVERS = 'core/import-cut-over/';
+
+/** A held mount, as the index has it. */
+export interface HeldMount {
+  readonly uuid: string;
+  readonly namespaceId: string;
+  /** With its namespace. */
+  readonly path: string;
+  readonly type: string;
+  readonly accessor: string;
+  readonly source: string;
+}
+
+export interface ImportHoldDeps {
+  readonly barrier: Barrier;
+  readonly transactor: Transactor;
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Clears `heldFor` of a mount, and resumes its work. */
+  readonly release: (mount: HeldMount) => Promise<void>;
+}
+
+/** Updates the index in the transaction that changes a mount. @param entry undefined if the mount is removed */
+export function indexHold(tx: Transaction, former: MountEntry | undefined, entry: MountEntry | undefined): void {
+  if (entry?.heldFor !== undefined) {
+    const { uuid, namespace, type, accessor, heldFor: source } = entry;
+    const path = namespace.path + prefixOf(entry);
+    const held: HeldMount = { uuid, namespaceId: namespace.id, path, type, accessor, source };
+    tx.put(HELD + uuid, encodeJson(held));
+  } else if (former?.heldFor !== undefined) tx.delete(HELD + former.uuid);
+}
+
+async function rejectedParts(reader: Pick<Transaction, 'keys'>, source: string): Promise<readonly string[]> {
+  const prefix = `${IMPORT_PENDING}${source}/`;
+  return (await reader.keys({ from: prefix, to: `${prefix}\u{10ffff}` })).map((key) => key.slice(prefix.length));
+}
+
+/** @throws RequestError `bad-request` if a cut-over would lose something of the source */
+function refuseIncomplete(source: string, head: ImportHead | undefined, rejected: readonly string[]): void {
+  if (head?.finished === false)
+    throw badRequest(
+      `the last import from ${source} is running or was interrupted, or has failed, so changes and revocations may be ` +
+        'missing, and none can be imported after the cut-over. Run the import to its end first, or use force',
+    );
+  if (rejected.length > 0)
+    throw badRequest(
+      `the last import from ${source} has rejected objects in: ${rejected.join(', ')}. A cut-over would revoke the ` +
+        'leases of the tokens that were held back. Fix the causes and run the import again, or use force',
+    );
+}
+
+/** The mounts that imports hold, and the cut-over that releases them. */
+export class ImportHold {
+  readonly #deps: ImportHoldDeps;
+
+  constructor(deps: ImportHoldDeps) {
+    this.#deps = deps;
+  }
+
+  /** Of all namespaces, sorted by path. */
+  async mounts(): Promise<readonly HeldMount[]> {
+    const held = await this.#below<HeldMount>(HELD);
+    return [...held.values()].sort((a, b) => (a.path < b.path ? -1 : 1));
+  }
+
+  /** By source ID, in milliseconds since 1970. */
+  cutOvers(): Promise<ReadonlyMap<string, number>> {
+    return this.#below<number>(CUT_OVERS);
+  }
+
+  /** Of the sources that were not cut over: those whose last import is running, has failed or was interrupted. */
+  async unfinished(): Promise<readonly string[]> {
+    const [heads, cutOvers] = [await this.#below<ImportHead>(IMPORT_HEADS), await this.cutOvers()];
+    return [...heads].filter(([source, { finished }]) => !finished && !cutOvers.has(source)).map(([source]) => source);
+  }
+
+  /** By source ID: the parts with objects that were rejected or held back, unless the operator has accepted them. */
+  async rejected(): Promise<ReadonlyMap<string, readonly string[]>> {
+    const sources = (await this.#deps.barrier.list(IMPORT_PENDING)).map((folder) => folder.slice(0, -1));
+    const found = new Map<string, readonly string[]>();
+    for (const source of sources) found.set(source, await rejectedParts(this.#deps.barrier, source));
+    return found;
+  }
+
+  async #below<T>(prefix: string): Promise<ReadonlyMap<string, T>> {
+    const { barrier } = this.#deps;
+    const found = new Map<string, T>();
+    for (const name of await barrier.list(prefix)) {
+      const value = await barrier.getParsed(prefix + name, parseFrozen);
+      if (value !== undefined) found.set(name, value as T);
+    }
+    return found;
+  }
+
+  /** Logs a warning if any mount is held. */
+  async report(): Promise<void> {
+    const { length } = await this.#deps.barrier.list(HELD);
+    if (length === 0) return;
+    this.#deps.log.warn(
+      'imported mounts are on hold: they revoke no leases and rotate no credentials until "operator import cut-over"',
+      { mounts: length },
+    );
+  }
+
+  /**
+   * Releases the mounts. If it is interrupted, the rest stay held and it can be repeated.
+   *
+   * @param source undefined for all sources that have held mounts
+   * @param force also if the last import is unfinished, or has rejected objects
+   * @returns the released mounts
+   * @throws RequestError `bad-request`
+   */
+  async cutOver(source: string | undefined, force = false): Promise<readonly HeldMount[]> {
+    const { transactor, clock, log, release } = this.#deps;
+    const held = (await this.mounts()).filter((mount) => source === undefined || mount.source === source);
+    const sources = source === undefined ? [...new Set(held.map((mount) => mount.source))] : [source];
+    // First, so that no catch-up starts once a mount is live.
+    await transactor.run(async (tx) => {
+      for (const id of sources) {
+        if (await tx.get(CUT_OVERS + id)) continue;
+        const head = await importHeadOf(tx, id);
+        if (!force) refuseIncomplete(id, head, await rejectedParts(tx, id));
+        // Stops any run that is under way, or has planned its changes already.
+        putImportPage(tx, id, '[]', { pages: (head?.pages ?? 0) + 1, writer: '', finished: head?.finished ?? true });
+        tx.put(CUT_OVERS + id, encodeJson(clock.nowMs()));
+      }
+    });
+    for (const mount of held) await release(mount);
+    if (sources.length > 0) log.info('cut over from the source of an import', { sources, mounts: held.length });
+    return held;
+  }
+}

@@ -1,0 +1,28 @@
+import { IDS_MAX, badRequest, definePath, field } from '@coffer/sdk';
+import type { CertLogins } from './cert-logins.ts';
+import { ANY_ISSUER, lists } from './revocations.ts';
+
+/** Vault does not keep the CRL itself, so it cannot be written to `crls/`. */
+export const importListPath = definePath('import/crls/:name', {
+  fields: {
+    name: field.lowerCaseString('Name of the CRL.', { default: '', word: true }),
+    serials: field.strings('Revoked serial numbers, in decimal. They apply to every issuer.', {
+      itemsMax: IDS_MAX,
+      default: [],
+    }),
+    url: field.string('URL from which the CRL is refreshed.', { default: '' }),
+  },
+  help: {
+    synopsis: 'Imports the serial numbers of a CRL.',
+    description: 'Used by "operator import". An existing CRL is never changed.',
+  },
+  sudo: true,
+  update: {
+    summary: 'Import a CRL',
+    handler: async (_: CertLogins, { name, serials, url }, { view }): Promise<undefined> => {
+      if (!serials.every((serial) => /^-?\d+$/.test(serial))) throw badRequest('serials: expected decimal numbers');
+      if (await lists.has(view, name)) throw badRequest(`CRL "${name}" already exists`);
+      lists.put(view, name, { issuerName: ANY_ISSUER, serialNumbers: serials, ...(url && { url }) });
+    },
+  },
+});

@@ -1,0 +1,29 @@
+import { badRequest, definePath, field } from '@coffer/sdk';
+import { decodeBase64 } from '@coffer/byte-tools';
+import { versionOf } from '../keys/key.ts';
+import type { Transit } from '../transit.ts';
+import { readBackup } from './vault-backup.ts';
+import { wrappingKey } from './wrapping-key.ts';
+
+/** Clients that have saved the public wrapping key of another server go on using it. */
+export const importWrappingKeyPath = definePath('import/wrapping-key', {
+  fields: { backup: field.string('The RSA-4096 key, in the format of a key backup.', { default: '', secret: true }) },
+  help: {
+    synopsis: 'Imports the wrapping key of another server.',
+    description: 'Used by `coffer operator import`. An existing wrapping key is never replaced.',
+  },
+  sudo: true,
+  update: {
+    summary: 'Import the wrapping key',
+    handler: async (_: Transit, { backup }, { view, warn }): Promise<undefined> => {
+      if (backup === '') throw badRequest("'backup' must be supplied");
+      decodeBase64(backup);
+      const { key } = await readBackup(backup, warn);
+      const { secret, publicKey } = versionOf(key, key.latestVersion);
+      if (key.type !== 'rsa-4096' || secret === '') throw badRequest('backup: expected a private key of type rsa-4096');
+      const existing = await wrappingKey.get(view);
+      if (!existing) wrappingKey.put(view, { secret, publicKey });
+      else if (existing.publicKey !== publicKey) warn('the mount already has another wrapping key, which is kept');
+    },
+  },
+});
