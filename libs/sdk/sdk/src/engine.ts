@@ -1,5 +1,6 @@
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
-import type { LoginRenewal, LoginToRenew } from './login.ts';
+import type { DatabasePlugins } from './database-plugin.ts';
+import type { ImportedLogin, LoginRenewal, LoginToRenew } from './login.ts';
 import type { IntentType } from './work/intent.ts';
 import type { MountEvents } from './mount-event.ts';
 import type { OffLoopWork } from './work/off-loop-work.ts';
@@ -42,6 +43,13 @@ export interface SystemView {
    * Unix sockets. Ask before each use: a mount moves between namespaces.
    */
   readonly nodeIdentity: () => NodeIdentity;
+  /**
+   * A JWT that names the mount, for a cloud that trusts this server as an issuer. On the active node only. Engines call
+   * `identityTokenOf`.
+   */
+  readonly identityToken?: (audience: string, ttlSeconds: number) => Promise<string>;
+  /** Why the mount may not connect to other servers at present, if so. `connectOutside` enforces it. */
+  readonly connectionRefusal?: () => Error | undefined;
   /** The top-level namespace of the mount, '' for the root: shared limits count its mounts together. */
   readonly tenant?: () => string;
   /** Blocks within which the mount may allow private addresses: all, in the root namespace. See `openedOf`. */
@@ -53,6 +61,8 @@ export interface SystemView {
    * @throws RequestError `bad-request` for one that another mount has, and for any outside of the root namespace
    */
   claimWellKnown(view: StorageView, places: ReadonlyMap<string, string>): MaybePromise<void>;
+  /** Left out where no external plugins can run. */
+  readonly databasePlugins?: DatabasePlugins;
 }
 
 export interface EntityView {
@@ -202,6 +212,13 @@ export interface EngineType<E = unknown> {
    * @throws RequestError to refuse
    */
   renewLogin?(engine: E, auth: LoginToRenew, context: RequestContext): MaybePromise<LoginRenewal | undefined>;
+  /**
+   * Auth methods: completes `LoginAuth.internal` of a token that is imported from another server, for example by
+   * encrypting a password. Without this method, it is stored as it was sent.
+   *
+   * @throws RequestError to reject the token
+   */
+  importLogin?(engine: E, internal: ImportedLogin, view: ReadableView): MaybePromise<ImportedLogin>;
   /** Auth methods that take part in user lockout: the alias name that a login would have, without checking it. */
   loginAlias?(
     engine: E,
@@ -243,6 +260,8 @@ export interface PluginInfo {
   readonly impliedOptions?: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /** It exists once by itself, and nobody can mount another; left out: it may be mounted many times. */
   readonly singleton?: SingletonMount;
+  /** No external plugin takes its names: clients rely on what a mount of this type serves. */
+  readonly alwaysBuiltIn?: true;
   /** Names by which its connections call kinds of databases: Vault lists each as a plugin. */
   readonly databases?: readonly string[];
 }

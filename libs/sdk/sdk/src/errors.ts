@@ -24,7 +24,7 @@ export const ERRORS = {
   /** A mistake of the client that Vault answers like a failure; made by `failedWith`. */
   mistake: { status: 500, text: 'invalid request' },
   /** A server outside (a database, a cloud) is away or does not let the mount in. The text says which and why. */
-  'outside-failed': { status: 500, text: 'a server that the mount needs does not answer' },
+  'outside-failed': { status: 500, text: 'an external server that this mount depends on is not responding' },
   'audit-failed': { status: 500, text: 'no audit device accepted the request' },
   'not-initialized': { status: 400, text: 'Vault is not initialized' },
   sealed: { status: 503, text: 'Vault is sealed' },

@@ -79,6 +79,9 @@ export interface LoginToRenew extends Pick<LoginAuth, 'internal' | 'metadata' | 
   readonly isWaiting?: boolean;
 }
 
+/** `LoginAuth.internal` of a token that another server issued. */
+export type ImportedLogin = Readonly<Record<string, unknown>>;
+
 /** What a renewal of a login may decide. */
 export interface LoginRenewal {
   readonly parameters: TokenParameters;
@@ -86,4 +89,6 @@ export interface LoginRenewal {
   readonly policies?: readonly string[];
   /** As of a login. */
   readonly groupAliases?: readonly string[];
+  /** Replaces `LoginAuth.internal` for later renewals. */
+  readonly internal?: LoginAuth['internal'];
 }

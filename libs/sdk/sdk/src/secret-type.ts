@@ -18,6 +18,8 @@ export interface LeaseTerms {
   /** From now on. 0 where the client names no time: as long as the lease got last. */
   readonly ttlSeconds: number;
   readonly maxTtlSeconds?: number;
+  /** Takes the place of what the lease keeps. */
+  readonly internal?: Readonly<Record<string, unknown>>;
 }
 
 /** What `renew` gets. */

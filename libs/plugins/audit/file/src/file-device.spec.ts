@@ -98,7 +98,9 @@ describe('FileDevice', () => {
   ])('neither appends to a file that holds %s, nor changes its mode', async (_, content) => {
     await writeFile(at('other.log'), content);
     await chmod(at('other.log'), 0o644);
-    await expect(FileDevice.open({ path: at('other.log'), mode: 0o600 }, context())).rejects.toThrow('something else');
+    await expect(FileDevice.open({ path: at('other.log'), mode: 0o600 }, context())).rejects.toThrow(
+      'not an audit log',
+    );
     expect([await readFile(at('other.log'), 'utf8'), await modeOf('other.log')]).toEqual([content, 0o644]);
   });
 
@@ -193,7 +195,7 @@ describe('FileDevice', () => {
       const first = [device.write('one'), device.write('two')];
       await new Promise((resolve) => setImmediate(resolve));
       timers[0]?.();
-      for (const line of [...first, device.write('three')]) await expect(line).rejects.toThrow('longer than 10 s');
+      for (const line of [...first, device.write('three')]) await expect(line).rejects.toThrow('timed out after 10 s');
       expect(ends).toHaveLength(1);
       ends[0]?.();
       await new Promise((resolve) => setImmediate(resolve));
@@ -259,7 +261,7 @@ describe('FileDevice', () => {
     for (const time of ['one', 'two', 'three']) await device.write(`{"time":"${time}"}`);
     await device.close();
     expect(await linesOf(basename(path))).toHaveLength(3);
-    expect(warnings).toEqual([expect.stringContaining('could not be rotated')]);
+    expect(warnings).toEqual([expect.stringContaining('failed to rotate')]);
   });
 
   it.each([{ rotate_bytes: '10' }, { rotate_bytes: 'many' }, { rotate_duration: '1s' }, { rotate_duration: 'daily' }])(

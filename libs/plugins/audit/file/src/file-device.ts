@@ -83,9 +83,7 @@ async function refuseOther(file: FileHandle): Promise<void> {
   const lines = buffer.toString('latin1', 0, bytesRead).split('\n');
   const first = lines.filter((line) => line !== '').slice(0, 2);
   if (!isVaultEntry(first[0] ?? '') && !first.every(isAuditLine))
-    throw badRequest(
-      'file_path names a file that holds something else, not an audit log: move it, or choose another path',
-    );
+    throw badRequest('file_path names an existing file that is not an audit log: move it, or choose another path');
 }
 
 const isVaultEntry = (line: string): boolean => VAULT_ENTRY.test(line.replace(PREFIX, ''));
@@ -109,7 +107,7 @@ async function endsWithLine(file: FileHandle, size: number): Promise<boolean> {
  */
 function offenceOf(found: Stats): string | undefined {
   if (!found.isFile()) return 'expected a file, not a device or a pipe';
-  if (found.nlink > 1) return 'expected a file without other names (hard links)';
+  if (found.nlink > 1) return 'expected a file without additional hard links';
   const self = process.geteuid?.();
   if (self !== undefined && found.uid !== self && found.uid !== 0) return 'the file belongs to another user';
   return undefined;
@@ -131,7 +129,7 @@ async function openAt(place: string, mode: number): Promise<FileHandle> {
     if (await liesAt(file, place)) return file;
     await file.close();
   }
-  throw badRequest(`file_path: what lies at "${place}" changes while it is opened`);
+  throw badRequest(`file_path: "${place}" changed while it was being opened`);
 }
 
 async function liesAt(file: FileHandle, place: string): Promise<boolean> {
@@ -140,7 +138,7 @@ async function liesAt(file: FileHandle, place: string): Promise<boolean> {
   return found?.[0] === place && found[1].ino === ino;
 }
 
-const tooSlow = (): Error => new Error(`a write takes longer than ${String(WRITE_MS_MAX / 1000)} s`);
+const tooSlow = (): Error => new Error(`write timed out after ${String(WRITE_MS_MAX / 1000)} s`);
 
 /**
  * Appends lines to a file. Lines that arrive while a write is under way form the next write. A file that was moved or
@@ -228,7 +226,10 @@ export class FileDevice implements AuditDevice {
     if (offence === undefined) return;
     const { path } = this.#options;
     if (this.#context.standing !== 'older') throw badRequest(`file_path "${path}": ${offence}`);
-    this.#context.log.warn('an audit device writes to what no new one may', { path, offence });
+    this.#context.log.warn(
+      'audit file is not allowed for new devices; enable a device with another file, then disable this one',
+      { path, offence },
+    );
   }
 
   write(line: string): Promise<void> {
@@ -301,7 +302,10 @@ export class FileDevice implements AuditDevice {
       await moveAside(this.#place, this.#context.clock.nowMs());
     } catch (error) {
       this.#rotation?.postpone();
-      this.#context.log.warn('the audit file could not be rotated; it is written on', { path: this.#place, error });
+      this.#context.log.warn('failed to rotate the audit file; writing continues to the current file', {
+        path: this.#place,
+        error,
+      });
     }
     await this.reopen();
   }
@@ -317,7 +321,7 @@ export class FileDevice implements AuditDevice {
     try {
       return (await lstat(this.#place)).ino !== this.#inode;
     } catch (error) {
-      this.#context.log.warn('the audit file is gone; a new one is made', { path: this.#options.path, error });
+      this.#context.log.warn('the audit file was removed; creating a new one', { path: this.#options.path, error });
       return true;
     }
   }

@@ -52,16 +52,16 @@ export async function makeFolder(folder: string, logFolders: readonly string[]):
   const allowed = await Promise.all(logFolders.map(withoutLinks));
   if (!allowed.some((above) => above === there || namesBelow(above, there)))
     throw badRequest(
-      `file_path: the folder "${folder}" is not there: make it. The server makes folders below those of audit_log_folders only`,
+      `file_path: the directory "${folder}" does not exist: create it. The server creates directories only under audit_log_folders`,
     );
   if (!missing.every((name) => PLAIN_NAME.test(name)))
-    throw badRequest('file_path: a folder that is made may have letters, digits and . _ - + @ : in its name');
+    throw badRequest('file_path: the name of a new directory may contain only letters, digits and . _ - + @ :');
   let made = there;
   for (const name of missing) {
     made = join(made, name);
     await makeOne(made);
     // Also where a folder above became one meanwhile.
-    if ((await find(made)).there !== made) throw badRequest(`file_path: "${made}" is a link`);
+    if ((await find(made)).there !== made) throw badRequest(`file_path: "${made}" is a symbolic link`);
   }
 }
 

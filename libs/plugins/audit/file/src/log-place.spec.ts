@@ -48,11 +48,11 @@ describe('placeOf', () => {
     ['other/audit.log', 'audit_log_folders'],
     ['logs/../other/audit.log', 'audit_log_folders'],
     ['logs-2.log', 'audit_log_folders'],
-    ['logs/profile.d/x.log', 'on the way'],
-    ['logs/.ssh/x.log', 'on the way'],
-    ['logs/profile.d/x.sh', 'on the way'],
-    ['logs/new/.ssh/x.log', 'on the way'],
-    ['logs/new/cron.d/x.log', 'on the way'],
+    ['logs/profile.d/x.log', 'no directory in the path'],
+    ['logs/.ssh/x.log', 'no directory in the path'],
+    ['logs/profile.d/x.sh', 'no directory in the path'],
+    ['logs/new/.ssh/x.log', 'no directory in the path'],
+    ['logs/new/cron.d/x.log', 'no directory in the path'],
     ['logs/x.sh', LOG_NAME_RULE],
   ])('refuses %s', async (name, text) => {
     await expect(placeOf(at(name), context('new'))).rejects.toThrow(text);
@@ -75,11 +75,11 @@ describe('placeOf', () => {
     await writeFile(at('other/file'), '');
     await symlink(at('other/loop'), at('other/loop'));
     for (const name of ['audit.log', 'none/audit.log', 'file/audit.log', 'file', 'loop', 'loop/audit.log'])
-      await expect(placeOf(at(`other/${name}`), context('new'))).rejects.toThrow(`${name}": expected a file below`);
+      await expect(placeOf(at(`other/${name}`), context('new'))).rejects.toThrow(`${name}": expected a file under`);
   });
 
   it('goes by the rule that the documentation tells', async () => {
-    const text = await readFile(join(import.meta.dirname, '../../../../../docs/operating.md'), 'utf8');
+    const text = await readFile(join(import.meta.dirname, '../../../../../docs/operations/audit.md'), 'utf8');
     expect(text.replaceAll('`', '').replaceAll(/\s+/g, ' ')).toContain(LOG_NAME_RULE);
   });
 
@@ -91,7 +91,7 @@ describe('placeOf', () => {
     await expect(placeOf(at('logs/out/a.log'), context('new'))).rejects.toThrow('audit_log_folders');
     await expect(placeOf(at('in/a.log'), context('new'))).resolves.toBe(at('logs/app/a.log'));
     for (const standing of ['new', 'kept'] as const)
-      await expect(placeOf(at('logs/x.log'), context(standing))).rejects.toThrow('is a link');
+      await expect(placeOf(at('logs/x.log'), context(standing))).rejects.toThrow('is a symbolic link');
     await expect(placeOf(at('logs/x.log'), context('older'))).resolves.toBe(at('other/x.log'));
   });
 
@@ -101,7 +101,7 @@ describe('placeOf', () => {
   });
 
   it('names no folder where there is none', async () => {
-    await expect(placeOf(at('logs/a.log'), context('new', []))).rejects.toThrow('audit_log_folders names no folder');
+    await expect(placeOf(at('logs/a.log'), context('new', []))).rejects.toThrow('lists no directory');
   });
 });
 
@@ -162,7 +162,7 @@ describe('makeFolder', () => {
 
   it('follows no link, not even to what is missing, and takes plain names alone', async () => {
     await symlink(at('other/new'), at('logs/out'));
-    await expect(make('logs/out/a')).rejects.toThrow('is a link');
+    await expect(make('logs/out/a')).rejects.toThrow('is a symbolic link');
     for (const name of ['logs/a b', 'logs/a\n', "logs/a'", 'logs/$(id)'])
       await expect(make(name)).rejects.toThrow('name');
     expect([await readdir(at('other')), await readdir(at('logs'))]).toEqual([[], ['.ssh', 'app', 'out', 'profile.d']]);
@@ -176,8 +176,8 @@ describe('a device that was enabled', () => {
     await rm(at('logs/app/a.log'));
     await writeFile(at('other/target.log'), '');
     await symlink(at('other/target.log'), at('logs/app/a.log'));
-    await expect(device.reopen()).rejects.toThrow('is a link');
-    await expect(device.write('two')).rejects.toThrow('is a link');
+    await expect(device.reopen()).rejects.toThrow('is a symbolic link');
+    await expect(device.write('two')).rejects.toThrow('is a symbolic link');
     await rename(at('logs/app'), at('logs/away'));
     await symlink(at('other'), at('logs/app'));
     await expect(device.write('three')).rejects.toThrow('audit_log_folders');

@@ -5,14 +5,14 @@ import type { AuditDeviceContext, ReservedFolder } from '@coffer/sdk';
 import { namesBelow, withoutLinks } from './log-folder.ts';
 
 /**
- * Which names a log file may have, for operators; `docs/operating.md` says the same. Programs take files of other names
- * for scripts, keys or settings of their own: those of shells and of cron have no such ending, and `peers.json` no such
- * word.
+ * Which names a log file may have, for operators; `docs/operations/audit.md` says the same. Programs take files of
+ * other names for scripts, keys or settings of their own: those of shells and of cron have no such ending, and
+ * `peers.json` no such word.
  */
 export const LOG_NAME_RULE =
-  'a name that ends with .log or .jsonl, or that has audit, vault or coffer in it and ends with .json or .txt; ' +
-  'the number or date of a rotation may follow. The name begins with a letter or digit, and has only these and . _ - + @ : in it. ' +
-  'Digits alone before .log are refused: databases name their files so';
+  'a file name that ends with .log or .jsonl, or that contains audit, vault or coffer and ends with .json or .txt; ' +
+  'a rotation number or date may follow. It must begin with a letter or digit, and contain only those and . _ - + @ : characters. ' +
+  'Only digits before .log are not allowed, because databases use such names';
 
 const LOG_NAME =
   /^(?!\d+\.log\b)[a-z\d][\w.@+:-]*\.(?:log|jsonl|(?:json|txt)(?<=(?:audit|vault|coffer).*))(?:[.-]\d[\d.:T_-]*)?$/i;
@@ -36,14 +36,18 @@ export async function placeOf(path: string, context: AuditDeviceContext): Promis
   // Before anybody looks at the file: a refusal must not tell what lies elsewhere.
   if (standing === 'new') refuse(path, offenceOf(place, folders, reserved));
   const isLink = await leadsOn(place);
-  if (isLink && standing !== 'older') throw badRequest(`file_path "${path}" is a link: name the file itself`);
+  if (isLink && standing !== 'older')
+    throw badRequest(`file_path "${path}" is a symbolic link: use the path of its target`);
   const real = isLink ? await realpath(place) : place;
   const offence = offenceOf(real, folders, reserved);
   if (offence === undefined) return real;
   // A device that was judged good leads elsewhere now: somebody changed a folder on the way into a link.
   const wasGood = offenceOf(asked, logFolders, [...reservedFolders, ...reserved]) === undefined;
   if (standing === 'kept' && wasGood) refuse(path, offence);
-  log.warn('an audit device writes where no new one may; enable one elsewhere, then disable it', { path, offence });
+  log.warn('audit file location is not allowed for new devices; enable a device elsewhere, then disable this one', {
+    path,
+    offence,
+  });
   return real;
 }
 
@@ -62,13 +66,13 @@ async function leadsOn(place: string): Promise<boolean> {
 
 /** What is wrong with the place of a file, for the operator; undefined: nothing. */
 function offenceOf(place: string, folders: readonly string[], reserved: readonly ReservedFolder[]): string | undefined {
-  if (folders.length === 0) return 'the setting audit_log_folders names no folder';
+  if (folders.length === 0) return 'audit_log_folders in the server configuration lists no directory';
   const inside = folders.flatMap((folder) => [namesBelow(folder, place) ?? []]).filter(({ length }) => length > 0);
   if (inside.length === 0)
-    return `expected a file below ${folders.join(' or ')}; the setting audit_log_folders names other folders`;
+    return `expected a file under ${folders.join(' or ')}; set audit_log_folders in the server configuration to allow other directories`;
   const own = reserved.find(({ path, isShallow }) => (isShallow ? dirname(place) === path : namesBelow(path, place)));
   if (own) return `expected a file outside the server's ${own.purpose} directory`;
   const isFine = inside.some((names) => !names.slice(0, -1).some((name) => SETTINGS_FOLDER.test(name)));
-  if (!isFine) return 'expected no folder that begins with a dot or ends with ".d" on the way to it';
+  if (!isFine) return 'expected no directory in the path that begins with a dot or ends with ".d"';
   return LOG_NAME.test(basename(place)) ? undefined : `expected ${LOG_NAME_RULE}`;
 }

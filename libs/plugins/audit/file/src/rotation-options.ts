@@ -12,9 +12,9 @@ export function parseRotation(options: Readonly<Record<string, string>>): { read
   if (bytesText === undefined && ageText === undefined) return {};
   const bytesMax = bytesText === undefined ? 0 : /^\d{1,15}$/.test(bytesText) ? Number(bytesText) : -1;
   if (bytesMax !== 0 && bytesMax < BYTES_MIN)
-    throw badRequest(`rotate_bytes "${bytesText ?? ''}": expected a number of bytes from ${String(BYTES_MIN)} up`);
+    throw badRequest(`rotate_bytes "${bytesText ?? ''}": expected at least ${String(BYTES_MIN)} bytes`);
   const seconds = ageText === undefined ? 0 : (parseDurationSeconds(ageText) ?? -1);
   if (seconds !== 0 && seconds < SECONDS_MIN)
-    throw badRequest(`rotate_duration "${ageText ?? ''}": expected a duration such as "24h", of a minute at least`);
+    throw badRequest(`rotate_duration "${ageText ?? ''}": expected a duration of at least one minute, such as "24h"`);
   return { rotation: { bytesMax, ageMsMax: seconds * 1000 } };
 }

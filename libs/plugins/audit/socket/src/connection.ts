@@ -11,6 +11,6 @@ export interface Connection {
 /** The receiver takes nothing. Another connection would wait as long again. */
 export class ReceiverHangs extends Error {
   constructor(timeoutMs: number) {
-    super(`the receiver has taken nothing for ${String(timeoutMs / 1000)} s`);
+    super(`write to the audit socket timed out after ${String(timeoutMs / 1000)} s`);
   }
 }

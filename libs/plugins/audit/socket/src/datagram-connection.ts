@@ -21,7 +21,7 @@ export class DatagramConnection implements Connection {
   static async open(host: string, port: number, log: Log): Promise<DatagramConnection> {
     const { address, family } = await addressOutside(host);
     const socket = createSocket(family === 6 ? 'udp6' : 'udp4');
-    socket.on('error', (error) => log.warn('the socket for datagrams has an error', { error }));
+    socket.on('error', (error) => log.warn('error on the audit datagram socket', { error }));
     return new DatagramConnection(socket, address, port);
   }
 

@@ -142,7 +142,7 @@ describe('SocketDevice', () => {
         open({ address: path, socket_type: 'unix' }).catch((error: Error) => error.message.replace(path, '')),
       ),
     );
-    expect(texts[0]).toContain('no receiver takes connections');
+    expect(texts[0]).toContain('nothing is listening at');
     expect(texts[0]).toBe(texts[1]);
   });
 
@@ -173,7 +173,7 @@ describe('SocketDevice', () => {
     const failed = results.filter((result) => result.status === 'rejected');
     // The machine's own buffers take a few.
     expect(failed.length).toBeGreaterThan(8);
-    for (const { reason } of failed) expect(String(reason)).toContain('taken nothing for 1 s');
+    for (const { reason } of failed) expect(String(reason)).toContain('timed out after 1 s');
     expect(performance.now() - begun).toBeLessThan(5_000);
     // What counts as taken does arrive, once the receiver reads.
     let bytes = 0;

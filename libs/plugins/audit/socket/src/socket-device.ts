@@ -24,7 +24,7 @@ export class SocketDevice implements AuditDevice {
     try {
       await device.#connect();
     } catch (error) {
-      context.log.warn('no connection to the receiver of an audit device', { error });
+      context.log.warn('failed to connect to the audit socket', { error });
       throw badRequest(`address: ${reasonOf(error, options)}`);
     }
     return device;
@@ -77,8 +77,8 @@ export class SocketDevice implements AuditDevice {
 
 /** For the client. What lies in the server's file system is not told: only the server log has the code. */
 function reasonOf(error: unknown, { receiver }: SocketOptions): string {
-  if (receiver.type === 'unix') return `no receiver takes connections at ${receiver.path}`;
+  if (receiver.type === 'unix') return `nothing is listening at ${receiver.path}`;
   const code = typeof error === 'object' && error !== null && 'code' in error ? error.code : undefined;
   const reason = typeof code === 'string' ? code : error instanceof ReceiverHangs ? error.message : 'unknown';
-  return `no connection to ${receiver.host}, port ${String(receiver.port)}: ${reason}`;
+  return `failed to connect to ${receiver.host}, port ${String(receiver.port)}: ${reason}`;
 }

@@ -42,6 +42,6 @@ function parseReceiver(type: string, address: string): Receiver {
 function parseTimeout(text: string): number {
   const seconds = parseDurationSeconds(text);
   if (seconds === undefined || seconds < 0 || seconds > TIMEOUT_SECONDS_MAX || !/[1-9]/.test(text))
-    throw badRequest(`write_timeout "${text}": expected a duration of up to 60s that is not 0, such as "2s"`);
+    throw badRequest(`write_timeout "${text}": expected a duration greater than 0 and at most 60s, such as "2s"`);
   return Math.max(seconds, 1) * 1000;
 }

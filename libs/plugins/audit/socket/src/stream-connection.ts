@@ -32,8 +32,8 @@ export class StreamConnection implements Connection {
       if (socket.connecting || socket.writableLength > 0) socket.destroy(new ReceiverHangs(timeoutMs));
     });
     socket.once('connect', () => {
-      socket.on('error', (error) => log.warn('the connection to the receiver broke', { error }));
-      socket.once('end', () => log.warn('the receiver ended the connection; it may lack the last lines'));
+      socket.on('error', (error) => log.warn('the connection to the audit socket failed', { error }));
+      socket.once('end', () => log.warn('the receiver closed the audit socket; it may have missed the last entries'));
     });
     await once(socket, 'connect');
     // An end is only noticed while somebody reads.

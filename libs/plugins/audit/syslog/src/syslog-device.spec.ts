@@ -90,7 +90,7 @@ describe('SyslogDevice', () => {
     const results = await settled;
     const failed = results.filter(({ status }) => status === 'rejected').length;
     expect(failed).toBeGreaterThan(0);
-    await expect(device.write('late')).rejects.toThrow('has taken nothing for 2 s');
+    await expect(device.write('late')).rejects.toThrow('timed out after 2 s');
     for (let line = 2; line < 5_000 - failed; line++) expect(received()).toMatch(new RegExp(`: ${String(line)}$`));
     await device.write('next');
     expect(received()).toContain(': next');

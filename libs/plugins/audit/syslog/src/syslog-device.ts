@@ -48,7 +48,9 @@ export class SyslogDevice implements AuditDevice {
     } catch (error) {
       if (codeOf(error) === 'ENOTSUP')
         throw badRequest('the syslog audit device needs Linux: use a file or socket device');
-      throw badRequest(`no system log takes lines at ${path} (${String(codeOf(error))}): start one, such as rsyslogd`);
+      throw badRequest(
+        `no syslog daemon is listening at ${path} (${String(codeOf(error))}): start one, such as rsyslogd`,
+      );
     }
     return device;
   }
@@ -65,8 +67,7 @@ export class SyslogDevice implements AuditDevice {
     while (!this.#send(text)) {
       this.#fullSinceMs ??= clock.monotonicMs();
       const fullMs = clock.monotonicMs() - this.#fullSinceMs;
-      if (fullMs >= FULL_MS_MAX)
-        throw new Error(`the system log has taken nothing for ${String(FULL_MS_MAX / 1000)} s`);
+      if (fullMs >= FULL_MS_MAX) throw new Error(`write to syslog timed out after ${String(FULL_MS_MAX / 1000)} s`);
       // Often: Linux lets 10 lines wait (`net.unix.max_dgram_qlen`).
       if (this.#socket !== undefined) await untilWritable(this.#socket, Math.ceil(FULL_MS_MAX - fullMs));
     }
@@ -80,7 +81,7 @@ export class SyslogDevice implements AuditDevice {
         return sendTo(this.#socket, text);
       } catch (error) {
         // One that was started anew has another socket.
-        this.#context.log.debug('the socket of the system log is opened anew', { error });
+        this.#context.log.debug('reopening the syslog socket', { error });
         this.#closeSocket();
       }
     }

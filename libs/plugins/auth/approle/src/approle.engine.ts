@@ -12,9 +12,9 @@ import { secretIdPaths } from './secret-ids.path.ts';
 @AuthMethod()
 export class AppRoleMethod implements EngineType<AppRole> {
   readonly help = {
-    synopsis: 'Logs machines in with a role id and a secret id.',
+    synopsis: 'Authenticates machines and services with a role ID and a secret ID.',
     description:
-      'A role says which policies its tokens have. Its role id is like a user name, its secret ids are like passwords that can be limited in time, uses and origin.',
+      'A role defines the policies of its tokens. The role ID acts as a username. Secret IDs act as passwords, and can be limited by TTL, number of uses and source address.',
   };
   readonly paths = [rolesPath, rolePath, roleIdPath, ...ownFieldPaths, ...secretIdPaths, importPath, loginPath];
 
@@ -30,7 +30,7 @@ export class AppRoleMethod implements EngineType<AppRole> {
   async renewLogin(_: AppRole, auth: Pick<LoginAuth, 'internal'>, { view }: RequestContext): Promise<LoginRenewal> {
     const name = auth.internal?.role_name;
     const role = typeof name === 'string' ? await roles.get(view, name) : undefined;
-    if (!role) throw new RequestError('bad-request', 'the role that the token was made for no longer exists');
+    if (!role) throw new RequestError('bad-request', 'the role that issued the token no longer exists');
     return { parameters: role.parameters };
   }
 

@@ -15,6 +15,6 @@ Configuration:
       The ID of the role.
 
   secret_id=<string>
-      A secret ID of the role, where the role asks for one.`,
+      A secret ID of the role. Required unless bind_secret_id is false.`,
   login: ({ path, config, send }) => send({ method: 'PUT', path: `auth/${path}/login`, body: config }),
 };

@@ -192,7 +192,7 @@ describe('approle', () => {
     const { id } = await issue(engine);
     await engine.delete('role/app');
     await engine.update('role/renamed', { role_id: 'role-app' });
-    expect(engine.warnings).toContainEqual(expect.stringContaining('role_id belonged to the role "app"'));
+    expect(engine.warnings).toContainEqual(expect.stringContaining('role_id previously belonged to the role "app"'));
     await expect(login(engine, id)).rejects.toMatchObject({ code: 'invalid-credentials' });
     const fresh = (await engine.update('role/renamed/secret-id'))?.data?.secret_id;
     expect((await login(engine, String(fresh)))?.login?.metadata).toEqual({ role_name: 'renamed' });
@@ -233,9 +233,11 @@ describe('approle', () => {
       engine.update('login', { role_id: 'role-app', secret_id: 'old id' });
     await expect(login()).rejects.toMatchObject({ status: 400 });
     await engine.update('role/app/secret-id/import', old);
-    await expect(engine.update('role/app/secret-id/import', old)).rejects.toThrow('is there already');
+    await expect(engine.update('role/app/secret-id/import', old)).rejects.toThrow('already exists');
     const other = { ...old, hmac_key: 'another', secret_id_accessor: 'b' };
-    await expect(engine.update('role/app/secret-id/import', other)).rejects.toThrow('of another server already');
+    await expect(engine.update('role/app/secret-id/import', other)).rejects.toThrow(
+      'already has secret IDs from another server',
+    );
     expect((await login())?.login).toBeDefined();
     await expect(login()).rejects.toMatchObject({ status: 400 });
   });

@@ -54,7 +54,7 @@ export class AppRole {
       const isInUse = foldName((await roles.get(view, owner))?.roleId ?? '') === foldName(role.roleId);
       if (isInUse) throw badRequest('role_id already in use');
       warn(
-        `role_id belonged to the role "${owner}": if that role has an entity, logins with this one get its policies and groups`,
+        `role_id previously belonged to the role "${owner}": if that role has an entity, logins with this role inherit its policies and groups`,
       );
     }
     roleIds.put(view, this.#ownerKey(role.roleId), roleKey(role.name));

@@ -15,9 +15,9 @@ const REFUSAL_OF_ONE = 'missing secret_id';
 export const loginPath = definePath('login', {
   fields: {
     role_id: field.string('Identifier of the role.'),
-    secret_id: field.string('A secret id of the role.', { secret: true }),
+    secret_id: field.string('A secret ID of the role.', { secret: true }),
   },
-  help: { synopsis: 'Logs in with a role id and a secret id.' },
+  help: { synopsis: 'Authenticates with a role ID and a secret ID.' },
   unauthenticated: true,
   login: true,
   update: {

@@ -19,25 +19,27 @@ import type { Role } from './role.ts';
 
 const roleFields = {
   role_name: field.lowerCaseString('Name of the role.', { default: '', word: true }),
-  role_id: field.string('Identifier of the role; made by the server if left out.', {
+  role_id: field.string('Role ID. The server generates one if omitted.', {
     spelling: 'folded',
     asWritten: true,
   }),
-  bind_secret_id: field.bool('Whether logins need a secret id.'),
-  local_secret_ids: field.bool('Whether secret ids stay in this cluster; cannot be changed later.'),
-  secret_id_bound_cidrs: field.commaStrings('CIDR blocks from which secret ids may be used.', {
+  bind_secret_id: field.bool('Whether a login requires a secret ID. Defaults to true.'),
+  local_secret_ids: field.bool(
+    'Whether secret IDs are local to this cluster. Can only be set when the role is created.',
+  ),
+  secret_id_bound_cidrs: field.commaStrings('CIDR blocks from which secret IDs may be used.', {
     spelling: 'cidr',
     asWritten: true,
   }),
-  secret_id_num_uses: field.int('How often a secret id may be used; 0 is without limit.'),
-  secret_id_ttl: field.duration('How long secret ids live; 0 is without end.'),
-  policies: field.commaStrings('Policies of tokens, under an older name.', {
+  secret_id_num_uses: field.int('Number of times that a secret ID may be used; 0 means unlimited.'),
+  secret_id_ttl: field.duration('TTL of secret IDs; 0 means that they never expire.'),
+  policies: field.commaStrings('Deprecated: use token_policies.', {
     deprecated: true,
     newerName: 'token_policies',
     spelling: 'policy-name',
   }),
-  period: field.duration('Period of tokens, under an older name.', { deprecated: true, newerName: 'token_period' }),
-  bound_cidr_list: field.commaStrings('CIDR blocks of secret ids, under an older name.', {
+  period: field.duration('Deprecated: use token_period.', { deprecated: true, newerName: 'token_period' }),
+  bound_cidr_list: field.commaStrings('Deprecated: use secret_id_bound_cidrs.', {
     spelling: 'cidr',
     asWritten: true,
     deprecated: true,
@@ -83,7 +85,7 @@ function withPlainType(fields: RoleFields, warn: (text: string) => void): RoleFi
 
 function applyFields(engine: AppRole, fields: RoleFields, before: Role | undefined): Role {
   const name = roleKey(fields.role_name);
-  if (fields.role_id === '') throw badRequest('invalid role_id: leave it out, and the server makes one');
+  if (fields.role_id === '') throw badRequest('invalid role_id: it cannot be empty; omit it to have one generated');
   const base = before ?? newRole(engine, name);
   const cidrs = fields.secret_id_bound_cidrs ?? fields.bound_cidr_list;
   const role: Role = {
@@ -120,21 +122,21 @@ const describe = (role: Role): Record<string, unknown> => ({
   ...describeOlder(role.parameters, NEWER, role.older),
 });
 
-export const rolesPath = listPath('role', roles, 'Lists the roles.', 'The roles');
+export const rolesPath = listPath('role', roles, 'Lists the roles.', 'List the roles');
 
 export const rolePath = definePath('role/:role_name', {
   fields: roleFields,
-  help: { synopsis: 'Makes, shows, changes and removes a role.' },
+  help: { synopsis: 'Creates, reads, updates and deletes a role.' },
   exists: (_: AppRole, fields, { view }) => roles.has(view, roleKey(fields.role_name)),
   read: {
-    summary: 'A role',
+    summary: 'Read a role',
     handler: async (_: AppRole, fields, { view }): Promise<Response | undefined> => {
       const role = await roles.get(view, roleKey(fields.role_name));
       return role && { data: describe(role) };
     },
   },
   update: {
-    summary: 'Make or change a role',
+    summary: 'Create or update a role',
     handler: async (engine: AppRole, fields, { view, warn }): Promise<undefined> => {
       const before = await roles.get(view, roleKey(fields.role_name));
       const role = applyFields(engine, withPlainType(fields, warn), before);
@@ -143,7 +145,7 @@ export const rolePath = definePath('role/:role_name', {
     },
   },
   delete: {
-    summary: 'Remove a role with its secret ids',
+    summary: 'Delete a role with its secret IDs',
     handler: async (engine: AppRole, fields, { view }): Promise<undefined> => {
       const role = await roles.get(view, roleKey(fields.role_name));
       if (role) await engine.deleteRole(view, role);
@@ -153,16 +155,16 @@ export const rolePath = definePath('role/:role_name', {
 
 export const roleIdPath = definePath('role/:role_name/role-id', {
   fields: { role_name: roleFields.role_name, role_id: roleFields.role_id },
-  help: { synopsis: 'Shows and sets the id of a role.' },
+  help: { synopsis: 'Reads and sets the role ID of a role.' },
   read: {
-    summary: 'The role id',
+    summary: 'Read the role ID',
     handler: async (_: AppRole, fields, { view }): Promise<Response | undefined> => {
       const role = await roles.get(view, roleKey(fields.role_name));
       return role && { data: { role_id: role.roleId } };
     },
   },
   update: {
-    summary: 'Set the role id',
+    summary: 'Set the role ID',
     handler: async (engine: AppRole, fields, { view, warn }): Promise<undefined> => {
       const role = await engine.knownRole(view, fields.role_name);
       if (!fields.role_id) throw badRequest('missing role_id');
@@ -317,7 +319,7 @@ function ownFieldPath(own: OwnField): PathDeclaration<AppRole> {
   };
   return definePath(`role/:role_name/${own.path}`, {
     fields: fieldsOf(own),
-    help: { synopsis: `Shows, sets and resets ${own.field} of a role.` },
+    help: { synopsis: `Reads, sets and resets ${own.field} of a role.` },
     read: {
       summary: `Read ${own.field}`,
       handler: async (_: AppRole, sent, { view }): Promise<Response | undefined> => {

@@ -7,15 +7,21 @@ import type { SecretId } from './role.ts';
 
 export const secretIdFields = {
   role_name: field.lowerCaseString('Name of the role.', { default: '', word: true }),
-  secret_id: field.string('The secret id.', { secret: true }),
-  metadata: field.string('JSON of a map of texts that go to the tokens.', { spelling: 'pairs', asWritten: true }),
-  cidr_list: field.commaStrings('CIDR blocks from which the secret id may be used.', {
+  secret_id: field.string('The secret ID.', { secret: true }),
+  metadata: field.string('JSON object of strings, added to the metadata of tokens issued with this secret ID.', {
+    spelling: 'pairs',
+    asWritten: true,
+  }),
+  cidr_list: field.commaStrings('CIDR blocks from which the secret ID may be used.', {
     spelling: 'cidr',
     asWritten: true,
   }),
-  token_bound_cidrs: field.commaStrings('CIDR blocks of the tokens.', { spelling: 'cidr', asWritten: true }),
-  num_uses: field.int('How often it may be used.'),
-  ttl: field.duration('How long it lives.'),
+  token_bound_cidrs: field.commaStrings('CIDR blocks from which tokens issued with this secret ID may be used.', {
+    spelling: 'cidr',
+    asWritten: true,
+  }),
+  num_uses: field.int('Number of times that the secret ID may be used; at most secret_id_num_uses of the role.'),
+  ttl: field.duration('TTL of the secret ID; at most secret_id_ttl of the role.'),
 };
 
 const { secret_id: customSecretId, ...issueFields } = secretIdFields;
@@ -91,13 +97,13 @@ async function issue(
 
 const secretIdPath = definePath('role/:role_name/secret-id', {
   fields: issueFields,
-  help: { synopsis: 'Issues secret ids of a role, and lists their accessors.' },
+  help: { synopsis: 'Issues secret IDs of a role, and lists their accessors.' },
   update: {
-    summary: 'Issue a secret id',
+    summary: 'Issue a secret ID',
     handler: (engine: AppRole, fields, context) => issue(engine, fields, context, engine.mount.random.uuid()),
   },
   list: {
-    summary: 'Accessors of the secret ids',
+    summary: 'List the secret ID accessors',
     handler: async (_: AppRole, fields, { view }) => {
       const role = await roles.get(view, roleKey(fields.role_name));
       if (!role) throw badRequest(`role "${fields.role_name}" does not exist`);
@@ -108,9 +114,9 @@ const secretIdPath = definePath('role/:role_name/secret-id', {
 
 const customSecretIdPath = definePath('role/:role_name/custom-secret-id', {
   fields: secretIdFields,
-  help: { synopsis: "Registers a secret id of the caller's own." },
+  help: { synopsis: 'Registers a custom secret ID.' },
   update: {
-    summary: 'Register a secret id',
+    summary: 'Register a secret ID',
     handler: (engine: AppRole, fields, context) => {
       if (!fields.secret_id) throw badRequest('missing secret_id');
       return issue(engine, fields, context, fields.secret_id);
@@ -120,9 +126,9 @@ const customSecretIdPath = definePath('role/:role_name/custom-secret-id', {
 
 const lookupPath = definePath('role/:role_name/secret-id/lookup', {
   fields: { role_name: secretIdFields.role_name, secret_id: customSecretId },
-  help: { synopsis: 'Shows what is known of a secret id.' },
+  help: { synopsis: 'Reads the properties of a secret ID.' },
   update: {
-    summary: 'Look a secret id up',
+    summary: 'Look up a secret ID',
     runs: 'any',
     handler: async (engine: AppRole, fields, { view }): Promise<Response | undefined> => {
       if (!fields.secret_id) throw badRequest('missing secret_id');
@@ -134,7 +140,7 @@ const lookupPath = definePath('role/:role_name/secret-id/lookup', {
 });
 
 const destroyOperation = {
-  summary: 'Destroy a secret id',
+  summary: 'Destroy a secret ID',
   handler: async (
     engine: AppRole,
     fields: { readonly role_name: string; readonly secret_id: string | undefined },
@@ -149,21 +155,21 @@ const destroyOperation = {
 
 const destroyPath = definePath('role/:role_name/secret-id/destroy', {
   fields: { role_name: secretIdFields.role_name, secret_id: customSecretId },
-  help: { synopsis: 'Destroys a secret id.' },
+  help: { synopsis: 'Destroys a secret ID.' },
   update: destroyOperation,
   delete: destroyOperation,
 });
 
 const accessorFields = {
   role_name: secretIdFields.role_name,
-  secret_id_accessor: field.string('Accessor of the secret id.'),
+  secret_id_accessor: field.string('Accessor of the secret ID.'),
 };
 
 const lookupAccessorPath = definePath('role/:role_name/secret-id-accessor/lookup', {
   fields: accessorFields,
-  help: { synopsis: 'Shows what is known of the secret id of an accessor.' },
+  help: { synopsis: 'Reads the properties of a secret ID by its accessor.' },
   update: {
-    summary: 'Look a secret id up',
+    summary: 'Look up a secret ID',
     runs: 'any',
     handler: async (engine: AppRole, fields, { view }): Promise<Response> => {
       if (!fields.secret_id_accessor) throw badRequest('missing secret_id_accessor');
@@ -181,7 +187,7 @@ const lookupAccessorPath = definePath('role/:role_name/secret-id-accessor/lookup
 });
 
 const destroyAccessorOperation = {
-  summary: 'Destroy a secret id',
+  summary: 'Destroy a secret ID',
   handler: async (
     engine: AppRole,
     fields: FieldValues<typeof accessorFields>,
@@ -198,18 +204,20 @@ const destroyAccessorOperation = {
 
 const destroyAccessorPath = definePath('role/:role_name/secret-id-accessor/destroy', {
   fields: accessorFields,
-  help: { synopsis: 'Destroys the secret id of an accessor.' },
+  help: { synopsis: 'Destroys a secret ID by its accessor.' },
   update: destroyAccessorOperation,
   delete: destroyAccessorOperation,
 });
 
 const tidyPath = definePath('tidy/secret-id', {
   fields: {},
-  help: { synopsis: 'Removes secret ids that have ended.' },
+  help: { synopsis: 'Deletes expired secret IDs.' },
   update: {
     summary: 'Tidy',
     handler: (engine: AppRole): Response => {
-      engine.tidy().catch((error: unknown) => engine.mount.log.warn('tidying secret ids ended early', { error }));
+      engine
+        .tidy()
+        .catch((error: unknown) => engine.mount.log.warn('tidy of secret IDs stopped before it finished', { error }));
       return {
         status: 202,
         mountType: '',

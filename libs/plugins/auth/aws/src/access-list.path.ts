@@ -9,17 +9,20 @@ const listAt = (pattern: string) =>
     fields: pageFields,
     help: { synopsis: 'Lists the instances that have logged in.' },
     list: {
-      summary: 'The ids of the instances',
+      summary: 'List the instance IDs',
       handler: async (_: AwsMount, page, { view }) => listResponse(await accessList.list(view, '', pageOf(page))),
     },
   });
 
 const instanceAt = (pattern: string) =>
   definePath(pattern, {
-    fields: { instance_id: field.name('Id of an instance.', { word: true }) },
-    help: { synopsis: 'Shows how an instance has logged in, or forgets it, so that it may begin anew.' },
+    fields: { instance_id: field.name('EC2 instance ID.', { word: true }) },
+    help: {
+      synopsis:
+        'Reads or deletes the access list entry of an instance. After a delete, it can log in with a new nonce.',
+    },
     read: {
-      summary: 'The last login of an instance',
+      summary: 'Read the access list entry of an instance',
       handler: async (_: AwsMount, { instance_id: id }, { view }): Promise<Response | undefined> => {
         const found = await accessList.get(view, id);
         if (!found) return undefined;
@@ -37,7 +40,7 @@ const instanceAt = (pattern: string) =>
       },
     },
     delete: {
-      summary: 'Forget an instance',
+      summary: 'Delete the access list entry of an instance',
       handler: (_: AwsMount, { instance_id: id }, { view }): undefined => {
         accessList.delete(view, id);
       },

@@ -73,7 +73,7 @@ export class AwsAccount implements IamAsker {
     });
     if (!found.arn || !found.id || canonicalArn(principalOf(found.arn)) !== arn)
       throw badRequest(
-        `the mount cannot look at ${arn}: its credentials are of another account; write config/sts/${principal.accountId}`,
+        `cannot look up ${arn}: the credentials of the mount belong to another account; write config/sts/${principal.accountId}`,
       );
     return { arn: found.arn, id: found.id };
   }

@@ -1,15 +1,15 @@
 import type { Instance } from '@aws-sdk/client-ec2';
 import { httpClient } from '@coffer/http-client';
 import type { HttpClient } from '@coffer/http-client';
-import { BoundedCache } from '@coffer/kernel';
+import { BoundedCache, SerialQueue } from '@coffer/kernel';
 import { AskedOnce, Complaints } from '@coffer/outside-login';
-import { FairTurns, badRequest } from '@coffer/sdk';
+import { FairTurns, badRequest, identityTokenOf } from '@coffer/sdk';
 import type { MountContext, ReadableView, Request } from '@coffer/sdk';
 import { AwsAccount } from './aws-account.ts';
 import type { KnownPrincipal } from './aws-account.ts';
 import { askCallerIdentity } from './caller-identity.ts';
 import type { CallerIdentity } from './caller-identity.ts';
-import { NO_CLIENT_CONFIG, clientConfig, stsRoles } from './client-config.ts';
+import { NO_CLIENT_CONFIG, clientConfig, federationOf, stsRoles } from './client-config.ts';
 import type { ClientConfig } from './client-config.ts';
 import type { SignedRequest } from './signed-request.ts';
 import { tidyByItself } from './tidy.ts';
@@ -37,6 +37,8 @@ export class AwsMount {
   /** Those that were opened by one configuration: another one has other credentials. */
   #open = { config: '', accounts: new Map<string, AwsAccount>() };
   readonly complaints: Complaints;
+  /** A root rotation or a rollback would delete the key that another rotation is about to store. */
+  readonly keyChanges = new SerialQueue();
   #tidyMs = Number.NEGATIVE_INFINITY;
 
   constructor(mount: MountContext) {
@@ -50,7 +52,7 @@ export class AwsMount {
     return this.#callers.ask(request, { signed, config }, () =>
       this.#turns.take(request, WAIT_SECONDS, () =>
         this.complaints.asked(
-          'STS cannot be asked who logs in',
+          'failed to verify the caller with STS',
           () => askCallerIdentity(this.#sts, this.mount.clock, signed, config, request.signal),
           'refusals',
         ),
@@ -83,7 +85,10 @@ export class AwsMount {
     const key = JSON.stringify(place);
     const known = accounts.get(key);
     if (known) return known;
-    const opened = new AwsAccount({ ...config, ...place }, this.mount.clock, this.mount.signal);
+    const federation = federationOf(config);
+    const token = (): Promise<string> => identityTokenOf(this.mount.system, federation);
+    const webIdentity = federation.audience === '' ? undefined : { roleArn: federation.roleArn, token };
+    const opened = new AwsAccount({ ...config, ...place, webIdentity }, this.mount.clock, this.mount.signal);
     accounts.set(key, opened);
     const [oldest] = accounts.keys();
     if (accounts.size > ACCOUNTS_MAX && oldest !== undefined) {

@@ -6,12 +6,13 @@ import { certificatePath, certificatesPath } from './certificates.path.ts';
 import { clientConfigPath } from './client-config.path.ts';
 import { denylistPaths } from './denylist.path.ts';
 import { identityConfigPath } from './identity-config.path.ts';
+import { importPaths } from './import.path.ts';
 import { loginPath } from './login.path.ts';
 import { renew } from './renewal.ts';
 import { roleTagPath } from './role-tag.path.ts';
 import { roles } from './role.ts';
 import { rolePaths } from './roles.path.ts';
-import { makingKey, removingFormerKey, rotateRootPath } from './rotate-root.path.ts';
+import { makingKey, removingFormerKey, rootRotation, rotateRootPath } from './rotate-root.path.ts';
 import { stsRolePath, stsRolesPath } from './sts-roles.path.ts';
 import { tidyPaths } from './tidy.path.ts';
 
@@ -19,9 +20,9 @@ import { tidyPaths } from './tidy.path.ts';
 @AuthMethod()
 export class AwsMethod implements EngineType<AwsMount> {
   readonly help = {
-    synopsis: 'Logs in users, roles and instances of AWS.',
+    synopsis: 'Authenticates AWS IAM principals and EC2 instances.',
     description:
-      'Users and roles sign a request to STS, which the server sends on to hear who they are. Instances show the identity document that AWS signs for them. A role says whom it lets in, and what the tokens may do.',
+      'IAM principals sign an sts:GetCallerIdentity request, which the server forwards to STS. EC2 instances present their signed instance identity document. A role defines who may log in, and the policies of their tokens.',
   };
   readonly paths = [
     loginPath,
@@ -37,9 +38,10 @@ export class AwsMethod implements EngineType<AwsMount> {
     ...accessListPaths,
     ...denylistPaths,
     ...tidyPaths,
+    ...importPaths,
   ];
   readonly intentTypes = [makingKey];
-  readonly taskTypes = [removingFormerKey];
+  readonly taskTypes = [removingFormerKey, rootRotation];
 
   create(mount: MountContext): AwsMount {
     return new AwsMount(mount);

@@ -14,10 +14,10 @@ export const awsLogin: LoginMethod = {
   defaultPath: 'aws',
   help: `Usage: {program} login -method=aws [CONFIG K=V...]
 
-  The AWS auth method allows users and roles of AWS to authenticate: their
-  credentials sign a request, which the server sends on to AWS. They are those
-  given, those of the environment (AWS_ACCESS_KEY_ID and others), of
-  ~/.aws/credentials, or of the machine, in this order:
+  The AWS auth method allows IAM users and roles to authenticate with a signed
+  sts:GetCallerIdentity request. Credentials come from the command line, the
+  environment (AWS_ACCESS_KEY_ID and others), ~/.aws/credentials, or the
+  instance metadata service, in this order:
 
       $ {program} login -method=aws role=my-role
 
@@ -27,25 +27,24 @@ Configuration:
       Access key to sign with.
 
   aws_secret_access_key=<string>
-      Secret key that belongs to it.
+      Secret access key to sign with.
 
   aws_security_token=<string>
-      Session token of credentials that end.
+      Session token of temporary credentials.
 
   header_value=<string>
-      What the server wants in the header X-Vault-AWS-IAM-Server-ID.
+      Value of the X-Vault-AWS-IAM-Server-ID header, if the mount requires one.
 
   nonce=<string>
-      With type=ec2: what all logins of this instance must send, after its
-      first one. If it is left out there, the server makes one.
+      With type=ec2: the nonce that this instance must send at each later
+      login. If the first login omits it, the server generates one.
 
   region=<string>
-      Region whose STS the request is for: us-east-1 if left out. "auto" takes
-      that of the environment, of ~/.aws/config, or of this instance.
+      STS region to sign for (default: us-east-1). "auto" uses the region of
+      the environment, of ~/.aws/config, or of this instance.
 
   role=<string>
-      The role to log in by. If it is left out, the one that is named as the
-      user or role of AWS.
+      Name of the role (default: the name of the IAM user or role).
 
   type=<string>
       "iam" (the default), or "ec2" for the identity document of this instance.`,
@@ -83,7 +82,7 @@ async function signedRequest({ config, env }: LoginSession): Promise<Readonly<Re
       body: BODY,
     })
     .catch((error: unknown) => {
-      throw new LoginError(`no credentials for AWS: ${(error as Error).message}`);
+      throw new LoginError(`no AWS credentials found: ${(error as Error).message}`);
     });
   const base64 = (text: string): string => Buffer.from(text).toString('base64');
   return {

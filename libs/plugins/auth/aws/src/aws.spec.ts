@@ -20,14 +20,7 @@ describeEngine('aws', new AwsMethod(), {
     await engine.update('role/plain', { auth_type: 'ec2', bound_ami_id: IMAGE, role_tag: 'limits' });
   },
   // To replace an access key needs AWS; and lists are empty before anybody has logged in.
-  unanswered: [
-    'config/certificates',
-    'config/rotate-root',
-    'identity-accesslist',
-    'identity-whitelist',
-    'roletag-blacklist',
-    'roletag-denylist',
-  ],
+  unanswered: ['config/certificates', 'config/rotate-root', 'import/role/:role'],
 });
 
 describe('logins with a signed request', () => {
@@ -115,9 +108,13 @@ describe('logins with a signed request', () => {
     const own = await world.session(arnOf('role/ci/builder'), 'job-1');
     expect((await login(engine, { ...own, role: 'ci' }))?.login?.displayName).toBe('builder/job-1');
     const other = await world.session(arnOf('role/builder', '222222222222'), 'job-1');
-    await expect(login(engine, { ...other, role: 'ci' })).rejects.toThrow(/IAM cannot be asked|does not belong/);
+    await expect(login(engine, { ...other, role: 'ci' })).rejects.toThrow(
+      /failed to look up the principal in IAM|does not belong/,
+    );
     await engine.update('role/all', { bound_iam_principal_arn: 'arn:aws:iam::*' });
-    await expect(login(engine, { ...other, role: 'all' })).rejects.toThrow(/IAM cannot be asked|does not belong/);
+    await expect(login(engine, { ...other, role: 'all' })).rejects.toThrow(
+      /failed to look up the principal in IAM|does not belong/,
+    );
   });
 
   it('see another account by the role that is named for it', async () => {
@@ -126,7 +123,7 @@ describe('logins with a signed request', () => {
     await world.role('far-builder', '/ci/', await world.session(arnOf('role/looker', far), 'test'));
     await engine.update('role/far', { bound_iam_principal_arn: arnOf('role/ci/*', far) });
     const session = await world.session(arnOf('role/ci/far-builder', far), 'job-1');
-    await expect(login(engine, { ...session, role: 'far' })).rejects.toThrow('IAM cannot be asked');
+    await expect(login(engine, { ...session, role: 'far' })).rejects.toThrow('failed to look up the principal in IAM');
     await engine.update(`config/sts/${far}`, { sts_role: arnOf('role/looker', far), external_id: 'ours' });
     expect((await login(engine, { ...session, role: 'far' }))?.login?.displayName).toBe('far-builder/job-1');
   });
@@ -160,10 +157,10 @@ describe('logins with a signed request', () => {
     for (const [field, text, refusal] of [
       ['iam_request_body', 'Action=AssumeRole&Version=2011-06-15', 'expected Action=GetCallerIdentity'],
       ['iam_request_body', 'Action=GetCallerIdentity&Action=AssumeRole', 'expected Action=GetCallerIdentity'],
-      ['iam_request_url', 'https://sts.example/', 'is not a host of STS'],
-      ['iam_request_url', 'https://sts.amazonaws.com.example/', 'is not a host of STS'],
-      ['iam_request_url', 'https://sts.s3.amazonaws.com/', 'is not a host of STS'],
-      ['iam_request_url', 'https://sts.amazonaws.com/?Action=AssumeRole', 'without a path and a query'],
+      ['iam_request_url', 'https://sts.example/', 'is not an STS host'],
+      ['iam_request_url', 'https://sts.amazonaws.com.example/', 'is not an STS host'],
+      ['iam_request_url', 'https://sts.s3.amazonaws.com/', 'is not an STS host'],
+      ['iam_request_url', 'https://sts.amazonaws.com/?Action=AssumeRole', 'without a path or query'],
       ['iam_request_headers', '{"host": "sts.amazonaws.com\\r\\nx: y"}', 'expected an object of headers'],
     ] as const)
       await expect(login(engine, ann, { [field]: base64(text) })).rejects.toThrow(refusal);
@@ -192,7 +189,7 @@ describe('logins with a signed request', () => {
     for (answer of answers)
       await expect(login(engine, ann)).rejects.toMatchObject({
         status: 500,
-        message: 'STS cannot be asked who logs in; the log of the server says why',
+        message: 'failed to verify the caller with STS; see the server log for details',
       });
     server.closeAllConnections();
     server.close();
@@ -243,6 +240,16 @@ describe('logins with a signed request', () => {
     lagging.close();
     await expect(rotation).rejects.toThrow('InvalidClientTokenId');
     expect((await engine.read('config/client'))?.data?.access_key).toBe(access_key);
+  });
+
+  it('rotate the access key of their mount on a schedule', async () => {
+    const { aws_access_key_id: access_key, aws_secret_access_key: secret_key } = await world.user('scheduled');
+    const engine = await world.mount({ access_key, secret_key, rotation_schedule: '0 * * * *' });
+    await engine.clock.advance(3_600_000 - (engine.clock.nowMs() % 3_600_000));
+    await engine.idle();
+    const { data } = (await engine.read('config/client')) ?? {};
+    expect(data).toMatchObject({ rotation_schedule: '0 * * * *', rotation_period: 0 });
+    expect(data?.access_key).not.toBe(access_key);
   });
 
   it('get their mount another access key', async () => {

@@ -82,7 +82,7 @@ async function knownCaller(
   const key = `${uniqueId} ${canonicalArn(principal)}`;
   const before = aws.knownCallers.get(key);
   if (before && before.untilMs > nowMs) return before.known;
-  const known = await aws.complaints.asked('IAM cannot be asked about a user or role that logs in', () =>
+  const known = await aws.complaints.asked('failed to look up the principal in IAM', () =>
     lookUp(aws, view, principal, signal),
   );
   aws.knownCallers.set(key, { known, untilMs: nowMs + KNOWN_MS });

@@ -67,7 +67,7 @@ function identityIn({ status, headers, body }: HttpAnswer): CallerIdentity {
   const [arn, userId, accountId] = ['Arn', 'UserId', 'Account'].map((name) => members.get(name));
   const isXml = /^(text|application)\/xml\b/.test(headers['content-type'] ?? '');
   if (!isXml || !MEMBERS.test(result) || !arn || !userId || !accountId)
-    throw new RequestError('outside-failed', 'STS answered with something else than who has signed the request');
+    throw new RequestError('outside-failed', 'STS returned an invalid GetCallerIdentity response');
   return { arn, userId, accountId };
 }
 
@@ -76,7 +76,7 @@ function refusalIn(status: number, text: string): RequestError {
   const [, code] = /<ErrorResponse[^]*<Code>([A-Za-z0-9.]+)<\/Code>/.exec(text) ?? [];
   const [, message = ''] = /<Message>([^<>]*)<\/Message>/.exec(text) ?? [];
   if (code === undefined || status >= 500)
-    return new RequestError('outside-failed', `STS answered with status ${String(status)}`);
+    return new RequestError('outside-failed', `STS responded with status ${String(status)}`);
   return badRequest(
     `error making upstream request: received error code ${String(status)} from STS: ${code}: ${message}`,
   );

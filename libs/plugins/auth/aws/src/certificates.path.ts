@@ -20,28 +20,28 @@ const CERTIFICATES_MAX = 200;
 export const certificatesPath = listPath(
   'config/certificates',
   certificates,
-  'Lists the certificates of AWS.',
-  'The names of the certificates',
+  'Lists the AWS public certificates.',
+  'List the certificates',
 );
 
 export const certificatePath = definePath('config/certificate/:cert_name', {
   fields: {
     cert_name: field.name('Name of the certificate.', { word: true }),
-    aws_public_cert: field.string('The certificate in PEM, or the same in base64.'),
+    aws_public_cert: field.string('The AWS public certificate, as PEM or base64-encoded PEM.'),
     type: field.string(
-      "'pkcs7' (the default) for documents within a signature, 'identity' for a signature beside them.",
+      "'pkcs7' (the default) to verify PKCS#7 documents, or 'identity' for documents with a separate RSA signature.",
       {
         allowedValues: ['pkcs7', 'identity'],
       },
     ),
   },
   help: {
-    synopsis: 'Keeps the certificates by which AWS signs what instances say of themselves.',
+    synopsis: 'Manages the AWS public certificates that verify instance identity documents.',
     description: 'Each region has its own: see "Verify the instance identity document" in the documentation of EC2.',
   },
   exists: (_: AwsMount, { cert_name: name }, { view }) => certificates.has(view, name),
   read: {
-    summary: 'A certificate',
+    summary: 'Read a certificate',
     handler: async (_: AwsMount, { cert_name: name }, { view }): Promise<Response | undefined> => {
       const found = await certificates.get(view, name);
       return found && { data: { aws_public_cert: found.pem, type: found.type } };
@@ -61,7 +61,7 @@ export const certificatePath = definePath('config/certificate/:cert_name', {
     },
   },
   delete: {
-    summary: 'Remove a certificate',
+    summary: 'Delete a certificate',
     handler: (_: AwsMount, { cert_name: name }, { view }): undefined => {
       certificates.delete(view, name);
     },

@@ -1,49 +1,48 @@
-import { awsEndpoint } from '@coffer/aws-client';
-import { badRequest, definePath, describeUnscheduledRotation, field, unscheduledRotationFields } from '@coffer/sdk';
+import { awsEndpoint, checkFederation } from '@coffer/aws-client';
+import { applyRootRotationFields, describeRootRotation, rootRotationFields } from '@coffer/schedule';
+import { badRequest, definePath, field, identityTokenFields } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import type { AwsMount } from './aws-mount.ts';
-import { NO_CLIENT_CONFIG, clientConfig } from './client-config.ts';
+import { NO_CLIENT_CONFIG, clientConfig, federationOf, scheduleOf } from './client-config.ts';
+import type { ClientConfig } from './client-config.ts';
+import { rootRotation } from './rotate-root.path.ts';
 
 const HEADER_NAME = /^[\w-]+$/;
-const NO_FEDERATION = 'this server issues no plugin identity tokens';
 /** Terraform plans a change for each of these that does not read back as it was written. */
 const AS_SENT = [
   'endpoint',
   'iam_endpoint',
   'sts_endpoint',
   'role_arn',
+  'identity_token_audience',
   'identity_token_ttl',
   'disable_automated_rotation',
 ] as const;
 
 export const clientConfigPath = definePath('config/client', {
   fields: {
-    access_key: field.string("Access key of the mount; what the server's environment has if not given.", {
+    access_key: field.string('AWS access key ID. Defaults to the credentials in the environment of the server.', {
       secret: false,
     }),
-    secret_key: field.string('Secret key that belongs to it.', { secret: true }),
-    endpoint: field.string('Address of EC2, if not that of AWS.'),
-    iam_endpoint: field.string('Address of IAM, if not that of AWS.'),
-    sts_endpoint: field.string('Address of STS, if not that of AWS.'),
-    sts_region: field.string('Region of STS, where its address is set.'),
-    use_sts_region_from_client: field.bool('Whether STS is asked in the region that the client has signed for.'),
-    iam_server_id_header_value: field.string('What clients must sign in the header X-Vault-AWS-IAM-Server-ID.'),
-    allowed_sts_header_values: field.commaStrings('Further X-Amz-… headers that signed requests may have.'),
-    max_retries: field.int("How often a request is tried again; as AWS's libraries do it if negative."),
-    role_arn: field.string('Role to assume with a plugin identity token.', {
-      noEffect: `${NO_FEDERATION}; config/sts names the roles to assume`,
-    }),
-    identity_token_audience: field.string('Audience of plugin identity tokens.', {
-      secret: false,
-      rejected: NO_FEDERATION,
-    }),
-    identity_token_ttl: field.duration('TTL of plugin identity tokens.', { noEffect: NO_FEDERATION }),
-    ...unscheduledRotationFields,
+    secret_key: field.string('AWS secret access key.', { secret: true }),
+    endpoint: field.string('Custom EC2 endpoint URL.'),
+    iam_endpoint: field.string('Custom IAM endpoint URL.'),
+    sts_endpoint: field.string('Custom STS endpoint URL.'),
+    sts_region: field.string('Region of sts_endpoint.'),
+    use_sts_region_from_client: field.bool('Whether to call STS in the region that the client signed its request for.'),
+    iam_server_id_header_value: field.string('Required value of the signed X-Vault-AWS-IAM-Server-ID header.'),
+    allowed_sts_header_values: field.commaStrings('Additional X-Amz-… headers that signed requests may include.'),
+    max_retries: field.int('Maximum number of retries of an AWS request. A negative value uses the AWS SDK default.'),
+    role_arn: field.string('Role to assume with a plugin identity token.'),
+    ...identityTokenFields,
+    ...rootRotationFields,
   },
-  help: { synopsis: 'Says how the mount asks AWS about those who log in, and what their requests must have.' },
+  help: {
+    synopsis: 'Configures the AWS credentials and endpoints of the mount, and requirements for signed requests.',
+  },
   exists: async (_: AwsMount, _fields, { view }) => (await clientConfig.get(view)) !== undefined,
   read: {
-    summary: 'The configuration, without the secret key',
+    summary: 'Read the configuration, without the secret key',
     handler: async (_: AwsMount, _fields, { view }): Promise<Response | undefined> => {
       const found = await clientConfig.get(view);
       if (!found) return undefined;
@@ -61,21 +60,21 @@ export const clientConfigPath = definePath('config/client', {
           role_arn: '',
           identity_token_audience: '',
           identity_token_ttl: 0,
-          ...describeUnscheduledRotation(),
+          ...describeRootRotation(scheduleOf(found)),
           ...found.asSent,
         },
       };
     },
   },
   update: {
-    summary: 'Set the configuration; what is not sent stays',
-    handler: async (_: AwsMount, sent, { view }): Promise<undefined> => {
+    summary: 'Update the configuration; omitted fields keep their values',
+    handler: async (aws: AwsMount, sent, { view, warn }): Promise<undefined> => {
       const before = (await clientConfig.get(view)) ?? NO_CLIENT_CONFIG;
       const odd = sent.allowed_sts_header_values?.find((name) => !HEADER_NAME.test(name));
-      if (odd !== undefined) throw badRequest(`allowed_sts_header_values: "${odd}" is not the name of a header`);
+      if (odd !== undefined) throw badRequest(`allowed_sts_header_values: "${odd}" is not a valid header name`);
       const { access_key: accessKey = before.accessKey, secret_key: secretKey = before.secretKey } = sent;
       const asSent = AS_SENT.filter((name) => sent[name] !== undefined).map((name) => [name, sent[name]] as const);
-      clientConfig.put(view, {
+      const after: ClientConfig = {
         accessKey,
         secretKey,
         ec2Endpoint: awsEndpoint('endpoint', sent.endpoint ?? before.ec2Endpoint),
@@ -87,12 +86,20 @@ export const clientConfigPath = definePath('config/client', {
         serverId: sent.iam_server_id_header_value ?? before.serverId,
         allowedHeaders: sent.allowed_sts_header_values?.map((name) => name.toLowerCase()) ?? before.allowedHeaders,
         asSent: { ...before.asSent, ...Object.fromEntries(asSent) },
-      });
+        ...applyRootRotationFields(sent, scheduleOf(before)),
+      };
+      const federation = federationOf(after);
+      checkFederation(federation, { ...after, roleArn: federation.roleArn });
+      for (const name of ['role_arn', 'identity_token_ttl'] as const)
+        if (sent[name] && federation.audience === '') warn(`${name} has no effect without identity_token_audience`);
+      await rootRotation.reschedule(aws, view, before, after);
+      clientConfig.put(view, after);
     },
   },
   delete: {
-    summary: 'Remove the configuration',
-    handler: (_: AwsMount, _fields, { view }): undefined => {
+    summary: 'Delete the configuration',
+    handler: async (aws: AwsMount, _fields, { view }): Promise<undefined> => {
+      await rootRotation.reschedule(aws, view, await clientConfig.get(view), undefined);
       clientConfig.delete(view);
     },
   },

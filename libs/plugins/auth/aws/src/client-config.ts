@@ -1,8 +1,10 @@
 import type { AwsAccess } from '@coffer/aws-client';
+import type { RootSchedule } from '@coffer/schedule';
 import { collection, singleton } from '@coffer/sdk';
+import type { IdentityTokenSettings } from '@coffer/sdk';
 
 /** How the mount asks AWS, and what it wants of signed requests. */
-export interface ClientConfig extends Omit<AwsAccess, 'region' | 'roleArn' | 'externalId'> {
+export interface ClientConfig extends Omit<AwsAccess, 'region' | 'roleArn' | 'externalId'>, RootSchedule {
   readonly ec2Endpoint: string;
   readonly iamEndpoint: string;
   /** Whether STS is asked in the region that a client has signed for. */
@@ -14,6 +16,19 @@ export interface ClientConfig extends Omit<AwsAccess, 'region' | 'roleArn' | 'ex
   /** Fields that a read returns as they were written, by their names in the API. Missing in older records. */
   readonly asSent?: Readonly<Record<string, unknown>>;
 }
+
+/** The role that the mount assumes with a plugin identity token, if there is an audience. */
+export const federationOf = ({ asSent = {} }: ClientConfig): IdentityTokenSettings & { readonly roleArn: string } => ({
+  audience: (asSent.identity_token_audience as string | undefined) ?? '',
+  ttlSeconds: (asSent.identity_token_ttl as number | undefined) ?? 0,
+  roleArn: (asSent.role_arn as string | undefined) ?? '',
+});
+
+/** The schedule of a record of any release. */
+export const scheduleOf = ({ rootRotation, asSent }: ClientConfig): RootSchedule => ({
+  rootRotation,
+  rotationIsDisabled: asSent?.disable_automated_rotation === true,
+});
 
 export const clientConfig = singleton<ClientConfig>('config/client');
 

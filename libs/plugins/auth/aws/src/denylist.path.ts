@@ -21,9 +21,9 @@ const tagOf = (text: string): string => (text.includes(':') ? text : Buffer.from
 const listAt = (pattern: string) =>
   definePath(pattern, {
     fields: pageFields,
-    help: { synopsis: 'Lists the tags by which nobody logs in any more.' },
+    help: { synopsis: 'Lists the role tags on the deny list.' },
     list: {
-      summary: 'The tags',
+      summary: 'List the denied role tags',
       handler: async (_: AwsMount, { after, limit }, { view }) => {
         const page = pageOf({ after: after && denylistName(after), limit });
         const names = await denylist.list(view, '', page);
@@ -34,10 +34,10 @@ const listAt = (pattern: string) =>
 
 const tagAt = (pattern: string) =>
   definePath(pattern, {
-    fields: { role_tag: field.name('Value of a tag; to refuse it, base64 will do, too.') },
-    help: { synopsis: 'Has nobody log in by a tag any more.' },
+    fields: { role_tag: field.name('Value of the role tag. On a write, it may be base64-encoded.') },
+    help: { synopsis: 'Manages the deny list of role tags.' },
     read: {
-      summary: 'Since when a tag is refused, and until when that is kept',
+      summary: 'Read the creation and expiration time of a deny list entry',
       handler: async (_: AwsMount, { role_tag: text }, { view }): Promise<Response | undefined> => {
         const found = await denylist.get(view, denylistName(text));
         if (!found) return undefined;
@@ -50,7 +50,7 @@ const tagAt = (pattern: string) =>
       },
     },
     update: {
-      summary: 'Refuse a tag',
+      summary: 'Add a role tag to the deny list',
       handler: async ({ mount }: AwsMount, { role_tag: text }, { view, nowMs }): Promise<undefined> => {
         const value = tagOf(text);
         const tag = await readRoleTag(mount, view, value);
@@ -65,7 +65,7 @@ const tagAt = (pattern: string) =>
       },
     },
     delete: {
-      summary: 'Take a tag again',
+      summary: 'Remove a role tag from the deny list',
       handler: (_: AwsMount, { role_tag: text }, { view }): undefined => {
         denylist.delete(view, denylistName(text));
       },

@@ -8,20 +8,22 @@ const EC2_ALIASES = ['role_id', 'instance_id', 'image_id'] as const;
 
 export const identityConfigPath = definePath('config/identity', {
   fields: {
-    iam_alias: field.string("What names the alias of who signs a request: 'role_id' of the role here is the default.", {
+    iam_alias: field.string("Source of the entity alias name for IAM logins. Defaults to 'role_id'.", {
       allowedValues: IAM_ALIASES,
     }),
-    ec2_alias: field.string("What names the alias of an instance: 'role_id' of the role here is the default.", {
+    ec2_alias: field.string("Source of the entity alias name for EC2 logins. Defaults to 'role_id'.", {
       allowedValues: EC2_ALIASES,
     }),
     iam_metadata: field.commaStrings(
-      `Metadata of those who sign a request: 'default', or some of ${IAM_METADATA.join(', ')}.`,
+      `Metadata to record for IAM logins: 'default', or any of ${IAM_METADATA.join(', ')}.`,
     ),
-    ec2_metadata: field.commaStrings(`Metadata of instances: 'default', or some of ${EC2_METADATA.join(', ')}.`),
+    ec2_metadata: field.commaStrings(
+      `Metadata to record for EC2 logins: 'default', or any of ${EC2_METADATA.join(', ')}.`,
+    ),
   },
-  help: { synopsis: 'Says what names the alias of a login, and what it tells of itself.' },
+  help: { synopsis: 'Configures the entity alias name and metadata of logins.' },
   read: {
-    summary: 'The configuration',
+    summary: 'Read the configuration',
     handler: async (_: AwsMount, _fields, { view }): Promise<Response> => {
       const found = (await identityConfig.get(view)) ?? DEFAULT_IDENTITY;
       return {
@@ -35,7 +37,7 @@ export const identityConfigPath = definePath('config/identity', {
     },
   },
   update: {
-    summary: 'Set the configuration; what is not sent stays',
+    summary: 'Update the configuration; omitted fields keep their values',
     handler: async (_: AwsMount, sent, { view }): Promise<undefined> => {
       const before = (await identityConfig.get(view)) ?? DEFAULT_IDENTITY;
       identityConfig.put(view, {

@@ -75,7 +75,7 @@ async function certificatesFor(view: ReadableView, type: AwsCertificate['type'])
   }
   if (found.length === 0)
     throw badRequest(
-      `no certificate of AWS is known for such documents: write one to config/certificate with type=${type}`,
+      `no AWS public certificate is registered for this type of document: write one to config/certificate with type=${type}`,
     );
   return found;
 }

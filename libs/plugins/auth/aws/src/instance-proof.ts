@@ -10,6 +10,8 @@ export async function instanceProof(): Promise<{ readonly identity: string; read
     const ask = (name: string): Promise<string> => service.request(`latest/dynamic/instance-identity/${name}`, {});
     return { identity: Buffer.from(await ask('document')).toString('base64'), signature: await ask('signature') };
   } catch (error) {
-    throw new LoginError(`the metadata service of EC2 gives no identity document: ${(error as Error).message}`);
+    throw new LoginError(
+      `failed to get the identity document from the EC2 instance metadata service: ${(error as Error).message}`,
+    );
   }
 }

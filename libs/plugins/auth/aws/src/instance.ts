@@ -22,7 +22,7 @@ export function runningInstance(
   const { instanceId, accountId, region } = place;
   return aws.instances.ask(request, place, async () => {
     const account = await aws.account(view, accountId, region);
-    const instance = await aws.complaints.asked('failed to verify instance ID: EC2 does not tell of it', () =>
+    const instance = await aws.complaints.asked('failed to verify instance ID: the EC2 lookup failed', () =>
       account.instance(instanceId, accountId, request.signal),
     );
     if (!instance) throw badRequest('failed to verify instance ID: no instance details found in reservations');
@@ -63,7 +63,7 @@ export async function checkInstance(
   if (bounds.roleArns.length === 0) return;
   if (profileArn === '') throw refuse('IAM role ARN');
   const account = await aws.account(view, place.accountId, place.region);
-  const roleArn = await aws.complaints.asked('IAM cannot be asked about the role of an instance', () =>
+  const roleArn = await aws.complaints.asked('failed to look up the role of the instance in IAM', () =>
     account.roleOfProfile(profileArn, request.signal),
   );
   if (!bounds.roleArns.some((bound) => isBoundTo(bound, roleArn))) throw refuse('IAM role ARN', roleArn);

@@ -35,7 +35,7 @@ describe('logins of instances', () => {
   it('are not signed by a key that takes long to compute with', async () => {
     const sent = { aws_public_cert: dearCertificate(), type: 'identity' };
     const update = (await world.mount()).update('config/certificate/dear', sent);
-    await expect(update).rejects.toThrow('aws_public_cert: a public key that takes long');
+    await expect(update).rejects.toThrow('aws_public_cert: the public key is too expensive');
   });
 
   it('are checked by two hundred certificates at most', async () => {

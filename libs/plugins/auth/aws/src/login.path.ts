@@ -6,22 +6,25 @@ import { loginBySignature } from './iam-login.ts';
 
 export const loginPath = definePath('login', {
   fields: {
-    role: field.lowerCaseString('Name of the role; that of the user, role or image of AWS if left out.'),
+    role: field.lowerCaseString('Name of the role. Defaults to the name of the IAM principal, or to the AMI ID.'),
     iam_http_request_method: field.string("Method of the signed request: 'POST'."),
-    iam_request_url: field.string('Address of the signed request, in base64.'),
+    iam_request_url: field.string('URL of the signed request, base64-encoded.'),
     iam_request_body: field.string('Body of the signed request, in base64.'),
-    iam_request_headers: field.any('Headers of the signed request: an object, or one in JSON and base64.', {
+    iam_request_headers: field.any('Headers of the signed request: an object, or base64-encoded JSON.', {
       secret: true,
     }),
     identity: field.string('Identity document of the instance, in base64.'),
-    signature: field.string("AWS's signature of the document, in base64.", { secret: true }),
-    pkcs7: field.string('The document within a signature, in base64.', { secret: true }),
-    nonce: field.string('What the instance got or chose at its first login; empty if it wants no further token.', {
-      secret: true,
-    }),
+    signature: field.string('RSA signature of the identity document, base64-encoded.', { secret: true }),
+    pkcs7: field.string('PKCS#7 signature that contains the identity document, base64-encoded.', { secret: true }),
+    nonce: field.string(
+      'Client nonce from the first login of the instance. An empty value disables reauthentication.',
+      {
+        secret: true,
+      },
+    ),
   },
   help: {
-    synopsis: 'Logs in with a signed request to STS, or with the identity document of an instance.',
+    synopsis: 'Authenticates with a signed STS request or an EC2 instance identity document.',
   },
   unauthenticated: true,
   login: true,

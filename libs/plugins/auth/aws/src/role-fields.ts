@@ -21,26 +21,34 @@ const TAG_KEY_LENGTH_MAX = 127;
 
 export const roleFields = {
   role: field.lowerCaseString('Name of the role.', { default: '', word: true }),
-  auth_type: field.string("'iam' for who signs a request, 'ec2' for instances; it cannot be changed.", {
+  auth_type: field.string("Authentication type: 'iam' or 'ec2'. Cannot be changed later.", {
     allowedValues: AUTH_TYPES,
   }),
-  bound_iam_principal_arn: field.commaStrings('ARNs of users and roles that may log in; a * at the end is anything.'),
-  resolve_aws_unique_ids: field.bool('Whether a user or role that is made anew is another one; it cannot be unset.'),
-  inferred_entity_type: field.string("'ec2_instance' where sessions are named for the instance that opened them."),
-  inferred_aws_region: field.string('Region of these instances.'),
-  bound_ec2_instance_id: field.commaStrings('Instances that may log in.'),
-  bound_ami_id: field.commaStrings('Images that instances may have.'),
-  bound_account_id: field.commaStrings('Accounts that instances may belong to.'),
-  bound_region: field.commaStrings('Regions that instances may be in.'),
-  bound_vpc_id: field.commaStrings('Virtual networks that instances may be in.'),
-  bound_subnet_id: field.commaStrings('Subnets that instances may be in.'),
-  bound_iam_instance_profile_arn: field.commaStrings(
-    'ARNs of profiles that instances may have; a * at the end is anything.',
+  bound_iam_principal_arn: field.commaStrings(
+    'ARNs of the IAM users and roles that may log in. A trailing * is a wildcard.',
   ),
-  bound_iam_role_arn: field.commaStrings('ARNs of roles that instances may have; a * at the end is anything.'),
-  role_tag: field.string('Key of the tag that limits an instance further; role/<role>/tag makes its value.'),
-  allow_instance_migration: field.bool('Whether an instance that was stopped and started may forget its nonce.'),
-  disallow_reauthentication: field.bool('Whether an instance gets one token only.'),
+  resolve_aws_unique_ids: field.bool(
+    'Whether ARNs are resolved to unique IDs, so that a recreated principal does not match. Cannot be turned off later.',
+  ),
+  inferred_entity_type: field.string(
+    "Set to 'ec2_instance' to treat the session name of an assumed role as an EC2 instance ID.",
+  ),
+  inferred_aws_region: field.string('Region in which inferred instances are looked up.'),
+  bound_ec2_instance_id: field.commaStrings('IDs of the EC2 instances that may log in.'),
+  bound_ami_id: field.commaStrings('AMI IDs that an instance may use.'),
+  bound_account_id: field.commaStrings('AWS account IDs that an instance may belong to.'),
+  bound_region: field.commaStrings('Regions that an instance may run in.'),
+  bound_vpc_id: field.commaStrings('VPC IDs that an instance may run in.'),
+  bound_subnet_id: field.commaStrings('Subnet IDs that an instance may run in.'),
+  bound_iam_instance_profile_arn: field.commaStrings(
+    'Instance profile ARNs that an instance may have. A trailing * is a wildcard.',
+  ),
+  bound_iam_role_arn: field.commaStrings('IAM role ARNs that an instance may have. A trailing * is a wildcard.'),
+  role_tag: field.string('Key of the EC2 tag that holds the role tag. Create its value with role/<role>/tag.'),
+  allow_instance_migration: field.bool(
+    'Whether an instance may log in with a new nonce after it was stopped and started.',
+  ),
+  disallow_reauthentication: field.bool('Whether each instance may log in only once.'),
   policies,
   ttl,
   max_ttl,
@@ -63,6 +71,7 @@ export function roleOf(sent: RoleFields, before: Role | undefined, newId: () => 
     resolvesIds: sent.resolve_aws_unique_ids ?? before?.resolvesIds ?? true,
     inferredRegion: inferredRegionOf(sent, authType, before),
     roleTag: sent.role_tag ?? before?.roleTag ?? '',
+    ...(before?.importedTagKey ? { importedTagKey: before.importedTagKey } : {}),
     allowsMigration: sent.allow_instance_migration ?? before?.allowsMigration ?? false,
     isOnce: sent.disallow_reauthentication ?? before?.isOnce ?? false,
     parameters: applyTokenFields(withNewerNames(sent), before?.parameters),

@@ -7,20 +7,24 @@ import { roles } from './role.ts';
 export const roleTagPath = definePath('role/:role/tag', {
   fields: {
     role: field.lowerCaseString('Name of the role.', { default: '', word: true }),
-    instance_id: field.string('The one instance that the tag is good for; any if left out.', { default: '' }),
+    instance_id: field.string('Restricts the tag to this instance ID. If omitted, any instance may use it.', {
+      default: '',
+    }),
     policies: field.commaStrings(
-      "Policies of tokens, some of the role's; all if left out, and only 'default' if empty.",
+      "Token policies: a subset of those of the role. All of them if omitted, only 'default' if empty.",
       {
         spelling: 'policy-name',
       },
     ),
-    max_ttl: field.duration('The longest that tokens live.', { default: 0 }),
-    allow_instance_migration: field.bool('Noted in the tag; the role alone decides.', { default: false }),
-    disallow_reauthentication: field.bool('Whether the instance gets one token only.', { default: false }),
+    max_ttl: field.duration('Maximum TTL of issued tokens.', { default: 0 }),
+    allow_instance_migration: field.bool('Recorded in the tag. Only the setting of the role takes effect.', {
+      default: false,
+    }),
+    disallow_reauthentication: field.bool('Whether the instance may log in only once.', { default: false }),
   },
-  help: { synopsis: 'Makes the value of a tag by which an instance gets less than its role gives.' },
+  help: { synopsis: 'Creates a role tag, which restricts an instance further than its role does.' },
   update: {
-    summary: 'Make a tag',
+    summary: 'Create a role tag',
     handler: async ({ mount }: AwsMount, sent, { view, warn }): Promise<Response> => {
       const role = await roles.get(view, sent.role);
       if (!role) throw badRequest(`entry not found for role ${sent.role}`);

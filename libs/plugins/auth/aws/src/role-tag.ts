@@ -24,15 +24,17 @@ const NONCE_BYTES = 8;
 const LENGTH_MAX = 255;
 
 /** The role's id is in it: the tags of a role end with it. */
-const macOf = (mount: MountContext, { id }: Role, text: string): string =>
-  createHmac('sha256', secretKeyOf(mount.derive('role-tags', 32)))
+function macOf(mount: MountContext, { id, importedTagKey }: Role, text: string): string {
+  if (importedTagKey) return createHmac('sha256', importedTagKey).update(text).digest('base64');
+  return createHmac('sha256', secretKeyOf(mount.derive('role-tags', 32)))
     .update(`${id}\0${text}`)
     .digest('base64');
+}
 
 /** The value of a tag, which nobody can change or make up. @throws RequestError */
 export function roleTagText(mount: MountContext, role: Role, tag: RoleTag): string {
   const odd = tag.policies?.find((name) => /[:,]/.test(name));
-  if (odd !== undefined) throw badRequest(`policies: the name "${odd}" holds a colon or comma, which tags cannot`);
+  if (odd !== undefined) throw badRequest(`policies: "${odd}" contains a colon or comma, which a role tag cannot hold`);
   const items = [
     VERSION,
     Buffer.from(mount.random.bytes(NONCE_BYTES)).toString('base64'),

@@ -35,6 +35,8 @@ export interface Role {
   readonly inferredRegion: string;
   /** Key of the tag that limits an instance further; '' for none. */
   readonly roleTag: string;
+  /** Of an imported role: the HMAC key of the role tags that Vault issued. */
+  readonly importedTagKey?: string;
   readonly allowsMigration: boolean;
   /** Whether an instance gets one token only. */
   readonly isOnce: boolean;

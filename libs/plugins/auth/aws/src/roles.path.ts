@@ -11,7 +11,7 @@ const listAt = (pattern: 'role' | 'roles') =>
     fields: pageFields,
     help: { synopsis: 'Lists the roles.' },
     list: {
-      summary: 'The names of the roles',
+      summary: 'List the roles',
       handler: async (_: AwsMount, page, { view }) => listResponse(await roles.list(view, '', pageOf(page))),
     },
   });
@@ -19,19 +19,19 @@ const listAt = (pattern: 'role' | 'roles') =>
 const rolePath = definePath('role/:role', {
   fields: roleFields,
   help: {
-    synopsis: 'Makes, shows, changes and removes a role.',
-    description: 'A role says which users, roles and instances of AWS are let in, and what their tokens may do.',
+    synopsis: 'Creates, reads, updates and deletes a role.',
+    description: 'A role defines which IAM principals or EC2 instances may log in, and the properties of their tokens.',
   },
   exists: (_: AwsMount, { role }, { view }) => roles.has(view, role),
   read: {
-    summary: 'A role',
+    summary: 'Read a role',
     handler: async (_: AwsMount, { role: name }, { view }): Promise<Response | undefined> => {
       const role = await roles.get(view, name);
       return role && { data: describeRole(role) };
     },
   },
   update: {
-    summary: 'Make or change a role',
+    summary: 'Create or update a role',
     handler: async (aws: AwsMount, sent, { view, request, warn }): Promise<undefined> => {
       const { random, system } = aws.mount;
       const role = roleOf(sent, await roles.get(view, sent.role), () => random.uuid());
@@ -49,7 +49,7 @@ const rolePath = definePath('role/:role', {
     },
   },
   delete: {
-    summary: 'Remove a role',
+    summary: 'Delete a role',
     handler: (_: AwsMount, { role }, { view }): undefined => {
       roles.delete(view, role);
     },

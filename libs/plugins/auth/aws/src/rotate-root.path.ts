@@ -1,5 +1,7 @@
 import { deleteAccessKey, removeStrayKeys, replaceOwnKey } from '@coffer/aws-client';
 import type { BegunKey } from '@coffer/aws-client';
+import { defineRootRotation } from '@coffer/schedule';
+import type { RotationContext } from '@coffer/schedule';
 import { badRequest, defineIntent, definePath, defineTask } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import type { AwsMount } from './aws-mount.ts';
@@ -7,11 +9,12 @@ import { clientConfig } from './client-config.ts';
 
 /** Removes the key that a change made, if it was not stored. */
 export const makingKey = defineIntent('access-key', {
-  undo: async (aws: AwsMount, begun: BegunKey, signal: AbortSignal) => {
-    const { view } = aws.mount;
-    const inUse = (await clientConfig.get(view))?.accessKey ?? '';
-    return removeStrayKeys(await aws.ownAccount(view), begun, [inUse], signal);
-  },
+  undo: (aws: AwsMount, begun: BegunKey, signal: AbortSignal) =>
+    aws.keyChanges.take(async () => {
+      const { view } = aws.mount;
+      const inUse = (await clientConfig.get(view))?.accessKey ?? '';
+      return removeStrayKeys(await aws.ownAccount(view), begun, [inUse], signal);
+    }),
 });
 
 /** Removes the former key of the mount, by the new one: AWS may take a while to know it. */
@@ -24,23 +27,40 @@ export const removingFormerKey = defineTask('former-key', {
   },
 });
 
+/** @returns the ID of the new key, which is stored before the next change of keys begins. @throws RequestError */
+function rotateKey(aws: AwsMount, { outside }: RotationContext): Promise<string> {
+  const { mount } = aws;
+  return outside(makingKey, (begin, signal) =>
+    aws.keyChanges.take(async () => {
+      const formerId = (await clientConfig.get(mount.view))?.accessKey;
+      if (!formerId) throw badRequest("can't update access_key because it's unset");
+      const { username, key } = await replaceOwnKey(await aws.ownAccount(mount.view), formerId, begin, signal);
+      await mount.transact(async (view) => {
+        const config = await clientConfig.get(view);
+        if (config?.accessKey !== formerId)
+          throw badRequest('rotation canceled: access_key in config/client changed during the rotation');
+        clientConfig.put(view, { ...config, ...key });
+        await removingFormerKey.at(mount, view, `${formerId}/${username}`, mount.clock.nowMs());
+      });
+      return key.accessKey;
+    }),
+  );
+}
+
+export const rootRotation = defineRootRotation({
+  configOf: async (view) => clientConfig.get(view),
+  credential: 'access_key and secret_key',
+  hasCredential: ({ accessKey, secretKey }) => accessKey !== '' && secretKey !== '',
+  rotate: async (aws: AwsMount, context) => void (await rotateKey(aws, context)),
+});
+
 export const rotateRootPath = definePath('config/rotate-root', {
   fields: {},
-  help: { synopsis: 'Gives the mount another access key, whose secret nobody sees.' },
+  help: { synopsis: 'Rotates the access key of the mount. The new secret key is never returned.' },
   update: {
-    summary: 'Replace the access key',
-    handler: async (aws: AwsMount, _fields, context): Promise<Response> => {
-      const { view, nowMs } = context;
-      const before = await clientConfig.get(view);
-      if (!before?.accessKey) throw badRequest("can't update access_key because it's unset");
-      const { username, key, formerId } = await context.outside(makingKey, async (begin, signal) =>
-        replaceOwnKey(await aws.ownAccount(aws.mount.view), before.accessKey, begin, signal),
-      );
-      if (formerId !== before.accessKey)
-        throw badRequest('config/client has got another access_key meanwhile, which stays');
-      clientConfig.put(view, { ...before, ...key });
-      await removingFormerKey.at(aws.mount, view, `${before.accessKey}/${username}`, nowMs);
-      return { data: { access_key: key.accessKey } };
-    },
+    summary: 'Rotate the access key',
+    handler: async (aws: AwsMount, _fields, context): Promise<Response> => ({
+      data: { access_key: await rotateKey(aws, context) },
+    }),
   },
 });

@@ -90,9 +90,9 @@ function hostOf(text: string, { stsEndpoint }: ClientConfig): string {
   if (!url) throw badRequest('error parsing iam_request_url');
   const { protocol, host, hostname, pathname, search } = url;
   if (!/^https?:$/.test(protocol) || search !== '' || pathname !== '/')
-    throw badRequest('iam_request_url: expected the address of STS, without a path and a query');
+    throw badRequest('iam_request_url: expected an STS URL without a path or query');
   if (!STS_HOST.test(hostname) && (stsEndpoint === '' || host !== new URL(stsEndpoint).host))
-    throw badRequest(`iam_request_url: "${host}" is not a host of STS`);
+    throw badRequest(`iam_request_url: "${host}" is not an STS host`);
   return host;
 }
 
@@ -131,7 +131,7 @@ function parsed(text: string): unknown {
 }
 
 const malformedHeaders = (): Error =>
-  badRequest('iam_request_headers: expected an object of headers, or one in JSON and base64');
+  badRequest('iam_request_headers: expected an object of headers, or base64-encoded JSON');
 
 /** A request that was signed for another server cannot be used here: it would have another id. */
 function checkServerId(headers: ReadonlyMap<string, string>, signed: readonly string[], expected: string): void {

@@ -7,27 +7,29 @@ import { principalOf } from './principal.ts';
 export const stsRolesPath = listPath(
   'config/sts',
   stsRoles,
-  'Lists the accounts of AWS for which the mount has a role.',
-  'The ids of the accounts',
+  'Lists the AWS accounts that have an STS role configured.',
+  'List the account IDs',
 );
 
 export const stsRolePath = definePath('config/sts/:account_id', {
   fields: {
-    account_id: field.name('Id of an account of AWS.', { word: true }),
-    sts_role: field.string('ARN of the role that the mount assumes to look at instances, users and roles there.'),
-    external_id: field.string('What the role wants to hear from whoever assumes it.'),
+    account_id: field.name('AWS account ID.', { word: true }),
+    sts_role: field.string(
+      'ARN of the IAM role that the mount assumes to look up instances and principals in this account.',
+    ),
+    external_id: field.string('External ID to send when assuming the role.'),
   },
-  help: { synopsis: 'Says by which role the mount looks at what is in another account.' },
+  help: { synopsis: 'Configures the STS role for cross-account lookups.' },
   exists: (_: AwsMount, { account_id: id }, { view }) => stsRoles.has(view, id),
   read: {
-    summary: 'The role for an account',
+    summary: 'Read the STS role of an account',
     handler: async (_: AwsMount, { account_id: id }, { view }): Promise<Response | undefined> => {
       const found = await stsRoles.get(view, id);
       return found && { data: { sts_role: found.roleArn, external_id: found.externalId } };
     },
   },
   update: {
-    summary: 'Set the role for an account',
+    summary: 'Set the STS role of an account',
     handler: async (
       _: AwsMount,
       { account_id: id, sts_role: roleArn, external_id: sentId },
@@ -40,7 +42,7 @@ export const stsRolePath = definePath('config/sts/:account_id', {
     },
   },
   delete: {
-    summary: 'Forget the role for an account',
+    summary: 'Delete the STS role of an account',
     handler: (_: AwsMount, { account_id: id }, { view }): undefined => {
       stsRoles.delete(view, id);
     },

@@ -10,20 +10,20 @@ const ASKED_SECONDS = 3 * 24 * 60 * 60;
 const configAt = (name: string, { config, defaultSeconds }: Tidied) =>
   definePath(`config/tidy/${name}`, {
     fields: {
-      safety_buffer: field.duration('How long records are kept after their end.'),
-      disable_periodic_tidy: field.bool('Whether they are removed only if somebody asks for it.'),
+      safety_buffer: field.duration('How long entries are kept after they expire.'),
+      disable_periodic_tidy: field.bool('Disables the periodic tidy.'),
     },
-    help: { synopsis: 'Says when records that have ended are removed.' },
+    help: { synopsis: 'Configures the periodic tidy of expired entries.' },
     exists: async (_: AwsMount, _fields, { view }) => (await config.get(view)) !== undefined,
     read: {
-      summary: 'The configuration',
+      summary: 'Read the configuration',
       handler: async (_: AwsMount, _fields, { view }): Promise<Response | undefined> => {
         const found = await config.get(view);
         return found && { data: { safety_buffer: found.bufferSeconds, disable_periodic_tidy: found.onlyAsked } };
       },
     },
     update: {
-      summary: 'Set the configuration; what is not sent stays',
+      summary: 'Update the configuration; omitted fields keep their values',
       handler: async (_: AwsMount, sent, { view }): Promise<undefined> => {
         const before = await config.get(view);
         config.put(view, {
@@ -33,7 +33,7 @@ const configAt = (name: string, { config, defaultSeconds }: Tidied) =>
       },
     },
     delete: {
-      summary: 'Have the defaults again',
+      summary: 'Reset the tidy configuration to its defaults',
       handler: (_: AwsMount, _fields, { view }): undefined => {
         config.delete(view);
       },
@@ -43,14 +43,14 @@ const configAt = (name: string, { config, defaultSeconds }: Tidied) =>
 const tidyAt = (name: string, tidied: Tidied) =>
   definePath(`tidy/${name}`, {
     fields: {
-      safety_buffer: field.duration('How long records are kept after their end.', { default: ASKED_SECONDS }),
+      safety_buffer: field.duration('How long entries are kept after they expire.', { default: ASKED_SECONDS }),
     },
-    help: { synopsis: 'Removes records that have ended.' },
+    help: { synopsis: 'Deletes expired entries.' },
     update: {
-      summary: 'Remove them now',
+      summary: 'Start a tidy',
       handler: ({ mount }: AwsMount, { safety_buffer: seconds }): Response => {
         tidy(mount, tidied, seconds).catch((error: unknown) =>
-          mount.log.warn(`tidying ${name} ended early`, { error }),
+          mount.log.warn(`tidy of ${name} stopped before it finished`, { error }),
         );
         return {
           status: 202,

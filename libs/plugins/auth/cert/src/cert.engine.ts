@@ -4,6 +4,7 @@ import { CertLogins } from './cert-logins.ts';
 import { certPath, certsPath } from './certs.path.ts';
 import { configPath } from './config.path.ts';
 import { entries } from './entry.ts';
+import { importListPath } from './import.path.ts';
 import { revocationListPath, listsPath } from './lists.path.ts';
 import { loginPath } from './login.path.ts';
 import { refreshLists } from './refresh-lists.ts';
@@ -14,11 +15,11 @@ import { lists } from './revocations.ts';
 @AuthMethod()
 export class CertMethod implements EngineType<CertLogins> {
   readonly help = {
-    synopsis: 'Logs in with a TLS certificate.',
+    synopsis: 'Authenticates with a TLS client certificate.',
     description:
-      'certs/ says which certificates, or whose, may log in, and what their tokens may do. crls/ has those that were taken back.',
+      'certs/ holds the certificate roles: trusted CAs or client certificates, and the properties of their tokens. crls/ holds certificate revocation lists (CRLs).',
   };
-  readonly paths = [configPath, certsPath, certPath, listsPath, revocationListPath, loginPath];
+  readonly paths = [configPath, certsPath, certPath, listsPath, revocationListPath, importListPath, loginPath];
 
   create(mount: MountContext): CertLogins {
     return new CertLogins(mount);

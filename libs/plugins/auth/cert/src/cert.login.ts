@@ -4,8 +4,8 @@ export const certLogin: LoginMethod = {
   defaultPath: 'cert',
   help: `Usage: {program} login -method=cert [CONFIG K=V...]
 
-  The cert auth method allows clients to authenticate using the certificate that
-  they show for TLS. The flags -client-cert and -client-key name it, as for any
+  The cert auth method allows clients to authenticate with a TLS client
+  certificate. Pass it with the -client-cert and -client-key flags, as for any
   other command:
 
       $ {program} login -method=cert -client-cert=cert.pem -client-key=key.pem
@@ -13,8 +13,7 @@ export const certLogin: LoginMethod = {
 Configuration:
 
   name=<string>
-      The entry below certs/ to log in by. The first one that fits is taken if
-      it is left out.`,
+      Name of the certificate role (default: the first one that matches).`,
   login: ({ path, config: { name }, send }) =>
     send({ method: 'PUT', path: `auth/${path}/login`, body: typeof name === 'string' ? { name } : {} }),
 };

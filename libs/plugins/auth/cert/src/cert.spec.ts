@@ -28,6 +28,7 @@ describeEngine('cert', new CertMethod(), {
     await engine.update('certs/plain', { certificate: root.certPem });
     await engine.update('crls/plain', { crl: await revocationList(root, [ann]) });
   },
+  unanswered: ['import/crls/:name'],
 });
 
 type Data = Readonly<Record<string, unknown>>;
@@ -229,7 +230,7 @@ describe('cert', () => {
     expect((await login(engine))?.login).toBeDefined();
     const impostor = await certify('CN=root', { authority: true });
     const forged = await revocationList(impostor, []);
-    await expect(engine.update('crls/root', { crl: forged })).rejects.toThrow('not signed by the authority');
+    await expect(engine.update('crls/root', { crl: forged })).rejects.toThrow('not signed by the CA');
   });
 
   it('fetches lists, and does so again when the next one is due', async () => {
@@ -261,7 +262,7 @@ describe('cert', () => {
   it.each<[Data, string]>([
     [{ certificate: 'words' }, 'failed to parse certificate'],
     [{ certificate: '' }, 'failed to parse certificate'],
-    [{ certificate: dearCertificate() }, 'certificate: a public key that takes long'],
+    [{ certificate: dearCertificate() }, 'certificate: its public key is too expensive'],
     [{ required_extensions: 'words' }, 'oid:value'],
   ])('refuses the entry %j', async (entry, text) => {
     await expect(withEntry(entry)).rejects.toThrow(text);

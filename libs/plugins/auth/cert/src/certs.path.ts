@@ -26,42 +26,42 @@ const { policies, ttl, max_ttl, period, bound_cidrs } = olderTokenFields;
 const RETRIES = 4;
 
 const constraint = (what: string) =>
-  field.commaStrings(`${what} of which a certificate must have one; \`*\` stands for any text.`, {
+  field.commaStrings(`${what}. The client certificate must match at least one; \`*\` is a wildcard.`, {
     display: { group: 'Constraints' },
   });
 
 const certFields = {
-  name: field.lowerCaseString('Name of the entry.', { default: '', word: true }),
+  name: field.lowerCaseString('Name of the certificate role.', { default: '', word: true }),
   certificate: field.string(
-    'In PEM: an authority, whose certificates may log in, or one certificate that may. Further authorities may follow.',
+    'Trusted CA certificate, or a single client certificate, in PEM. Further CA certificates may follow.',
     { display: { editType: 'file' } },
   ),
-  display_name: field.string('Display name of the tokens; the name of the entry if left out.'),
-  allowed_names: constraint('Names of any kind but URIs'),
-  allowed_common_names: constraint('Common names'),
-  allowed_dns_sans: constraint('DNS names'),
-  allowed_email_sans: constraint('Mail addresses'),
-  allowed_uri_sans: constraint('URIs'),
-  allowed_organizational_units: constraint('Organizational units'),
-  allowed_organizations: constraint('Organizations (O)'),
+  display_name: field.string('Display name of issued tokens. Defaults to the name of the role.'),
+  allowed_names: constraint('Allowed common names, DNS SANs and email SANs'),
+  allowed_common_names: constraint('Allowed common names'),
+  allowed_dns_sans: constraint('Allowed DNS SANs'),
+  allowed_email_sans: constraint('Allowed email SANs'),
+  allowed_uri_sans: constraint('Allowed URI SANs'),
+  allowed_organizational_units: constraint('Allowed organizational units (OU)'),
+  allowed_organizations: constraint('Allowed organizations (O)'),
   required_extensions: field.commaStrings(
-    'Extensions that a certificate must have, all of them: `oid:text`, or `hex:oid:value` for those that are no text. `*` stands for anything.',
+    'Extensions that the client certificate must all have: `oid:string`, or `hex:oid:value` for other types. `*` is a wildcard.',
     { display: { group: 'Constraints' } },
   ),
   allowed_metadata_extensions: field.commaStrings(
-    'OIDs of extensions whose texts become metadata of the tokens, under the OID with dashes.',
+    'OIDs of extensions to copy into token metadata. The key is the OID with dashes for dots.',
   ),
-  ocsp_enabled: field.bool('Whether the authority is asked at each login whether the certificate is still good.'),
-  ocsp_ca_certificates: field.string('Certificates in PEM that may sign its answers, besides its own.', {
+  ocsp_enabled: field.bool('Whether each login checks the revocation status of the certificate by OCSP.'),
+  ocsp_ca_certificates: field.string('Certificates in PEM that may sign OCSP responses, in addition to the issuer.', {
     display: { editType: 'file' },
   }),
-  ocsp_servers_override: field.commaStrings('URLs to ask in place of those that certificates name.'),
-  ocsp_fail_open: field.bool('Whether clients get in where no server says anything.'),
-  ocsp_query_all_servers: field.bool('Whether all servers must say that a certificate is good.'),
-  ocsp_max_retries: field.int('How often a server that does not answer is asked again, within ten seconds.'),
-  ocsp_this_update_max_age: field.duration('How old an answer may be; 0 for as old as the server says that it holds.'),
+  ocsp_servers_override: field.commaStrings('OCSP responder URLs to use instead of those in the certificate.'),
+  ocsp_fail_open: field.bool('Whether a login succeeds when no OCSP responder returns a status.'),
+  ocsp_query_all_servers: field.bool('Whether all OCSP responders must report the certificate as valid.'),
+  ocsp_max_retries: field.int('Maximum number of retries of an OCSP request, within ten seconds.'),
+  ocsp_this_update_max_age: field.duration('Maximum age of thisUpdate in an OCSP response; 0 means no limit.'),
   policies,
-  lease: field.int('TTL of tokens in seconds, under its oldest name.', { deprecated: true, newerName: 'token_ttl' }),
+  lease: field.int('Deprecated: use token_ttl.', { deprecated: true, newerName: 'token_ttl' }),
   ttl,
   max_ttl,
   period,
@@ -108,7 +108,10 @@ async function trustedOf(
   const found = await offLoop(readingTrusted, certificate);
   if (!found) throw badRequest('failed to parse certificate');
   const { isAuthority, isForClients, hasDearKey, certificates: trusted } = found;
-  if (hasDearKey) throw badRequest('certificate: a public key that takes long to compute with');
+  if (hasDearKey)
+    throw badRequest(
+      'certificate: its public key is too expensive to verify: use RSA of at most 8192 bits, or a named curve',
+    );
   if (!isAuthority && !isForClients)
     throw badRequest('nonCA certificates should have TLS client authentication set as an extended key usage');
   return { certificate, isAuthority, trusted };
@@ -166,20 +169,20 @@ function warnOfTimes(parameters: TokenParameters, system: SystemView, warn: (tex
     );
 }
 
-export const certsPath = listPath('certs', entries, 'Lists the entries.', 'The names of the entries');
+export const certsPath = listPath('certs', entries, 'Lists the certificate roles.', 'List the certificate roles');
 
 export const certPath = definePath('certs/:name', {
   fields: certFields,
-  help: { synopsis: 'Says which certificates, or whose, may log in.' },
+  help: { synopsis: 'Manages certificate roles: the CAs and client certificates that are trusted for login.' },
   read: {
-    summary: 'An entry',
+    summary: 'Read a certificate role',
     handler: async (_: CertLogins, { name }, { view }): Promise<Response | undefined> => {
       const entry = await entries.get(view, name);
       return entry && { data: describe(entry) };
     },
   },
   update: {
-    summary: 'Make or change an entry',
+    summary: 'Create or update a certificate role',
     handler: async ({ mount }: CertLogins, fields, context): Promise<undefined> => {
       const { view } = context;
       const entry = await applyFields(fields, await entries.get(view, fields.name), context);
@@ -188,7 +191,7 @@ export const certPath = definePath('certs/:name', {
     },
   },
   delete: {
-    summary: 'Remove an entry',
+    summary: 'Delete a certificate role',
     handler: (_: CertLogins, { name }, { view }): undefined => {
       entries.delete(view, name);
     },

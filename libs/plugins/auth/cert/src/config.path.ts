@@ -7,19 +7,21 @@ const CACHE_SIZE_MAX = 100_000;
 
 export const configPath = definePath('config', {
   fields: {
-    disable_binding: field.bool('Whether logins are renewed without the certificate that they were made with.'),
-    enable_identity_alias_metadata: field.bool(
-      'Whether what the certificate says becomes metadata of the alias, too, for policies.',
+    disable_binding: field.bool(
+      'Whether a token can be renewed without presenting the client certificate of its login.',
     ),
-    ocsp_cache_size: field.int('How many answers of OCSP servers are remembered.'),
+    enable_identity_alias_metadata: field.bool(
+      'Whether certificate metadata is copied to the entity alias, for use in policy templates.',
+    ),
+    ocsp_cache_size: field.int('Number of OCSP responses to cache.'),
     enable_metadata_on_failures: field.bool(
       "Whether a failed login returns the common name, serial number and key IDs of the client's certificate.",
     ),
     role_cache_size: field.int('How many CA certificates of roles are cached in parsed form; -1 turns the cache off.'),
   },
-  help: { synopsis: 'Settings for all certificates of the mount.' },
+  help: { synopsis: 'Configures the cert auth method.' },
   read: {
-    summary: 'The settings',
+    summary: 'Read the configuration',
     handler: async (_: CertLogins, _fields, { view }): Promise<Response> => {
       const found = await config.get(view);
       return {
@@ -34,7 +36,7 @@ export const configPath = definePath('config', {
     },
   },
   update: {
-    summary: 'Change settings',
+    summary: 'Update the configuration',
     handler: async (_: CertLogins, fields, { view }): Promise<undefined> => {
       const before = await config.get(view);
       const size = fields.ocsp_cache_size;

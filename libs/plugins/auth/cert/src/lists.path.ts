@@ -6,7 +6,7 @@ import { readingList } from './read-list.work.ts';
 import { lists } from './revocations.ts';
 import type { StoredList } from './revocations.ts';
 
-export const listsPath = listPath('crls', lists, 'Names the revocation lists.', 'The names of the revocation lists');
+export const listsPath = listPath('crls', lists, 'Lists the CRLs.', 'List the CRLs');
 
 /** @throws RequestError `outside-failed` */
 export async function fetchList({ http }: CertLogins, url: string, signal: AbortSignal): Promise<Uint8Array> {
@@ -40,13 +40,15 @@ const bytesOf = (text: string): Uint8Array => Buffer.from(text, text.includes('-
 
 export const revocationListPath = definePath('crls/:name', {
   fields: {
-    name: field.lowerCaseString('Name of the revocation list.', { default: '', word: true }),
-    crl: field.string('The list, in PEM, or DER in base64. It holds until it is replaced, whatever it says.'),
-    url: field.string('Where the list is fetched, now and when the next one is due.'),
+    name: field.lowerCaseString('Name of the CRL.', { default: '', word: true }),
+    crl: field.string(
+      'The CRL, in PEM or base64-encoded DER. It applies until it is replaced, even after its nextUpdate.',
+    ),
+    url: field.string('URL from which the CRL is fetched, now and at each nextUpdate.'),
   },
-  help: { synopsis: 'Keeps, shows and removes a list of certificates that were taken back.' },
+  help: { synopsis: 'Manages the certificate revocation lists (CRLs) that logins are checked against.' },
   read: {
-    summary: 'The numbers in a list',
+    summary: 'Read the serial numbers in a CRL',
     handler: async (_: CertLogins, { name }, { view }): Promise<Response> => {
       const { serialNumbers, url, nextUpdateMs } = await known(view, name);
       const due = nextUpdateMs === undefined ? '0001-01-01T00:00:00Z' : new Date(nextUpdateMs).toISOString();
@@ -59,13 +61,13 @@ export const revocationListPath = definePath('crls/:name', {
     },
   },
   update: {
-    summary: 'Keep a list',
+    summary: 'Create or update a CRL',
     handler: async (engine: CertLogins, { name, crl, url }, context): Promise<undefined> => {
       lists.put(context.view, name, await sentList(engine, { crl, url }, context));
     },
   },
   delete: {
-    summary: 'Forget a list',
+    summary: 'Delete a CRL',
     handler: async (_: CertLogins, { name }, { view }): Promise<undefined> => {
       await known(view, name);
       lists.delete(view, name);

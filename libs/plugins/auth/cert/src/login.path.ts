@@ -11,8 +11,8 @@ export const fingerprint = (certificate = ''): string =>
   createHash('sha256').update(certificate, 'base64').digest('base64');
 
 export const loginPath = definePath('login', {
-  fields: { name: field.lowerCaseString('Name of the entry to log in by; the first one that fits if left out.') },
-  help: { synopsis: 'Logs in with the certificate that the client shows for TLS.' },
+  fields: { name: field.lowerCaseString('Name of the certificate role. Defaults to the first one that matches.') },
+  help: { synopsis: 'Authenticates with the TLS client certificate of the connection.' },
   unauthenticated: true,
   login: true,
   clientCertificates: true,

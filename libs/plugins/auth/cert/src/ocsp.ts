@@ -87,7 +87,7 @@ export class OcspClient {
     { offLoop, nowMs, request: { signal } }: RequestContext,
   ): Promise<Remembered> {
     const silence = (reason: string): Remembered => {
-      this.#log.debug('an OCSP server says nothing of a certificate', { url, reason });
+      this.#log.debug('OCSP responder returned no usable status for a certificate', { url, reason });
       return { word: 'unknown', untilMs: 0 };
     };
     const headers = { 'content-type': 'application/ocsp-request', accept: 'application/ocsp-response' };
@@ -97,7 +97,7 @@ export class OcspClient {
       const said = await offLoop(readingStatus, answer.body, certificate.der, issuer.der, caCertificates, nowMs);
       if (typeof said === 'string') return silence(said);
       const oldestMs = ageSecondsMax === 0 ? Infinity : said.thisUpdateMs + ageSecondsMax * 1000;
-      if (oldestMs < nowMs) return silence('its answer is too old');
+      if (oldestMs < nowMs) return silence('the OCSP response is too old');
       return { word: said.status, untilMs: Math.min(said.nextUpdateMs ?? nowMs, oldestMs) };
     } catch (error) {
       // Another server may answer; where none does, `failOpen` decides.

@@ -17,7 +17,7 @@ export function readList(bytes: Uint8Array, authorities: readonly string[]): Sto
       .map((text) => readCertificate(new Uint8Array(Buffer.from(text, 'base64'))))
       .filter(({ subjectName }) => subjectName === issuerName);
     if (issuers.length > 0 && !issuers.some((issuer) => list.isSignedBy(issuer)))
-      return 'it is not signed by the authority whose name it has';
+      return 'it is not signed by the CA that it names as its issuer';
     return { issuerName, serialNumbers, ...(nextUpdateMs === undefined ? {} : { nextUpdateMs }) };
   } catch (error) {
     if (error instanceof X509Error) return error.message;

@@ -26,7 +26,7 @@ export async function refreshLists(engine: CertLogins, signal: AbortSignal): Pro
       });
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
-      mount.log.warn('a revocation list is out of date, and there is no newer one', {
+      mount.log.warn('CRL is out of date and could not be refreshed; the previous one stays in use', {
         name,
         url,
         reason: error.message,

@@ -1,9 +1,10 @@
+import { isDeepStrictEqual } from 'node:util';
 import { RequestError } from '@coffer/sdk';
 import type { LoginAuth, LoginRenewal, RequestContext } from '@coffer/sdk';
 import type { CertLogins } from './cert-logins.ts';
 import { config } from './config.ts';
 import { entries } from './entry.ts';
-import { findEntry } from './find-entry.ts';
+import { describeClient, findEntry } from './find-entry.ts';
 import { fingerprint } from './login.path.ts';
 
 /**
@@ -17,14 +18,18 @@ export async function renew(
   { internal }: Pick<LoginAuth, 'internal'>,
   context: RequestContext,
 ): Promise<LoginRenewal | undefined> {
-  const login = internal as { readonly name: string; readonly fingerprint: string };
+  const login = internal as { readonly name: string; readonly fingerprint?: string; readonly imported?: object };
   const entry = await entries.get(context.view, login.name);
   if (!entry) return undefined;
   const { disableBinding } = await config.get(context.view);
   if (!disableBinding) {
-    await findEntry(engine, login.name, context);
+    const { client } = await findEntry(engine, login.name, context);
     const [certificate] = context.request.connection.clientCertificates ?? [];
-    if (fingerprint(certificate) !== login.fingerprint)
+    // Vault stores no fingerprint, so an imported token has the name, serial number and key IDs of its certificate.
+    const isSame = login.imported
+      ? isDeepStrictEqual({ ...login.imported }, describeClient(client))
+      : fingerprint(certificate) === login.fingerprint;
+    if (!isSame)
       throw new RequestError(
         'permission-denied',
         'client identity during renewal not matching client identity used during login',

@@ -13,6 +13,9 @@ export interface StoredList {
   readonly nextUpdateMs?: number;
 }
 
+/** The `issuerName` of an imported CRL: Vault stores only the serial numbers, and applies them to every issuer. */
+export const ANY_ISSUER = '';
+
 export const lists = collection<StoredList>('crls/');
 
 /** Numbers that were taken back, by authority: the lists may be long, and each login looks. */
@@ -38,7 +41,9 @@ export class Revocations {
       if (this.#byIssuer === reading) this.forget();
       throw error;
     });
-    return chain.some(({ issuerName, serialNumber }) => byIssuer.get(issuerName)?.has(serialNumber) === true);
+    return chain.some(({ issuerName, serialNumber }) =>
+      [issuerName, ANY_ISSUER].some((name) => byIssuer.get(name)?.has(serialNumber)),
+    );
   }
 }
 

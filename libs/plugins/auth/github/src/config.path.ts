@@ -21,15 +21,17 @@ const OLDER_NAMES = { ttl: 'token_ttl', max_ttl: 'token_max_ttl' };
 export const configPath = definePath('config', {
   fields: {
     organization: field.string('The organization whose members may log in.'),
-    organization_id: field.int('Its number, which stays when its name changes; GitHub is asked for it if left out.'),
-    base_url: field.string("Address of the API of GitHub Enterprise: 'https://github.example.com/api/v3/'."),
+    organization_id: field.int(
+      'Numeric ID of the organization, which survives a rename. Fetched from GitHub if omitted.',
+    ),
+    base_url: field.string("API URL of GitHub Enterprise Server, such as 'https://github.example.com/api/v3/'."),
     ttl,
     max_ttl,
     ...tokenFields,
   },
-  help: { synopsis: 'Says whose members may log in.' },
+  help: { synopsis: 'Configures the GitHub organization whose members may log in.' },
   read: {
-    summary: 'The configuration',
+    summary: 'Read the configuration',
     handler: async (_: Github, _fields, { view }): Promise<Response | undefined> => {
       const found = await configs.get(view);
       if (!found) return undefined;
@@ -45,7 +47,7 @@ export const configPath = definePath('config', {
     },
   },
   update: {
-    summary: 'Set the configuration; what is not sent stays',
+    summary: 'Update the configuration; omitted fields keep their values',
     handler: async (github: Github, sent, { view, request }): Promise<undefined> => {
       const before = await configs.get(view);
       const organization = sent.organization ?? before?.organization ?? '';

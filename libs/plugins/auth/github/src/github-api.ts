@@ -36,7 +36,7 @@ export class GithubApi {
   /** The number of an organization. @throws RequestError */
   async organizationId(name: string, signal: AbortSignal): Promise<number> {
     const found = await this.#object(`orgs/${encodeURIComponent(name)}`, undefined, signal);
-    if (typeof found?.id !== 'number') throw new RequestError('outside-failed', 'GitHub knows no such organization');
+    if (typeof found?.id !== 'number') throw new RequestError('outside-failed', 'organization not found on GitHub');
     return found.id;
   }
 
@@ -52,7 +52,8 @@ export class GithubApi {
     const organizations = await this.#all<Organization>('user/orgs', token, signal);
     if (!organizations?.some(({ id }) => id === organizationId)) return undefined;
     const teams = await this.#all<Team>('user/teams', token, signal);
-    if (!teams) throw new RequestError('outside-failed', 'GitHub tells no teams: the token lacks read:org');
+    if (!teams)
+      throw new RequestError('outside-failed', 'GitHub returned no teams: the token lacks the read:org scope');
     const own = teams.filter(({ organization }) => organization?.id === organizationId);
     const names = own.flatMap(({ name, slug }) => [name, slug]).filter((name) => typeof name === 'string');
     return { login: user.login, teams: [...new Set(names)] };

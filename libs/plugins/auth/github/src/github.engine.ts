@@ -1,5 +1,13 @@
 import { foldName } from '@coffer/sdk';
-import type { EngineType, LoginAuth, LoginRenewal, MountContext, RequestContext } from '@coffer/sdk';
+import type {
+  EngineType,
+  ImportedLogin,
+  LoginAuth,
+  LoginRenewal,
+  MountContext,
+  ReadableView,
+  RequestContext,
+} from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { configPath } from './config.path.ts';
 import { configOf } from './config.ts';
@@ -11,8 +19,8 @@ import { mapPaths, policiesOf } from './map.path.ts';
 @AuthMethod()
 export class GithubMethod implements EngineType<Github> {
   readonly help = {
-    synopsis: 'Logs in members of an organization with their tokens of GitHub.',
-    description: 'config names the organization; map/teams and map/users give policies to its teams and members.',
+    synopsis: 'Authenticates members of a GitHub organization with a personal access token.',
+    description: 'config names the organization. map/teams and map/users map its teams and members to policies.',
   };
   readonly paths = [configPath, ...mapPaths, loginPath];
 
@@ -36,6 +44,11 @@ export class GithubMethod implements EngineType<Github> {
     const { parameters } = config;
     const policies = [...parameters.policies, ...(await policiesOf(view, login, teams))];
     return { parameters, policies, groupAliases: teams };
+  }
+
+  /** Encrypts the personal access token, as a login does. */
+  async importLogin(github: Github, internal: ImportedLogin, view: ReadableView): Promise<ImportedLogin> {
+    return { token: github.tokens.seal(String(internal.token), [(await configOf(view)).baseUrl]) };
   }
 
   aliasName(name: string): string {

@@ -6,9 +6,8 @@ export const githubLogin: LoginMethod = {
   help: `Usage: {program} login -method=github [CONFIG K=V...]
 
   The GitHub auth method allows members of an organization to authenticate
-  using a personal access token. If it is not given, that of the environment
-  (COFFER_AUTH_GITHUB_TOKEN) counts, or it is asked for at the terminal, where
-  it stays hidden:
+  using a personal access token. If it is omitted, the CLI reads it from
+  COFFER_AUTH_GITHUB_TOKEN, or prompts for it without echo:
 
       $ {program} login -method=github
 

@@ -182,7 +182,7 @@ describe('logins with tokens of GitHub', () => {
     const other = new StandIn();
     await other.open();
     await engine.update('config', { organization_id: 7, base_url: other.url });
-    await expect(engine.renewLogin(answer)).rejects.toThrow('another server than at the login: log in again');
+    await expect(engine.renewLogin(answer)).rejects.toThrow('server has changed since the login: log in again');
     expect(other.asked).toEqual([]);
     other.close();
     await engine.update('config', { organization_id: 7, base_url: github.url });
@@ -192,7 +192,7 @@ describe('logins with tokens of GitHub', () => {
   it('tell nobody where a GitHub is that does not answer', async () => {
     const engine = await mounted();
     github.isDown = true;
-    const text = 'GitHub cannot be asked about the owner of the token; the log of the server says why';
+    const text = 'failed to look up the owner of the token on GitHub; see the server log for details';
     await expect(engine.update('login', { token: 'ann-token' })).rejects.toMatchObject({ status: 500, message: text });
     const config = engine.update('config', { organization: 'other', base_url: github.url });
     await expect(config).rejects.toThrow('unable to fetch the organization_id');

@@ -33,7 +33,7 @@ export class Github {
     const member = await this.#members
       .ask(request, { config, token }, () =>
         this.#turns.take(request, WAIT_SECONDS, () =>
-          this.#complaints.asked('GitHub cannot be asked about the owner of the token', () =>
+          this.#complaints.asked('failed to look up the owner of the token on GitHub', () =>
             new GithubApi(this.#client, baseUrl).member(token, organizationId, request.signal),
           ),
         ),

@@ -7,7 +7,7 @@ import { policiesOf } from './map.path.ts';
 
 export const loginPath = definePath('login', {
   fields: { token: field.string('A personal access token with the scope read:org.', { secret: true }) },
-  help: { synopsis: 'Logs in with a personal access token of GitHub.' },
+  help: { synopsis: 'Authenticates with a GitHub personal access token.' },
   unauthenticated: true,
   login: true,
   update: {

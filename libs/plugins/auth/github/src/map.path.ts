@@ -13,9 +13,9 @@ const EVERYBODY = 'default';
 const mapAt = (what: 'teams' | 'users', mapping: Mapping, one: string) => [
   definePath(`map/${what}`, {
     fields: pageFields,
-    help: { synopsis: `Lists the ${what} with policies.` },
+    help: { synopsis: `Lists the ${what} that are mapped to policies.` },
     read: {
-      summary: `The ${what}, as a list returns them`,
+      summary: `List the mapped ${what}`,
       handler: async (_: Github, page, { view }): Promise<Response> =>
         listResponse(await mapping.list(view, '', pageOf(page))) ?? { data: {} },
     },
@@ -26,17 +26,20 @@ const mapAt = (what: 'teams' | 'users', mapping: Mapping, one: string) => [
   }),
   definePath(`map/${what}/:key`, {
     fields: {
-      key: field.name(`${one}; what "default" has is for all members.`, { spelling: 'folded', asWritten: true }),
-      value: field.commaStrings('Policies, apart by commas.', {
+      key: field.name(`${one}. The mapping named "default" applies to all members.`, {
+        spelling: 'folded',
+        asWritten: true,
+      }),
+      value: field.commaStrings('Comma-separated policies.', {
         default: [],
         spelling: 'policy-name',
         asWritten: true,
       }),
     },
-    help: { synopsis: `Gives policies to ${what}.` },
+    help: { synopsis: `Maps ${what} to policies.` },
     exists: (_: Github, { key }, { view }) => mapping.has(view, foldName(key)),
     read: {
-      summary: 'The policies',
+      summary: 'Read the policies',
       // A name without policies is no mistake, as in Vault.
       handler: async (_: Github, { key }, { view }): Promise<Response> => {
         const found = await mapping.get(view, foldName(key));
@@ -55,7 +58,7 @@ const mapAt = (what: 'teams' | 'users', mapping: Mapping, one: string) => [
       },
     },
     delete: {
-      summary: 'Remove the policies',
+      summary: 'Delete the policies',
       handler: (_: Github, { key }, { view }): undefined => {
         mapping.delete(view, foldName(key));
       },

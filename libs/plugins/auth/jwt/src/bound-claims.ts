@@ -39,7 +39,8 @@ const mismatch = (text: string): Error => badRequest(`error validating claims: $
 const COMPARISONS_MAX = 1_000_000;
 
 function haveMatch(globs: readonly unknown[], found: readonly unknown[]): boolean {
-  if (globs.length * found.length > COMPARISONS_MAX) throw mismatch('the claims have too many values for the role');
+  if (globs.length * found.length > COMPARISONS_MAX)
+    throw mismatch('the claims have too many values to compare with bound_claims of the role');
   const texts = globs.filter((glob) => typeof glob === 'string');
   return found.some((item) => typeof item === 'string' && matchesAny(texts, item));
 }

@@ -10,33 +10,41 @@ import { describeProvider } from './provider-config.ts';
 
 export const configFields = {
   oidc_discovery_url: field.string(
-    'Name of an OpenID provider, without ".well-known/openid-configuration"; it says where its keys are.',
+    'OIDC discovery URL: the issuer URL of the provider, without ".well-known/openid-configuration".',
   ),
-  oidc_discovery_ca_pem: field.string("Certificates of the authorities that the provider's server may have, in PEM."),
-  oidc_client_id: field.string('What the provider calls this server, for logins with a browser.'),
-  oidc_client_secret: field.string('The secret that belongs to the client id.', { secret: true }),
-  oidc_response_mode: field.string("How the provider answers a browser: 'query' or 'form_post'."),
-  oidc_response_types: field.commaStrings("What the provider answers: 'code' (the default) or 'id_token'."),
-  jwks_url: field.string('Where the keys of the issuer are, as a key set.'),
-  jwks_ca_pem: field.string('Certificates of the authorities that the server of the keys may have, in PEM.'),
-  jwks_pairs: field.slice('Several key sets: a list of objects with jwks_url and jwks_ca_pem.'),
-  default_role: field.lowerCaseString('The role of logins that name none.'),
+  oidc_discovery_ca_pem: field.string(
+    'CA certificates in PEM that verify the TLS connection to the provider. Defaults to the system CAs.',
+  ),
+  oidc_client_id: field.string('OAuth client ID, for OIDC logins.'),
+  oidc_client_secret: field.string('OAuth client secret, for OIDC logins.', { secret: true }),
+  oidc_response_mode: field.string("OAuth response mode: 'query' or 'form_post'."),
+  oidc_response_types: field.commaStrings("OAuth response types: 'code' (the default) or 'id_token'."),
+  jwks_url: field.string('URL of the JSON Web Key Set (JWKS) of the issuer.'),
+  jwks_ca_pem: field.string(
+    'CA certificates in PEM that verify the TLS connection to jwks_url. Defaults to the system CAs.',
+  ),
+  jwks_pairs: field.slice('Several JWKS endpoints: a list of objects with jwks_url and jwks_ca_pem.'),
+  default_role: field.lowerCaseString('Role to use when a login names none.'),
   jwt_validation_pubkeys: field.commaStrings('Public keys of the issuer, in PEM.', {
     itemsMax: KEYS_MAX,
     display: { editType: 'textarea' },
   }),
-  jwt_supported_algs: field.commaStrings('Algorithms that signatures may have; all that are safe if left out.'),
-  bound_issuer: field.string("What the claim 'iss' of tokens must be."),
-  provider_config: field.map('What is special about the provider: `provider` names it.'),
-  override_allowed_server_names: field.commaStrings('Names that certificates may have in place of those in the URLs.'),
-  namespace_in_state: field.bool('Whether the namespace of a login goes through the provider within the state.'),
+  jwt_supported_algs: field.commaStrings('Allowed signing algorithms. Defaults to all supported ones.'),
+  bound_issuer: field.string("Required value of the 'iss' claim."),
+  provider_config: field.map('Provider-specific settings. The key `provider` selects the provider.'),
+  override_allowed_server_names: field.commaStrings(
+    'Host names to accept in TLS certificates instead of those in the URLs.',
+  ),
+  namespace_in_state: field.bool(
+    'Whether the namespace is passed in the OIDC state parameter instead of the redirect URI.',
+  ),
   unsupported_critical_cert_extensions: field.commaStrings(
     "OIDs of critical extensions to ignore in the provider's TLS certificate.",
     {
       noEffect: 'a TLS certificate with an unknown critical extension is always rejected',
     },
   ),
-  skip_jwks_validation: field.bool('Stores the configuration also where the provider does not answer now.'),
+  skip_jwks_validation: field.bool('Stores the configuration even if the keys cannot be fetched now.'),
 };
 
 export type ConfigFields = FieldValues<typeof configFields>;
@@ -93,11 +101,11 @@ function describe(config: Config): Record<string, unknown> {
 export const configPath = definePath('config', {
   fields: configFields,
   help: {
-    synopsis: 'Says whose tokens are taken.',
-    description: 'Name an OpenID provider, a key set, or the public keys themselves: one of the three.',
+    synopsis: 'Configures the trusted issuer.',
+    description: 'Set exactly one source of keys: an OIDC discovery URL, a JWKS URL, or static public keys.',
   },
   read: {
-    summary: 'The configuration, without the secret',
+    summary: 'Read the configuration, without the secret',
     // It asks the provider, which not every node may reach.
     runs: 'active',
     handler: async (engine: JwtMount, _fields, { view }): Promise<Response | undefined> => {
@@ -111,7 +119,7 @@ export const configPath = definePath('config', {
     },
   },
   update: {
-    summary: 'Set the configuration as a whole',
+    summary: 'Replace the configuration',
     handler: async (engine: JwtMount, sent, { view, warn }): Promise<undefined> => {
       const config = configOf(sent, await configs.get(view), engine.mount.random.uuid());
       const failure = await tryConfig(engine.mount, config, sent);

@@ -36,7 +36,7 @@ export class Issuer {
       clock: mount.clock,
       ask: () => discoverIssuer(config.discoveryUrl, this.client),
       failed: (error) => {
-        mount.log.warn('an OpenID provider does not say anything of itself; what is known serves on', { error });
+        mount.log.warn('OIDC discovery failed; the cached provider metadata stays in use', { error });
       },
     });
     this.keys = this.#makeKeys();

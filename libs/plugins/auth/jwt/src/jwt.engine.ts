@@ -1,5 +1,13 @@
 import { RequestError } from '@coffer/sdk';
-import type { EngineType, LoginAuth, LoginRenewal, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
+import type {
+  EngineType,
+  ImportedLogin,
+  LoginAuth,
+  LoginRenewal,
+  MountContext,
+  ReadableView,
+  RequestContext,
+} from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { configPath } from './config.path.ts';
 import { configs, issuerNamed } from './config.ts';
@@ -15,9 +23,9 @@ import { roles } from './role.ts';
 @AuthMethod()
 export class JwtMethod implements EngineType<JwtMount> {
   readonly help = {
-    synopsis: 'Logs in with tokens of an issuer (JWT), or with a browser at an OpenID provider.',
+    synopsis: 'Authenticates with a JWT, or through an OIDC provider in a browser.',
     description:
-      'config names the issuer, and role/<name> says which of its tokens are let in. Machines send theirs to login; people begin at oidc/auth_url.',
+      'config names the issuer, and role/<name> defines which of its JWTs are accepted. Machines send their JWT to login. Browser logins start at oidc/auth_url.',
   };
   readonly paths = [configPath, rolesPath, rolePath, loginPath, authUrlPath, callbackPath, pollPath];
   readonly intentTypes = [askingForCode, exchangingCode];
@@ -39,10 +47,16 @@ export class JwtMethod implements EngineType<JwtMount> {
     const { role: name, issuer } = auth.internal ?? {};
     const config = await configs.get(view);
     if (issuer && config && issuerNamed(config) !== issuer)
-      throw new RequestError('bad-request', 'config names another issuer than at the login: log in again');
+      throw new RequestError('bad-request', 'the configured issuer has changed since the login: log in again');
     const role = typeof name === 'string' ? await roles.get(view, name) : undefined;
     if (!role) throw new RequestError('bad-request', `role ${String(name)} does not exist during renewal`);
     return { parameters: role.parameters };
+  }
+
+  /** Binds the token to the configured issuer, as a login does. */
+  async importLogin(_: JwtMount, internal: ImportedLogin, view: ReadableView): Promise<ImportedLogin> {
+    const config = await configs.get(view);
+    return config ? { ...internal, issuer: issuerNamed(config) } : internal;
   }
 
   async loginRole(

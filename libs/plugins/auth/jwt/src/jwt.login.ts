@@ -7,20 +7,20 @@ export const jwtLogin: LoginMethod = {
   defaultPath: 'jwt',
   help: `Usage: {program} login -method=jwt [CONFIG K=V...]
 
-  The jwt auth method allows machines to authenticate with a token that
-  somebody else signed, such as the runner of a CI job:
+  The jwt auth method allows machines to authenticate with a JWT from an
+  external issuer, such as a CI system:
 
       $ {program} login -method=jwt role=deploy jwt=@token.txt
 
-  People who log in with a browser use -method=oidc.
+  For a browser login, use -method=oidc.
 
 Configuration:
 
   jwt=<string>
-      The token. It is asked for if it is left out.
+      The token. If omitted, the CLI prompts for it.
 
   role=<string>
-      The role; that of the server's configuration if left out.`,
+      Name of the role (default: the default_role of the mount).`,
   async login({ path, config, mayAsk, askHidden, send }) {
     const given = typeof config.jwt === 'string' ? config.jwt : '';
     if (given === '' && !mayAsk) throw new LoginError("'jwt' must be specified and refusing to pull from stdin");

@@ -145,7 +145,7 @@ describe('jwt', () => {
     await engine.update('config', { ...known, bound_issuer: 'https://a.example', default_role: 'app' });
     expect(await engine.renewLogin(login)).toBeDefined();
     await engine.update('config', { ...known, bound_issuer: 'https://b.example' });
-    await expect(engine.renewLogin(login)).rejects.toThrow('another issuer than at the login: log in again');
+    await expect(engine.renewLogin(login)).rejects.toThrow('issuer has changed since the login: log in again');
   });
 
   it('never shows the secret of the client', async () => {
@@ -170,7 +170,7 @@ describe('the issuer of a mount', () => {
   });
 
   it.each([
-    [[dearCertificate()], 'jwt_validation_pubkeys: a public key that takes long'],
+    [[dearCertificate()], 'jwt_validation_pubkeys: the public key is too expensive'],
     [Array.from({ length: 101 }, () => pem), '"jwt_validation_pubkeys": more than 100 items'],
   ])('has no keys that strangers could stop a node with', async (keys, text) => {
     const engine = await openJwt();
@@ -201,7 +201,7 @@ describe('the issuer of a mount', () => {
     await next.update('config', { jwks_url: issuer.keysUrl, skip_jwks_validation: true });
     await expect(next.update('login', sent)).rejects.toMatchObject({
       status: 400,
-      message: expect.stringContaining('the server answered with status 500') as unknown,
+      message: expect.stringContaining('the server responded with status 500') as unknown,
     });
   });
 
@@ -223,7 +223,7 @@ describe('the issuer of a mount', () => {
   it('is asked for each of several key sets', async () => {
     const engine = await openJwt();
     const jwks_pairs = [{ jwks_url: issuer.keysUrl }, { jwks_url: `${issuer.url}/elsewhere` }];
-    await expect(engine.update('config', { jwks_pairs })).rejects.toThrow('something else than a key set');
+    await expect(engine.update('config', { jwks_pairs })).rejects.toThrow('not a JSON Web Key Set');
     for (const wrong of ['{', [{}], [null], [{ jwks_url: issuer.keysUrl, jwks_ca_pem: 7 }]])
       await expect(engine.update('config', { jwks_pairs: wrong })).rejects.toThrow('jwks_pairs: expected objects');
   });

@@ -34,14 +34,14 @@ export function refuseElsewhere({ parameters }: Role, { request }: RequestContex
 
 export const loginPath = definePath('login', {
   fields: {
-    role: field.lowerCaseString('The role; that of the configuration if left out.'),
-    jwt: field.string('A token of the issuer.', { secret: true }),
+    role: field.lowerCaseString('Name of the role. Defaults to default_role.'),
+    jwt: field.string('The signed JWT.', { secret: true }),
     distributed_claim_access_token: field.string(
       "For the provider 'azure': an access token that fetches groups which the JWT only refers to.",
       { default: '', secret: true },
     ),
   },
-  help: { synopsis: 'Logs in with a token of the issuer.' },
+  help: { synopsis: 'Authenticates with a JWT.' },
   unauthenticated: true,
   bodyBytesMax: JWT_LENGTH_MAX,
   login: true,

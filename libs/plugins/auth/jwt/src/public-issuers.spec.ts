@@ -26,7 +26,7 @@ describe('roles for issuers whose tokens anybody can get', () => {
     { bound_claims: { repository_owner: 'acme*' }, bound_claims_type: 'glob' },
     { bound_claims: { repository: ['acme/app', '*/app'] }, bound_claims_type: 'glob' },
   ])('are refused where they let in everybody: %j', async (role) => {
-    expect(await roleFor(GITHUB, role)).toContain('would let in anybody with an account at GitHub Actions');
+    expect(await roleFor(GITHUB, role)).toContain('would admit anyone with an account at GitHub Actions');
   });
 
   it.each([
@@ -47,14 +47,14 @@ describe('roles for issuers whose tokens anybody can get', () => {
 
   it('must be bound to something for browsers, too', async () => {
     const people = { role_type: 'oidc', allowed_redirect_uris: 'http://localhost:8250/oidc/callback' };
-    expect(await roleFor('https://gitlab.com', people)).toContain('anybody with an account at GitLab.com');
+    expect(await roleFor('https://gitlab.com', people)).toContain('anyone with an account at GitLab.com');
     for (const claims of [
       { email_verified: true },
       { iss: 'https://gitlab.com' },
       { email: ['a@acme.example', '*'] },
     ]) {
       const loose = { ...people, bound_claims: claims, bound_claims_type: 'email' in claims ? 'glob' : 'string' };
-      expect(await roleFor('https://gitlab.com', loose)).toContain('anybody with an account at GitLab.com');
+      expect(await roleFor('https://gitlab.com', loose)).toContain('anyone with an account at GitLab.com');
     }
     const bound = { ...people, bound_claims: { groups_direct: 'acme' } };
     expect(await roleFor('https://gitlab.com', bound)).toBe('stored');
@@ -71,13 +71,13 @@ describe('roles for issuers whose tokens anybody can get', () => {
       ...client,
     });
     const begun = engine.update('oidc/auth_url', { role: 'people', redirect_uri: 'http://localhost:8250/' });
-    await expect(begun).rejects.toThrow('would let in anybody');
+    await expect(begun).rejects.toThrow('would admit anyone');
   });
 
   it('let nobody in where the issuer was named after the role', async () => {
     const engine = await openJwt();
     await engine.update('role/ci', { role_type: 'jwt', user_claim: 'sub', bound_audiences: 'vault' });
     await engine.update('config', { jwt_validation_pubkeys: [pem], bound_issuer: GITHUB });
-    await expect(engine.update('login', { role: 'ci', jwt: 'a.b.c' })).rejects.toThrow('would let in anybody');
+    await expect(engine.update('login', { role: 'ci', jwt: 'a.b.c' })).rejects.toThrow('would admit anyone');
   });
 });

@@ -66,7 +66,7 @@ export function refuseStrangers(config: Config, role: Role): void {
     // People have other claims than jobs, and anybody may log in to a client of somebody else.
     if (Object.entries(values ?? {}).some(([name, bound]) => keepsSomeOut(name, bound, type))) return;
     throw badRequest(
-      `the role would let in anybody with an account at ${issuer.label}: set bound_subject, or bound_claims for a group of yours`,
+      `the role would admit anyone with an account at ${issuer.label}: set bound_subject, or set bound_claims to one of your groups`,
     );
   }
   const isOwn = Object.entries(values ?? {}).some(([name, bound]) => {
@@ -79,7 +79,7 @@ export function refuseStrangers(config: Config, role: Role): void {
   });
   if (isOwn) return;
   throw badRequest(
-    `the role would let in anybody with an account at ${issuer.label}, since anybody names the audience of his tokens: bind the subject, or one of the claims ${[...issuer.owners.keys()].join(', ')}, to what is yours (a glob must name the owner before its first *)`,
+    `the role would admit anyone with an account at ${issuer.label}, where any user can choose the audience: bind the subject, or one of the claims ${[...issuer.owners.keys()].join(', ')}, to a value that you own (a glob must name the owner before its first *)`,
   );
 }
 

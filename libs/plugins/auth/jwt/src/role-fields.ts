@@ -18,36 +18,42 @@ import type { CallbackMode, ProviderToken, Role } from './role.ts';
 
 export const roleFields = {
   name: field.lowerCaseString('Name of the role.', { default: '', word: true }),
-  role_type: field.string("'jwt' for who shows a token, 'oidc' (the default) for who logs in with a browser."),
+  role_type: field.string("Type of the role: 'jwt' for logins with a JWT, or 'oidc' (the default) for browser logins."),
   expiration_leeway: field.signedDuration(
-    "For how long a token without 'exp' is good: 150 s if 0 or left out, not at all if negative.",
+    "Lifetime assumed for a JWT without 'exp': 150 s if 0 or omitted, none if negative.",
   ),
   not_before_leeway: field.signedDuration(
-    "From how long before 'exp' a token without other times is good: 150 s if 0 or left out, none if negative.",
+    "Validity assumed before 'exp' for a JWT without 'nbf' or 'iat': 150 s if 0 or omitted, none if negative.",
   ),
   clock_skew_leeway: field.signedDuration(
-    "How far the issuer's clock may be off: 60 s if 0 or left out, not at all if negative.",
+    'Allowed clock skew when validating time claims: 60 s if 0 or omitted, none if negative.',
   ),
-  bound_subject: field.string("What the claim 'sub' must be."),
-  bound_audiences: field.commaStrings("What the claim 'aud' must hold: one of these is enough."),
-  bound_claims_type: field.string("How bound_claims are compared: 'string' or 'glob', where * is anything."),
-  bound_claims: field.map('What claims must be, by name or JSON pointer: a value, or a list of which one is enough.'),
-  claim_mappings: field.keyValues('Claims that become metadata of tokens and aliases, by name or JSON pointer.'),
+  bound_subject: field.string("Required value of the 'sub' claim."),
+  bound_audiences: field.commaStrings("Allowed audiences. The 'aud' claim must contain at least one."),
+  bound_claims_type: field.string("How bound_claims are matched: 'string', or 'glob' with * as a wildcard."),
+  bound_claims: field.map(
+    'Required claims, by name or JSON pointer. Each maps to a value, or to a list of which one must match.',
+  ),
+  claim_mappings: field.keyValues('Claims to copy into token and alias metadata, by name or JSON pointer.'),
   oauth2_metadata: field.commaStrings(
-    "Tokens of the provider that become metadata: 'access_token', 'id_token', 'refresh_token'.",
+    "Provider tokens to copy into token metadata: 'access_token', 'id_token', 'refresh_token'.",
   ),
-  user_claim: field.string('The claim that names the person or machine: the name of the alias.'),
+  user_claim: field.string('Claim that identifies the user or machine. Its value becomes the entity alias name.'),
   user_claim_json_pointer: field.bool('Whether user_claim is a JSON pointer.'),
-  groups_claim: field.string("The claim with the names of groups: aliases of identity's external groups."),
-  oidc_scopes: field.commaStrings("What the provider is asked for beside 'openid'."),
-  allowed_redirect_uris: field.commaStrings('Where a browser may come back to. The port of localhost may differ.'),
-  callback_mode: field.string(
-    "Who hears from the provider: 'client' (the default), 'direct' for the server, 'device' for a code without a callback.",
+  groups_claim: field.string(
+    'Claim that lists the groups of the user. Its values are matched to the aliases of external groups.',
   ),
-  poll_interval: field.int('How many seconds clients wait between two questions whether a login is complete.'),
-  oidc_disable_confirmation: field.bool("Leaves out the question of the mode 'direct' whether the login is wanted."),
-  verbose_oidc_logging: field.bool('Logs the claims that a provider sends, at the level debug.'),
-  max_age: field.duration('How long ago people may have logged in at the provider; then it asks them anew.'),
+  oidc_scopes: field.commaStrings("OIDC scopes to request in addition to 'openid'."),
+  allowed_redirect_uris: field.commaStrings('Allowed redirect URIs. The port of a localhost URI may differ.'),
+  callback_mode: field.string(
+    "Who receives the callback: 'client' (the default), 'direct' for the server, or 'device' for the device flow.",
+  ),
+  poll_interval: field.int('Seconds that clients wait between polls for the result of a login.'),
+  oidc_disable_confirmation: field.bool("Skips the confirmation page of the 'direct' callback mode."),
+  verbose_oidc_logging: field.bool('Logs the claims from the provider at debug level.'),
+  max_age: field.duration(
+    'Maximum time since the user last authenticated at the provider. After that, the user must authenticate again.',
+  ),
   token_policies_template_claims: field.bool('Whether token_policies are templates over claims, such as {{.email}}.'),
   ...olderTokenFields,
   ...tokenFields,

@@ -6,24 +6,24 @@ import { refuseStrangers } from './public-issuers.ts';
 import { describeRole, roleFields, roleOf } from './role-fields.ts';
 import { roles } from './role.ts';
 
-export const rolesPath = listPath('role', roles, 'Lists the roles.', 'The roles');
+export const rolesPath = listPath('role', roles, 'Lists the roles.', 'List the roles');
 
 export const rolePath = definePath('role/:name', {
   fields: roleFields,
   help: {
-    synopsis: 'Makes, shows, changes and removes a role.',
-    description: 'A role says which tokens of the issuer are let in, and what they get.',
+    synopsis: 'Creates, reads, updates and deletes a role.',
+    description: 'A role defines which JWTs are accepted, and the properties of the tokens that it issues.',
   },
   exists: (_: JwtMount, { name }, { view }) => roles.has(view, name),
   read: {
-    summary: 'A role',
+    summary: 'Read a role',
     handler: async (_: JwtMount, { name }, { view }): Promise<Response | undefined> => {
       const role = await roles.get(view, name);
       return role && { data: describeRole(role) };
     },
   },
   update: {
-    summary: 'Make or change a role',
+    summary: 'Create or update a role',
     handler: async ({ mount }: JwtMount, sent, { view, warn }): Promise<undefined> => {
       const role = roleOf(sent, await roles.get(view, sent.name), mount.system.maxLeaseTtlSeconds());
       const config = await configs.get(view);
@@ -37,7 +37,7 @@ export const rolePath = definePath('role/:name', {
     },
   },
   delete: {
-    summary: 'Remove a role',
+    summary: 'Delete a role',
     handler: (_: JwtMount, { name }, { view }): undefined => {
       roles.delete(view, name);
     },

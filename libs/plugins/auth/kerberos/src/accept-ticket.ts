@@ -43,7 +43,7 @@ const TRANSIT_CHECKED = 12;
  */
 export function acceptTicket(request: Uint8Array, acceptor: Acceptor): Principal {
   const message = Message.ofApplication(request, AP_REQUEST);
-  if (message.bit(2, USE_SESSION_KEY)) throw new KerberosError('tickets between users are not taken');
+  if (message.bit(2, USE_SESSION_KEY)) throw new KerberosError('user-to-user tickets are not supported');
   const ticket = Message.ofApplication(message.whole(3), TICKET);
   const serviceRealm = ticket.text(1);
   const sealed = ticket.message(3);
@@ -54,7 +54,7 @@ export function acceptTicket(request: Uint8Array, acceptor: Acceptor): Principal
   const authenticator = Message.ofApplication(decrypt(session, USAGE.authenticator, proof.octets(2)), AUTHENTICATOR);
   const principal = { parts: part.message(3).texts(1), realm: part.text(2) };
   if (authenticator.text(1) !== principal.realm || !isSame(authenticator.message(2).texts(1), principal.parts))
-    throw new KerberosError('the ticket belongs to somebody else (KRB_AP_ERR_BADMATCH)');
+    throw new KerberosError('the ticket and the authenticator name different clients (KRB_AP_ERR_BADMATCH)');
   judgeTimes(part, authenticator, acceptor);
   judgeWay(part, principal.realm === serviceRealm, acceptor);
   const id = createHash('sha256').update(proof.octets(2)).digest('base64url');
@@ -89,7 +89,7 @@ function judgeTimes(part: Message, authenticator: Message, { nowMs }: Acceptor):
 function judgeWay(part: Message, isOwnRealm: boolean, { remoteAddress }: Acceptor): void {
   const isDirect = isOwnRealm || part.message(4).octets(1).length === 0;
   if (!isDirect && !part.bit(0, TRANSIT_CHECKED))
-    throw new KerberosError('nobody has checked by which realms the client came (KRB_AP_ERR_ILL_CR_TKT)');
+    throw new KerberosError('the KDC did not check the transited realms of the ticket (KRB_AP_ERR_ILL_CR_TKT)');
   const addresses = part.has(9) ? elementsOf(contentOf(part.whole(9), TAG.sequence)) : [];
   if (
     !isAllowedFrom(

@@ -18,19 +18,19 @@ function checkKeytab(keytab: string): void {
 
 export const configPath = definePath('config', {
   fields: {
-    keytab: field.string('The keys of the service: a keytab, in base64.', { secret: true }),
-    service_account: field.string('Whose keys of the keytab are used.'),
+    keytab: field.string('Keytab of the service, base64-encoded.', { secret: true }),
+    service_account: field.string('Name of the service principal in the keytab.'),
     remove_instance_name: field.bool(
-      'Whether ann/admin is searched in the directory as ann, and names in the keytab are cut alike.',
+      'Whether the instance is removed from principal names (ann/admin becomes ann), for LDAP searches and in the keytab.',
       { default: false },
     ),
-    add_group_aliases: field.bool('Whether groups of the directory become aliases of groups here.', {
+    add_group_aliases: field.bool('Whether LDAP groups are returned as group aliases.', {
       default: false,
     }),
   },
-  help: { synopsis: 'Says who this service is to Kerberos.' },
+  help: { synopsis: 'Configures the Kerberos service principal and its keytab.' },
   read: {
-    summary: 'The configuration, without its keys',
+    summary: 'Read the configuration, without the keys',
     handler: async (_: Kerberos, _fields, { view }): Promise<Response | undefined> => {
       const config = await serviceConfig.get(view);
       return (

@@ -32,7 +32,7 @@ describe('a ticket cache', () => {
 
   it('that is cut short, or of another version, is refused', () => {
     const whole = Buffer.concat([HEAD, credential(name('EXAMPLE.COM', 'HTTP', 'coffer'), 'ticket')]);
-    expect(() => readCredentials(whole.subarray(0, -1))).toThrow('cut short');
+    expect(() => readCredentials(whole.subarray(0, -1))).toThrow('truncated');
     expect(() => readCredentials(Buffer.of(5, 3))).toThrow('unknown format');
   });
 });

@@ -18,7 +18,7 @@ interface Name {
  */
 export function readCredentials(bytes: Buffer): readonly (Credential & { readonly service: Name })[] {
   if (!VERSION.equals(bytes.subarray(0, 2))) throw new Error('the ticket cache has an unknown format');
-  const file = new Cursor(bytes.subarray(2), () => new Error('the ticket cache is cut short'));
+  const file = new Cursor(bytes.subarray(2), () => new Error('the ticket cache is truncated'));
   file.take(file.uint16());
   // The owner.
   readName(file);

@@ -7,19 +7,18 @@ import type { Kerberos } from './kerberos.ts';
 export const directoryConfigPath = definePath('config/ldap', {
   fields: peopleFields,
   help: {
-    synopsis: 'Says in which directory the groups of users are found, and what tokens are like.',
-    description:
-      'Distinguished names have to be escaped by RFC 4514. Names of users are escaped wherever they are used.',
+    synopsis: 'Configures the LDAP server that supplies groups, and the properties of issued tokens.',
+    description: 'Distinguished names must be escaped according to RFC 4514. Usernames are escaped automatically.',
   },
   read: {
-    summary: 'The configuration, without its passwords',
+    summary: 'Read the configuration, without the passwords',
     handler: async (_: Kerberos, _fields, { view }): Promise<Response | undefined> => {
       const config = await peopleConfig.get(view);
       return config && { data: describePeople(config) };
     },
   },
   update: {
-    summary: 'Change the configuration',
+    summary: 'Update the configuration',
     handler: async (_: Kerberos, sent, { view, warn, request }): Promise<undefined> => {
       const config = changedPeople(withDefaultTimeouts(sent, request.data), await peopleConfig.get(view));
       if (sent.password_policy || (sent.schema && config.schema !== 'openldap'))

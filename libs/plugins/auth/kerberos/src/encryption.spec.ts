@@ -205,7 +205,7 @@ describe('an encrypted part', () => {
     const value = Buffer.alloc(type % 2 === 0 ? 32 : 16, type);
     const sealed = encrypt({ type, value }, 2, text);
     expect(decrypt({ type, value }, 2, sealed)).toEqual(text);
-    const refused = 'does not open with its key';
+    const refused = 'integrity check failed';
     expect(() => decrypt({ type, value }, 11, sealed)).toThrow(refused);
     expect(() => decrypt({ type, value: Buffer.from(value).fill(0, 0, 1) }, 2, sealed)).toThrow(refused);
     for (const at of [0, 20, 36, sealed.length - 1]) {

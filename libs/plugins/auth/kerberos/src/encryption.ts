@@ -73,11 +73,12 @@ function tagOf(type: EncryptionType, integrityKey: Uint8Array, plain: Uint8Array
 export function decrypt(key: Key, usage: number, sealed: Uint8Array): Buffer {
   const type = typeOf(key);
   const cipher = sealed.subarray(0, -type.tagBytes);
-  if (sealed.length < CONFOUNDER_BYTES + type.tagBytes) throw new KerberosError('an encrypted part is too short');
+  if (sealed.length < CONFOUNDER_BYTES + type.tagBytes)
+    throw new KerberosError('an encrypted part of the Kerberos message is too short');
   const plain = decryptStealing(type.derive(key.value, usage, 'encryption'), cipher);
   const tag = tagOf(type, type.derive(key.value, usage, 'integrity'), plain, cipher);
   if (!equalInConstantTime(tag, sealed.subarray(-type.tagBytes)))
-    throw new KerberosError('an encrypted part does not open with its key');
+    throw new KerberosError('failed to decrypt the Kerberos message: integrity check failed');
   return plain.subarray(CONFOUNDER_BYTES);
 }
 

@@ -10,16 +10,21 @@ export async function policiesOf(view: ReadableView, names: readonly string[]): 
   return policyNames(known.flatMap((group) => group?.policies ?? []));
 }
 
-export const groupsPath = listPath('groups', groups, 'Lists the groups whose members get policies.', 'The groups');
+export const groupsPath = listPath(
+  'groups',
+  groups,
+  'Lists the groups that are mapped to policies.',
+  'List the groups',
+);
 
 export const groupPath = definePath('groups/:name+', {
   fields: {
-    name: field.name('Name of the group, as the directory writes it.'),
-    policies: field.commaStrings('Policies of its members.', { default: [], spelling: 'policy-name' }),
+    name: field.name('Name of the LDAP group; case-sensitive.'),
+    policies: field.commaStrings('Policies for the members of the group.', { default: [], spelling: 'policy-name' }),
   },
-  help: { synopsis: 'Gives policies to the members of a group.' },
+  help: { synopsis: 'Maps a group to policies.' },
   read: {
-    summary: 'Policies of a group',
+    summary: 'Read the policies of a group',
     handler: async (_: Kerberos, { name }, { view }): Promise<Response | undefined> => {
       const group = await groups.get(view, name);
       return group && { data: { policies: group.policies } };
@@ -32,7 +37,7 @@ export const groupPath = definePath('groups/:name+', {
     },
   },
   delete: {
-    summary: 'Give the members of a group nothing any more',
+    summary: 'Delete the policy mapping of a group',
     handler: (_: Kerberos, { name }, { view }): undefined => {
       groups.delete(view, name);
     },

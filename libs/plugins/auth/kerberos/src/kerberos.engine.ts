@@ -11,9 +11,9 @@ import { loginPath } from './login.path.ts';
 @AuthMethod()
 export class KerberosMethod implements EngineType<Kerberos> {
   readonly help = {
-    synopsis: 'Logs in with tickets of Kerberos (SPNEGO).',
+    synopsis: 'Authenticates with a Kerberos ticket (SPNEGO).',
     description:
-      'config has the keys of this service, config/ldap says where the directory is. Users get the policies that groups/ gives to their groups there. Logins go to login.',
+      'config holds the keytab of the service, and config/ldap the LDAP server that supplies groups. groups/ maps those groups to policies. Clients authenticate at login.',
   };
   readonly paths = [configPath, directoryConfigPath, groupsPath, groupPath, loginPath];
 

@@ -15,27 +15,27 @@ export const kerberosLogin: LoginMethod = {
   defaultPath: 'kerberos',
   help: `Usage: {program} login -method=kerberos [CONFIG K=V...]
 
-  The kerberos auth method logs in with a ticket of Kerberos: that of "kinit",
-  or one for an entry of a keytab. It runs kinit and kvno of MIT Kerberos:
+  The kerberos auth method authenticates with a Kerberos ticket, from the
+  credential cache or from a keytab. It runs kinit and kvno of MIT Kerberos:
 
       $ {program} login -method=kerberos service=HTTP/coffer.example.com
 
 Configuration:
 
   service=<string>
-      The principal of the server.
+      Service principal name of the server.
 
   keytab_path=<string>
-      A keytab to log in by. Username and realm are required with it.
+      Path of a keytab to authenticate with. Requires username and realm.
 
   username=<string>
-      Whose entry of the keytab to use.
+      Principal name of the keytab entry to use.
 
   realm=<string>
       The realm of that user.
 
   krb5conf_path=<string>
-      Which krb5.conf to use, if not that of the system.`,
+      Path of krb5.conf (default: the system-wide file).`,
   async login(session) {
     const { path, send } = session;
     const authorization = await authorizationOf(session);
@@ -87,7 +87,7 @@ async function run(session: Session, program: string, args: readonly string[]): 
     });
   } catch (error) {
     const { code, stderr, message } = error as { code?: unknown; stderr?: string; message: string };
-    if (code === 'ENOENT') throw new LoginError(`${program} is missing: install the programs of MIT Kerberos`);
+    if (code === 'ENOENT') throw new LoginError(`${program} was not found: install the MIT Kerberos client tools`);
     throw new LoginError(stderr?.trim() || message);
   }
 }

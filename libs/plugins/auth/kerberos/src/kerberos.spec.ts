@@ -194,13 +194,13 @@ describe('a ticket', () => {
     ['KRB_AP_ERR_TKT_NYV', (nowMs) => ({ startMs: nowMs + 301_000 })],
     ['KRB_AP_ERR_TKT_NYV', () => ({ flags: [7] })],
     ['KRB_AP_ERR_NOKEY', () => ({ version: 4 })],
-    ['does not open with its key', () => ({ key: { type: 18, value: Buffer.alloc(32, 1) } })],
+    ['integrity check failed', () => ({ key: { type: 18, value: Buffer.alloc(32, 1) } })],
     ['KRB_AP_ERR_BADADDR', () => ({ addresses: [Buffer.of(10, 0, 0, 1)] })],
-    ['expected parts without a slash', () => ({ user: ['WELLKNOWN', 'ANONYMOUS'] })],
-    ['expected parts without a slash', () => ({ user: ['ann/admin'] })],
-    ['expected parts without a slash', () => ({ user: ['ann\uff0fadmin'] })],
-    ['expected parts without a slash', () => ({ user: [] })],
-    ['is not that of the service', () => ({ realm: 'OTHER.COM' })],
+    ['invalid client principal', () => ({ user: ['WELLKNOWN', 'ANONYMOUS'] })],
+    ['invalid client principal', () => ({ user: ['ann/admin'] })],
+    ['invalid client principal', () => ({ user: ['ann\uff0fadmin'] })],
+    ['invalid client principal', () => ({ user: [] })],
+    ['differs from the realm of the service', () => ({ realm: 'OTHER.COM' })],
   ])('is refused with %s', async (reason, partsAt) => {
     const engine = await open();
     await expect(login(engine, partsAt(engine.clock.nowMs()))).rejects.toThrow(reason);
@@ -265,7 +265,9 @@ describe('a ticket', () => {
   it.each(['1.3.6.1.4.1.311.2.2.10', '1.2.840.113554.1.2.2'])('is no token of another kind: %s', async (kind) => {
     const engine = await open();
     const authorization = `Negotiate ${der.application(0, der.objectId(kind), Buffer.of(3, 0)).toString('base64')}`;
-    await expect(engine.update('login', { authorization })).rejects.toThrow(/no Kerberos ticket|holds no request/);
+    await expect(engine.update('login', { authorization })).rejects.toThrow(
+      /no Kerberos ticket|contains no Kerberos AP-REQ/,
+    );
   });
 });
 

@@ -42,7 +42,11 @@ export class Kerberos {
         .catch((error: unknown) => {
           if (!(error instanceof DirectoryError)) throw error;
           const { code, message: reason } = error;
-          this.#complaints.log('the directory does not answer logins as it should', { reason }, String(code));
+          this.#complaints.log(
+            'login failed because of an LDAP error; check the LDAP server and the configuration',
+            { reason },
+            String(code),
+          );
           throw new RequestError('outside-failed', `unable to get ldap groups: ${reason}`, { cause: error });
         }),
     );

@@ -22,9 +22,9 @@ describe('a keytab', () => {
     [Buffer.of(5), 'less than 2 bytes: 1'],
     [Buffer.of(4, 2), 'First byte does not equal 5'],
     [Buffer.of(5, 1), 'version is not 2'],
-    [keytabOf(entry).subarray(0, -1), 'cut short'],
-    [keytabOf(Buffer.of(0, 0, 0, 2, 255, 255)), 'cut short'],
-    [keytabOf(Buffer.of(128, 0, 0, 0)), 'cut short'],
+    [keytabOf(entry).subarray(0, -1), 'truncated'],
+    [keytabOf(Buffer.of(0, 0, 0, 2, 255, 255)), 'truncated'],
+    [keytabOf(Buffer.of(128, 0, 0, 0)), 'truncated'],
   ])('that is none is refused with the reason: %#', (bytes, reason) => {
     expect(() => readKeytab(bytes)).toThrow(reason);
   });

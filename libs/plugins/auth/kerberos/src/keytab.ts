@@ -16,7 +16,7 @@ export class KeytabError extends Error {
   override readonly name = 'KeytabError';
 }
 
-const cutShort = (): Error => new KeytabError('invalid keytab data. An entry is cut short');
+const cutShort = (): Error => new KeytabError('invalid keytab data. An entry is truncated');
 
 const FORMAT = 5;
 const FORMAT_VERSION = 2;

@@ -24,7 +24,9 @@ function judgeRealm({ realm, serviceRealm }: Principal, domain: string): void {
   if (domain !== '' && realm !== domain)
     throw badRequest(`identity domain of "${realm}" doesn't match LDAP upndomain of "${domain}"`);
   if (domain === '' && realm !== serviceRealm)
-    throw badRequest(`the realm "${realm}" is not that of the service: set upndomain of config/ldap to let it in`);
+    throw badRequest(
+      `the realm "${realm}" differs from the realm of the service: set upndomain in config/ldap to allow it`,
+    );
 }
 
 /**
@@ -35,23 +37,28 @@ function judgeRealm({ realm, serviceRealm }: Principal, domain: string): void {
 function nameOf({ parts }: Principal, isCaseSensitive: boolean): string {
   const names = parts.map((part) => userName(part, isCaseSensitive));
   if (parts[0] === 'WELLKNOWN' || names.length === 0 || names.some((name) => name === '' || name.includes('/')))
-    throw badRequest('the ticket names no user: expected parts without a slash, and not WELLKNOWN');
+    throw badRequest(
+      'invalid client principal: it must not be anonymous (WELLKNOWN), and its components must not be empty or contain a slash',
+    );
   return names.join('/');
 }
 
 export const loginPath = definePath('login', {
   fields: {
-    authorization: field.string('In place of the header Authorization: Negotiate, and a token of SPNEGO in base64.', {
-      default: '',
-      secret: true,
-    }),
+    authorization: field.string(
+      'Alternative to the Authorization header: "Negotiate", followed by a base64-encoded SPNEGO token.',
+      {
+        default: '',
+        secret: true,
+      },
+    ),
   },
-  help: { synopsis: 'Logs in with a ticket of Kerberos, in the header Authorization (SPNEGO).' },
+  help: { synopsis: 'Authenticates with a Kerberos ticket in the Authorization header (SPNEGO).' },
   unauthenticated: true,
   login: true,
   headers: ['authorization'],
   read: {
-    summary: 'Ask how to log in',
+    summary: 'Get the SPNEGO challenge',
     handler: (): never => {
       throw unauthorized('authentication required');
     },
@@ -74,7 +81,7 @@ export const loginPath = definePath('login', {
       judgeRealm(principal, search.upndomain);
       const name = nameOf(principal, search.case_sensitive_names);
       if (await kerberos.proofs.get(view, principal.proof))
-        throw unauthorized('the ticket was sent before: ask for a token with a new authenticator (KRB_AP_ERR_REPEAT)');
+        throw unauthorized('replayed ticket: request a SPNEGO token with a new authenticator (KRB_AP_ERR_REPEAT)');
       const [short = name] = service.removesInstance ? name.split('/') : [];
       const groups = await kerberos.groupsFor(request, people, short);
       const policies = await policiesOf(view, groups);

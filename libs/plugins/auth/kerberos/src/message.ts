@@ -32,7 +32,7 @@ export function elementsOf(bytes: Uint8Array): readonly DerElement[] {
 /** What the one element holds that `bytes` are. @throws KerberosError */
 export function contentOf(bytes: Uint8Array, tag: number): Uint8Array {
   const [found, ...more] = elementsOf(bytes);
-  if (found?.tag !== tag || more.length > 0) throw new KerberosError('a message has an unknown form');
+  if (found?.tag !== tag || more.length > 0) throw new KerberosError('malformed Kerberos message');
   return found.content;
 }
 
@@ -58,7 +58,7 @@ export class Message {
   /** A member as it was written, with its own tag. */
   whole(number: number): Uint8Array {
     const member = this.#members.get(number);
-    if (!member) throw new KerberosError(`a message lacks its member ${String(number)}`);
+    if (!member) throw new KerberosError(`malformed Kerberos message: field ${String(number)} is missing`);
     return member;
   }
 
@@ -73,7 +73,8 @@ export class Message {
   /** Of 32 bits, with or without a sign. */
   integer(number: number): number {
     const bytes = Buffer.from(contentOf(this.whole(number), TAG.integer));
-    if (bytes.length === 0 || bytes.length > 5) throw new KerberosError('a number of a message is too long');
+    if (bytes.length === 0 || bytes.length > 5)
+      throw new KerberosError('malformed Kerberos message: an integer is too long');
     return bytes.readIntBE(0, bytes.length);
   }
 
@@ -83,7 +84,7 @@ export class Message {
 
   texts(number: number): readonly string[] {
     return elementsOf(contentOf(this.whole(number), TAG.sequence)).map(({ tag, content }) => {
-      if (tag !== TAG.text) throw new KerberosError('a message has an unknown form');
+      if (tag !== TAG.text) throw new KerberosError('malformed Kerberos message');
       return textOf(content);
     });
   }
@@ -99,7 +100,7 @@ export class Message {
     const text = textOf(contentOf(this.whole(number), TAG.time));
     const [, year, month, day, hour, minute, second] = /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)Z$/.exec(text) ?? [];
     const ms = Date.parse(`${year ?? ''}-${month ?? ''}-${day ?? ''}T${hour ?? ''}:${minute ?? ''}:${second ?? ''}Z`);
-    if (Number.isNaN(ms)) throw new KerberosError('a time of a message cannot be read');
+    if (Number.isNaN(ms)) throw new KerberosError('malformed Kerberos message: invalid timestamp');
     return ms;
   }
 }
@@ -109,6 +110,6 @@ function textOf(bytes: Uint8Array): string {
   try {
     return utf8.decode(bytes);
   } catch {
-    throw new KerberosError('a name of a message is no UTF-8');
+    throw new KerberosError('malformed Kerberos message: a name is not valid UTF-8');
   }
 }

@@ -21,7 +21,7 @@ export const AP_REQUEST = Buffer.of(0x01, 0x00);
  * @throws KerberosError
  */
 export function requestOfHeader(header: string): Uint8Array | undefined {
-  if (header.length > LENGTH_MAX) throw new KerberosError('the token is too long');
+  if (header.length > LENGTH_MAX) throw new KerberosError('the SPNEGO token is too long');
   const [, encoded] = SCHEME.exec(header) ?? [];
   if (encoded === undefined) return undefined;
   const token = contentOf(Buffer.from(encoded, 'base64'), TAG.application);
@@ -36,9 +36,9 @@ export function requestOfHeader(header: string): Uint8Array | undefined {
 function requestOf(token: Uint8Array): Uint8Array {
   const { length } = KERBEROS;
   if (!KERBEROS.equals(token.subarray(0, length)))
-    throw new KerberosError('the client sent no Kerberos ticket, but a token of another kind (NTLM, say)');
+    throw new KerberosError('the client sent no Kerberos ticket, but another type of token, such as NTLM');
   const message = token.subarray(length);
   if (!AP_REQUEST.equals(message.subarray(0, AP_REQUEST.length)))
-    throw new KerberosError('the token holds no request of Kerberos (KRB_AP_ERR_MSG_TYPE)');
+    throw new KerberosError('the SPNEGO token contains no Kerberos AP-REQ (KRB_AP_ERR_MSG_TYPE)');
   return message.subarray(AP_REQUEST.length);
 }

@@ -41,9 +41,14 @@ export async function readToken(
     throw denied('invalid issuer (iss) claim');
   if (role.audience !== '' && !audiencesOf(claims).includes(role.audience))
     throw denied('invalid audience (aud) claim: audience claim does not match any expected audience');
+  checkAccount(role, account);
+  return [account, claims];
+}
+
+/** @throws RequestError 403 unless the role allows the name and, if it has no selector, the namespace */
+export function checkAccount(role: Role, account: ServiceAccount): void {
   if (!matchesAny(role.names, account.name)) throw denied('service account name not authorized');
   if (role.namespaceSelector === '' && !isListed(role, account)) throw denied(NAMESPACE_REFUSAL);
-  return [account, claims];
 }
 
 /** @throws RequestError 403 for a token that is not valid yet, or no longer */
@@ -73,12 +78,12 @@ export async function reviewToken(
   if (reason === undefined) return;
   if (!review.authenticated && review.reviewerRefused)
     engine.complaints.log(
-      'the API server takes no reviews from token_reviewer_jwt: has it ended, or does it lack system:auth-delegator?',
+      'the Kubernetes API server denied the TokenReview: check that token_reviewer_jwt has not expired and has system:auth-delegator',
       {
         reason,
       },
     );
-  else engine.mount.log.debug('a service account was refused', { ...account, reason });
+  else engine.mount.log.debug('service account login rejected', { ...account, reason });
   throw denied();
 }
 
@@ -97,9 +102,12 @@ export async function checkNamespaceLabels(
   const wanted = parseSelector(role.namespaceSelector);
   const labels = await asked(engine, () => api.namespaceLabels(account.namespace, signal));
   if (!labels)
-    engine.complaints.log('the labels of a namespace cannot be read: does the reviewer have `get` on namespaces?', {
-      namespace: account.namespace,
-    });
+    engine.complaints.log(
+      'failed to read the labels of a namespace: check that the token reviewer has `get` on namespaces',
+      {
+        namespace: account.namespace,
+      },
+    );
   if (!wanted || !labels || !selects(wanted, labels)) throw denied(NAMESPACE_REFUSAL);
 }
 
@@ -108,12 +116,12 @@ function refusalOf(review: Review, { namespace, name, uid }: ServiceAccount): st
   const { account } = review;
   return account.namespace === namespace && account.name === name && account.uid === uid
     ? undefined
-    : 'the API server knows the token as that of another service account';
+    : 'the TokenReview returned a different service account than the token names';
 }
 
 /** @throws RequestError */
 export const asked = <T>(engine: Kubernetes, ask: () => Promise<T>): Promise<T> =>
-  engine.complaints.asked('the Kubernetes API server cannot be asked about the service account', ask);
+  engine.complaints.asked('failed to verify the service account with the Kubernetes API server', ask);
 
 /** By the list that the configuration has. */
 const sources = new WeakMap<readonly string[], KeySource>();

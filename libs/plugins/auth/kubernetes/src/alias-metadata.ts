@@ -23,7 +23,7 @@ export async function aliasMetadata(
   const found = await asked(engine, () => api.serviceAccount(account, token, signal));
   if (typeof found === 'string')
     throw badRequest(
-      `the annotations of service account ${account.namespace}/${account.name} cannot be read: whoever reviews tokens needs \`get\` on serviceaccounts for use_annotations_as_alias_metadata`,
+      `failed to read the annotations of service account ${account.namespace}/${account.name}: the token reviewer needs \`get\` on serviceaccounts for use_annotations_as_alias_metadata`,
     );
   const own = Object.entries(found.annotations).filter(([key]) => key.startsWith(PREFIX));
   const pairs = own.map(([key, value]) => [key.slice(PREFIX.length), String(value)] as const);

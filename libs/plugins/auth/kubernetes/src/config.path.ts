@@ -10,31 +10,37 @@ const CERTIFICATE = '-----BEGIN CERTIFICATE-----';
 
 export const configPath = definePath('config', {
   fields: {
-    kubernetes_host: field.string('URL of the API server of the cluster.'),
+    kubernetes_host: field.string('URL of the Kubernetes API server.'),
     kubernetes_ca_cert: field.string(
-      'Certificates of the authorities that the API server may have, in PEM. Left out: those of the pod; with disable_local_ca_jwt, those of the system.',
+      'CA certificates in PEM that verify the API server. Defaults to the ca.crt of the pod, or with disable_local_ca_jwt to the system CAs.',
       { default: '', display: { name: 'Kubernetes CA Certificate' } },
     ),
     token_reviewer_jwt: field.string(
-      "A token that may review others. Left out: that of the pod or, where there is none, the client's own.",
+      'Service account token for calls to the TokenReview API. Defaults to the token of the pod or, without one, to the JWT of the client.',
       { default: '', secret: true, display: { name: 'Token Reviewer JWT' } },
     ),
-    pem_keys: field.commaStrings('Public keys or certificates in PEM that sign the tokens of service accounts.', {
-      default: [],
-      itemsMax: KEYS_MAX,
-      display: { name: 'Service account verification keys', editType: 'textarea' },
-    }),
-    issuer: field.string('Issuer that tokens must have.', { default: '', deprecated: true }),
-    disable_iss_validation: field.bool('Whether tokens of any issuer are taken.', { default: true, deprecated: true }),
-    disable_local_ca_jwt: field.bool("Whether to leave the pod's own token and authority alone.", { default: false }),
+    pem_keys: field.commaStrings(
+      'Public keys or certificates in PEM that verify the signatures of service account tokens.',
+      {
+        default: [],
+        itemsMax: KEYS_MAX,
+        display: { name: 'Service account verification keys', editType: 'textarea' },
+      },
+    ),
+    issuer: field.string('Required issuer of service account tokens.', { default: '', deprecated: true }),
+    disable_iss_validation: field.bool("Skips validation of the 'iss' claim.", { default: true, deprecated: true }),
+    disable_local_ca_jwt: field.bool(
+      'Prevents use of the CA certificate and service account token of the pod that the server runs in.',
+      { default: false },
+    ),
     use_annotations_as_alias_metadata: field.bool(
       'Whether annotations vault.hashicorp.com/alias-metadata-… of a service account become metadata of its alias.',
       { default: false },
     ),
   },
-  help: { synopsis: 'Says which API server reviews the tokens.' },
+  help: { synopsis: 'Configures the Kubernetes API server that reviews service account tokens.' },
   read: {
-    summary: 'The configuration, without the token',
+    summary: 'Read the configuration, without the token',
     handler: async (_: Kubernetes, _fields, { view }): Promise<Response | undefined> => {
       const found = await config.get(view);
       return (
@@ -64,13 +70,13 @@ export const configPath = definePath('config', {
         throw badRequest(`kubernetes_ca_cert holds no certificate: expected PEM with ${CERTIFICATE}`);
       if (fields.token_reviewer_jwt === '' && !fields.disable_local_ca_jwt && !kubernetes.sendsPodToken(host))
         warn(
-          "token_reviewer_jwt is left out, and mounts of a namespace do not get the token of the server's pod: tokens of clients have to be allowed to review themselves",
+          "token_reviewer_jwt is not set, and mounts in a namespace cannot use the token of the server's pod: each client's service account needs system:auth-delegator to review its own token",
         );
       pemKeys.forEach(checkKey);
       const needsPodCa = caCert === '' && !fields.disable_local_ca_jwt && !/^http:\/\//i.test(host);
       if (needsPodCa && !(await kubernetes.hasPodCa()))
         throw badRequest(
-          "kubernetes_ca_cert must be given where the server has no service account's ca.crt; or set disable_local_ca_jwt=true to trust the system's CAs",
+          "kubernetes_ca_cert is required when the server does not run in a pod; or set disable_local_ca_jwt=true to trust the system's CAs",
         );
       config.put(view, {
         host,

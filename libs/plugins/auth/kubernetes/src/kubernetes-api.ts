@@ -45,19 +45,22 @@ export class KubernetesApi {
       reviewerRefused,
     });
     if (answer.status === 401 || answer.status === 403)
-      return refuse(`the API server answered ${String(answer.status)} to the reviewer`, this.hasReviewer);
-    const { status } = readJson(answer, 'the review of a token');
+      return refuse(
+        `the API server responded with status ${String(answer.status)} to the token reviewer`,
+        this.hasReviewer,
+      );
+    const { status } = readJson(answer, 'the TokenReview');
     if (typeof status !== 'object' || status === null)
-      throw new RequestError('outside-failed', 'the review of a token: the server answered with something else');
+      throw new RequestError('outside-failed', 'the TokenReview: the API server returned an invalid response');
     const { authenticated, error, user, audiences: known } = record(status);
     if (typeof error === 'string' && error !== '') return refuse(error);
-    if (authenticated !== true) return refuse('the token is not good');
+    if (authenticated !== true) return refuse('the token is not valid');
     if (audiences.length > 0 && !(Array.isArray(known) && audiences.some((audience) => known.includes(audience))))
       return refuse('the token is for another audience');
     const { username, uid } = record(user);
     const [system, kind, namespace, name, ...more] = typeof username === 'string' ? username.split(':') : [];
     if (system !== 'system' || kind !== 'serviceaccount' || !namespace || !name || more.length > 0)
-      return refuse('the token is not that of a service account');
+      return refuse('the token is not a service account token');
     return { authenticated: true, account: { namespace, name, uid: typeof uid === 'string' ? uid : '' } };
   }
 

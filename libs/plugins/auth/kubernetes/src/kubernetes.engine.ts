@@ -13,9 +13,9 @@ import { rolePath, rolesPath } from './roles.path.ts';
 @AuthMethod()
 export class KubernetesMethod implements EngineType<Kubernetes> {
   readonly help = {
-    synopsis: 'Logs in with the token of a Kubernetes service account.',
+    synopsis: 'Authenticates with a Kubernetes service account token.',
     description:
-      'config names the API server of the cluster, which reviews each token. A role says which service accounts it lets in, and what their tokens may do.',
+      'config names the Kubernetes API server, which validates each token through the TokenReview API. A role defines which service accounts may log in, and the properties of their tokens.',
   };
   readonly paths = [configPath, rolesPath, rolePath, loginPath];
   protected readonly pod: PodFiles = new PodFiles();

@@ -15,19 +15,18 @@ export const kubernetesLogin: LoginMethod = {
 
       $ {program} login -method=kubernetes role=my-role
 
-  Elsewhere the token is asked for at the terminal, where it stays hidden, or
-  given:
+  Outside a pod, the CLI prompts for the token without echo, or takes it as an
+  argument:
 
       $ {program} login -method=kubernetes role=my-role jwt=@token.txt
 
 Configuration:
 
   jwt=<string>
-      The token of the service account. That of the pod is taken if it is left
-      out.
+      The service account token (default: the token mounted in the pod).
 
   role=<string>
-      The role to log in by.`,
+      Name of the role.`,
   async login(session) {
     const { path, config, send } = session;
     const { role, jwt } = config;
@@ -43,7 +42,7 @@ function podToken(): string | undefined {
     return readFileSync(POD_TOKEN, 'utf8');
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw new LoginError(`the token of the pod cannot be read: ${(error as Error).message}`);
+    throw new LoginError(`failed to read the service account token of the pod: ${(error as Error).message}`);
   }
 }
 

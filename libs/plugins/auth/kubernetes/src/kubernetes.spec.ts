@@ -83,7 +83,7 @@ describe('kubernetes', () => {
     expect((await login(engine, jwt))?.login).toBeDefined();
     const tenant = await openEngine(new InPod(), { kind: 'auth', system: { nodeIdentity: () => 'never' } });
     await tenant.update('config', { kubernetes_host: url });
-    expect(tenant.warnings.join()).toContain('token_reviewer_jwt is left out');
+    expect(tenant.warnings.join()).toContain('token_reviewer_jwt is not set');
     await tenant.update('role/web', WEB);
     server.asked.splice(0);
     await login(tenant, jwt);
@@ -207,7 +207,7 @@ describe('kubernetes', () => {
     server.instead = instead;
     const refused = await login(engine, jwt).catch((error: unknown) => error);
     expect(refused).toMatchObject({ status: 403 });
-    expect(String(refused)).toContain('Kubernetes API server cannot be asked');
+    expect(String(refused)).toContain('failed to verify the service account with the Kubernetes API server');
     expect(String(refused)).not.toContain('127.0.0.1');
   });
 
@@ -251,7 +251,7 @@ describe('kubernetes', () => {
     const answer = await login(engine, await server.token('apps', 'web'));
     const { length } = server.asked;
     await engine.update('config', { kubernetes_host: url.replace('127.0.0.1', 'localhost') });
-    await expect(engine.renewLogin(answer)).rejects.toThrow('another server than at the login: log in again');
+    await expect(engine.renewLogin(answer)).rejects.toThrow('server has changed since the login: log in again');
     expect(server.asked).toHaveLength(length);
   });
 
@@ -272,10 +272,10 @@ describe('kubernetes', () => {
   it.each([
     [{}, 'no host provided'],
     [{ kubernetes_host: 'https://' }, 'neither a URL'],
-    [{ kubernetes_host: 'a:1' }, 'kubernetes_ca_cert must be given'],
+    [{ kubernetes_host: 'a:1' }, 'kubernetes_ca_cert is required'],
     [{ kubernetes_host: 'a:1', kubernetes_ca_cert: 'words' }, 'kubernetes_ca_cert'],
     [{ kubernetes_host: 'a:1', pem_keys: ['words'] }, 'pem_keys'],
-    [{ kubernetes_host: 'a:1', pem_keys: [dearCertificate()] }, 'pem_keys: a public key that takes long'],
+    [{ kubernetes_host: 'a:1', pem_keys: [dearCertificate()] }, 'pem_keys: the public key is too expensive'],
   ])('refuses the configuration %j', async (config, text) => {
     await expect((await withRole()).update('config', config)).rejects.toThrow(text);
   });

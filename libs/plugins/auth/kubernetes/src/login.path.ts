@@ -20,9 +20,9 @@ function denyUnreviewed(error: unknown): never {
 export const loginPath = definePath('login', {
   fields: {
     role: field.lowerCaseString('Name of the role.'),
-    jwt: field.string('The token of a service account.', { secret: true }),
+    jwt: field.string('The service account token.', { secret: true }),
   },
-  help: { synopsis: 'Logs in with the token of a service account.' },
+  help: { synopsis: 'Authenticates with a service account token.' },
   unauthenticated: true,
   login: true,
   update: {

@@ -1,9 +1,14 @@
 import { RequestError } from '@coffer/sdk';
 import type { LoginAuth, LoginRenewal, RequestContext } from '@coffer/sdk';
-import { asked, checkNamespaceLabels, readToken, reviewToken } from './admission.ts';
+import { asked, checkAccount, checkNamespaceLabels, readToken, reviewToken } from './admission.ts';
+import type { Door } from './admission.ts';
 import { serverOf } from './config.ts';
 import type { Kubernetes } from './kubernetes.ts';
 import { roles } from './role.ts';
+import type { ServiceAccount } from './service-account.ts';
+
+/** Vault does not store the JWT of a login, so an imported token has only the service account. */
+type Login = { readonly role: string } & ({ readonly sealedToken: string } | { readonly account: ServiceAccount });
 
 /**
  * Renews as long as the role lets the service account in and the cluster knows it: by another review of the login's
@@ -16,24 +21,45 @@ export async function renew(
   { internal }: Pick<LoginAuth, 'internal'>,
   { view, request: { signal }, nowMs }: RequestContext,
 ): Promise<LoginRenewal> {
-  const { role: name, sealedToken } = internal as { readonly role: string; readonly sealedToken: string };
+  const login = internal as Login;
+  const name = login.role;
   const role = await roles.get(view, name);
   if (!role) throw new RequestError('bad-request', `role ${name} does not exist during renewal`);
   const config = await engine.config(view);
-  const jwt = engine.tokens.open(sealedToken, serverOf(config));
   const door = { role, config, api: await engine.api(config) };
-  const token = await readToken(jwt, door);
-  const [account, { exp }] = token;
-  if (exp === undefined || exp * 1000 > nowMs) await reviewToken(engine, jwt, token, door, signal);
-  else {
+  const [account, isReviewed] = await accountOf(engine, login, door, signal, nowMs);
+  if (!isReviewed) {
     const found = await asked(engine, () => door.api.serviceAccount(account, undefined, signal));
     if (found === 'gone' || (found !== 'forbidden' && found.uid !== account.uid))
-      throw new RequestError('permission-denied', 'the service account that the token was made for no longer exists');
+      throw new RequestError('permission-denied', 'the service account that the token was issued to no longer exists');
     if (found === 'forbidden')
-      engine.mount.log.debug('a login is renewed though nobody may look whether its service account is still there', {
-        ...account,
-      });
+      engine.mount.log.debug(
+        'token renewed without checking that its service account still exists: grant the token reviewer `get` on serviceaccounts',
+        {
+          ...account,
+        },
+      );
   }
   await checkNamespaceLabels(engine, account, door, signal);
   return { parameters: role.parameters };
+}
+
+/** The service account of a login, and whether its JWT could be reviewed again. @throws RequestError */
+async function accountOf(
+  engine: Kubernetes,
+  login: Login,
+  door: Door,
+  signal: AbortSignal,
+  nowMs: number,
+): Promise<readonly [ServiceAccount, boolean]> {
+  if ('account' in login) {
+    checkAccount(door.role, login.account);
+    return [login.account, false];
+  }
+  const jwt = engine.tokens.open(login.sealedToken, serverOf(door.config));
+  const token = await readToken(jwt, door);
+  const [account, { exp }] = token;
+  if (exp !== undefined && exp * 1000 <= nowMs) return [account, false];
+  await reviewToken(engine, jwt, token, door, signal);
+  return [account, true];
 }

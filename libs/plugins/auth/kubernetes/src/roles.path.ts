@@ -21,14 +21,16 @@ import type { AliasNameSource, Role } from './role.ts';
 
 const roleFields = {
   name: field.lowerCaseString('Name of the role.', { default: '', word: true }),
-  bound_service_account_names: field.commaStrings('Service accounts that may log in; `*` stands for any text.'),
-  bound_service_account_namespaces: field.commaStrings('Namespaces whose accounts may log in; `*` as above.'),
-  bound_service_account_namespace_selector: field.string(
-    'Labels of further namespaces, as {"matchLabels": {"team": "web"}} in JSON or YAML.',
+  bound_service_account_names: field.commaStrings('Names of the service accounts that may log in; `*` is a wildcard.'),
+  bound_service_account_namespaces: field.commaStrings(
+    'Kubernetes namespaces whose service accounts may log in; `*` is a wildcard.',
   ),
-  audience: field.string('An audience that tokens must be for.'),
+  bound_service_account_namespace_selector: field.string(
+    'Label selector for additional namespaces, such as {"matchLabels": {"team": "web"}}, in JSON or YAML.',
+  ),
+  audience: field.string('Required audience of service account tokens.'),
   alias_name_source: field.string(
-    'What names the alias: serviceaccount_uid, or serviceaccount_name for namespace/name, which a deleted account leaves to the next of its name.',
+    'Source of the entity alias name: serviceaccount_uid (the default), or serviceaccount_name for namespace/name, which a recreated account inherits.',
     { allowedValues: ALIAS_NAME_SOURCES },
   ),
   ...olderTokenFields,
@@ -78,21 +80,21 @@ function applyFields(fields: FieldValues<typeof roleFields>, before: Role | unde
   };
 }
 
-export const rolesPath = listPath('role', roles, 'Lists the roles.', 'The names of the roles');
+export const rolesPath = listPath('role', roles, 'Lists the roles.', 'List the roles');
 
 export const rolePath = definePath('role/:name', {
   fields: roleFields,
-  help: { synopsis: 'Makes, shows, changes and removes roles.' },
+  help: { synopsis: 'Creates, reads, updates and deletes roles.' },
   exists: (_: Kubernetes, { name }, { view }) => roles.has(view, name),
   read: {
-    summary: 'A role',
+    summary: 'Read a role',
     handler: async (_: Kubernetes, { name }, { view }): Promise<Response | undefined> => {
       const role = await roles.get(view, name);
       return role && { data: describe(role) };
     },
   },
   update: {
-    summary: 'Make or change a role',
+    summary: 'Create or update a role',
     handler: async ({ mount }: Kubernetes, fields, { view, warn }): Promise<undefined> => {
       const role = applyFields(fields, await roles.get(view, fields.name));
       warnOfMaxTtl(role.parameters, mount.system, warn);
@@ -101,7 +103,7 @@ export const rolePath = definePath('role/:name', {
     },
   },
   delete: {
-    summary: 'Remove a role',
+    summary: 'Delete a role',
     handler: (_: Kubernetes, { name }, { view }): undefined => {
       roles.delete(view, name);
     },

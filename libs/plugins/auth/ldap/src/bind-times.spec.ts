@@ -33,7 +33,7 @@ describe('a bind of nobody', () => {
     await times.measure(() => clock.advance(100));
     const client = new AbortController();
     const nobody = times.imitate(() => Promise.resolve(), client.signal);
-    client.abort(new Error('given up'));
-    await expect(nobody).rejects.toThrow('given up');
+    client.abort(new Error('was canceled'));
+    await expect(nobody).rejects.toThrow('was canceled');
   });
 });

@@ -1,10 +1,12 @@
 import { changedPeople, describePeople, peopleFields, withDefaultTimeouts } from '@coffer/ldap-client';
 import type { PeopleConfig } from '@coffer/ldap-client';
-import { badRequest, definePath, describeUnscheduledRotation, field, unscheduledRotationFields } from '@coffer/sdk';
+import { applyRootRotationFields, describeRootRotation, rootRotationFields } from '@coffer/schedule';
+import { badRequest, definePath, field } from '@coffer/sdk';
 import type { FieldValues, Response } from '@coffer/sdk';
-import { CONFIG, configOf, configs } from './config.ts';
+import { CONFIG, configOf, configs, scheduleOf } from './config.ts';
 import type { LdapConfig } from './config.ts';
 import type { Ldap } from './ldap.ts';
+import { rootRotation } from './rotate-root.path.ts';
 
 /** Two people whom such a filter finds by one name may come to share an entity. */
 function warningsOf({ search: { userfilter, userattr } }: PeopleConfig): readonly string[] {
@@ -14,10 +16,10 @@ function warningsOf({ search: { userfilter, userattr } }: PeopleConfig): readonl
 
 const fields = {
   ...peopleFields,
-  rotation_url: field.string('URLs at which bindpass is rotated, if not those of url.', {
+  rotation_url: field.string('LDAP URLs to use for the rotation of bindpass. Defaults to url.', {
     display: { name: 'Rotation URL' },
   }),
-  ...unscheduledRotationFields,
+  ...rootRotationFields,
 };
 
 /** @throws RequestError `bad-request` */
@@ -26,35 +28,37 @@ function changedConfig(sent: FieldValues<typeof fields>, before: LdapConfig): Ld
   const rotationUrl = sent.rotation_url ?? before.rotationUrl ?? '';
   const isNew = !['', before.rotationUrl, before.directory.url].includes(rotationUrl);
   if (isNew && sent.bindpass === undefined && before.directory.bindPassword !== '')
-    throw badRequest('bindpass: expected again with a new rotation_url: the stored one is not sent to another server');
-  const disablesAutomatedRotation = sent.disable_automated_rotation ?? before.disablesAutomatedRotation ?? false;
-  return { ...people, rotationUrl, disablesAutomatedRotation };
+    throw badRequest(
+      'bindpass: required when rotation_url changes: the stored password is not sent to a different server',
+    );
+  return { ...people, rotationUrl, ...applyRootRotationFields(sent, scheduleOf(before)) };
 }
 
 export const configPath = definePath('config', {
   fields,
   help: {
-    synopsis: 'Says where the directory is, and how users and groups are found in it.',
-    description:
-      'Distinguished names have to be escaped by RFC 4514. Names that users type are escaped wherever they are used.',
+    synopsis: 'Configures the LDAP server, and the user and group searches.',
+    description: 'Distinguished names must be escaped according to RFC 4514. Usernames are escaped automatically.',
   },
   read: {
-    summary: 'The configuration, without its passwords',
+    summary: 'Read the configuration, without the passwords',
     handler: async (_: Ldap, _fields, { view }): Promise<Response> => {
       const config = await configOf(view);
       const data = {
         ...describePeople(config),
         password_policy: config.search.password_policy,
         rotation_url: config.rotationUrl ?? '',
-        ...describeUnscheduledRotation(config.disablesAutomatedRotation),
+        ...describeRootRotation(scheduleOf(config)),
       };
       return { data, warnings: warningsOf(config) };
     },
   },
   update: {
-    summary: 'Change the configuration',
-    handler: async (_: Ldap, sent, { view, request }): Promise<Response | undefined> => {
-      const config = changedConfig(withDefaultTimeouts(sent, request.data), await configOf(view));
+    summary: 'Update the configuration',
+    handler: async (ldap: Ldap, sent, { view, request }): Promise<Response | undefined> => {
+      const before = await configOf(view);
+      const config = changedConfig(withDefaultTimeouts(sent, request.data), before);
+      await rootRotation.reschedule(ldap, view, before, config);
       configs.put(view, CONFIG, config);
       const warnings = warningsOf(config);
       return warnings.length > 0 ? { warnings } : undefined;

@@ -1,14 +1,22 @@
 import { DEFAULT_PEOPLE } from '@coffer/ldap-client';
 import type { PeopleConfig } from '@coffer/ldap-client';
+import type { RootSchedule } from '@coffer/schedule';
 import { collection } from '@coffer/sdk';
 import type { ReadableView } from '@coffer/sdk';
 
 /** The optional members are missing in older records. */
-export interface LdapConfig extends PeopleConfig {
+export interface LdapConfig extends PeopleConfig, RootSchedule {
   /** Where `bindpass` is rotated; '' for the URLs of logins. */
   readonly rotationUrl?: string;
+  /** `rotationIsDisabled` in older records. */
   readonly disablesAutomatedRotation?: boolean;
 }
+
+/** The schedule of a record of any release. */
+export const scheduleOf = (config: LdapConfig): RootSchedule => ({
+  rootRotation: config.rootRotation,
+  rotationIsDisabled: config.rotationIsDisabled ?? config.disablesAutomatedRotation,
+});
 
 export const configs = collection<LdapConfig>('');
 export const CONFIG = 'config';

@@ -6,9 +6,9 @@ import { groups, keyOf, nameOf, partOf } from './mappings.ts';
 
 export const groupsPath = definePath('groups', {
   fields: pageFields,
-  help: { synopsis: 'Lists the groups whose members get policies.' },
+  help: { synopsis: 'Lists the groups that are mapped to policies.' },
   list: {
-    summary: 'The groups',
+    summary: 'List the groups',
     handler: async (_: Ldap, { after, limit }, { view }) => {
       const page = pageOf({ after: after && partOf(after), limit });
       return listResponse((await groups.list(view, '', page)).map(nameOf));
@@ -19,14 +19,14 @@ export const groupsPath = definePath('groups', {
 export const groupPath = definePath('groups/:name+', {
   fields: {
     name: field.name('Name of the group.', { spelling: 'folded', asWritten: true }),
-    policies: field.commaStrings('Policies of its members.', { default: [], spelling: 'policy-name' }),
+    policies: field.commaStrings('Policies for the members of the group.', { default: [], spelling: 'policy-name' }),
   },
   help: {
-    synopsis: 'Gives policies to the members of a group.',
-    description: 'Tokens that members have stay as they are: disable the entity to stop them.',
+    synopsis: 'Maps a group to policies.',
+    description: 'Changes do not affect existing tokens. To block those, disable the entity.',
   },
   read: {
-    summary: 'Policies of a group',
+    summary: 'Read the policies of a group',
     handler: async (_: Ldap, { name }, { view }): Promise<Response | undefined> => {
       const group = await groups.get(view, keyOf(name, (await configOf(view)).search));
       return group && { data: { policies: group.policies } };
@@ -39,7 +39,7 @@ export const groupPath = definePath('groups/:name+', {
     },
   },
   delete: {
-    summary: 'Give the members of a group nothing any more',
+    summary: 'Delete the policy mapping of a group',
     handler: async (_: Ldap, { name }, { view }): Promise<undefined> => {
       groups.delete(view, keyOf(name, (await configOf(view)).search));
     },

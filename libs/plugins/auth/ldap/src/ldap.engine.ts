@@ -1,27 +1,36 @@
 import { directoryServer } from '@coffer/ldap-client';
 import { userName } from '@coffer/outside-login';
 import { RequestError, badRequest, foldName } from '@coffer/sdk';
-import type { EngineType, LoginAuth, LoginRenewal, MountContext, RequestContext } from '@coffer/sdk';
+import type {
+  EngineType,
+  ImportedLogin,
+  LoginAuth,
+  LoginRenewal,
+  MountContext,
+  ReadableView,
+  RequestContext,
+} from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { configPath } from './config.path.ts';
-import { configOf } from './config.ts';
+import { CONFIG, configOf, configs } from './config.ts';
 import { groupPath, groupsPath } from './groups.path.ts';
 import { Ldap } from './ldap.ts';
 import { loginPath } from './login.path.ts';
 import { mappedTo } from './mappings.ts';
-import { rotateRootPath, servicePassword } from './rotate-root.path.ts';
+import { rootRotation, rotateRootPath, servicePassword } from './rotate-root.path.ts';
 import { userPath, usersPath } from './users.path.ts';
 
 /** People log in as an LDAP directory knows them. */
 @AuthMethod()
 export class LdapMethod implements EngineType<Ldap> {
   readonly help = {
-    synopsis: 'Logs in with names and passwords of an LDAP directory.',
+    synopsis: 'Authenticates with a username and password against an LDAP server.',
     description:
-      'config says where the directory is. Users get the policies that groups/ gives to their groups, and users/ to themselves. Logins go to login/<name>.',
+      'config names the LDAP server. groups/ maps LDAP groups to policies, and users/ maps individual users. Clients authenticate at login/<name>.',
   };
   readonly paths = [configPath, rotateRootPath, usersPath, userPath, groupsPath, groupPath, loginPath];
   readonly intentTypes = [servicePassword];
+  readonly taskTypes = [rootRotation];
 
   create(mount: MountContext): Ldap {
     return new Ldap(mount);
@@ -43,7 +52,8 @@ export class LdapMethod implements EngineType<Ldap> {
   ): Promise<LoginRenewal> {
     const { view } = context;
     const { username: name, password } = internal ?? {};
-    if (typeof name !== 'string' || typeof password !== 'string') throw badRequest('the token has no user to renew');
+    if (typeof name !== 'string' || typeof password !== 'string')
+      throw badRequest('cannot renew the token: it has no username; log in again');
     const config = await configOf(view);
     const { parameters, search } = config;
     const credentials = { name, password: ldap.passwords.open(password, directoryServer(config.directory)) };
@@ -53,6 +63,13 @@ export class LdapMethod implements EngineType<Ldap> {
     });
     const { policies, groups } = await mappedTo(view, search, name, person.groups);
     return { parameters, policies: [...parameters.policies, ...policies], groupAliases: groups };
+  }
+
+  /** Encrypts the password, as a login does. */
+  async importLogin(ldap: Ldap, internal: ImportedLogin, view: ReadableView): Promise<ImportedLogin> {
+    const config = await configs.get(view, CONFIG);
+    if (!config) throw badRequest('the LDAP auth method is not configured');
+    return { ...internal, password: ldap.passwords.seal(String(internal.password), directoryServer(config.directory)) };
   }
 
   aliasName(name: string): string {

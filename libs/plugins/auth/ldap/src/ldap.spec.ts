@@ -304,7 +304,7 @@ describe('a renewal', () => {
     const { url } = (await engine.read('config'))?.data ?? {};
     for (const change of [{ url: 'ldap://127.0.0.1:1' }, { insecure_tls: true }]) {
       await engine.update('config', { ...change, bindpass: 'x' });
-      await expect(engine.renewLogin(answer)).rejects.toThrow('another server than at the login: log in again');
+      await expect(engine.renewLogin(answer)).rejects.toThrow('server has changed since the login: log in again');
       await engine.update('config', { url, insecure_tls: false, bindpass: SLAPD_ADMIN.password });
     }
     expect(await engine.renewLogin(answer)).toBeDefined();
@@ -330,7 +330,7 @@ describe('the password of binddn', () => {
   it('is rotated at rotation_url, which gets no password that was stored for another server', async () => {
     const dead = `ldap://127.0.0.1:${String(await freePort())}`;
     const engine = await open();
-    await expect(engine.update('config', { rotation_url: dead })).rejects.toThrow('bindpass: expected again');
+    await expect(engine.update('config', { rotation_url: dead })).rejects.toThrow('bindpass: required when');
     await engine.update('config', { rotation_url: dead, ...service });
     await expect(engine.update('config/rotate-root')).rejects.toMatchObject({ code: 'outside-failed' });
     expect((await login(engine, 'ann'))?.login?.displayName).toBe('ann');
@@ -341,9 +341,6 @@ describe('the password of binddn', () => {
     // OpenLDAP does not know Active Directory's attribute, and names it.
     await expect(engine.update('config/rotate-root')).rejects.toThrow('unicodePwd');
     await expect(engine.update('config', { schema: 'novell' })).rejects.toThrow('schema: expected one of');
-    await expect(engine.update('config', { rotation_period: '1h' })).rejects.toThrow(
-      '"rotation_period" is not supported',
-    );
   });
 
   it('has the defaults of rotation in a configuration that was stored without them', async () => {

@@ -25,7 +25,11 @@ export class Ldap {
 
   /** Tells the operator what is wrong with the directory. Its words may quote the name that a stranger gave. */
   noteTrouble({ code, message: reason }: DirectoryError): void {
-    this.#complaints.log('the directory does not answer logins as it should', { reason }, String(code));
+    this.#complaints.log(
+      'login failed because of an LDAP error; check the LDAP server and the configuration',
+      { reason },
+      String(code),
+    );
   }
 
   /** @throws RequestError as `personOf` */

@@ -12,7 +12,7 @@ export const loginPath = definePath('login/:username+', {
     username: field.name('Name of the user.'),
     password: field.string('Password of the user.', { default: '', secret: true }),
   },
-  help: { synopsis: 'Logs in with a name and a password of the directory.' },
+  help: { synopsis: 'Authenticates with an LDAP username and password.' },
   unauthenticated: true,
   login: true,
   update: {

@@ -1,4 +1,5 @@
 import { Directory, DirectoryError, beforeDeadline, rotateBindPassword, withBindPassword } from '@coffer/ldap-client';
+import { defineRootRotation } from '@coffer/schedule';
 import { RequestError, badRequest, deadlineOf, definePasswordChange, definePath } from '@coffer/sdk';
 import { CONFIG, configOf, configs } from './config.ts';
 import type { LdapConfig } from './config.ts';
@@ -52,11 +53,18 @@ export const servicePassword = definePasswordChange('bind-password', {
   keep: ({ mount }, config, { password, former }) => withBindPassword(config, former, password, mount.clock.nowMs()),
 });
 
+export const rootRotation = defineRootRotation({
+  configOf: async (view) => configs.get(view, CONFIG),
+  credential: 'binddn and bindpass',
+  hasCredential: ({ directory }) => directory.bindDn !== '' && directory.bindPassword !== '',
+  rotate: (ldap: Ldap, { signal }) => servicePassword.inTask(ldap, CONFIG, signal),
+});
+
 export const rotateRootPath = definePath('config/rotate-root', {
   fields: {},
-  help: { synopsis: 'Changes the password of binddn, which nobody sees any more.' },
+  help: { synopsis: 'Rotates the password of binddn. The new password is never returned.' },
   update: {
-    summary: 'Change the password of binddn',
+    summary: 'Rotate the password of binddn',
     handler: async (ldap: Ldap, _fields, context): Promise<undefined> => {
       // Not by the view of the handler, which would run again: the change writes the configuration.
       const { directory } = await configOf(ldap.mount.view);

@@ -9,6 +9,7 @@ import { LDIF, SCHEMA } from './directory.fixture.ts';
 import { LdapMethod } from './ldap.engine.ts';
 
 const PEOPLE = 'ou=people,dc=example,dc=com';
+const DORA = `dn: uid=dora,${PEOPLE}\nobjectClass: inetOrgPerson\nuid: dora\ncn: dora\nsn: dora\nuserPassword: dora-pw\n`;
 /** Ordinary attributes here: writing them succeeds and changes no password. */
 const RACF = ['racfPassword', 'racfAttributes'].map(
   (name, at) =>
@@ -21,7 +22,7 @@ describe('rotate-root', () => {
 
   beforeAll(async () => {
     const databaseSettings = ['access to attrs=racfPassword,racfAttributes by self write'];
-    slapd = await runSlapd({ ldif: LDIF, settings: [...SCHEMA, ...RACF], databaseSettings });
+    slapd = await runSlapd({ ldif: `${LDIF}\n\n${DORA}`, settings: [...SCHEMA, ...RACF], databaseSettings });
   });
   afterAll(() => slapd.program.remove());
   afterEach(async () => {
@@ -93,5 +94,75 @@ describe('rotate-root', () => {
     );
     await engine.update('config', { url: 'ldap://127.0.0.1:1', bindpass: 'other' });
     expect(JSON.stringify(await configOf(engine.mount.view))).not.toContain('secret-');
+  });
+
+  describe('on a schedule', () => {
+    const HOUR_MS = 3_600_000;
+    let bindpass = 'dora-pw';
+    let engine: OpenEngine;
+
+    async function pass(steps: readonly number[]): Promise<void> {
+      for (const ms of steps) {
+        await engine.clock.advance(ms);
+        await engine.idle();
+      }
+    }
+
+    /** Whether the password was rotated within these steps of time. Logins work afterwards. */
+    async function rotatesWithin(...steps: readonly number[]): Promise<boolean> {
+      const before = bindpass;
+      await pass(steps);
+      bindpass = (await configOf(engine.mount.view)).directory.bindPassword;
+      expect(await login(engine)).toBe('ann');
+      return bindpass !== before;
+    }
+
+    it('repeats, is not postponed by writes, and continues on the next leader', async () => {
+      engine = await open('dora', { bindpass, rotation_period: '1h' });
+      expect(await rotatesWithin(HOUR_MS / 2)).toBe(false);
+      await engine.update('config', { rotation_period: '1h', rotation_schedule: '' });
+      expect(await rotatesWithin(HOUR_MS / 2)).toBe(true);
+      engines.push((engine = await engine.takenOver()));
+      expect(await rotatesWithin(HOUR_MS)).toBe(true);
+    });
+
+    it('can be suspended, resumed and removed', async () => {
+      engine = await open('dora', { bindpass, rotation_period: '1h' });
+      await engine.update('config', { disable_automated_rotation: true });
+      expect(await rotatesWithin(2 * HOUR_MS)).toBe(false);
+      expect((await engine.read('config'))?.data).toMatchObject({
+        rotation_period: 3600,
+        disable_automated_rotation: true,
+      });
+      await engine.update('config', { disable_automated_rotation: false });
+      expect(await rotatesWithin(HOUR_MS)).toBe(true);
+      await engine.update('config', { rotation_period: 0 });
+      expect(await rotatesWithin(2 * HOUR_MS)).toBe(false);
+    });
+
+    it('retries while the directory is unreachable, but only within the window', async () => {
+      engine = await open('dora', { bindpass, rotation_schedule: '0 0 * * *', rotation_window: '1h' });
+      const toMidnightMs = (): number => 24 * HOUR_MS - (engine.clock.nowMs() % (24 * HOUR_MS));
+      // Each step is shorter than the time limit of a task.
+      const tenMinutes = Array<number>(20).fill(30_000);
+      const outage = async (ms: number): Promise<void> => {
+        const spy = jest.spyOn(Directory, 'connect').mockRejectedValue(new DirectoryError(200, 'unreachable'));
+        await pass([toMidnightMs(), ms]);
+        expect(spy).toHaveBeenCalled();
+        spy.mockRestore();
+      };
+      await outage(30_000);
+      expect(await rotatesWithin(...tenMinutes)).toBe(true);
+      await outage(2 * HOUR_MS);
+      expect(await rotatesWithin(...tenMinutes)).toBe(false);
+      expect(await rotatesWithin(toMidnightMs())).toBe(true);
+    });
+
+    it.each([
+      [{ rotation_period: '1h', bindpass: '' }, 'require binddn and bindpass'],
+      [{ rotation_period: '1h', rotation_schedule: '* * * * *' }, 'mutually exclusive'],
+      [{ rotation_schedule: 'daily' }, 'could not parse rotation_schedule'],
+      [{ rotation_policy: 'retry' }, 'rotation_policy'],
+    ])('rejects %j', (config, message) => expect(open('dora', config)).rejects.toThrow(message));
   });
 });

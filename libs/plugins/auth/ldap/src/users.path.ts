@@ -6,9 +6,9 @@ import { keyOf, nameOf, partOf, spelled, users } from './mappings.ts';
 
 export const usersPath = definePath('users', {
   fields: pageFields,
-  help: { synopsis: 'Lists the users who get policies or groups here.' },
+  help: { synopsis: 'Lists the users who are mapped to policies or groups.' },
   list: {
-    summary: 'The users',
+    summary: 'List the users',
     handler: async (_: Ldap, { after, limit }, { view }) => {
       const page = pageOf({ after: after && partOf(after), limit });
       return listResponse((await users.list(view, '', page)).map(nameOf));
@@ -19,15 +19,15 @@ export const usersPath = definePath('users', {
 export const userPath = definePath('users/:name+', {
   fields: {
     name: field.name('Name of the user.', { spelling: 'folded', asWritten: true }),
-    groups: field.commaStrings('Groups of the user beside those of the directory.', { default: [] }),
+    groups: field.commaStrings('Groups of the user in addition to those from LDAP.', { default: [] }),
     policies: field.commaStrings('Policies of the user.', { default: [], spelling: 'policy-name' }),
   },
   help: {
-    synopsis: 'Gives policies and groups to a user of the directory.',
-    description: 'Tokens that a user has stay as they are: disable the entity to stop them.',
+    synopsis: 'Maps an LDAP user to policies and groups.',
+    description: 'Changes do not affect existing tokens. To block those, disable the entity.',
   },
   read: {
-    summary: 'Policies and groups of a user',
+    summary: 'Read the policies and groups of a user',
     handler: async (_: Ldap, { name }, { view }): Promise<Response | undefined> => {
       const user = await users.get(view, keyOf(name, (await configOf(view)).search));
       return user && { data: { groups: user.groups.join(','), policies: user.policies } };
@@ -44,7 +44,7 @@ export const userPath = definePath('users/:name+', {
     },
   },
   delete: {
-    summary: 'Give a user nothing any more',
+    summary: 'Delete the mapping of a user',
     handler: async (_: Ldap, { name }, { view }): Promise<undefined> => {
       users.delete(view, keyOf(name, (await configOf(view)).search));
     },

@@ -20,20 +20,22 @@ const OLDER_NAMES = { ttl: 'token_ttl', max_ttl: 'token_max_ttl' };
 
 export const configPath = definePath('config', {
   fields: {
-    org_name: field.string('Name of the organization: the first part of its address.'),
-    organization: field.string('The same under an older name.', { deprecated: true, newerName: 'org_name' }),
-    api_token: field.string('A token of an administrator who may read groups.', { secret: true }),
-    token: field.string('The same under an older name.', { secret: true, deprecated: true, newerName: 'api_token' }),
-    base_url: field.string("Domain of Okta, if not okta.com: 'okta-emea.com', 'oktapreview.com'."),
-    production: field.bool('Without base_url: false stands for oktapreview.com.', { deprecated: true }),
-    bypass_okta_mfa: field.bool("Whether a password is enough where Okta wants a second factor: use Coffer's then."),
+    org_name: field.string('Name of the Okta organization: the subdomain of its URL.'),
+    organization: field.string('Deprecated: use org_name.', { deprecated: true, newerName: 'org_name' }),
+    api_token: field.string('Okta API token with permission to read groups.', { secret: true }),
+    token: field.string('Deprecated: use api_token.', { secret: true, deprecated: true, newerName: 'api_token' }),
+    base_url: field.string("Okta base domain, such as 'okta-emea.com' or 'oktapreview.com'. Defaults to 'okta.com'."),
+    production: field.bool('Deprecated: use base_url. Without base_url, false selects oktapreview.com.', {
+      deprecated: true,
+    }),
+    bypass_okta_mfa: field.bool('Skips the MFA that Okta requires. Use login MFA in its place.'),
     ttl,
     max_ttl,
     ...tokenFields,
   },
-  help: { synopsis: 'Says whose people may log in.' },
+  help: { synopsis: 'Configures the Okta organization.' },
   read: {
-    summary: 'The configuration, without the token',
+    summary: 'Read the configuration, without the token',
     handler: async (_: Okta, _fields, { view }): Promise<Response | undefined> => {
       const found = await configs.get(view);
       if (!found) return undefined;
@@ -51,7 +53,7 @@ export const configPath = definePath('config', {
     },
   },
   update: {
-    summary: 'Set the configuration; what is not sent stays',
+    summary: 'Update the configuration; omitted fields keep their values',
     handler: async (_: Okta, sent, { view }): Promise<undefined> => {
       const before = await configs.get(view);
       const organization = sent.org_name || sent.organization || (sent.org_name ?? before?.organization ?? '');
@@ -61,7 +63,7 @@ export const configPath = definePath('config', {
       if (organization === '') throw badRequest('org_name is missing');
       if (!/^[A-Za-z0-9-]+$/.test(organization)) throw badRequest('org_name: expected letters, digits and "-"');
       if (domain !== '' && !/^[A-Za-z0-9-]+(\.[A-Za-z0-9-]+)+$/.test(domain))
-        throw badRequest('base_url: expected a domain: okta.com');
+        throw badRequest('base_url: expected a domain, such as okta.com');
       const config: Config = {
         organization,
         domain,
@@ -73,7 +75,9 @@ export const configPath = definePath('config', {
       };
       const isElsewhere = before && serverOf(before).join('.') !== serverOf(config).join('.');
       if (isElsewhere && before.apiToken !== '' && apiToken === undefined)
-        throw badRequest('another organization wants the api_token again');
+        throw badRequest(
+          'api_token: required when the organization changes: the stored token is not sent to a different one',
+        );
       configs.put(view, config);
     },
   },

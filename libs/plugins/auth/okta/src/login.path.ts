@@ -10,16 +10,16 @@ export const loginPath = definePath('login/:username+', {
   fields: {
     username: field.name('Name of the user.'),
     password: field.string('Password of the user.', { default: '', secret: true }),
-    totp: field.string('Code of an authenticator; without one Okta asks on the phone, if it wants a second factor.', {
+    totp: field.string('TOTP passcode. Without one, Okta sends a push notification if it requires MFA.', {
       default: '',
       secret: true,
     }),
     provider: field.string("Provider of the MFA factor to use, such as 'OKTA' or 'GOOGLE'.", { default: '' }),
-    nonce: field.string('A random text by which verify/<nonce> returns the number of a push challenge.', {
+    nonce: field.string('Random string with which verify/<nonce> returns the number of a push challenge.', {
       default: '',
     }),
   },
-  help: { synopsis: 'Logs in with a name and a password of Okta.' },
+  help: { synopsis: 'Authenticates with an Okta username and password.' },
   unauthenticated: true,
   login: true,
   update: {

@@ -28,19 +28,22 @@ const listOf = <T>(what: string, stored: Collection<T>, synopsis: string) =>
     },
   });
 
-const policiesField = field.commaStrings('Policies of tokens.', { default: [], spelling: 'policy-name' });
+const policiesField = field.commaStrings('Policies to attach to issued tokens.', {
+  default: [],
+  spelling: 'policy-name',
+});
 
-const usersPath = listOf('users', users, 'Lists the users who get policies or groups here.');
+const usersPath = listOf('users', users, 'Lists the users who are mapped to policies or groups.');
 
 const userPath = definePath('users/:name+', {
   fields: {
     name: field.name('Name of the user.', { spelling: 'folded' }),
-    groups: field.commaStrings('Groups of the user beside those of Okta.', { default: [] }),
+    groups: field.commaStrings('Groups of the user in addition to those from Okta.', { default: [] }),
     policies: policiesField,
   },
-  help: { synopsis: 'Gives policies and groups to a user.' },
+  help: { synopsis: 'Maps a user to policies and groups.' },
   read: {
-    summary: 'Policies and groups of a user',
+    summary: 'Read the policies and groups of a user',
     handler: async (_: Okta, { name }, { view }): Promise<Response | undefined> => {
       const user = await users.get(view, keyOf(name));
       return user && { data: { ...user } };
@@ -53,20 +56,20 @@ const userPath = definePath('users/:name+', {
     },
   },
   delete: {
-    summary: 'Give a user nothing any more',
+    summary: 'Delete the mapping of a user',
     handler: (_: Okta, { name }, { view }): undefined => {
       users.delete(view, keyOf(name));
     },
   },
 });
 
-const groupsPath = listOf('groups', groups, 'Lists the groups whose members get policies.');
+const groupsPath = listOf('groups', groups, 'Lists the groups that are mapped to policies.');
 
 const groupPath = definePath('groups/:name+', {
   fields: { name: field.name('Name of the group.', { spelling: 'folded' }), policies: policiesField },
-  help: { synopsis: 'Gives policies to the members of a group.' },
+  help: { synopsis: 'Maps a group to policies.' },
   read: {
-    summary: 'Policies of a group',
+    summary: 'Read the policies of a group',
     handler: async (_: Okta, { name }, { view }): Promise<Response | undefined> => {
       const group = await groups.get(view, keyOf(name));
       return group && { data: { ...group } };
@@ -79,7 +82,7 @@ const groupPath = definePath('groups/:name+', {
     },
   },
   delete: {
-    summary: 'Give the members of a group nothing any more',
+    summary: 'Delete the policy mapping of a group',
     handler: (_: Okta, { name }, { view }): undefined => {
       groups.delete(view, keyOf(name));
     },

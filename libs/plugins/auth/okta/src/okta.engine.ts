@@ -1,6 +1,14 @@
 import { userName } from '@coffer/outside-login';
 import { foldName } from '@coffer/sdk';
-import type { EngineType, LoginAuth, LoginRenewal, MountContext, RequestContext } from '@coffer/sdk';
+import type {
+  EngineType,
+  ImportedLogin,
+  LoginAuth,
+  LoginRenewal,
+  MountContext,
+  ReadableView,
+  RequestContext,
+} from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { configPath } from './config.path.ts';
 import { configOf, serverOf } from './config.ts';
@@ -13,9 +21,9 @@ import { verifyPath } from './verify.path.ts';
 @AuthMethod()
 export class OktaMethod implements EngineType<Okta> {
   readonly help = {
-    synopsis: 'Logs in with names and passwords of Okta.',
+    synopsis: 'Authenticates with an Okta username and password.',
     description:
-      'config names the organization. Users get the policies that groups/ gives to their groups, and users/ to themselves.',
+      'config names the organization. groups/ maps Okta groups to policies, and users/ maps individual users.',
   };
   readonly paths = [configPath, ...mappingPaths, loginPath, verifyPath];
   /** In place of Okta's address, in tests. */
@@ -46,6 +54,11 @@ export class OktaMethod implements EngineType<Okta> {
     const { policies, groups } = await mappedTo(view, username, await okta.groupsOf(request, config, credentials));
     const { parameters } = config;
     return { parameters, policies: [...parameters.policies, ...policies], groupAliases: groups };
+  }
+
+  /** Encrypts the password, as a login does. */
+  async importLogin(okta: Okta, internal: ImportedLogin, view: ReadableView): Promise<ImportedLogin> {
+    return { ...internal, password: okta.passwords.seal(String(internal.password), serverOf(await configOf(view))) };
   }
 
   aliasName(name: string): string {

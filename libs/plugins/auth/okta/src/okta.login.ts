@@ -38,7 +38,7 @@ export const oktaLoginPolling = (pollMs: number): LoginMethod => ({
   help: `${byPassword.help.trimEnd()}
 
   totp=<string>
-      Code of an authenticator. Without one, Okta sends a push notification if it requires MFA.
+      TOTP passcode. Without one, Okta sends a push notification if it requires MFA.
 
   provider=<string>
       Provider of the MFA factor, such as OKTA or GOOGLE.`,

@@ -147,7 +147,7 @@ describe('logins with passwords of Okta', () => {
     await expect(engine.renewLogin(answer)).rejects.toMatchObject(refused);
     const { asked } = okta;
     await engine.update('config', { org_name: 'evil', api_token: 'x' });
-    await expect(engine.renewLogin(answer)).rejects.toThrow('another server than at the login: log in again');
+    await expect(engine.renewLogin(answer)).rejects.toThrow('server has changed since the login: log in again');
     expect(okta.asked).toBe(asked);
   });
 
@@ -198,7 +198,9 @@ describe('logins with passwords of Okta', () => {
     const engine = await mounted({ base_url: 'okta.com' });
     await engine.update('config', { base_url: '' });
     expect((await engine.read('config'))?.data).not.toHaveProperty('base_url');
-    await expect(engine.update('config', { production: false })).rejects.toThrow('wants the api_token again');
+    await expect(engine.update('config', { production: false })).rejects.toThrow(
+      'api_token: required when the organization changes',
+    );
     await engine.update('config', { production: false, token: 'other' });
     expect((await engine.read('config'))?.data).toMatchObject({ production: false });
     await engine.update('config', { base_url: 'oktapreview.com' });
@@ -207,9 +209,11 @@ describe('logins with passwords of Okta', () => {
 
   it('tell nobody what is wrong with the token of the mount, which goes to no other organization', async () => {
     const engine = await mounted({ api_token: 'old' });
-    const text = 'Okta cannot be asked about the login; the log of the server says why';
+    const text = 'failed to verify the login with Okta; see the server log for details';
     await expect(login(engine)).rejects.toMatchObject({ code: 'outside-failed', message: text });
-    await expect(engine.update('config', { org_name: 'evil' })).rejects.toThrow('wants the api_token again');
+    await expect(engine.update('config', { org_name: 'evil' })).rejects.toThrow(
+      'api_token: required when the organization changes',
+    );
     await expect(engine.update('config', { org_name: 'a.evil.example/' })).rejects.toThrow('org_name');
   });
 });

@@ -37,7 +37,7 @@ export class Okta {
     const groups = await this.#groups.ask(request, { config, credentials }, () =>
       this.#turns.take(request, WAIT_SECONDS, () =>
         this.#complaints.asked(
-          'Okta cannot be asked about the login',
+          'failed to verify the login with Okta',
           () => this.#logIn(api, credentials, request.signal),
           'refusals',
         ),

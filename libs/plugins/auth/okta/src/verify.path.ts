@@ -7,7 +7,7 @@ export const verifyPath = definePath('verify/:nonce+', {
   help: { synopsis: 'Returns the number to pick in Okta Verify while a login waits for it.' },
   unauthenticated: true,
   read: {
-    summary: 'The number of a push challenge',
+    summary: 'Read the number of a push challenge',
     // The login waits there, and the number is in its memory.
     runs: 'active',
     handler: (okta: Okta, { nonce }): Response | undefined => {

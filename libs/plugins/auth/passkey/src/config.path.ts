@@ -6,16 +6,23 @@ import type { PasskeyMount } from './passkey-mount.ts';
 
 export const configPath = definePath('config', {
   fields: {
-    origins: field.commaStrings('Addresses under which browsers see this server: https://coffer.example.com:8200.'),
-    rp_id: field.string('Domain that the passkeys belong to; the host of the first origin if left out.'),
-    rp_name: field.string('What people see when they make a passkey.'),
-    user_verification: field.string("'required' (the default), 'preferred' or 'discouraged': a PIN or a fingerprint.", {
-      allowedValues: USER_VERIFICATIONS,
-    }),
+    origins: field.commaStrings(
+      'Origins at which browsers reach this server, such as https://coffer.example.com:8200.',
+    ),
+    rp_id: field.string(
+      'WebAuthn relying party ID: the domain of the passkeys. Defaults to the host of the first origin.',
+    ),
+    rp_name: field.string('Relying party name that users see when they create a passkey. Defaults to Coffer.'),
+    user_verification: field.string(
+      "User verification by PIN or biometrics: 'required' (the default), 'preferred' or 'discouraged'.",
+      {
+        allowedValues: USER_VERIFICATIONS,
+      },
+    ),
   },
-  help: { synopsis: 'Says for which addresses the passkeys are.' },
+  help: { synopsis: 'Configures the WebAuthn relying party.' },
   read: {
-    summary: 'The configuration',
+    summary: 'Read the configuration',
     handler: async (_: PasskeyMount, _fields, { view }): Promise<Response | undefined> => {
       const found = await configs.get(view);
       if (!found) return undefined;
@@ -24,7 +31,7 @@ export const configPath = definePath('config', {
     },
   },
   update: {
-    summary: 'Set the configuration; what is not sent stays',
+    summary: 'Update the configuration; omitted fields keep their values',
     handler: async (_: PasskeyMount, sent, { view, warn }): Promise<undefined> => {
       const before = await configs.get(view);
       const origins = sent.origins?.map(originOf) ?? before?.origins ?? [];
@@ -34,12 +41,13 @@ export const configPath = definePath('config', {
       const other = origins.find((origin) => !belongsTo(new URL(origin).hostname, rpId));
       if (other !== undefined) {
         const advice = sent.rp_id ? '' : `: to change the domain of the passkeys, send rp_id, too`;
-        throw badRequest(`rp_id: "${other}" is neither at "${rpId}" nor below it${advice}`);
+        throw badRequest(`rp_id: the origin "${other}" is not on "${rpId}" or one of its subdomains${advice}`);
       }
       const wanted = sent.user_verification ?? before?.userVerification ?? 'required';
       const userVerification = USER_VERIFICATIONS.find((each) => each === wanted);
       if (!userVerification) throw badRequest(`user_verification: expected ${USER_VERIFICATIONS.join(', ')}`);
-      if (before && before.rpId !== rpId) warn(`passkeys that were made for "${before.rpId}" are good for nothing now`);
+      if (before && before.rpId !== rpId)
+        warn(`rp_id changed: passkeys that were registered for "${before.rpId}" no longer work`);
       configs.put(view, { origins, rpId, rpName: sent.rp_name ?? before?.rpName ?? 'Coffer', userVerification });
     },
   },
@@ -50,7 +58,7 @@ function originOf(text: string): string {
   const { protocol = '', hostname = '', origin = '' } = parseUrl(text) ?? {};
   const isSecure = protocol === 'https:' || (protocol === 'http:' && belongsTo(hostname, 'localhost'));
   if (!isSecure || /^[\d.]+$|^\[/.test(hostname))
-    throw badRequest(`origins: expected https:// and the name of a host, or http://localhost, not "${text}"`);
+    throw badRequest(`origins: expected https:// with a host name, or http://localhost, not "${text}"`);
   return origin;
 }
 

@@ -25,6 +25,6 @@ export function pageAt(origins: Config['origins'], namespace: NamespaceRef, moun
 /** @throws RequestError where nothing is configured */
 export async function configOf(view: ReadableView): Promise<Config> {
   const found = await configs.get(view);
-  if (!found) throw badRequest('passkeys need the address of this server: write origins to config first');
+  if (!found) throw badRequest('the passkey auth method is not configured: write origins to config first');
   return found;
 }

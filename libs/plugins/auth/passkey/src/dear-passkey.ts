@@ -21,6 +21,6 @@ function rsaKey(n: string, e: string): KeyObject {
   try {
     return createPublicKey({ key: { kty: 'RSA', n, e }, format: 'jwk' });
   } catch {
-    throw badRequest('credential: the numbers of its RSA key make no key');
+    throw badRequest('credential: invalid RSA public key');
   }
 }

@@ -14,19 +14,19 @@ const TTL_SECONDS_MAX = 7 * 24 * 60 * 60;
 export const enrolmentPath = definePath('users/:name/enrolment', {
   fields: {
     name: field.name('Name of the user.', { spelling: 'folded' }),
-    ttl: field.duration('How long the invitation is good: 1h if left out, 7 days at most.', { default: TTL_SECONDS }),
+    ttl: field.duration('TTL of the invitation. Defaults to 1h; at most 7 days.', { default: TTL_SECONDS }),
   },
   help: {
-    synopsis: 'Invites a user to make a passkey.',
-    description: 'Whoever has the address that comes back makes a passkey for the user: give it to nobody else.',
+    synopsis: 'Invites a user to register a passkey.',
+    description: 'Anyone with the returned URL can register a passkey for the user. Share it with that user only.',
   },
   update: {
-    summary: 'Make an address that is good for one passkey',
+    summary: 'Create a single-use registration URL',
     handler: async (engine: PasskeyMount, { name, ttl }, { view, request, nowMs }): Promise<Response> => {
       const { origins } = await configOf(view);
       const user = await users.get(view, name);
-      if (!user) throw badRequest(`there is no user "${name}"`);
-      if (ttl <= 0 || ttl > TTL_SECONDS_MAX) throw badRequest('ttl: expected a time of up to 7 days');
+      if (!user) throw badRequest(`user "${name}" does not exist`);
+      if (ttl <= 0 || ttl > TTL_SECONDS_MAX) throw badRequest('ttl: expected a duration of up to 7 days');
       const expiresMs = nowMs + ttl * 1000;
       const secret = Buffer.from(engine.mount.random.bytes(SECRET_BYTES)).toString('base64url');
       const code = `${String(expiresMs)}.${secret}`;
@@ -59,6 +59,6 @@ export async function invitedBy(
   const enrolment = enrolmentOf(code ?? '');
   const handle = enrolment.expiresMs > nowMs ? await engine.enrolments.get(view, enrolment) : undefined;
   const found = await userByHandle(view, handle);
-  if (!found) throw badRequest('the invitation is unknown, used, or too old: ask for another one');
+  if (!found) throw badRequest('the invitation is unknown, already used, or expired: request a new one');
   return { enrolment, ...found };
 }

@@ -34,12 +34,11 @@ const NOBODY: Pick<Passkey, 'id' | 'publicKey' | 'counter'> = {
 const TOLD_APART = ['Unexpected authentication response origin', 'Unexpected RP ID hash', 'Response counter value'];
 
 /** The same for all that may be wrong with a passkey. */
-const refusal = (): RequestError =>
-  new RequestError('invalid-credentials', 'the passkey is not known here, or its answer is not good');
+const refusal = (): RequestError => new RequestError('invalid-credentials', 'unknown passkey or invalid assertion');
 
 export const loginOptionsPath = definePath('login/options', {
   fields: {},
-  help: { synopsis: 'Begins a login: tells a browser what a passkey has to sign.' },
+  help: { synopsis: 'Starts a login: returns the WebAuthn challenge and request options.' },
   unauthenticated: true,
   update: {
     summary: 'Options for `navigator.credentials.get`',
@@ -55,8 +54,8 @@ export const loginOptionsPath = definePath('login/options', {
 });
 
 export const loginPath = definePath('login', {
-  fields: { credential: field.map('What `navigator.credentials.get` gave, as JSON.', { secret: true }) },
-  help: { synopsis: 'Logs in with what a passkey has signed.' },
+  fields: { credential: field.map('Result of `navigator.credentials.get`, as JSON.', { secret: true }) },
+  help: { synopsis: 'Authenticates with a WebAuthn assertion.' },
   unauthenticated: true,
   login: true,
   update: {
@@ -69,7 +68,7 @@ export const loginPath = definePath('login', {
       const challenge = challengeIn(credential);
       const begun = engine.challenges.open(PURPOSE, challenge);
       if (!begun || (await engine.used.get(view, begun)))
-        throw badRequest('the login took too long, or was completed before: begin it again');
+        throw badRequest('the login challenge has expired or was already used: start the login again');
       const found = await userByHandle(view, credential.response.userHandle);
       const passkey = found?.user.passkeys.find(({ id }) => id === credential.id);
       const counter = await counterOf(engine, credential, challenge, config, passkey ?? NOBODY);
@@ -118,7 +117,7 @@ async function counterOf(
     // An origin that is missing in the configuration, or a passkey that was copied: strangers hear of neither.
     const { message } = error as Error;
     complaints.log(
-      'a passkey was refused',
+      'passkey login rejected',
       { error },
       TOLD_APART.find((words) => message.startsWith(words)),
     );

@@ -6,7 +6,7 @@ const BEGIN = `const said = document.querySelector('output');
 const button = document.querySelector('button');
 const onClick = (work) => button.addEventListener('click', async () => {
   button.disabled = true;
-  said.textContent = 'Please use your passkey.';
+  said.textContent = 'Follow the prompt to use your passkey.';
   try { said.textContent = await work(); }
   catch (error) { said.textContent = error.message; button.disabled = false; }
 });
@@ -30,7 +30,7 @@ onClick(async () => {
 /** Takes what the passkey signs to the terminal at this very machine: to nobody else, whatever the address says. */
 const LOG_IN = `${BEGIN}onClick(async () => {
   const { port, options } = JSON.parse(decodeURIComponent(location.hash.slice(1)) || '{}');
-  if (!options) throw new Error('Begin at a terminal: coffer login -method=passkey');
+  if (!options) throw new Error('Start the login in a terminal: coffer login -method=passkey');
   const publicKey = PublicKeyCredential.parseRequestOptionsFromJSON(options);
   const credential = JSON.stringify(await navigator.credentials.get({ publicKey }));
   location.replace('http://localhost:' + Number(port) + '/passkey/callback?' + new URLSearchParams({ credential }));
@@ -39,15 +39,15 @@ const LOG_IN = `${BEGIN}onClick(async () => {
 
 export const registerPage = definePath('page/register', {
   fields: {},
-  help: { synopsis: 'The page on which an invited user makes a passkey.' },
+  help: { synopsis: 'The page on which an invited user registers a passkey.' },
   unauthenticated: true,
   read: {
-    summary: 'The page',
+    summary: 'Get the page',
     handler: () =>
       page({
         status: 200,
-        title: 'Make a passkey',
-        body: '<p><label>Call it <input maxlength="100" placeholder="my phone"></label></p>\n<p><button>Make a passkey</button></p>\n<p><output></output></p>',
+        title: 'Register a passkey',
+        body: '<p><label>Name <input maxlength="100" placeholder="my phone"></label></p>\n<p><button>Register a passkey</button></p>\n<p><output></output></p>',
         script: REGISTER,
       }),
   },
@@ -55,15 +55,15 @@ export const registerPage = definePath('page/register', {
 
 export const loginPage = definePath('page/login', {
   fields: {},
-  help: { synopsis: 'The page on which a user logs in for a terminal.' },
+  help: { synopsis: 'The page that completes a passkey login for the CLI.' },
   unauthenticated: true,
   read: {
-    summary: 'The page',
+    summary: 'Get the page',
     handler: () =>
       page({
         status: 200,
         title: 'Log in with a passkey',
-        body: '<p>A terminal on this machine waits for you. Go on only if you have begun that.</p>\n<p><button>Log in</button></p>\n<p><output></output></p>',
+        body: '<p>A terminal on this machine is waiting for a login. Continue only if you started it.</p>\n<p><button>Log in</button></p>\n<p><output></output></p>',
         script: LOG_IN,
       }),
   },

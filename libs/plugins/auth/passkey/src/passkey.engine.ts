@@ -14,9 +14,9 @@ import { userPaths } from './users.path.ts';
 @AuthMethod()
 export class PasskeyMethod implements EngineType<PasskeyMount> {
   readonly help = {
-    synopsis: 'Logs in with passkeys: keys of a device or of an account, which no page can copy.',
+    synopsis: 'Authenticates users with passkeys (WebAuthn).',
     description:
-      'config says at which addresses this server is. Users are made under users/, and invited to make a passkey by users/<name>/enrolment. Logins begin at login/options.',
+      'config names the origins of this server. Create users under users/, and invite them to register a passkey with users/<name>/enrolment. Logins start at login/options.',
   };
   readonly paths = [
     configPath,
@@ -47,7 +47,7 @@ export class PasskeyMethod implements EngineType<PasskeyMount> {
     const { username, passkey } = internal as { readonly username: string; readonly passkey: string };
     const user = await users.get(view, username);
     if (!user?.passkeys.some(({ id }) => id === passkey))
-      throw badRequest('the passkey that the token was made for is no longer registered');
+      throw badRequest('the passkey that the token was issued to is no longer registered');
     return { parameters: user.parameters, policies: user.parameters.policies };
   }
 

@@ -7,22 +7,22 @@ export const passkeyLogin: LoginMethod = {
   defaultPath: 'passkey',
   help: `Usage: {program} login -method=passkey [CONFIG K=V...]
 
-  The passkey auth method allows people to authenticate with a passkey: by a
-  fingerprint, a face, a PIN or a security key. It opens a page of the server
-  in the browser, which gives what the passkey has signed to this program:
+  The passkey auth method allows users to authenticate with a passkey (WebAuthn).
+  The CLI opens a page of the server in the browser, which returns the signed
+  assertion to the CLI:
 
       $ {program} login -method=passkey
 
 Configuration:
 
   listenaddress=<string>
-      Where this program waits for the browser (default: localhost).
+      Address of the local callback listener (default: localhost).
 
   port=<string>
-      The port where it waits (default: 8250).
+      Port of the local callback listener (default: 8250).
 
   skip_browser=<bool>
-      Does not open a browser by itself (default: false).`,
+      Prints the URL instead of opening a browser (default: false).`,
   login: logIn,
 };
 
@@ -31,7 +31,7 @@ async function logIn<Answer extends LoginAnswer>(session: LoginSession<Answer>):
   const settings = terminalSettings(session);
   const { page, ...options } = (await send({ method: 'PUT', path: `auth/${path}/login/options` }))?.data ?? {};
   const { challenge } = options;
-  if (typeof challenge !== 'string') throw new LoginError('the server names no challenge');
+  if (typeof challenge !== 'string') throw new LoginError('the server returned no WebAuthn challenge');
   const heard = await hearBrowser(
     settings,
     {

@@ -41,7 +41,7 @@ async function enrolled(engine: OpenEngine, name = 'ann', lies: object = {}): Pr
 const login = async (engine: OpenEngine, key: Authenticator, lies: object = {}) =>
   engine.update('login', { credential: key.get(await dataOf(engine.update('login/options')), lies) });
 
-const REFUSED = { code: 'invalid-credentials', message: 'the passkey is not known here, or its answer is not good' };
+const REFUSED = { code: 'invalid-credentials', message: 'unknown passkey or invalid assertion' };
 
 describe('passkeys', () => {
   it('log in who has made them, several for each user', async () => {
@@ -74,7 +74,7 @@ describe('passkeys', () => {
     // COSE (RFC 8230): modulus and exponent of RSA with 3,072 bits each.
     const numbers = ['20590180', '21590180'].map((name) => name + 'fd'.repeat(384));
     const publicKey = Buffer.from(`a4010303390100${numbers.join('')}`, 'hex');
-    await expect(enrolled(engine, 'ann', { publicKey })).rejects.toThrow('credential: a public key that takes long');
+    await expect(enrolled(engine, 'ann', { publicKey })).rejects.toThrow('credential: the public key is too expensive');
     expect(await engine.list('users/ann/passkeys')).toEqual([]);
   });
 
@@ -134,7 +134,7 @@ describe('passkeys', () => {
   it('sign a challenge that is good once, for ten minutes, and for logins alone', async () => {
     const engine = await mounted();
     const key = await enrolled(engine);
-    const again = 'begin it again';
+    const again = 'start the login again';
     const credential = key.get(await dataOf(engine.update('login/options')));
     await engine.update('login', { credential });
     await expect(engine.update('login', { credential })).rejects.toThrow(again);
@@ -157,9 +157,9 @@ describe('passkeys', () => {
     const credential = key.create(await dataOf(engine.update('registration/options', { code })));
     const invite = { code: await invitation(engine) };
     await engine.update('registration', { code, credential });
-    const refusal = 'the invitation is unknown, used, or too old';
+    const refusal = 'the invitation is unknown, already used, or expired';
     await expect(engine.update('registration', { code, credential })).rejects.toThrow(refusal);
-    await expect(engine.update('registration', { ...invite, credential })).rejects.toThrow('registered already');
+    await expect(engine.update('registration', { ...invite, credential })).rejects.toThrow('already registered');
     await engine.clock.advance(3_600_000);
     await expect(engine.update('registration/options', invite)).rejects.toThrow(refusal);
     await expect(engine.update('registration/options', { code: '9999999999999.x' })).rejects.toThrow(refusal);

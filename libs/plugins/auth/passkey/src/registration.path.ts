@@ -22,7 +22,7 @@ const purposeOf = (handle: string): string => `registration of ${handle}`;
 
 export const registrationOptionsPath = definePath('registration/options', {
   fields: { code: codeField },
-  help: { synopsis: 'Tells a browser what kind of passkey to make.' },
+  help: { synopsis: 'Starts a registration: returns the WebAuthn creation options.' },
   unauthenticated: true,
   update: {
     summary: 'Options for `navigator.credentials.create`',
@@ -49,10 +49,10 @@ export const registrationOptionsPath = definePath('registration/options', {
 export const registrationPath = definePath('registration', {
   fields: {
     code: codeField,
-    credential: field.map('What `navigator.credentials.create` gave, as JSON.', { secret: true }),
-    name: field.string('What the passkey is called.', { default: '' }),
+    credential: field.map('Result of `navigator.credentials.create`, as JSON.', { secret: true }),
+    name: field.string('Display name of the passkey.', { default: '' }),
   },
-  help: { synopsis: 'Takes a new passkey.' },
+  help: { synopsis: 'Registers a new passkey.' },
   unauthenticated: true,
   update: {
     summary: 'Register a passkey',
@@ -67,10 +67,10 @@ export const registrationPath = definePath('registration', {
       const credential = sent.credential as unknown as RegistrationResponseJSON | undefined;
       const challenge = challengeIn(credential);
       if (!credential || !engine.challenges.open(purposeOf(user.handle), challenge))
-        throw badRequest('this took too long: begin the registration again');
+        throw badRequest('the registration challenge has expired: start the registration again');
       refuseLongParts(credential);
       const passkey = await made(credential, challenge, config);
-      if (user.passkeys.some(({ id }) => id === passkey.id)) throw badRequest('the passkey is registered already');
+      if (user.passkeys.some(({ id }) => id === passkey.id)) throw badRequest('the passkey is already registered');
       engine.enrolments.delete(view, enrolment);
       users.put(view, name, {
         ...user,
@@ -97,7 +97,7 @@ async function made(
     // Only somebody with an invitation reads this.
     throw badRequest(`credential: ${(error as Error).message}`);
   });
-  if (!info) throw badRequest('credential: its signature is not right');
+  if (!info) throw badRequest('credential: invalid signature');
   const { id, publicKey, counter, transports = [] } = info.credential;
   refuseDearPasskey(publicKey);
   return {

@@ -17,24 +17,24 @@ const HANDLE_BYTES = 32;
 
 const userName = field.name('Name of the user.', { spelling: 'folded' });
 
-const usersPath = listPath('users', users, 'Lists the users.', 'The names of the users');
+const usersPath = listPath('users', users, 'Lists the users.', 'List the users');
 
 const userPath = definePath('users/:name', {
   fields: { name: userName, ...tokenFields },
   help: {
-    synopsis: 'Makes, shows, changes and removes a user.',
-    description: 'A user is let in once he has a passkey: users/<name>/enrolment invites him to make one.',
+    synopsis: 'Creates, reads, updates and deletes a user.',
+    description: 'A user needs a passkey to log in. users/<name>/enrolment creates an invitation to register one.',
   },
   exists: (_: PasskeyMount, { name }, { view }) => users.has(view, name),
   read: {
-    summary: 'A user',
+    summary: 'Read a user',
     handler: async (_: PasskeyMount, { name }, { view }): Promise<Response | undefined> => {
       const user = await users.get(view, name);
       return user && { data: { passkeys: user.passkeys.length, ...describeTokenParameters(user.parameters) } };
     },
   },
   update: {
-    summary: 'Make or change a user',
+    summary: 'Create or update a user',
     handler: async ({ mount }: PasskeyMount, { name, ...sent }, { view }): Promise<undefined> => {
       const before = await users.get(view, name);
       putUser(view, name, {
@@ -45,7 +45,7 @@ const userPath = definePath('users/:name', {
     },
   },
   delete: {
-    summary: 'Remove a user with his passkeys',
+    summary: 'Delete a user and their passkeys',
     handler: async (_: PasskeyMount, { name }, { view }): Promise<undefined> => {
       const user = await users.get(view, name);
       if (user) deleteUser(view, name, user);
@@ -64,7 +64,7 @@ const passkeysPath = definePath('users/:name/passkeys', {
   fields: { name: userName },
   help: { synopsis: 'Lists the passkeys of a user.' },
   list: {
-    summary: 'The ids of the passkeys, and what they are called',
+    summary: 'List the IDs and names of the passkeys',
     handler: async (_: PasskeyMount, { name }, { view }): Promise<Response | undefined> => {
       const { passkeys = [] } = (await users.get(view, name)) ?? {};
       const infos = Object.fromEntries(passkeys.map((passkey) => [passkey.id, shown(passkey)]));
@@ -77,17 +77,17 @@ const passkeysPath = definePath('users/:name/passkeys', {
 });
 
 const passkeyPath = definePath('users/:name/passkeys/:id', {
-  fields: { name: userName, id: field.name('Id of the passkey.') },
-  help: { synopsis: 'Shows and removes a passkey.' },
+  fields: { name: userName, id: field.name('ID of the passkey.') },
+  help: { synopsis: 'Reads and deletes a passkey.' },
   read: {
-    summary: 'A passkey',
+    summary: 'Read a passkey',
     handler: async (_: PasskeyMount, { name, id }, { view }): Promise<Response | undefined> => {
       const found = (await users.get(view, name))?.passkeys.find((passkey) => passkey.id === id);
       return found && { data: shown(found) };
     },
   },
   delete: {
-    summary: 'Remove a passkey: nobody logs in with it any more, and tokens that it got are not renewed',
+    summary: 'Delete a passkey; its tokens can no longer be renewed',
     handler: async (_: PasskeyMount, { name, id }, { view }): Promise<undefined> => {
       const user = await users.get(view, name);
       if (!user) throw new RequestError('not-found');

@@ -27,11 +27,11 @@ export async function askServer(
       within(systemClock, seconds * 1000, new Error(`${what} within ${String(seconds)} s`), (late) =>
         Promise.race([wanted, aborted(AbortSignal.any([late, signal]))]),
       );
-    const { address, family } = await inTime(dial, 'no address', addressOutside(host));
+    const { address, family } = await inTime(dial, 'no DNS response', addressOutside(host));
     const socket = createSocket(family === 6 ? 'udp6' : 'udp4');
     try {
       const answer = exchange(socket, { address, port }, request, mustBeSigned);
-      return await inTime(read, 'no answer', answer);
+      return await inTime(read, 'no response', answer);
     } finally {
       socket.close();
     }

@@ -34,26 +34,26 @@ function checked(config: Config): Config {
 
 export const configPath = definePath('config', {
   fields: {
-    host: field.lowerCaseString('Name or address of the RADIUS server.', { display: { name: 'Host' } }),
-    port: field.int('Port of the server; 1812 if not given.', { display: { value: 1812 } }),
-    secret: field.string('What the server and this mount both know.', { secret: true }),
-    unregistered_user_policies: field.commaStrings('Policies of users who are not listed below users/.', {
+    host: field.lowerCaseString('Host name or IP address of the RADIUS server.', { display: { name: 'Host' } }),
+    port: field.int('UDP port of the RADIUS server. Defaults to 1812.', { display: { value: 1812 } }),
+    secret: field.string('Shared secret of the RADIUS server.', { secret: true }),
+    unregistered_user_policies: field.commaStrings('Policies for users who have no entry under users/.', {
       spelling: 'policy-name',
       asWritten: true,
       display: { name: 'Policies for unregistered users' },
     }),
-    dial_timeout: field.duration('How long to look for the address of the server; 10 s if not given.'),
-    read_timeout: field.duration('How long to wait for an answer; 10 s if not given.'),
-    nas_port: field.int('The port that the server is told; 10 if not given.', { display: { name: 'NAS Port' } }),
-    nas_identifier: field.string('The name of this client that the server is told.', {
+    dial_timeout: field.duration('Timeout for resolving the host. Defaults to 10 s.'),
+    read_timeout: field.duration('Timeout for the response of the server. Defaults to 10 s.'),
+    nas_port: field.int('NAS-Port attribute of requests. Defaults to 10.', { display: { name: 'NAS Port' } }),
+    nas_identifier: field.string('NAS-Identifier attribute of requests.', {
       display: { name: 'NAS Identifier' },
     }),
     ...tokenFields,
   },
-  help: { synopsis: 'Says where the RADIUS server is.' },
+  help: { synopsis: 'Configures the RADIUS server.' },
   exists: async (_: Radius, _fields, { view }) => (await configs.get(view)) !== undefined,
   read: {
-    summary: 'The configuration, without its secret',
+    summary: 'Read the configuration, without the secret',
     handler: async (_: Radius, _fields, { view }): Promise<Response | undefined> => {
       const config = await configs.get(view);
       return (
@@ -73,7 +73,7 @@ export const configPath = definePath('config', {
     },
   },
   update: {
-    summary: 'Make or change the configuration',
+    summary: 'Create or update the configuration',
     handler: async (_: Radius, sent, { view }): Promise<undefined> => {
       const before = await configs.get(view);
       const config = checked({
@@ -89,7 +89,9 @@ export const configPath = definePath('config', {
       });
       // Another server could find it out by guessing, from what it is sent.
       if (before && sent.secret === undefined && !isDeepStrictEqual(serverOf(before), serverOf(config)))
-        throw badRequest('secret: expected again where the host or the port changes: the stored one is for one server');
+        throw badRequest(
+          'secret: required when host or port changes: the stored secret is not used with a different server',
+        );
       configs.put(view, config);
     },
   },

@@ -18,7 +18,7 @@ export const loginPath = definePath('login/:urlusername*', {
     username: field.string('Name of the user, in the body.', { default: '' }),
     password: field.string('Password of the user.', { default: '', secret: true }),
   },
-  help: { synopsis: 'Logs in with a name and a password that the RADIUS server knows.' },
+  help: { synopsis: 'Authenticates with a username and password against the RADIUS server.' },
   unauthenticated: true,
   login: true,
   update: {

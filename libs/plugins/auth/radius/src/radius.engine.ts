@@ -1,6 +1,14 @@
 import { userName } from '@coffer/outside-login';
 import { RequestError, badRequest, foldName } from '@coffer/sdk';
-import type { EngineType, LoginRenewal, LoginToRenew, MountContext, RequestContext } from '@coffer/sdk';
+import type {
+  EngineType,
+  ImportedLogin,
+  LoginRenewal,
+  LoginToRenew,
+  MountContext,
+  ReadableView,
+  RequestContext,
+} from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { configPath } from './config.path.ts';
 import { configs, serverOf } from './config.ts';
@@ -12,9 +20,9 @@ import { userPath, usersPath } from './users.path.ts';
 @AuthMethod()
 export class RadiusMethod implements EngineType<Radius> {
   readonly help = {
-    synopsis: 'Logs in with names and passwords that a RADIUS server knows.',
+    synopsis: 'Authenticates with a username and password against a RADIUS server.',
     description:
-      'config says where the server is. Users get the policies that users/ gives them, all others those of unregistered_user_policies. Logins go to login/<name>.',
+      'config names the RADIUS server. users/ maps users to policies, and all other users get unregistered_user_policies. Clients authenticate at login/<name>.',
   };
   readonly paths = [configPath, usersPath, userPath, loginPath];
 
@@ -32,7 +40,7 @@ export class RadiusMethod implements EngineType<Radius> {
     if (!config) throw badRequest('radius backend not configured');
     const { username, password } = internal ?? {};
     if (typeof username !== 'string' || typeof password !== 'string')
-      throw badRequest('the token has no user to renew');
+      throw badRequest('cannot renew the token: it has no username; log in again');
     const credentials = { username, password: radius.passwords.open(password, serverOf(config)) };
     try {
       // The password may be a code that was good once: the login would never get past its second factor.
@@ -44,6 +52,13 @@ export class RadiusMethod implements EngineType<Radius> {
     }
     const { parameters } = config;
     return { parameters, policies: [...parameters.policies, ...(await policiesOf(view, config, username))] };
+  }
+
+  /** Encrypts the password, as a login does. */
+  async importLogin(radius: Radius, internal: ImportedLogin, view: ReadableView): Promise<ImportedLogin> {
+    const config = await configs.get(view);
+    if (!config) throw badRequest('radius backend not configured');
+    return { ...internal, password: radius.passwords.seal(String(internal.password), serverOf(config)) };
   }
 
   aliasName(name: string): string {

@@ -83,7 +83,7 @@ describe('a login by RADIUS', () => {
 
   it('is refused where the secret is another one: the server says nothing then', async () => {
     const engine = await open({ secret: 'other', read_timeout: 1 });
-    await expect(login(engine, 'ann', 'ann-pw')).rejects.toThrow('no answer within 1 s');
+    await expect(login(engine, 'ann', 'ann-pw')).rejects.toThrow('no response within 1 s');
   });
 
   it('says that no server is there', async () => {
@@ -166,7 +166,7 @@ describe('answers', () => {
     await login(engine, 'ann', 'ann-pw');
     isStripped = true;
     requests = [];
-    await expect(login(engine, 'ann', 'wrong')).rejects.toThrow('no answer within 1 s');
+    await expect(login(engine, 'ann', 'wrong')).rejects.toThrow('no response within 1 s');
   });
 });
 
@@ -190,7 +190,7 @@ describe('a renewal', () => {
     await engine.update('config', { secret: 'another' });
     expect((await engine.renewLogin(answer, { isWaiting: true }))?.policies).toEqual(['other']);
     await engine.update('config', { port: server.port + 1, secret: SECRET });
-    await expect(engine.renewLogin(answer, { isWaiting: true })).rejects.toThrow('another server than at the login');
+    await expect(engine.renewLogin(answer, { isWaiting: true })).rejects.toThrow('server has changed since the login');
   });
 
   it('tells another server neither the password nor anything made with the secret', async () => {
@@ -202,12 +202,12 @@ describe('a renewal', () => {
     other.bind(0, '127.0.0.1');
     await once(other, 'listening');
     const { port } = other.address();
-    await expect(engine.update('config', { port })).rejects.toThrow('secret: expected again');
-    await expect(engine.update('config', { host: 'localhost' })).rejects.toThrow('secret: expected again');
+    await expect(engine.update('config', { port })).rejects.toThrow('secret: required when');
+    await expect(engine.update('config', { host: 'localhost' })).rejects.toThrow('secret: required when');
     await engine.update('config', { host: '127.0.0.1', nas_port: 11 });
     await engine.renewLogin(answer);
     await engine.update('config', { port, secret: 'known', read_timeout: 1 });
-    await expect(engine.renewLogin(answer)).rejects.toThrow('another server than at the login');
+    await expect(engine.renewLogin(answer)).rejects.toThrow('server has changed since the login');
     expect(packets).toBe(0);
     other.close();
   });

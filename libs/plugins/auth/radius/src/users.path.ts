@@ -5,7 +5,7 @@ import type { Radius } from './radius.ts';
 
 export const users = collection<{ readonly policies: readonly string[] }>('user/');
 
-export const usersPath = listPath('users', users, 'Lists the users who have policies of their own.', 'The users');
+export const usersPath = listPath('users', users, 'Lists the users who are mapped to policies.', 'List the users');
 
 export const userPath = definePath('users/:name+', {
   fields: {
@@ -13,12 +13,12 @@ export const userPath = definePath('users/:name+', {
     policies: field.commaStrings('Policies of the user.', { default: [], spelling: 'policy-name' }),
   },
   help: {
-    synopsis: 'Gives policies to a user of the server.',
-    description: 'Tokens that a user has stay as they are: disable the entity to stop them.',
+    synopsis: 'Maps a RADIUS user to policies.',
+    description: 'Changes do not affect existing tokens. To block those, disable the entity.',
   },
   exists: (_: Radius, { name }, { view }) => users.has(view, name),
   read: {
-    summary: 'The policies of a user',
+    summary: 'Read the policies of a user',
     handler: async (_: Radius, { name }, { view }): Promise<Response | undefined> => {
       const user = await users.get(view, name);
       return user && { data: { policies: user.policies } };
@@ -31,7 +31,7 @@ export const userPath = definePath('users/:name+', {
     },
   },
   delete: {
-    summary: 'Treat a user as all others',
+    summary: 'Delete the mapping of a user',
     handler: (_: Radius, { name }, { view }): undefined => {
       users.delete(view, name);
     },

@@ -7,18 +7,22 @@ import type { Config } from './config.ts';
 import type { SpiffeMount } from './spiffe-mount.ts';
 
 const fields = {
-  trust_domain: field.string('The trust domain, with or without spiffe:// before it.'),
-  profile: field.string("Where the trust bundle comes from: 'static' or 'https_web_bundle'.", {
+  trust_domain: field.string('The trust domain, with or without the spiffe:// prefix.'),
+  profile: field.string("Source of the trust bundle: 'static' or 'https_web_bundle'.", {
     allowedValues: PROFILES,
   }),
   bundle: field.string('For static: the bundle, as `spire-server bundle show -format spiffe` prints it.'),
-  endpoint_url: field.string('For https_web_bundle: the address of the bundle.'),
-  endpoint_root_ca_truststore_pem: field.string('Authorities that the server there may have, in PEM.'),
+  endpoint_url: field.string('For https_web_bundle: URL of the bundle endpoint.'),
+  endpoint_root_ca_truststore_pem: field.string(
+    'CA certificates in PEM that verify the bundle endpoint. Defaults to the system CAs.',
+  ),
   endpoint_spiffe_id: field.string('SPIFFE ID of the bundle endpoint.', {
     rejected: 'the profile https_spiffe_bundle is not available',
   }),
-  audience: field.commaStrings('What tokens must be for; one is enough. Without any no token is taken.'),
-  defer_bundle_fetch: field.bool('Stores the configuration without a look at the bundle.', { default: false }),
+  audience: field.commaStrings(
+    'Allowed audiences. A JWT-SVID must have at least one; if none is set, all logins are rejected.',
+  ),
+  defer_bundle_fetch: field.bool('Stores the configuration without fetching the bundle.', { default: false }),
 };
 
 /** The response to reads and to writes: Terraform takes its state from the latter. */
@@ -30,16 +34,16 @@ function describe({ trustDomain, profile, bundle, endpointUrl, caPem, audiences 
 
 export const configPath = definePath('config', {
   fields,
-  help: { synopsis: 'Says whose workloads may log in, and where the keys of their trust domain are.' },
+  help: { synopsis: 'Configures the trust domain and its trust bundle.' },
   read: {
-    summary: 'The configuration',
+    summary: 'Read the configuration',
     handler: async (_: SpiffeMount, _fields, { view }): Promise<Response | undefined> => {
       const found = await configs.get(view);
       return found && describe(found);
     },
   },
   update: {
-    summary: 'Set the configuration; what is not sent stays, and the bundle is read anew',
+    summary: 'Update the configuration and reload the bundle; omitted fields keep their values',
     handler: async (engine: SpiffeMount, sent, { view }): Promise<Response> => {
       const config = configFrom(sent, await configs.get(view), engine.mount.random.uuid());
       if (!sent.defer_bundle_fetch || config.profile === 'static') await engine.tryOut(config);
@@ -56,7 +60,7 @@ function configFrom(sent: FieldValues<typeof fields>, before: Config | undefined
   const endpointUrl = sent.endpoint_url ?? before?.endpointUrl ?? '';
   const caPem = sent.endpoint_root_ca_truststore_pem ?? before?.caPem ?? '';
   if (!isTrustDomain(trustDomain))
-    throw badRequest('trust_domain: expected small letters, digits, ".", "-" and "_", such as example.org');
+    throw badRequest('trust_domain: expected lowercase letters, digits, ".", "-" and "_", such as example.org');
   if (!profile) throw badRequest(`profile: expected ${PROFILES.join(' or ')}`);
   if (profile === 'https_web_bundle' && parseUrl(endpointUrl)?.protocol !== 'https:')
     throw badRequest('endpoint_url: expected an https URL');

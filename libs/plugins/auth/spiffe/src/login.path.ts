@@ -16,7 +16,7 @@ export const loginPath = definePath('login', {
     role: field.lowerCaseString('Name of the role.'),
     jwt: field.string('The JWT-SVID of the workload.', { secret: true }),
   },
-  help: { synopsis: 'Logs in with the JWT-SVID of a workload.' },
+  help: { synopsis: 'Authenticates with the JWT-SVID of a workload.' },
   unauthenticated: true,
   login: true,
   update: {
@@ -27,7 +27,7 @@ export const loginPath = definePath('login', {
       const { trustDomain, workload } = await provenId(engine, await configOf(view), jwt, nowMs, request);
       const id = `spiffe://${trustDomain}/${workload}`;
       const role = await roles.get(view, name);
-      const refusal = (): RequestError => new RequestError('permission-denied', `role "${name}" does not let in ${id}`);
+      const refusal = (): RequestError => new RequestError('permission-denied', `role "${name}" does not allow ${id}`);
       if (!role?.patterns.some((pattern) => matchesWorkload(pattern, workload))) throw refusal();
       const { parameters, displayName, aliasMetadata } = role;
       if (!isAllowedFrom(request.connection.remoteAddress, parameters.boundCidrs)) throw refusal();
@@ -51,7 +51,7 @@ export const loginPath = definePath('login', {
 /** Why they cannot be had stands in the log alone. */
 function bundleKeys(engine: SpiffeMount, config: Config): KeySource {
   const asked = <T>(ask: (source: KeySource) => T): Promise<Awaited<T>> =>
-    engine.complaints.asked('the trust bundle cannot be read', () => Promise.resolve(ask(engine.keysOf(config))));
+    engine.complaints.asked('failed to fetch the trust bundle', () => Promise.resolve(ask(engine.keysOf(config))));
   return { keys: () => asked((source) => source.keys()), newerKeys: () => asked((source) => source.newerKeys()) };
 }
 
@@ -64,15 +64,15 @@ async function provenId(
   asker: Asker,
 ): Promise<SpiffeId> {
   const { audiences, trustDomain } = config;
-  if (audiences.length === 0) throw badRequest('no token is taken, since config names no audience');
+  if (audiences.length === 0) throw badRequest('no audience is configured: write audience to config');
   try {
     const claims = await verifyJwt(jwt, bundleKeys(engine, config), ALGORITHMS, asker);
     // A JWT-SVID need not say when it was made (section 3): it is good until its end.
     checkClaims(claims, { audiences, notBeforeLeewaySeconds: Number.POSITIVE_INFINITY }, nowMs);
     const id = spiffeIdOf(claims.sub);
-    if (claims.exp === undefined) throw new InvalidJwt('a JWT-SVID has an end (exp)');
+    if (claims.exp === undefined) throw new InvalidJwt('a JWT-SVID must have an expiration time (exp) claim');
     if (id?.trustDomain !== trustDomain)
-      throw new InvalidJwt(`the subject (sub) is no workload of the trust domain ${trustDomain}`);
+      throw new InvalidJwt(`the subject (sub) is not a SPIFFE ID in the trust domain ${trustDomain}`);
     return id;
   } catch (error) {
     throw error instanceof InvalidJwt ? badRequest(`error validating token: ${error.message}`) : error;

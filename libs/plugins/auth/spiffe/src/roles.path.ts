@@ -28,35 +28,37 @@ function describe(name: string, { patterns, displayName, aliasMetadata, paramete
   return { data: { name, ...describeTokenParameters(parameters), ...own } };
 }
 
-export const rolesPath = listPath('role', roles, 'Lists the roles.', 'The names of the roles');
+export const rolesPath = listPath('role', roles, 'Lists the roles.', 'List the roles');
 
 export const rolePath = definePath('role/:name', {
   fields: {
     name: field.lowerCaseString('Name of the role.', { default: '', word: true }),
     workload_id_patterns: field.commaStrings(
-      'Workloads that may log in, without the trust domain: billing/api. A + is any part, and a * at the end any text.',
+      'Workload IDs that may log in, without the trust domain, such as billing/api. + matches one segment, and a trailing * any suffix.',
     ),
-    display_name: field.string('Name of the tokens; that of the role if left out.'),
+    display_name: field.string('Display name of issued tokens. Defaults to the name of the role.'),
     ...tokenFields,
   },
-  help: { synopsis: 'Makes, shows, changes and removes a role.' },
+  help: { synopsis: 'Creates, reads, updates and deletes a role.' },
   exists: (_: SpiffeMount, { name }, { view }) => roles.has(view, name),
   read: {
-    summary: 'A role',
+    summary: 'Read a role',
     handler: async (_: SpiffeMount, { name }, { view }): Promise<Response | undefined> => {
       const role = await roles.get(view, name);
       return role && describe(name, role);
     },
   },
   update: {
-    summary: 'Make or change a role',
+    summary: 'Create or update a role',
     handler: async (_: SpiffeMount, sent, { view }): Promise<Response> => {
       const before = await roles.get(view, sent.name);
       const patterns = sent.workload_id_patterns?.filter((each) => each !== '') ?? before?.patterns ?? [];
       if (patterns.length === 0) throw badRequest('missing workload_id_patterns');
       const odd = patterns.find((pattern) => pattern.slice(0, -1).includes('*') || pattern.includes('://'));
       if (odd !== undefined)
-        throw badRequest(`workload_id_patterns: "${odd}" has a * before its end, or a trust domain`);
+        throw badRequest(
+          `workload_id_patterns: "${odd}" must not include the trust domain, and may have a * only at its end`,
+        );
       const role: Role = {
         patterns,
         displayName: (sent.display_name ?? before?.displayName) || sent.name,
@@ -68,7 +70,7 @@ export const rolePath = definePath('role/:name', {
     },
   },
   delete: {
-    summary: 'Remove a role',
+    summary: 'Delete a role',
     handler: (_: SpiffeMount, { name }, { view }): undefined => {
       roles.delete(view, name);
     },

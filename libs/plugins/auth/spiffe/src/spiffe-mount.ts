@@ -68,6 +68,6 @@ function keysIn(text: string): readonly VerificationKey[] {
   }
   const keys =
     typeof set === 'object' && set !== null ? keysOfSet(set as Readonly<Record<string, unknown>>) : undefined;
-  if (!keys) throw badRequest('bundle: expected a SPIFFE bundle, which is a key set in JSON');
+  if (!keys) throw badRequest('bundle: expected a SPIFFE bundle in JWKS format');
   return keys;
 }

@@ -13,8 +13,8 @@ import { SpiffeMount } from './spiffe-mount.ts';
 @AuthMethod()
 export class SpiffeMethod implements EngineType<SpiffeMount> {
   readonly help = {
-    synopsis: 'Logs in workloads of a SPIFFE trust domain with their JWT-SVIDs.',
-    description: 'config names the trust domain and its bundle, and role/<name> says which workloads are let in.',
+    synopsis: 'Authenticates workloads of a SPIFFE trust domain with their JWT-SVIDs.',
+    description: 'config names the trust domain and its bundle, and role/<name> defines which workloads may log in.',
   };
   readonly paths = [configPath, rolesPath, rolePath, loginPath];
 
@@ -38,10 +38,10 @@ export class SpiffeMethod implements EngineType<SpiffeMount> {
   ): Promise<LoginRenewal> {
     const { role: name, trustDomain, workload } = internal as unknown as SpiffeId & { readonly role: string };
     if ((await configOf(view)).trustDomain !== trustDomain)
-      throw badRequest('config names another trust domain than at the login: log in again');
+      throw badRequest('the configured trust domain has changed since the login: log in again');
     const role = await roles.get(view, name);
     if (!role?.patterns.some((pattern) => matchesWorkload(pattern, workload)))
-      throw badRequest(`role "${name}" lets in ${workload} no longer`);
+      throw badRequest(`role "${name}" no longer allows ${workload}`);
     return { parameters: role.parameters };
   }
 

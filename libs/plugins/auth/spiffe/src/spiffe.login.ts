@@ -13,10 +13,10 @@ export const spiffeLogin: LoginMethod = {
 Configuration:
 
   jwt=<string>
-      The JWT-SVID. It is asked for if it is left out.
+      The JWT-SVID. If omitted, the CLI prompts for it.
 
   role=<string>
-      The role to log in by.`,
+      Name of the role.`,
   async login({ path, config, mayAsk, askHidden, send }) {
     const { role, jwt } = config;
     if (typeof role !== 'string' || role === '') throw new LoginError("'role' must be supplied");

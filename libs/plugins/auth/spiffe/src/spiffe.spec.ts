@@ -59,7 +59,7 @@ describe('spiffe', () => {
     const id = `spiffe://${DOMAIN}/billing/api`;
     expect(answer?.login).toMatchObject({ displayName: 'bill', policies: ['app'], alias: { name: id } });
     await engine.update('role/app', { workload_id_patterns: 'billing/web' });
-    await expect(engine.renewLogin(answer)).rejects.toThrow('lets in billing/api no longer');
+    await expect(engine.renewLogin(answer)).rejects.toThrow('no longer allows billing/api');
     const refusal = { code: 'permission-denied' };
     await expect(login(engine)).rejects.toMatchObject(refusal);
     await expect(login(engine, {}, 'other')).rejects.toMatchObject(refusal);
@@ -77,22 +77,22 @@ describe('spiffe', () => {
     await engine.update('config', { audience: 'coffer,other' });
     expect(await engine.renewLogin(answer)).toBeDefined();
     await engine.update('config', { trust_domain: 'other.example' });
-    await expect(engine.renewLogin(answer)).rejects.toThrow('another trust domain than at the login');
+    await expect(engine.renewLogin(answer)).rejects.toThrow('trust domain has changed since the login');
   });
 
   it('refuses tokens for others, of others, and without an end', async () => {
     const engine = await mounted();
     for (const [claims, reason] of [
       [{ aud: 'vault' }, 'invalid audience'],
-      [{ sub: 'spiffe://example.com/billing/api' }, 'no workload of the trust domain'],
-      [{ sub: `spiffe://${DOMAIN}/billing/../api` }, 'no workload of the trust domain'],
-      [{ sub: `spiffe://${DOMAIN}` }, 'no workload of the trust domain'],
-      [{ exp: undefined }, 'has an end'],
+      [{ sub: 'spiffe://example.com/billing/api' }, 'not a SPIFFE ID in the trust domain'],
+      [{ sub: `spiffe://${DOMAIN}/billing/../api` }, 'not a SPIFFE ID in the trust domain'],
+      [{ sub: `spiffe://${DOMAIN}` }, 'not a SPIFFE ID in the trust domain'],
+      [{ exp: undefined }, 'must have an expiration time'],
       [{ exp: 1 }, 'expired'],
     ] as const)
       await expect(login(engine, claims)).rejects.toThrow(reason);
     await engine.update('config', { audience: '' });
-    await expect(login(engine)).rejects.toThrow('config names no audience');
+    await expect(login(engine)).rejects.toThrow('no audience is configured');
   });
 
   it('goes by the keys of the bundle as it was written last', async () => {
@@ -114,7 +114,7 @@ describe('spiffe', () => {
       [{ bundle: '{"keys": []}' }, 'no keys for JWT-SVIDs'],
     ] as const)
       await expect(engine.update('config', sent)).rejects.toThrow(reason);
-    await expect(engine.update('role/x', { workload_id_patterns: '*/api' })).rejects.toThrow('* before its end');
+    await expect(engine.update('role/x', { workload_id_patterns: '*/api' })).rejects.toThrow('* only at its end');
   });
 });
 

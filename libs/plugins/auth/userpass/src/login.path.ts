@@ -9,7 +9,7 @@ export const loginPath = definePath('login/:username', {
     username: field.lowerCaseString('Name of the user.', { default: '', word: true }),
     password: field.string('Password of the user.', { secret: true }),
   },
-  help: { synopsis: 'Logs in with a user name and a password.' },
+  help: { synopsis: 'Authenticates with a username and password.' },
   unauthenticated: true,
   login: true,
   update: {

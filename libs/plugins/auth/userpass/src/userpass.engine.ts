@@ -2,16 +2,16 @@ import type { EngineType, LoginRenewal, LoginToRenew, RequestContext } from '@co
 import { AuthMethod } from '@coffer/sdk-nest';
 import { loginPath } from './login.path.ts';
 import { printOf, userKey, users } from './user.ts';
-import { userPasswordPath, userPath, userPoliciesPath, usersPath } from './users.path.ts';
+import { importedUserPath, userPasswordPath, userPath, userPoliciesPath, usersPath } from './users.path.ts';
 
 /** Users with passwords, kept here. */
 @AuthMethod()
 export class UserpassMethod implements EngineType<null> {
   readonly help = {
-    synopsis: 'Logs in with a user name and a password.',
-    description: 'Users are made under users/; logins go to login/<name>. Names do not differ by case.',
+    synopsis: 'Authenticates with a username and password.',
+    description: 'Create users under users/. Clients authenticate at login/<name>. Usernames are case-insensitive.',
   };
-  readonly paths = [usersPath, userPath, userPasswordPath, userPoliciesPath, loginPath];
+  readonly paths = [usersPath, userPath, userPasswordPath, userPoliciesPath, importedUserPath, loginPath];
 
   create(): null {
     return null;

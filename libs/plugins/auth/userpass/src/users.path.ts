@@ -16,7 +16,7 @@ import {
 } from '@coffer/sdk';
 import type { FieldValues, RequestContext, Response, TokenParameters } from '@coffer/sdk';
 import { checkPasswordHash, passwordHash } from './password.ts';
-import { putUser, userKey, users } from './user.ts';
+import { printOf, putUser, userKey, users } from './user.ts';
 import type { User } from './user.ts';
 
 const { policies, ttl, max_ttl, bound_cidrs } = olderTokenFields;
@@ -24,7 +24,7 @@ const { policies, ttl, max_ttl, bound_cidrs } = olderTokenFields;
 const userFields = {
   username: field.lowerCaseString('Name of the user.', { default: '', word: true }),
   password: field.string('Password of the user.', { secret: true }),
-  password_hash: field.string('Hash of the password by bcrypt, in place of the password.', {
+  password_hash: field.string('bcrypt hash of the password, as an alternative to password.', {
     secret: true,
     newerName: 'password',
     opaque: true,
@@ -60,21 +60,21 @@ async function newHash(
   return password ? passwordHash(password, context) : undefined;
 }
 
-export const usersPath = listPath('users', users, 'Lists the users.', 'The users');
+export const usersPath = listPath('users', users, 'Lists the users.', 'List the users');
 
 export const userPath = definePath('users/:username', {
   fields: userFields,
-  help: { synopsis: 'Makes, shows, changes and removes users.' },
+  help: { synopsis: 'Creates, reads, updates and deletes users.' },
   exists: (_: null, { username }, { view }) => users.has(view, userKey(username)),
   read: {
-    summary: 'A user, without the password',
+    summary: 'Read a user, without the password',
     handler: async (_: null, { username }, { view }): Promise<Response | undefined> => {
       const user = await users.get(view, userKey(username));
       return user && { data: describe(user) };
     },
   },
   update: {
-    summary: 'Make or change a user',
+    summary: 'Create or update a user',
     handler: async (_: null, fields, context): Promise<undefined> => {
       const { view } = context;
       const name = userKey(fields.username);
@@ -87,10 +87,27 @@ export const userPath = definePath('users/:username', {
     },
   },
   delete: {
-    summary: 'Remove a user',
+    summary: 'Delete a user',
     handler: async (_: null, { username }, { view }): Promise<undefined> => {
       const name = userKey(username);
       putUser(view, name, undefined, await users.get(view, name));
+    },
+  },
+});
+
+/** The digest is of the bcrypt hash, whose salt stays here, so it cannot be used to guess the password. */
+export const importedUserPath = definePath('import/users/:username', {
+  fields: { username: userFields.username },
+  help: {
+    synopsis: 'Reads a user with a digest that changes with the password.',
+    description: 'Used by "operator import" to detect a password that was changed in this cluster.',
+  },
+  sudo: true,
+  read: {
+    summary: 'Read a user and its password digest',
+    handler: async (_: null, { username }, { view }): Promise<Response | undefined> => {
+      const user = await users.get(view, userKey(username));
+      return user && { data: { ...describe(user), password_digest: printOf(user) } };
     },
   },
 });

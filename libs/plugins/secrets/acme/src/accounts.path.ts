@@ -21,16 +21,18 @@ export const accountsPath = listPath('accounts', accounts, 'Lists the accounts.'
 export const accountPath = definePath('accounts/:name', {
   fields: {
     name: field.name('Name of the account.', { word: true }),
-    directory_url: field.string('The directory of the authority. It cannot be changed.', { required: true }),
-    contact: field.commaStrings('Mail addresses that the authority may write to.', { itemsMax: CONTACTS_MAX }),
-    terms_of_service_agreed: field.bool('You agree to the terms of the authority.', { default: false }),
-    eab_key_id: field.string('Id of the key for external account binding, where the authority gave one.'),
-    eab_hmac_key: field.string('That key, in base64url. It is used once, and not kept.', { secret: true }),
-    ca_bundle: field.string('Authorities that the directory is judged by, as PEM; those of the system if empty.', {
+    directory_url: field.string('ACME directory URL of the CA. Cannot be changed.', { required: true }),
+    contact: field.commaStrings('Contact email addresses for the CA.', { itemsMax: CONTACTS_MAX }),
+    terms_of_service_agreed: field.bool("Agree to the CA's terms of service.", { default: false }),
+    eab_key_id: field.string('Key ID for external account binding (EAB), if the CA requires it.'),
+    eab_hmac_key: field.string('EAB HMAC key in base64url. Used once for registration, and not stored.', {
+      secret: true,
+    }),
+    ca_bundle: field.string("CA certificates in PEM format to verify the directory's TLS. Default: the system CAs.", {
       display: { editType: 'textarea' },
     }),
   },
-  help: { synopsis: 'Registers an account at an authority. Its key never leaves the mount.' },
+  help: { synopsis: 'Registers an ACME account with a CA. The account key never leaves the mount.' },
   exists: (_: Acme, { name }, { view }) => accounts.has(view, name),
   read: {
     summary: 'The account, without its key',
@@ -44,16 +46,18 @@ export const accountPath = definePath('accounts/:name', {
     },
   },
   update: {
-    summary: 'Register it, or change its contact or ca_bundle',
+    summary: 'Register the account, or update its contact or ca_bundle',
     runs: 'active',
     handler: async ({ mount }: Acme, sent, { view, outside, offLoop }): Promise<undefined> => {
       const before = await accounts.get(view, sent.name);
       const { directory_url: directoryUrl = before?.directoryUrl ?? '', ca_bundle: caBundle = before?.caBundle } = sent;
       if (before && directoryUrl !== before.directoryUrl)
-        throw badRequest('directory_url: an account stays with its authority: write one of another name');
+        throw badRequest('directory_url cannot be changed: create an account with a different name');
       checkDirectory(directoryUrl, (await configOf(mount, view)).allowedAddresses);
       if (caBundle && caBundle.length > CA_BUNDLE_KIB_MAX * 1024)
-        throw badRequest(`ca_bundle: expected ${String(CA_BUNDLE_KIB_MAX)} KiB at most: the root of this authority`);
+        throw badRequest(
+          `ca_bundle: expected ${String(CA_BUNDLE_KIB_MAX)} KiB at most: include only the root certificate of this CA`,
+        );
       if (caBundle && pemBlocks(caBundle, 'CERTIFICATE').length === 0)
         throw badRequest('ca_bundle: expected certificates in PEM');
       const contact = sent.contact?.map(contactOf) ?? before?.contact ?? [];
@@ -65,7 +69,7 @@ export const accountPath = definePath('accounts/:name', {
           result: await work(signal),
         }));
         if (done.key === before?.key) return done.result;
-        throw badRequest(`another request has made or deleted the account "${sent.name}" meanwhile: write it again`);
+        throw badRequest(`the account "${sent.name}" was created or deleted by a concurrent request: retry`);
       };
       if (before) {
         const account = { ...before, ...given };
@@ -74,7 +78,7 @@ export const accountPath = definePath('accounts/:name', {
         return;
       }
       const { eab_key_id: eabKeyId = '', eab_hmac_key: hmacKey = '', terms_of_service_agreed: isAgreed } = sent;
-      if ((eabKeyId === '') !== (hmacKey === '')) throw badRequest('eab_key_id and eab_hmac_key belong together');
+      if ((eabKeyId === '') !== (hmacKey === '')) throw badRequest('eab_key_id and eab_hmac_key must be set together');
       if (!/^([\w+/-]{16,1024}={0,2})?$/.test(hmacKey)) throw badRequest('eab_hmac_key: expected a key in base64url');
       const made = await once(async (signal) => {
         const account = { ...given, eabKeyId, url: '', key: (await offLoop(makingPair, 'prime256v1')).secret };
@@ -85,7 +89,7 @@ export const accountPath = definePath('accounts/:name', {
     },
   },
   delete: {
-    summary: 'Forget the account and its key',
+    summary: 'Delete the account and its key',
     handler: async (_: Acme, { name }, { view }): Promise<undefined> => {
       await refuseUsed(view, 'account', name);
       accounts.delete(view, name);
@@ -97,14 +101,14 @@ function checkDirectory(text: string, allowed: readonly string[]): void {
   const url = parseUrl(text);
   const isSafe = url?.protocol === 'https:' || (url?.protocol === 'http:' && isLocalHost(url.hostname));
   if (!url || !isSafe || url.username !== '' || url.password !== '')
-    throw badRequest('directory_url: expected an https URL without a user, or an http URL of this machine');
+    throw badRequest('directory_url: expected an https URL without credentials, or an http URL on a loopback address');
   refuseClosedAddress('directory_url', url.hostname, allowed);
 }
 
 function contactOf(text: string): string {
   const address = text.replace(/^mailto:/, '');
   if (!/^[^\s@]{1,64}@[^\s@]{1,253}$/.test(address))
-    throw badRequest(`contact: expected mail addresses, got "${text}"`);
+    throw badRequest(`contact: expected email addresses, got "${text}"`);
   return `mailto:${address}`;
 }
 
@@ -120,7 +124,7 @@ async function register(authority: Authority, account: Account, isAgreed: boolea
   const terms = parseUrl(textIn(meta.termsOfService));
   if (terms && !isAgreed) throw badRequest(`terms_of_service_agreed: expected true, once you have read ${terms.href}`);
   if (meta.externalAccountRequired === true && hmacKey === '')
-    throw badRequest('eab_key_id and eab_hmac_key: this authority expects them');
+    throw badRequest('eab_key_id and eab_hmac_key are required by this CA');
   const binding = () =>
     new FlattenedSign(new TextEncoder().encode(JSON.stringify(authority.publicKey)))
       .setProtectedHeader({ alg: 'HS256', kid: account.eabKeyId, url })

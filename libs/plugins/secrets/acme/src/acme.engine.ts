@@ -15,10 +15,10 @@ import { addingRecords, removeAll, removingRecords } from './txt-records.ts';
 @SecretsEngine()
 export class AcmeEngine implements EngineType<Acme> {
   readonly help = {
-    synopsis: 'Gets certificates from public authorities by ACME, and renews them.',
+    synopsis: 'Obtains and renews certificates from public CAs through ACME.',
     description:
-      'accounts/<name> is an account at an authority, dns-providers/<name> proves names by records in DNS, ' +
-      'certificates/<name> orders a certificate, and creds/<name> gives it with its key.',
+      'accounts/<name> is an account with a CA, dns-providers/<name> publishes DNS-01 challenge records, ' +
+      'certificates/<name> orders a certificate, and creds/<name> returns it with its key.',
   };
   readonly paths = [
     configPath,

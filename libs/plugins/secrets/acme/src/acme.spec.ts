@@ -112,7 +112,7 @@ describe('a certificate', () => {
     const after = await settled(engine);
     const left = await blind.texts('_acme-challenge.unseen.example.test').finally(() => blind.program.remove());
     expect(after).toMatchObject({ status: 'failed', failures: 1, next_order_by: 'retry' });
-    expect(after.last_error).toMatch(/^the authority refused the order: unauthorized: .*TXT/);
+    expect(after.last_error).toMatch(/^the CA rejected the order: unauthorized: .*TXT/);
     expect(left).toEqual([]);
   });
 
@@ -134,8 +134,8 @@ describe('a certificate', () => {
     await engine.update('dns-providers/second', providerAt(knot));
     await engine.update('certificates/plain', { dns_provider: 'second' });
     await engine.delete('dns-providers/plain');
-    await expect(engine.delete('dns-providers/second')).rejects.toThrow('the certificate "plain" needs');
-    await expect(engine.delete('accounts/plain')).rejects.toThrow('the certificate "plain" needs');
+    await expect(engine.delete('dns-providers/second')).rejects.toThrow('the certificate "plain" uses');
+    await expect(engine.delete('accounts/plain')).rejects.toThrow('the certificate "plain" uses');
     await engine.delete('certificates/plain');
     await engine.delete('dns-providers/second');
     await engine.delete('accounts/plain');
@@ -193,13 +193,15 @@ describe('an account', () => {
     await engine.update('accounts/plain', { contact: 'new@example.test' });
     expect((await engine.read('accounts/plain'))?.data).toEqual({ ...before, contact: ['mailto:new@example.test'] });
     await expect(engine.update('accounts/plain', { contact: 'a<b@c' })).rejects.toThrow('invalidContact');
-    await expect(engine.update('accounts/plain', { directory_url: 'https://a.test' })).rejects.toThrow('stays with');
+    await expect(engine.update('accounts/plain', { directory_url: 'https://a.test' })).rejects.toThrow(
+      'cannot be changed',
+    );
   });
 
   it.each([
     [{ terms_of_service_agreed: false }, 'terms_of_service_agreed: expected true, once you have read data:'],
-    [{ eab_key_id: '', eab_hmac_key: '' }, 'this authority expects them'],
-    [{ eab_hmac_key: 'A'.repeat(43) }, 'registering: the authority answered unauthorized'],
+    [{ eab_key_id: '', eab_hmac_key: '' }, 'are required by this CA'],
+    [{ eab_hmac_key: 'A'.repeat(43) }, 'registering: the CA responded with unauthorized'],
     [{ ca_bundle: '' }, 'unable to verify'],
     [{ ca_bundle: pebble.caPem.repeat(200) }, 'ca_bundle: expected 64 KiB at most'],
     [{ ca_bundle: 'text' }, 'ca_bundle: expected certificates'],

@@ -63,7 +63,7 @@ export class Refusal extends RequestError {
     const isLimited = status === 429 || kind === 'rateLimited';
     const isFinal = status < 500 && status !== 408 && !isLimited && kind !== 'badNonce';
     const said = problemText(problem) || `status ${String(status)}`;
-    super(isFinal ? 'bad-request' : 'outside-failed', `${doing}: the authority answered ${said}`);
+    super(isFinal ? 'bad-request' : 'outside-failed', `${doing}: the CA responded with ${said}`);
     this.kind = kind;
     const askedMs = waitMsOf(answer, nowMs);
     // One odd answer of a proxy must not keep a certificate from being renewed for a week.
@@ -133,7 +133,7 @@ export class Authority {
     const url = textIn(value);
     const isSafe = parseUrl(url)?.protocol === 'https:' || sameOrigin(url, this.#account.directoryUrl);
     if (isSafe && url.length <= URL_LENGTH_MAX) return url;
-    throw new RequestError('outside-failed', `${what}: expected an https URL from the authority`);
+    throw new RequestError('outside-failed', `${what}: expected an https URL from the CA`);
   }
 
   /** RFC 8555, section 8.1. */
@@ -174,7 +174,7 @@ export class Authority {
   async #nonce(): Promise<string> {
     const kept = this.#nonces.pop();
     if (kept !== undefined) return kept;
-    const { headers } = await this.get('asking for a nonce', await this.urlOf('newNonce'), 'HEAD');
+    const { headers } = await this.get('requesting a nonce', await this.urlOf('newNonce'), 'HEAD');
     return textIn(headers['replay-nonce']);
   }
 }

@@ -17,22 +17,22 @@ export const nameField = field.name('Name of the certificate.', { word: true });
 
 const fields = {
   name: nameField,
-  account: field.string('The account that orders it. It cannot be changed.', { required: true }),
-  dns_provider: field.string('The provider that adds its records.', { required: true }),
-  domains: field.commaStrings('The names that it is for: example.com, *.example.com.', {
+  account: field.string('ACME account that orders the certificate. Cannot be changed.', { required: true }),
+  dns_provider: field.string('DNS provider that publishes the challenge records.', { required: true }),
+  domains: field.commaStrings('DNS names of the certificate, such as example.com or *.example.com.', {
     required: true,
     itemsMax: DOMAINS_MAX,
     spelling: 'folded',
   }),
-  key_type: field.string('Kind of its key; ec if not given.', { allowedValues: ['ec', 'rsa'] }),
-  key_bits: field.int('Size of its key: 256 or 384 for ec; 2048, 3072 or 4096 for rsa.'),
+  key_type: field.string('Key type: ec or rsa. Default: ec.', { allowedValues: ['ec', 'rsa'] }),
+  key_bits: field.int('Key size in bits: 256 or 384 for ec; 2048, 3072 or 4096 for rsa.'),
 };
 
-export const certificatesPath = listPath('certificates', certificates, 'Lists the certificates.', 'Their names');
+export const certificatesPath = listPath('certificates', certificates, 'Lists the certificates.', 'The names');
 
 export const certificatePath = definePath('certificates/:name', {
   fields,
-  help: { synopsis: 'Has a certificate ordered and renewed, and tells how that goes.' },
+  help: { synopsis: 'Manages a certificate that is ordered and renewed automatically.' },
   exists: (_: Acme, { name }, { view }) => certificates.has(view, name),
   read: {
     summary: 'Its settings and its status, without its key',
@@ -42,7 +42,7 @@ export const certificatePath = definePath('certificates/:name', {
     },
   },
   update: {
-    summary: 'Order it, or change it. Writing the same again orders nothing',
+    summary: 'Order or update a certificate; an unchanged write orders nothing',
     handler: async ({ mount }: Acme, sent, { view, nowMs }) => {
       const before = await certificates.get(view, sent.name);
       const wish = await wishOf(view, sent, before?.wish);
@@ -55,7 +55,7 @@ export const certificatePath = definePath('certificates/:name', {
     },
   },
   delete: {
-    summary: 'Forget it and its key. It is not revoked',
+    summary: 'Delete the certificate and its key, without revoking it',
     handler: async ({ mount }: Acme, { name }, { view }): Promise<undefined> => {
       noteUses(view, name, (await certificates.get(view, name))?.wish, undefined);
       await keep(mount, view, name, undefined);
@@ -67,7 +67,7 @@ export const renewPath = definePath('renew/:name', {
   fields: { name: nameField },
   help: { synopsis: 'Orders a new certificate as soon as the limits allow.' },
   update: {
-    summary: 'Order it now, unless an order is under way',
+    summary: 'Renew now, unless an order is in progress',
     handler: async ({ mount }: Acme, { name }, { view, nowMs }) => {
       const before = await certificateNamed(view, name);
       if (before.order || before.plan?.by === 'request') return { data: statusOf(before, nowMs) };
@@ -81,7 +81,7 @@ export const renewPath = definePath('renew/:name', {
 /** @throws RequestError where there is none */
 export async function certificateNamed(view: ReadableView, name: string): Promise<Certificate> {
   const found = await certificates.get(view, name);
-  if (!found) throw badRequest(`there is no certificate "${name}"`);
+  if (!found) throw badRequest(`certificate "${name}" not found`);
   return found;
 }
 
@@ -92,7 +92,9 @@ const isSame = (one: Wish, other: Wish): boolean =>
 async function wishOf(view: ReadableView, sent: FieldValues<typeof fields>, before: Wish | undefined): Promise<Wish> {
   const { account = before?.account ?? '', dns_provider: provider = before?.provider ?? '' } = sent;
   if (before && account !== before.account)
-    throw badRequest('account: a certificate stays with the account that can revoke it: write one of another name');
+    throw badRequest(
+      'account cannot be changed, because it is needed for revocation: create a certificate with a different name',
+    );
   if (!(await accounts.has(view, account))) throw badRequest(`account: expected one of accounts/, got "${account}"`);
   if (!(await providers.has(view, provider)))
     throw badRequest(`dns_provider: expected one of dns-providers/, got "${provider}"`);

@@ -7,20 +7,20 @@ import { timeText } from './status.ts';
 
 export const credsPath = definePath('creds/:name', {
   fields: { name: nameField },
-  help: { synopsis: 'Gives the present certificate with its key and its chain.' },
+  help: { synopsis: 'Returns the current certificate with its private key and chain.' },
   secretAnswer: true,
   read: {
-    summary: 'The certificate and its key, named as the PKI engine names them',
+    summary: 'The certificate and its key, with the field names of the PKI engine',
     handler: async (_: Acme, { name }, context) => {
       const found = await certificates.get(context.view, name);
       if (!found) return undefined;
       const { issued } = found;
       if (!issued || issued.revokedMs !== undefined) {
-        const what = issued ? 'was revoked' : 'has not come yet';
-        throw new RequestError('not-found', `the certificate ${what}: certificates/${name} tells its status`);
+        const what = issued ? 'was revoked' : 'has not been issued yet';
+        throw new RequestError('not-found', `the certificate ${what}: read certificates/${name} for its status`);
       }
       if (issued.notAfterMs <= context.nowMs)
-        context.warn(`the certificate has ended: certificates/${name} tells why it was not renewed`);
+        context.warn(`the certificate has expired: read certificates/${name} to see why it was not renewed`);
       const certificate = pemOf('CERTIFICATE', issued.der);
       const chain = issued.chain.map((der) => pemOf('CERTIFICATE', der));
       return {

@@ -91,14 +91,14 @@ export async function continueOrder(step: Step, order: Order): Promise<Progress>
     case 'valid':
       return { issued: await download(step, order, state) };
     default:
-      throw badRequest(`the authority refused the order: ${await whyRefused(step, state)}`);
+      throw badRequest(`the CA rejected the order: ${await whyRefused(step, state)}`);
   }
 }
 
 function authorizationsOf({ authority, certificate }: Step, state: Json): Promise<readonly Json[]> {
   const urls = listIn(state.authorizations);
   if (urls.length > certificate.wish.domains.length)
-    throw badRequest('the authority wants more proofs than the order has domains');
+    throw badRequest('the CA requires more authorizations than the order has domains');
   return inGroups(urls, (url) => authority.read('reading an authorization', url));
 }
 
@@ -120,10 +120,10 @@ async function proofsOf(step: Step, order: Order, state: Json) {
   return inGroups(open, async (authorization) => {
     const [domain, name] = order.places.find(([ours]) => ours === domainOf(authorization)) ?? [];
     if (domain === undefined || name === undefined)
-      throw badRequest('the authority wants a proof for a domain that was not ordered');
+      throw badRequest('the CA requires an authorization for a domain that was not ordered');
     const challenge = challengeOf(authorization);
     const token = textIn(challenge.token);
-    if (!/^[\w-]+$/.test(token)) throw badRequest(`the authority offers no challenge dns-01 for ${domain}`);
+    if (!/^[\w-]+$/.test(token)) throw badRequest(`the CA offers no dns-01 challenge for ${domain}`);
     const hash = createHash('sha256').update(await step.authority.keyAuthorization(token));
     return { challenge, record: { name, value: hash.digest('base64url') } };
   });
@@ -149,13 +149,13 @@ async function prove(step: Step, order: Order, state: Json): Promise<Progress> {
   const missing = await missingRecord(wanted.records, settings, await configOf(acme.mount), signal);
   if (missing !== undefined) {
     if (clock.nowMs() - order.laidMs > settings.timeoutSeconds * 1000)
-      throw badRequest(`${missing}, and propagation_timeout is over`);
+      throw badRequest(`${missing}, and propagation_timeout has elapsed`);
     // Another order for the same domain may have had the same record, and removed it at its end.
     await add();
     return { order, waitMs: 0 };
   }
   const unanswered = (await proofsOf(step, order, state)).filter(({ challenge }) => challenge.status === 'pending');
-  await inGroups(unanswered, ({ challenge }) => authority.post('answering a challenge', challenge.url, {}));
+  await inGroups(unanswered, ({ challenge }) => authority.post('responding to a challenge', challenge.url, {}));
   return { order: { ...order, isAnswered: true }, waitMs: 0 };
 }
 
@@ -179,10 +179,11 @@ async function download({ acme: { mount }, certificate, authority }: Step, order
   const { domains, keyType } = certificate.wish;
   const { body } = await authority.post('fetching the certificate', state.certificate);
   const chain = await mount.offLoop(readingChain, new TextDecoder().decode(body), order.pair.publicKey, domains);
-  const refused = (why: string): RequestError => badRequest(`the certificate of the authority is of no use: ${why}`);
+  const refused = (why: string): RequestError => badRequest(`the certificate from the CA is unusable: ${why}`);
   if (typeof chain === 'string') throw refused(chain);
   const receivedMs = mount.clock.nowMs();
-  if (chain.notAfterMs <= receivedMs) throw refused('it has ended');
-  if (chain.notBeforeMs > receivedMs + AHEAD_MS_MAX) throw refused(`it begins only at ${timeText(chain.notBeforeMs)}`);
+  if (chain.notAfterMs <= receivedMs) throw refused('it has expired');
+  if (chain.notBeforeMs > receivedMs + AHEAD_MS_MAX)
+    throw refused(`it is not valid until ${timeText(chain.notBeforeMs)}`);
   return { ...chain, key: order.pair.secret, keyType, domains, receivedMs };
 }

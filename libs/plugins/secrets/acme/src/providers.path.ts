@@ -14,40 +14,40 @@ const ROUTE53_DELAY_SECONDS = 60;
 
 const fields = {
   name: field.name('Name of the provider.', { word: true }),
-  type: field.string('How the zone is changed.', { required: true, allowedValues: ['rfc2136', 'route53'] }),
+  type: field.string('Provider type: rfc2136 or route53.', { required: true, allowedValues: ['rfc2136', 'route53'] }),
   zone: field.lowerCaseString('The zone that records are added to: example.com.', { required: true, asWritten: true }),
   server: field.string('rfc2136: the primary name server, as host or host:port.', { default: '' }),
-  tsig_key_name: field.string('rfc2136: name of the key that signs updates.', { default: '' }),
-  tsig_algorithm: field.string('rfc2136: its algorithm.', { default: 'hmac-sha256', allowedValues: TSIG_ALGORITHMS }),
-  tsig_secret: field.string('rfc2136: the key, in base64.', { default: '', secret: true }),
-  hosted_zone_id: field.string('route53: id of the hosted zone.', { default: '' }),
-  access_key: field.string('route53: id of an access key; the credentials of the node if empty.', { default: '' }),
-  secret_key: field.string('route53: its secret.', { default: '', secret: true }),
-  endpoint: field.string('route53: URL of the service; that of AWS if empty.', { default: '' }),
-  check_servers: field.commaStrings("Addresses of the servers that must show a record; the zone's own if empty.", {
+  tsig_key_name: field.string('rfc2136: name of the TSIG key that signs updates.', { default: '' }),
+  tsig_algorithm: field.string('rfc2136: TSIG algorithm.', { default: 'hmac-sha256', allowedValues: TSIG_ALGORITHMS }),
+  tsig_secret: field.string('rfc2136: base64-encoded TSIG secret.', { default: '', secret: true }),
+  hosted_zone_id: field.string('route53: hosted zone ID.', { default: '' }),
+  access_key: field.string("route53: AWS access key ID. Default: the node's credentials.", { default: '' }),
+  secret_key: field.string('route53: AWS secret access key.', { default: '', secret: true }),
+  endpoint: field.string('route53: custom endpoint URL.', { default: '' }),
+  check_servers: field.commaStrings('Name servers to check for propagation. Default: those of the zone.', {
     itemsMax: 13,
   }),
-  propagation_delay: field.duration('How long a record lies before it is looked for; a minute for route53, else 0.'),
-  propagation_timeout: field.duration('How long a record may take to show.', { default: 600 }),
+  propagation_delay: field.duration('Delay before the first propagation check. Default: 1m for route53, otherwise 0.'),
+  propagation_timeout: field.duration('Maximum time to wait for a record to propagate.', { default: 600 }),
 };
 
 type Sent = FieldValues<typeof fields>;
 
-export const providersPath = listPath('dns-providers', providers, 'Lists the DNS providers.', 'Their names');
+export const providersPath = listPath('dns-providers', providers, 'Lists the DNS providers.', 'The names');
 
 export const providerPath = definePath('dns-providers/:name', {
   fields,
-  help: { synopsis: 'Says how TXT records get into a zone.' },
+  help: { synopsis: 'Manages DNS providers, which publish TXT records for DNS-01 challenges.' },
   exists: (_: Acme, { name }, { view }) => providers.has(view, name),
   read: {
-    summary: 'The provider without its secret, and where its records lie',
+    summary: 'The provider without its secret, and its published records',
     handler: async (_: Acme, { name }, { view }) => {
       const found = await providers.get(view, name);
       return found && { data: { ...described(found), records: await recordsOf(view, name) } };
     },
   },
   update: {
-    summary: 'Write the provider, in the place of all that it was',
+    summary: 'Create or replace the provider',
     handler: async ({ mount }: Acme, sent, { view }): Promise<undefined> => {
       const { allowedAddresses: allowed } = await configOf(mount, view);
       const settings = settingsOf(sent, allowed);
@@ -56,7 +56,7 @@ export const providerPath = definePath('dns-providers/:name', {
     },
   },
   delete: {
-    summary: 'Forget the provider',
+    summary: 'Delete the provider',
     handler: async (_: Acme, { name }, { view }): Promise<undefined> => {
       await refuseUsed(view, 'provider', name);
       providers.delete(view, name);
@@ -85,7 +85,7 @@ function rfc2136Of(sent: Sent, allowed: readonly string[]) {
   if (!place) throw badRequest('server: expected a host or host:port, such as ns1.example.com:53');
   refuseClosedAddress('server', place.host, allowed);
   const keyName = plainName(sent.tsig_key_name);
-  if (!isDnsName(keyName)) throw badRequest('tsig_key_name: expected the name that the server has for the key');
+  if (!isDnsName(keyName)) throw badRequest('tsig_key_name: expected the name of the TSIG key on the server');
   if (!TSIG_ALGORITHMS.includes(algorithm))
     throw badRequest(`tsig_algorithm: expected one of ${TSIG_ALGORITHMS.join(', ')}`);
   if (!/^[A-Za-z0-9+/]{16,1024}={0,2}$/.test(secret)) throw badRequest('tsig_secret: expected a key in base64');
@@ -95,7 +95,7 @@ function rfc2136Of(sent: Sent, allowed: readonly string[]) {
 function route53Of({ hosted_zone_id: id, access_key: accessKey, secret_key: secretKey, endpoint }: Sent) {
   const hostedZoneId = id.replace(/^\/hostedzone\//, '');
   if (!/^[A-Z0-9]{1,32}$/.test(hostedZoneId)) throw badRequest('hosted_zone_id: expected an id such as Z0123456789ABC');
-  if ((accessKey === '') !== (secretKey === '')) throw badRequest('access_key and secret_key belong together');
+  if ((accessKey === '') !== (secretKey === '')) throw badRequest('access_key and secret_key must be set together');
   if (endpoint !== '' && !/^https?:$/.test(parseUrl(endpoint)?.protocol ?? ''))
     throw badRequest('endpoint: expected an http or https URL');
   return { type: 'route53', hostedZoneId, accessKey, secretKey, endpoint } as const;

@@ -21,12 +21,12 @@ export function readChain(pem: string, publicKey: string, domains: readonly stri
     const leaf = readCertificate(first);
     const all = [leaf, ...blocks.slice(1).map(readCertificate)];
     if (leaf.publicKey.export({ format: 'der', type: 'spki' }).toString('base64') !== publicKey)
-      return 'it is for another key: another order for the same domains may have come first';
+      return 'it does not match the private key: the CA may have reused another order for the same domains';
     const { subjectAltName = '', serialNumber } = new X509Certificate(first);
     if (!SERIAL_NUMBER.test(serialNumber)) return 'expected a serial number of up to 20 bytes that is not negative';
     const names = subjectAltName.toLowerCase().split(', ');
     const missing = domains.find((domain) => !names.includes(`dns:${domain}`));
-    if (missing !== undefined) return `it is not for ${missing}`;
+    if (missing !== undefined) return `it does not cover ${missing}`;
     if (all.slice(1).some((issuer, below) => !all[below]?.isSignedBy(issuer.publicKey)))
       return 'expected a chain in which each certificate has signed the one before it';
     const [der = '', ...chain] = blocks.map((block) => Buffer.from(block).toString('base64'));

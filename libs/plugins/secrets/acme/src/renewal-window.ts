@@ -15,7 +15,7 @@ export const ASK_MS = { least: 60_000, afterFailure: 3_600_000, usual: 6 * 3_600
  */
 export async function suggestionFor(authority: Authority, { renewalId }: Issued, nowMs: number) {
   if (renewalId === '' || !(await authority.directory()).renewalInfo) return undefined;
-  const doing = 'asking when to renew';
+  const doing = 'requesting renewal information';
   const answer = await authority.get(
     doing,
     `${(await authority.urlOf('renewalInfo')).replace(/\/$/, '')}/${renewalId}`,

@@ -34,13 +34,13 @@ export const revoking = defineIntent('revocation', {
   resume: async ({ mount }: Acme, revocation: Revocation, signal) => {
     // An authority that is gone for good would be asked for ever, and clients refuse what has ended.
     if (revocation.notAfterMs <= mount.clock.nowMs())
-      return mount.log.warn('a certificate ended before it could be revoked', { certificate: revocation.name });
+      return mount.log.warn('a certificate expired before it could be revoked', { certificate: revocation.name });
     const refusal = await revoke(mount, revocation, signal).catch(async (error: unknown) => {
       if (error instanceof RequestError) await noteFailure(mount, revocation, ` yet: ${error.message}`);
       throw error;
     });
     if (!refusal) return mount.transact((view) => noteRevoked(mount, view, revocation));
-    mount.log.warn('a certificate was not revoked', { certificate: revocation.name, error: refusal });
+    mount.log.warn('failed to revoke a certificate', { certificate: revocation.name, error: refusal });
     await noteFailure(mount, revocation, `: ${refusal.message}`);
   },
 });
@@ -48,13 +48,13 @@ export const revoking = defineIntent('revocation', {
 export const revokePath = definePath('revoke/:name', {
   fields: {
     name: nameField,
-    serial_number: field.lowerCaseString('One of former_serial_numbers; the present certificate if not given.'),
+    serial_number: field.lowerCaseString('One of former_serial_numbers. Default: the current certificate.'),
     reason: field.string('Why.', { default: 'unspecified', allowedValues: [...REASONS.keys()] }),
-    reissue: field.bool('Order a new one in the place of the present one.', { default: true }),
+    reissue: field.bool('Order a replacement for the current certificate.', { default: true }),
   },
-  help: { synopsis: 'Has the authority revoke a certificate.' },
+  help: { synopsis: 'Requests revocation of a certificate from the CA.' },
   update: {
-    summary: 'Revoke it',
+    summary: 'Revoke a certificate',
     runs: 'active',
     handler: async ({ mount }: Acme, { name, serial_number: serial, reason: why, reissue }, context) => {
       const { view, nowMs, outside } = context;
@@ -68,8 +68,8 @@ export const revokePath = definePath('revoke/:name', {
       if (!leaf || !account)
         throw badRequest(
           serial
-            ? `serial_number: expected one that certificates/${name} shows, got "${serial}"`
-            : `the certificate "${name}" has not come yet`,
+            ? `serial_number: expected one listed in certificates/${name}, got "${serial}"`
+            : `the certificate "${name}" has not been issued yet`,
         );
       // A later run may find a newer certificate: the one that the authority was told of counts.
       const done = await outside(revoking, async (begin, signal) => {

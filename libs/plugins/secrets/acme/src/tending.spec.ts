@@ -100,10 +100,10 @@ describe('renewal', () => {
     await settled(engine);
     authority.replies.set('newOrder', () => problem(403, 'caa'));
     await pass(engine, 91 * DAY_MS);
-    const lastError = 'ordering: the authority answered caa: so it is';
+    const lastError = 'ordering: the CA responded with caa: so it is';
     expect(await status(engine)).toMatchObject({ status: 'expired', last_error: lastError });
     expect((await engine.read('creds/plain'))?.data).toMatchObject({ serial_number: '87:01' });
-    expect(engine.warnings).toEqual([expect.stringContaining('has ended')]);
+    expect(engine.warnings).toEqual([expect.stringContaining('has expired')]);
     expect((await engine.events()).map(({ type }) => type)).toEqual(['acme/issued', 'acme/failed']);
   });
 });
@@ -183,7 +183,7 @@ describe('the limits of the authority', () => {
 
   it('see no second order where the certificate could not be fetched for a while', async () => {
     authority.replies.set('chain', () => ({ status: 503, body: '<html>' }));
-    await until(engine, (now) => now.last_error === 'fetching the certificate: the authority answered status 503');
+    await until(engine, (now) => now.last_error === 'fetching the certificate: the CA responded with status 503');
     engine = await engine.takenOver();
     authority.replies.clear();
     expect(await settled(engine)).toMatchObject({ status: 'valid' });
@@ -195,10 +195,10 @@ describe('an authority that lies', () => {
   const otherKey = generateKeyPairSync('ed25519').publicKey.export({ format: 'der', type: 'spki' });
 
   it.each([
-    [{ publicKey: otherKey }, 'it is for another key'],
-    [{ extensions: [] }, 'it is not for www.example.test'],
-    [{ notAfterMs: 1000 }, 'it has ended'],
-    [{ notBeforeMs: Date.UTC(2200, 0), notAfterMs: Date.UTC(2201, 0) }, 'it begins only at 2200-01-01'],
+    [{ publicKey: otherKey }, 'it does not match the private key'],
+    [{ extensions: [] }, 'it does not cover www.example.test'],
+    [{ notAfterMs: 1000 }, 'it has expired'],
+    [{ notBeforeMs: Date.UTC(2200, 0), notAfterMs: Date.UTC(2201, 0) }, 'it is not valid until 2200-01-01'],
     [{ serialNumber: new Uint8Array(22).fill(1) }, 'expected a serial number'],
     [{ issuer: writeSubject({ commonName: ['x'.repeat(40_000)] }) }, 'bytes at most'],
   ])('has its certificate refused (%#)', async (forged, text) => {
@@ -226,12 +226,15 @@ describe('an authority that lies', () => {
     [{ newOrder: { headers: { location: 'http://127.0.0.1:1/' } } }, 'expected an https URL'],
     [{ newOrder: { status: 307, headers: { location: '/order' } } }, 'status 307'],
     [{ newOrder: problem(400, 'badNonce') }, 'badNonce'],
-    [{ directory: { body: '[]' } }, 'something else than a JSON object'],
+    [{ directory: { body: '[]' } }, 'not a JSON object'],
     [{ order: { body: { status: 7 } } }, 'it gave no reason'],
-    [{ chain: { body: '-----BEGIN CERTIFICATE-----AAAA-----END CERTIFICATE-----' } }, 'is of no use'],
-    [{ order: { body: { status: 'pending', authorizations: ['a', 'b'] } } }, 'more proofs than the order has domains'],
+    [{ chain: { body: '-----BEGIN CERTIFICATE-----AAAA-----END CERTIFICATE-----' } }, 'is unusable'],
+    [
+      { order: { body: { status: 'pending', authorizations: ['a', 'b'] } } },
+      'more authorizations than the order has domains',
+    ],
     [pending('mail.example.test', { type: 'dns-01', token: 't' }), 'a domain that was not ordered'],
-    [pending('www.example.test', { type: 'http-01', token: 't' }), 'no challenge dns-01 for www.example.test'],
+    [pending('www.example.test', { type: 'http-01', token: 't' }), 'no dns-01 challenge for www.example.test'],
   ])('is found out by %j', async (replies, text) => {
     for (const [path, reply] of Object.entries(replies))
       authority.replies.set(path, () => JSON.parse(JSON.stringify(reply).replace('SELF', authority.url)) as Reply);
@@ -273,7 +276,7 @@ describe('an account', () => {
     const change = engine.update('accounts/second', { ...sent, contact: 'new@example.test' });
     await expect(change).rejects.toMatchObject({
       status: 400,
-      message: expect.stringContaining('meanwhile') as unknown,
+      message: expect.stringContaining('concurrent request') as unknown,
     });
     await deletion;
     expect(await engine.list('accounts')).toEqual(['plain']);

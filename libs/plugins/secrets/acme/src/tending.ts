@@ -102,7 +102,7 @@ async function takeStep(acme: Acme, name: string, certificate: Certificate, ende
     ended.throwIfAborted();
     const text = textOf(error, signal);
     const fault = error instanceof RequestError ? {} : { error };
-    mount.log.warn('a step towards a certificate failed', { certificate: name, reason: text, ...fault });
+    mount.log.warn('a step of an ACME order failed', { certificate: name, reason: text, ...fault });
     if (order || isDue) return failed({ error, text, hasOrdered }, mount.clock.nowMs(), endMs);
     const askMs = mount.clock.nowMs() + Math.max(ASK_MS.afterFailure, error instanceof Refusal ? error.waitMs : 0);
     return (present) => asking({ ...present, plan: present.plan && { ...present.plan, windowError: text } }, askMs);
@@ -129,7 +129,7 @@ async function goOn(step: Step, order: Order, endMs: number): Promise<Outcome> {
   const progress = await continueOrder(step, order);
   if ('issued' in progress) return received(mount, progress.issued);
   const nowMs = mount.clock.nowMs();
-  if (nowMs >= endMs) throw badRequest('the authority did not finish the order in time');
+  if (nowMs >= endMs) throw badRequest('the CA did not complete the order in time');
   const dueMs = Math.min(nowMs + Math.max(progress.waitMs, pollMs(nowMs - order.begunMs)), endMs);
   return (present) => ({ next: { ...present, order: progress.order }, dueMs });
 }

@@ -45,7 +45,7 @@ describe('a record', () => {
   it('goes when it does not show in time', async () => {
     const engine = await waiting('never');
     expect((await settled(engine)).last_error).toBe(
-      `${lagging.address} does not show the record at _acme-challenge.never.${ZONE}, and propagation_timeout is over`,
+      `${lagging.address} does not return the record at _acme-challenge.never.${ZONE}, and propagation_timeout has elapsed`,
     );
     expect([await textsOf('never'), await listed(engine)]).toEqual([[], []]);
   });

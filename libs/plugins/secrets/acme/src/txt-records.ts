@@ -114,7 +114,7 @@ export async function removeAll({ mount, zones }: Acme, ended: AbortSignal): Pro
       if (found) await zones.take(placeOf(found.settings), () => remove(mount, found, signal));
     } catch (error) {
       const names = found?.records.map(({ name }) => name).join(', ');
-      mount.log.error('a mount that is removed leaves TXT records behind', { names, error });
+      mount.log.error('failed to delete TXT records while disabling the mount: delete them manually', { names, error });
     }
   };
   await Promise.all((await laid.list(mount.view)).map(removeOne));

@@ -15,5 +15,6 @@ export function noteUses(view: StorageView, name: string, before: Wish | undefin
 /** @throws RequestError where a certificate could not be renewed without it */
 export async function refuseUsed(view: ReadableView, kind: 'account' | 'provider', name: string): Promise<void> {
   const [user] = await uses.list(view, `${kind}/${name}/`, { limit: 1 });
-  if (user !== undefined) throw badRequest(`the certificate "${user}" needs the ${kind} "${name}": delete that first`);
+  if (user !== undefined)
+    throw badRequest(`the certificate "${user}" uses the ${kind} "${name}": delete the certificate first`);
 }

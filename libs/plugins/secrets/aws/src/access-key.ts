@@ -8,7 +8,7 @@ import { staticRoles } from './static-role.ts';
 /** Removes the key that a change made, if it was not stored. */
 export const makingKey = defineIntent('access-key', {
   undo: async (aws: Aws, begun: BegunKey, signal: AbortSignal) =>
-    removeStrayKeys(aws, begun, await storedKeys(aws), signal),
+    aws.keyChanges.take(async () => removeStrayKeys(aws, begun, await storedKeys(aws), signal)),
 });
 
 /** Ids of the keys that the mount uses or gives out. */

@@ -5,10 +5,11 @@ import { Aws } from './aws.ts';
 import { checkPath } from './check.path.ts';
 import { credsPath, stsPath } from './creds.path.ts';
 import { makingUser, sharedUser, userSecret } from './iam-user.ts';
+import { importStaticRolePath } from './import.path.ts';
 import { leaseConfigPath } from './lease-config.path.ts';
 import { removingEmptied } from './remove-user.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
-import { removingFormerKey, rootPath, rotateRootPath } from './root.path.ts';
+import { removingFormerKey, rootPath, rootRotation, rotateRootPath } from './root.path.ts';
 import { openingSession, sessionSecret } from './session.ts';
 import { rotatingKey } from './static-rotation.ts';
 import { staticCredsPath, staticRolePath, staticRolesPath } from './static-roles.path.ts';
@@ -17,10 +18,10 @@ import { staticCredsPath, staticRolePath, staticRolesPath } from './static-roles
 @SecretsEngine()
 export class AwsEngine implements EngineType<Aws> {
   readonly help = {
-    synopsis: 'Makes users and sessions in AWS, who live as long as their leases.',
+    synopsis: 'Generates dynamic AWS credentials: IAM users and STS sessions.',
     description:
-      'config/root is the way into AWS, roles/<name> says what is made, and creds/<name> makes it. ' +
-      'static-roles/<name> replaces the access keys of a user who stays.',
+      'config/root holds the AWS credentials, roles/<name> defines what is issued, and creds/<name> issues it. ' +
+      'static-roles/<name> rotates the access keys of an existing IAM user.',
   };
   readonly paths = [
     rootPath,
@@ -34,10 +35,11 @@ export class AwsEngine implements EngineType<Aws> {
     staticRolesPath,
     staticRolePath,
     staticCredsPath,
+    importStaticRolePath,
   ];
   readonly secretTypes = [userSecret, sharedUser.secretType, sessionSecret];
   readonly intentTypes = [makingUser, openingSession, makingKey];
-  readonly taskTypes = [removingEmptied, removingFormerKey, rotatingKey];
+  readonly taskTypes = [removingEmptied, removingFormerKey, rotatingKey, rootRotation];
 
   create(mount: MountContext): Aws {
     return new Aws(mount);

@@ -99,6 +99,7 @@ describe('the aws engine', () => {
       await iam.send(new CreateUserCommand({ UserName: 'plain' })).catch(() => undefined);
       await engine.update('static-roles/plain', { username: 'plain', rotation_period: 3600 });
     },
+    unanswered: ['import/static-roles/:name'],
   });
 
   it('makes a user with the policies, groups and tags of the role, and removes all of it', async () => {
@@ -140,7 +141,7 @@ describe('the aws engine', () => {
     const nowhere = 'arn:aws:iam::123456789012:policy/nowhere';
     await engine.update('roles/broken', { credential_type: 'iam_user', policy_arns: nowhere });
     await engine.update('config/root', { ...(await newRoot()), username_template: 'one-{{.PolicyName}}' });
-    await expect(engine.read('creds/broken')).rejects.toThrow('Error giving policies to the IAM user: NoSuchEntity');
+    await expect(engine.read('creds/broken')).rejects.toThrow('Error attaching policies to the IAM user: NoSuchEntity');
     await engine.idle();
     await expect(iam.send(new GetUserCommand({ UserName: 'one-broken' }))).rejects.toThrow('cannot be found');
     expect([...(await engine.stored()).keys()]).toEqual(['config/root', 'role/broken']);
@@ -347,6 +348,44 @@ describe('the aws engine', () => {
     });
   });
 
+  it('rotates the root key on a schedule, also on the next leader', async () => {
+    const first = await open();
+    await first.update('config/root', { rotation_period: '1h' });
+    const seen = new Set([(await first.read('config/root'))?.data?.access_key]);
+    const engine = await first.takenOver();
+    engines.push(engine);
+    for (const count of [2, 3]) {
+      for (const ms of [3_600_000, 1]) {
+        await engine.clock.advance(ms);
+        await engine.idle();
+      }
+      const { access_key: key, rotation_period: period } = (await engine.read('config/root'))?.data ?? {};
+      expect([seen.add(key).size, period]).toEqual([count, 3600]);
+      expect(await keysOf(`steward-${String(stewards)}`)).toEqual([key]);
+    }
+    await expect(engine.update('config/root', { access_key: '' })).rejects.toThrow('require access_key');
+  });
+
+  it('keeps a working root key where two rotations overlap', async () => {
+    const engine = await open();
+    let second: Promise<unknown> | undefined;
+    let lookups = 0;
+    // The second call verifies the first new key.
+    const spy = before(GetUserCommand, async () => {
+      if (++lookups !== 2) return;
+      second = engine.update('config/rotate-root');
+      await Promise.race([second, setTimeout(500)]);
+    });
+    await engine
+      .update('config/rotate-root')
+      .finally(() => second)
+      .finally(() => spy.mockRestore());
+    await engine.clock.advance(1);
+    await engine.idle();
+    const { access_key: key } = (await engine.read('config/root'))?.data ?? {};
+    expect(await keysOf(`steward-${String(stewards)}`)).toEqual([key]);
+  });
+
   it('does not delete a former root key that was configured again', async () => {
     const engine = await open();
     const former = await newRoot();
@@ -363,7 +402,7 @@ describe('the aws engine', () => {
     const next = await newRoot();
     const spy = before(CreateAccessKeyCommand, () => engine.update('config/root', next));
     const rotated = engine.update('config/rotate-root').finally(() => spy.mockRestore());
-    await expect(rotated).rejects.toThrow('has got another access_key meanwhile');
+    await expect(rotated).rejects.toThrow('was changed during the rotation');
     expect((await engine.read('config/root'))?.data?.access_key).toBe(next.access_key);
   });
 
@@ -397,7 +436,7 @@ describe('the aws engine', () => {
     for (const username of ['taken', `steward-${String(stewards)}`]) {
       const keys = await keysOf(username);
       await expect(engine.update('static-roles/mine', { username, rotation_period: '1h' })).rejects.toThrow(
-        'is the user of this mount, or of another static role',
+        'is already used by config/root or by another static role',
       );
       expect(await keysOf(username)).toEqual(keys);
     }
@@ -415,7 +454,7 @@ describe('the aws engine', () => {
       [{ credential_type: 'iam_user', policy_document: `[${'[],'.repeat(30_000)}1]` }, 'at most 50000 members'],
       [{ credential_type: 'iam_user', user_path: 'x' }, 'user_path is invalid'],
       [{ credential_type: 'assumed_role', default_sts_ttl: 9, max_sts_ttl: 8 }, 'less than or equal to "max_sts_ttl"'],
-      [{ arn: 'words' }, 'expected that of a role or a policy'],
+      [{ arn: 'words' }, 'expected the ARN of a role or a policy'],
     ] as const)
       await expect(engine.update('roles/wrong', fields)).rejects.toThrow(message);
   });

@@ -2,11 +2,11 @@ import { IAMClient } from '@aws-sdk/client-iam';
 import type { STSClient } from '@aws-sdk/client-sts';
 import { askAws, awsEndpoint, awsSettings, stsClient } from '@coffer/aws-client';
 import type { AccessKey, AskOptions, IamAsker, MountAccess } from '@coffer/aws-client';
-import { BoundedCache } from '@coffer/kernel';
+import { BoundedCache, SerialQueue } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
-import { RequestError } from '@coffer/sdk';
+import { RequestError, identityTokenOf } from '@coffer/sdk';
 import type { MountContext } from '@coffer/sdk';
-import { NO_ROOT, root } from './root.ts';
+import { NO_ROOT, root, tokenSettingsOf } from './root.ts';
 import type { Root } from './root.ts';
 
 /** Enough for those whose removal may be asked for again. */
@@ -26,6 +26,8 @@ export class Aws implements IamAsker {
    * not know it may be behind.
    */
   readonly absentUsers = new BoundedCache<string, true>(ABSENT_MAX);
+  /** A root rotation or a rollback would delete the key that another rotation is about to store. */
+  readonly keyChanges = new SerialQueue();
   #open: { readonly config: string; readonly clients: Clients } | undefined;
 
   constructor(mount: MountContext) {
@@ -85,7 +87,12 @@ export class Aws implements IamAsker {
 
   async #access(): Promise<Root & MountAccess> {
     const stored = (await root.get(this.mount.view)) ?? NO_ROOT;
-    return { ...stored, nodeIdentity: this.mount.system.nodeIdentity() };
+    const { system } = this.mount;
+    const access = { ...stored, nodeIdentity: system.nodeIdentity() };
+    const settings = tokenSettingsOf(stored);
+    if (settings.audience === '') return access;
+    const token = (): Promise<string> => identityTokenOf(system, settings);
+    return { ...access, roleArn: '', webIdentity: { roleArn: stored.roleArn, token } };
   }
 
   async #clients(): Promise<Clients> {

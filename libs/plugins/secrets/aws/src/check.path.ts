@@ -5,11 +5,11 @@ import type { Aws } from './aws.ts';
 
 export const checkPath = definePath('check', {
   fields: {},
-  help: { synopsis: 'Says whether AWS answers, and whom it takes the mount for. It changes nothing.' },
+  help: { synopsis: 'Tests that AWS is reachable, and returns the caller identity of the mount. Changes nothing.' },
   update: {
-    summary: 'Try the access',
+    summary: 'Test the credentials',
     handler: async (aws: Aws, _fields, { request }): Promise<Response> => {
-      const { Arn: arn } = await aws.sts('Error asking who the mount is', request.signal, (sts, options) =>
+      const { Arn: arn } = await aws.sts('Error getting the caller identity', request.signal, (sts, options) =>
         sts.send(new GetCallerIdentityCommand({}), options),
       );
       return { data: { arn } };

@@ -11,17 +11,17 @@ const TTL_SECONDS = 3600;
 
 const credsFields = {
   name: field.name('Name of the role.', { word: true }),
-  role_arn: field.string('ARN of the role to assume, where the role here allows several.'),
-  role_session_name: field.string('Name of the session that assumes a role; at most 64 characters.'),
-  mfa_code: field.string('Code of the second factor, for session tokens.', { secret: true }),
-  ttl: field.duration('How long a session lives; 1h if neither this nor the role says so.'),
+  role_arn: field.string('ARN of the role to assume, if role_arns has several.'),
+  role_session_name: field.string('Session name for an assumed role; at most 64 characters.'),
+  mfa_code: field.string('MFA code, for session tokens.', { secret: true }),
+  ttl: field.duration("TTL of an STS session. Default: the role's default_sts_ttl, or 1h."),
 };
 
 /** Clients use either path for all kinds of credentials. */
 const credsAt = (pattern: 'creds/:name' | 'sts/:name') =>
   definePath(pattern, {
     fields: credsFields,
-    help: { synopsis: 'Makes credentials for AWS.' },
+    help: { synopsis: 'Generates AWS credentials.' },
     read: { summary: 'New credentials', runs: 'active', handler: makeCreds },
     update: { summary: 'New credentials', handler: makeCreds },
   });

@@ -79,7 +79,7 @@ async function createUser(aws: Aws, user: IamUser, role: Role, signal: AbortSign
 
 async function equipUser(aws: Aws, username: string, roleName: string, role: Role, signal: AbortSignal): Promise<void> {
   const user = { UserName: username };
-  await aws.iam('Error giving policies to the IAM user', signal, async (iam, options) => {
+  await aws.iam('Error attaching policies to the IAM user', signal, async (iam, options) => {
     for (const PolicyArn of role.policyArns)
       await iam.send(new AttachUserPolicyCommand({ ...user, PolicyArn }), options);
     if (role.policyDocument !== '')

@@ -8,12 +8,12 @@ export const leaseConfig = singleton<{ readonly leaseSeconds: number; readonly m
 
 export const leaseConfigPath = definePath('config/lease', {
   fields: {
-    lease: field.string('How long an IAM user lives at first.'),
-    lease_max: field.string('How long it lives at most.'),
+    lease: field.string('Default lease TTL of IAM users.'),
+    lease_max: field.string('Maximum lease TTL of IAM users.'),
   },
-  help: { synopsis: 'Says how long IAM users live.' },
+  help: { synopsis: 'Configures the lease TTLs of IAM users.' },
   read: {
-    summary: 'Both times',
+    summary: 'The lease configuration',
     handler: async (_: Aws, _fields, { view }): Promise<Response | undefined> => {
       const found = await leaseConfig.get(view);
       if (!found) return undefined;
@@ -21,7 +21,7 @@ export const leaseConfigPath = definePath('config/lease', {
     },
   },
   update: {
-    summary: 'Set both times',
+    summary: 'Set the lease configuration',
     handler: (_: Aws, { lease, lease_max: leaseMax }, { view }): undefined => {
       leaseConfig.put(view, {
         leaseSeconds: secondsOf('lease', lease),

@@ -40,7 +40,7 @@ export async function isAnother(
   needsTag: boolean,
 ): Promise<boolean> {
   if (!isTagged) return false;
-  return aws.iam('Error looking for the IAM user', signal, async (iam, options) => {
+  return aws.iam('Error looking up the IAM user', signal, async (iam, options) => {
     try {
       const { User: found } = await iam.send(new GetUserCommand({ UserName }), options);
       const own = found?.Tags?.find(({ Key }) => Key === ID_TAG)?.Value;

@@ -9,22 +9,22 @@ export const rolesPath = listPath('roles', roles, 'Lists the roles.', 'The roles
 
 const roleFields = {
   name: field.name('Name of the role.', { word: true }),
-  credential_type: field.string('What is made for those who ask.', { allowedValues: [...CREDENTIAL_TYPES] }),
+  credential_type: field.string('Type of credential to generate.', { allowedValues: [...CREDENTIAL_TYPES] }),
   role_arns: field.commaStrings('ARNs of the AWS roles that may be assumed.'),
-  policy_arns: field.commaStrings('ARNs of policies that users and sessions get.'),
-  policy_document: field.string('A policy as JSON: users get it, sessions are limited by it.'),
-  iam_groups: field.commaStrings('Groups: users join them, sessions are limited by their policies.'),
-  iam_tags: field.keyValues('Tags of users, as key=value.'),
-  session_tags: field.keyValues('Tags of sessions that assume a role, as key=value.'),
-  default_sts_ttl: field.duration('How long sessions live.'),
-  max_sts_ttl: field.duration('How long sessions live at most.'),
-  user_path: field.string('Path of users in IAM; / if not given.'),
-  permissions_boundary_arn: field.string('ARN of the policy that limits users.'),
-  external_id: field.string('Id that the assumed role asks for.'),
-  mfa_serial_number: field.string('Device of the second factor, whose codes come with the requests.'),
+  policy_arns: field.commaStrings('ARNs of managed policies for IAM users and sessions.'),
+  policy_document: field.string('JSON policy: an inline policy for IAM users, a session policy for STS.'),
+  iam_groups: field.commaStrings('IAM groups: users are added to them; sessions are limited by their policies.'),
+  iam_tags: field.keyValues('Tags of IAM users, as key=value.'),
+  session_tags: field.keyValues('Session tags for an assumed role, as key=value.'),
+  default_sts_ttl: field.duration('Default TTL of STS sessions.'),
+  max_sts_ttl: field.duration('Maximum TTL of STS sessions.'),
+  user_path: field.string('Path of users in IAM. Default: /.'),
+  permissions_boundary_arn: field.string('ARN of the permissions boundary for IAM users.'),
+  external_id: field.string('External ID to send when assuming the role.'),
+  mfa_serial_number: field.string('Serial number or ARN of the MFA device. Requests must then include mfa_code.'),
   ...sharingFields,
-  arn: field.string('Older form: use role_arns or policy_arns.'),
-  policy: field.string('Older form: use policy_document.'),
+  arn: field.string('Deprecated: use role_arns or policy_arns.'),
+  policy: field.string('Deprecated: use policy_document.'),
 };
 
 type Fields = FieldValues<typeof roleFields>;
@@ -32,7 +32,7 @@ type ModernFields = Omit<Fields, 'arn' | 'policy'>;
 
 export const rolePath = definePath('roles/:name', {
   fields: roleFields,
-  help: { synopsis: 'Makes, shows, changes and removes roles, which say what credentials are made.' },
+  help: { synopsis: 'Manages roles, which define the credentials to generate.' },
   read: {
     summary: 'A role',
     handler: async (_: Aws, { name }, { view }): Promise<Response | undefined> => {
@@ -43,7 +43,7 @@ export const rolePath = definePath('roles/:name', {
     },
   },
   update: {
-    summary: 'Make or change a role',
+    summary: 'Create or update a role',
     handler: async (_: Aws, sent, { view }): Promise<Response | undefined> => {
       const role = roleOf(modern(sent), await roles.get(view, sent.name));
       const warnings = [...(sent.arn || sent.policy ? [OLD_FORM] : []), ...checkRole(role)];
@@ -52,7 +52,7 @@ export const rolePath = definePath('roles/:name', {
     },
   },
   delete: {
-    summary: 'Remove a role; what it made lives until its lease ends',
+    summary: 'Delete a role; its credentials remain until their leases expire',
     handler: (_: Aws, { name }, { view }): undefined => {
       roles.delete(view, name);
     },
@@ -72,7 +72,7 @@ function modern(sent: Fields): ModernFields {
   const [, kind] = /^arn:[^:]*:iam:[^:]*:[^:]*:(role|policy)\//.exec(arns[0] ?? '') ?? [];
   if (kind === 'role') return { ...rest, credential_type: 'assumed_role', role_arns: arns };
   if (kind === 'policy') return { ...rest, credential_type: 'iam_user', policy_arns: arns };
-  throw badRequest(`arn: expected that of a role or a policy, got ${JSON.stringify(arn)}`);
+  throw badRequest(`arn: expected the ARN of a role or a policy, got ${JSON.stringify(arn)}`);
 }
 
 function roleOf(sent: ModernFields, before: Role | undefined): Role {
@@ -112,7 +112,7 @@ function compacted(sent: string | undefined): string | undefined {
   try {
     JSON.parse(document);
   } catch {
-    throw badRequest('cannot parse policy document: policy_document is no JSON');
+    throw badRequest('cannot parse policy document: policy_document is not valid JSON');
   }
   // Order, numbers and escapes stay as written: clients compare what they read back.
   return document.replace(/("[^"\\]*(?:\\.[^"\\]*)*")|\s+/g, '$1');

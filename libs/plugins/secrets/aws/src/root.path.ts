@@ -1,48 +1,52 @@
-import { awsEndpoint, deleteAccessKey, replaceOwnKey } from '@coffer/aws-client';
+import { awsEndpoint, checkFederation, deleteAccessKey, replaceOwnKey } from '@coffer/aws-client';
 import {
+  applyRootRotationFields,
+  defineRootRotation,
+  describeRootRotation,
+  rootRotationFields,
+} from '@coffer/schedule';
+import type { RotationContext } from '@coffer/schedule';
+import {
+  applyIdentityTokenFields,
   badRequest,
   definePath,
   defineTask,
-  describeUnscheduledRotation,
+  describeIdentityToken,
   field,
-  unscheduledRotationFields,
+  identityTokenFields,
 } from '@coffer/sdk';
 import type { FieldValues, Response } from '@coffer/sdk';
 import { makingKey } from './access-key.ts';
 import type { Aws } from './aws.ts';
-import { NO_ROOT, root } from './root.ts';
+import { NO_ROOT, root, tokenSettingsOf } from './root.ts';
 import type { Root } from './root.ts';
 import { DEFAULT_TEMPLATE, nameBy } from './user-name.ts';
 
-const NO_IDENTITY_TOKENS = 'workload identity federation is not available';
-
 const rootFields = {
-  access_key: field.string("Access key of the mount; what the server's environment has if not given.", {
+  access_key: field.string("AWS access key ID. Default: the server's AWS credential chain.", {
     secret: false,
   }),
-  secret_key: field.string('Secret key that belongs to it.', { secret: true }),
-  region: field.string('Region of the requests.'),
-  iam_endpoint: field.string('Address of IAM, if not that of AWS.'),
-  sts_endpoint: field.string('Address of STS, if not that of AWS.'),
-  sts_region: field.string('Region of STS, if another one.'),
-  sts_fallback_endpoints: field.commaStrings('Addresses of STS to try in order if sts_endpoint does not respond.', {
+  secret_key: field.string('AWS secret access key.', { secret: true }),
+  region: field.string('AWS region.'),
+  iam_endpoint: field.string('Custom IAM endpoint.'),
+  sts_endpoint: field.string('Custom STS endpoint.'),
+  sts_region: field.string('Region for STS, if different from region.'),
+  sts_fallback_endpoints: field.commaStrings('STS endpoints to try in order if sts_endpoint does not respond.', {
     itemsMax: 50,
   }),
   sts_fallback_regions: field.commaStrings('The region of each fallback endpoint.', { itemsMax: 50 }),
-  max_retries: field.int("How often a request is tried again; as AWS's libraries do it if negative."),
-  role_arn: field.string('ARN of a role that the mount assumes before it does anything.'),
-  username_template: field.string('Template for the names of users and sessions.'),
-  identity_token_audience: field.string('Audience of plugin identity tokens.', {
-    rejected: NO_IDENTITY_TOKENS,
-    secret: false,
-  }),
-  identity_token_ttl: field.duration('TTL of plugin identity tokens.', { noEffect: NO_IDENTITY_TOKENS, secret: false }),
-  ...unscheduledRotationFields,
+  max_retries: field.int("Maximum number of retries; negative for the AWS SDK's default."),
+  role_arn: field.string(
+    'ARN of a role that the mount assumes for all AWS calls, with its credentials or its identity token.',
+  ),
+  username_template: field.string('Template for IAM user and session names.'),
+  ...identityTokenFields,
+  ...rootRotationFields,
 };
 
 export const rootPath = definePath('config/root', {
   fields: rootFields,
-  help: { synopsis: "Says how the mount gets into AWS: by a user who may make others, or by the server's own role." },
+  help: { synopsis: 'Configures the AWS credentials of the mount.' },
   read: {
     summary: 'The configuration, without the secret key',
     handler: async (_: Aws, _fields, { view }): Promise<Response | undefined> => {
@@ -60,28 +64,33 @@ export const rootPath = definePath('config/root', {
           username_template: found.usernameTemplate || DEFAULT_TEMPLATE,
           sts_fallback_endpoints: found.stsFallbackEndpoints ?? [],
           sts_fallback_regions: found.stsFallbackRegions ?? [],
-          identity_token_audience: '',
-          identity_token_ttl: found.identityTokenTtlSeconds ?? 0,
-          ...describeUnscheduledRotation(found.rotationIsDisabled),
+          ...describeIdentityToken(tokenSettingsOf(found)),
+          ...describeRootRotation(found),
         },
       };
     },
   },
   update: {
-    summary: 'Change the configuration; omitted fields keep their values, except username_template',
-    handler: async ({ mount }: Aws, sent, { view, warn }): Promise<undefined> => {
-      const after = rootOf(sent, (await root.get(view)) ?? NO_ROOT);
+    summary: 'Update the configuration; omitted fields keep their values, except username_template',
+    handler: async (aws: Aws, sent, { view, warn }): Promise<undefined> => {
+      const before = (await root.get(view)) ?? NO_ROOT;
+      const after = rootOf(sent, before);
       checkEndpoints(after);
+      checkFederation(tokenSettingsOf(after), after);
       if (after.usernameTemplate !== '')
-        nameBy(after.usernameTemplate, { Type: 'IAM', DisplayName: '', PolicyName: '' }, mount);
+        nameBy(after.usernameTemplate, { Type: 'IAM', DisplayName: '', PolicyName: '' }, aws.mount);
       if (after.accessKey !== '' && after.secretKey === '') warn('secret_key is not set: AWS will reject access_key');
       if (after.accessKey === '' && after.secretKey !== '') warn('secret_key has no effect without access_key');
+      if (sent.identity_token_ttl && !after.identityTokenAudience)
+        warn('identity_token_ttl has no effect without identity_token_audience');
+      await rootRotation.reschedule(aws, view, before, after);
       root.put(view, after);
     },
   },
 });
 
 function rootOf(sent: FieldValues<typeof rootFields>, before: Root): Root {
+  const { audience, ttlSeconds } = applyIdentityTokenFields(sent, tokenSettingsOf(before));
   return {
     accessKey: sent.access_key ?? before.accessKey,
     // Terraform removes the credentials by an empty access_key alone.
@@ -95,8 +104,9 @@ function rootOf(sent: FieldValues<typeof rootFields>, before: Root): Root {
     maxRetries: sent.max_retries ?? before.maxRetries,
     roleArn: sent.role_arn ?? before.roleArn,
     usernameTemplate: sent.username_template ?? '',
-    identityTokenTtlSeconds: sent.identity_token_ttl ?? before.identityTokenTtlSeconds ?? 0,
-    rotationIsDisabled: sent.disable_automated_rotation ?? before.rotationIsDisabled ?? false,
+    identityTokenAudience: audience,
+    identityTokenTtlSeconds: ttlSeconds,
+    ...applyRootRotationFields(sent, before),
   };
 }
 
@@ -118,24 +128,40 @@ export const removingFormerKey = defineTask('former-key', {
   },
 });
 
+/** @returns the ID of the new key, which is stored before the next change of keys begins. @throws RequestError */
+function rotateKey(aws: Aws, { outside }: RotationContext): Promise<string> {
+  const { mount } = aws;
+  return outside(makingKey, (begin, signal) =>
+    aws.keyChanges.take(async () => {
+      const formerId = (await root.get(mount.view))?.accessKey;
+      if (!formerId) throw badRequest('Cannot call config/rotate-root when either access_key or secret_key is empty');
+      const { username, key } = await replaceOwnKey(aws, formerId, begin, signal);
+      await mount.transact(async (view) => {
+        const config = await root.get(view);
+        if (config?.accessKey !== formerId)
+          throw badRequest('access_key in config/root was changed during the rotation, and that value is kept');
+        root.put(view, { ...config, ...key });
+        await removingFormerKey.at(mount, view, `${formerId}/${username}`, mount.clock.nowMs());
+      });
+      return key.accessKey;
+    }),
+  );
+}
+
+export const rootRotation = defineRootRotation({
+  configOf: async (view) => root.get(view),
+  credential: 'access_key and secret_key',
+  hasCredential: ({ accessKey, secretKey }) => accessKey !== '' && secretKey !== '',
+  rotate: async (aws: Aws, context) => void (await rotateKey(aws, context)),
+});
+
 export const rotateRootPath = definePath('config/rotate-root', {
   fields: {},
-  help: { synopsis: 'Gives the mount another access key, whose secret nobody sees.' },
+  help: { synopsis: 'Rotates the access key of the mount. The new secret key cannot be read.' },
   update: {
-    summary: 'Replace the access key',
-    handler: async (aws: Aws, _fields, context): Promise<Response> => {
-      const { view, nowMs } = context;
-      const before = (await root.get(view)) ?? NO_ROOT;
-      if (before.accessKey === '')
-        throw badRequest('Cannot call config/rotate-root when either access_key or secret_key is empty');
-      const { username, key, formerId } = await context.outside(makingKey, (begin, signal) =>
-        replaceOwnKey(aws, before.accessKey, begin, signal),
-      );
-      if (formerId !== before.accessKey)
-        throw badRequest('config/root has got another access_key meanwhile, which stays');
-      root.put(view, { ...before, ...key });
-      await removingFormerKey.at(aws.mount, view, `${before.accessKey}/${username}`, nowMs);
-      return { data: { access_key: key.accessKey } };
-    },
+    summary: 'Rotate the access key',
+    handler: async (aws: Aws, _fields, context): Promise<Response> => ({
+      data: { access_key: await rotateKey(aws, context) },
+    }),
   },
 });

@@ -12,6 +12,12 @@ import { rotatingKey } from './static-rotation.ts';
 /** AWS takes some seconds to know a new key. */
 const PERIOD_SECONDS_MIN = 60;
 
+/** @throws RequestError */
+export function checkPeriod(periodSeconds: number): void {
+  if (periodSeconds < PERIOD_SECONDS_MIN)
+    throw badRequest(`rotation_period must be ${String(PERIOD_SECONDS_MIN)} seconds or more`);
+}
+
 const OWN_ACCOUNT_ONLY = { rejected: 'static roles manage users of the account in config/root only' };
 
 export const staticRolesPath = listPath('static-roles', staticRoles, 'Lists the static roles.', 'The static roles');
@@ -24,12 +30,12 @@ export const staticRolePath = definePath('static-roles/:name', {
   fields: {
     name: field.name('Name of the static role.', { word: true }),
     username: field.string('Name of the user in IAM.'),
-    rotation_period: field.duration('How often the key is replaced.'),
+    rotation_period: field.duration('Interval of access key rotation.'),
     assume_role_arn: field.string('Role to assume for a user in another account.', OWN_ACCOUNT_ONLY),
     assume_role_session_name: field.string('Name of the session with that role.', OWN_ACCOUNT_ONLY),
     external_id: field.string('External ID for that role.', OWN_ACCOUNT_ONLY),
   },
-  help: { synopsis: 'Replaces the access key of a user who stays, again and again.' },
+  help: { synopsis: 'Manages static roles, which rotate the access key of an existing IAM user.' },
   read: {
     summary: 'A static role',
     handler: async (_: Aws, { name }, { view }): Promise<Response | undefined> => {
@@ -38,7 +44,7 @@ export const staticRolePath = definePath('static-roles/:name', {
     },
   },
   update: {
-    summary: 'Take over the keys of a user, or change the period',
+    summary: 'Create a static role, or update its rotation period',
     handler: async (aws: Aws, sent, context): Promise<Response> => {
       const { view, nowMs } = context;
       const { name } = sent;
@@ -47,8 +53,7 @@ export const staticRolePath = definePath('static-roles/:name', {
       const periodSeconds = sent.rotation_period ?? before?.periodSeconds ?? 0;
       if (username === '') throw badRequest('missing username');
       if (before && before.username !== username) throw badRequest('cannot update the username of a static role');
-      if (periodSeconds < PERIOD_SECONDS_MIN)
-        throw badRequest(`rotation_period must be ${String(PERIOD_SECONDS_MIN)} seconds or more`);
+      checkPeriod(periodSeconds);
       const key = before?.key ?? (await takeOver(aws, username, context));
       // No later than planned: whoever writes a role each hour would put the next key off for ever.
       const nextMs = Math.min(before?.nextMs ?? Number.POSITIVE_INFINITY, nowMs + periodSeconds * 1000);
@@ -59,7 +64,7 @@ export const staticRolePath = definePath('static-roles/:name', {
     },
   },
   delete: {
-    summary: 'Forget a static role; its user keeps the present key',
+    summary: 'Delete a static role; its user keeps the current access key',
     handler: async ({ mount }: Aws, { name }, { view }): Promise<undefined> => {
       staticRoles.delete(view, name);
       await rotatingKey.cancel(mount, view, name);
@@ -79,22 +84,24 @@ function takeOver(aws: Aws, username: string, context: RequestContext): Promise<
     });
     const stored = await storedKeys(aws);
     if (ids.some((id) => stored.includes(id)))
-      throw badRequest(`username: "${username}" is the user of this mount, or of another static role`);
+      throw badRequest(`username: "${username}" is already used by config/root or by another static role`);
     return replaceAccessKey(aws, username, '', begin, signal);
   });
 }
 
 export const staticCredsPath = definePath('static-creds/:name', {
   fields: { name: field.name('Name of the static role.', { word: true }) },
-  help: { synopsis: 'Shows the present access key of a static role.' },
+  help: { synopsis: 'Returns the current access key of a static role.' },
   read: {
-    summary: 'The present key',
+    summary: 'The current access key',
     handler: async (_: Aws, { name }, { view, nowMs }): Promise<Response | undefined> => {
       const role = await staticRoles.get(view, name);
       if (!role) return undefined;
       const { key, nextMs } = role;
       const ttl = Math.max(0, Math.ceil((nextMs - nowMs) / 1000));
-      return { data: { access_key: key.accessKey, secret_key: key.secretKey, ttl } };
+      return {
+        data: { access_key: key.accessKey, secret_key: key.secretKey, expiration: new Date(nextMs).toISOString(), ttl },
+      };
     },
   },
 });

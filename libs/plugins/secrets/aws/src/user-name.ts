@@ -27,7 +27,7 @@ export async function newName(
   const name = nameBy(template || DEFAULT_TEMPLATE, parts, mount);
   if (name.length > LENGTH_MAX[kind])
     throw badRequest(
-      `username_template: the name ${JSON.stringify(name)} has more than the ${String(LENGTH_MAX[kind])} characters that AWS takes for ${kind}`,
+      `username_template: the name ${JSON.stringify(name)} exceeds the ${String(LENGTH_MAX[kind])} characters that AWS allows for ${kind}`,
     );
   return name;
 }

@@ -11,16 +11,18 @@ export const bootstrapping = defineIntent('bootstrap', { undo: () => undefined }
 
 export const accessPath = definePath('config/access', {
   fields: {
-    address: field.string('Host and port of Consul: 127.0.0.1:8500.', { default: '' }),
-    scheme: field.string('How it is spoken to.', { default: 'http', allowedValues: ['http', 'https'] }),
-    token: field.string('Token that may write tokens. Without one, Consul is asked for its first.', { secret: true }),
-    ca_cert: field.string('Certificate of the authority that Consul is judged by, as PEM.', { default: '' }),
-    client_cert: field.string('Certificate to show to Consul, as PEM.', { default: '' }),
-    client_key: field.string('Key of that certificate, as PEM.', { default: '', secret: true }),
+    address: field.string('Host and port of Consul, such as 127.0.0.1:8500.', { default: '' }),
+    scheme: field.string('URL scheme: http or https.', { default: 'http', allowedValues: ['http', 'https'] }),
+    token: field.string('Consul token with ACL write permission. If omitted, Coffer bootstraps the ACL system.', {
+      secret: true,
+    }),
+    ca_cert: field.string('CA certificate in PEM format to verify Consul.', { default: '' }),
+    client_cert: field.string('Certificate to show to Consul in PEM format.', { default: '' }),
+    client_key: field.string('Private key of the client certificate in PEM format.', { default: '', secret: true }),
   },
-  help: { synopsis: 'Says where Consul is, and who makes its tokens.' },
+  help: { synopsis: 'Configures the connection to Consul.' },
   read: {
-    summary: 'Where it is',
+    summary: 'The address and scheme',
     handler: async (_: Consul, _fields, { view }): Promise<Response> => {
       const found = await access.get(view);
       if (!found) throw badRequest(NOT_CONFIGURED);

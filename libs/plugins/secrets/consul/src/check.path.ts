@@ -3,9 +3,9 @@ import type { Consul } from './consul.ts';
 
 export const checkPath = definePath('check', {
   fields: {},
-  help: { synopsis: 'Says whether Consul answers, and lets the token of the mount write others. It changes nothing.' },
+  help: { synopsis: 'Tests that Consul is reachable and that the token has ACL write permission. Changes nothing.' },
   update: {
-    summary: 'Try the access',
+    summary: 'Test the credentials',
     handler: async (consul: Consul, _fields, { request }): Promise<undefined> => {
       const api = await consul.api();
       // There is no such token, and only who may write tokens hears that.

@@ -90,7 +90,7 @@ export class ConsulApi {
 }
 
 const notConsul = (doing: string): RequestError =>
-  new RequestError('outside-failed', `${doing}: the server's answer is not that of Consul`);
+  new RequestError('outside-failed', `${doing}: unexpected response: the server does not look like Consul`);
 
 /** @throws RequestError for a refusal, and for the page of a proxy */
 function jsonIn(doing: string, { status, text }: Answer): unknown {

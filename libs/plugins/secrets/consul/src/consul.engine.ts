@@ -11,9 +11,9 @@ import { makingToken, sharedToken, tokenSecret } from './token.ts';
 @SecretsEngine()
 export class ConsulEngine implements EngineType<Consul> {
   readonly help = {
-    synopsis: 'Makes tokens of Consul, which live as long as their leases.',
+    synopsis: 'Generates dynamic Consul ACL tokens.',
     description:
-      'config/access is the way to Consul, roles/<name> says what tokens may do, and creds/<name> makes one.',
+      'config/access defines the connection, roles/<name> defines permissions, and creds/<name> creates a token.',
   };
   readonly paths = [accessPath, checkPath, rolesPath, rolePath, credsPath];
   readonly secretTypes = [tokenSecret, sharedToken.secretType];

@@ -6,7 +6,7 @@ import { makeToken, sharedToken, tokenSecret } from './token.ts';
 
 export const credsPath = definePath('creds/:role', {
   fields: { role: field.name('Name of the role.', { word: true }) },
-  help: { synopsis: 'Makes a token, which lives as long as the lease.' },
+  help: { synopsis: 'Generates a Consul token that is revoked when its lease expires.' },
   secretAnswer: true,
   read: {
     summary: 'A new token',

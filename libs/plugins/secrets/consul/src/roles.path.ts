@@ -25,26 +25,26 @@ const described = (role: Role): Readonly<Record<string, unknown>> => ({
 export const rolePath = definePath('roles/:name', {
   fields: {
     name: field.name('Name of the role.', { word: true }),
-    consul_policies: field.commaStrings('Policies of Consul that tokens get.', { default: [], aliases: ['policies'] }),
-    consul_roles: field.commaStrings('Roles of Consul that tokens get.', { default: [] }),
+    consul_policies: field.commaStrings('Consul policies to attach to tokens.', { default: [], aliases: ['policies'] }),
+    consul_roles: field.commaStrings('Consul roles to attach to tokens.', { default: [] }),
     // Commas stand within them.
-    service_identities: field.strings('Services that tokens may register: web:dc1,dc2.', { default: [] }),
-    node_identities: field.commaStrings('Nodes that tokens may register: web-1:dc1.', { default: [] }),
-    policy: field.string('Rules of a token of its own, which Consul has no more: use consul_policies.', {
+    service_identities: field.strings('Service identities to attach, such as web:dc1,dc2.', { default: [] }),
+    node_identities: field.commaStrings('Node identities to attach, such as web-1:dc1.', { default: [] }),
+    policy: field.string('Legacy ACL rules, which Consul no longer supports: use consul_policies.', {
       deprecated: true,
     }),
-    token_type: field.string('management: tokens may do everything.', {
+    token_type: field.string('Token type: client, or management for unrestricted tokens.', {
       default: 'client',
       allowedValues: TOKEN_TYPES,
     }),
-    local: field.bool('Whether other datacenters do not know the tokens.', { default: false }),
+    local: field.bool('Create tokens that are local to the datacenter.', { default: false }),
     consul_namespace: field.string('Namespace of the tokens; Consul Enterprise only.', { default: '' }),
     partition: field.string('Partition of the tokens; Consul Enterprise only.', { default: '' }),
-    ttl: field.duration("How long tokens live; the mount's default if not given.", { aliases: ['lease'] }),
-    max_ttl: field.duration("How long tokens live at most; the mount's maximum if not given."),
+    ttl: field.duration("Default lease TTL. Default: the mount's default TTL.", { aliases: ['lease'] }),
+    max_ttl: field.duration("Maximum lease TTL. Default: the mount's maximum TTL."),
     ...sharingFields,
   },
-  help: { synopsis: 'Makes, shows, replaces and removes roles, which say what tokens may do.' },
+  help: { synopsis: 'Manages roles, which define the permissions of tokens.' },
   read: {
     summary: 'A role',
     handler: async (_: Consul, { name }, { view }): Promise<Response | undefined> => {
@@ -53,7 +53,7 @@ export const rolePath = definePath('roles/:name', {
     },
   },
   update: {
-    summary: 'Make or replace a role',
+    summary: 'Create or replace a role',
     handler: (_: Consul, sent, { view, warn }): undefined => {
       const tokenType = TOKEN_TYPES.find((type) => type === sent.token_type);
       if (!tokenType) throw badRequest('token_type must be "client" or "management"');
@@ -82,7 +82,7 @@ export const rolePath = definePath('roles/:name', {
     },
   },
   delete: {
-    summary: 'Remove a role; its tokens live until their leases end',
+    summary: 'Delete a role; its tokens remain until their leases expire',
     handler: (_: Consul, { name }, { view }): undefined => {
       roles.delete(view, name);
     },

@@ -18,10 +18,11 @@ function spaceOf(context: RequestContext): string {
 const folderOf = (path: string): string => (path === '' || path.endsWith('/') ? path : `${path}/`);
 
 const ownSpacePath = definePath(':path*', {
-  fields: { path: field.name('Where to keep it.') },
+  fields: { path: field.name('Location of the secret.') },
   help: {
-    synopsis: "Keeps secrets in a space of the caller's own token.",
-    description: 'No other token can see them, not even the root token, and they are gone when the token is.',
+    synopsis: 'Stores secrets that are private to the calling token.',
+    description:
+      'No other token can read them, not even a root token. They are destroyed when the token expires or is revoked.',
   },
   arbitraryFields: true,
   exists: (_: null, { path }, context) => entries.has(context.view, spaceOf(context) + path),
@@ -48,7 +49,7 @@ const ownSpacePath = definePath(':path*', {
     },
   },
   list: {
-    summary: 'List a folder',
+    summary: 'List the secrets at a path',
     handler: async (_: null, { path }, context) => {
       return listResponse(await entries.list(context.view, spaceOf(context) + folderOf(path)));
     },

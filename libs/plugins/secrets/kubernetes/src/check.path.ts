@@ -6,8 +6,9 @@ import type { Cluster } from './cluster.ts';
 export const checkPath = definePath('check', {
   fields: {},
   help: {
-    synopsis: 'Tells whether the cluster answers.',
-    description: 'Reading says whether the server runs in a pod, and so knows its cluster without a configuration.',
+    synopsis: 'Checks the connection to the Kubernetes API server.',
+    description:
+      'A read reports whether Coffer runs in a pod, and can therefore find the API server without configuration.',
   },
   read: {
     summary: 'Whether kubernetes_host may be left out',
@@ -18,9 +19,13 @@ export const checkPath = definePath('check', {
     },
   },
   update: {
-    summary: 'Try the connection, and change nothing',
+    summary: 'Test the connection',
     handler: async (cluster: Cluster, _fields, { request }): Promise<undefined> => {
-      await cluster.ask('error asking for its version', { method: 'GET', path: '/version', signal: request.signal });
+      await cluster.ask('error reading the API server version', {
+        method: 'GET',
+        path: '/version',
+        signal: request.signal,
+      });
     },
   },
 });

@@ -64,7 +64,7 @@ export class Cluster {
     if (typeof (body.kind ?? body.gitVersion) !== 'string')
       throw new RequestError(
         'outside-failed',
-        `${doing}: the answer with status ${String(answer.status)} is not that of an API server`,
+        `${doing}: unexpected response with status ${String(answer.status)}: the server does not look like a Kubernetes API server`,
       );
     if (answer.status >= 200 && answer.status < 300) return body;
     const message = typeof body.message === 'string' ? body.message : `status ${String(answer.status)}`;
@@ -75,7 +75,7 @@ export class Cluster {
   #podToken(host: string): Promise<string> {
     if (mayHavePodToken(this.mount.system.nodeIdentity(), host, this.environment)) return this.#pod.token();
     throw badRequest(
-      "service_account_jwt: expected in config: mounts of a namespace do not have the token of the server's pod sent to a cluster",
+      "service_account_jwt is required in config: only mounts in the root namespace may use the pod's own token",
     );
   }
 

@@ -9,22 +9,22 @@ const NOTHING: Config = { host: '', caCert: '', token: '', disableLocalCaJwt: fa
 
 export const configPath = definePath('config', {
   fields: {
-    kubernetes_host: field.string('URL of the API server. Left out: that of the cluster that this server runs in.', {
+    kubernetes_host: field.string('URL of the API server. Default: that of the cluster in which Coffer runs.', {
       display: { name: 'Kubernetes API URL' },
     }),
     kubernetes_ca_cert: field.string(
-      'Certificates of the authorities that the API server may have, in PEM. Left out: those of the pod; with disable_local_ca_jwt, those of the system.',
+      "CA certificates in PEM format to verify the API server. Default: the pod's CA, or the system CAs with disable_local_ca_jwt.",
       { display: { name: 'Kubernetes CA Certificate' } },
     ),
     service_account_jwt: field.string(
-      'Token of the service account that makes tokens, accounts and roles. Left out: that of the pod.',
+      "Service account token that Coffer uses to call the API server. Default: the pod's token.",
       { secret: true, display: { name: 'Kubernetes API JWT' } },
     ),
-    disable_local_ca_jwt: field.bool("Whether to leave the pod's own token and authority alone.", {
+    disable_local_ca_jwt: field.bool("Do not use the pod's own token and CA certificate.", {
       display: { name: 'Disable use of local CA and service account JWT' },
     }),
   },
-  help: { synopsis: 'Says where the cluster is, and as whom to ask it.' },
+  help: { synopsis: 'Configures the connection to the Kubernetes API server.' },
   read: {
     summary: 'The configuration, without the token',
     handler: async (_: Cluster, _fields, { view }): Promise<Response | undefined> => {
@@ -41,7 +41,7 @@ export const configPath = definePath('config', {
     },
   },
   update: {
-    summary: 'Change the configuration',
+    summary: 'Update the configuration',
     handler: async (_: Cluster, sent, { view, warn }): Promise<undefined> => {
       const before = (await config.get(view)) ?? NOTHING;
       const after: Config = {
@@ -57,13 +57,13 @@ export const configPath = definePath('config', {
       const leadsElsewhere = after.host !== before.host || after.caCert !== before.caCert;
       if (before.token !== '' && sent.service_account_jwt === undefined && leadsElsewhere)
         throw badRequest(
-          'service_account_jwt: expected again where kubernetes_host or kubernetes_ca_cert changes: the stored one is not sent elsewhere',
+          'service_account_jwt must be sent again when kubernetes_host or kubernetes_ca_cert changes: the stored token is not sent to another server',
         );
       config.put(view, after);
     },
   },
   delete: {
-    summary: 'Remove the configuration; what was made with it can be removed once there is another one',
+    summary: 'Delete the configuration; existing leases cannot be revoked until a new one is written',
     handler: (_: Cluster, _fields, { view }): undefined => {
       config.delete(view);
     },

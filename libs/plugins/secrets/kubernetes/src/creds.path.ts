@@ -40,16 +40,17 @@ export const tokenSecret = defineSecretType('kube_token', {
 export const credsPath = definePath('creds/:name', {
   fields: {
     name: field.lowerCaseString('Name of the role.', { default: '', word: true }),
-    kubernetes_namespace: field.string(
-      'Namespace of the service account; may be left out where the role has only one.',
+    kubernetes_namespace: field.string('Namespace of the service account. Optional if the role allows only one.'),
+    cluster_role_binding: field.bool(
+      'Create a ClusterRoleBinding instead of a RoleBinding. Requires kubernetes_role_type ClusterRole.',
+      {
+        default: false,
+      },
     ),
-    cluster_role_binding: field.bool('Whether the role holds in all namespaces; for roles of the type ClusterRole.', {
-      default: false,
-    }),
-    ttl: field.duration('How long the token lives.'),
-    audiences: field.commaStrings('For whom the token is.'),
+    ttl: field.duration('TTL of the token.'),
+    audiences: field.commaStrings('Audiences of the token.'),
   },
-  help: { synopsis: 'Makes tokens for service accounts and, if the role says so, the accounts.' },
+  help: { synopsis: 'Generates a service account token and, depending on the role, the service account.' },
   secretAnswer: true,
   update: {
     summary: 'A new token',
@@ -82,7 +83,9 @@ export const credsPath = definePath('creds/:name', {
       if (ttlSeconds < wantedSeconds)
         warn(`ttl of ${String(wantedSeconds)}s is greater than the maximum; capped to ${String(ttlSeconds)}s`);
       if (made.ttlSeconds !== ttlSeconds)
-        warn(`the cluster has made a token for ${String(made.ttlSeconds)}s, not for ${String(ttlSeconds)}s`);
+        warn(
+          `the API server issued a token with a TTL of ${String(made.ttlSeconds)}s instead of ${String(ttlSeconds)}s`,
+        );
       return {
         data: {
           service_account_namespace: made.namespace,

@@ -11,9 +11,9 @@ import { rolePath, rolesPath } from './roles.path.ts';
 @SecretsEngine()
 export class KubernetesEngine implements EngineType<Cluster> {
   readonly help = {
-    synopsis: 'Makes tokens for service accounts of Kubernetes.',
+    synopsis: 'Generates Kubernetes service account tokens.',
     description:
-      'config names the API server of the cluster, roles/<name> says for whom tokens are made, and creds/<name> makes them. Accounts, roles and bindings that are made for a token are removed with its lease.',
+      'config defines the API server, roles/<name> defines the service account, and creds/<name> generates a token. Service accounts, roles and bindings created for a token are deleted with its lease.',
   };
   readonly paths = [configPath, checkPath, rolesPath, rolePath, credsPath];
   readonly secretTypes = [tokenSecret];

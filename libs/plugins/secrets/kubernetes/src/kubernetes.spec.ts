@@ -249,7 +249,7 @@ describe('accounts that are made for a token', () => {
 describe('the configuration of the cluster', () => {
   it('sends the stored token nowhere else', async () => {
     const engine = await open();
-    const refused = 'service_account_jwt: expected again';
+    const refused = 'service_account_jwt must be sent again';
     await expect(engine.update('config', { kubernetes_host: 'https://other.example' })).rejects.toThrow(refused);
     await engine.update('config', { kubernetes_host: 'https://other.example', service_account_jwt: 'x' });
     expect((await engine.read('config'))?.data).toEqual({
@@ -301,7 +301,7 @@ describe('the configuration of the cluster', () => {
     await engine.update('roles/web', WEB);
     expect(await engine.update('creds/web')).toBeDefined();
     for (nodeIdentity of ['never', 'own-places'] as const)
-      await expect(engine.update('creds/web')).rejects.toThrow('service_account_jwt: expected in config');
+      await expect(engine.update('creds/web')).rejects.toThrow('service_account_jwt is required in config');
     expect(cluster.tokenSpecs).toHaveLength(1);
     // By TLS, which the cluster of this test does not speak.
     await engine.update('config', { kubernetes_host: `${hostname}:${port}/` });

@@ -11,22 +11,24 @@ export const rolesPath = listPath('roles', roles, 'Lists the roles.', 'The names
 
 const roleFields = {
   name: field.lowerCaseString('Name of the role.', { default: '', word: true }),
-  allowed_kubernetes_namespaces: field.commaStrings('Namespaces in which tokens may be made; `*` for all.'),
+  allowed_kubernetes_namespaces: field.commaStrings('Namespaces in which tokens may be generated; `*` for all.'),
   allowed_kubernetes_namespace_selector: field.string(
-    'Labels of further namespaces, as {"matchLabels": {"team": "web"}} in JSON or YAML.',
+    'Label selector for additional namespaces, as {"matchLabels": {"team": "web"}} in JSON or YAML.',
   ),
-  token_default_ttl: field.duration("How long tokens live; the mount's default if not given."),
-  token_max_ttl: field.duration("How long tokens live at most; the mount's maximum if not given."),
-  token_default_audiences: field.commaStrings('For whom tokens are, where a request does not say it.'),
-  service_account_name: field.string('A service account that is there already: only tokens are made.'),
-  kubernetes_role_name: field.string('A role that is there already: each token gets an account of its own with it.'),
-  kubernetes_role_type: field.string('Role, or ClusterRole.', { allowedValues: ROLE_TYPES }),
+  token_default_ttl: field.duration("Default lease TTL. Default: the mount's default TTL."),
+  token_max_ttl: field.duration("Maximum lease TTL. Default: the mount's maximum TTL."),
+  token_default_audiences: field.commaStrings('Default audiences of tokens.'),
+  service_account_name: field.string('Existing service account to generate tokens for.'),
+  kubernetes_role_name: field.string('Existing Role or ClusterRole to bind to a new service account for each token.'),
+  kubernetes_role_type: field.string('Kind of the Kubernetes role: Role or ClusterRole.', {
+    allowedValues: ROLE_TYPES,
+  }),
   generated_role_rules: field.string(
-    'Rules of a role that is made with each account, as {"rules": [{"apiGroups": [""], "resources": ["pods"], "verbs": ["get"]}]} in JSON or YAML.',
+    'Rules of a role to create with each service account, as {"rules": [{"apiGroups": [""], "resources": ["pods"], "verbs": ["get"]}]} in JSON or YAML.',
   ),
-  name_template: field.string('Template for the names of what is made, with {{.DisplayName}} and {{.RoleName}}.'),
-  extra_labels: field.keyValues('Further labels of what is made, as key=value.'),
-  extra_annotations: field.keyValues('Annotations of what is made, as key=value.'),
+  name_template: field.string('Template for the names of created objects, with {{.DisplayName}} and {{.RoleName}}.'),
+  extra_labels: field.keyValues('Additional labels for created objects, as key=value.'),
+  extra_annotations: field.keyValues('Annotations for created objects, as key=value.'),
 };
 
 const describe = (name: string, role: Role): Readonly<Record<string, unknown>> => ({
@@ -59,7 +61,7 @@ const NEW_ROLE: Role = {
 
 export const rolePath = definePath('roles/:name', {
   fields: roleFields,
-  help: { synopsis: 'Makes, shows, changes and removes roles, which say for whom tokens are made.' },
+  help: { synopsis: 'Manages roles, which define the service accounts that tokens are generated for.' },
   exists: (_: Cluster, { name }, { view }) => roles.has(view, name),
   read: {
     summary: 'A role',
@@ -69,7 +71,7 @@ export const rolePath = definePath('roles/:name', {
     },
   },
   update: {
-    summary: 'Make or change a role',
+    summary: 'Create or update a role',
     handler: async ({ mount }: Cluster, sent, { view }): Promise<undefined> => {
       const role = roleOf(sent, (await roles.get(view, sent.name)) ?? NEW_ROLE);
       check(role);
@@ -78,7 +80,7 @@ export const rolePath = definePath('roles/:name', {
     },
   },
   delete: {
-    summary: 'Remove a role; what it made lives until its lease ends',
+    summary: 'Delete a role; its credentials remain until their leases expire',
     handler: (_: Cluster, { name }, { view }): undefined => {
       roles.delete(view, name);
     },

@@ -27,7 +27,7 @@ export async function requestToken(
     signal,
   });
   const { token } = (answer.status ?? {}) as { readonly token?: unknown };
-  if (typeof token !== 'string') throw new RequestError('outside-failed', `${doing}: the answer has no token`);
+  if (typeof token !== 'string') throw new RequestError('outside-failed', `${doing}: the response has no token`);
   return { token, ttlSeconds: lifetimeOf(token) ?? wish.ttlSeconds };
 }
 

@@ -11,7 +11,7 @@ import { kv2Type } from './v2/kv2.ts';
 export class KvEngine implements EngineType<Kv1> {
   readonly help = {
     synopsis: 'Key/value store.',
-    description: 'Keeps secrets that are written to it. Version 1 keeps the last write, version 2 keeps versions.',
+    description: 'Stores arbitrary secrets. Version 1 keeps only the latest value; version 2 keeps a version history.',
   };
   readonly paths = kv1Type.paths;
   readonly secrets = kv1Secrets;

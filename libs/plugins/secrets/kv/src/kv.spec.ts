@@ -351,15 +351,36 @@ describe('a secret of another server', () => {
     expect([await valueOf(engine, 'app'), await valueOf(engine, 'app', 2)]).toEqual([{ a: 4 }, null]);
     await engine.update('undelete/app', { versions: [2] });
     expect(await valueOf(engine, 'app', 2)).toEqual({ a: 2 });
-    await expect(engine.update('import/app', secret)).rejects.toThrow('there is a secret at app already');
+    await expect(engine.update('import/app', secret)).rejects.toThrow('a secret already exists at app');
     expect((await write(engine, 'app', { a: 5 }, 4))?.data).toMatchObject({ version: 5 });
   });
 
+  it('takes its data in several requests, and shows none of it before the last', async () => {
+    const engine = await openV2();
+    await engine.update('import/app', { stage: true, versions: { 4: secret.versions[4] } });
+    expect([await engine.read('metadata/app'), await engine.read('data/app')]).toEqual([undefined, undefined]);
+    await engine.update('import/app', { ...secret, versions: { ...secret.versions, 4: { staged: true } } });
+    await expect(engine.update('import/app', { stage: true, versions: { 4: { data: {} } } })).rejects.toThrow(
+      'already',
+    );
+    expect(await valueOf(engine, 'app')).toEqual({ a: 4 });
+  });
+
+  it('is replaced whole, and keeps no data of versions that are gone', async () => {
+    const engine = await openV2();
+    await engine.update('import/app', secret);
+    await engine.update('import/app', { replace: true, current_version: 1, versions: { 1: { data: { a: 1 } } } });
+    expect(await valueOf(engine, 'app')).toEqual({ a: 1 });
+    const former = { replace: true, current_version: 4, versions: { 4: { staged: true } } };
+    await expect(engine.update('import/app', former)).rejects.toThrow('no data of version 4');
+  });
+
   it.each([
+    [{ versions: { 4: { staged: true } } }, 'no data of version 4 has been staged'],
     [{ current_version: 5 }, 'current_version: expected 4'],
-    [{ versions: { x: {} } }, 'versions: expected a map for each whole number'],
+    [{ versions: { x: {} } }, 'versions: expected version numbers that map to objects'],
     [{ versions: { 4: { destroyed: false } } }, 'versions: expected data of version 4'],
-    [{ versions: { 4: { created_time: 'once', data: {} } } }, 'created_time of 4: expected a time'],
+    [{ versions: { 4: { created_time: 'once', data: {} } } }, 'created_time of 4: expected an RFC 3339 time'],
   ])('is refused with %j', async (change, text) => {
     const engine = await openV2();
     await expect(engine.update('import/app', { ...secret, ...change })).rejects.toThrow(text);

@@ -52,9 +52,12 @@ export function letsIn(ldap: Ldap, account: Account, password: string, signal: A
 /** The former password was never known here, so there is none to go back to: the operator is told. */
 export const takingOver = defineIntent('taking-over', {
   undo: ({ mount }: Ldap, { username }: { readonly username: string }): void => {
-    mount.log.warn('an account may have a password that nobody knows: write its static role or library again', {
-      username,
-    });
+    mount.log.warn(
+      "an account's password may have been rotated without being stored: write its static role or library again",
+      {
+        username,
+      },
+    );
   },
 });
 
@@ -77,7 +80,7 @@ export async function takeOver(
     return ldap.ask(signal, async (directory, config) => {
       const dn = await entryOf(directory, config, account);
       if (isSameEntry(dn, config.directory.bindDn))
-        throw badRequest(`"${username}" is binddn: write rotate-root to change its password`);
+        throw badRequest(`"${username}" is the binddn: use rotate-root to rotate its password`);
       await refuseManaged(mount.view, username, dn);
       if (keepsPassword) return { dn, password: '' };
       await begin({ username });

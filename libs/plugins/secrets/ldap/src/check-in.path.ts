@@ -12,11 +12,11 @@ const checkInAt = (pattern: 'library/:name+/check-in' | 'library/manage/:name+/c
   definePath(pattern, {
     fields: {
       name: field.lowerCaseString('Name of the library.', { default: '' }),
-      service_account_names: field.commaStrings('Accounts to check in; may be left out where it is only one.'),
+      service_account_names: field.commaStrings('Accounts to check in. Optional if only one is checked out.'),
     },
-    help: { synopsis: isManager ? 'Checks accounts in, no matter who has them.' : 'Checks accounts in.' },
+    help: { synopsis: isManager ? 'Checks accounts in, regardless of who checked them out.' : 'Checks accounts in.' },
     update: {
-      summary: 'Check accounts in; each gets another password',
+      summary: 'Check accounts in and rotate their passwords',
       handler: async (ldap: Ldap, { name, service_account_names: names = [] }, context): Promise<Response> => {
         const { caller, outside } = context;
         // Once, and not by the view of the handler: a second run would find them checked in.

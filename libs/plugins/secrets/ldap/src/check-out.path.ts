@@ -15,8 +15,8 @@ export async function libraryNamed(view: ReadableView, name: string): Promise<Li
 }
 
 export const checkOutPath = definePath('library/:name+/check-out', {
-  fields: { ...nameField, ttl: field.duration('How long the account is wanted, if for less than the library says.') },
-  help: { synopsis: 'Lends an account.' },
+  fields: { ...nameField, ttl: field.duration('Check-out TTL, if shorter than that of the library.') },
+  help: { synopsis: 'Checks out an available account.' },
   secretAnswer: true,
   update: {
     summary: 'Check an account out',
@@ -43,7 +43,7 @@ export const checkOutPath = definePath('library/:name+/check-out', {
 
 export const statusPath = definePath('library/:name+/status', {
   fields: nameField,
-  help: { synopsis: 'Shows which accounts of a library are available, and who has the others.' },
+  help: { synopsis: 'Returns the check-out status of each account in a library.' },
   read: {
     summary: 'Each account, and its borrower',
     handler: async (_: Ldap, { name }, { view }): Promise<Response> => {

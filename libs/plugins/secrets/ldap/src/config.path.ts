@@ -9,11 +9,13 @@ import {
   withDefaultTimeouts,
 } from '@coffer/ldap-client';
 import type { Schema } from '@coffer/ldap-client';
-import { badRequest, definePath, describeUnscheduledRotation, field, unscheduledRotationFields } from '@coffer/sdk';
+import { applyRootRotationFields, describeRootRotation, rootRotationFields } from '@coffer/schedule';
+import { badRequest, definePath, field } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import { CONFIG, CREDENTIAL_TYPES, configs } from './config.ts';
 import type { Config, CredentialType } from './config.ts';
 import type { Ldap } from './ldap.ts';
+import { rootRotation } from './rotate-root.path.ts';
 
 /** Attributes that hold the names of users. */
 const USER_ATTRIBUTES: Readonly<Record<Schema, string>> = { openldap: 'cn', racf: 'racfid', ad: 'userPrincipalName' };
@@ -39,23 +41,25 @@ export const configPath = definePath('config', {
   fields: {
     ...directoryFields,
     ...searchFields,
-    schema: field.string('How the directory keeps passwords; openldap if not given.', { allowedValues: SCHEMAS }),
+    schema: field.string('LDAP schema, which determines how passwords are set. Default: openldap.', {
+      allowedValues: SCHEMAS,
+    }),
     credential_type: field.string('With the racf schema: whether passwords or password phrases are set.', {
       allowedValues: CREDENTIAL_TYPES,
     }),
     ttl: field.duration('Default TTL of passwords.', OF_ROLES),
     max_ttl: field.duration('Maximum TTL of passwords.', OF_ROLES),
-    self_managed: field.bool('Accounts change their own passwords.', { rejected: 'binddn changes all passwords' }),
-    ...unscheduledRotationFields,
-    length: field.int('Length of passwords that are made here.', { deprecated: true }),
-    skip_static_role_import_rotation: field.bool(
-      'Whether accounts of new static roles keep their passwords until the first time comes.',
-    ),
+    self_managed: field.bool('Accounts rotate their own passwords.', {
+      rejected: 'all passwords are rotated as binddn',
+    }),
+    ...rootRotationFields,
+    length: field.int('Length of generated passwords.', { deprecated: true }),
+    skip_static_role_import_rotation: field.bool('Do not rotate the password when a static role is created.'),
   },
   help: {
-    synopsis: 'Says where the directory is, and as whom to change it.',
+    synopsis: 'Configures the LDAP server and the bind credentials.',
     description:
-      'Users are found by userattr below userdn. What concerns groups and logins is kept, and has no effect here.',
+      'Accounts are searched by userattr below userdn. Group and login settings are stored, but have no effect in this engine.',
   },
   exists: async (_: Ldap, _fields, { view }) => configs.has(view, CONFIG),
   read: {
@@ -70,7 +74,7 @@ export const configPath = definePath('config', {
           ...search,
           schema: config.schema,
           credential_type: config.credentialType ?? 'password',
-          ...describeUnscheduledRotation(config.rotationIsDisabled),
+          ...describeRootRotation(config),
           skip_static_role_import_rotation: config.skipsImportRotation,
           ...(policy === '' ? {} : { password_policy: policy }),
           ...(config.passwordLength === 0 ? {} : { length: config.passwordLength }),
@@ -82,8 +86,8 @@ export const configPath = definePath('config', {
     },
   },
   update: {
-    summary: 'Change the configuration',
-    handler: async (_: Ldap, sent, { view, warn, request }): Promise<undefined> => {
+    summary: 'Update the configuration',
+    handler: async (ldap: Ldap, sent, { view, warn, request }): Promise<undefined> => {
       const before = await configs.get(view, CONFIG);
       const schema = sent.schema === undefined ? (before?.schema ?? 'openldap') : schemaOf(sent.schema);
       const search = searchSettings(sent, before?.search);
@@ -93,7 +97,7 @@ export const configPath = definePath('config', {
         search: before || sent.userattr ? search : { ...search, userattr: USER_ATTRIBUTES[schema] },
         schema,
         credentialType: credentialTypeOf(sent.credential_type ?? before?.credentialType ?? ''),
-        rotationIsDisabled: sent.disable_automated_rotation ?? before?.rotationIsDisabled ?? false,
+        ...applyRootRotationFields(sent, before),
         passwordLength: sent.length ?? before?.passwordLength ?? 0,
         skipsImportRotation: sent.skip_static_role_import_rotation ?? before?.skipsImportRotation ?? false,
         ...rotationState(sent, before),
@@ -105,15 +109,17 @@ export const configPath = definePath('config', {
       const { bindDn, bindPassword } = config.directory;
       const { userdn, upndomain } = config.search;
       if ((bindDn === '' || bindPassword === '') && userdn === '' && upndomain === '')
-        throw badRequest('nobody to ask the directory as: expected binddn and bindpass, or userdn or upndomain');
+        throw badRequest('no bind credentials: set binddn and bindpass, or userdn or upndomain');
       if (sent.credential_type === 'phrase' && schema !== 'racf')
         warn('credential_type has no effect unless schema is racf');
+      await rootRotation.reschedule(ldap, view, before, config);
       configs.put(view, CONFIG, config);
     },
   },
   delete: {
-    summary: 'Remove the configuration; passwords are changed again once there is another one',
-    handler: (_: Ldap, _fields, { view }): undefined => {
+    summary: 'Delete the configuration; password rotation stops until a new one is written',
+    handler: async (ldap: Ldap, _fields, { view }): Promise<undefined> => {
+      await rootRotation.reschedule(ldap, view, await configs.get(view, CONFIG), undefined);
       configs.delete(view, CONFIG);
     },
   },

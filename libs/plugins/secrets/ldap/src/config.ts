@@ -1,4 +1,5 @@
 import type { RotatingConfig, Schema, SearchSettings } from '@coffer/ldap-client';
+import type { RootSchedule } from '@coffer/schedule';
 import { badRequest, collection } from '@coffer/sdk';
 import type { MountContext, ReadableView } from '@coffer/sdk';
 
@@ -7,13 +8,11 @@ export const CREDENTIAL_TYPES = ['password', 'phrase'] as const;
 export type CredentialType = (typeof CREDENTIAL_TYPES)[number];
 
 /** Where the directory is, as whom to change it, and how its users are found. */
-export interface Config extends RotatingConfig {
+export interface Config extends RotatingConfig, RootSchedule {
   readonly search: SearchSettings;
   readonly schema: Schema;
   /** `password` if absent. */
   readonly credentialType?: CredentialType;
-  /** Has no effect; kept for clients that compare what they read with what they wrote. */
-  readonly rotationIsDisabled?: boolean;
   /** Of passwords that are made here; 0: as the policy says. */
   readonly passwordLength: number;
   readonly skipsImportRotation: boolean;

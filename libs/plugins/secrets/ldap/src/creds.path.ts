@@ -11,7 +11,7 @@ import { newUsername } from './username.ts';
 
 export const credsPath = definePath('creds/:name+', {
   fields: { name: field.lowerCaseString('Name of the role.', { default: '' }) },
-  help: { synopsis: 'Makes accounts that live as long as their leases.' },
+  help: { synopsis: 'Generates dynamic credentials: an account that is deleted when its lease expires.' },
   secretAnswer: true,
   read: {
     summary: 'A new account',

@@ -1,6 +1,7 @@
 import { DirectoryError } from '@coffer/ldap-client';
 import type { Directory } from '@coffer/ldap-client';
 import { badRequest, collection, defineIntent, defineSecretType, defineSharedSecret } from '@coffer/sdk';
+import type { LeaseTerms, RenewalContext, RequestContext } from '@coffer/sdk';
 import type { Ldap } from './ldap.ts';
 import { parseLdif } from './ldif.ts';
 import type { LdifChange } from './ldif.ts';
@@ -65,7 +66,7 @@ async function refuseTakenNames(directory: Directory, changes: readonly LdifChan
   for (const { type, dn } of changes)
     if (type === 'delete') removed.push(dn);
     else if (type === 'add' && !removed.some((other) => isSameEntry(other, dn)) && (await isThere(directory, dn)))
-      throw badRequest(`creation_ldif: Entry Already Exists: expected a new name, got ${JSON.stringify(dn)}`);
+      throw badRequest(`creation_ldif: Entry Already Exists: ${JSON.stringify(dn)} must be a new DN`);
 }
 
 /**
@@ -122,20 +123,29 @@ export const makingAccount = defineIntent('account', {
   },
 });
 
-export const accountSecret = defineSecretType('creds', {
-  renew: async (_: Ldap, { role: name }: Leased, { view, incrementSeconds }) => {
-    const role = await roles.get(view, name);
-    if (!role) throw badRequest('unable to renew: role does not exist');
-    return { ttlSeconds: incrementSeconds || role.defaultTtlSeconds, maxTtlSeconds: role.maxTtlSeconds };
-  },
-  async revoke(ldap: Ldap, { id, username = '', ldif }: Leased, { view, request }): Promise<void> {
-    const holder = await leasedAccounts.get(view, accountKey(username));
-    // Roles may make the same name in different places: the same removal says that it is the same entry.
-    if (typeof holder === 'object' && holder.id !== id && holder.ldif === ldif) return;
-    await remove(ldap, ldif, request.signal);
-    leasedAccounts.delete(view, accountKey(username));
-  },
-});
+export async function renewAccount(
+  _: Ldap,
+  { role: name }: Pick<Leased, 'role'>,
+  { view, incrementSeconds }: RenewalContext,
+): Promise<LeaseTerms> {
+  const role = await roles.get(view, name);
+  if (!role) throw badRequest('unable to renew: role does not exist');
+  return { ttlSeconds: incrementSeconds || role.defaultTtlSeconds, maxTtlSeconds: role.maxTtlSeconds };
+}
+
+export async function revokeAccount(
+  ldap: Ldap,
+  { id, username = '', ldif }: Leased,
+  { view, request }: RequestContext,
+): Promise<void> {
+  const holder = await leasedAccounts.get(view, accountKey(username));
+  // Roles may make the same name in different places: the same removal says that it is the same entry.
+  if (typeof holder === 'object' && holder.id !== id && holder.ldif === ldif) return;
+  await remove(ldap, ldif, request.signal);
+  leasedAccounts.delete(view, accountKey(username));
+}
+
+export const accountSecret = defineSecretType<Ldap, Leased>('creds', { renew: renewAccount, revoke: revokeAccount });
 
 /** For roles with `share_per_entity`. */
 export const sharedAccount = defineSharedSecret(accountSecret);

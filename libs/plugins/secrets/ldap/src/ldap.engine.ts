@@ -9,9 +9,11 @@ import { credsPath } from './creds.path.ts';
 import { accountSecret, makingAccount, sharedAccount } from './dynamic-account.ts';
 import { Ldap } from './ldap.ts';
 import { librariesPath, libraryPath } from './libraries.path.ts';
+import { importPaths } from './import.path.ts';
+import { importedAccountSecret } from './imported-account.ts';
 import { checkOutSecret, checkingIn } from './library.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
-import { bindPassword, rotateRootPath } from './rotate-root.path.ts';
+import { bindPassword, rootRotation, rotateRootPath } from './rotate-root.path.ts';
 import { rotateRolePath, staticCredPath } from './static-cred.path.ts';
 import { staticRolePath, staticRolesPath } from './static-roles.path.ts';
 import { staticPassword, staticRotation } from './static-rotation.ts';
@@ -20,9 +22,9 @@ import { staticPassword, staticRotation } from './static-rotation.ts';
 @SecretsEngine()
 export class LdapEngine implements EngineType<Ldap> {
   readonly help = {
-    synopsis: 'Makes accounts in an LDAP directory, lends them, and changes their passwords.',
+    synopsis: 'Creates dynamic LDAP accounts, rotates static passwords, and checks out service accounts.',
     description:
-      'config names the directory. role/ makes accounts that end with their leases, static-role/ changes the passwords of accounts that stay, and library/ lends accounts to one client at a time.',
+      'config defines the LDAP server. role/ creates leased accounts, static-role/ rotates the passwords of existing accounts, and library/ checks accounts out to one client at a time.',
   };
   readonly paths = [
     configPath,
@@ -41,10 +43,11 @@ export class LdapEngine implements EngineType<Ldap> {
     checkOutPath,
     checkInPath,
     manageCheckInPath,
+    ...importPaths,
   ];
-  readonly secretTypes = [accountSecret, sharedAccount.secretType, checkOutSecret];
+  readonly secretTypes = [accountSecret, importedAccountSecret, sharedAccount.secretType, checkOutSecret];
   readonly intentTypes = [makingAccount, takingOver, bindPassword, staticPassword, checkingIn];
-  readonly taskTypes = [staticRotation];
+  readonly taskTypes = [staticRotation, rootRotation];
 
   create(mount: MountContext): Ldap {
     return new Ldap(mount);

@@ -114,7 +114,7 @@ describeEngine('ldap', new LdapEngine(), {
     await engine.update('static-role/plain', { username: 'plain', rotation_period: 3600 });
     await engine.update('library/plain', { service_account_names: 'one,two' });
   },
-  unanswered: ['rotate-root'],
+  unanswered: ['import/static-role/:name+', 'rotate-root'],
 });
 
 it('says whether the directory lets binddn in', async () => {
@@ -198,10 +198,10 @@ describe('accounts that are made', () => {
 
   it.each([
     [{ creation_ldif: '' }, 'missing creation_ldif'],
-    [{ deletion_ldif: 'cn: x' }, 'invalid deletion_ldif: LDIF is invalid: each record begins with "dn: …"'],
+    [{ deletion_ldif: 'cn: x' }, 'invalid deletion_ldif: LDIF is invalid: each record must begin with "dn: …"'],
     [{ rollback_ldif: '{{.Nobody}}: x' }, 'invalid rollback_ldif: invalid template'],
     [{ creation_ldif: 'dn: cn=x\njpegPhoto:< file:///etc/passwd' }, 'values are not read from URLs'],
-    [{ default_ttl: '5h' }, 'no more than max_ttl'],
+    [{ default_ttl: '5h' }, 'not be greater than max_ttl'],
   ])('need a role that makes sense, unlike %j', async (fields, message) => {
     const engine = await open();
     await expect(engine.update('role/temp', { ...TEMP, ...fields })).rejects.toThrow(message);
@@ -283,7 +283,7 @@ describe('static roles', () => {
     expect(await letsIn(dn('one'), password)).toBe(true);
     await engine.update('config', { binddn: dn('steward').toUpperCase(), bindpass: 'steward-pw' });
     await expect(engine.update('static-role/mine', { username: 'steward', rotation_period: 60 })).rejects.toThrow(
-      'is binddn',
+      'is the binddn',
     );
     await engine.delete('static-role/a');
     await engine.update('static-role/mine', { username: 'mine', dn: dn('one'), rotation_period: 60 });
@@ -385,6 +385,23 @@ describe('the configuration of the directory', () => {
     await engine.update('rotate-root');
     expect((await engine.read('config'))?.data).toMatchObject({ last_bind_password_rotation: expect.any(String) });
     await expect(engine.update('config', { url: 'ldap://other.example' })).rejects.toThrow('bindpass');
+  });
+
+  it('rotates the password of binddn on a schedule, until the configuration is deleted', async () => {
+    const engine = await open();
+    const hourPasses = async (): Promise<void> => {
+      await engine.clock.advance(3_600_000);
+      await engine.idle();
+    };
+    await asked(SLAPD_ADMIN.dn, SLAPD_ADMIN.password, (directory) => directory.setPassword(dn('steward'), 'hourly'));
+    await engine.update('config', { binddn: dn('steward'), bindpass: 'hourly', rotation_period: '1h' });
+    await hourPasses();
+    expect(await letsIn(dn('steward'), 'hourly')).toBe(false);
+    const { bindPassword } = (await configOf(engine.mount.view)).directory;
+    await engine.delete('config');
+    await engine.update('config', { url: address(), binddn: dn('steward'), bindpass: bindPassword });
+    await hourPasses();
+    expect(await letsIn(dn('steward'), bindPassword)).toBe(true);
   });
 
   it('restores the password of binddn where the new one does not bind', async () => {

@@ -70,7 +70,7 @@ export class Ldap {
         refusal ??= error;
       }
     }
-    throw new RequestError('outside-failed', `the directory does not let binddn in: ${refusal?.message ?? ''}`, {
+    throw new RequestError('outside-failed', `LDAP bind as binddn failed: ${refusal?.message ?? ''}`, {
       cause: refusal,
     });
   }

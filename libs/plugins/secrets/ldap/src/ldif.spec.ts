@@ -51,15 +51,15 @@ it('reads entries, changes and removals, with comments, folded lines and base64'
 });
 
 it.each([
-  ['cn: ann', 'each record begins with "dn: …"'],
-  ['dn: cn=ann', 'an entry that is added has attributes'],
+  ['cn: ann', 'each record must begin with "dn: …"'],
+  ['dn: cn=ann', 'an added entry must have attributes'],
   ['dn: cn=ann\nno colon', 'expected lines of the form'],
-  ['dn: cn=ann\nsn:: %%%', 'no base64'],
+  ['dn: cn=ann\nsn:: %%%', 'not valid base64'],
   ['dn: cn=ann\nsn:< file:///etc/passwd', 'values are not read from URLs'],
-  ['dn: cn=ann\nsn: a\n-', '"-" stands between'],
+  ['dn: cn=ann\nsn: a\n-', '"-" is allowed only between'],
   ['dn: cn=ann\nchangetype: modrdn\nnewrdn: cn=bob', 'expected add, modify or delete'],
   ['dn: cn=ann\nchangetype: delete\nsn: a', 'expected add, modify or delete'],
-  ['dn: cn=ann\nchangetype: modify', 'says what is changed'],
+  ['dn: cn=ann\nchangetype: modify', 'requires at least one change'],
   ['dn: cn=ann\nchangetype: modify\nreplace: sn\nmail: a', 'expected "add:", "delete:" or "replace:"'],
 ])('refuses %j', (text, message) => {
   expect(() => parseLdif(text)).toThrow(message);

@@ -41,14 +41,15 @@ function lineOf(line: string): Line {
   if (attribute === undefined) throw new LdifError('expected lines of the form "attribute: value"');
   if (kind === '<') throw new LdifError(`${attribute}: values are not read from URLs`);
   if (kind === '') return { attribute, value: rest };
-  if (!/^[A-Za-z0-9+/]*={0,2}\s*$/.test(rest)) throw new LdifError(`${attribute}: the value after :: is no base64`);
+  if (!/^[A-Za-z0-9+/]*={0,2}\s*$/.test(rest))
+    throw new LdifError(`${attribute}: the value after :: is not valid base64`);
   return { attribute, value: Buffer.from(rest, 'base64') };
 }
 
 const is = (line: Line | undefined, attribute: string): line is Line => line?.attribute.toLowerCase() === attribute;
 
 function changeOf([first, second, ...others]: readonly Line[]): LdifChange {
-  if (!is(first, 'dn')) throw new LdifError('each record begins with "dn: …"');
+  if (!is(first, 'dn')) throw new LdifError('each record must begin with "dn: …"');
   const dn = String(first.value).trim();
   if (!is(second, 'changetype'))
     return { type: 'add', dn, attributes: attributesOf(second ? [second, ...others] : []) };
@@ -61,10 +62,10 @@ function changeOf([first, second, ...others]: readonly Line[]): LdifChange {
 
 /** Lines with the same attribute are values of one. */
 function attributesOf(lines: readonly Line[]): readonly AttributeValues[] {
-  if (lines.length === 0) throw new LdifError('an entry that is added has attributes');
+  if (lines.length === 0) throw new LdifError('an added entry must have attributes');
   const found = new Map<string, { readonly attribute: string; readonly values: (string | Buffer)[] }>();
   for (const { attribute, value } of lines) {
-    if (attribute === '-') throw new LdifError('"-" stands between the changes of a changetype: modify only');
+    if (attribute === '-') throw new LdifError('"-" is allowed only between the changes of changetype: modify');
     const key = attribute.toLowerCase();
     const known = found.get(key) ?? { attribute, values: [] };
     known.values.push(value);
@@ -92,6 +93,6 @@ function changesOf(lines: readonly Line[]): readonly AttributeChange[] {
       isOpen = true;
     }
   }
-  if (changes.length === 0) throw new LdifError('a changetype: modify says what is changed');
+  if (changes.length === 0) throw new LdifError('changetype: modify requires at least one change');
   return changes;
 }

@@ -16,13 +16,13 @@ export const libraryPath = definePath('library/:name+', {
   fields: {
     name: field.lowerCaseString('Name of the library.', { default: '' }),
     service_account_names: field.commaStrings('Accounts to check out, by their values of userattr.'),
-    ttl: field.duration('How long an account is lent; a day if not given.'),
-    max_ttl: field.duration('How long it is lent at most, with renewals; a day if not given.'),
-    disable_check_in_enforcement: field.bool('Whether others than the borrower may check an account in.'),
+    ttl: field.duration('Default check-out TTL. Default: 24h.'),
+    max_ttl: field.duration('Maximum check-out TTL, including renewals. Default: 24h.'),
+    disable_check_in_enforcement: field.bool('Allow clients other than the borrower to check an account in.'),
     ...pageFields,
   },
   help: {
-    synopsis: 'Makes, shows, changes and removes libraries of accounts, which are lent to one client at a time.',
+    synopsis: 'Manages libraries of service accounts, which are checked out to one client at a time.',
   },
   exists: (_: Ldap, { name }, { view }) => libraries.has(view, name),
   read: {
@@ -42,13 +42,10 @@ export const libraryPath = definePath('library/:name+', {
     },
   },
   update: {
-    summary: 'Make or change a library; accounts that are new in it get another password',
+    summary: 'Create or update a library; the passwords of added accounts are rotated',
     handler: async (ldap: Ldap, sent, context): Promise<undefined> => {
       const { view } = context;
-      checkName(sent.name);
-      // A right to check in at `library/manage/x` would be that of a manager of the library `x`.
-      if (sent.name.startsWith('manage/'))
-        throw badRequest('name: "manage/" is reserved for library/manage/NAME/check-in');
+      checkLibraryName(sent.name);
       if (!(await configs.has(view, CONFIG))) throw badRequest('config must exist to create a library');
       const before = await libraries.get(view, sent.name);
       const library: Library = {
@@ -57,7 +54,7 @@ export const libraryPath = definePath('library/:name+', {
         maxTtlSeconds: sent.max_ttl ?? before?.maxTtlSeconds ?? DAY_SECONDS,
         anybodyChecksIn: sent.disable_check_in_enforcement ?? before?.anybodyChecksIn ?? false,
       };
-      check(library);
+      checkLibrary(library);
       const kept = new Set(library.accounts.map(accountKey));
       for (const username of before?.accounts ?? [])
         if (!kept.has(accountKey(username))) await removeAccount(view, username);
@@ -76,7 +73,7 @@ export const libraryPath = definePath('library/:name+', {
     handler: (_: Ldap, sent, { view }) => listBelow(libraries, view, sent),
   },
   delete: {
-    summary: 'Remove a library whose accounts are all checked in',
+    summary: 'Delete a library whose accounts are all checked in',
     handler: async (_: Ldap, { name }, { view }): Promise<undefined> => {
       const library = await libraries.get(view, name);
       for (const username of library?.accounts ?? []) await removeAccount(view, username);
@@ -86,11 +83,18 @@ export const libraryPath = definePath('library/:name+', {
 });
 
 /** @throws RequestError */
-function check({ accounts, ttlSeconds, maxTtlSeconds }: Library): void {
+export function checkLibraryName(name: string): void {
+  checkName(name);
+  // A right to check in at `library/manage/x` would be that of a manager of the library `x`.
+  if (name.startsWith('manage/')) throw badRequest('name: "manage/" is reserved for library/manage/NAME/check-in');
+}
+
+/** @throws RequestError */
+export function checkLibrary({ accounts, ttlSeconds, maxTtlSeconds }: Library): void {
   if (accounts.length === 0) throw badRequest("'service_account_names' must be provided");
   if (accounts.includes('')) throw badRequest('service account name must not be empty');
   if (new Set(accounts.map(accountKey)).size < accounts.length)
-    throw badRequest('service_account_names: two of them differ by case only, and are one account');
+    throw badRequest('service_account_names: two names differ only by case and refer to the same account');
   if (maxTtlSeconds > 0 && maxTtlSeconds < ttlSeconds)
     throw badRequest(
       `max_ttl (${String(maxTtlSeconds)} seconds) may not be less than ttl (${String(ttlSeconds)} seconds)`,

@@ -42,9 +42,12 @@ export interface LibraryAccount extends ChangingPassword {
 /** By `accountKey`. */
 export const libraryAccounts = collection<LibraryAccount>('library-account/');
 
+/** @param id `Caller.saltedTokenId`, which for this engine is the token's accessor */
+export const hashedToken = (id = ''): string => id && createHash('sha256').update(id).digest('hex');
+
 export const borrowerOf = (caller: Caller | undefined): Pick<Borrower, 'entityId' | 'token'> => ({
   entityId: caller?.entityId ?? '',
-  token: caller?.saltedTokenId ? createHash('sha256').update(caller.saltedTokenId).digest('hex') : '',
+  token: hashedToken(caller?.saltedTokenId),
 });
 
 /** Whether a caller has an account, as the same entity or by the same token. */

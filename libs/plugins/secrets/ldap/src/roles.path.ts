@@ -7,7 +7,7 @@ import { newUsername } from './username.ts';
 import { roles } from './role.ts';
 import type { Role } from './role.ts';
 
-export const rolesPath = listPath('role', roles, 'Lists the roles that make accounts.', 'The roles');
+export const rolesPath = listPath('role', roles, 'Lists the dynamic roles.', 'The roles');
 
 const LDIF = { spelling: 'policy-text', asWritten: true } as const;
 
@@ -15,18 +15,18 @@ export const rolePath = definePath('role/:name+', {
   fields: {
     name: field.lowerCaseString('Name of the role.', { default: '' }),
     creation_ldif: field.string(
-      'LDIF that makes an account, as it is or in base64, with {{.Username}}, {{.Password}} and the like.',
+      'LDIF template that creates the account, plain or base64, with {{.Username}}, {{.Password}} and other variables.',
       LDIF,
     ),
-    deletion_ldif: field.string('LDIF that removes it.', LDIF),
-    rollback_ldif: field.string('LDIF that removes what a failure has left; deletion_ldif if not given.', LDIF),
-    username_template: field.string('Template for names of accounts, with {{.DisplayName}} and {{.RoleName}}.'),
-    default_ttl: field.duration("How long accounts live; the mount's default if not given."),
-    max_ttl: field.duration("How long they live at most; the mount's maximum if not given."),
+    deletion_ldif: field.string('LDIF template that deletes the account.', LDIF),
+    rollback_ldif: field.string('LDIF template that rolls back a failed creation. Default: deletion_ldif.', LDIF),
+    username_template: field.string('Template for generated usernames, with {{.DisplayName}} and {{.RoleName}}.'),
+    default_ttl: field.duration("Default lease TTL. Default: the mount's default TTL."),
+    max_ttl: field.duration("Maximum lease TTL. Default: the mount's maximum TTL."),
     ...sharingFields,
     ...pageFields,
   },
-  help: { synopsis: 'Makes, shows, changes and removes roles that make accounts.' },
+  help: { synopsis: 'Manages roles for dynamic accounts.' },
   exists: (_: Ldap, { name }, { view }) => roles.has(view, name),
   read: {
     summary: 'A role',
@@ -48,7 +48,7 @@ export const rolePath = definePath('role/:name+', {
     },
   },
   update: {
-    summary: 'Make or change a role',
+    summary: 'Create or update a role',
     handler: async ({ mount }: Ldap, sent, { view }): Promise<undefined> => {
       checkName(sent.name);
       const before = await roles.get(view, sent.name);
@@ -70,7 +70,7 @@ export const rolePath = definePath('role/:name+', {
     handler: (_: Ldap, sent, { view }) => listBelow(roles, view, sent),
   },
   delete: {
-    summary: 'Remove a role; what it made lives until its lease ends',
+    summary: 'Delete a role; its credentials remain until their leases expire',
     handler: (_: Ldap, { name }, { view }): undefined => {
       roles.delete(view, name);
     },
@@ -85,7 +85,7 @@ function check(role: Role, mount: MountContext): void {
   if (role.creationLdif === '') throw badRequest('missing creation_ldif');
   if (role.deletionLdif === '') throw badRequest('missing deletion_ldif');
   if (role.maxTtlSeconds > 0 && role.defaultTtlSeconds > role.maxTtlSeconds)
-    throw badRequest('default_ttl: expected no more than max_ttl');
+    throw badRequest('default_ttl must not be greater than max_ttl');
   const names = { DisplayName: 'testdisplayname', RoleName: 'testrolename' };
   const Username = newUsername(role, names, mount);
   const parts = ldifParts({ ...names, Username, Password: 'testpass' }, 0, 0);

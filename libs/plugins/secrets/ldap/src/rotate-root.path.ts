@@ -1,4 +1,5 @@
 import { rotateBindPassword, withBindPassword } from '@coffer/ldap-client';
+import { defineRootRotation } from '@coffer/schedule';
 import { badRequest, definePasswordChange, definePath } from '@coffer/sdk';
 import { entryOf } from './account-password.ts';
 import { CONFIG, bindNameOf, configOf, configs, newPassword } from './config.ts';
@@ -20,16 +21,23 @@ export const bindPassword = definePasswordChange('bind-password', {
   keep: ({ mount }, config, { password, former }) => withBindPassword(config, former, password, mount.clock.nowMs()),
 });
 
+export const rootRotation = defineRootRotation({
+  configOf: async (view) => configs.get(view, CONFIG),
+  credential: 'binddn and bindpass',
+  hasCredential: ({ directory }) => directory.bindDn !== '' && directory.bindPassword !== '',
+  rotate: (ldap: Ldap, { signal }) => bindPassword.inTask(ldap, CONFIG, signal),
+});
+
 export const rotateRootPath = definePath('rotate-root', {
   fields: {},
-  help: { synopsis: 'Changes the password of binddn, which nobody sees any more.' },
+  help: { synopsis: 'Rotates the password of binddn. The new password cannot be read.' },
   update: {
-    summary: 'Change the password of binddn',
+    summary: 'Rotate the password of binddn',
     handler: async (ldap: Ldap, _fields, context): Promise<undefined> => {
       // Not by the view of the handler, which would run again: the change writes the configuration.
       const { directory } = await configOf(ldap.mount.view);
       if (directory.bindDn === '' || directory.bindPassword === '')
-        throw badRequest('binddn and bindpass are not configured: there is no password to change');
+        throw badRequest('binddn and bindpass are not configured: there is no password to rotate');
       await bindPassword.inRequest(ldap, CONFIG, context);
     },
   },

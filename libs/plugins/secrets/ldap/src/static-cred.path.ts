@@ -9,15 +9,15 @@ const nameField = { name: field.lowerCaseString('Name of the static role.', { de
 
 export const staticCredPath = definePath('static-cred/:name+', {
   fields: nameField,
-  help: { synopsis: 'Shows the present password of a static role.' },
+  help: { synopsis: 'Returns the current credentials of a static role.' },
   secretAnswer: true,
   read: {
-    summary: 'Name and password of the account, and how long the password is good',
+    summary: 'Username, password and time until the next rotation',
     handler: async (_: Ldap, { name }, { view, nowMs, warn }): Promise<Response> => {
       const role = await staticRoles.get(view, name);
       if (!role) throw badRequest(`unknown role: ${name}`);
       const { username, dn, password, formerPassword, rotation } = role;
-      if (password === '') warn(`the password is known after its first rotation: write rotate-role/${name}`);
+      if (password === '') warn(`the password is not known until its first rotation: write rotate-role/${name}`);
       return {
         data: {
           username,
@@ -42,9 +42,9 @@ export const rotateRolePath = definePath('rotate-role/:name+', {
     username: field.string('Name of the account.', OF_THE_ROLE),
     dn: field.string('Distinguished name of the account.', OF_THE_ROLE),
   },
-  help: { synopsis: 'Changes the password of a static role before its time.' },
+  help: { synopsis: 'Rotates the password of a static role immediately.' },
   update: {
-    summary: 'Change the password of a static role',
+    summary: 'Rotate the password of a static role',
     handler: async (ldap: Ldap, { name }, context): Promise<undefined> => {
       // Not by the view of the handler, which would run again: the change writes the role.
       if (!(await staticRoles.has(ldap.mount.view, name))) throw badRequest(`role doesn't exist: ${name}`);

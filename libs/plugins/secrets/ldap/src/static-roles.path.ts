@@ -14,12 +14,12 @@ export const staticRolesPath = listPath('static-role', staticRoles, 'Lists the s
 
 const staticRoleFields = {
   name: field.lowerCaseString('Name of the static role.', { default: '' }),
-  username: field.string('Name of the account, which is there already: its value of userattr.'),
-  dn: field.string('Distinguished name of the account; it is found by its name if not given.'),
-  rotation_period: field.duration('How often the password is changed; 5 seconds or more.'),
-  rotation_schedule: field.string('When the password is changed, as in cron and in UTC, in place of a period.'),
-  rotation_window: field.duration('How long after a time of the schedule it may still be changed; an hour or more.'),
-  skip_import_rotation: field.bool('Leave the password as it is until its first time comes.'),
+  username: field.string('Name of the existing account: its value of userattr.'),
+  dn: field.string('Distinguished name of the account. Default: found by searching for username.'),
+  rotation_period: field.duration('Interval of password rotation; at least 5 seconds.'),
+  rotation_schedule: field.string('Cron schedule (UTC) of password rotation, instead of rotation_period.'),
+  rotation_window: field.duration('How long after a scheduled time the rotation may still run; at least 1h.'),
+  skip_import_rotation: field.bool('Do not rotate the password when the role is created.'),
   rotation_policy: field.string('Name of the policy for retries of a rotation.', {
     rejected: 'rotation policies are not available',
   }),
@@ -31,7 +31,7 @@ const staticRoleFields = {
 
 export const staticRolePath = definePath('static-role/:name+', {
   fields: staticRoleFields,
-  help: { synopsis: 'Makes, shows, changes and removes roles for accounts that are there already.' },
+  help: { synopsis: 'Manages static roles, which rotate the passwords of existing accounts.' },
   exists: (_: Ldap, { name }, { view }) => staticRoles.has(view, name),
   read: {
     summary: 'A static role, without the password',
@@ -43,7 +43,7 @@ export const staticRolePath = definePath('static-role/:name+', {
     },
   },
   update: {
-    summary: 'Make or change a static role; the account of a new one gets another password',
+    summary: 'Create or update a static role; creating it rotates the password',
     handler: async (ldap: Ldap, fields, context): Promise<undefined> => {
       const { name } = fields;
       const { view } = context;
@@ -59,7 +59,7 @@ export const staticRolePath = definePath('static-role/:name+', {
     handler: (_: Ldap, sent, { view }) => listBelow(staticRoles, view, sent),
   },
   delete: {
-    summary: 'Remove a static role; the account stays, with its present password',
+    summary: 'Delete a static role; the account keeps its current password',
     handler: async (ldap: Ldap, { name }, { view }): Promise<undefined> => {
       const role = await staticRoles.get(view, name);
       if (!role) return;
@@ -90,7 +90,7 @@ async function created(ldap: Ldap, fields: Fields, context: RequestContext): Pro
   if (username === '') throw badRequest('username must not be empty');
   const rotation = rotationOf(fields, undefined);
   if (!rotation)
-    throw badRequest('rotation_period is required to create static accounts, or rotation_schedule in its place');
+    throw badRequest('rotation_period is required to create static accounts, unless rotation_schedule is set');
   const config = await configOf(context.view);
   await manage(context.view, username, `static-role/${fields.name}`);
   const skips = fields.skip_import_rotation ?? config.skipsImportRotation;

@@ -21,7 +21,7 @@ const ask: TestAuthority['ask'] = (path, sent) => authority.ask(path, sent);
 describe('what would hold up a node', () => {
   it('is no chain', async () => {
     await expect(ask('issuer/top', { manual_chain: Array(11).fill('top') })).rejects.toThrow(
-      'manual_chain: expected 10',
+      'manual_chain: expected at most 10',
     );
   });
 

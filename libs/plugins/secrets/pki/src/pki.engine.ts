@@ -11,7 +11,8 @@ import { renewingLists, signingLongLists } from './revocation/crl.ts';
 import { estConfigPath } from './est/config.path.ts';
 import { estPaths } from './est/est.path.ts';
 import { expiringPath } from './inventory/expiring.path.ts';
-import { importPath } from './issuers/import.path.ts';
+import { importPath, tidiedCertificatePath } from './issuers/import.path.ts';
+import { importIssuerPaths } from './issuers/import-issuer.path.ts';
 import { intermediatePaths } from './issuers/intermediates.path.ts';
 import { certificateSecret, issuePaths } from './issuing/issue.path.ts';
 import { issuerPaths } from './issuers/issuers.path.ts';
@@ -34,10 +35,10 @@ import { clusterPath, urlsPath } from './issuers/urls.path.ts';
 @SecretsEngine()
 export class PkiEngine implements EngineType<Pki> {
   readonly help = {
-    synopsis: 'Makes certificates, and tells which of them are no longer good.',
+    synopsis: 'Issues and revokes X.509 certificates as a certificate authority (CA).',
     description:
-      'root/generate/internal makes an authority, roles/<name> says what it certifies, and issue/<name> makes a key ' +
-      'with its certificate. revoke takes one back; crl and ocsp tell others.',
+      'root/generate/internal creates a root CA, roles/<name> constrains certificates, and issue/<name> issues one ' +
+      'with its key. revoke revokes a certificate; crl and ocsp publish revocations.',
   };
   readonly paths = [
     ...rootPaths,
@@ -57,6 +58,8 @@ export class PkiEngine implements EngineType<Pki> {
     calendarConfigPath,
     calendarPath,
     importPath,
+    tidiedCertificatePath,
+    ...importIssuerPaths,
     crlConfigPath,
     ...crlPaths,
     ...signedListPaths,

@@ -67,6 +67,7 @@ describeEngine('pki', new OneDirectory(), {
     'certs/import',
     'config/ca',
     'eab/:key_id',
+    ...['acme-account/:key_id', 'acme-eab', 'issuer', 'key'].map((kind) => `import/${kind}`),
     'intermediate/generate/:exported',
     'intermediate/set-signed',
     'issuer/:issuer_ref/sign-intermediate',
@@ -286,6 +287,8 @@ describe('pki, judged by OpenSSL', () => {
     const der = Buffer.from(lines.slice(1, -1).join(''), 'base64');
     der.write('y', der.indexOf('x.example.com'));
     const forged = [lines[0], der.toString('base64'), lines.at(-1)].join('\n');
-    await expect(engine.update('sign-verbatim', { csr: forged })).rejects.toThrow('not signed by its own key');
+    await expect(engine.update('sign-verbatim', { csr: forged })).rejects.toThrow(
+      'signature does not match its public key',
+    );
   });
 });

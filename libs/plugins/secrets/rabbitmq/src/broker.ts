@@ -31,7 +31,7 @@ export class Broker {
   async passwordHashOf(name: string, signal: AbortSignal): Promise<string | undefined> {
     const answer = await this.#send('GET', ['users', name], signal);
     if (isAbsent(answer)) return undefined;
-    const { password_hash: hash } = userIn('looking for a user', answer);
+    const { password_hash: hash } = userIn('looking up a user', answer);
     return typeof hash === 'string' ? hash : '';
   }
 
@@ -42,7 +42,13 @@ export class Broker {
   }
 
   async permit(name: string, vhost: string, permission: Permission, signal: AbortSignal): Promise<void> {
-    await this.#ask(`permissions in the vhost ${vhost}`, 'PUT', ['permissions', vhost, name], signal, permission);
+    await this.#ask(
+      `setting permissions in the vhost ${vhost}`,
+      'PUT',
+      ['permissions', vhost, name],
+      signal,
+      permission,
+    );
   }
 
   async permitTopic(
@@ -53,7 +59,13 @@ export class Broker {
     signal: AbortSignal,
   ): Promise<void> {
     const topic = { exchange, ...permission };
-    await this.#ask(`topics of the vhost ${vhost}`, 'PUT', ['topic-permissions', vhost, name], signal, topic);
+    await this.#ask(
+      `setting topic permissions in the vhost ${vhost}`,
+      'PUT',
+      ['topic-permissions', vhost, name],
+      signal,
+      topic,
+    );
   }
 
   /** Ends the user's connections, too. One that is gone does no harm. */
@@ -109,8 +121,8 @@ function userIn(doing: string, answer: HttpAnswer): Readonly<Record<string, unkn
 function failure(doing: string, answer: HttpAnswer): RequestError {
   const reason = reasonIn(answer);
   const code = reason === undefined ? 'outside-failed' : refusalCode(answer.status);
-  const said = reason ?? 'no reason given: the answer may be that of a proxy';
-  return new RequestError(code, `RabbitMQ refuses ${doing}: ${String(answer.status)}: ${said}`);
+  const said = reason ?? 'no reason given: the response may come from a proxy';
+  return new RequestError(code, `RabbitMQ returned an error while ${doing}: ${String(answer.status)}: ${said}`);
 }
 
 function reasonIn(answer: HttpAnswer): string | undefined {

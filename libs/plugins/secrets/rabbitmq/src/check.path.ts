@@ -3,9 +3,9 @@ import type { Rabbitmq } from './rabbitmq.ts';
 
 export const checkPath = definePath('check', {
   fields: {},
-  help: { synopsis: 'Says whether the broker answers, and lets the user of the mount in. It changes nothing.' },
+  help: { synopsis: 'Tests that RabbitMQ is reachable and accepts the configured credentials. Changes nothing.' },
   update: {
-    summary: 'Try the connection',
+    summary: 'Test the connection',
     handler: async (rabbitmq: Rabbitmq, _fields, { request }): Promise<undefined> => {
       const broker = await rabbitmq.broker();
       await broker.verify(request.signal);

@@ -7,14 +7,14 @@ import { newUsername } from './username.ts';
 
 export const connectionPath = definePath('config/connection', {
   fields: {
-    connection_uri: field.string("Where the broker's management API is: http://localhost:15672."),
-    username: field.string('User of this program, an administrator of the broker.'),
+    connection_uri: field.string('URL of the RabbitMQ management API, such as http://localhost:15672.'),
+    username: field.string('RabbitMQ administrator that Coffer connects as.'),
     password: field.string('Password of that user.', { secret: true }),
-    verify_connection: field.bool('Whether the broker is asked before this is stored.', { default: true }),
-    password_policy: field.string('Policy for passwords of users.', { secret: false }),
-    username_template: field.string('Template for the names of users.'),
+    verify_connection: field.bool('Test the connection before storing it.', { default: true }),
+    password_policy: field.string('Password policy for generated passwords.', { secret: false }),
+    username_template: field.string('Template for generated usernames.'),
   },
-  help: { synopsis: 'Says where the broker is, and who makes its users.' },
+  help: { synopsis: 'Configures the connection to RabbitMQ.' },
   update: {
     summary: 'Replace the connection',
     handler: async ({ mount, http }: Rabbitmq, sent, { view, request }): Promise<undefined> => {

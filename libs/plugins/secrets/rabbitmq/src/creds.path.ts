@@ -7,10 +7,10 @@ import { makeUser, sharedUser, userSecret } from './user.ts';
 
 export const credsPath = definePath('creds/:name', {
   fields: { name: field.name('Name of the role.', { word: true }) },
-  help: { synopsis: 'Makes a user, who lives as long as the lease.' },
+  help: { synopsis: 'Generates a RabbitMQ user that is deleted when its lease expires.' },
   secretAnswer: true,
   read: {
-    summary: 'Name and password of a new user',
+    summary: 'Username and password of a new user',
     runs: 'active',
     handler: async (rabbitmq: Rabbitmq, { name }, context): Promise<Response> => {
       const role = await roles.get(context.view, name);

@@ -7,19 +7,19 @@ export const leaseConfig = singleton<{ readonly ttlSeconds: number; readonly max
 
 export const leaseConfigPath = definePath('config/lease', {
   fields: {
-    ttl: field.duration('How long users live before their leases are renewed.', { default: 0 }),
-    max_ttl: field.duration('How long users live at most.', { default: 0 }),
+    ttl: field.duration('Default lease TTL.', { default: 0 }),
+    max_ttl: field.duration('Maximum lease TTL.', { default: 0 }),
   },
-  help: { synopsis: 'Says how long users live.' },
+  help: { synopsis: 'Configures the lease TTLs of users.' },
   read: {
-    summary: 'Both times',
+    summary: 'The lease configuration',
     handler: async (_: Rabbitmq, _fields, { view }): Promise<Response | undefined> => {
       const found = await leaseConfig.get(view);
       return found && { data: { ttl: found.ttlSeconds, max_ttl: found.maxTtlSeconds } };
     },
   },
   update: {
-    summary: 'Set both times',
+    summary: 'Set the lease configuration',
     handler: (_: Rabbitmq, { ttl, max_ttl: maxTtl }, { view }): undefined => {
       leaseConfig.put(view, { ttlSeconds: ttl, maxTtlSeconds: maxTtl });
     },

@@ -25,7 +25,7 @@ function parsed(field: string, text: string): unknown {
     return JSON.parse(text);
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
-    throw badRequest(`failed to unmarshal ${field}: expected a JSON object in a text`);
+    throw badRequest(`failed to unmarshal ${field}: expected a string that contains a JSON object`);
   }
 }
 

@@ -12,9 +12,9 @@ import { makingUser, sharedUser, userSecret } from './user.ts';
 @SecretsEngine()
 export class RabbitmqEngine implements EngineType<Rabbitmq> {
   readonly help = {
-    synopsis: 'Makes users in RabbitMQ, who live as long as their leases.',
+    synopsis: 'Generates dynamic RabbitMQ credentials.',
     description:
-      'config/connection is the way to the broker, roles/<name> says what users may do, and creds/<name> makes one.',
+      'config/connection defines the broker, roles/<name> defines permissions, and creds/<name> creates a user.',
   };
   readonly paths = [connectionPath, checkPath, leaseConfigPath, rolesPath, rolePath, credsPath];
   readonly secretTypes = [userSecret, sharedUser.secretType];

@@ -132,7 +132,7 @@ describe('the rabbitmq engine', () => {
       [{ connection_uri: 'localhost:15672' }, 400, 'connection_uri: expected the address'],
       [{ connection_uri: '' }, 400, 'missing connection_uri'],
       [{ username_template: '{{.Nothing}}' }, 400, 'Nothing'],
-      [{ password: 'wrong' }, 500, 'failed to validate the connection: RabbitMQ refuses'],
+      [{ password: 'wrong' }, 500, 'failed to validate the connection: RabbitMQ returned an error while'],
       [{ connection_uri: 'http://127.0.0.1:1' }, 500, 'failed to validate the connection: 127.0.0.1:1: '],
     ] as const) {
       const sent = engine.update('config/connection', { ...connection(), ...fields });

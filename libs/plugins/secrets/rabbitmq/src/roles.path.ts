@@ -9,17 +9,19 @@ export const rolesPath = listPath('roles', roles, 'Lists the roles.', 'The roles
 export const rolePath = definePath('roles/:name', {
   fields: {
     name: field.name('Name of the role.', { word: true }),
-    tags: field.string('Tags of the users, with commas between them: management, monitoring, ….', { default: '' }),
-    vhosts: field.string('What users may do, as JSON: {"VHOST": {"configure": ".*", "write": ".*", "read": ".*"}}.', {
+    tags: field.string('Comma-separated user tags, such as management or monitoring.', { default: '' }),
+    vhosts: field.string(
+      'Virtual host permissions as JSON: {"VHOST": {"configure": ".*", "write": ".*", "read": ".*"}}.',
+      {
+        default: '',
+      },
+    ),
+    vhost_topics: field.string('Topic permissions as JSON: {"VHOST": {"EXCHANGE": {"write": ".*", "read": ".*"}}}.', {
       default: '',
     }),
-    vhost_topics: field.string(
-      'What routing keys they may use, as JSON: {"VHOST": {"EXCHANGE": {"write": ".*", "read": ".*"}}}.',
-      { default: '' },
-    ),
     ...sharingFields,
   },
-  help: { synopsis: 'Makes, shows, replaces and removes roles, which say what users may do.' },
+  help: { synopsis: 'Manages roles, which define the permissions of users.' },
   read: {
     summary: 'A role',
     handler: async (_: Rabbitmq, { name }, { view }): Promise<Response | undefined> => {
@@ -31,7 +33,7 @@ export const rolePath = definePath('roles/:name', {
     },
   },
   update: {
-    summary: 'Make or replace a role',
+    summary: 'Create or replace a role',
     handler: (_: Rabbitmq, sent, { view, warn }): undefined => {
       const { name, tags, vhosts, vhost_topics: vhostTopics, share_per_entity: isSharedPerEntity = false } = sent;
       if (tags === '' && vhosts === '') throw badRequest('both tags and vhosts not specified');
@@ -44,7 +46,7 @@ export const rolePath = definePath('roles/:name', {
     },
   },
   delete: {
-    summary: 'Remove a role; its users live until their leases end',
+    summary: 'Delete a role; its users remain until their leases expire',
     handler: (_: Rabbitmq, { name }, { view }): undefined => {
       roles.delete(view, name);
     },

@@ -72,7 +72,7 @@ export async function makeUser(
     await turns.take(username, async () => {
       // The broker would give the password to the one who is there.
       if (connection.usernameTemplate !== '' && (await broker.passwordHashOf(username, signal)) !== undefined)
-        throw badRequest(`username_template made the name "${username}", and there is a user of that name already`);
+        throw badRequest(`username_template generated "${username}", but that user already exists`);
       await begin({ username, passwordHash: hash });
       await broker.putUser({ name: username, passwordHash: hash, tags: role.tags }, signal);
       await permitAll(broker, username, role, signal);

@@ -17,7 +17,7 @@ const publicAnswer = (body: object, maxAgeSeconds: number): Response => ({
 
 export const bundlePath = definePath('trust_bundle/web', {
   fields: {},
-  help: { synopsis: 'Shows anybody the keys of the trust domain, as SPIFFE has them.' },
+  help: { synopsis: 'Returns the SPIFFE trust bundle. No token is required.' },
   unauthenticated: true,
   read: {
     summary: 'The trust bundle',
@@ -39,10 +39,10 @@ export const bundlePath = definePath('trust_bundle/web', {
 
 export const discoveryPath = definePath('.well-known/openid-configuration', {
   fields: {},
-  help: { synopsis: 'Tells anybody who signs the tokens, and where the keys are, as OpenID Connect has it.' },
+  help: { synopsis: 'Returns the OIDC discovery document. No token is required.' },
   unauthenticated: true,
   read: {
-    summary: 'The issuer',
+    summary: 'The discovery document',
     runs: 'active',
     handler: async (mount: MountContext, __, context) => {
       const config = await configs.get(context.view);
@@ -62,7 +62,7 @@ export const discoveryPath = definePath('.well-known/openid-configuration', {
 
 export const keysPath = definePath('.well-known/keys', {
   fields: {},
-  help: { synopsis: 'Shows anybody the public keys of the tokens, as OpenID Connect has them.' },
+  help: { synopsis: 'Returns the public keys as a JWKS. No token is required.' },
   unauthenticated: true,
   read: {
     summary: 'The public keys',

@@ -16,11 +16,11 @@ const DAY_SECONDS = 86_400;
 
 const fields = {
   trust_domain: field.string('The trust domain, with or without spiffe://.', { required: true }),
-  bundle_refresh_hint: field.duration('How often others are to ask for the keys; 1 h at first.'),
-  key_lifetime: field.duration('How long a key signs; 24 h at first. No token lives longer.'),
-  jwt_issuer_url: field.string('Address of the server that tokens name (iss); that of the node if empty.'),
-  jwt_signing_algorithm: field.string('How tokens are signed; RS256 at first.', { allowedValues: ALGORITHMS }),
-  jwt_oidc_compatibility_mode: field.bool('Refuses ids of over 255 characters, which OpenID Connect does not take.'),
+  bundle_refresh_hint: field.duration('How often consumers should refresh the trust bundle. Default: 1h.'),
+  key_lifetime: field.duration('Rotation period of the signing key, and maximum TTL of a JWT-SVID. Default: 24h.'),
+  jwt_issuer_url: field.string("Base URL for the iss claim. Default: the node's API address."),
+  jwt_signing_algorithm: field.string('JWT signing algorithm. Default: RS256.', { allowedValues: ALGORITHMS }),
+  jwt_oidc_compatibility_mode: field.bool('Reject SPIFFE IDs longer than 255 characters, the limit of OpenID Connect.'),
 };
 
 /** Durations are strings of seconds, as in Vault Enterprise: the Terraform provider fails on numbers. */
@@ -79,9 +79,9 @@ async function keysFor(
 
 export const configPath = definePath('config', {
   fields,
-  help: { synopsis: 'Shows or sets the trust domain, and how its tokens are signed.' },
+  help: { synopsis: 'Configures the trust domain and JWT signing.' },
   read: {
-    summary: 'The settings',
+    summary: 'The configuration',
     handler: async (_: MountContext, __, { view }) => {
       const config = await configs.get(view);
       return config && describe(config);
@@ -94,7 +94,7 @@ export const configPath = definePath('config', {
       const before = await configs.get(view);
       const trustDomain = (sent.trust_domain ?? before?.trustDomain ?? '').replace(/^spiffe:\/\//, '');
       if (!isTrustDomain(trustDomain))
-        throw badRequest('trust_domain: expected small letters, digits, ".", "-" and "_", such as example.org');
+        throw badRequest('trust_domain: expected lowercase letters, digits, ".", "-" and "_", such as example.org');
       const issuer = sent.jwt_issuer_url ?? before?.issuer ?? '';
       checkIssuer(issuer);
       const keys = await keysFor(mount, sent, before?.keys, context);

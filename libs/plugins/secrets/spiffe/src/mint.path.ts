@@ -23,17 +23,17 @@ function subjectOf(
   unfilled: unknown,
   hasEntity: boolean,
 ): string {
-  if (typeof subject !== 'string' || typeof unfilled !== 'string') throw badRequest('sub: expected a text');
+  if (typeof subject !== 'string' || typeof unfilled !== 'string') throw badRequest('sub: expected a string');
   const id = subject.startsWith('spiffe://') ? subject : `spiffe://${trustDomain}/${subject.replace(/^\//, '')}`;
   if (spiffeIdOf(id)?.trustDomain !== trustDomain)
     throw badRequest(
-      `sub: "${id}" is no id of a workload in ${trustDomain}${hasEntity ? '' : ': this token has no entity to fill it'}`,
+      `sub: "${id}" is not a valid SPIFFE ID in ${trustDomain}${hasEntity ? '' : ': this token has no entity for the template'}`,
     );
   if (unfilled !== '' && slashes(subject) !== slashes(unfilled))
-    throw badRequest(`sub: a value in "${id}" has a slash`);
+    throw badRequest(`sub: a template value in "${id}" contains a slash`);
   if (forOpenId && id.length > SUBJECT_LENGTH_MAX)
     throw badRequest(
-      `sub: the id has over ${String(SUBJECT_LENGTH_MAX)} characters, and jwt_oidc_compatibility_mode is on`,
+      `sub: the SPIFFE ID is longer than ${String(SUBJECT_LENGTH_MAX)} characters, and jwt_oidc_compatibility_mode is on`,
     );
   return id;
 }
@@ -45,17 +45,21 @@ export const issuerOf = (mount: MountContext, { issuer }: Config, { request }: R
 export const mintPath = definePath('role/:name/mintjwt', {
   fields: {
     name: field.name('Name of the role.', { word: true }),
-    audience: field.commaStrings('The services that the token is for.', { required: true, default: [] }),
+    audience: field.commaStrings('Audiences of the JWT-SVID.', { required: true, default: [] }),
   },
-  help: { synopsis: 'Gives the caller a token that says which workload it is (JWT-SVID).' },
+  help: { synopsis: 'Issues a JWT-SVID for the caller.' },
   secretAnswer: true,
   update: {
     summary: 'A token',
     handler: async (mount: MountContext, { name, audience }, context): Promise<Response> => {
       const { view, caller, nowMs } = context;
       if (caller?.actsForAnother)
-        throw new RequestError('permission-denied', 'an agent gets no SVID of the person for whom it acts');
-      if (audience.length === 0) throw badRequest('audience: expected the service that the token is for');
+        throw new RequestError(
+          'permission-denied',
+          "an agent acting on behalf of a user cannot obtain that user's SVID",
+        );
+      if (audience.length === 0)
+        throw badRequest('audience is required: set it to the service that will verify the token');
       const role = await roles.get(view, name);
       if (!role) throw badRequest(`role "${name}" not found`);
       const config = await configOf(view);
@@ -64,7 +68,7 @@ export const mintPath = definePath('role/:name/mintjwt', {
       const unfilled = fillClaims(role.template, TEMPLATE_RULES, NOBODY, nowMs);
       // People choose some values themselves: one that is called `sub` would be anybody.
       if (Object.keys(claims).join() !== Object.keys(unfilled).join())
-        throw badRequest('template: a placeholder stands in the name of a claim');
+        throw badRequest('template: placeholders are not allowed in claim names');
       const iat = Math.floor(nowMs / 1000);
       const { keys } = config;
       const token = await signClaims(

@@ -16,14 +16,13 @@ export const rolesPath = listPath('role', roles, 'Lists the roles.', 'Names of r
 export const rolePath = definePath('role/:name', {
   fields: {
     name: field.name('Name of the role.', { word: true }),
-    template: field.string(
-      'Claims: JSON with placeholders, as it is or in base64. `sub` is the id of the workload, or its path.',
-      { required: true },
-    ),
-    ttl: field.duration('How long its tokens are good; 5 min at first.'),
-    use_jti_claim: field.bool('Whether each token has an id of its own (jti).'),
+    template: field.string('JSON template of the claims, plain or base64. `sub` is the SPIFFE ID or its path.', {
+      required: true,
+    }),
+    ttl: field.duration('TTL of JWT-SVIDs. Default: 5m.'),
+    use_jti_claim: field.bool('Add a unique ID (jti claim) to each JWT-SVID.'),
   },
-  help: { synopsis: 'Shows, makes, changes or removes a role: which identity its callers get.' },
+  help: { synopsis: 'Manages roles, which define the SPIFFE ID and claims that callers get.' },
   exists: (_: MountContext, { name }, { view }) => roles.has(view, name),
   read: {
     summary: 'A role',
@@ -33,13 +32,13 @@ export const rolePath = definePath('role/:name', {
     },
   },
   update: {
-    summary: 'Make or change a role',
+    summary: 'Create or update a role',
     handler: async (_: MountContext, sent, { view }): Promise<Response> => {
       const before = await roles.get(view, sent.name);
       const template = plainTemplate(sent.template ?? before?.template ?? '');
       checkTemplate(template, TEMPLATE_RULES);
       if (!claimsOf(template, TEMPLATE_RULES).includes('sub'))
-        throw badRequest('template: expected the claim "sub", the id of the workload or its path');
+        throw badRequest('template: expected the claim "sub" with the SPIFFE ID or its path');
       const ttlSeconds = sent.ttl ?? before?.ttlSeconds ?? TTL_SECONDS;
       if (ttlSeconds < 1) throw badRequest('ttl: expected a second or more');
       const role: Role = { template, ttlSeconds, hasTokenIds: sent.use_jti_claim ?? before?.hasTokenIds ?? false };
@@ -48,7 +47,7 @@ export const rolePath = definePath('role/:name', {
     },
   },
   delete: {
-    summary: 'Remove a role',
+    summary: 'Delete a role',
     handler: (_: MountContext, { name }, { view }): undefined => {
       roles.delete(view, name);
     },

@@ -10,9 +10,9 @@ import { rotation } from './rotation.ts';
 @SecretsEngine()
 export class SpiffeEngine implements EngineType<MountContext> {
   readonly help = {
-    synopsis: 'Identities for workloads, as SPIFFE has them.',
+    synopsis: 'Issues SPIFFE JWT-SVIDs to workloads.',
     description:
-      'A mount stands for a trust domain. Roles say which id a caller gets, by what is known of its entity; others verify the tokens by the keys at trust_bundle/web.',
+      "A mount represents one trust domain. Roles derive a SPIFFE ID from the caller's entity. Verifiers read the public keys at trust_bundle/web.",
   };
   readonly paths = [configPath, rolesPath, rolePath, mintPath, bundlePath, discoveryPath, keysPath];
   readonly taskTypes = [rotation];

@@ -125,7 +125,7 @@ describe('tokens of workloads', () => {
   it('are for nobody else, whatever the caller is called', async () => {
     const { engine, mint } = await world();
     await engine.update('role/odd', { template: '{"sub": "/a", {{identity.entity.name}}: "/admin"}' });
-    await expect(mint('sub', 'odd')).rejects.toThrow('the name of a claim');
+    await expect(mint('sub', 'odd')).rejects.toThrow('in claim names');
   });
 
   it('may have a whole id from the metadata', async () => {
@@ -147,7 +147,7 @@ describe('settings that are none', () => {
     ['config', { jwt_issuer_url: 'https://a/b' }, 'jwt_issuer_url'],
     ['role/new', { template: '{"a": 1}' }, 'expected the claim "sub"'],
     ['role/new', { template: '{"sub": "x", "iss": "me"}' }, 'top level key "iss" not allowed'],
-    ['role/new', { template: '{"sub": "{{identity.entity.groups.names}}"}' }, 'is no text'],
+    ['role/new', { template: '{"sub": "{{identity.entity.groups.names}}"}' }, 'is not a string'],
     ['role/new', { template: '{"sub": "x"}', ttl: -1 }, 'ttl'],
     ['role/api/mintjwt', {}, 'audience'],
     ['role/none/mintjwt', { audience: 'a' }, 'not found'],

@@ -17,31 +17,31 @@ import { roles } from './role.ts';
 import type { Ssh } from './ssh.ts';
 
 /** Managed keys are rejected: a key in our storage must not pass for one in an HSM. */
-const NO_MANAGED_KEYS = { rejected: 'there are no managed keys' };
+const NO_MANAGED_KEYS = { rejected: 'managed keys are not supported' };
 
-const keyFields = {
-  private_key: field.string('The private half of a key that is there already, as PEM.', { default: '', secret: true }),
-  public_key: field.string('The public half, as a line of authorized_keys.', { default: '' }),
-  generate_signing_key: field.bool('Make a key. So it is if none is sent.'),
-  key_type: field.string('Of a key that is made: rsa, ec, ed25519, or the name that SSH gives it.', {
+export const keyFields = {
+  private_key: field.string('Private key of an existing CA key pair, in PEM format.', { default: '', secret: true }),
+  public_key: field.string('Public key of that pair, in authorized_keys format.', { default: '' }),
+  generate_signing_key: field.bool('Generate the CA key. This is the default if no key is sent.'),
+  key_type: field.string('Type of the generated key: rsa, ec, ed25519, or an SSH algorithm name.', {
     default: 'ssh-rsa',
   }),
-  key_bits: field.int('Its bits; 0 for the usual ones.', { default: 0 }),
+  key_bits: field.int('Key size in bits; 0 for the default of the key type.', { default: 0 }),
   managed_key_name: field.string('Name of a managed key.', NO_MANAGED_KEYS),
   managed_key_id: field.string('ID of a managed key.', NO_MANAGED_KEYS),
 };
 
-const reference = field.name('An id, a name, or `default`.', { word: true });
+const reference = field.name('Issuer ID, issuer name, or `default`.', { word: true });
 
 const shown = ({ id, issuer }: FoundIssuer): Response => ({
   data: { issuer_id: id, issuer_name: issuer.name, public_key: issuer.publicKey },
 });
 
-async function addIssuer(
+export async function addIssuer(
   ssh: Ssh,
   sent: KeySource,
   context: RequestContext,
-  { name, isDefault }: { readonly name: string; readonly isDefault: boolean },
+  { id: wantedId, name, isDefault }: { readonly id?: string; readonly name: string; readonly isDefault: boolean },
 ): Promise<Response> {
   const { view, warn } = context;
   if (name !== '') await checkIssuerName(view, name);
@@ -49,7 +49,7 @@ async function addIssuer(
   const all = await allIssuers(view);
   const { blob } = readPublicKey(issuer.publicKey);
   const same = all.find((each) => readPublicKey(each.issuer.publicKey).blob.equals(blob));
-  const id = same?.id ?? ssh.mount.random.uuid();
+  const id = same?.id ?? wantedId ?? ssh.mount.random.uuid();
   if (same) warn('An issuer with the provided public key already exists, returning the existing issuer');
   else issuers.put(view, id, issuer);
   if (isDefault || all.length === 0) defaultIssuer.put(view, { id });
@@ -59,11 +59,11 @@ async function addIssuer(
 export const caPath = definePath('config/ca', {
   fields: keyFields,
   help: {
-    synopsis: 'Makes, shows and removes the key that certifies others.',
-    description: 'A new one takes the place of the default issuer; the former stays, under its id.',
+    synopsis: 'Creates, reads and deletes the SSH CA key.',
+    description: 'A new key becomes the default issuer. The previous one is kept under its ID.',
   },
   read: {
-    summary: 'The public half of the default issuer',
+    summary: 'The public key of the default issuer',
     handler: async (_: Ssh, _fields, { view }): Promise<Response> => {
       const found = await lookUpIssuer(view, 'default');
       // Terraform plans a new CA on exactly these words.
@@ -72,7 +72,7 @@ export const caPath = definePath('config/ca', {
     },
   },
   update: {
-    summary: 'Make a key, or bring one along',
+    summary: 'Generate or import a CA key',
     handler: async (ssh: Ssh, sent, context): Promise<Response> => {
       const before = await lookUpIssuer(context.view, 'default');
       const response = await addIssuer(ssh, sent, context, { name: '', isDefault: true });
@@ -82,7 +82,7 @@ export const caPath = definePath('config/ca', {
     },
   },
   delete: {
-    summary: 'Remove all issuers',
+    summary: 'Delete all issuers',
     handler: async (_: Ssh, _fields, { view }): Promise<Response | undefined> => {
       const ids = await issuers.list(view);
       for (const id of ids) await removeIssuer(view, id);
@@ -95,11 +95,11 @@ export const caPath = definePath('config/ca', {
 
 export const importPath = definePath('issuers/import/:issuer_name?', {
   fields: {
-    issuer_name: field.string('A name for it.', { default: '' }),
+    issuer_name: field.string('Name of the issuer.', { default: '' }),
     ...keyFields,
-    set_default: field.bool('It becomes the default.', { default: false }),
+    set_default: field.bool('Make this issuer the default.', { default: false }),
   },
-  help: { synopsis: 'Adds an issuer, whose key is made or brought along.' },
+  help: { synopsis: 'Adds an issuer with a generated or imported key.' },
   update: {
     summary: 'Add an issuer',
     handler: (ssh: Ssh, { issuer_name: name, set_default: isDefault, ...sent }, context) =>
@@ -111,7 +111,7 @@ export const issuersPath = definePath('issuers', {
   fields: pageFields,
   help: { synopsis: 'Lists the issuers.' },
   list: {
-    summary: 'The issuers by their ids',
+    summary: 'The issuers by ID',
     handler: async (_: Ssh, page, { view }): Promise<Response | undefined> => {
       const defaultId = (await defaultIssuer.get(view))?.id;
       const info: Record<string, unknown> = {};
@@ -138,14 +138,14 @@ async function rolesNaming(view: ReadableView, names: readonly string[]): Promis
 }
 
 export const issuerPath = definePath('issuer/:issuer_ref', {
-  fields: { issuer_ref: reference, issuer_name: field.string('Its new name.', { default: '' }) },
-  help: { synopsis: 'Shows, renames and removes an issuer.' },
+  fields: { issuer_ref: reference, issuer_name: field.string('New name of the issuer.', { default: '' }) },
+  help: { synopsis: 'Reads, renames and deletes an issuer.' },
   read: {
     summary: 'An issuer',
     handler: async (_: Ssh, { issuer_ref: wanted }, { view }) => shown(await findIssuer(view, wanted)),
   },
   update: {
-    summary: 'Give it another name',
+    summary: 'Rename an issuer',
     handler: async (_: Ssh, { issuer_ref: wanted, issuer_name: sent }, { view, warn }) => {
       const { id, issuer } = await findIssuer(view, wanted);
       const name = sent;
@@ -158,14 +158,14 @@ export const issuerPath = definePath('issuer/:issuer_ref', {
     },
   },
   delete: {
-    summary: 'Remove it: it certifies nothing any more',
+    summary: 'Delete an issuer',
     handler: async (_: Ssh, { issuer_ref: wanted }, { view }): Promise<Response | undefined> => {
       const found = await lookUpIssuer(view, wanted);
       if (!found) return undefined;
       const warnings = [...(await rolesNaming(view, [found.id, ...(found.issuer.name ? [found.issuer.name] : [])]))];
       if (await removeIssuer(view, found.id))
         warnings.push(
-          `Deleted issuer ${found.id}, which was the default: roles without an issuer of their own sign nothing until there is a new one.`,
+          `Deleted issuer ${found.id}, which was the default: roles without their own issuer cannot sign until a new default is set.`,
         );
       return warnings.length === 0 ? undefined : { warnings };
     },
@@ -173,16 +173,16 @@ export const issuerPath = definePath('issuer/:issuer_ref', {
 });
 
 export const defaultIssuerPath = definePath('config/issuers', {
-  fields: { default: field.string('An id or a name.', { default: '' }) },
-  help: { synopsis: 'Says which issuer certifies where a role names none.' },
+  fields: { default: field.string('Issuer ID or name.', { default: '' }) },
+  help: { synopsis: 'Configures the default issuer.' },
   read: {
-    summary: 'The id of the default issuer',
+    summary: 'The ID of the default issuer',
     handler: async (_: Ssh, _fields, { view }) => ({
       data: { default: (await findIssuer(view, 'default')).id },
     }),
   },
   update: {
-    summary: 'Choose it',
+    summary: 'Set the default issuer',
     handler: async (_: Ssh, sent, { view }): Promise<Response> => {
       const wanted = sent.default;
       if (wanted === '' || wanted.toLowerCase() === 'default')
@@ -200,7 +200,7 @@ const plainKey = ({ issuer }: FoundIssuer): Response => ({
 
 export const publicKeyPath = definePath('public_key', {
   fields: {},
-  help: { synopsis: 'Tells hosts which key to trust: the default issuer, without a token.' },
+  help: { synopsis: 'Returns the public key of the default issuer. No token is required.' },
   unauthenticated: true,
   read: {
     summary: 'The key as a line for TrustedUserCAKeys',
@@ -213,7 +213,7 @@ export const publicKeyPath = definePath('public_key', {
 
 export const issuerKeyPath = definePath('issuer/:issuer_ref/public_key', {
   fields: { issuer_ref: reference },
-  help: { synopsis: 'Tells hosts the key of an issuer, without a token.' },
+  help: { synopsis: 'Returns the public key of an issuer. No token is required.' },
   unauthenticated: true,
   read: {
     summary: 'The key as a line for TrustedUserCAKeys',

@@ -41,7 +41,7 @@ function broughtAlong(line: string, pem: string): Omit<Issuer, 'name'> {
   const own = readAs('private_key', () => publicBlob(createPublicKey(key)));
   // Certificates would be signed by a key that no host trusts.
   if (!own.equals(blob)) throw badRequest('public_key does not belong to private_key');
-  if (!isSoundKey(key)) throw badRequest('private_key: expected one whose numbers fit each other');
+  if (!isSoundKey(key)) throw badRequest('private_key: the key parameters are inconsistent');
   return { publicKey: line, secret: secretOf(key) };
 }
 

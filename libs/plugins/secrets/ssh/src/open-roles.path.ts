@@ -8,18 +8,18 @@ export const openRoles = singleton<{ readonly roles: readonly string[] }>('confi
 export const openRolesPath = definePath('config/zeroaddress', {
   fields: { roles: field.commaStrings('Names of roles.', { default: [] }) },
   help: {
-    synopsis: 'Says which roles lead to any address.',
-    description: 'The blocks of addresses of these roles do not count. Let few users have them.',
+    synopsis: 'Configures the OTP roles that are valid for any IP address.',
+    description: 'The CIDR lists of these roles are ignored. Grant access to them sparingly.',
   },
   read: {
-    summary: 'These roles',
+    summary: 'The zero-address roles',
     handler: async (_: Ssh, _fields, { view }) => {
       const open = await openRoles.get(view);
       return open && { data: { roles: open.roles } };
     },
   },
   update: {
-    summary: 'Choose them',
+    summary: 'Set the zero-address roles',
     handler: async (_: Ssh, { roles: names }, { view }): Promise<undefined> => {
       if (names.length === 0) throw badRequest('Missing roles');
       for (const name of names) if (!(await roles.has(view, name))) throw badRequest(`Role "${name}" does not exist`);
@@ -27,7 +27,7 @@ export const openRolesPath = definePath('config/zeroaddress', {
     },
   },
   delete: {
-    summary: 'None is',
+    summary: 'Clear the zero-address roles',
     handler: (_: Ssh, _fields, { view }): undefined => {
       openRoles.delete(view);
     },

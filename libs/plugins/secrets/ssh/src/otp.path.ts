@@ -16,9 +16,9 @@ interface Otp {
 }
 
 /** By the passwords' HMACs: what is stored lets nobody in. */
-const otps = collection<Otp>('otp/');
+export const otps = collection<Otp>('otp/');
 
-const keyFor = (mount: MountContext, otp: string): string =>
+export const keyFor = (mount: MountContext, otp: string): string =>
   createHmac('sha256', secretKeyOf(mount.derive('otp', 32)))
     .update(otp)
     .digest('hex');
@@ -36,7 +36,7 @@ const isOpen = async (view: ReadableView, name: string): Promise<boolean> =>
   (await openRoles.get(view))?.roles.includes(name) ?? false;
 
 /** In the one form that an address has (RFC 5952): the host compares it with its own. @throws RequestError */
-function addressIn(ip: string): string {
+export function addressIn(ip: string): string {
   if (ip === '') throw badRequest('Missing ip');
   if (isIP(ip) === 0 || ip.includes('%')) throw badRequest(`Invalid IP "${ip}"`);
   if (isIP(ip) === 4) return ip;
@@ -57,12 +57,12 @@ function userFor({ default_user: usual, allowed_users: allowed }: OtpRole, sent:
 export const credsPath = definePath('creds/:role', {
   fields: {
     role: field.name('Name of the role.'),
-    username: field.string("The user there; the role's default user if left out.", { default: '' }),
-    ip: field.string('The address of the host.', { default: '' }),
+    username: field.string("Username on the host. Default: the role's default_user.", { default: '' }),
+    ip: field.string('IP address of the host.', { default: '' }),
   },
   help: {
-    synopsis: 'Makes a password that lets a user in once.',
-    description: 'The host asks verify whether it is good: see vault-ssh-helper.',
+    synopsis: 'Generates a one-time password (OTP) for a host.',
+    description: 'The host validates the OTP at verify, usually through vault-ssh-helper.',
   },
   secretAnswer: true,
   update: {
@@ -71,7 +71,7 @@ export const credsPath = definePath('creds/:role', {
       if (sent.ip === '') throw badRequest('Missing ip');
       const role = await roles.get(view, name);
       if (!role) throw badRequest(`Role "${name}" not found`);
-      if (role.key_type !== 'otp') throw badRequest(`Role "${name}" gives certificates: use sign or issue`);
+      if (role.key_type !== 'otp') throw badRequest(`Role "${name}" is a CA role: use sign or issue`);
       const username = userFor(role, wanted);
       const ip = addressIn(sent.ip);
       if (!holds(role, ip) && !(await isOpen(view, name)))
@@ -88,11 +88,11 @@ export const credsPath = definePath('creds/:role', {
 });
 
 export const verifyPath = definePath('verify', {
-  fields: { otp: field.string('What somebody shows as a password.', { default: '', secret: true }) },
-  help: { synopsis: 'Tells a host, once, whom a password lets in. It needs no token.' },
+  fields: { otp: field.string('The one-time password to verify.', { default: '', secret: true }) },
+  help: { synopsis: 'Verifies and consumes an OTP, and returns its username and IP address. No token is required.' },
   unauthenticated: true,
   update: {
-    summary: 'Use a password up',
+    summary: 'Verify an OTP',
     handler: async ({ mount }: Ssh, { otp }, { view }): Promise<Response> => {
       // By this the program on the host finds out whether it reaches the server.
       if (otp === 'verify-echo-request') return { data: { message: 'verify-echo-response' } };
@@ -106,8 +106,8 @@ export const verifyPath = definePath('verify', {
 });
 
 export const lookupPath = definePath('lookup', {
-  fields: { ip: field.string('The address of a host.', { default: '' }) },
-  help: { synopsis: 'Tells which roles have passwords for an address.' },
+  fields: { ip: field.string('IP address of a host.', { default: '' }) },
+  help: { synopsis: 'Lists the OTP roles that cover an IP address.' },
   update: {
     summary: 'The roles for an address',
     runs: 'any',

@@ -62,7 +62,7 @@ function jwkFrom(reader: WireReader, family: Family, algorithm: string): JsonWeb
   const curve = CURVES.get(name);
   const point = reader.counted();
   if (!curve || !algorithm.includes(name) || point.length !== 1 + 2 * curve.bytes || point[0] !== 4)
-    throw new WireError('ssh: invalid point of a curve');
+    throw new WireError('ssh: invalid curve point');
   const [x, y] = [point.subarray(1, 1 + curve.bytes), point.subarray(1 + curve.bytes)];
   return { kty: 'EC', crv: curve.crv, x: x.toString('base64url'), y: y.toString('base64url') };
 }
@@ -73,7 +73,7 @@ function bitsOf(jwk: JsonWebKey): number {
   try {
     key = createPublicKey({ key: jwk, format: 'jwk' });
   } catch {
-    throw new WireError('ssh: the numbers make no key');
+    throw new WireError('ssh: invalid key parameters');
   }
   if (jwk.kty === 'RSA') return key.asymmetricKeyDetails?.modulusLength ?? 0;
   return [...CURVES.values()].find(({ crv }) => crv === jwk.crv)?.bits ?? 0;
@@ -85,7 +85,7 @@ function jwkOf(key: KeyObject): JsonWebKey {
     return key.export({ format: 'jwk' });
   } catch {
     // Node has this form for all of SSH's keys, and for few others.
-    throw new WireError('ssh: the kind of key is none of SSH');
+    throw new WireError('ssh: unsupported key type');
   }
 }
 
@@ -96,7 +96,7 @@ export function publicBlob(key: KeyObject): Buffer {
   if (kty === 'RSA') return Buffer.concat([counted('ssh-rsa'), natural(bytes(e)), natural(bytes(n))]);
   if (kty === 'OKP') return Buffer.concat([counted('ssh-ed25519'), counted(bytes(x))]);
   const name = [...CURVES].find(([, curve]) => curve.crv === crv)?.[0];
-  if (name === undefined) throw new WireError('ssh: the curve is none of SSH');
+  if (name === undefined) throw new WireError('ssh: unsupported curve');
   const point = Buffer.concat([Buffer.of(4), bytes(x), bytes(y)]);
   return Buffer.concat([counted(`ecdsa-sha2-${name}`), counted(name), counted(point)]);
 }

@@ -5,42 +5,49 @@ const none: Readonly<Record<string, string>> = {};
 
 /** What certificates a role gives. They are stored and shown under these names. */
 export const caFields = {
-  allow_user_certificates: field.bool('Users get certificates.', { default: false }),
-  allow_host_certificates: field.bool('Hosts get certificates.', { default: false }),
-  allowed_users: field.string('Names of users, with commas between them; * for any.', { default: '' }),
-  allowed_users_template: field.bool('{{identity…}} in allowed_users stands for its value.', { default: false }),
-  default_user: field.string('The user where none is asked for.', { default: '' }),
-  default_user_template: field.bool('{{identity…}} in default_user stands for its value.', { default: false }),
-  allowed_domains: field.string('Domains of hosts, with commas between them; * for any.', { default: '' }),
-  allowed_domains_template: field.bool('{{identity…}} in allowed_domains stands for its value.', { default: false }),
-  allow_bare_domains: field.bool('Hosts may have the names of these domains themselves.', { default: false }),
-  allow_subdomains: field.bool('Hosts may lie below these domains.', { default: false }),
-  allow_commas_in_identity_templates: field.bool('A value of a template may be several names.', { default: false }),
-  allow_empty_principals: field.bool('Certificates may be for any user or host.', { default: false }),
-  ttl: field.duration("How long certificates are good; the mount's default if 0.", { default: 0 }),
-  max_ttl: field.duration("How long at most; the mount's maximum if 0.", { default: 0 }),
-  not_before_duration: field.duration('How long before now they begin.', { default: 30 }),
-  allowed_critical_options: field.string('Critical options that callers may set; any if empty.', { default: '' }),
-  default_critical_options: field.keyValues('Those that there are where callers set none.', { default: none }),
-  allowed_extensions: field.string('Extensions that callers may set; * for any.', { default: '' }),
-  default_extensions: field.keyValues('Those that there are where callers set none.', { default: none }),
-  default_extensions_template: field.bool('{{identity…}} in their values stands for its value.', { default: false }),
-  allow_user_key_ids: field.bool('Callers may choose the id that sshd logs.', { default: false }),
+  allow_user_certificates: field.bool('Allow user certificates.', { default: false }),
+  allow_host_certificates: field.bool('Allow host certificates.', { default: false }),
+  allowed_users: field.string('Comma-separated usernames that may be requested; * for any.', { default: '' }),
+  allowed_users_template: field.bool('Expand identity templates in allowed_users.', { default: false }),
+  default_user: field.string('Username to use if the request specifies none.', { default: '' }),
+  default_user_template: field.bool('Expand identity templates in default_user.', { default: false }),
+  allowed_domains: field.string('Comma-separated domains for host certificates; * for any.', { default: '' }),
+  allowed_domains_template: field.bool('Expand identity templates in allowed_domains.', { default: false }),
+  allow_bare_domains: field.bool('Allow the domains in allowed_domains themselves.', { default: false }),
+  allow_subdomains: field.bool('Allow subdomains of allowed_domains.', { default: false }),
+  allow_commas_in_identity_templates: field.bool('Allow a template value to expand to several comma-separated names.', {
+    default: false,
+  }),
+  allow_empty_principals: field.bool('Allow certificates without principals, which are valid for any user or host.', {
+    default: false,
+  }),
+  ttl: field.duration("Default TTL of certificates; 0 for the mount's default.", { default: 0 }),
+  max_ttl: field.duration("Maximum TTL of certificates; 0 for the mount's maximum.", { default: 0 }),
+  not_before_duration: field.duration('How far to backdate the start of validity.', { default: 30 }),
+  allowed_critical_options: field.string('Critical options that requests may set; any if empty.', { default: '' }),
+  default_critical_options: field.keyValues('Critical options to use if the request sets none.', { default: none }),
+  allowed_extensions: field.string('Extensions that requests may set; * for any.', { default: '' }),
+  default_extensions: field.keyValues('Extensions to use if the request sets none.', { default: none }),
+  default_extensions_template: field.bool('Expand identity templates in default_extensions.', { default: false }),
+  allow_user_key_ids: field.bool('Allow requests to set the key ID, which sshd logs.', { default: false }),
   key_id_format: field.string(
-    'That id, with {{token_display_name}}, {{role_name}} and {{public_key_hash}} for their values.',
+    'Format of the key ID, with {{token_display_name}}, {{role_name}} and {{public_key_hash}}.',
     { default: '' },
   ),
-  algorithm_signer: field.string('How RSA keys sign: rsa-sha2-256, rsa-sha2-512, ssh-rsa, or default.', {
-    default: 'default',
-  }),
-  issuer_ref: field.string('The issuer: an id, a name, or default.', { default: 'default' }),
+  algorithm_signer: field.string(
+    'Signature algorithm for RSA CA keys: rsa-sha2-256, rsa-sha2-512, ssh-rsa, or default.',
+    {
+      default: 'default',
+    },
+  ),
+  issuer_ref: field.string('Issuer ID, issuer name, or "default".', { default: 'default' }),
 };
 
 /** Where one-time passwords of a role lead. */
 export const otpFields = {
-  cidr_list: field.string('Blocks of addresses of hosts, with commas between them.', { default: '' }),
-  exclude_cidr_list: field.string('Blocks within these that are left out.', { default: '' }),
-  port: field.int('Where sshd listens there; told to callers.', { default: 22 }),
+  cidr_list: field.string('Comma-separated CIDR blocks of the hosts that the role covers.', { default: '' }),
+  exclude_cidr_list: field.string('CIDR blocks to exclude from cidr_list.', { default: '' }),
+  port: field.int('SSH port of the hosts, returned with each OTP.', { default: 22 }),
 };
 
 export type KeyLengths = Readonly<Record<string, readonly number[]>>;

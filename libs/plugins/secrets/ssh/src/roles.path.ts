@@ -8,7 +8,7 @@ export const rolesPath = definePath('roles', {
   fields: pageFields,
   help: { synopsis: 'Lists the roles.' },
   list: {
-    summary: 'The roles, and what each of them gives',
+    summary: 'The roles with their key types',
     handler: async (_: Ssh, page, { view }): Promise<Response | undefined> => {
       const info: Record<string, unknown> = {};
       for (const name of await roles.list(view, '', pageOf(page))) {
@@ -32,11 +32,11 @@ export const rolePath = definePath('roles/:role', {
     // hvac sends it with every role.
     key_bits: field.int('Ignored.', { default: 1024, deprecated: true, noEffect: 'dynamic keys are not supported' }),
     allowed_user_key_lengths: field.map(
-      'Bits of the keys that are certified, by rsa, ec, ed25519 or the name of an algorithm; any if empty.',
+      'Allowed sizes of signed keys in bits, by rsa, ec, ed25519 or algorithm name; any if empty.',
       { default: {} },
     ),
   },
-  help: { synopsis: 'Makes, shows and removes roles, which say who gets in where.' },
+  help: { synopsis: 'Manages roles for SSH certificates and one-time passwords.' },
   read: {
     summary: 'A role',
     handler: async (_: Ssh, { role: name }, { view }): Promise<Response | undefined> => {
@@ -45,7 +45,7 @@ export const rolePath = definePath('roles/:role', {
     },
   },
   update: {
-    summary: 'Make a role, or replace it',
+    summary: 'Create or replace a role',
     handler: (_: Ssh, { role: name, key_type: type, ...sent }, { view, warn }): undefined => {
       const { cidr_list, exclude_cidr_list, port, allowed_user_key_lengths: lengths } = sent;
       const ca = Object.fromEntries(
@@ -67,7 +67,7 @@ export const rolePath = definePath('roles/:role', {
     },
   },
   delete: {
-    summary: 'Remove a role; its certificates stay good until they end',
+    summary: 'Delete a role; its certificates stay valid until they expire',
     handler: async (_: Ssh, { role: name }, { view }): Promise<undefined> => {
       roles.delete(view, name);
       const open = await openRoles.get(view);

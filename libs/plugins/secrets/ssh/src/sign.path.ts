@@ -53,12 +53,12 @@ function keyFrom(line: string): PublicKey {
 export const signPath = definePath('sign/:role', {
   fields: {
     role: field.name('Name of the role.'),
-    public_key: field.string('The key, as a line of authorized_keys.', { default: '' }),
+    public_key: field.string('Public key to sign, in authorized_keys format.', { default: '' }),
     ...termFields,
   },
-  help: { synopsis: 'Certifies a key: hosts that trust the issuer let its owner in.' },
+  help: { synopsis: 'Signs an SSH public key.' },
   update: {
-    summary: 'A certificate for a key',
+    summary: 'The signed certificate',
     runs: 'any',
     handler: async ({ mount }: Ssh, { role: name, public_key: line, ...sent }, context): Promise<Response> => {
       const role = await roles.get(context.view, name);
@@ -74,13 +74,13 @@ export const signPath = definePath('sign/:role', {
 export const issuePath = definePath('issue/:role', {
   fields: {
     role: field.name('Name of the role.'),
-    key_type: field.string('rsa, ec or ed25519.', { default: 'rsa' }),
-    key_bits: field.int('Its bits; 0 for the usual ones.', { default: 0 }),
+    key_type: field.string('Key type: rsa, ec or ed25519.', { default: 'rsa' }),
+    key_bits: field.int('Key size in bits; 0 for the default of the key type.', { default: 0 }),
     ...termFields,
   },
   help: {
-    synopsis: 'Makes a key with its certificate.',
-    description: 'The key is shown once, and kept nowhere. Where it can be made by its owner, use sign.',
+    synopsis: 'Generates an SSH key pair with a certificate.',
+    description: 'The private key is returned once and not stored. Prefer sign if the client can generate its own key.',
   },
   secretAnswer: true,
   update: {

@@ -14,15 +14,16 @@ import { openRolesPath } from './open-roles.path.ts';
 import { credsPath, lookupPath, otpSecret, verifyPath } from './otp.path.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
 import { issuePath, signPath } from './sign.path.ts';
+import { importPaths, importedOtpSecret } from './import.path.ts';
 import type { Ssh } from './ssh.ts';
 
 /** Lets users into hosts by SSH, without keys that are spread over them. */
 @SecretsEngine()
 export class SshEngine implements EngineType<Ssh> {
   readonly help = {
-    synopsis: 'Certifies keys for SSH, and makes passwords that are good once.',
+    synopsis: 'Issues SSH certificates and one-time passwords.',
     description:
-      'config/ca makes the key that hosts trust, roles/<name> says who gets in where, and sign/<name> certifies the key of a user or a host. creds/<name> makes passwords for hosts that ask verify.',
+      'config/ca creates the CA key that hosts trust, roles/<name> constrains access, and sign/<name> signs a user or host key. creds/<name> generates one-time passwords, which hosts check at verify.',
   };
   readonly paths = [
     caPath,
@@ -38,11 +39,12 @@ export class SshEngine implements EngineType<Ssh> {
     issuePath,
     credsPath,
     verifyPath,
+    ...importPaths,
     lookupPath,
     openRolesPath,
     dynamicKeysPath,
   ];
-  readonly secretTypes = [otpSecret];
+  readonly secretTypes = [otpSecret, importedOtpSecret];
 
   protected readonly rsaBits: number = 4096;
 

@@ -23,7 +23,14 @@ describeEngine('ssh', new QuickSshEngine(), {
     await engine.update('roles/plain', ALLOWING);
   },
   // These need a role of the other type, a new name, an address, a key, or a password.
-  unanswered: ['creds/:role', 'issuers/import/:issuer_name?', 'lookup', 'sign/:role', 'verify'],
+  unanswered: [
+    'creds/:role',
+    'import/issuer/:issuer_id',
+    'issuers/import/:issuer_name?',
+    'lookup',
+    'sign/:role',
+    'verify',
+  ],
 });
 
 let folder: string;
@@ -126,7 +133,7 @@ describe('ssh certificates', () => {
   it('have no name that a template makes without end', async () => {
     const engine = await world({ key_id_format: '{{public_key_hash}}'.repeat(1600) });
     const sent = { public_key: keygen('-t', 'ed25519').line, valid_principals: 'ann' };
-    await expect(engine.update('sign/r', sent)).rejects.toThrow('expected texts of at most 100000 characters');
+    await expect(engine.update('sign/r', sent)).rejects.toThrow('expected at most 100000 characters');
   });
 
   it('are for hosts of the domains that the role names', async () => {
@@ -198,7 +205,7 @@ describe('ssh certificates', () => {
     const offCurve = Buffer.from(good);
     offCurve.writeUInt8(offCurve.readUInt8(good.length - 1) ^ 1, good.length - 1);
     await expect(engine.update('sign/r', { public_key: offCurve.toString('base64') })).rejects.toThrow(
-      'failed to parse public_key as SSH key: ssh: the numbers make no key',
+      'failed to parse public_key as SSH key: ssh: invalid key parameters',
     );
   });
 });

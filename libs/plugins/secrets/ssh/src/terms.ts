@@ -11,12 +11,12 @@ const none: Readonly<Record<string, string>> = {};
 
 /** What callers may ask for. */
 export const termFields = {
-  ttl: field.duration("How long the certificate is good; the role's if left out."),
-  valid_principals: field.commaStrings("Names of users or hosts; the role's default user if left out."),
-  cert_type: field.string('user or host.', { default: 'user' }),
-  key_id: field.string('What sshd logs; made by the role if left out.', { default: '' }),
-  critical_options: field.keyValues('Restrictions, such as force-command.', { default: none }),
-  extensions: field.keyValues('Rights, such as permit-pty.', { default: none }),
+  ttl: field.duration("TTL of the certificate. Default: the role's ttl."),
+  valid_principals: field.commaStrings("Usernames or host names. Default: the role's default_user."),
+  cert_type: field.string('Certificate type: user or host.', { default: 'user' }),
+  key_id: field.string('Key ID, which sshd logs. Default: generated from the role.', { default: '' }),
+  critical_options: field.keyValues('Critical options, such as force-command.', { default: none }),
+  extensions: field.keyValues('Extensions, such as permit-pty.', { default: none }),
 };
 
 export type SentTerms = FieldValues<typeof termFields>;

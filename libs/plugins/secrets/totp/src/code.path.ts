@@ -27,22 +27,22 @@ function afterFailure(use: KeyUse, { periodSeconds }: TotpKey, nowMs: number): K
 export const codePath = definePath('code/:name', {
   fields: {
     name: field.name('Name of the key.'),
-    code: field.string('The code that somebody shows.', { secret: true }),
+    code: field.string('The TOTP code to validate.', { secret: true }),
   },
   help: {
-    synopsis: 'Shows the code of a key, or checks one.',
+    synopsis: 'Generates or validates a TOTP code.',
     description:
-      'A code is good once, and so are those before it. After five wrong ones in a row there is a pause, which gets longer.',
+      'Using a code invalidates it and all earlier codes. After five wrong codes in a row, the key is locked for an increasing time.',
   },
   read: {
-    summary: 'The present code',
+    summary: 'The current code',
     handler: async (_: MountContext, { name }, { view, nowMs }) => {
       const key = await keyNamed(view, name);
       return { data: { code: passcodeAt(stepAt(nowMs, key), bytesOf(key), key) } };
     },
   },
   update: {
-    summary: 'Check a code',
+    summary: 'Validate a code',
     handler: async (_: MountContext, { name, code: sent = '' }, { view, nowMs }) => {
       const code = sent.trim();
       const key = await keyNamed(view, name);

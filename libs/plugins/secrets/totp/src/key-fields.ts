@@ -8,18 +8,18 @@ import type { TotpKey } from './records.ts';
 const KEY_BYTES_MAX = 128;
 
 export const keyFields = {
-  generate: field.bool('Make a new key, in the place of taking one that another service gave out.', { default: false }),
-  exported: field.bool('Answer with the new key, as a URL and a QR code.', { default: true }),
+  generate: field.bool('Generate a new key instead of importing one from another service.', { default: false }),
+  exported: field.bool('Return the generated key as a URL and a QR code.', { default: true }),
   key_size: field.int('Length of a new key in bytes.', { default: 20, secret: false }),
-  key: field.string('A key of another service, in base32.', { secret: true }),
-  issuer: field.string('The service that the key is for.'),
+  key: field.string('Base32-encoded key to import.', { secret: true }),
+  issuer: field.string('Name of the service that issues the key.'),
   account_name: field.string('The account that the key is for.'),
-  period: field.duration('How long a code is shown, in seconds.', { default: 30 }),
-  algorithm: field.string('Hash of the codes.', { default: 'SHA1', allowedValues: ALGORITHMS }),
-  digits: field.int('Digits of a code.', { default: 6, allowedValues: [6, 8] }),
-  skew: field.int('Periods by which the other clock may be wrong.', { default: 1, allowedValues: [0, 1] }),
+  period: field.duration('Time step of the codes in seconds.', { default: 30 }),
+  algorithm: field.string('Hash algorithm: SHA1, SHA256 or SHA512.', { default: 'SHA1', allowedValues: ALGORITHMS }),
+  digits: field.int('Number of digits in a code: 6 or 8.', { default: 6, allowedValues: [6, 8] }),
+  skew: field.int('Allowed clock skew in periods: 0 or 1.', { default: 1, allowedValues: [0, 1] }),
   qr_size: field.int('Width of the QR code in pixels; 0 for none.', { default: 200 }),
-  url: field.string('A key of another service as a URL, with all that belongs to it.', { secret: true }),
+  url: field.string('otpauth:// URL of the key to import, with its parameters.', { secret: true }),
 };
 export type SentKey = FieldValues<typeof keyFields>;
 
@@ -48,8 +48,7 @@ export function settingsOf(sent: SentKey, url: OtpauthKey | undefined): Omit<Tot
 }
 
 function numberOf(name: string, text: string | undefined): number | undefined {
-  if (text !== undefined && !/^\d{1,9}$/.test(text))
-    throw badRequest(`the ${name} value in the url is no whole number`);
+  if (text !== undefined && !/^\d{1,9}$/.test(text)) throw badRequest(`the ${name} value in the url is not an integer`);
   return text === undefined ? undefined : Number(text);
 }
 
@@ -58,7 +57,7 @@ export function urlOf({ url }: SentKey): OtpauthKey | undefined {
   try {
     return url ? readOtpauthUrl(url) : undefined;
   } catch (error) {
-    if (error instanceof URIError) throw badRequest('the url value has a "%" that begins no escape');
+    if (error instanceof URIError) throw badRequest('the url value has an invalid "%" escape');
     throw error;
   }
 }

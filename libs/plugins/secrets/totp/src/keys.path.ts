@@ -49,12 +49,12 @@ export const keysPath = definePath('keys', {
 export const keyPath = definePath('keys/:name', {
   fields: { ...keyFields, name: field.name('Name of the key.') },
   help: {
-    synopsis: 'Keeps, describes and removes a key.',
-    description: 'The key itself is shown once, when it is made.',
+    synopsis: 'Creates, reads and deletes a TOTP key.',
+    description: 'A generated key is returned only once, when it is created.',
   },
   secretAnswer: true,
   read: {
-    summary: 'What the key is for, and how its codes are made',
+    summary: 'The settings of the key, without its secret',
     handler: async (_: MountContext, { name }, { view }) => {
       const key = await keys.get(view, name);
       return (
@@ -71,7 +71,7 @@ export const keyPath = definePath('keys/:name', {
     },
   },
   update: {
-    summary: 'Make a key, or take one of another service',
+    summary: 'Generate or import a key',
     handler: async (mount: MountContext, { name, ...sent }, context): Promise<Response | undefined> => {
       if (sent.generate) {
         if (sent.key) throw badRequest('a key should not be passed if generate is true');
@@ -85,7 +85,7 @@ export const keyPath = definePath('keys/:name', {
     },
   },
   delete: {
-    summary: 'Remove a key',
+    summary: 'Delete a key',
     handler: (_: MountContext, { name }, { view }): undefined => {
       keys.delete(view, name);
       uses.delete(view, name);

@@ -7,9 +7,9 @@ import { keyPath, keysPath } from './keys.path.ts';
 @SecretsEngine()
 export class TotpEngine implements EngineType<MountContext> {
   readonly help = {
-    synopsis: 'One-time passwords that change with the time.',
+    synopsis: 'Generates and validates time-based one-time passwords (TOTP).',
     description:
-      'Stands for an authenticator, with keys that other services gave out, or for such a service, whose users show their codes.',
+      'Acts as an authenticator for keys imported from other services, or as a provider that validates the codes of your users.',
   };
   readonly paths = [keysPath, keyPath, codePath];
 

@@ -116,7 +116,7 @@ describe('totp', () => {
     [{}, 'the key value is required'],
     [{ key: 'not base32 !' }, 'invalid key value'],
     [{ url: 'words' }, 'the key value is required'],
-    [{ url: 'otpauth://totp/%zz?secret=MY' }, 'begins no escape'],
+    [{ url: 'otpauth://totp/%zz?secret=MY' }, 'invalid "%" escape'],
     [{ url: `otpauth://totp/a?secret=${KEY}&digits=6x` }, 'the digits value in the url'],
     [{ url: `otpauth://totp/a?secret=${KEY}&period=0` }, 'the period value must be greater than zero'],
     [{ key: KEY, digits: 7 }, 'the digits value can only be 6 or 8'],

@@ -75,7 +75,7 @@ export function checkContexts(items: readonly BatchItem[]): void {
 /** As in Vault, the items of a batch inherit no such field from the request. */
 export function warnOfFieldsBesideBatch(sent: BatchItem, warn: (text: string) => void): void {
   for (const name of TEXTS)
-    if (sent[name]) warn(`${name} has no effect beside batch_input: set it in each item of the batch`);
+    if (sent[name]) warn(`${name} has no effect together with batch_input: set it in each item of the batch`);
 }
 
 /** A text of an item; undefined where it is missing. */

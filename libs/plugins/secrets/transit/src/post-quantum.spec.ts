@@ -31,7 +31,7 @@ describe('transit with keys that last beyond quantum computers', () => {
     expect(await ask('verify/k', { input: 'b3RoZXI=', signature })).toEqual({ valid: false });
     const bytes = Buffer.from(signature.slice('vault:v1:'.length), 'base64');
     expect(verify(null, Buffer.from('hello'), await exported('public-key'), bytes)).toBe(true);
-    await expect(engine.update('sign/k', { input: HELLO, prehashed: true })).rejects.toThrow('sign whole texts');
+    await expect(engine.update('sign/k', { input: HELLO, prehashed: true })).rejects.toThrow('sign the full message');
   });
 
   const exported = async (kind: string, name = 'k'): Promise<string> => {

@@ -91,7 +91,9 @@ describe('beside batch_input', () => {
 
   it('associated_data draws a warning, since the items do not inherit it', async () => {
     await engine.update('encrypt/aes', { associated_data: HELLO, batch_input: [{ plaintext: HELLO }] });
-    expect(engine.warnings).toEqual([expect.stringContaining('associated_data has no effect beside batch_input')]);
+    expect(engine.warnings).toEqual([
+      expect.stringContaining('associated_data has no effect together with batch_input'),
+    ]);
   });
 });
 
@@ -99,7 +101,7 @@ describe('ECDSA', () => {
   it.each([2, 44, 10_000])('signs a prehashed input of %d bytes, with a warning', async (bytes) => {
     const sent = { input: Buffer.alloc(bytes, 7).toString('base64'), prehashed: true };
     const signed = await engine.update('sign/ec', sent);
-    expect(engine.warnings).toEqual([expect.stringContaining('the length of no hash')]);
+    expect(engine.warnings).toEqual([expect.stringContaining('length matches no hash')]);
     const signature = signed?.data?.signature;
     expect(await ask('verify/ec', { ...sent, signature })).toEqual({ valid: true });
     expect(await ask('verify/ec', { ...sent, signature, prehashed: false })).toEqual({ valid: false });

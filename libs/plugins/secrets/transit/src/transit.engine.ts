@@ -14,16 +14,17 @@ import { keyConfigPath, rotatePath, softDeletePath, softRestorePath, trimPath } 
 import { keyPath, keysPath } from './keys/keys.path.ts';
 import { keysConfigPath } from './keys/keys-config.path.ts';
 import { hmacPaths, signPaths, verifyPaths } from './signing/sign.path.ts';
+import { importWrappingKeyPath } from './import-export/import-wrapping-key.path.ts';
 import type { Transit } from './transit.ts';
 
 /** Encrypts and signs for applications that never see the keys. */
 @SecretsEngine()
 export class TransitEngine implements EngineType<Transit> {
   readonly help = {
-    synopsis: 'Encrypts and signs with keys that stay here.',
+    synopsis: 'Encrypts, decrypts and signs data with keys that stay in Coffer.',
     description:
-      'keys/<name> makes a key. encrypt/<name>, decrypt/<name>, sign/<name>, verify/<name> and hmac/<name> use it; ' +
-      'no text is kept. datakey/… makes keys for work elsewhere.',
+      'keys/<name> creates a key. encrypt/<name>, decrypt/<name>, sign/<name>, verify/<name> and hmac/<name> use it; ' +
+      'the data is not stored. datakey/… generates keys for envelope encryption.',
   };
   readonly paths = [
     keysPath,
@@ -38,6 +39,7 @@ export class TransitEngine implements EngineType<Transit> {
     csrPath,
     setCertificatePath,
     wrappingKeyPath,
+    importWrappingKeyPath,
     byokExportPath,
     keysConfigPath,
     cacheConfigPath,

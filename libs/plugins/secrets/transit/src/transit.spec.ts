@@ -28,6 +28,7 @@ describeEngine('transit', new TransitEngine(), {
     'hash/:urlalgorithm',
     'hmac/:name',
     'hmac/:name/:urlalgorithm',
+    'import/wrapping-key',
     'keys/:name/csr',
     'keys/:name/import',
     'keys/:name/import_version',
@@ -152,11 +153,11 @@ describe('transit', () => {
   });
 
   it.each([
-    [{ latest_version: 2e9 }, 'lacks versions'],
-    [{ latest_version: 1.5 }, 'whole numbers'],
-    [{ latest_version: '1' }, 'whole numbers'],
-    [{ min_decryption_version: 2 }, 'lacks versions'],
-    [{ min_available_version: -4e9 }, 'whole numbers'],
+    [{ latest_version: 2e9 }, 'versions are missing'],
+    [{ latest_version: 1.5 }, 'must be integers'],
+    [{ latest_version: '1' }, 'must be integers'],
+    [{ min_decryption_version: 2 }, 'versions are missing'],
+    [{ min_available_version: -4e9 }, 'must be integers'],
     [{ auto_rotate_period: 1 }, 'at least an hour'],
     [{ auto_rotate_period: 'soon' }, 'at least an hour'],
     [{ name: 'a/b' }, 'cannot be paths'],
@@ -181,15 +182,15 @@ describe('transit', () => {
     expect(await hmac()).toBe(before);
     const sizeless = text.replace('"key_size":32,', '');
     const restore = (type: number) => engine.update('restore/other', { backup: numbered(type, sizeless) });
-    await expect(restore(10)).rejects.toThrow('type 10 are not known');
+    await expect(restore(10)).rejects.toThrow('type 10 is not supported');
     await restore(11);
     expect((await engine.read('keys/other'))?.data?.type).toBe('xchacha20-poly1305');
   });
 
   it.each([
-    ['9'.repeat(100_000), 'expected what backup/NAME answered'],
-    [`[${'[],'.repeat(300_000)}1]`, 'expected what backup/NAME answered'],
-    ['0', 'version 1 is no key of type rsa-2048'],
+    ['9'.repeat(100_000), 'expected the value returned by backup/NAME'],
+    [`[${'[],'.repeat(300_000)}1]`, 'expected the value returned by backup/NAME'],
+    ['0', 'version 1 is not a valid rsa-2048 key'],
   ])('reads no numbers of a backup that only take time', async (number, message) => {
     const engine = await open();
     await engine.update('keys/k', { type: 'rsa-2048', exportable: true, allow_plaintext_backup: true });
@@ -201,7 +202,7 @@ describe('transit', () => {
   it('imports no key that takes long to compute with', async () => {
     const engine = await open();
     const sent = { type: 'rsa-3072', public_key: dearCertificate() };
-    await expect(engine.update('keys/k/import', sent)).rejects.toThrow('expected one with a short public exponent');
+    await expect(engine.update('keys/k/import', sent)).rejects.toThrow('public exponent is too large');
   });
 
   it('signs so that others can verify it', async () => {

@@ -81,7 +81,7 @@ async function addAccessKey(
 /**
  * The same for the user to whom the mount's own key belongs, as that key asks.
  *
- * @returns the new key, the user's name, and the id of the key that it replaces
+ * @returns the new key and the user's name
  * @throws RequestError
  */
 export async function replaceOwnKey(
@@ -89,14 +89,14 @@ export async function replaceOwnKey(
   kept: string,
   begin: (data: BegunKey) => Promise<void>,
   signal: AbortSignal,
-): Promise<{ readonly username: string; readonly key: AccessKey; readonly formerId: string }> {
+): Promise<{ readonly username: string; readonly key: AccessKey }> {
   const { User: own } = await aws.iam('error calling GetUser', signal, (iam, options) =>
     iam.send(new GetUserCommand({}), options),
   );
   const username = own?.UserName ?? '';
   const key = await addAccessKey(aws, username, kept, begin, signal);
   await verifyKey(aws, key, 'authorized', signal);
-  return { username, key, formerId: kept };
+  return { username, key };
 }
 
 /**

@@ -16,7 +16,7 @@ it('tells what AWS refused, and who is at fault', () => {
 it('keeps to itself what AWS quotes of a request that it takes for forged', () => {
   const quoted = 'The Canonical String should have been: x-amz-security-token:canary';
   const refused = awsError('Error', failure('InvalidSignatureException', quoted, 'client'));
-  expect(refused.message).toContain('the signature is not that of the access key');
+  expect(refused.message).toContain('the request signature does not match the access key');
   // The log writes causes, too.
   expect(refused.cause).toBeUndefined();
   expect(refused.message).not.toContain('canary');

@@ -21,7 +21,7 @@ export function awsError(doing: string, error: unknown): RequestError {
   const status = $metadata?.httpStatusCode;
   // Of a signature that it refuses, AWS quotes what was signed: the session token among it.
   const isOfSignature = name.includes('Signature');
-  const told = isOfSignature ? 'the signature is not that of the access key' : message;
+  const told = isOfSignature ? 'the request signature does not match the access key' : message;
   const text = `${doing}: ${name}: ${told}${status === undefined ? '' : ` (status ${String(status)})`}`;
   // AWS names each refusal: the libraries call that of a proxy 'Unknown'.
   const isRefusal = $fault === 'client' && !/Throttl|RequestLimitExceeded|^Unknown$/.test(name);

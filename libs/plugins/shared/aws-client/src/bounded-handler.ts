@@ -38,7 +38,7 @@ export class BoundedHandler extends NodeHttpHandler {
     if (responseBytesMax === Number.POSITIVE_INFINITY) return answer;
     const body = await readBody(stream, responseBytesMax);
     if (response.statusCode < 300 && !answersAction(request.body, body))
-      throw new Error(`the answer with status ${String(response.statusCode)} is not that of AWS`);
+      throw new Error(`the response with status ${String(response.statusCode)} is not a valid AWS response`);
     response.body = Readable.from([body]);
     return answer;
   }

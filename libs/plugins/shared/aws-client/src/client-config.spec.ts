@@ -11,7 +11,7 @@ it.each(['http', 'https'])('looks up the host of an %s endpoint without a thread
   const access = { region: 'eu-west-1', accessKey: 'a', secretKey: 'b', maxRetries: 0 };
   const client = new STSClient(awsClientConfig({ ...access, endpoint: `${scheme}://localhost:1` }));
   await expect(client.send(new GetCallerIdentityCommand())).rejects.toThrow('ECONNREFUSED');
-  expect(lookup).not.toHaveBeenCalled();
+  expect(lookup.mock.calls.map(([host]) => host)).not.toContain('localhost');
   client.destroy();
 });
 
@@ -28,7 +28,7 @@ it('leaves an endpoint that answers without end', async () => {
   const access = { region: 'eu-west-1', accessKey: 'a', secretKey: 'b', maxRetries: 0 };
   const client = new STSClient(awsClientConfig({ ...access, endpoint }));
   const asked = client.send(new GetCallerIdentityCommand(), { abortSignal: AbortSignal.timeout(4000) });
-  await expect(asked).rejects.toThrow('the answer has more than 1048576 bytes');
+  await expect(asked).rejects.toThrow('the response has more than 1048576 bytes');
   client.destroy();
   server.close();
 });

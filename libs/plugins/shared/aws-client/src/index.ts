@@ -5,5 +5,5 @@ export type { AskOptions } from './ask-aws.ts';
 export { isMissing } from './aws-error.ts';
 export { awsClientConfig } from './client-config.ts';
 export type { ClientAccess } from './client-config.ts';
-export { assumeRole, awsSettings, stsClient } from './settings.ts';
+export { assumeRole, awsSettings, checkFederation, stsClient } from './settings.ts';
 export type { AwsAccess, AwsSettings, MountAccess } from './settings.ts';

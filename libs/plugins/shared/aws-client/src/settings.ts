@@ -1,9 +1,12 @@
 import { AssumeRoleCommand, STSClient } from '@aws-sdk/client-sts';
 import type { STSClientConfig } from '@aws-sdk/client-sts';
+import { fromWebToken } from '@aws-sdk/credential-provider-web-identity';
 import { badRequest } from '@coffer/sdk';
-import type { NodeIdentity } from '@coffer/sdk';
+import type { IdentityTokenSettings, NodeIdentity } from '@coffer/sdk';
 import { awsClientConfig } from './client-config.ts';
 import type { ClientAccess } from './client-config.ts';
+
+const SESSION_NAME = 'coffer';
 
 /** Credentials for AWS, and the places that are asked. */
 export interface AwsAccess extends Pick<ClientAccess, 'lookup'> {
@@ -31,6 +34,28 @@ export interface AwsAccess extends Pick<ClientAccess, 'lookup'> {
 export interface MountAccess extends AwsAccess {
   /** Of the mount's `SystemView`. */
   readonly nodeIdentity: NodeIdentity;
+  /** The source of its credentials where it has no access key. `roleArn` is then assumed with these credentials. */
+  readonly webIdentity?: WebIdentity | undefined;
+}
+
+/** A role that trusts the plugin identity tokens of a mount. */
+export interface WebIdentity {
+  readonly roleArn: string;
+  /** A new token. */
+  readonly token: () => Promise<string>;
+}
+
+/** @throws RequestError `bad-request` for a configuration whose `identity_token_audience` cannot work */
+export function checkFederation(
+  { audience }: IdentityTokenSettings,
+  { accessKey, secretKey, roleArn }: Pick<AwsAccess, 'accessKey' | 'secretKey' | 'roleArn'>,
+): void {
+  if (audience === '') return;
+  if (accessKey !== '' || secretKey !== '')
+    throw badRequest(
+      "only one of 'secret_key' or 'identity_token_audience' can be set: send an empty access_key and secret_key",
+    );
+  if (roleArn === '') throw badRequest("missing required 'role_arn' when 'identity_token_audience' is set");
 }
 
 /** What the clients of all services take: `new IAMClient(awsSettings(access, iamEndpoint))`. */
@@ -45,12 +70,26 @@ export type AwsSettings = Pick<STSClientConfig, 'region' | 'maxAttempts' | 'requ
  * @throws RequestError `bad-request` where the mount needs credentials of its own
  */
 export function awsSettings(access: MountAccess, endpoint: string): AwsSettings {
-  refuseNodeIdentity(access, endpoint);
-  const own = awsClientConfig({ ...access, endpoint });
+  const own = ownSettings(access, endpoint);
   if (access.roleArn === '') return own;
-  refuseNodeIdentity(access, access.stsEndpoint);
-  const sts = new STSClient(awsClientConfig({ ...access, region: stsRegionOf(access), endpoint: access.stsEndpoint }));
+  const sts = new STSClient(ownSettings({ ...access, region: stsRegionOf(access) }, access.stsEndpoint));
   return { ...own, credentials: () => assumeRole(sts, access) };
+}
+
+/** With the credentials that the mount has before it assumes `roleArn`. */
+function ownSettings(access: MountAccess, endpoint: string): AwsSettings {
+  const { accessKey, webIdentity } = access;
+  if (accessKey !== '' || !webIdentity) {
+    refuseNodeIdentity(access, endpoint);
+    return awsClientConfig({ ...access, endpoint });
+  }
+  const { roleArn, token } = webIdentity;
+  const clientConfig = awsClientConfig({ ...access, region: stsRegionOf(access), endpoint: access.stsEndpoint });
+  return {
+    ...awsClientConfig({ ...access, endpoint }),
+    credentials: async () =>
+      fromWebToken({ roleArn, roleSessionName: SESSION_NAME, webIdentityToken: await token(), clientConfig })(),
+  };
 }
 
 /** A client of STS, at the place that the configuration names. @throws RequestError as `awsSettings` does */
@@ -62,8 +101,8 @@ function refuseNodeIdentity({ accessKey, nodeIdentity }: MountAccess, endpoint: 
   if (accessKey !== '' || nodeIdentity === 'anywhere' || (nodeIdentity === 'own-places' && endpoint === '')) return;
   throw badRequest(
     nodeIdentity === 'never'
-      ? 'access_key and secret_key: expected in a namespace, where mounts do not get the credentials of the server'
-      : 'access_key and secret_key: expected beside an endpoint in a namespace: the credentials of the server go to AWS alone',
+      ? 'access_key and secret_key: required in a namespace, where mounts cannot use the credentials of the server'
+      : 'access_key and secret_key: required with a custom endpoint in a namespace: the credentials of the server are sent only to AWS',
   );
 }
 
@@ -74,7 +113,7 @@ export async function assumeRole(
   sts: STSClient,
   wanted: Pick<AwsAccess, 'roleArn' | 'externalId'> & { readonly sessionName?: string },
 ) {
-  const { roleArn, externalId, sessionName = 'coffer' } = wanted;
+  const { roleArn, externalId, sessionName = SESSION_NAME } = wanted;
   const role = { RoleArn: roleArn, RoleSessionName: sessionName, ...(externalId ? { ExternalId: externalId } : {}) };
   const { Credentials: made } = await sts.send(new AssumeRoleCommand(role));
   return {

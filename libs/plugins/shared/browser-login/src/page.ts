@@ -28,7 +28,7 @@ export interface PageOptions {
 
 /** How a login ends that went well. */
 export const successPage = (title: string): Response =>
-  page({ status: 200, title, body: '<p>You can close this window and go back to where you came from.</p>' });
+  page({ status: 200, title, body: '<p>You can close this window and return to your application.</p>' });
 
 /** @param reason any text */
 export const failurePage = (reason: string): Response =>

@@ -44,7 +44,7 @@ function randomBytes(random: Random, count: number, format: string, source: stri
  */
 export function byteToolPaths(place: '' | 'tools/', random: Random): readonly PathDeclaration<unknown>[] {
   const randomFields = {
-    bytes: field.int('The number of bytes.', { default: 32 }),
+    bytes: field.int('Number of bytes to generate.', { default: 32 }),
     format: field.string('"hex" or "base64".', { default: 'base64' }),
     drbg: field.string('"auto" or "hmacdrbg". The bytes always come from the DRBG of OpenSSL.', { default: '' }),
   };
@@ -52,12 +52,12 @@ export function byteToolPaths(place: '' | 'tools/', random: Random): readonly Pa
     definePath(pattern, {
       fields: {
         ...randomFields,
-        source: field.string('Where the bytes come from.', { default: 'platform' }),
+        source: field.string('Entropy source.', { default: 'platform' }),
         ...(extra === '' ? {} : { urlbytes: field.string('The number of bytes, in the URL.') }),
       },
-      help: { synopsis: 'Random bytes of cryptographic quality.' },
+      help: { synopsis: 'Generates cryptographically secure random bytes.' },
       update: {
-        summary: 'Random bytes',
+        summary: 'Generate random bytes',
         runs: 'any',
         handler: (_: unknown, fields, context): Response => {
           const sent: unknown = (fields as Record<string, unknown>).urlbytes;
@@ -71,7 +71,8 @@ export function byteToolPaths(place: '' | 'tools/', random: Random): readonly Pa
           const isSource = typeof sent === 'string' && SOURCES.has(sent);
           const count = byteCount(typeof sent === 'string' && !isSource ? sent : undefined, fields.bytes);
           const named = pattern.includes(':source') ? source : isSource ? sent : 'platform';
-          if (named === 'seal') context.warn('source: the seal is not asked, the bytes come from the platform');
+          if (named === 'seal')
+            context.warn('source: the seal is not used as an entropy source; the bytes come from the platform');
           checkDrbg(fields.drbg, context);
           return randomBytes(random, count, fields.format, named);
         },
@@ -80,15 +81,15 @@ export function byteToolPaths(place: '' | 'tools/', random: Random): readonly Pa
   const hashPath = (pattern: string): PathDeclaration<unknown> =>
     definePath(pattern, {
       fields: {
-        input: field.string('What to hash, in base64.', { default: '' }),
-        algorithm: field.string('The hash function.', { default: 'sha2-256', allowedValues: [...HASHES.keys()] }),
+        input: field.string('Data to hash, base64-encoded.', { default: '' }),
+        algorithm: field.string('Hash algorithm.', { default: 'sha2-256', allowedValues: [...HASHES.keys()] }),
         format: field.string('"hex" or "base64".', { default: 'hex' }),
-        urlalgorithm: field.string('The hash function, in the URL; goes before `algorithm`.', {
+        urlalgorithm: field.string('Hash algorithm, in the URL. Overrides `algorithm`.', {
           default: '',
           newerName: 'algorithm',
         }),
       },
-      help: { synopsis: 'The hash of some data.' },
+      help: { synopsis: 'Computes the hash of the input.' },
       update: {
         summary: 'Hash data',
         runs: 'any',

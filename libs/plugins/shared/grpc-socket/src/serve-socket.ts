@@ -62,6 +62,6 @@ export async function serveSocket(
 function removeFormer(path: string): void {
   const found = lstatSync(path, { throwIfNoEntry: false });
   if (!found) return;
-  if (!found.isSocket()) throw new Error(`${path} is in the way: expected a socket, or nothing`);
+  if (!found.isSocket()) throw new Error(`${path} exists and is not a socket: remove it, or choose another path`);
   rmSync(path);
 }

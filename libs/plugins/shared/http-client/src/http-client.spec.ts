@@ -38,7 +38,7 @@ describe('httpClient', () => {
 
   it('gives up a server that switches to another protocol', async () => {
     await expect(withSwitchingServer((port) => get(`http://127.0.0.1:${String(port)}`))).rejects.toThrow(
-      'another protocol',
+      'switched protocols',
     );
   });
 
@@ -61,7 +61,7 @@ describe('httpClient', () => {
     const tls = { cert: readFileSync(certFile), key: readFileSync(keyFile) };
     const url = `https://127.0.0.1:${await portOf(createSecureServer(tls, (_, response) => response.end('{}')))}`;
     expect((await get(url, { caPem: readFileSync(authority.caFile, 'utf8') })).status).toBe(200);
-    await expect(get(url)).rejects.toThrow('unable to verify the first certificate');
+    await expect(get(url)).rejects.toThrow(/unable to verify the first certificate: configure the .* CA[^;]*$/);
     authority.remove();
   });
 
@@ -105,14 +105,14 @@ describe('httpClient', () => {
     const url = await serving((_, response) => {
       response.write('{');
     });
-    await expect(get(url, { timeoutMs: 200 })).rejects.toThrow('no answer within 0.2 s');
+    await expect(get(url, { timeoutMs: 200 })).rejects.toThrow('no response within 0.2 s');
   });
 
   it('refuses an answer that is too long', async () => {
     const url = await serving((_, response) => {
       response.end('x'.repeat(2000));
     });
-    await expect(get(url, { answerBytesMax: 1000 })).rejects.toThrow('the answer has more than 1000 bytes');
+    await expect(get(url, { answerBytesMax: 1000 })).rejects.toThrow('the response has more than 1000 bytes');
   });
 
   it.each(['file:///etc/passwd', 'issuer.example', ''])('refuses %j', async (url) => {
@@ -124,17 +124,17 @@ describe('readJson', () => {
   const answer = (status: number, text: string) => ({ status, headers: {}, body: new TextEncoder().encode(text) });
 
   it.each([
-    [500, '{}', 'the keys: the server answered with status 500'],
-    [200, '[1]', 'something else than a JSON object'],
-    [200, '<html>', 'something else than a JSON object'],
+    [500, '{}', 'the keys: the server responded with status 500'],
+    [200, '[1]', 'not a JSON object'],
+    [200, '<html>', 'not a JSON object'],
   ])('refuses status %d with %s', (status, text, message) => {
     expect(() => readJson(answer(status, text), 'the keys')).toThrow(message);
   });
 
   it.each([
-    [500, '[]', 'the groups: the server answered with status 500'],
-    [200, '{}', 'something else than a JSON list'],
-    [200, '<html>', 'something else than a JSON list'],
+    [500, '[]', 'the groups: the server responded with status 500'],
+    [200, '{}', 'not a JSON array'],
+    [200, '<html>', 'not a JSON array'],
   ])('refuses status %d with %s for a list', (status, text, message) => {
     expect(() => readJsonList(answer(status, text), 'the groups')).toThrow(
       expect.objectContaining({ code: 'outside-failed', message: expect.stringContaining(message) as string }),

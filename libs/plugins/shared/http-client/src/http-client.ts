@@ -4,7 +4,7 @@ import { request as requestSecure } from 'node:https';
 import { isIP } from 'node:net';
 import { checkServerIdentity } from 'node:tls';
 import type { PeerCertificate } from 'node:tls';
-import { refuseUpgrade } from '@coffer/kernel';
+import { messageOf, refuseUpgrade } from '@coffer/kernel';
 import { DIRECT, USER_AGENT, bareHost, tlsClientOptions, withRetries } from '@coffer/outbound';
 import { RequestError, parseUrl } from '@coffer/sdk';
 import { outsideAgent } from './outside-agents.ts';
@@ -195,9 +195,7 @@ function exchange(url: URL, request: HttpRequest, signal: AbortSignal, agents: A
 function reasonOf(error: unknown, signal: AbortSignal, timeoutMs: number): string {
   if (signal.aborted)
     return (signal.reason as Error | undefined)?.name === 'TimeoutError'
-      ? `no answer within ${String(timeoutMs / 1000)} s`
-      : 'the request was given up';
-  // Node tries each address of a name, and puts the failures into one without a text.
-  const { errors: [first] = [], message } = error as { readonly errors?: readonly Error[]; readonly message: string };
-  return first?.message ?? message;
+      ? `no response within ${String(timeoutMs / 1000)} s`
+      : 'the request was canceled';
+  return messageOf(error);
 }

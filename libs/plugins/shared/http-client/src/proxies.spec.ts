@@ -124,7 +124,7 @@ describe('through a forward proxy', () => {
     const silent = createTcpServer((socket) => socket.resume());
     const get = clientWith({ HTTPS_PROXY: `127.0.0.1:${await listen(silent)}` }, { timeoutMs: 500 });
     const closed = once(silent, 'connection').then(([socket]) => once(socket as Socket, 'close'));
-    await expect(get(`https://${HOST}/`)).rejects.toThrow('no answer within 0.5 s');
+    await expect(get(`https://${HOST}/`)).rejects.toThrow('no response within 0.5 s');
     await closed;
   });
 

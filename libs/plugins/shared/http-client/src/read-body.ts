@@ -6,7 +6,7 @@ export async function readBody(answer: IncomingMessage, bytesMax: number): Promi
   let bytes = 0;
   for await (const piece of answer as AsyncIterable<Buffer>) {
     bytes += piece.length;
-    if (bytes > bytesMax) throw new Error(`the answer has more than ${String(bytesMax)} bytes`);
+    if (bytes > bytesMax) throw new Error(`the response has more than ${String(bytesMax)} bytes`);
     pieces.push(piece);
   }
   return Buffer.concat(pieces);

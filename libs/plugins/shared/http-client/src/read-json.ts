@@ -11,15 +11,14 @@ import type { HttpAnswer } from './http-client.ts';
 export function readJson(answer: HttpAnswer, what: string): Readonly<Record<string, unknown>> {
   const value = parsed(answer, what);
   if (typeof value !== 'object' || value === null || Array.isArray(value))
-    throw new RequestError('outside-failed', `${what}: the server answered with something else than a JSON object`);
+    throw new RequestError('outside-failed', `${what}: the response is not a JSON object`);
   return value as Readonly<Record<string, unknown>>;
 }
 
 /** The same for a list. @throws RequestError `outside-failed` */
 export function readJsonList(answer: HttpAnswer, what: string): readonly unknown[] {
   const value = parsed(answer, what);
-  if (!Array.isArray(value))
-    throw new RequestError('outside-failed', `${what}: the server answered with something else than a JSON list`);
+  if (!Array.isArray(value)) throw new RequestError('outside-failed', `${what}: the response is not a JSON array`);
   return value;
 }
 
@@ -30,7 +29,7 @@ export const membersIn = ({ body }: HttpAnswer): Readonly<Record<string, unknown
 /** @returns undefined for what is no JSON */
 function parsed({ status, body }: HttpAnswer, what: string): unknown {
   if (status < 200 || status > 299)
-    throw new RequestError('outside-failed', `${what}: the server answered with status ${String(status)}`);
+    throw new RequestError('outside-failed', `${what}: the server responded with status ${String(status)}`);
   try {
     return JSON.parse(new TextDecoder().decode(body));
   } catch {

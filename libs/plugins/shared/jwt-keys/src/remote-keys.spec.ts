@@ -63,9 +63,9 @@ describe('remoteKeys', () => {
   });
 
   it.each([
-    ['nonsense', 'something else than a JSON object'],
-    ['failing', 'the server answered with status 500'],
-    ['silent', 'no answer within 0.3 s'],
+    ['nonsense', 'not a JSON object'],
+    ['failing', 'the server responded with status 500'],
+    ['silent', 'no response within 0.3 s'],
   ] as const)('says what is wrong where nothing is known and the issuer is %s', async (mood, message) => {
     issuer.mood = mood;
     await expect(login()).rejects.toMatchObject({

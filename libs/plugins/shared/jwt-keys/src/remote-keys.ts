@@ -44,7 +44,7 @@ export function remoteKeys({ url, client, clock, log, memory }: RemoteKeysOption
       const set = isKnown ? undefined : await memory?.recall();
       const keys = set && keysOfSet(set);
       if (!keys) throw error;
-      log.warn('the keys of an issuer cannot be fetched; those of a former active node serve on', { error });
+      log.warn("failed to fetch the issuer's signing keys; using the keys stored by a previous active node", { error });
       return keys;
     }
   };
@@ -52,7 +52,7 @@ export function remoteKeys({ url, client, clock, log, memory }: RemoteKeysOption
     clock,
     ask,
     failed: (error) => {
-      log.warn('the keys of an issuer cannot be fetched; those that are known serve on', { error });
+      log.warn("failed to fetch the issuer's signing keys; using the cached keys", { error });
     },
   });
   return { keys: () => kept.get(), newerKeys: () => kept.newer() };
@@ -65,7 +65,7 @@ async function fetchKeys(
 ): Promise<{ readonly set: KeySet; readonly keys: readonly VerificationKey[] }> {
   const set = readJson(await client.send({ url, followsRedirects: true }), url);
   const keys = keysOfSet(set);
-  if (!keys) throw new RequestError('outside-failed', `${url}: the server answered with something else than a key set`);
+  if (!keys) throw new RequestError('outside-failed', `${url}: the response is not a JSON Web Key Set`);
   return { set, keys };
 }
 
@@ -74,6 +74,6 @@ async function remembering(memory: KeyMemory | undefined, set: KeySet, log: Log)
   try {
     await memory?.remember(set);
   } catch (error) {
-    log.warn('the keys of an issuer cannot be stored for the next active node', { error });
+    log.warn("failed to store the issuer's signing keys for the next active node", { error });
   }
 }

@@ -73,7 +73,7 @@ describe('verifyJwt', () => {
 
   it('refuses a payload that is no object', async () => {
     const token = signedToken(['ann'] as unknown as typeof claims, known);
-    await expect(verifyJwt(token, source(known))).rejects.toThrow('no JSON object');
+    await expect(verifyJwt(token, source(known))).rejects.toThrow('not a JSON object');
   });
 
   it('does not round the numbers of a token', async () => {

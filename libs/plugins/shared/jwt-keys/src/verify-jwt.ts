@@ -143,7 +143,7 @@ async function signedPayload(token: string, keys: readonly VerificationKey[]): P
 /** @throws InvalidJwt */
 function claimsOf(payload: Uint8Array): Claims {
   const claims = objectIn(new TextDecoder().decode(payload));
-  if (!claims) throw new InvalidJwt('the payload of the token is no JSON object');
+  if (!claims) throw new InvalidJwt('the payload of the token is not a JSON object');
   return claims;
 }
 

@@ -25,7 +25,7 @@ export function clusterAccess(kubeconfig?: string): KubeConfig {
   }
   // The library's name for what it does where it finds nothing: ask port 8080 of this machine.
   if (config.getCurrentContext() === 'loaded-context')
-    throw new Error('this runs in no pod, and there is no kubeconfig: set kubeconfig=…, or KUBECONFIG');
+    throw new Error('not running in a pod, and no kubeconfig was found: set kubeconfig=…, or KUBECONFIG');
   if (!config.getCurrentCluster()) throw new Error('the kubeconfig has no current context');
   return config;
 }
@@ -54,10 +54,10 @@ export const refusalCode = (error: unknown): number | undefined =>
 export function explainedFailure(error: unknown, config: KubeConfig): Error {
   const server = config.getCurrentCluster()?.server ?? '';
   if (!(error instanceof ApiException))
-    return new Error(`the Kubernetes API at ${server} cannot be asked: ${reasonOf(error)}`);
+    return new Error(`the Kubernetes API at ${server} is unreachable: ${reasonOf(error)}`);
   const said = saidBy(error.body);
   const shown = said.slice(0, SAID_LENGTH_MAX);
-  return new Error(`the Kubernetes API at ${server} answered ${String(error.code)}${shown}${roleAgainst(said)}`);
+  return new Error(`the Kubernetes API at ${server} responded with ${String(error.code)}${shown}${roleAgainst(said)}`);
 }
 
 /** The commands that give a service account the right that it was refused; '' for other refusals. */

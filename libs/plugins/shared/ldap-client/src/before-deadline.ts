@@ -4,7 +4,7 @@ import type { Clock } from '@coffer/kernel';
 const MARGIN_MS = 1000;
 
 /** The reason of signals that `beforeDeadline` aborts. */
-export const OUT_OF_TIME = new Error('the time of the request is over');
+export const OUT_OF_TIME = new Error('the request deadline was exceeded');
 
 /**
  * Gives up shortly before nobody waits any more. `request_timeout` is as long as a whole request by default, so the

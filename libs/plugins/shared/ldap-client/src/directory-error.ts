@@ -1,4 +1,5 @@
 import { ResultCodeError } from 'ldapts';
+import { messageOf as networkMessageOf } from '@coffer/kernel';
 
 /** What clients of LDAP give as the code where no server has answered, and for a filter that cannot be read. */
 const NETWORK_ERROR = 200;
@@ -30,7 +31,7 @@ export class DirectoryError extends Error {
   /** Of anything that was thrown while a directory was asked. */
   static of(error: unknown): DirectoryError {
     if (error instanceof DirectoryError) return error;
-    if (!(error instanceof ResultCodeError)) return DirectoryError.network(reasonOf(error), error);
+    if (!(error instanceof ResultCodeError)) return DirectoryError.network(networkMessageOf(error), error);
     const text = error.message.replace(/ ?Code: 0x[\da-f]+$/, '');
     return new DirectoryError(error.code, messageOf(error.code, titleOf(error), text), error);
   }
@@ -71,10 +72,4 @@ function titleOf({ code, name }: ResultCodeError): string {
   return (code <= 2 ? name : name.replace(/Error$/, ''))
     .replaceAll(/([a-z])(?=[A-Z])/g, '$1 ')
     .replaceAll(/([A-Z])(?=[A-Z][a-z])/g, '$1 ');
-}
-
-/** Node tries each address of a name, and puts the failures into one without a text. */
-function reasonOf(error: unknown): string {
-  const { errors: [first] = [], message } = error as { readonly errors?: readonly Error[]; readonly message: string };
-  return first?.message ?? message;
 }

@@ -8,37 +8,42 @@ const TLS_VERSIONS = ['tls10', 'tls11', 'tls12', 'tls13'];
 
 /** How an operator says where a directory is, and as whom to ask it. */
 export const directoryFields = {
-  url: field.lowerCaseString('URLs of the directory, separated by commas; they are tried in this order.', {
+  url: field.lowerCaseString('Comma-separated LDAP server URLs, tried in order.', {
     display: { name: 'URL' },
   }),
-  binddn: field.string('Distinguished name of the user who searches.', {
+  binddn: field.string('Distinguished name to bind as for searches.', {
     display: { name: 'Name of Object to bind (binddn)' },
   }),
-  bindpass: field.string('Password of that user.', { secret: true }),
-  starttls: field.bool('Whether to turn to TLS after connecting without it.', { display: { name: 'Issue StartTLS' } }),
-  insecure_tls: field.bool('Whether to take any certificate of the directory. Passwords are then anybody’s.', {
-    display: { name: 'Insecure TLS' },
+  bindpass: field.string('Password of binddn.', { secret: true }),
+  starttls: field.bool('Whether to issue StartTLS on an unencrypted connection.', {
+    display: { name: 'Issue StartTLS' },
   }),
-  certificate: field.string('Certificate of the authority that the directory is judged by, as PEM.', {
+  insecure_tls: field.bool(
+    'Skips verification of the LDAP server certificate. Insecure: passwords can be intercepted.',
+    {
+      display: { name: 'Insecure TLS' },
+    },
+  ),
+  certificate: field.string('CA certificate in PEM that verifies the LDAP server.', {
     display: { name: 'CA certificate', editType: 'file' },
   }),
-  client_tls_cert: field.string('Certificate to show to the directory, as PEM.', {
+  client_tls_cert: field.string('Client certificate in PEM to present to the LDAP server.', {
     display: { name: 'Client certificate', editType: 'file' },
   }),
-  client_tls_key: field.string('Key of that certificate, as PEM.', {
+  client_tls_key: field.string('Private key of the client certificate, in PEM.', {
     secret: true,
     display: { name: 'Client key', editType: 'file' },
   }),
-  tls_min_version: field.string('The oldest version of TLS to use.', {
+  tls_min_version: field.string('Minimum TLS version.', {
     allowedValues: TLS_VERSIONS,
     display: { name: 'Minimum TLS Version' },
   }),
-  tls_max_version: field.string('The newest version of TLS to use.', {
+  tls_max_version: field.string('Maximum TLS version.', {
     allowedValues: TLS_VERSIONS,
     display: { name: 'Maximum TLS Version' },
   }),
-  connection_timeout: field.duration('How long to wait for a connection before the next URL is tried.'),
-  request_timeout: field.duration('How long to wait for each answer.'),
+  connection_timeout: field.duration('Timeout for connecting, after which the next URL is tried.'),
+  request_timeout: field.duration('Timeout for each LDAP request.'),
 };
 
 /** As they are stored. */
@@ -116,7 +121,7 @@ export function directorySettings(
     throw badRequest("'tls_max_version' must be greater than or equal to 'tls_min_version'");
   if (sent.bindpass === undefined && before.bindPassword !== '' && leadsElsewhere(before, settings))
     throw badRequest(
-      'bindpass: expected again where the url changes, or the directory is judged less by TLS: the stored one is not sent elsewhere',
+      'bindpass: required when url changes or TLS verification is weakened: the stored password is not sent to a different server',
     );
   return settings;
 }

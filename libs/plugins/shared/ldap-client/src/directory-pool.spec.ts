@@ -130,11 +130,11 @@ describe('connections to a directory', () => {
     await once(silent.listen(0, '127.0.0.1'), 'listening');
     const url = `ldap://127.0.0.1:${String((silent.address() as AddressInfo).port)},${settings().url}`;
     const both = settings({ url, request_timeout: 0.05 });
-    await expect(pool.use(both, never, asAdmin)).rejects.toThrow('no answer within');
+    await expect(pool.use(both, never, asAdmin)).rejects.toThrow('no response within');
     await pool.use({ ...both, requestTimeoutSeconds: 5 }, never, asAdmin);
     expect([asked, connections.length]).toEqual([1, 1]);
     await clock.advance(60_000);
-    await expect(pool.use(both, never, asAdmin)).rejects.toThrow('no answer within');
+    await expect(pool.use(both, never, asAdmin)).rejects.toThrow('no response within');
     expect(asked).toBe(2);
     silent.close();
   });

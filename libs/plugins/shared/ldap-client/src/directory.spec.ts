@@ -234,7 +234,9 @@ describe('TLS', () => {
     await plain.program.remove();
     const success = Buffer.from('300c02010178070a010004000400', 'hex');
     const url = await serve((socket) => socket.once('data', () => socket.write(Buffer.concat([success, success]))));
-    await expect(open(settingsFor(url, { starttls: true }))).rejects.toThrow('the server went on without TLS');
+    await expect(open(settingsFor(url, { starttls: true }))).rejects.toThrow(
+      'the server sent unencrypted data after StartTLS',
+    );
   });
 });
 
@@ -256,7 +258,7 @@ describe('a directory that does not answer', () => {
     const secure = open(settingsFor(silent.replace('ldap:', 'ldaps:'), { connection_timeout: 0.05 }));
     await expect(secure).rejects.toThrow('no connection within 0.05 s');
     const directory = await open(settingsFor(silent, { request_timeout: 0.05 }));
-    await expect(directory.bind('cn=ann', 'pw')).rejects.toThrow('no answer within 0.05 s');
+    await expect(directory.bind('cn=ann', 'pw')).rejects.toThrow('no response within 0.05 s');
     await expect(directory.bind('cn=ann', 'pw')).rejects.toMatchObject({ code: 200 });
   });
 
@@ -271,7 +273,7 @@ describe('a directory that does not answer', () => {
     const texts = (await Promise.allSettled([bind, connection, late])).map((end) =>
       String((end as PromiseRejectedResult).reason),
     );
-    expect(texts).toEqual(Array(3).fill(expect.stringContaining('the request was given up')));
+    expect(texts).toEqual(Array(3).fill(expect.stringContaining('the request was canceled')));
   });
 
   it.each([
@@ -302,8 +304,8 @@ describe('a directory that does not answer', () => {
     const message = Buffer.concat([Buffer.from(`30${length(entry.length)}`, 'hex'), entry]);
     const url = await serve((socket) => socket.once('data', () => socket.write(message)));
     const directory = await open(settingsFor(url, { request_timeout: 5 }));
-    await expect(directory.bind('cn=ann', 'pw')).rejects.toThrow('the answer has too many values');
+    await expect(directory.bind('cn=ann', 'pw')).rejects.toThrow('the LDAP response has too many values');
     const long = await serve((socket) => socket.once('data', () => socket.write(Buffer.from('3084ffffff00', 'hex'))));
-    await expect(open(settingsFor(long, { starttls: true, connection_timeout: 5 }))).rejects.toThrow('too long');
+    await expect(open(settingsFor(long, { starttls: true, connection_timeout: 5 }))).rejects.toThrow('too large');
   });
 });

@@ -247,7 +247,7 @@ export class Directory {
 
   async #ask<T>(work: () => Promise<T>): Promise<T> {
     const seconds = this.#timeoutSeconds;
-    const late = `no answer within ${String(seconds)} s (request_timeout) from "${this.url}"`;
+    const late = `no response within ${String(seconds)} s (request_timeout) from "${this.url}"`;
     const cancel = after(seconds, () => this.#end(DirectoryError.network(late)));
     try {
       const answer = await work();
@@ -272,8 +272,8 @@ export class Directory {
 const givenUp = ({ reason }: AbortSignal, url: string, setting: string): DirectoryError =>
   DirectoryError.network(
     reason === OUT_OF_TIME
-      ? `no answer from "${url}" in the time that a request has; a shorter ${setting} gives up sooner`
-      : 'the request was given up',
+      ? `no response from "${url}" before the request deadline; lower ${setting} to fail sooner`
+      : 'the request was canceled',
   );
 
 /** @param seconds 0 for never */

@@ -32,7 +32,7 @@ export class MessageStream extends Duplex {
     // Before the library listens nobody has asked anything: the first question fails.
     this.on('error', () => undefined);
     socket.on('data', (bytes) => {
-      if (socket.bytesRead > RECEIVED_MAX) this.destroy(new Error('the answer is too long'));
+      if (socket.bytesRead > RECEIVED_MAX) this.destroy(new Error('the LDAP response is too large'));
       else this.#take(bytes);
     });
     socket.on('error', (error) => this.destroy(error));
@@ -61,19 +61,19 @@ export class MessageStream extends Duplex {
     let left = Buffer.concat(this.#parts, this.#length);
     for (;;) {
       if (left.length > 0 && left[0] !== SEQUENCE) {
-        this.destroy(new Error('the server does not speak LDAP'));
+        this.destroy(new Error('the server sent an invalid LDAP response'));
         return;
       }
       this.#needed = lengthOf(left);
       if (this.#needed > RECEIVED_MAX) {
-        this.destroy(new Error('the answer is too long'));
+        this.destroy(new Error('the LDAP response is too large'));
         return;
       }
       if (left.length < this.#needed) break;
       const message = left.subarray(0, this.#needed);
       this.#partCount += partsIn(message);
       if (this.#partCount > PARTS_MAX) {
-        this.destroy(new Error('the answer has too many values'));
+        this.destroy(new Error('the LDAP response has too many values'));
         return;
       }
       this.push(message);

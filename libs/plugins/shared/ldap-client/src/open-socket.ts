@@ -87,11 +87,11 @@ async function startTls(socket: Socket): Promise<void> {
   let received = Buffer.alloc(0);
   for (;;) {
     received = Buffer.concat([received, await nextBytes(socket)]);
-    if (received[0] !== 0x30) throw new Error('the server does not speak LDAP');
+    if (received[0] !== 0x30) throw new Error('the server sent an invalid LDAP response');
     const length = lengthOf(received);
-    if (length > ANSWER_BYTES_MAX) throw new Error('the answer is too long');
+    if (length > ANSWER_BYTES_MAX) throw new Error('the LDAP response is too large');
     if (received.length < length) continue;
-    if (received.length > length) throw new Error('the server went on without TLS');
+    if (received.length > length) throw new Error('the server sent unencrypted data after StartTLS');
     const reader = new BerReader(received);
     reader.readSequence();
     reader.readInt();

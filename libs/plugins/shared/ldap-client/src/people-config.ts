@@ -21,7 +21,7 @@ export const peopleFields = {
   ...directoryFields,
   ...searchFields,
   schema: field.lowerCaseString(
-    'How the directory stores passwords, for the rotation of bindpass; openldap by default.',
+    'LDAP schema, which selects the password attribute for the rotation of bindpass. Defaults to openldap.',
     { allowedValues: SCHEMAS },
   ),
   ...tokenFields,

@@ -6,45 +6,51 @@ const DEREFERENCES: readonly Dereference[] = ['never', 'finding', 'searching', '
 
 /** How users and groups are found, beside `directoryFields`. They are stored and shown under these names. */
 export const searchFields = {
-  userdn: field.string('Where users are searched, or what follows their names.', { display: { name: 'User DN' } }),
-  userattr: field.lowerCaseString('Attribute that holds the names of users.', {
+  userdn: field.string('Base DN of user searches, and the suffix of a user DN for a direct bind.', {
+    display: { name: 'User DN' },
+  }),
+  userattr: field.lowerCaseString('Attribute that holds the username.', {
     display: { name: 'User Attribute', value: 'cn' },
   }),
   userfilter: field.string('Template of the filter that finds a user, with {{.UserAttr}} and {{.Username}}.', {
     display: { name: 'User Search Filter' },
   }),
-  upndomain: field.string('Domain of Active Directory: users log in as NAME@DOMAIN.', {
+  upndomain: field.string('Active Directory UPN domain: users bind as NAME@DOMAIN.', {
     display: { name: 'User Principal (UPN) Domain' },
   }),
   enable_samaccountname_login: field.bool('Whether users of upndomain may log in by sAMAccountName, too.'),
-  discoverdn: field.bool('Whether to search users as nobody, where there is no binddn.', {
+  discoverdn: field.bool('Whether to find the user DN by an anonymous search when binddn is not set.', {
     display: { name: 'Discover DN' },
   }),
-  deny_null_bind: field.bool('Whether to refuse empty passwords, with which many directories let anybody in.'),
-  groupdn: field.string('Where groups are searched.', { display: { name: 'Group DN' } }),
+  deny_null_bind: field.bool(
+    'Whether to reject empty passwords, which many LDAP servers accept as an unauthenticated bind.',
+  ),
+  groupdn: field.string('Base DN of group searches.', { display: { name: 'Group DN' } }),
   groupfilter: field.string(
     'Template of the filter that finds the groups of a user, with {{.UserDN}} and {{.Username}}.',
     {
       display: { name: 'Group Filter' },
     },
   ),
-  groupattr: field.string('Attribute of what is found that names the groups.', {
+  groupattr: field.string('Attribute of the search results that holds the group names.', {
     display: { name: 'Group Attribute', value: 'cn' },
   }),
-  anonymous_group_search: field.bool('Whether to search groups as nobody.', {
+  anonymous_group_search: field.bool('Whether to search for groups with an anonymous bind.', {
     display: { name: 'Anonymous group search' },
   }),
   use_token_groups: field.bool(
-    'Whether to take the groups from tokenGroups of Active Directory, nested ones included.',
+    'Whether to read groups, including nested ones, from the Active Directory tokenGroups attribute.',
   ),
-  use_pre111_group_cn_behavior: field.bool('Whether only CN in capitals names a group, as in Vault before 1.1.1.'),
-  max_page_size: field.int('Asks for so many groups at a time; 0 for all at once.'),
-  dereference_aliases: field.string('When the directory follows aliases.', {
+  use_pre111_group_cn_behavior: field.bool('Whether only an uppercase CN names a group, as in Vault before 1.1.1.'),
+  max_page_size: field.int('Page size of group searches; 0 disables paging.'),
+  dereference_aliases: field.string('When the LDAP server dereferences aliases in a search.', {
     allowedValues: DEREFERENCES,
   }),
-  case_sensitive_names: field.bool('Whether names of users and groups differ by case.'),
-  username_as_alias: field.bool('Whether the entity is known by the name that the user typed.'),
-  password_policy: field.string('Policy for the password of binddn, when it is changed.', { secret: false }),
+  case_sensitive_names: field.bool('Whether user and group names are case-sensitive.'),
+  username_as_alias: field.bool('Whether the entity alias name is the username as it was entered.'),
+  password_policy: field.string('Password policy that generates the new password when bindpass is rotated.', {
+    secret: false,
+  }),
 };
 
 export const USER_FILTER = '({{.UserAttr}}={{.Username}})';

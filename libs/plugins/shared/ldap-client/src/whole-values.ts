@@ -7,7 +7,7 @@ import { BerReader } from 'ldapts';
 const { readSequence, readString, readTag } = BerReader.prototype;
 
 function whole<T>(value: T | null): T {
-  if (value === null) throw new Error('the server sends values that are longer than their message');
+  if (value === null) throw new Error('malformed LDAP response: a value is longer than its message');
   return value;
 }
 

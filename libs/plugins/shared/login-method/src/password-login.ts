@@ -37,19 +37,18 @@ const helpOf = (
 
   The ${type} auth method allows users to authenticate using ${users}.
 
-  If the password is not given, it is asked for at the terminal, where it
-  stays hidden:
+  If the password is omitted, the CLI prompts for it without echo:
 
       $ {program} login -method=${type} username=my-username
 
-  If the method is mounted elsewhere, say where:
+  If the method is mounted at another path, pass -path:
 
       $ {program} login -method=${type} -path=my-path username=my-username
 
 Configuration:
 
   password=<string>
-      The password. ${variable ? `Without it COFFER_${variable} of the environment\n      counts, or it is asked for.` : 'It is asked for if it is left out.'}
+      The password. ${variable ? `If omitted, it is read from COFFER_${variable},\n      or the CLI prompts for it.` : 'If omitted, the CLI prompts for it.'}
 
   username=<string>
       The name of the user.`;

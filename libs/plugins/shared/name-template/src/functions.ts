@@ -67,7 +67,7 @@ function replaced(text: string, find: string, by: string, budget: TextBudget): s
 
 /** The bytes of UTF-16, each as a letter, for `base64`: passwords of Active Directory are sent so. */
 function utf16Text(text: string): string {
-  if (/[^\0-\x7f]/.test(text)) throw new TemplateError('utf16le: expected a text of ASCII');
+  if (/[^\0-\x7f]/.test(text)) throw new TemplateError('utf16le: expected an ASCII string');
   return Buffer.from(text, 'utf16le').toString('latin1');
 }
 

@@ -67,7 +67,7 @@ describe('templates for names', () => {
     ['{{end}}', 'unexpected'],
     ['{{"a" "b"}}', "can't give argument to non-function"],
     ['{{$x}}', 'undefined variable "$x"'],
-    ['{{range 100000000}}{{end}}', 'expected texts of at most 10000 characters'],
+    ['{{range 100000000}}{{end}}', 'expected at most 10000 characters'],
     ['{{define "a"}}{{template "a"}}{{end}}{{template "a"}}', 'exceeded maximum template depth'],
   ])('refuses %j: %s', (template, reason) => {
     expect(() => made(template)).toThrow(reason);
@@ -81,7 +81,7 @@ describe('templates for names', () => {
     ['a value', '{{.Long | truncate 8}}'],
   ])('makes no texts without end: %s', (_, template) => {
     const make = () => parseNameTemplate(template).make({ Long: 'x'.repeat(20_000) }, world);
-    expect(make).toThrow('expected texts of at most 10000 characters');
+    expect(make).toThrow('expected at most 10000 characters');
   });
 
   it('reads no template that would take long', () => {

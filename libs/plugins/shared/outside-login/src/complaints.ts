@@ -37,7 +37,7 @@ export class Complaints {
     } catch (error) {
       if (!(error instanceof RequestError) || (told === 'refusals' && error.code === 'bad-request')) throw error;
       this.log(what, { error });
-      throw new RequestError(error.code, `${what}; the log of the server says why`, { cause: error });
+      throw new RequestError(error.code, `${what}; see the server log for details`, { cause: error });
     }
   }
 }

@@ -34,7 +34,7 @@ describe('a sealed password', () => {
     expect(() => seal('b').open(sealed, server)).toThrow();
     expect(() => seal('a').open(sealed.slice(0, 20), server)).toThrow();
     for (const other of [['ldap://b', 'tls12'], ['ldap://a'], []])
-      expect(() => seal('a').open(sealed, other)).toThrow('another server than at the login: log in again');
+      expect(() => seal('a').open(sealed, other)).toThrow('server has changed since the login: log in again');
   });
 });
 

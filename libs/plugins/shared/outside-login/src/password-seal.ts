@@ -7,7 +7,7 @@ import type { MountContext } from '@coffer/sdk';
 const ALGORITHM = 'aes-256-gcm';
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
-const ANOTHER_SERVER = 'the auth method asks another server than at the login: log in again';
+const ANOTHER_SERVER = 'the configured authentication server has changed since the login: log in again';
 
 /**
  * Passwords of users, for the renewals of their tokens: the server outside is asked again. They are sealed for the

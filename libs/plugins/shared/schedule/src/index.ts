@@ -4,3 +4,11 @@ export { describeRotation, hasMissedWindow, nextRotationMs, rotationOf } from '.
 export type { Rotation } from './rotation.ts';
 export { defineStaticPassword, nextChangeOf } from './static-password.ts';
 export type { StaticPassword, StaticUser } from './static-password.ts';
+export { importedUser, importedUserFields } from './imported-rotation.ts';
+export {
+  applyRootRotationFields,
+  defineRootRotation,
+  describeRootRotation,
+  rootRotationFields,
+} from './root-rotation.ts';
+export type { RootRotation, RootSchedule, RotationContext, StoreCredential } from './root-rotation.ts';

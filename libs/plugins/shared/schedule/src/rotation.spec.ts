@@ -27,7 +27,7 @@ describe('rotations', () => {
     [{ rotation_period: 4 }, 'rotation_period must be 5 seconds or more'],
     [{ rotation_period: 60, rotation_schedule: '* * * * *' }, 'mutually exclusive'],
     [{ rotation_period: 60, rotation_window: 3600 }, 'rotation_window does not apply to period'],
-    [{ rotation_window: 3600 }, 'rotation_schedule, which is missing'],
+    [{ rotation_window: 3600 }, 'requires rotation_schedule'],
     [{ rotation_schedule: '* * * * *', rotation_window: 60 }, 'rotation_window must be 3600 seconds or more'],
     [{ rotation_schedule: 'daily' }, 'could not parse rotation_schedule: expected five fields'],
   ])('refuses %j: %s', (sent, reason) => {

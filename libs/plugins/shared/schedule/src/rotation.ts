@@ -42,7 +42,7 @@ export function rotationOf(fields: RotationFields, before: Rotation | undefined)
   }
   const former = before && 'schedule' in before ? before : undefined;
   if (schedule === '' && !former) {
-    if (window) throw badRequest('rotation_window goes with rotation_schedule, which is missing');
+    if (window) throw badRequest('rotation_window requires rotation_schedule');
     // A period of 0 takes the rotation away.
     return fields.rotation_period === 0 ? undefined : before;
   }

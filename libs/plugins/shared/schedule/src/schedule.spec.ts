@@ -37,11 +37,11 @@ describe('schedules', () => {
     ['* * 0 * *', 'expected a day of the month of 1 to 31'],
     ['* * * * 7', 'expected a day of the week of 0 to 6'],
     ['* * * foo *', 'expected a month'],
-    ['5-1 * * * *', '"5-1" is no minute'],
-    ['*/0 * * * *', '"*/0" is no minute'],
-    ['*-3 * * * *', '"*-3" is no minute'],
+    ['5-1 * * * *', '"5-1" is not a valid minute'],
+    ['*/0 * * * *', '"*/0" is not a valid minute'],
+    ['*-3 * * * *', '"*-3" is not a valid minute'],
     ['1,,2 * * * *', 'expected a minute'],
-    ['0 0 31 2 *', 'never comes'],
+    ['0 0 31 2 *', 'never matches a date'],
     ['1'.repeat(2000), 'expected five fields'],
   ])('refuses %j: %s', (text, reason) => {
     expect(() => parseSchedule(text)).toThrow(ScheduleError);

@@ -72,7 +72,7 @@ export function parseSchedule(text: string): Schedule {
             if (foundMs > timeMs) return foundMs;
           }
       }
-      throw new ScheduleError(`${JSON.stringify(text)} never comes`);
+      throw new ScheduleError(`${JSON.stringify(text)} never matches a date`);
     },
   };
   schedule.after(0);
@@ -100,7 +100,7 @@ function allowedBy(text: string, field: Field): Allowed {
     const to = last !== undefined ? numberOf(last, field) : isStar || step !== undefined ? field.max : from;
     const by = step === undefined ? 1 : Number(step);
     if ((isStar && last !== undefined) || to < from || by < 1)
-      throw new ScheduleError(`${JSON.stringify(part)} is no ${field.name}`);
+      throw new ScheduleError(`${JSON.stringify(part)} is not a valid ${field.name}`);
     any ||= isStar && by === 1;
     for (let value = from; value <= to; value += by) values.add(value);
   }

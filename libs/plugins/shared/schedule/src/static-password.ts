@@ -62,7 +62,7 @@ export function defineStaticPassword<E extends { readonly mount: MountContext },
       if (!role) return;
       const nowMs = mount.clock.nowMs();
       if (!hasMissedWindow(role.rotation, dueMs, nowMs)) return password.inTask(engine, name, signal);
-      mount.log.warn('a static role was not rotated within its window; it waits for the next one', { role: name });
+      mount.log.warn('static role missed its rotation window; it will be rotated in the next one', { role: name });
       await mount.transact(async (view) => {
         const now = await records.get(view, name);
         if (!now) return;

@@ -57,16 +57,19 @@ describe('templates of claims', () => {
     const template = `{"a": [${Array.from({ length: 4 }, () => '{{identity.entity.metadata}}').join()}]}`;
     checkTemplate(template, RULES);
     expect(fillClaims(template, RULES, ann(), NOW_MS)).toHaveProperty('a');
-    expect(() => fillClaims(template, RULES, ann({ metadata }), NOW_MS)).toThrow('texts of at most 100000 characters');
+    expect(() => fillClaims(template, RULES, ann({ metadata }), NOW_MS)).toThrow('at most 100000 characters');
   });
 
   it.each([
     ['{broken', 'error parsing template JSON'],
-    ['{"x": {{identity.entity.nope}}}', 'nothing fills "{{identity.entity.nope}}"'],
-    ['{"x": {{identity.groups.names.devs.id}}}', 'nothing fills'],
-    ['{"x": {{time.now.plus.soon}}}', 'nothing fills'],
-    ['{"x": "{{identity.entity.name}}"}', 'error parsing template JSON: {{…}} is a whole value'],
-    ['{"x": "{{identity.entity.name}}@example.com"}', 'error parsing template JSON: {{…}} is a whole value'],
+    ['{"x": {{identity.entity.nope}}}', 'unknown parameter "{{identity.entity.nope}}"'],
+    ['{"x": {{identity.groups.names.devs.id}}}', 'unknown parameter'],
+    ['{"x": {{time.now.plus.soon}}}', 'unknown parameter'],
+    ['{"x": "{{identity.entity.name}}"}', 'error parsing template JSON: {{…}} expands to a complete JSON value'],
+    [
+      '{"x": "{{identity.entity.name}}@example.com"}',
+      'error parsing template JSON: {{…}} expands to a complete JSON value',
+    ],
     ['{"x": {{identity.entity.name}', 'error parsing template JSON'],
     ['[1]', 'expected an object'],
     ['{"iss": 1}', 'top level key "iss" not allowed'],

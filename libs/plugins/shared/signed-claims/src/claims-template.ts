@@ -59,7 +59,7 @@ export const claimsOf = (template: string, rules: TemplateRules): readonly strin
   Object.keys(parseUnfilled(template, rules));
 
 /** What is wrong with `"{{identity.entity.name}}"`, in the place of the position in a text that nobody wrote. */
-const QUOTED = '{{…}} is a whole value and brings its own quotation marks: write it without';
+const QUOTED = '{{…}} expands to a complete JSON value: remove the quotation marks around it';
 
 function parseUnfilled(template: string, rules: TemplateRules): Claims {
   refuseLargeJson(template);
@@ -85,7 +85,7 @@ function parseClaims(
   if (template === '') return {};
   const jsonOf = (expression: string): string => {
     const value = valueOf(expression.trim(), entity, nowMs);
-    if (value === undefined) throw badRequest(`error parsing template: nothing fills "{{${expression}}}"`);
+    if (value === undefined) throw badRequest(`error parsing template: unknown parameter "{{${expression}}}"`);
     const json = JSON.stringify(value);
     budget.spend(json.length);
     return json;
@@ -94,7 +94,9 @@ function parseClaims(
     const json = jsonOf(expression);
     if (json.startsWith('"')) return json.slice(1, -1);
     if (/^\d/.test(json)) return json;
-    throw badRequest(`error parsing template: "{{${expression}}}" is no text: write it without quotation marks`);
+    throw badRequest(
+      `error parsing template: "{{${expression}}}" is not a string: remove the quotation marks around it`,
+    );
   };
   const filled = inTexts
     ? template.replaceAll(TEXT_OR_PLACEHOLDER, (_, text: string | undefined, expression: string) =>

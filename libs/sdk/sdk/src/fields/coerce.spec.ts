@@ -257,7 +257,9 @@ describe('coerce', () => {
   });
 
   it('names the field, what was expected and what came, but not the value', () => {
-    expect(() => coerce('ttl', field.duration(''), 'hunter2')).toThrow(/"ttl": expected type 'duration', got a string/);
+    expect(() => coerce('ttl', field.duration(''), 'hunter2')).toThrow(
+      /"ttl": expected type 'duration', got a string that is not a duration such as "30s" or "768h"$/,
+    );
     expect(() => coerce('ttl', field.duration(''), 'hunter2')).not.toThrow(/hunter2/);
   });
 
@@ -348,7 +350,7 @@ describe('coerceFields', () => {
   it('refuses keys that bring a curve of their own, wherever handlers may read one', () => {
     const { publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256', paramEncoding: 'explicit' });
     const pem = String(publicKey.export({ type: 'spki', format: 'pem' }));
-    const refusal = 'pem: a key that brings a curve of its own: expected a named curve, such as P-256';
+    const refusal = 'pem: keys with explicit curve parameters are not supported: use a named curve, such as P-256';
     expect(() => coerce('pem', field.string(''), pem)).toThrow(refusal);
     expect(() => coerce('pem', field.commaStrings(''), [pem])).toThrow(refusal);
     expect(() => coerce('pem', field.slice(''), [{ jwks_ca_pem: pem }])).toThrow(refusal);
@@ -360,8 +362,10 @@ describe('coerceFields', () => {
   it('refuses private keys that OpenSSL computes with while it reads them', () => {
     const dsa = der.sequence(der.integer(0), der.sequence(der.objectId('1.2.840.10040.4.1')), der.octets());
     const pem = `-----BEGIN PRIVATE KEY-----\n${dsa.toString('base64')}\n-----END PRIVATE KEY-----\n`;
-    expect(() => coerce('pem', field.string(''), pem)).toThrow('pem: expected a private key of RSA');
-    expect(() => coerce('pem', field.commaStrings(''), [pem])).toThrow('pem: expected a private key of RSA');
+    expect(() => coerce('pem', field.string(''), pem)).toThrow('pem: expected PEM that holds only a private key');
+    expect(() => coerce('pem', field.commaStrings(''), [pem])).toThrow(
+      'pem: expected PEM that holds only a private key',
+    );
   });
 
   it('takes nothing from prototypes', () => {

@@ -6,6 +6,7 @@ import {
   DURATION_SECONDS_MAX,
   WRITABLE_TIME_MS,
   isRawJson,
+  jsonObjectIn,
   parseDurationSeconds,
   parseIsoTime,
   parseTruth,
@@ -82,7 +83,8 @@ function sentValue(data: JsonObject, name: string, declared: Field<unknown>): un
 export function coerce(name: string, declared: Field<unknown>, sent: unknown): unknown {
   const typed = typedValue(name, declared, sent);
   refuseLongSpelling(name, declared, typed);
-  refuseDearKeys(name, typed);
+  const members = declared.jsonText && typeof typed === 'string' && jsonObjectIn(typed);
+  refuseDearKeys(name, members ? [members] : typed);
   return declared.spelling === undefined || declared.asWritten ? typed : spell(typed, declared.spelling);
 }
 
@@ -98,10 +100,12 @@ function refuseDearKeys(name: string, value: unknown): void {
   if (pem.length > PEM_LENGTH_MAX)
     throw badRequest(`${name}: expected at most ${String(PEM_LENGTH_MAX)} characters of keys and certificates`);
   if (pemBringsOwnCurve(pem))
-    throw badRequest(`${name}: a key that brings a curve of its own: expected a named curve, such as P-256`);
+    throw badRequest(
+      `${name}: keys with explicit curve parameters are not supported: use a named curve, such as P-256`,
+    );
   if (pemHoldsDearSecret(pem))
     throw badRequest(
-      `${name}: expected a private key of RSA, a named curve or a newer kind, and nothing else in its PEM`,
+      `${name}: expected PEM that holds only a private key: RSA, EC on a named curve, or a newer type such as Ed25519`,
     );
 }
 
@@ -180,9 +184,20 @@ function plainNumber(value: unknown): unknown {
 
 const sentText = (value: unknown): unknown => (isRawJson(value) ? value.rawJSON : value);
 
+/** These types accept strings, so the error says which. */
+const STRING_FORMS: Readonly<Record<string, string>> = {
+  int: 'an integer',
+  float: 'a number',
+  bool: 'true or false',
+  duration: 'a duration such as "30s" or "768h"',
+  time: 'a time such as "2030-01-31T12:00:00Z"',
+};
+
 function failed(name: string, expected: string, value: unknown): RequestError {
+  const form = typeof value === 'string' ? STRING_FORMS[expected] : undefined;
+  const got = form === undefined ? typeName(value) : `a string that is not ${form}`;
   return badRequest(
-    `Field validation failed: error converting input for field "${name}": expected type '${expected}', got ${typeName(value)}`,
+    `Field validation failed: error converting input for field "${name}": expected type '${expected}', got ${got}`,
   );
 }
 

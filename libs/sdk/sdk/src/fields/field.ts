@@ -75,6 +75,11 @@ export interface FieldOptions<D> {
    * there, too.
    */
   readonly alsoIn?: string;
+  /**
+   * The text is a JSON object, such as a key file, and the handler reads keys only from its members. The check of PEM
+   * applies to the decoded members, since the text has their line breaks escaped.
+   */
+  readonly jsonText?: boolean;
   /** How many texts a list may have; 10,000 if left out. */
   readonly itemsMax?: number;
   /** Groups of values that do the same: who denies one denies the others. Who allows one allows no other. */

@@ -32,6 +32,6 @@ describe('what a role allows by a template', () => {
     const identity = new IdentityTexts(ann);
     const half = '{{identity.entity.metadata.long}}'.repeat(120);
     expect(identity.fill(half)).toHaveLength(60_000);
-    expect(() => identity.fill(half)).toThrow('expected texts of at most 100000 characters');
+    expect(() => identity.fill(half)).toThrow('expected at most 100000 characters');
   });
 });

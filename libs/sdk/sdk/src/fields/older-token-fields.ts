@@ -5,19 +5,19 @@ import type { tokenFields } from './token-fields.ts';
 
 /** Fields of tokens under the names that they had before they were the same in all auth methods. */
 export const olderTokenFields = {
-  policies: field.commaStrings('Policies of tokens, under an older name.', {
+  policies: field.commaStrings('Deprecated: use token_policies.', {
     deprecated: true,
     newerName: 'token_policies',
     spelling: 'policy-name',
   }),
-  num_uses: field.int('Uses of tokens, under an older name.', { deprecated: true, newerName: 'token_num_uses' }),
-  ttl: field.duration('TTL of tokens, under an older name.', { deprecated: true, newerName: 'token_ttl' }),
-  max_ttl: field.duration('Longest TTL of tokens, under an older name.', {
+  num_uses: field.int('Deprecated: use token_num_uses.', { deprecated: true, newerName: 'token_num_uses' }),
+  ttl: field.duration('Deprecated: use token_ttl.', { deprecated: true, newerName: 'token_ttl' }),
+  max_ttl: field.duration('Deprecated: use token_max_ttl.', {
     deprecated: true,
     newerName: 'token_max_ttl',
   }),
-  period: field.duration('Period of tokens, under an older name.', { deprecated: true, newerName: 'token_period' }),
-  bound_cidrs: field.commaStrings('CIDR blocks of logins, under an older name.', {
+  period: field.duration('Deprecated: use token_period.', { deprecated: true, newerName: 'token_period' }),
+  bound_cidrs: field.commaStrings('Deprecated: use token_bound_cidrs.', {
     spelling: 'cidr',
     asWritten: true,
     deprecated: true,

@@ -1,15 +1,15 @@
 import { field } from './field.ts';
 
 const rejected =
-  'root credentials of this mount are not rotated on a schedule: call rotate-root from a job of your own';
+  'this mount does not rotate its root credentials on a schedule: call rotate-root from an external scheduler';
 
 /** Vault Enterprise's fields of a root configuration, for mounts that do not rotate their credentials by themselves. */
 export const unscheduledRotationFields = {
-  rotation_period: field.duration('How often the root credential is rotated.', { rejected }),
-  rotation_schedule: field.string('When the root credential is rotated, as in cron.', { rejected }),
-  rotation_window: field.duration('How long after a scheduled time it may still be rotated.', { rejected }),
-  rotation_policy: field.string('Name of the policy for retries of a rotation.', { rejected }),
-  disable_automated_rotation: field.bool('Suspends scheduled rotation, of which this mount has none.'),
+  rotation_period: field.duration('Interval between automatic rotations of the root credential.', { rejected }),
+  rotation_schedule: field.string('Cron schedule for automatic rotation of the root credential.', { rejected }),
+  rotation_window: field.duration('Time after a scheduled rotation within which it may still run.', { rejected }),
+  rotation_policy: field.string('Name of the retry policy for automatic rotation.', { rejected }),
+  disable_automated_rotation: field.bool('Suspends automatic rotation. This mount has no automatic rotation.'),
 };
 
 /** What a read of such a configuration returns for these fields. */

@@ -11,7 +11,7 @@ import type { RenewalContext, SecretGrant, SecretType } from '../secret-type.ts'
 /** For the fields of a role. */
 export const sharingFields = {
   share_per_entity: field.bool(
-    'Whether all tokens of an entity get the same credentials, which are replaced before they end.',
+    'Whether all tokens of an entity share one set of credentials, which is replaced before it expires.',
   ),
 };
 

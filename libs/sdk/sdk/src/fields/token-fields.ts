@@ -18,38 +18,50 @@ export const tokenFields = {
   alias_metadata: field.keyValues('Custom metadata for the entity alias that a first login creates.', {
     display: { name: 'Alias Metadata', group: 'Tokens' },
   }),
-  token_bound_cidrs: field.commaStrings('Comma-separated CIDR blocks: logins and tokens are good only from there.', {
-    spelling: 'cidr',
-    asWritten: true,
-    display: { name: "Generated Token's Bound CIDRs", group: 'Tokens' },
-  }),
-  token_explicit_max_ttl: field.duration('A hard limit on how long tokens live, whatever is renewed.', {
-    display: { name: "Generated Token's Explicit Maximum TTL", group: 'Tokens' },
-  }),
-  token_max_ttl: field.duration('The longest that tokens live.', {
-    display: { name: "Generated Token's Maximum TTL", group: 'Tokens' },
-  }),
-  token_no_default_policy: field.bool("Leaves the 'default' policy out of tokens.", {
+  token_bound_cidrs: field.commaStrings(
+    'Comma-separated CIDR blocks from which clients may log in and use their tokens.',
+    {
+      spelling: 'cidr',
+      asWritten: true,
+      display: { name: "Generated Token's Bound CIDRs", group: 'Tokens' },
+    },
+  ),
+  token_explicit_max_ttl: field.duration(
+    'Hard limit on the lifetime of issued tokens, including periodic ones. Renewal cannot extend it.',
+    {
+      display: { name: "Generated Token's Explicit Maximum TTL", group: 'Tokens' },
+    },
+  ),
+  token_max_ttl: field.duration(
+    'Maximum lifetime of issued tokens, including renewals. Defaults to the maximum TTL of the mount.',
+    {
+      display: { name: "Generated Token's Maximum TTL", group: 'Tokens' },
+    },
+  ),
+  token_no_default_policy: field.bool("Omits the 'default' policy from issued tokens.", {
     display: { name: "Do Not Attach 'default' Policy To Generated Tokens", group: 'Tokens' },
   }),
-  token_num_uses: field.int('How often a token may be used; 0 is without limit.', {
+  token_num_uses: field.int('Number of times that an issued token may be used; 0 means unlimited.', {
     display: { name: 'Maximum Uses of Generated Tokens', group: 'Tokens' },
   }),
-  token_period: field.duration('Makes tokens periodic: each renewal sets them to this TTL, without end.', {
-    display: { name: "Generated Token's Period", group: 'Tokens' },
-  }),
-  token_policies: field.commaStrings('Comma-separated policies of tokens.', {
+  token_period: field.duration(
+    'Issues periodic tokens: each renewal resets the TTL to this value, and token_max_ttl does not apply.',
+    {
+      display: { name: "Generated Token's Period", group: 'Tokens' },
+    },
+  ),
+  token_policies: field.commaStrings('Comma-separated policies to attach to issued tokens.', {
     spelling: 'policy-name',
     asWritten: true,
     display: { name: "Generated Token's Policies", group: 'Tokens' },
   }),
-  token_strictly_bind_ip: field.bool('Binds tokens to the address that the login came from.', {
+  token_strictly_bind_ip: field.bool('Binds each issued token to the IP address of its login.', {
     display: { name: 'Strictly Bind IP', group: 'Tokens' },
   }),
-  token_ttl: field.duration('How long tokens live at first.', {
+  token_ttl: field.duration('Initial TTL of issued tokens. Defaults to the default TTL of the mount.', {
     display: { name: "Generated Token's Initial TTL", group: 'Tokens' },
   }),
-  token_type: field.string("The type of tokens: 'service', 'batch' or 'default'.", {
+  token_type: field.string("Type of issued tokens: 'service', 'batch' or 'default'.", {
     sameValues: sameTokenTypes,
     display: { name: "Generated Token's Type", group: 'Tokens' },
   }),

@@ -40,7 +40,7 @@ export function unusedInput(input: Input, arbitrary: boolean): UnusedInput {
       `Endpoint replaced the value of these parameters with the values captured from the endpoint's path: [${replaced.sort().join(' ')}]`,
     );
   }
-  if (unknown.length > 0) warnings.push(`Endpoint ignored these unrecognized parameters: [${listed(unknown)}]`);
+  if (unknown.length > 0) warnings.push(ignored(unknown));
   const dropsInput = idle.length > 0 || unknown.some((name) => !isBlank(data[name]));
   return { warnings: [...warnings, ...idle], dropsInput };
 }
@@ -59,6 +59,15 @@ export function unknownMembers(fieldName: string, sent: unknown, known: Readonly
   if (unknown.size === 0) return [];
   return [`Endpoint ignored these unrecognized parameters in ${fieldName}: [${listed([...unknown])}]`];
 }
+
+/** For a path with `moreFields`. @returns the warning of undeclared parameters if one holds a value, or none */
+export function unknownParameters(data: JsonObject, fields: Fields): readonly string[] {
+  const unknown = unknownNames(data, fields);
+  return unknown.some((name) => !isBlank(data[name])) ? [ignored(unknown)] : [];
+}
+
+const ignored = (names: readonly string[]): string =>
+  `Endpoint ignored these unrecognized parameters: [${listed(names)}]`;
 
 function unknownNames(data: JsonObject, fields: Fields): string[] {
   const undeclared = Object.keys(data).filter((name) => !Object.hasOwn(fields, name));

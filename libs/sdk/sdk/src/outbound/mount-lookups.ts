@@ -48,7 +48,7 @@ export class MountLookups {
       };
       const giveUp = (): void => {
         end();
-        const text = `EAI_AGAIN ${host}: the name servers are slow to answer for other names of this mount`;
+        const text = `EAI_AGAIN ${host}: too many DNS lookups of this mount are pending; check the DNS servers`;
         reject(Object.assign(new Error(text), { code: 'EAI_AGAIN' }));
       };
       this.#waiting.add(go);

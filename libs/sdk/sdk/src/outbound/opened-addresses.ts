@@ -16,6 +16,6 @@ export async function refuseUnopened(system: Opener, field: string, blocks: read
   const closed = blocks.find((block) => !isWithin(block, opened));
   if (closed !== undefined)
     throw badRequest(
-      `${field}: ${closed} is not open to namespaces: expected one within sys/config/internal-addresses of the root namespace`,
+      `${field}: ${closed} is not allowed in namespaces: add it to sys/config/internal-addresses in the root namespace`,
     );
 }

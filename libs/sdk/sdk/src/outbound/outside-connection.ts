@@ -1,5 +1,5 @@
 import { Socket } from 'node:net';
-import type { NetConnectOpts } from 'node:net';
+import type { LookupFunction, NetConnectOpts } from 'node:net';
 import { FairRoom, descriptorsMax, onceForEach } from '@coffer/kernel';
 import type { Place } from '@coffer/kernel';
 import type { MountContext } from '../engine.ts';
@@ -35,6 +35,12 @@ export class OutsideConnection extends Socket {
   /** As `connect`. Names are looked up by `lookupOutside`, unless the options say how. */
   open(options: NetConnectOpts): this {
     const mount = mountScope.getStore();
+    const refusal = mount?.system.connectionRefusal?.();
+    if (refusal) {
+      // Fails as a connection attempt does, after the caller has added its listeners and timeouts.
+      const lookup: LookupFunction = (_host, _options, fail) => process.nextTick(fail, refusal, '');
+      return super.connect({ host: 'refused.invalid', port: 1, lookup });
+    }
     if (mount) this.#enter(mount);
     return super.connect({ lookup: lookupOutside, ...options });
   }
@@ -45,7 +51,7 @@ export class OutsideConnection extends Socket {
     const enter = (room: FairRoom, whose: string, max: number): Place =>
       room.enter(holder, () => {
         this.#leave();
-        const text = `nothing came for a while, and ${whose} may have ${String(max)} connections to servers outside`;
+        const text = `idle connection closed: ${whose} may have at most ${String(max)} outbound connections`;
         this.destroy(new Error(text));
       });
     this.#places = [

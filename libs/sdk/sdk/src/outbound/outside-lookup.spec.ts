@@ -15,7 +15,8 @@ it('serves connections, and takes no thread of the system', async () => {
     socket.destroy();
   }
   server.close();
-  expect(await addressOutside('127.0.0.1')).toEqual({ address: '127.0.0.1', family: 4 });
+  expect(await addressOutside('127.0.0.2')).toEqual({ address: '127.0.0.2', family: 4 });
   await expect(addressOutside('no name')).rejects.toMatchObject({ code: 'ENOTFOUND' });
-  expect(lookup).not.toHaveBeenCalled();
+  // A server that begins to listen in this process looks up 127.0.0.1.
+  expect(lookup.mock.calls.filter(([host]) => host !== '127.0.0.1')).toEqual([]);
 });

@@ -23,7 +23,7 @@ class NoAnswer extends Error {
   readonly isSilent: boolean;
 
   constructor(name: string, reason: string) {
-    super(`EAI_AGAIN ${name}: the name servers gave no answer (${reason})`);
+    super(`EAI_AGAIN ${name}: the DNS servers did not respond (${reason})`);
     this.isSilent = reason === 'ETIMEOUT' || reason === 'ECANCELLED';
   }
 }

@@ -66,6 +66,7 @@ const TRAITS: Readonly<Record<keyof PathTraits, true>> = {
   serveDespiteAuditFailure: true,
   keepsUseCount: true,
   arbitraryFields: true,
+  moreFields: true,
   auditPublicFields: true,
   secretAnswer: true,
   hidden: true,

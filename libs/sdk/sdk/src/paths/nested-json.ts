@@ -41,7 +41,7 @@ export function parseNestedJson(text: string): unknown {
 export function refuseLargeJson(text: string): void {
   if (!isTooMuch(text)) return;
   const [members, levels] = [String(NESTED_MEMBERS_MAX), String(DEFAULT_JSON_LIMITS.depthMax)];
-  throw badRequest(`JSON in a text: expected at most ${members} members and ${levels} levels of nesting`);
+  throw badRequest(`JSON in a string field: expected at most ${members} members and ${levels} levels of nesting`);
 }
 
 function isTooMuch(text: string): boolean {

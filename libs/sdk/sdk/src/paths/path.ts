@@ -117,6 +117,11 @@ export interface PathTraits {
   readonly keepsUseCount?: boolean;
   /** Fields whose names are not declared reach the handler in `context.request.data` (KV version 1, cubbyhole). */
   readonly arbitraryFields?: boolean;
+  /**
+   * Some requests have further fields, which the handler takes from `context.request.data`. It warns of those that it
+   * ignores (`unknownParameters`). Unlike with `arbitraryFields`, policies know the declared fields.
+   */
+  readonly moreFields?: boolean;
   /** Request fields that the audit log may show in clear. */
   readonly auditPublicFields?: readonly string[];
   /** No mount can be tuned so that the audit log shows its answer in clear: key shares, answers of other mounts. */

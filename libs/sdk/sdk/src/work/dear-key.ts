@@ -6,6 +6,6 @@ import { badRequest } from '../errors.ts';
 export function refuseDearKey(field: string, key: KeyObject): void {
   if (isDearKey(key))
     throw badRequest(
-      `${field}: a public key that takes long to compute with: expected RSA of at most 8192 bits with a short exponent, or a named curve`,
+      `${field}: the public key is too expensive to verify: expected RSA of at most 8192 bits with a short exponent, or a named curve`,
     );
 }

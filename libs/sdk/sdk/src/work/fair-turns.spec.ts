@@ -44,7 +44,12 @@ describe('places to ask a server', () => {
     client.abort();
     timers.get(5000)?.();
     expect((await ends).map((end) => (end as PromiseRejectedResult).reason)).toEqual(
-      Array(3).fill(expect.objectContaining({ status: 503, message: 'too many logins wait for the server' })),
+      Array(3).fill(
+        expect.objectContaining({
+          status: 503,
+          message: 'too many logins are waiting for the authentication server; try again',
+        }),
+      ),
     );
     busy.resolve();
     await first;

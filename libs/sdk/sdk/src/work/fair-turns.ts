@@ -25,7 +25,11 @@ export class FairTurns {
   #free: number;
 
   /** @param refusal what a client is told that gets no place */
-  constructor(clock: Pick<Clock, 'after'>, places: number, refusal = 'too many logins wait for the server') {
+  constructor(
+    clock: Pick<Clock, 'after'>,
+    places: number,
+    refusal = 'too many logins are waiting for the authentication server; try again',
+  ) {
     this.#clock = clock;
     this.#refusal = refusal;
     this.#free = places;
@@ -85,4 +89,4 @@ export class FairTurns {
 
 /** One place, for signatures that take milliseconds of a thread on which the storage writes. */
 export const signatureTurns = (): FairTurns =>
-  new FairTurns(systemClock, 1, 'too many signatures wait to be checked; try again');
+  new FairTurns(systemClock, 1, 'too many signature verifications are queued; try again');

@@ -20,6 +20,11 @@ export interface TaskType<E> {
   readonly run: (engine: E, name: string, run: TaskRun) => MaybePromise<void>;
   /** How many of a mount run at the same time; 16 if left out. More for those that wait for strangers' servers. */
   readonly atOnce?: number;
+  /**
+   * It also runs in an imported mount before the cut-over, where other tasks wait. Only for tasks that call no other
+   * server and write nothing but derived data, such as a CRL or an index.
+   */
+  readonly runsWhileHeld?: true;
 }
 
 export interface DefinedTask<E> extends TaskType<E> {

@@ -27,7 +27,7 @@ const noKey = (): RequestError =>
 export async function readServiceAccount(given: string, system: SystemView): Promise<ServiceAccount> {
   const isInline = given.trimStart().startsWith('{');
   if (!isInline && system.nodeIdentity() !== 'anywhere')
-    throw invalid("expected the JSON itself in a namespace, where mounts do not read the server's files");
+    throw invalid("in a namespace, pass the JSON key itself: mounts there cannot read the server's files");
   let account: ServiceAccount | undefined;
   try {
     account = accountIn(isInline ? given : await textOf(given));

@@ -19,12 +19,12 @@ export interface WorkspaceSettings {
 }
 
 const fields = {
-  gsuite_admin_impersonate: field.string('Address of the administrator to act for.', { default: '' }),
+  gsuite_admin_impersonate: field.string('Email address of the administrator to impersonate.', { default: '' }),
   fetch_groups: field.bool('Whether groups are fetched.', { default: false }),
   fetch_user_info: field.bool('Whether custom schemas of the user become claims.', { default: false }),
-  groups_recurse_max_depth: field.int('How many levels of nested groups count.', { default: 0 }),
+  groups_recurse_max_depth: field.int('Maximum depth of nested groups.', { default: 0 }),
   user_custom_schemas: field.string('Custom schemas to fetch, separated by commas.', { default: '' }),
-  domain: field.string('The domain whose groups count.', { default: '' }),
+  domain: field.string('Fetches only the groups of this domain.', { default: '' }),
   impersonate_principal: field.string('A service account to impersonate.', {
     rejected: 'provider_config needs the key of the service account itself, in gsuite_service_account',
   }),

@@ -72,7 +72,7 @@ export class Workspace {
   async #get(path: string, query: Readonly<Record<string, string>>): Promise<Json> {
     const url = `${DIRECTORY_URL}/${path}?${new URLSearchParams(query).toString()}`;
     const headers = { authorization: `Bearer ${await this.#accessToken()}` };
-    return readJson(await this.#client.send({ url, headers }), 'the directory of Google Workspace');
+    return readJson(await this.#client.send({ url, headers }), 'the Google Workspace directory');
   }
 
   /** For an assertion that the service account signs (RFC 7523, section 2.1). */

@@ -31,16 +31,16 @@ interface Begin {
 
 export const authUrlPath = definePath('oidc/auth_url', {
   fields: {
-    role: field.lowerCaseString('The role; that of the configuration if left out.'),
-    redirect_uri: field.string('Where the browser comes back to: one of allowed_redirect_uris.'),
-    client_nonce: field.string('Something that only this client knows, and shows again to get the token.', {
+    role: field.lowerCaseString('Name of the role. Defaults to default_role.'),
+    redirect_uri: field.string('Redirect URI of the login: one of allowed_redirect_uris.'),
+    client_nonce: field.string('Random value from the client, which it must send again to get the token.', {
       secret: true,
     }),
   },
-  help: { synopsis: 'Begins a login with a browser.' },
+  help: { synopsis: 'Starts an OIDC login.' },
   unauthenticated: true,
   update: {
-    summary: 'The address at which to log in',
+    summary: 'Get the authorization URL',
     handler: async (engine: JwtMount, sent, context): Promise<Response> => {
       const config = await configs.get(context.view);
       if (!config) throw badRequest('could not load configuration');

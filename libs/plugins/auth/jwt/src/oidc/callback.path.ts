@@ -34,15 +34,15 @@ const ERRORS: ReadonlySet<string> = new Set([
 ]);
 
 const fields = {
-  state: field.string('The state of the login.', { default: '', inQuery: 'too' }),
-  code: field.string('The code of the provider, good for one token.', { default: '', secret: true, inQuery: 'too' }),
-  id_token: field.string('A token of the provider, where it sends no code.', { default: '', secret: true }),
-  client_nonce: field.string('The client_nonce that the login was begun with.', { secret: true, inQuery: 'too' }),
-  iss: field.string('The name of the provider, if it sends it.', { inQuery: 'too' }),
-  error: field.string('Why the provider sends no code.', { default: '', inQuery: 'too' }),
-  error_description: field.string('The same in words.', { default: '', inQuery: 'too' }),
-  error_uri: field.string('The address of more words.', { default: '', inQuery: 'too' }),
-  confirmation: field.string('Not empty: the person has said that the login is wanted.', { default: '' }),
+  state: field.string('OAuth state of the login.', { default: '', inQuery: 'too' }),
+  code: field.string('Authorization code from the provider.', { default: '', secret: true, inQuery: 'too' }),
+  id_token: field.string('ID token from the provider, if it sends no code.', { default: '', secret: true }),
+  client_nonce: field.string('The client_nonce that was sent to auth_url.', { secret: true, inQuery: 'too' }),
+  iss: field.string('Issuer identifier, if the provider sends it.', { inQuery: 'too' }),
+  error: field.string('OAuth error code from the provider.', { default: '', inQuery: 'too' }),
+  error_description: field.string('Description of the error.', { default: '', inQuery: 'too' }),
+  error_uri: field.string('URI with details of the error.', { default: '', inQuery: 'too' }),
+  confirmation: field.string('Any non-empty value confirms the login, in the direct callback mode.', { default: '' }),
 };
 
 type Sent = FieldValues<typeof fields>;
@@ -76,7 +76,7 @@ export function requireClient({ clientNonceHash: wanted }: OpenLogin, nonce: str
 /** The answer with the token. Its batch ends the login. @throws RequestError where the role does not let him in */
 export function logIn({ engine, config, role, login, context }: Returning, { claims, tokens }: Vouched): Response {
   if (role.logsClaims)
-    engine.mount.log.debug('the provider vouches for somebody', {
+    engine.mount.log.debug('OIDC provider response', {
       role: login.roleName,
       claims: JSON.stringify(claims),
     });
@@ -87,7 +87,7 @@ export function logIn({ engine, config, role, login, context }: Returning, { cla
 
 export const callbackPath = definePath('oidc/callback', {
   fields,
-  help: { synopsis: 'Completes a login: the provider sends the browser here, or to the client, which comes here.' },
+  help: { synopsis: 'Completes an OIDC login. The provider redirects here, directly or through the client.' },
   unauthenticated: true,
   login: true,
   read: {
@@ -103,7 +103,7 @@ export const callbackPath = definePath('oidc/callback', {
     },
   },
   update: {
-    summary: 'Take what the provider sends by a form',
+    summary: 'Receive a form_post response from the provider',
     handler: async (engine: JwtMount, sent, context): Promise<Response> => {
       const config = await configs.get(context.view);
       if (config && config.responseMode !== 'form_post') throw new RequestError('unsupported-operation');
@@ -147,7 +147,8 @@ async function vouchedFor(back: Returning, sent: Sent): Promise<Vouched> {
       throw loginFailed('Expired or missing OAuth state.');
     if (sent.error !== '') throw loginFailed(wordsOf(sent.error));
     // Of another provider, which wants the code of this one (RFC 9207).
-    if (sent.iss !== undefined && sent.iss !== config.discoveryUrl) throw loginFailed('Another provider answered.');
+    if (sent.iss !== undefined && sent.iss !== config.discoveryUrl)
+      throw loginFailed('The response came from a different issuer.');
     if (sent.id_token !== '') return { claims: await provider.byIdToken(role, sent.id_token, login.nonce), tokens: {} };
     if (sent.code === '' || sent.code === NO_CODE) throw loginFailed('No code or id_token received.');
     return provider.byCode(role, login, sent.code);

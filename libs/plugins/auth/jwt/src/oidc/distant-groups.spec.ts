@@ -67,6 +67,6 @@ describe('groups that do not fit into a token', () => {
       'https://graph.microsoft.com.evil.example/',
       'http://graph.windows.net/',
     ])
-      await expect(groupsAt(place)).rejects.toThrow('no service of the provider');
+      await expect(groupsAt(place)).rejects.toThrow('not a known endpoint of the provider');
   });
 });

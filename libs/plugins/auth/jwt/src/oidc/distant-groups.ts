@@ -40,7 +40,10 @@ export async function distantGroups(
   }
   const origins = [...SUCCESSORS.values()].map((host) => `https://${host}`);
   if (![...origins, parseUrl(issuer)?.origin].includes(url.origin))
-    throw new RequestError('outside-failed', `the groups are at ${url.origin}, which is no service of the provider`);
+    throw new RequestError(
+      'outside-failed',
+      `the groups claim refers to ${url.origin}, which is not a known endpoint of the provider`,
+    );
   return memberObjects(url, accessToken, client);
 }
 

@@ -11,7 +11,7 @@ export const oidcLogin: LoginMethod = {
   defaultPath: 'oidc',
   help: `Usage: {program} login -method=oidc [CONFIG K=V...]
 
-  The oidc auth method allows people to authenticate with a browser at an
+  The oidc auth method allows users to authenticate with a browser at an
   OpenID provider:
 
       $ {program} login -method=oidc role=engineering
@@ -19,36 +19,35 @@ export const oidcLogin: LoginMethod = {
 
           https://accounts.example.com/authorize?...
 
-  Where there is no browser, open the address on another device. That works
+  Without a local browser, open the URL on another device. That works
   with roles whose callback_mode is "device" or "direct".
 
 Configuration:
 
   callbackhost=<string>
-      The host to which the provider sends the browser back (default:
-      localhost).
+      Host in the redirect URI (default: localhost).
 
   callbackmethod=<string>
-      "http" (the default) or "https", for the same address.
+      Scheme in the redirect URI: "http" (the default) or "https".
 
   callbackmode=<string>
-      Who waits for the browser: "client" (the default) for this program, or
-      "direct" for the server. It must be the callback_mode of the role.
+      Who receives the callback: "client" (the default) for the CLI, or
+      "direct" for the server. It must match the callback_mode of the role.
 
   callbackport=<string>
-      The port of the same address (default: that of port).
+      Port in the redirect URI (default: the value of port).
 
   listenaddress=<string>
-      Where this program waits for the browser (default: localhost).
+      Address of the local callback listener (default: localhost).
 
   port=<string>
-      The port where it waits (default: 8250).
+      Port of the local callback listener (default: 8250).
 
   role=<string>
-      The role; that of the server's configuration if left out.
+      Name of the role (default: the default_role of the mount).
 
   skip_browser=<bool>
-      Does not open a browser by itself (default: false).`,
+      Prints the URL instead of opening a browser (default: false).`,
   login: logIn,
 };
 

@@ -23,9 +23,9 @@ export function confirmationPage(
   );
   return page({
     status: 200,
-    title: 'Did you begin this login?',
-    body: `<p>Somebody at the address <b>${escaped(address)}</b> wants to log in with the role <b>${escaped(roleName)}</b>, and will get your rights.</p>
-<p>Go on only if that is you. Otherwise close this window.</p>
+    title: 'Did you start this login?',
+    body: `<p>A client at <b>${escaped(address)}</b> is logging in with the role <b>${escaped(roleName)}</b>, and will get your permissions.</p>
+<p>Continue only if you started this login. Otherwise close this window.</p>
 <form method="get">${inputs.join('')}<button>Yes, log in</button></form>`,
   });
 }

@@ -13,14 +13,14 @@ const PENDING: ReadonlySet<string> = new Set(['authorization_pending', 'slow_dow
 
 export const pollPath = definePath('oidc/poll', {
   fields: {
-    state: field.string('The state that the login was begun with.', { default: '' }),
-    client_nonce: field.string('The client_nonce that it was begun with.', { secret: true }),
+    state: field.string('OAuth state of the login.', { default: '' }),
+    client_nonce: field.string('The client_nonce that was sent to auth_url.', { secret: true }),
   },
-  help: { synopsis: 'Fetches the token of a login that is completed elsewhere.' },
+  help: { synopsis: 'Polls for the token of a login in the direct or device callback mode.' },
   unauthenticated: true,
   login: true,
   update: {
-    summary: 'Ask whether the login is complete',
+    summary: 'Poll for the result of a login',
     handler: async (engine: JwtMount, { state, client_nonce: nonce }, context): Promise<Response> => {
       const back = await returning(engine, state, context);
       requireClient(back.login, nonce);

@@ -16,7 +16,7 @@ describe('the address of a login', () => {
       await engine.update('config', { oidc_discovery_url: issuer.url, ...client });
       await engine.update('role/app', { user_claim: 'sub', allowed_redirect_uris: 'http://localhost/' });
       const asked = engine.update('oidc/auth_url', { role: 'app', redirect_uri: 'http://localhost/' });
-      await expect(asked).rejects.toThrow("the provider's authorization_endpoint is no address of a website");
+      await expect(asked).rejects.toThrow("the provider's authorization_endpoint is not an http or https URL");
       issuer.close();
     },
   );

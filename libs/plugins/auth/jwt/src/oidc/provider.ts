@@ -119,7 +119,7 @@ export class Provider {
 
   async #vouched(role: Role, answer: Readonly<Record<string, unknown>>, nonce: string | undefined): Promise<Vouched> {
     const { id_token: idToken, access_token: accessToken, refresh_token: refreshToken } = answer;
-    if (typeof idToken !== 'string') throw new InvalidJwt('id_token is missing from the answer of the provider');
+    if (typeof idToken !== 'string') throw new InvalidJwt("id_token is missing from the provider's response");
     const claims = await this.byIdToken(role, idToken, nonce, typeof accessToken === 'string' ? accessToken : '');
     const given = { access_token: accessToken, id_token: idToken, refresh_token: refreshToken };
     const shown = Object.entries(given).filter(([name]) => role.providerTokens?.some((token) => token === name));
@@ -140,7 +140,7 @@ export class Provider {
       return info.sub === subject ? info : {};
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
-      this.#mount.log.warn('the provider tells nothing more of somebody who logged in', { error });
+      this.#mount.log.warn('failed to fetch claims from the UserInfo endpoint', { error });
       return {};
     }
   }
@@ -182,7 +182,7 @@ export class Provider {
     const url = (await this.#issuer.metadata())[name];
     if (url === undefined) throw badRequest(`the provider names no ${ENDPOINTS[name]}`);
     if (!/^https?:\/\//i.test(url) || !isUrl(url))
-      throw badRequest(`the provider's ${ENDPOINTS[name]} is no address of a website`);
+      throw badRequest(`the provider's ${ENDPOINTS[name]} is not an http or https URL`);
     return url;
   }
 }

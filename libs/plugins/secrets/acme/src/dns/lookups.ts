@@ -32,8 +32,8 @@ async function ask<T>(
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'ENODATA' || code === 'ENOTFOUND') return [];
-    const who = server === '' ? 'the name servers of the node' : server;
-    throw new RequestError('outside-failed', `asking ${who} for ${what}: ${code ?? reasonOf(error)}`);
+    const who = server === '' ? 'the system resolvers' : server;
+    throw new RequestError('outside-failed', `querying ${who} for ${what}: ${code ?? reasonOf(error)}`);
   } finally {
     signal.removeEventListener('abort', cancel);
   }
@@ -116,7 +116,7 @@ export async function missingRecord(
   const missingAt = async (server: string): Promise<string | undefined> => {
     for (const { name, value } of records) {
       const texts = await ask(server, `the TXT of ${name}`, signal, (dns) => dns.resolveTxt(name));
-      if (!texts.some((pieces) => pieces.join('') === value)) return `${server} does not show the record at ${name}`;
+      if (!texts.some((pieces) => pieces.join('') === value)) return `${server} does not return the record at ${name}`;
     }
     return undefined;
   };

@@ -32,7 +32,7 @@ export function hostAndPort(text: string): { readonly host: string; readonly por
   return { host: url.hostname.replace(/^\[(.*)\]$/, '$1'), port: Number(url.port || 53) };
 }
 
-export const ALLOWING = 'expected a public one, or one within allowed_internal_addresses of config';
+export const ALLOWING = 'expected a public address, or one within allowed_internal_addresses of config';
 
 /** Names are judged when they are looked up. @throws RequestError for a private address that is not allowed */
 export function refuseClosedAddress(field: string, host: string, allowed: readonly string[]): void {

@@ -79,10 +79,10 @@ describe('a check', () => {
   });
 
   it.each<[string, (request: Buffer) => Buffer]>([
-    ['is not signed with the key', () => Buffer.from([0, 12, 0, 0, 0xa8, ...Array<number>(9).fill(0)])],
-    ['is not signed with the key', (request) => request],
-    ['is no message of DNS', () => Buffer.from([0, 3, 1, 2, 3])],
-    ['ended without an answer', () => Buffer.from([0, 9, 1])],
+    ['is not signed with the TSIG key', () => Buffer.from([0, 12, 0, 0, 0xa8, ...Array<number>(9).fill(0)])],
+    ['is not signed with the TSIG key', (request) => request],
+    ['is not a DNS message', () => Buffer.from([0, 3, 1, 2, 3])],
+    ['closed without a response', () => Buffer.from([0, 9, 1])],
   ])('takes no answer that %s (%#)', async (text, answer) => {
     const server = createServer((socket) => socket.once('data', (sent: Buffer) => socket.end(answer(sent))));
     await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -106,6 +106,6 @@ describe('Route 53', () => {
   it('gets no credentials of the node in a namespace', async () => {
     const engine = await openEngine(new AcmeEngine(), { system: { nodeIdentity: () => 'never' } });
     const sent = { type: 'route53', zone: ZONE, hosted_zone_id: 'Z1' };
-    await expect(engine.update('dns-providers/p', sent)).rejects.toThrow('expected in a namespace');
+    await expect(engine.update('dns-providers/p', sent)).rejects.toThrow('required in a namespace');
   });
 });

@@ -11,11 +11,11 @@ import type { Update } from './update-message.ts';
 const TIMEOUT_MS = 10_000;
 
 const ADVICE: Readonly<Record<string, string>> = {
-  BADSIG: 'tsig_secret is not that of the key',
-  BADKEY: 'it knows no key of this tsig_key_name and tsig_algorithm that may do so',
+  BADSIG: 'tsig_secret does not match the key',
+  BADKEY: 'it has no authorized key with this tsig_key_name and tsig_algorithm',
   BADTIME: 'its clock and that of the node differ by more than five minutes',
-  NOTAUTH: 'it does not hold the zone, or the key may not change it',
-  REFUSED: 'the key may not change these records',
+  NOTAUTH: 'it is not authoritative for the zone, or the key is not allowed to update it',
+  REFUSED: 'the key is not allowed to update these records',
 };
 
 /** Dynamic updates, by TCP. One message holds all records: the server takes all of them or none. */
@@ -34,7 +34,7 @@ export function rfc2136(settings: Rfc2136Settings, mount: MountContext, allowed:
       const end = heard.length < 2 ? Infinity : 2 + heard.readUInt16BE(0);
       if (heard.length >= end) return heard.subarray(2, end);
     }
-    throw new Error('the connection ended without an answer');
+    throw new Error('the connection closed without a response');
   }
 
   async function update(does: Update['does'], records: Update['records'], signal: AbortSignal): Promise<void> {
@@ -51,7 +51,7 @@ export function rfc2136(settings: Rfc2136Settings, mount: MountContext, allowed:
     if (refusal === undefined) return;
     const advice = ADVICE[refusal];
     const code = refusal === 'SERVFAIL' ? 'outside-failed' : 'bad-request';
-    throw new RequestError(code, `${doing}: the server answered ${refusal}${advice ? `: ${advice}` : ''}`);
+    throw new RequestError(code, `${doing}: the server responded with ${refusal}${advice ? `: ${advice}` : ''}`);
   }
 
   return {

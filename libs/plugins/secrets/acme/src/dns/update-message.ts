@@ -121,7 +121,7 @@ export function refusalIn(answer: Buffer, key: TsigKey, requestMac: Buffer): str
     signature = signatureIn(answer);
   } catch {
     // It ends too early; where is of no use to anybody.
-    throw new Error('the answer is no message of DNS');
+    throw new Error('the response is not a DNS message');
   }
   const code = signature?.error || answer.readUInt8(3) & 0xf;
   if (code !== 0) return CODES[code] ?? `code ${String(code)}`;
@@ -130,5 +130,5 @@ export function refusalIn(answer: Buffer, key: TsigKey, requestMac: Buffer): str
     const expected = macOf(key, Buffer.concat([counted(requestMac), signed]), time, rest);
     if (mac.length === expected.length && timingSafeEqual(mac, expected)) return undefined;
   }
-  throw new Error('the answer is not signed with the key');
+  throw new Error('the response is not signed with the TSIG key');
 }

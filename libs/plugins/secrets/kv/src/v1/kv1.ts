@@ -26,8 +26,8 @@ export interface Kv1 {
 
 /** Secrets may have fields of these names, with any values: so only lists read them as a page. */
 const listFields = {
-  after: field.any('Lists: only names after this one.', { inQuery: true }),
-  limit: field.any('Lists: at most so many names.', { inQuery: true }),
+  after: field.any('For lists: return only names after this one.', { inQuery: true }),
+  limit: field.any('For lists: maximum number of names to return.', { inQuery: true }),
 };
 
 /** @throws RequestError `bad-request` for what is no page */
@@ -44,7 +44,7 @@ const entryPath = definePath(':path*', {
   help: {
     synopsis: 'Reads, writes, lists and deletes secrets.',
     description:
-      'Any fields may be written; all are replaced by the next write. `ttl` or `lease` sets the lease duration that readers are told.',
+      'Accepts any fields; each write replaces all of them. `ttl` or `lease` sets the lease_duration returned to readers.',
   },
   arbitraryFields: true,
   exists: (_: Kv1, { path }, { view }) => entryRecords.has(view, path),
@@ -74,12 +74,12 @@ const entryPath = definePath(':path*', {
     },
   },
   list: {
-    summary: 'List the secrets of a folder',
+    summary: 'List the secrets at a path',
     handler: async (_: Kv1, { path, ...page }, { view }) =>
       listResponse(await entryRecords.list(view, folderOf(path), pageIn(page))),
   },
   scan: {
-    summary: 'List all secrets below a folder',
+    summary: 'List the secrets below a path recursively',
     handler: async (_: Kv1, { path, ...sent }, context) => {
       const [folder, page] = [folderOf(path), pageIn(sent)];
       const names = await scanBelow(context.view, entryRecords.key(folder), page, notDenied(context, folder));
@@ -88,7 +88,7 @@ const entryPath = definePath(':path*', {
   },
 });
 
-const ttlField = field.signedDuration('A hint for readers.');
+const ttlField = field.signedDuration('Advisory lease duration for readers.');
 
 /**
  * What readers are told: the entry's own `ttl` or `lease`, if it can be read as a duration; else the mount's default.
@@ -112,7 +112,7 @@ function hintOf(entry: Entry, mount: MountContext): number {
 export const kv1Type: EngineType<Kv1> = {
   help: {
     synopsis: 'Key/value store, version 1.',
-    description: 'Keeps what is written under any path, the last write only.',
+    description: 'Stores the latest value written to each path, without versions.',
   },
   paths: [entryPath],
   secrets: kv1Secrets,

@@ -8,9 +8,9 @@ const same = (name: string): string => name;
 function onlyData({ versions, customMetadata }: WholeSecret, name: string): Readonly<Record<string, unknown>> {
   const [version, ...others] = versions;
   if (others.length > 0 || customMetadata !== null)
-    throw badRequest(`version 1 of kv keeps neither versions nor metadata, which "${name}" has`);
+    throw badRequest(`"${name}" has versions or metadata, which KV version 1 cannot store`);
   if (!version?.data || version.deletedMs !== 0)
-    throw badRequest(`version 1 of kv cannot keep "${name}": it has no data`);
+    throw badRequest(`KV version 1 cannot store "${name}": it has no data`);
   return version.data;
 }
 

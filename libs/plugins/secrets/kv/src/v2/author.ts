@@ -1,8 +1,8 @@
 import type { RequestContext } from '@coffer/sdk';
-import type { Author, KeyRecord, VersionRecord } from './records.ts';
+import type { Author, AuthorOperation, KeyRecord, VersionRecord } from './records.ts';
 
 /** Undefined where nobody asked: an upgrade writes by itself. */
-export function authorOf({ caller }: RequestContext, operation: Author['operation']): Author | undefined {
+export function authorOf({ caller }: RequestContext, operation: AuthorOperation): Author | undefined {
   return caller && { actor: caller.displayName, client_id: caller.entityId, operation };
 }
 
@@ -15,7 +15,7 @@ export function withVersions(
   key: KeyRecord,
   versions: KeyRecord['versions'],
   context: RequestContext,
-  operation: Author['operation'] | undefined,
+  operation: AuthorOperation | undefined,
 ): KeyRecord {
   const updatedBy = operation ? authorOf(context, operation) : key.updatedBy;
   return { ...key, versions, updatedMs: context.nowMs, updatedBy };
@@ -31,15 +31,15 @@ export function lastAuthorOf({ updatedBy, versions }: KeyRecord): Author | undef
 export function describeAuthor(author: Author | undefined): Readonly<Record<string, unknown>> | null {
   if (!author) return null;
   const { actor, client_id, operation } = author;
-  return { actor, client_id, ...(client_id === '' ? {} : { entity_id: client_id }), operation };
+  // Only in imported versions: no client wrote them.
+  if (operation === 'upgrade') return { actor, operation };
+  // An imported version has Vault's client ID, which for a token without an entity is a hash in base64.
+  const hasEntity = client_id !== '' && !client_id.endsWith('=');
+  return { actor, client_id, ...(hasEntity ? { entity_id: client_id } : {}), operation };
 }
 
 /** A version that a request deletes. */
-export function deletedNow(
-  record: VersionRecord,
-  context: RequestContext,
-  operation: Author['operation'],
-): VersionRecord {
+export function deletedNow(record: VersionRecord, context: RequestContext, operation: AuthorOperation): VersionRecord {
   const deletedBy = authorOf(context, operation);
   return { ...record, deletedMs: context.nowMs, ...(deletedBy ? { deletedBy } : {}) };
 }

@@ -1,7 +1,7 @@
 import { badRequest, coerce, field, unknownMembers } from '@coffer/sdk';
 import type { KeyRecord, Kv2Config } from './records.ts';
 
-const casField = field.int('The version that is expected to be the current one.');
+const casField = field.int('Expected current version (check-and-set).');
 
 const OPTIONS: ReadonlySet<string> = new Set(['cas']);
 

@@ -8,14 +8,16 @@ import { tellSettings } from './tell.ts';
 
 export const configPath = definePath('config', {
   fields: {
-    max_versions: field.int('How many versions each key keeps; 0 for 10.'),
-    cas_required: field.bool('Whether every write must name the current version.'),
-    metadata_cas_required: field.bool('Whether every write of metadata must name its current version.'),
-    delete_version_after: field.signedDuration('How long versions live; negative: without end, whatever keys say.'),
+    max_versions: field.int('Number of versions to keep per key; 0 for the default of 10.'),
+    cas_required: field.bool('Require check-and-set (cas) on every write.'),
+    metadata_cas_required: field.bool('Require check-and-set on every metadata write.'),
+    delete_version_after: field.signedDuration(
+      'Time after which versions are deleted; negative disables deletion for all keys.',
+    ),
   },
-  help: { synopsis: 'The settings of this mount, for all keys that have none of their own.' },
+  help: { synopsis: 'Configures the defaults for all keys of this mount.' },
   read: {
-    summary: 'The settings',
+    summary: 'The configuration',
     handler: async (engine: Kv2, _fields, { view }): Promise<Response> => {
       const config = await configOf(engine, view);
       return {
@@ -29,7 +31,7 @@ export const configPath = definePath('config', {
     },
   },
   update: {
-    summary: 'Change settings',
+    summary: 'Update the configuration',
     handler: async (engine: Kv2, fields, context): Promise<undefined> => {
       const { view } = context;
       const before = await configOf(engine, view);

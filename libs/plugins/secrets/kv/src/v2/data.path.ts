@@ -37,14 +37,14 @@ export async function readVersion(
 export const dataPath = definePath('data/:path*', {
   fields: {
     path: field.name('Location of the secret.'),
-    data: field.any('The contents of the secret, a map.', { secret: true }),
-    options: field.map('Options of a write: `cas`, the version that must be the current one.'),
+    data: field.any('Write options: `cas`, the expected current version.', { secret: true }),
+    options: field.map('Version to read. Default: the latest.'),
     version: field.int('The version to read; the newest if left out.', { default: 0, inQuery: true }),
   },
   help: {
     synopsis: 'Writes, patches, reads and deletes versions of a secret.',
     description:
-      'Each write makes a version. With `cas` in `options`, a write succeeds only if that version is the current one (0: there is none yet).',
+      'Each write creates a version. With `cas` in `options`, the write succeeds only if that is the current version (0: the secret must not exist).',
   },
   exists: (_: Kv2, { path }, { view }) => keyRecords.has(view, path),
   read: {
@@ -57,7 +57,10 @@ export const dataPath = definePath('data/:path*', {
       return { data: { data: found.data, metadata } };
     },
   },
-  list: { summary: 'Tells where the list is', handler: (_: Kv2, { path }) => elsewhere(path, 'metadata', 'lists') },
+  list: {
+    summary: 'Returns the path to use for listing',
+    handler: (_: Kv2, { path }) => elsewhere(path, 'metadata', 'lists'),
+  },
   update: {
     summary: 'Write a new version',
     onlyStores: true,
@@ -75,7 +78,7 @@ export const dataPath = definePath('data/:path*', {
     },
   },
   patch: {
-    summary: 'Merge into the newest version (RFC 7396)',
+    summary: 'Merge into the latest version (RFC 7396)',
     onlyStores: true,
     handler: async (engine: Kv2, { path, options }, context): Promise<Response> => {
       const { view, nowMs } = context;
@@ -96,7 +99,7 @@ export const dataPath = definePath('data/:path*', {
     },
   },
   delete: {
-    summary: 'Delete the newest version; it can be undeleted',
+    summary: 'Soft-delete the latest version',
     onlyStores: true,
     handler: async (engine: Kv2, { path }, context): Promise<undefined> => {
       const { view, nowMs } = context;

@@ -110,7 +110,7 @@ function parsePacked(text: string): KeyRecord {
   const lines = text.split('\n');
   const head = lines[0] === PACKED ? (JSON.parse(lines[1] ?? '') as Head) : undefined;
   if (head?.[10].length !== lines.length - 2)
-    throw new Error('the record of a key has a form that this program does not know');
+    throw new Error('the key record has an unknown format; it may have been written by a newer release');
   let createdBy: Author | undefined;
   const versions = head[10].map((row, at): VersionRecord => {
     createdBy = unpackAuthor(row[4], createdBy);

@@ -17,28 +17,37 @@ export interface Kv2 {
 
 /** Clients that speak version 1 to a mount of version 2 are told what to do instead. */
 const invalidPath = definePath(':path*', {
-  fields: { path: field.name('A path of version 1.') },
+  fields: { path: field.name('A KV version 1 path.') },
   help: { synopsis: 'Paths of version 1, which this mount does not serve.' },
   hidden: true,
   arbitraryFields: true,
   read: {
-    summary: 'Tells where the secret is',
+    summary: 'Returns the path to use for reading',
     runs: 'any',
     handler: (_: Kv2, { path }) => elsewhere(path, 'data', 'reads'),
   },
   list: {
-    summary: 'Tells where the list is',
+    summary: 'Returns the path to use for listing',
     runs: 'any',
     handler: (_: Kv2, { path }) => elsewhere(path, 'metadata', 'lists'),
   },
   scan: {
-    summary: 'Tells where the list is',
+    summary: 'Returns the path to use for listing',
     runs: 'any',
     handler: (_: Kv2, { path }) => elsewhere(path, 'metadata', 'scans'),
   },
-  patch: { summary: 'Tells where to patch', handler: (_: Kv2, { path }) => elsewhere(path, 'data', 'patches') },
-  update: { summary: 'Tells where to write', handler: (_: Kv2, { path }) => elsewhere(path, 'data', 'writes') },
-  delete: { summary: 'Tells where to delete', handler: (_: Kv2, { path }) => elsewhere(path, 'data', 'deletes') },
+  patch: {
+    summary: 'Returns the path to use for patching',
+    handler: (_: Kv2, { path }) => elsewhere(path, 'data', 'patches'),
+  },
+  update: {
+    summary: 'Returns the path to use for writing',
+    handler: (_: Kv2, { path }) => elsewhere(path, 'data', 'writes'),
+  },
+  delete: {
+    summary: 'Returns the path to use for deleting',
+    handler: (_: Kv2, { path }) => elsewhere(path, 'data', 'deletes'),
+  },
 });
 
 type Handler = NonNullable<PathDeclaration<Kv2>['operations']['read']>['handler'];
@@ -66,8 +75,7 @@ function belowSlash(declared: PathDeclaration<Kv2>): PathDeclaration<Kv2> {
 export const kv2Type: EngineType<Kv2> = {
   help: {
     synopsis: 'Key/value store, version 2.',
-    description:
-      'Keeps the versions of what is written under any path; with check-and-set, soft deletion and metadata.',
+    description: 'Stores versioned secrets, with check-and-set, soft deletion and metadata.',
   },
   paths: [
     ...[dataPath, metadataPath, deletePath, undeletePath, destroyPath, subkeysPath].map(belowSlash),

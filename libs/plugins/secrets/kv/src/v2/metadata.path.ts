@@ -47,17 +47,17 @@ function keyData(key: KeyRecord): Record<string, unknown> {
 
 const fields = {
   path: field.name('Location of the secret.'),
-  cas_required: field.bool('Whether every write of this key must name the current version.'),
-  custom_metadata: field.any('Texts to keep beside the key, a map.'),
-  delete_version_after: field.duration('How long new versions live; 0 for as long as the mount says.'),
-  max_versions: field.int('How many versions the key keeps.'),
-  metadata_cas: field.int('The version of the metadata that must be the current one.'),
-  metadata_cas_required: field.bool('Whether every write of this metadata must name its current version.'),
-  attribution: field.bool('Not needed: reads always name the authors of versions.', {
+  cas_required: field.bool('Require check-and-set (cas) on every write of this key.'),
+  custom_metadata: field.any('Custom metadata, a map of strings.'),
+  delete_version_after: field.duration("Time after which new versions are deleted; 0 for the mount's setting."),
+  max_versions: field.int('Number of versions to keep.'),
+  metadata_cas: field.int('Expected current version of the metadata (check-and-set).'),
+  metadata_cas_required: field.bool('Require check-and-set on every write of this metadata.'),
+  attribution: field.bool('Not needed: reads always include the authors of versions.', {
     deprecated: true,
     inQuery: true,
   }),
-  exclude_deleted: field.bool('Lists: omit secrets whose current version is deleted.', {
+  exclude_deleted: field.bool('For lists: omit secrets whose current version is deleted.', {
     default: false,
     inQuery: 'too',
   }),
@@ -135,7 +135,7 @@ export const metadataPath = definePath('metadata/:path*', {
     },
   },
   update: {
-    summary: 'Write metadata; what is left out stays',
+    summary: 'Write metadata; omitted fields keep their values',
     handler: async (engine: Kv2, sent, context): Promise<undefined> => {
       const { view, nowMs, warn } = context;
       refuseFolder(sent.path);
@@ -188,7 +188,7 @@ export const metadataPath = definePath('metadata/:path*', {
     },
   },
   list: {
-    summary: 'List the secrets of a folder',
+    summary: 'List the secrets at a path',
     handler: async (_: Kv2, sent, context) => {
       const [folder, page] = [folderOf(sent.path), pageOf(sent)];
       const list = (each: Page) => keyRecords.list(context.view, folder, each);
@@ -197,7 +197,7 @@ export const metadataPath = definePath('metadata/:path*', {
     },
   },
   scan: {
-    summary: 'List all secrets below a folder',
+    summary: 'List the secrets below a path recursively',
     handler: async (_: Kv2, sent, context) => {
       const [folder, page] = [folderOf(sent.path), pageOf(sent)];
       const isShown = notDenied(context, `metadata/${folder}`);
@@ -217,7 +217,7 @@ function patchedCustom(context: RequestContext, key: KeyRecord): KeyRecord['cust
   return orNone(checkCustomMetadata(mergePatch(key.customMetadata ?? {}, patch)));
 }
 
-const detailedFields = { path: field.name('A folder.'), ...pageFields };
+const detailedFields = { path: field.name('Path prefix to list.'), ...pageFields };
 
 /** A `deny` on either route to a secret's metadata holds for this one. */
 const showsDetails = (context: RequestContext, folder: string): ((name: string) => boolean) =>
@@ -241,7 +241,7 @@ export const detailedMetadataPath = definePath('detailed-metadata/:path*', {
   fields: detailedFields,
   help: { synopsis: 'Lists secrets together with their metadata.' },
   list: {
-    summary: 'List the secrets of a folder, with metadata',
+    summary: 'List the secrets at a path, with metadata',
     handler: async (_: Kv2, { path, ...page }, context) => {
       const [folder, { view }] = [folderOf(path), context];
       const names = await keyRecords.list(view, folder, pageOf(page));
@@ -249,7 +249,7 @@ export const detailedMetadataPath = definePath('detailed-metadata/:path*', {
     },
   },
   scan: {
-    summary: 'List all secrets below a folder, with metadata',
+    summary: 'List the secrets below a path recursively, with metadata',
     handler: async (_: Kv2, { path, ...page }, context) => {
       const [folder, { view }] = [folderOf(path), context];
       const names = await scanBelow(view, keyRecords.key(folder), pageOf(page), showsDetails(context, folder));

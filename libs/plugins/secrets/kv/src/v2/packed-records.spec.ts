@@ -119,8 +119,8 @@ describe('a packed record', () => {
     async (text) => {
       const engine = await open();
       await store(engine, { 'metadata/app': text });
-      await expect(valueOf(engine)).rejects.toThrow('a form that this program does not know');
-      await expect(write(engine, { a: 1 })).rejects.toThrow('a form that this program does not know');
+      await expect(valueOf(engine)).rejects.toThrow('has an unknown format');
+      await expect(write(engine, { a: 1 })).rejects.toThrow('has an unknown format');
     },
   );
 

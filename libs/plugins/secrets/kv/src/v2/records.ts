@@ -28,8 +28,11 @@ export interface Author {
   readonly actor: string;
   /** Its entity; '' for a token without one. */
   readonly client_id: string;
-  readonly operation: 'create' | 'update' | 'patch' | 'delete' | 'undelete';
+  /** An `AuthorOperation`, or in imported versions whatever Vault recorded, such as `upgrade`. */
+  readonly operation: string;
 }
+
+export type AuthorOperation = 'create' | 'update' | 'patch' | 'delete' | 'undelete';
 
 /** Times in milliseconds since 1970; `deletedMs` may lie ahead (delete_version_after), 0 is none. */
 export interface VersionRecord {

@@ -15,12 +15,12 @@ export function subkeysOf(value: unknown, depth: number): unknown {
 export const subkeysPath = definePath('subkeys/:path*', {
   fields: {
     path: field.name('Location of the secret.'),
-    version: field.int('The version; the newest if left out.', { default: 0 }),
-    depth: field.int('How deep to go; 0 for all the way.', { default: 0 }),
+    version: field.int('Version to read. Default: the latest.', { default: 0 }),
+    depth: field.int('Maximum nesting depth; 0 for no limit.', { default: 0 }),
   },
   help: { synopsis: 'Reads the structure of a secret without its values.' },
   read: {
-    summary: 'The names in a secret',
+    summary: 'The keys of a secret',
     handler: async (_: Kv2, { path, version, depth }, { view, nowMs }): Promise<Response | undefined> => {
       const found = await readVersion(view, path, version, nowMs);
       if (!found) return undefined;

@@ -14,7 +14,7 @@ const RECORDED_AS = { delete: 'update', undelete: 'undelete', destroy: undefined
 
 const fields = {
   path: field.name('Location of the secret.'),
-  versions: field.commaInts('The versions, by number.'),
+  versions: field.commaInts('Version numbers.'),
 };
 
 /** Changes the named versions of a key that exist. */
@@ -53,7 +53,7 @@ export const deletePath = definePath('delete/:path*', {
 
 export const undeletePath = definePath('undelete/:path*', {
   fields,
-  help: { synopsis: 'Brings deleted versions of a secret back.' },
+  help: { synopsis: 'Restores soft-deleted versions of a secret.' },
   update: {
     summary: 'Undelete versions',
     handler: async (engine: Kv2, { path, versions }, context) => {
@@ -71,7 +71,7 @@ export const undeletePath = definePath('undelete/:path*', {
 
 export const destroyPath = definePath('destroy/:path*', {
   fields,
-  help: { synopsis: 'Removes the data of versions of a secret for good.' },
+  help: { synopsis: 'Permanently removes the data of versions of a secret.' },
   update: {
     summary: 'Destroy versions',
     handler: (engine: Kv2, { path, versions }, context) =>

@@ -34,7 +34,7 @@ export async function accountKeyOf(given: Readonly<Record<string, unknown>>): Pr
     ec: CURVES.includes(namedCurve),
     ed25519: true,
   };
-  if (!fits[key.asymmetricKeyType as keyof typeof fits]) throw unsupported('a key of a kind that is not supported');
+  if (!fits[key.asymmetricKeyType as keyof typeof fits]) throw unsupported('unsupported key type');
   const jwk = key.export({ format: 'jwk' }) as JWK;
   return { key, jwk, thumbprint: await calculateJwkThumbprint(jwk) };
 }

@@ -52,7 +52,7 @@ async function bindingOf(exchange: Exchange, sent: unknown): Promise<string> {
 
 const newAccountPaths = signedPaths('new-account', {
   fields: {},
-  synopsis: 'Makes an account for a key, or finds it.',
+  synopsis: 'Creates an ACME account, or finds the account of a key.',
   summary: 'The account of the key',
   async handler(exchange) {
     const { pki, context, directory, key, payload = {}, signer } = exchange;
@@ -97,18 +97,18 @@ const newAccountPaths = signedPaths('new-account', {
   },
 });
 
-const accountField = { account_id: field.name('Id of the account.') };
+const accountField = { account_id: field.name('ID of the account.') };
 
 /** @throws AcmeProblem where another account signed */
 function ownAccount(exchange: Exchange, id: string): ReturnType<typeof byAccount> {
   const own = byAccount(exchange);
-  if (own.signer.id !== id) throw new AcmeProblem('unauthorized', 'the account of another client');
+  if (own.signer.id !== id) throw new AcmeProblem('unauthorized', 'the account belongs to another client');
   return own;
 }
 
 const accountPaths = signedPaths('account/:account_id', {
   fields: accountField,
-  synopsis: 'Shows, changes or ends an account.',
+  synopsis: 'Reads, updates or deactivates an ACME account.',
   summary: 'The account',
   handler(exchange, { account_id: id }) {
     const { context, directory, payload = {}, signer } = ownAccount(exchange, id);
@@ -132,8 +132,8 @@ const ORDERS_PAGE = 100;
 
 const ordersPaths = signedPaths('account/:account_id/orders', {
   fields: accountField,
-  synopsis: 'Lists the orders of an account, but for those that failed.',
-  summary: 'The addresses of the orders',
+  synopsis: 'Lists the orders of an account, except invalid ones.',
+  summary: 'The URLs of the orders',
   handler: (exchange, { account_id: id }) => ordersAnswer(exchange, id, undefined),
 });
 
@@ -145,9 +145,9 @@ const ownOrdersPaths = signedPaths('orders', {
 });
 
 const furtherOrdersPaths = signedPaths('account/:account_id/orders/:after', {
-  fields: { ...accountField, after: field.name('The last order of the page before.') },
-  synopsis: 'Lists the orders that come after another one.',
-  summary: 'The addresses of the orders',
+  fields: { ...accountField, after: field.name('ID of the last order on the previous page.') },
+  synopsis: "Lists the next page of an account's orders.",
+  summary: 'The URLs of the orders',
   handler: (exchange, { account_id: id, after }) => ordersAnswer(exchange, id, after),
 });
 
@@ -169,24 +169,24 @@ async function ordersAnswer(exchange: Exchange, id: string, after: string | unde
 
 const keyChangePaths = signedPaths('key-change', {
   fields: {},
-  synopsis: 'Gives an account another key (RFC 8555, section 7.3.5).',
+  synopsis: 'Changes the key of an account (RFC 8555, section 7.3.5).',
   summary: 'The account with its new key',
   async handler(exchange) {
     const { context, directory, key, payload, signer } = byAccount(exchange);
-    if (!payload) throw malformed('expected a JWS of the new key within that of the old one');
+    if (!payload) throw malformed('the payload must be a JWS signed by the new key');
     const inner = messageOf(payload);
     const { jwk, url, nonce } = inner.header;
     if (!isObject(jwk) || url !== directory.requestUrl || nonce !== undefined)
-      throw malformed("the inner JWS: expected 'jwk', the same 'url' as outside, and no 'nonce'");
+      throw malformed("the inner JWS must have 'jwk', the same 'url' as the outer JWS, and no 'nonce'");
     const next = await accountKeyOf(jwk);
     const said = await verifiedPayload(inner, next, context.request);
     if (said?.account !== urlOf(directory, signer.id))
       throw malformed(`account: expected ${urlOf(directory, signer.id)}`);
     if (!isObject(said.oldKey) || (await accountKeyOf(said.oldKey)).thumbprint !== key.thumbprint)
-      throw malformed('oldKey: expected the present key of the account');
+      throw malformed('oldKey: expected the current key of the account');
     const other = await accountIdOf(context.view, directory, next.thumbprint);
     if (other !== undefined)
-      throw new AcmeProblem('malformed', 'the new key belongs to an account already', {
+      throw new AcmeProblem('malformed', 'the new key is already used by an account', {
         status: 409,
         location: urlOf(directory, other),
       });

@@ -8,7 +8,7 @@ import type { AcmeAnswer, Exchange } from './exchange.ts';
 import { AcmeProblem, malformed, problemAnswer } from './problem.ts';
 
 const role = field.name('Name of the role.', { word: true });
-const issuer_ref = field.name('The issuer: an id, a name, or "default".');
+const issuer_ref = field.name('Issuer ID, issuer name, or "default".');
 
 /** Each directory has all of the paths. */
 export const PLACES = [

@@ -7,6 +7,7 @@ import { bindingPaths } from './bindings.path.ts';
 import { acmeConfigPath } from './config.path.ts';
 import { directoryPathsOfAcme } from './directory.path.ts';
 import { finalizePathsOfAcme } from './finalize.path.ts';
+import { acmeImportPaths } from './import.path.ts';
 import { managementPaths } from './management.path.ts';
 import { nonceEpoch } from './nonces.ts';
 import { endingOrders, orderPathsOfAcme } from './orders.path.ts';
@@ -21,6 +22,7 @@ export const acmePaths = [
   ...accountPathsOfAcme,
   ...managementPaths,
   ...bindingPaths,
+  ...acmeImportPaths,
   ...orderPathsOfAcme,
   ...authorizationPathsOfAcme,
   ...finalizePathsOfAcme,

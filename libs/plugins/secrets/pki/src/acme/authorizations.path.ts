@@ -6,14 +6,14 @@ import type { Authorization } from './orders.ts';
 import { malformed } from './problem.ts';
 import { accept } from './validation.ts';
 
-const authorizationField = { authorization_id: field.name('Id of the authorization.') };
+const authorizationField = { authorization_id: field.name('ID of the authorization.') };
 
 /** When a client may look again. */
 const SOON = { retryAfterSeconds: 1 };
 
 const authorizationPaths = signedPaths('authorization/:authorization_id', {
   fields: authorizationField,
-  synopsis: 'Tells how an account can prove that it holds a name, or gives the proof up.',
+  synopsis: 'Reads or deactivates an ACME authorization.',
   summary: 'The authorization with its challenges',
   async handler(exchange, { authorization_id: id }) {
     const { context, directory, payload = {}, signer } = byAccount(exchange);
@@ -32,8 +32,8 @@ const authorizationPaths = signedPaths('authorization/:authorization_id', {
 });
 
 const challengePaths = signedPaths('challenge/:authorization_id/:type', {
-  fields: { ...authorizationField, type: field.name('http-01, dns-01 or tls-alpn-01.') },
-  synopsis: 'Has a proof looked at that a client has laid out.',
+  fields: { ...authorizationField, type: field.name('Challenge type: http-01, dns-01 or tls-alpn-01.') },
+  synopsis: 'Starts the validation of an ACME challenge.',
   summary: 'The challenge',
   async handler(exchange, { authorization_id: id, type }) {
     const own = byAccount(exchange);

@@ -19,10 +19,10 @@ const shown = ({ place, createdMs }: Binding) => ({
 const newBindingPaths = PLACES.map(([place, placeFields]) =>
   definePath(`${place}new-eab`, {
     fields: placeFields,
-    help: { synopsis: 'Makes a key that lets one ACME account in.' },
+    help: { synopsis: 'Creates an external account binding (EAB) key for one ACME account.' },
     secretAnswer: true,
     update: {
-      summary: 'A new key, which is shown once',
+      summary: 'A new EAB key, returned only once',
       handler: ({ mount }: Pki, _fields, { view, nowMs, relativePath }): Response => {
         const id = mount.random.uuid();
         const key = PREFIX + Buffer.from(mount.random.bytes(KEY_BYTES)).toString('base64url');
@@ -36,9 +36,9 @@ const newBindingPaths = PLACES.map(([place, placeFields]) =>
 
 const bindingsPath = definePath('eab', {
   fields: pageFields,
-  help: { synopsis: 'Lists the keys for ACME accounts that nobody has used yet.' },
+  help: { synopsis: 'Lists unused EAB keys.' },
   list: {
-    summary: 'The ids of the keys',
+    summary: 'The key IDs',
     handler: async (_: Pki, page, { view }): Promise<Response | undefined> => {
       const found = await Promise.all(
         (await bindings.list(view, '', pageOf(page))).map(async (id) => [id, await bindings.get(view, id)] as const),
@@ -50,10 +50,10 @@ const bindingsPath = definePath('eab', {
 });
 
 const bindingPath = definePath('eab/:key_id', {
-  fields: { key_id: field.name('Id of the key.') },
-  help: { synopsis: 'Removes a key for ACME accounts before anybody uses it.' },
+  fields: { key_id: field.name('ID of the EAB key.') },
+  help: { synopsis: 'Deletes an unused EAB key.' },
   delete: {
-    summary: 'Remove a key',
+    summary: 'Delete a key',
     handler: async (_: Pki, { key_id: id }, { view, warn }): Promise<undefined> => {
       if (!UUID.test(id)) throw new RequestError('unsupported-path');
       if (await bindings.has(view, id)) bindings.delete(view, id);

@@ -41,7 +41,7 @@ export async function bindingFor({ context, directory, key }: Exchange, sent: un
     `${message.protected}.${message.payload}`,
   );
   if (!equalInConstantTime(Buffer.from(message.signature, 'base64url'), proof.digest()))
-    throw unauthorized('the signature of the external account binding is wrong');
+    throw unauthorized('the signature of the external account binding is invalid');
   const named = parseNestedJson(Buffer.from(message.payload, 'base64url').toString('utf8'));
   if (!isObject(named) || (await thumbprintOf(named)) !== key.thumbprint)
     throw unauthorized('the external account binding is for another key');
@@ -52,6 +52,6 @@ const thumbprintOf = async (jwk: JsonObject): Promise<string> => (await accountK
 
 async function usableBinding(view: ReadableView, id: string, place: string): Promise<Binding> {
   const found = id === '' ? undefined : await bindings.get(view, id);
-  if (found?.place !== place) throw unauthorized('the external account binding is unknown, or was used');
+  if (found?.place !== place) throw unauthorized('the external account binding is unknown or already used');
   return found;
 }

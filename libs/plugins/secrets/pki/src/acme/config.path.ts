@@ -51,7 +51,7 @@ async function checkNames(view: ReadableView, config: AcmeConfig): Promise<void>
     throw badRequest(`invalid default_directory_policy: string ${policy} not a valid Default Directory Policy`);
   if (role !== undefined) await checkRole(view, role, 'default directory policy role');
   for (const [name, list] of Object.entries({ allowed_roles: roles, allowed_issuers: issuers })) {
-    if (list.length === 0) throw badRequest(`${name} must take a non-zero length value; specify '*' to allow anything`);
+    if (list.length === 0) throw badRequest(`${name}: cannot combine '*' with other values`);
     if (!allowsAll(list) && list.includes('*')) throw badRequest(`${name}: cannot use '*' beside names`);
   }
   if (!allowsAll(roles)) {
@@ -72,7 +72,7 @@ async function checkConfig(pki: Pki, view: StorageView, config: AcmeConfig): Pro
   if (config.max_ttl < 1) throw badRequest('max_ttl must be greater than zero');
   for (const name of RANGES) {
     const odd = config[name]?.find((text) => !parseCidr(text));
-    if (odd !== undefined) throw badRequest(`${name}: expected addresses or blocks of them, got ${odd}`);
+    if (odd !== undefined) throw badRequest(`${name}: expected IP addresses or CIDR blocks, got ${odd}`);
   }
   const resolver = resolverHost(config.dns_resolver);
   await refuseUnopened(pki.mount.system, 'allowed_internal_addresses', config.allowed_internal_addresses);
@@ -87,22 +87,22 @@ async function checkConfig(pki: Pki, view: StorageView, config: AcmeConfig): Pro
 
 export const acmeConfigPath = definePath('config/acme', {
   fields: {
-    enabled: field.bool('Whether the mount speaks ACME.'),
-    allowed_issuers: field.commaStrings('Issuers that it may use; * for all.'),
-    allowed_roles: field.commaStrings('Roles that it may use; * for all.'),
-    allow_role_ext_key_usage: field.bool('Roles say what certificates are for; otherwise they are for servers.'),
+    enabled: field.bool('Enables ACME on this mount.'),
+    allowed_issuers: field.commaStrings('Issuers that ACME may use; * for all.'),
+    allowed_roles: field.commaStrings('Roles that ACME may use; * for all.'),
+    allow_role_ext_key_usage: field.bool('Use the extended key usages of the role, instead of ServerAuth only.'),
     default_directory_policy: field.string(
-      'What acme/directory stands for: sign-verbatim (any name that is proven), role:NAME, or forbid.',
+      'Policy of acme/directory: sign-verbatim (any validated name), role:NAME, or forbid.',
     ),
-    dns_resolver: field.string('Name server for challenges, as address:port; those of the system if empty.'),
-    eab_policy: field.string('Who needs a key of new-eab: not-required, new-account-required, always-required.'),
-    max_ttl: field.duration('How long certificates live at most.'),
-    allowed_internal_addresses: field.commaStrings('Blocks of private addresses where challenges may be looked for.', {
+    dns_resolver: field.string('DNS resolver for challenges, as address:port. Default: the system resolvers.'),
+    eab_policy: field.string('When EAB is required: not-required, new-account-required or always-required.'),
+    max_ttl: field.duration('Maximum TTL of certificates issued through ACME.'),
+    allowed_internal_addresses: field.commaStrings('Private CIDR blocks in which challenges may be validated.', {
       spelling: 'cidr',
       asWritten: true,
     }),
     challenge_permitted_ip_ranges: field.commaStrings(
-      'CIDR blocks outside of which no challenge is validated; no limit if empty. A wholly private block is opened, too.',
+      'CIDR blocks to which challenge validation is limited. A fully private block is also allowed as an internal address.',
       // It opens private addresses, too: a policy that denies the one field denies the other.
       { spelling: 'cidr', asWritten: true, newerName: 'allowed_internal_addresses' },
     ),
@@ -114,13 +114,13 @@ export const acmeConfigPath = definePath('config/acme', {
       },
     ),
   },
-  help: { synopsis: 'Sets who gets certificates by ACME.' },
+  help: { synopsis: 'Configures the ACME server.' },
   read: {
-    summary: 'The settings',
+    summary: 'The configuration',
     handler: async (_: Pki, _fields, { view }): Promise<Response> => ({ data: { ...(await acmeConfigOf(view)) } }),
   },
   update: {
-    summary: 'Change the settings',
+    summary: 'Update the configuration',
     handler: async (pki: Pki, sent, { view }): Promise<Response> => {
       const { eab_policy: policy } = sent;
       if (policy !== undefined && !isEabPolicy(policy))

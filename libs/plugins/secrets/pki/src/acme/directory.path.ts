@@ -3,8 +3,8 @@ import { openPaths } from './acme-paths.ts';
 
 const directoryPaths = openPaths('directory', {
   fields: {},
-  synopsis: 'Tells ACME clients where everything is (RFC 8555).',
-  summary: 'The addresses',
+  synopsis: 'Returns the ACME directory (RFC 8555).',
+  summary: 'The directory',
   handler: (_, { url, config }) => {
     const body = {
       newNonce: `${url}new-nonce`,
@@ -21,7 +21,7 @@ const directoryPaths = openPaths('directory', {
 
 const noncePaths = openPaths('new-nonce', {
   fields: {},
-  synopsis: 'Gives out a number that is good for one signed request.',
+  synopsis: 'Returns an anti-replay nonce for one signed request.',
   summary: 'A nonce, as a header',
   alsoHead: true,
   handler: async (pki, directory, _fields, context) => {

@@ -13,7 +13,7 @@ export const checkDns: ProofCheck = async (proof, config, signal) => {
   if (!records.includes(expected))
     throw new AcmeProblem(
       'incorrectResponse',
-      `none of ${String(records.length)} TXT records at ${name} is the expected one`,
+      `none of the ${String(records.length)} TXT records at ${name} matches the challenge`,
     );
 };
 
@@ -21,7 +21,7 @@ async function textsAt(name: string, resolver: string, signal: AbortSignal): Pro
   try {
     return await recordsOf(name, 'TXT', resolver, signal);
   } catch (error) {
-    const { code = 'no answer' } = error as NodeJS.ErrnoException;
+    const { code = 'no response' } = error as NodeJS.ErrnoException;
     throw new AcmeProblem('dns', `no TXT record was found at ${name}: ${code}`, { cause: error });
   }
 }

@@ -22,7 +22,7 @@ import { requestFor } from './order-request.ts';
 import { authorizationsOf, describeOrder, findOrder, namesFor, orders, statusOf } from './orders.ts';
 import { AcmeProblem, malformed } from './problem.ts';
 
-const orderField = { order_id: field.name('Id of the order.') };
+const orderField = { order_id: field.name('ID of the order.') };
 
 /** X.520 has no room for longer common names. In characters. */
 const COMMON_NAME_MAX = 64;
@@ -41,7 +41,7 @@ function validityIn(pki: Pki, { role, config }: Directory, issuer: FoundIssuer, 
 
 const finalizePaths = signedPaths('order/:order_id/finalize', {
   fields: orderField,
-  synopsis: 'Signs the certificate of an order whose names are proven.',
+  synopsis: 'Finalizes a validated order by signing its CSR.',
   summary: 'The order with its certificate',
   async handler(exchange, { order_id: id }) {
     const { pki, context, directory, key, payload = {}, signer } = byAccount(exchange);
@@ -93,11 +93,11 @@ async function chainAnswer(exchange: AccountExchange, id: string, by: string | u
     throw new AcmeProblem('orderNotReady', `order is status ${status}, needs to be in valid state`);
   const stored = await certificates.get(view, serial);
   const issuer = stored && (await issuers.get(view, stored.issuerId));
-  if (!stored || !issuer) throw malformed('the certificate was removed, or its issuer');
+  if (!stored || !issuer) throw malformed('the certificate or its issuer was deleted');
   const from = { id: stored.issuerId, issuer, certificate: certificateOf(issuer) };
   const all = [from, ...(await alternativesTo(view, from))];
   const chosen = by === undefined ? from : all.find((one) => one.id === by);
-  if (!chosen) throw malformed('there is no such chain');
+  if (!chosen) throw malformed('no such certificate chain');
   const chain = (await oneChainOf(view, chosen)).map((one) => issuerPem(one.issuer));
   const url = `${directory.url}order/${id}/cert`;
   return {
@@ -113,15 +113,15 @@ async function chainAnswer(exchange: AccountExchange, id: string, by: string | u
 
 const certificatePaths = signedPaths('order/:order_id/cert', {
   fields: orderField,
-  synopsis: 'The certificate of an order, with its issuers.',
-  summary: 'The chain, as PEM',
+  synopsis: 'Returns the certificate chain of an order.',
+  summary: 'The chain in PEM format',
   handler: (exchange, { order_id: id }) => chainAnswer(byAccount(exchange), id, undefined),
 });
 
 const alternativePaths = signedPaths('order/:order_id/cert/:chain', {
-  fields: { ...orderField, chain: field.name('Id of an issuer of the same name and key.') },
-  synopsis: 'The certificate of an order, with issuers that other clients may trust.',
-  summary: 'The chain, as PEM',
+  fields: { ...orderField, chain: field.name('ID of an issuer with the same subject and key.') },
+  synopsis: 'Returns the certificate of an order with an alternate chain.',
+  summary: 'The chain in PEM format',
   handler: (exchange, { order_id: id, chain }) => chainAnswer(byAccount(exchange), id, chain),
 });
 

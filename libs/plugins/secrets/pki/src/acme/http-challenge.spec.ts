@@ -6,5 +6,5 @@ it('gives up a server that switches to another protocol, so that other challenge
   const asked = withSwitchingServer((port) =>
     answerOf(new URL('http://a.example/'), { address: '127.0.0.1', port, signal }),
   );
-  await expect(asked).rejects.toThrow('another protocol');
+  await expect(asked).rejects.toThrow('switched protocols');
 });

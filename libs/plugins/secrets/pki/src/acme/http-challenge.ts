@@ -27,7 +27,7 @@ export const checkHttp: ProofCheck = async (proof, config, signal) => {
   const found = await fetched(new URL(start), config, limit);
   // What a server answered is told to nobody: it may be one that the client cannot reach himself.
   if (found.trimEnd() !== authorizationText(proof))
-    throw new AcmeProblem('incorrectResponse', `${start}: expected the token and the thumbprint of the account's key`);
+    throw new AcmeProblem('incorrectResponse', `${start}: the response does not match the key authorization`);
 };
 
 /**
@@ -60,10 +60,7 @@ function redirected(from: URL, location: string): URL {
   const port = url && PORTS[url.protocol];
   // The usual port of its protocol stands in no URL.
   if (!url || port === undefined || url.port !== '')
-    throw new AcmeProblem(
-      'connection',
-      `${from.href}: a redirect to something else than http on port 80 or https on 443`,
-    );
+    throw new AcmeProblem('connection', `${from.href}: redirects must use http on port 80 or https on port 443`);
   return url;
 }
 

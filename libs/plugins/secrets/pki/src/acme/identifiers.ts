@@ -28,7 +28,7 @@ export function identifiersOf(sent: unknown): readonly Identifier[] {
   if (sent.length > IDENTIFIERS_MAX) throw malformed(`identifiers: expected at most ${String(IDENTIFIERS_MAX)}`);
   const found = sent.map((one: unknown) => {
     if (!isObject(one) || typeof one.value !== 'string' || one.value === '')
-      throw malformed("identifiers: expected objects with the texts 'type' and 'value'");
+      throw malformed("identifiers: expected objects with the string fields 'type' and 'value'");
     if (one.type === 'dns') return hostIdentifier(one.value);
     if (one.type === 'ip') return addressIdentifier(one.value);
     throw new AcmeProblem('unsupportedIdentifier', 'identifiers: expected the type dns or ip');
@@ -54,6 +54,8 @@ function hostIdentifier(text: string): Identifier {
     /^(0x[\da-f]*|\d+)$/.test(host.split('.').at(-1) ?? '') ||
     domainToASCII(host) !== host
   )
-    throw malformed(`value argument (${text}): expected the full name of a host in ASCII, also with *. in front`);
+    throw malformed(
+      `value argument (${text}): expected a fully qualified ASCII host name, optionally prefixed with *.`,
+    );
   return identifier;
 }

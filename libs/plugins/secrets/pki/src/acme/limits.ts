@@ -28,13 +28,16 @@ export class AcmeLimits {
 
   /** @throws AcmeProblem `rateLimited` */
   countAccount(address: string): void {
-    refuseWhile(this.#accounts.take(clientNetwork(address)), 'too many new accounts of this address');
+    refuseWhile(this.#accounts.take(clientNetwork(address)), 'too many new accounts from this IP address');
   }
 
   /** @throws AcmeProblem `rateLimited` */
   countOrder(address: string, accountId: string, names: number): void {
-    refuseWhile(this.#names.take(accountId, names), 'too many names in new orders of this account');
-    refuseWhile(this.#namesOfNetwork.take(clientNetwork(address), names), 'too many names in orders of this address');
+    refuseWhile(this.#names.take(accountId, names), 'too many identifiers in new orders from this account');
+    refuseWhile(
+      this.#namesOfNetwork.take(clientNetwork(address), names),
+      'too many identifiers in orders from this IP address',
+    );
   }
 }
 

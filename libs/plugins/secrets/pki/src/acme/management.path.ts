@@ -60,9 +60,9 @@ async function describeOrders(view: ReadableView, accountId: string, nowMs: numb
 const accountPath = definePath('acme/mgmt/account/keyid/:keyid', {
   fields: {
     keyid: field.name('Key ID of the account: the last segment of its URL.'),
-    status: field.string('valid or revoked.', { default: '', allowedValues: ['valid', 'revoked'] }),
+    status: field.string('Account status: valid or revoked.', { default: '', allowedValues: ['valid', 'revoked'] }),
   },
-  help: { synopsis: 'Shows an ACME account, revokes it, or makes it valid again.' },
+  help: { synopsis: 'Reads, revokes or reinstates an ACME account.' },
   read: {
     summary: 'An ACME account with its orders',
     handler: async (_: Pki, { keyid: id }, { view, nowMs }): Promise<Response> => ({

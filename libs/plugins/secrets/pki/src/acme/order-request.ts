@@ -23,7 +23,7 @@ export function requestFor(sent: unknown, identifiers: readonly Identifier[], ac
   const request = parsed(Buffer.from(sent, 'base64url'));
   const { dnsNames, addresses, commonName, emails, uris, directoryNames, otherKinds } = request.subject;
   if ([emails, uris, directoryNames, otherKinds].some((names) => names.length > 0))
-    throw bad('it has names that are neither hosts nor addresses, which nobody has proven');
+    throw bad('it has SANs other than DNS names and IP addresses, which cannot be validated');
   const named = new Set([
     ...dnsNames.map((name) => `dns:${name.toLowerCase()}`),
     ...addresses.map((address) => keyOf(addressIdentifier(addressText(address)))),
@@ -33,7 +33,7 @@ export function requestFor(sent: unknown, identifiers: readonly Identifier[], ac
   ]);
   const ordered = new Set(identifiers.map(keyOf));
   const odd = [...named].find((name) => !ordered.has(name)) ?? [...ordered].find((name) => !named.has(name));
-  if (odd !== undefined) throw bad(`expected the names of the order, and ${odd} is not in both`);
+  if (odd !== undefined) throw bad(`its names must match those of the order, but ${odd} is in only one of them`);
   if (isSameKey(request.publicKey, account.key)) throw bad('certificate public key must not match account key');
   return request;
 }

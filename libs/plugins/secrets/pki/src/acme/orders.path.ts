@@ -57,22 +57,22 @@ async function markReplaced(
   const { view, nowMs } = context;
   const { key, stored } = (typeof replaces === 'string' && (await certificateNamed(view, replaces))) || {};
   if (key === undefined || stored?.acme?.accountId !== signer.id)
-    throw malformed('replaces: expected the id of a certificate of this account');
+    throw malformed('replaces: expected the ID of a certificate issued to this account');
   const before = await orders.get(view, `${signer.id}/${stored.acme.orderId}`);
   const names = before?.identifiers.map(keyOf) ?? [];
   if (before && !identifiers.some((one) => names.includes(keyOf(one))))
-    throw malformed('replaces: expected a certificate that has one of the names in common');
+    throw malformed('replaces: the certificate has no identifier in common with this order');
   const { replacedBy = '' } = stored.acme;
   const other = replacedBy === '' ? undefined : await orders.get(view, `${signer.id}/${replacedBy}`);
   if (other && statusOf(other, await authorizationsOf(view, signer.id, other), nowMs) !== 'invalid')
-    throw new AcmeProblem('alreadyReplaced', 'replaces: another order takes the place of this certificate');
+    throw new AcmeProblem('alreadyReplaced', 'replaces: another order already replaces this certificate');
   certificates.put(view, key, { ...stored, acme: { ...stored.acme, replacedBy: orderId } });
 }
 
 const newOrderPaths = signedPaths('new-order', {
   fields: {},
-  synopsis: 'Asks for a certificate.',
-  summary: 'A new order, with what the client has to prove',
+  synopsis: 'Creates an ACME order.',
+  summary: 'A new order with its authorizations',
   async handler(exchange) {
     const own = byAccount(exchange);
     const { pki, context, directory, payload = {}, signer } = own;
@@ -129,8 +129,8 @@ export const endingOrders = defineTask('acme-order', {
 });
 
 const orderPaths = signedPaths('order/:order_id', {
-  fields: { order_id: field.name('Id of the order.') },
-  synopsis: 'Shows an order.',
+  fields: { order_id: field.name('ID of the order.') },
+  synopsis: 'Reads an ACME order.',
   summary: 'The order',
   async handler(exchange, { order_id: id }) {
     const { context, directory, signer } = byAccount(exchange);

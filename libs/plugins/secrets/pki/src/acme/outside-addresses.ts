@@ -29,9 +29,9 @@ export async function addressOf(host: string, config: OutsideRules, signal: Abor
       isFinal: true,
     });
   const hasRanges = config.challenge_permitted_ip_ranges?.length || config.challenge_excluded_ip_ranges?.length;
-  const expected = `expected a public one, or one that allowed_internal_addresses of config/acme holds${hasRanges ? ', within its IP ranges for challenges' : ''}`;
+  const expected = `expected a public address, or one in allowed_internal_addresses of config/acme${hasRanges ? ', within its IP ranges for challenges' : ''}`;
   if (isAddress) throw new AcmeProblem('connection', `${host} is a private address: ${expected}`, { isFinal: true });
-  const cause = new Error(found.length === 0 ? 'the name has no address' : `the name is at ${found.join(', ')}`);
+  const cause = new Error(found.length === 0 ? 'the name has no address' : `the name resolves to ${found.join(', ')}`);
   throw new AcmeProblem('dns', `no address was found for ${host}: ${expected}`, { cause });
 }
 

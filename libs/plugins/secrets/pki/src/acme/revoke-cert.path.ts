@@ -52,8 +52,9 @@ const PROOFS_MAX = 1000;
 
 export const revokeCertPaths = signedPaths('revoke-cert', {
   fields: {},
-  synopsis: 'Takes a certificate back: by the account that ordered it, one that holds its names, or by its own key.',
-  summary: 'Nothing, once it is revoked',
+  synopsis:
+    'Revokes a certificate. The request is signed by its key, the ordering account, or an account authorized for its names.',
+  summary: 'An empty response',
   async handler(exchange) {
     const { pki, context, key, payload = {}, signer } = exchange;
     const { view, offLoop, nowMs } = context;
@@ -62,16 +63,22 @@ export const revokeCertPaths = signedPaths('revoke-cert', {
     const der = Buffer.from(payload.certificate, 'base64url');
     const serial = serialIn(der);
     if (payload.reason !== undefined && payload.reason !== 0)
-      throw new AcmeProblem('badRevocationReason', 'reason: expected 0 or none, since lists here tell no reasons');
+      throw new AcmeProblem(
+        'badRevocationReason',
+        'reason: expected 0 or none, because revocation reasons are not recorded in CRLs',
+      );
     const stored = await certificates.get(view, serial);
     if (!stored || !Buffer.from(stored.certificate, 'base64').equals(der))
-      throw malformed('unable to revoke certificate: it is not kept here');
+      throw malformed('unable to revoke certificate: it is not stored in this mount');
     const certificate = readCertificate(der);
     if (signer) {
       const own = byAccount(exchange);
       // Names say all of what ACME gave out. Others may be authorities, or for more than hosts.
       if (!stored.acme || (stored.acme.accountId !== signer.id && !(await holdsNames(own, certificate))))
-        throw new AcmeProblem('unauthorized', 'the account has neither ordered the certificate nor proven its names');
+        throw new AcmeProblem(
+          'unauthorized',
+          'the account did not order the certificate and is not authorized for its names',
+        );
     } else if (!isSameKey(certificate.publicKey, key.key))
       throw new AcmeProblem('unauthorized', 'the request is not signed by the key of the certificate');
     if (stored.revokedMs > 0)

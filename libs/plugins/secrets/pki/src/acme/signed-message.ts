@@ -65,11 +65,9 @@ export async function verifiedPayload(
 ): Promise<JsonObject | undefined> {
   const { alg } = message.header;
   if (!isSigningAlgorithm(alg) || !fitsKey(alg, key))
-    throw new AcmeProblem(
-      'badSignatureAlgorithm',
-      'alg: the JWS was signed with an algorithm that does not fit its key',
-      { members: { algorithms: SIGNING_ALGORITHMS } },
-    );
+    throw new AcmeProblem('badSignatureAlgorithm', 'alg: the JWS algorithm does not match the key type', {
+      members: { algorithms: SIGNING_ALGORITHMS },
+    });
   const { protected: header, payload, signature } = message;
   const check = (): Promise<unknown> =>
     flattenedVerify({ protected: header, payload, signature }, key, { algorithms: [alg] });

@@ -5,7 +5,7 @@ import { connectOutside } from '@coffer/sdk';
 
 /** Why a server could not be asked, in one line, and without its address. */
 export function reasonOf(error: unknown, signal: AbortSignal): string {
-  if (signal.aborted) return 'no answer in time';
+  if (signal.aborted) return 'timed out waiting for a response';
   // Messages of the system name the address, and OpenSSL's its own files.
   const { reason, syscall, code, message } = error as NodeJS.ErrnoException & { readonly reason?: string };
   return reason ?? (syscall !== undefined && code !== undefined ? `${syscall} ${code}` : message);

@@ -23,9 +23,9 @@ export const checkTls: ProofCheck = async (proof, config, signal) => {
   const socket = connectSecure({ address, port: PORT, signal: limit }, host, [PROTOCOL]);
   try {
     await once(socket, 'secureConnect', { signal: limit });
-    if (socket.alpnProtocol !== PROTOCOL) throw new Error(`the server does not speak ${PROTOCOL}`);
+    if (socket.alpnProtocol !== PROTOCOL) throw new Error(`the server did not negotiate ${PROTOCOL}`);
     const [shown] = shownCertificates(socket);
-    if (!shown) throw new Error('the server shows no certificate');
+    if (!shown) throw new Error('the server presented no certificate');
     const digest = createHash('sha256').update(authorizationText(proof)).digest();
     const wrong = whatIsWrong(readCertificate(shown.raw), host, der.octets(digest));
     if (wrong !== undefined) throw new AcmeProblem('incorrectResponse', `${host}: ${wrong}`);
@@ -41,12 +41,11 @@ export const checkTls: ProofCheck = async (proof, config, signal) => {
 function whatIsWrong(certificate: Certificate, host: string, expected: Uint8Array): string | undefined {
   const { subject, issuerName, subjectName, publicKey, extensions } = certificate;
   const { dnsNames, emails, addresses, uris, directoryNames, otherKinds } = subject;
-  if (issuerName !== subjectName || !certificate.isSignedBy(publicKey))
-    return 'expected a certificate signed by its own key';
+  if (issuerName !== subjectName || !certificate.isSignedBy(publicKey)) return 'expected a self-signed certificate';
   const others = [emails, addresses, uris, directoryNames, otherKinds].flat();
   if (dnsNames.length !== 1 || dnsNames[0]?.toLowerCase() !== host || others.length > 0)
-    return 'expected a certificate for this name alone';
+    return 'expected a certificate with this name as its only SAN';
   const { critical, value } = extensions.get(IDENTIFIER) ?? {};
   if (!critical || !value) return 'the certificate has no critical acmeIdentifier';
-  return Buffer.from(value).equals(expected) ? undefined : 'the acmeIdentifier is not that of this challenge';
+  return Buffer.from(value).equals(expected) ? undefined : 'the acmeIdentifier does not match this challenge';
 }

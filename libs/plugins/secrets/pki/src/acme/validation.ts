@@ -63,7 +63,7 @@ export async function accept(
     return challenge;
   }
   if ((await validations.list(view, `${network}/`, { limit: WAITING_MAX })).length === WAITING_MAX)
-    throw new AcmeProblem('rateLimited', 'too many challenges of this address wait', { retryAfterSeconds: 60 });
+    throw new AcmeProblem('rateLimited', 'too many pending challenges from this IP address', { retryAfterSeconds: 60 });
   const accepted: Challenge = { ...challenge, status: 'processing' };
   authorizations.put(view, `${signer.id}/${authorizationId}`, withChallenge(authorization, accepted));
   const { type } = challenge;
@@ -136,11 +136,11 @@ async function look(pki: Pki, { authorizationId, is }: Waiting, signal: AbortSig
     return 'proven';
   } catch (error) {
     if (error instanceof AcmeProblem) {
-      log.debug('a challenge is not met', { type: is.type, error });
+      log.debug('ACME challenge validation failed', { type: is.type, error });
       return error;
     }
-    log.warn('a challenge could not be looked at', { error });
-    return new AcmeProblem('serverInternal', 'the challenge could not be looked at', { cause: error });
+    log.warn('internal error while validating an ACME challenge', { error });
+    return new AcmeProblem('serverInternal', 'internal error while validating the challenge', { cause: error });
   }
 }
 

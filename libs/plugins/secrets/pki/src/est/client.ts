@@ -13,7 +13,7 @@ import type { Authenticators } from './est-config.ts';
 const UNAUTHORIZED: RawResponse = {
   status: 401,
   contentType: 'text/plain',
-  body: 'expected a name with its password, or a certificate, that an authenticator of config/est takes\n',
+  body: 'authentication required: send a username and password, or a client certificate, accepted by an authenticator in config/est\n',
   headers: { 'www-authenticate': 'Basic realm="est"' },
 };
 
@@ -46,7 +46,7 @@ async function shownBy({ connection }: Request, view: ReadableView): Promise<Sto
       ? stored
       : undefined;
   } catch (error) {
-    if (error instanceof X509Error) throw badRequest(`the certificate of the client cannot be read: ${error.message}`);
+    if (error instanceof X509Error) throw badRequest(`failed to parse the client certificate: ${error.message}`);
     throw error;
   }
 }
@@ -74,7 +74,7 @@ export async function refuseRevoked({ request, view }: RequestContext): Promise<
   if (passwordOf(request) !== undefined) return;
   const shown = await shownBy(request, view);
   if (shown && isRevoked(shown, await issuersOf(view, shown)))
-    throw new RequestError('permission-denied', 'the certificate of the client is revoked, or its issuer');
+    throw new RequestError('permission-denied', 'the client certificate or its issuer is revoked');
 }
 
 /** @returns the certificate that is renewed, as DER. @throws RequestError unless it is a good one of the mount */
@@ -84,5 +84,8 @@ export async function renewedBy({ request, view, nowMs }: RequestContext): Promi
     const above = await issuersOf(view, former);
     if (above.length > 0 && !isRevoked(former, above)) return Buffer.from(former.certificate, 'base64');
   }
-  throw new RequestError('permission-denied', 'expected the client to show a good certificate that this mount keeps');
+  throw new RequestError(
+    'permission-denied',
+    'client certificate rejected: it must be valid and stored in this PKI mount',
+  );
 }

@@ -33,16 +33,19 @@ async function checkPolicy(view: ReadableView, name: string, policy: string): Pr
   if (policy === VERBATIM) return;
   const role = roleIn(policy);
   if (role === undefined) throw badRequest(`${name}: expected ${VERBATIM} or role:NAME, got "${policy}"`);
-  if (!(await roles.has(view, role))) throw badRequest(`${name}: there is no role ${role}`);
+  if (!(await roles.has(view, role))) throw badRequest(`${name}: role ${role} does not exist`);
 }
 
 /** @throws RequestError */
 async function checkConfig(view: ReadableView, config: EstConfig): Promise<void> {
   const labels = Object.entries(config.label_to_path_policy);
-  if (labels.length > LABELS_MAX) throw badRequest(`label_to_path_policy: expected at most ${String(LABELS_MAX)}`);
+  if (labels.length > LABELS_MAX)
+    throw badRequest(`label_to_path_policy: expected at most ${String(LABELS_MAX)} labels`);
   for (const [label, policy] of labels) {
     if (!/^\w[\w.-]{0,63}$/.test(label) || OPERATIONS.includes(label))
-      throw badRequest(`label_to_path_policy: expected a word that is no operation of EST, got "${label}"`);
+      throw badRequest(
+        `label_to_path_policy: a label must be a single word other than an EST operation, got "${label}"`,
+      );
     await checkPolicy(view, `label_to_path_policy.${label}`, policy);
   }
   if (config.default_mount || config.default_path_policy !== '')
@@ -59,23 +62,25 @@ function placesOf({ default_mount, default_path_policy, label_to_path_policy }: 
 
 export const estConfigPath = definePath('config/est', {
   fields: {
-    enabled: field.bool('Whether the mount speaks EST.'),
-    default_mount: field.bool('It answers at /.well-known/est/. One mount of the cluster can.'),
-    default_path_policy: field.string('What is signed there: sign-verbatim (any name), or role:NAME.'),
-    label_to_path_policy: field.keyValues('The same for each /.well-known/est/LABEL/.'),
-    authenticators: field.map('Auth methods for clients: userpass and cert, each with accessor; cert with cert_role.'),
-    enable_sentinel_parsing: field.bool('Stored and returned.', { noEffect: 'there are no Sentinel policies' }),
+    enabled: field.bool('Enables EST on this mount.'),
+    default_mount: field.bool('Serve /.well-known/est/ from this mount. Only one mount in the cluster can.'),
+    default_path_policy: field.string('Policy of the default path: sign-verbatim (any name) or role:NAME.'),
+    label_to_path_policy: field.keyValues('Policy of each /.well-known/est/LABEL/ path, by label.'),
+    authenticators: field.map(
+      'Auth mounts for EST clients: userpass and cert, each with an accessor; cert also takes cert_role.',
+    ),
+    enable_sentinel_parsing: field.bool('Stored and returned.', { noEffect: 'Sentinel policies are not supported' }),
     audit_fields: field.commaStrings('Stored and returned.', {
-      noEffect: 'audit entries of EST hold no fields of the CSR',
+      noEffect: 'EST audit entries contain no CSR fields',
     }),
   },
-  help: { synopsis: 'Sets who gets certificates by EST (RFC 7030).' },
+  help: { synopsis: 'Configures EST enrollment (RFC 7030).' },
   read: {
-    summary: 'The settings',
+    summary: 'The configuration',
     handler: async (_: Pki, _fields, { view }): Promise<Response> => ({ data: { ...(await estConfigOf(view)) } }),
   },
   update: {
-    summary: 'Change the settings',
+    summary: 'Update the configuration',
     handler: async ({ mount }: Pki, { authenticators, ...sent }, { view, nowMs }): Promise<Response> => {
       const config: EstConfig = {
         ...(await estConfigOf(view)),

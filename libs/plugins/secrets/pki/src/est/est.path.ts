@@ -31,7 +31,7 @@ interface Named {
 /** @throws RequestError where the path is not served */
 async function roleOf(view: ReadableView, { role: name }: Named): Promise<Role | undefined> {
   if (!(await servingConfig(view, name)))
-    throw new RequestError('not-found', 'EST is not enabled, or no path policy of config/est leads here');
+    throw new RequestError('not-found', 'EST is not enabled, or no path policy in config/est matches this path');
   if (name === undefined) return undefined;
   const role = await roles.get(view, name);
   if (!role) throw badRequest(`unknown role: ${name}`);
@@ -63,7 +63,7 @@ function requestIn({ request: { headers, rawBody = new Uint8Array() } }: Request
   const text = Buffer.from(rawBody)
     .toString('latin1')
     .replace(/-----[A-Z ]{1,40}-----|\s/g, '');
-  if (!/^[A-Za-z0-9+/]+={0,2}$/.test(text)) throw badRequest('expected a certificate request as DER in base64');
+  if (!/^[A-Za-z0-9+/]+={0,2}$/.test(text)) throw badRequest('expected a base64-encoded DER CSR');
   return readCsr(pemOf('CERTIFICATE REQUEST', text));
 }
 
@@ -82,11 +82,11 @@ type Place = (typeof PLACES)[number];
 const authorityPath = ([place, fields]: Place): PathDeclaration<Pki> =>
   definePath(`${place}cacerts`, {
     fields,
-    help: { synopsis: 'The authorities that clients of EST are to trust.' },
+    help: { synopsis: 'Returns the CA certificates for EST clients.' },
     unauthenticated: true,
     answerHeaders: ['content-transfer-encoding'],
     read: {
-      summary: 'The issuer and those above it',
+      summary: 'The CA chain',
       handler: async (_: Pki, named: Named, { view }): Promise<Response> => {
         const issuer = await findIssuer(view, (await roleOf(view, named))?.issuer_ref ?? 'default');
         return answerWith((await chainOf(view, issuer)).map((one) => one.issuer.certificate));
@@ -97,7 +97,9 @@ const authorityPath = ([place, fields]: Place): PathDeclaration<Pki> =>
 const enrollPath = ([place, fields]: Place, operation: 'simpleenroll' | 'simplereenroll'): PathDeclaration<Pki> =>
   definePath(`${place}${operation}`, {
     fields,
-    help: { synopsis: `Signs the ${operation === 'simpleenroll' ? 'first' : 'next'} request of a client of EST.` },
+    help: {
+      synopsis: `Signs the CSR of an EST client for ${operation === 'simpleenroll' ? 'enrollment' : 're-enrollment'}.`,
+    },
     rawBody: true,
     neverWrapped: true,
     headers: ['authorization', 'content-type'],
@@ -107,7 +109,7 @@ const enrollPath = ([place, fields]: Place, operation: 'simpleenroll' | 'simpler
       return config && loginOf(config.authenticators, request);
     },
     update: {
-      summary: 'A certificate for a key of the client',
+      summary: 'The signed certificate',
       handler: async (pki: Pki, named: Named, context): Promise<Response> => {
         const { view, nowMs } = context;
         const role = await roleOf(view, named);

@@ -24,15 +24,15 @@ function gainsUsage(former: Certificate, next: Certificate): boolean {
 export function checkRenewal(formerDer: Uint8Array, nextDer: Uint8Array, isVerbatim: boolean): void {
   const had = new Set(writtenNames(formerDer));
   if (!writtenNames(nextDer).every((name) => had.has(name)))
-    throw badRequest('expected the subject of the certificate that is renewed, and no other alternative names');
+    throw badRequest('the CSR must have the subject of the certificate being renewed, and no additional SANs');
   const [former, next] = [readCertificate(formerDer), readCertificate(nextDer)];
   if (gainsUsage(former, next))
-    throw badRequest('expected the usages of the certificate that is renewed, and no others');
+    throw badRequest('the CSR must not add usages to those of the certificate being renewed');
   if (!isVerbatim) return;
   for (const [oid, { value }] of next.extensions) {
     if (JUDGED.includes(oid) || NEVER_REQUESTED.includes(oid)) continue;
     const before = former.extensions.get(oid);
     if (!before || Buffer.compare(before.value, value) !== 0)
-      throw badRequest(`extension ${oid}: expected it as the certificate that is renewed has it`);
+      throw badRequest(`extension ${oid} must match that of the certificate being renewed`);
   }
 }

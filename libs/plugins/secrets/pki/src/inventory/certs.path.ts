@@ -15,9 +15,9 @@ import { pemOf, readCertificate } from '@coffer/x509';
 
 export const certsPath = definePath('certs', {
   fields: pageFields,
-  help: { synopsis: 'Lists the numbers of certificates that were given out.' },
+  help: { synopsis: 'Lists the serial numbers of stored certificates.' },
   list: {
-    summary: 'The numbers',
+    summary: 'The serial numbers',
     handler: async (_: Pki, page, { view }) =>
       listResponse((await certificates.list(view, '', serialPageOf(page))).map(fromSerialKey)),
   },
@@ -56,9 +56,9 @@ export function overview(der: string) {
 
 const detailedCertsPath = definePath('certs/detailed', {
   fields: pageFields,
-  help: { synopsis: 'Lists certificates that were given out, with what they are for.' },
+  help: { synopsis: 'Lists stored certificates with details.' },
   list: {
-    summary: 'The numbers, with names, keys and times',
+    summary: 'The serial numbers, with names, key types and validity periods',
     handler: async (_: Pki, page, { view }) => {
       const info: Record<string, unknown> = {};
       for (const key of await certificates.list(view, '', serialPageOf(page))) {
@@ -74,9 +74,9 @@ const detailedCertsPath = definePath('certs/detailed', {
 
 export const revokedCertsPath = definePath('certs/revoked', {
   fields: pageFields,
-  help: { synopsis: 'Lists the numbers of certificates that were taken back.' },
+  help: { synopsis: 'Lists the serial numbers of revoked certificates.' },
   list: {
-    summary: 'The numbers',
+    summary: 'The serial numbers',
     handler: async (_: Pki, sent, { view }) => {
       const page = serialPageOf(sent);
       const folders = await revocations.list(view);
@@ -116,11 +116,11 @@ async function shown(view: ReadableView, name: string): Promise<Readonly<Record<
   return { ...described, issuer_id: found.issuerId, ...revocationTimes(found.revokedMs) };
 }
 
-const serialField = { serial: field.name('A number, or ca, ca_chain, crl, delta-crl.') };
+const serialField = { serial: field.name('Serial number, or one of ca, ca_chain, crl, delta-crl.') };
 
 export const certPath = definePath('cert/:serial', {
   fields: serialField,
-  help: { synopsis: 'Shows a certificate. Certificates are no secrets: nobody needs a token.' },
+  help: { synopsis: 'Reads a certificate. No token is required.' },
   unauthenticated: true,
   read: {
     summary: 'A certificate',
@@ -151,7 +151,7 @@ async function pemNamed(view: ReadableView, name: string): Promise<string | unde
 const rawCert = (end: '/raw' | '/raw/pem') =>
   definePath(`cert/:serial${end}`, {
     fields: serialField,
-    help: { synopsis: 'A certificate as a file.' },
+    help: { synopsis: 'Returns a certificate in DER or PEM format.' },
     unauthenticated: true,
     read: {
       summary: 'A certificate',
@@ -163,7 +163,7 @@ const rawCert = (end: '/raw' | '/raw/pem') =>
 const defaultCert = (pattern: 'ca' | 'ca/pem') =>
   definePath(pattern, {
     fields: {},
-    help: { synopsis: 'The certificate of the default issuer, as a file.' },
+    help: { synopsis: 'Returns the CA certificate of the default issuer in DER or PEM format.' },
     unauthenticated: true,
     read: {
       summary: 'The certificate',
@@ -175,7 +175,7 @@ const defaultCert = (pattern: 'ca' | 'ca/pem') =>
 
 const chainPath = definePath('ca_chain', {
   fields: {},
-  help: { synopsis: 'The default issuer and those above it, as a file.' },
+  help: { synopsis: 'Returns the CA chain of the default issuer in PEM format.' },
   unauthenticated: true,
   read: {
     summary: 'The certificates',

@@ -40,7 +40,7 @@ export async function endingWithin(
   after = '',
 ): Promise<readonly Ending[]> {
   const last = after === '' ? undefined : await certificates.get(view, after);
-  if (after !== '' && !last) throw badRequest(`after: there is no certificate ${fromSerialKey(after)}`);
+  if (after !== '' && !last) throw badRequest(`after: certificate ${fromSerialKey(after)} not found`);
   const found: Ending[] = [];
   for (const key of await keysByEnd(view, nowMs, untilMs, limit, last && { key: after, stored: last })) {
     const one = await endingOf(view, key);

@@ -11,26 +11,26 @@ const NEVER_MS = Date.UTC(10_000, 0);
 export const expiringPath = definePath('certs/expiring', {
   fields: {
     ...pageFields,
-    within: field.duration('From now on; 90 days if not given, and 0 for any time.', { default: 90 * DAY_SECONDS }),
-    last: field.bool('Of several certificates for the same names the last one alone: those to renew.', {
+    within: field.duration('How far ahead to look; 0 for no limit. Default: 90 days.', { default: 90 * DAY_SECONDS }),
+    last: field.bool('List only the latest certificate for each set of names, which is the one to renew.', {
       default: false,
     }),
   },
-  help: { synopsis: 'Lists certificates that are good, the first to end first.' },
+  help: { synopsis: 'Lists valid certificates in order of expiry.' },
   list: {
-    summary: 'The numbers, with names, keys and times',
+    summary: 'The serial numbers, with names, key types and validity periods',
     handler: async (_: Pki, { within, last, ...sent }, { view, nowMs, warn }) => {
       const { after, limit = ENDING_MAX } = pageOf(sent);
-      if (last && after !== undefined) throw badRequest('after: expected none with last=true');
+      if (last && after !== undefined) throw badRequest('after cannot be combined with last=true');
       const key = after === undefined ? '' : (serialKey(after) ?? after);
       const untilMs = within === 0 ? NEVER_MS : nowMs + within * 1000;
       const toRenew = last ? await toRenewWithin(view, nowMs, untilMs) : undefined;
       const found =
         toRenew?.found.slice(0, limit) ?? (await endingWithin(view, nowMs, untilMs, Math.min(limit, ENDING_MAX), key));
       if (toRenew?.isWhole === false || found.length === ENDING_MAX)
-        warn('these are the first to end: there may be more');
+        warn('the list is truncated: more certificates may expire in this period');
       if (!(await isOrderedByEnd(view)))
-        warn('older certificates are still being put in order: some are missing here for a while');
+        warn('the expiry index is still being built: some older certificates are not listed yet');
       const info = found.map((one) => [fromSerialKey(one.key), one.overview] as const);
       return listResponse(
         info.map(([serial]) => serial),

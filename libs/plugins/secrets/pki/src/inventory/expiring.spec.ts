@@ -32,7 +32,7 @@ describe('certificates by their ends', () => {
     expect(await expiring()).toEqual(['next', 'late', 'Top']);
     await engine.clock.advance(3 * DAY_MS);
     expect(await expiring()).toEqual(['late', 'Top']);
-    await expect(expiring({ after: '0a:1b' })).rejects.toThrow('after: there is no certificate 0a:1b');
+    await expect(expiring({ after: '0a:1b' })).rejects.toThrow('after: certificate 0a:1b not found');
   });
 
   it('leaves out what was renewed, where only that is asked for', async () => {
@@ -51,7 +51,7 @@ describe('certificates by their ends', () => {
       (_, number) => `${'a'.repeat(60)}.`.repeat(3) + `${String(number)}.example`,
     );
     const sent = { common_name: 'large', alt_names: names.join(',') };
-    await expect(engine.update('issue/r', sent)).rejects.toThrow(/would have \d+ bytes.*expected fewer names/);
+    await expect(engine.update('issue/r', sent)).rejects.toThrow(/would have at least \d+ bytes.*use fewer names/);
   });
 
   it('keeps nothing of what tidying removes', async () => {
@@ -73,7 +73,7 @@ describe('certificates by their ends', () => {
       view.delete('config/ends');
     });
     expect(await expiring()).toEqual([]);
-    expect(engine.warnings.join()).toContain('older certificates are still being put in order');
+    expect(engine.warnings.join()).toContain('the expiry index is still being built');
     const next = await engine.takenOver();
     await next.clock.advance(0);
     await next.idle();
@@ -94,7 +94,9 @@ describe('certificates by their ends', () => {
     const text = String(raw?.body);
     expect(raw?.contentType).toBe('text/calendar; charset=utf-8');
     const summaries = [...text.matchAll(/^SUMMARY:(.*)\r$/gm)].map(([, summary]) => summary);
-    expect(summaries).toEqual(['b.example.com', 'a.example.com', 'Top'].map((name) => `Certificate of ${name} ends`));
+    expect(summaries).toEqual(
+      ['b.example.com', 'a.example.com', 'Top'].map((name) => `Certificate of ${name} expires`),
+    );
     expect(text).toContain(`UID:${renewed.replaceAll(':', '-')}`);
     await expect(engine.read('calendar')).rejects.toMatchObject({ raw: { status: 401 } });
     expect([...(await engine.stored()).values()].join()).not.toContain(password);

@@ -6,24 +6,24 @@ import type { Pki } from '../pki.ts';
 
 const listPath = definePath('cert-metadata', {
   fields: pageFields,
-  help: { synopsis: 'Lists the numbers of certificates that have metadata.' },
+  help: { synopsis: 'Lists the serial numbers of certificates that have metadata.' },
   list: {
-    summary: 'The numbers',
+    summary: 'The serial numbers',
     handler: async (_: Pki, page, { view }) =>
       listResponse((await metadata.list(view, '', serialPageOf(page))).map(fromSerialKey)),
   },
 });
 
 const onePath = definePath('cert-metadata/:serial', {
-  fields: { serial: field.name('Number of the certificate.') },
+  fields: { serial: field.name('Serial number of the certificate.') },
   help: {
-    synopsis: 'Shows what was noted when a certificate was asked for. Unlike the certificate, it takes a token.',
+    synopsis: 'Reads the metadata stored when a certificate was issued. Requires a token.',
   },
   read: {
     summary: 'The metadata of a certificate',
     handler: async (_: Pki, { serial }, { view }): Promise<Response | undefined> => {
       const key = serialKey(serial);
-      if (key === undefined) throw badRequest('serial: expected a number such as 39:dd:2e');
+      if (key === undefined) throw badRequest('serial: expected a serial number such as 39:dd:2e');
       const found = await metadata.get(view, key);
       if (!found) return undefined;
       return {

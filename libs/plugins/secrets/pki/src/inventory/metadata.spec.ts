@@ -45,7 +45,7 @@ describe('metadata of a certificate', () => {
   it('is refused, with its certificate, where the role forbids it or it is no base64', async () => {
     await authority.ask('roles/bare', { allow_any_name: true, ttl: '1h', no_store_metadata: true, ...EC });
     for (const path of ['issue/bare', 'sign-verbatim/bare'])
-      await expect(issue({ csr }, path)).rejects.toThrow('the role has no_store_metadata');
+      await expect(issue({ csr }, path)).rejects.toThrow('the role sets no_store_metadata');
     await expect(issue({ cert_metadata: 'a b!' })).rejects.toThrow('cert_metadata: expected base64');
     await expect(issue({ cert_metadata: 'AAAA'.repeat(20_000) })).rejects.toThrow('expected at most 65536');
     expect(await listed('certs')).toEqual([authority.root.serial_number]);

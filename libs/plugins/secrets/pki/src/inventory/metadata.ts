@@ -18,7 +18,9 @@ export interface Metadata {
 export const metadata = collection<Metadata>('metadata/');
 
 export const metadataField = {
-  cert_metadata: field.string('A note of yours about the certificate, in base64: cert-metadata/SERIAL shows it.'),
+  cert_metadata: field.string(
+    'Base64-encoded metadata to store with the certificate. Read it at cert-metadata/SERIAL.',
+  ),
 };
 
 /** In characters of base64: 48 KiB. */
@@ -27,7 +29,7 @@ const NOTE_MAX = 65_536;
 /** Without the line breaks that the program base64 writes. @throws RequestError for a note that is not kept */
 export function checkedNote(role: Role, sent: string): string {
   const note = sent.replace(/[\r\n]+/g, '');
-  if (role.no_store_metadata) throw badRequest('cert_metadata: expected none, since the role has no_store_metadata');
+  if (role.no_store_metadata) throw badRequest('cert_metadata is not allowed: the role sets no_store_metadata');
   if (note.length > NOTE_MAX) throw badRequest(`cert_metadata: expected at most ${String(NOTE_MAX)} characters`);
   if (base64Fault(note) !== undefined) throw badRequest('cert_metadata: expected base64');
   return note;

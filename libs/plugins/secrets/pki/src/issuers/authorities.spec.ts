@@ -54,7 +54,9 @@ describe('authorities of one mount', () => {
     await engine.update('roles/any', { allow_any_name: true, issuer_ref: between, ttl: '1h', ...EC });
     await ask('issue/any', { common_name: 'a.example' });
     expect(await ask(`issuer/${between}/revoke`)).toMatchObject({ revoked: true });
-    await expect(engine.update('issue/any', { common_name: 'a.example' })).rejects.toThrow('may not sign certificates');
+    await expect(engine.update('issue/any', { common_name: 'a.example' })).rejects.toThrow(
+      'is not allowed to sign certificates',
+    );
     expect(await listOf('top')).toContain(hex(serial));
   });
 
@@ -172,7 +174,7 @@ describe('authorities of one mount', () => {
     const { csr } = await ask('intermediate/generate/internal', { common_name: 'Between', ...EC });
     await ask('root/sign-intermediate', { csr, ttl: '2h', max_path_length: 0 });
     expect(engine.warnings).toEqual([
-      expect.stringContaining('outlives the one that signs it'),
+      expect.stringContaining('expires after its issuer'),
       expect.stringContaining('maximum path length is zero'),
       expect.stringContaining('authority information access'),
     ]);
@@ -192,7 +194,7 @@ describe('authorities of one mount', () => {
       key_id: id,
       key_name: 'first',
     });
-    expect(engine.warnings).toEqual([expect.stringContaining('was here already')]);
+    expect(engine.warnings).toEqual([expect.stringContaining('already exists')]);
   });
 
   it('tell what they certified', async () => {

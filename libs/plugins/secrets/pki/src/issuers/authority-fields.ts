@@ -33,24 +33,28 @@ export const authorityFields = {
   signature_bits: roleFields.signature_bits,
   use_pss: roleFields.use_pss,
   not_before_duration: roleFields.not_before_duration,
-  max_path_length: field.int('How many further authorities may stand below it; any if negative.', { default: -1 }),
+  max_path_length: field.int('Maximum number of intermediate CAs below this CA; negative for no limit.', {
+    default: -1,
+  }),
   ...nameLimitFields,
 };
 
 /** Of the certificate of a CA. */
 export const usageFields = {
-  key_usage: field.commaStrings('What its key may do, besides signing certificates and lists.', { default: [] }),
+  key_usage: field.commaStrings('Key usages in addition to CertSign and CRLSign.', { default: [] }),
   ext_key_usage: roleFields.ext_key_usage,
   ext_key_usage_oids: roleFields.ext_key_usage_oids,
 };
 
 export const keyFields = {
-  exported: field.name('internal: the key stays here. exported: it is shown once. existing: one that is here.'),
-  key_type: field.string('rsa, ec, ed25519 or ml-dsa.', { default: 'rsa' }),
-  key_bits: field.int('Bits of the key; 0 for the usual ones.', { default: 0 }),
+  exported: field.name(
+    'internal: never return the private key. exported: return it once. existing: use the key in key_ref.',
+  ),
+  key_type: field.string('Key type: rsa, ec, ed25519 or ml-dsa.', { default: 'rsa' }),
+  key_bits: field.int('Key size in bits; 0 for the default of the key type.', { default: 0 }),
   parameter_set: roleFields.parameter_set,
   key_name: field.string('Name of the key.', { default: '' }),
-  key_ref: field.string('With existing: an id, a name, or "default".', { default: 'default' }),
+  key_ref: field.string('For type existing: key ID, key name, or "default".', { default: 'default' }),
   ...managedKeyFields,
 };
 
@@ -73,7 +77,7 @@ export async function keyFor(
       throw badRequest(
         'invalid parameter for the kms/existing path parameter, key_type nor key_bits arguments can be set in this mode',
       );
-    if (sent.exported === 'kms') throw badRequest('kms: managed keys are not there');
+    if (sent.exported === 'kms') throw badRequest('kms: managed keys are not supported');
     return existingKey(view, sent.key_ref);
   }
   await checkKeyName(view, sent.key_name);

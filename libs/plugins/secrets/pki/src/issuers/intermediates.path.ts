@@ -34,8 +34,10 @@ const requestFields = {
     'it is not part of a CSR: send it to the CA that signs',
   ),
   ...keyFields,
-  key_usage: field.commaStrings('Key usages that the CSR asks for.', { default: [] }),
-  add_basic_constraints: field.bool('The request says that it is for an authority.', { default: false }),
+  key_usage: field.commaStrings('Key usages to request in the CSR.', { default: [] }),
+  add_basic_constraints: field.bool('Add a Basic Constraints extension with CA set to true to the CSR.', {
+    default: false,
+  }),
 };
 
 async function newRequest(
@@ -67,9 +69,9 @@ async function newRequest(
 const generateAt = (pattern: 'intermediate/generate/:exported' | 'issuers/generate/intermediate/:exported') =>
   definePath(pattern, {
     fields: requestFields,
-    help: { synopsis: 'Makes a key, and the request by which another authority certifies it.' },
+    help: { synopsis: 'Generates a key and a CSR for an intermediate CA.' },
     update: {
-      summary: 'A request for a certificate',
+      summary: 'The CSR',
       handler: async (pki: Pki, sent, context): Promise<Response> => {
         checkFormat(sent);
         return newRequest(sent, context, await keyFor(pki, sent, context));
@@ -87,9 +89,9 @@ const crossSignPath = definePath('intermediate/cross-sign', {
     exported: field.string('Always existing.', { default: 'existing', noEffect: EXISTING_KEY }),
     ...withoutEffect({ key_name, key_type, key_bits, parameter_set }, EXISTING_KEY),
   },
-  help: { synopsis: 'Makes the request by which another authority certifies a key that is here.' },
+  help: { synopsis: 'Generates a CSR for an existing key, to be cross-signed by another CA.' },
   update: {
-    summary: 'A request for another certificate',
+    summary: 'The CSR for cross-signing',
     handler: async (_: Pki, sent, context): Promise<Response> => {
       checkFormat(sent);
       return newRequest({ ...sent, exported: 'existing' }, context, await existingKey(context.view, sent.key_ref));
@@ -127,7 +129,7 @@ async function importBundle(
     // To read one takes a millisecond.
     await loopShare();
     const certificate = readSentCertificate(block);
-    if (!certificate.isCa) throw badRequest('unable to import certificate: it is not that of an authority');
+    if (!certificate.isCa) throw badRequest('unable to import certificate: it is not a CA certificate');
     refuseDearKey(sentIn, certificate.publicKey);
     const der = Buffer.from(block).toString('base64');
     const known = issuerIds.get(der);
@@ -140,7 +142,7 @@ async function importBundle(
     mapping[id] = keyId;
     if (isSelfSigned(certificate) && !certificate.isSignedBy(certificate.publicKey))
       warn(
-        `issuer ${id} names itself as its signer, but its own key fits no signature that is taken here: it is damaged, or signed by SHA-1`,
+        `issuer ${id} is self-issued, but its signature cannot be verified with its own key: it is corrupt, or signed with SHA-1`,
       );
   }
   const signing = (await allIssuers(view)).filter(
@@ -167,10 +169,12 @@ const importAt = (
 ) =>
   definePath(pattern, {
     fields: {
-      certificate: field.string('Certificates of authorities, as PEM.'),
-      pem_bundle: field.string('The same, with keys where they may come.', { secret: takesKeys }),
+      certificate: field.string('CA certificates in PEM format.'),
+      pem_bundle: field.string('CA certificates and, where the path allows it, private keys in PEM format.', {
+        secret: takesKeys,
+      }),
     },
-    help: { synopsis: 'Takes certificates of authorities.' },
+    help: { synopsis: 'Imports CA certificates.' },
     update: {
       summary: 'Import certificates',
       handler: (pki: Pki, sent, context): Promise<Response> => {

@@ -18,7 +18,7 @@ describe('chains of issuers', () => {
   it.each(['certificate', 'pem_bundle'])('take nobody whose key is dear to compute with (%s)', async (field) => {
     for (const path of ['issuers/import/cert', 'issuers/import/bundle', 'intermediate/set-signed', 'config/ca'])
       await expect(engine.update(path, { [field]: dearCertificate() })).rejects.toThrow(
-        `${field}: a public key that takes long`,
+        `${field}: the public key is too expensive to verify`,
       );
     expect(await engine.list('issuers')).toEqual([]);
   });

@@ -57,7 +57,7 @@ describe('settings of issuers', () => {
   it('shorten no certificate to an end before its begin', async () => {
     await ask('issuer/top', { leaf_not_after_behavior: 'truncate' });
     const times = { not_before: '2098-01-01T00:00:00Z', not_after: '2099-01-01T00:00:00Z' };
-    await expect(ask('issue/any', { common_name: 'a.example', ...times })).rejects.toThrow('before the issuer ends');
+    await expect(ask('issue/any', { common_name: 'a.example', ...times })).rejects.toThrow('before the issuer expires');
   });
 
   it.each([

@@ -24,7 +24,7 @@ import { urlFields } from './urls.path.ts';
 import { removeIssuer } from './authority.ts';
 import { rebuildLists } from '../revocation/crl.ts';
 
-const refField = { issuer_ref: field.name('The issuer: an id, a name, or "default".') };
+const refField = { issuer_ref: field.name('Issuer ID, issuer name, or "default".') };
 
 const issuersPath = definePath('issuers', {
   fields: {},
@@ -85,11 +85,15 @@ const NO_CHECK = { noEffect: 'issued certificates are never verified against the
 
 const settings = {
   issuer_name: field.string('Name of the issuer.'),
-  leaf_not_after_behavior: field.string(`What happens to certificates that would outlive it: ${BEHAVIORS.join(', ')}.`),
-  usage: field.commaStrings(`What it may do: ${USAGES.join(', ')}.`),
-  manual_chain: field.commaStrings('Itself and those above it, where they are not found by themselves.'),
-  revocation_signature_algorithm: field.string('Algorithm of its lists of revoked certificates.'),
-  enable_aia_url_templating: field.bool('Its addresses are templates.'),
+  leaf_not_after_behavior: field.string(
+    `How to handle certificates that would outlive the issuer: ${BEHAVIORS.join(', ')}.`,
+  ),
+  usage: field.commaStrings(`Allowed usages of the issuer: ${USAGES.join(', ')}.`),
+  manual_chain: field.commaStrings(
+    'CA chain to use instead of the computed one, as issuer references starting with this issuer.',
+  ),
+  revocation_signature_algorithm: field.string('Signature algorithm of its CRLs.'),
+  enable_aia_url_templating: field.bool('Expand templates in the AIA URLs of the issuer.'),
   ...urlFields,
   disable_critical_extension_checks: field.bool('Skip the check of critical extensions on issuance.', NO_CHECK),
   disable_path_length_checks: field.bool('Skip the check of path lengths on issuance.', NO_CHECK),
@@ -128,7 +132,7 @@ async function changed(
   if (!usages.every((usage) => (USAGES as readonly string[]).includes(usage)))
     throw badRequest(`Unable to parse specified usages: [${usages.join(' ')}] - valid values are ${USAGES.join(',')}`);
   if (start.revokedMs > 0 && usages.includes('issuing-certificates'))
-    throw badRequest('the issuer was revoked: its usage cannot have issuing-certificates again');
+    throw badRequest('the issuer was revoked: issuing-certificates cannot be added back to its usage');
   const algorithm = sent.revocation_signature_algorithm;
   const chain = sent.manual_chain && (await chainIds(view, id, sent.manual_chain));
   return {
@@ -149,7 +153,7 @@ async function changed(
 /** Ids, since names may change. The first may be `self`. @throws RequestError */
 async function chainIds(view: ReadableView, ownId: string, references: readonly string[]): Promise<readonly string[]> {
   if (references.length > CHAIN_LENGTH_MAX)
-    throw badRequest(`manual_chain: expected ${String(CHAIN_LENGTH_MAX)} issuers at most`);
+    throw badRequest(`manual_chain: expected at most ${String(CHAIN_LENGTH_MAX)} issuers`);
   const ids: string[] = [];
   for (const [at, reference] of references.entries()) {
     const id = at === 0 && reference === 'self' ? ownId : (await findIssuer(view, reference)).id;
@@ -164,7 +168,7 @@ async function chainIds(view: ReadableView, ownId: string, references: readonly 
 async function keepChanged(pki: Pki, found: FoundIssuer, issuer: Issuer, context: RequestContext): Promise<Response> {
   const { view, offLoop, nowMs } = context;
   if (!usagesOf(found.certificate).includes('crl-signing'))
-    context.warn('The issuer signs no lists, whatever usage says: its certificate lacks the key usage CRLSign.');
+    context.warn('The issuer cannot sign CRLs, regardless of usage: its certificate lacks the key usage CRLSign.');
   if (issuer.urls?.enable_templating && !hasUrls(issuer.urls))
     context.warn('enable_aia_url_templating has no effect: the issuer has no URLs of its own');
   (await unfilledTemplates(view, issuer.urls ?? NO_URLS)).forEach(context.warn);
@@ -200,7 +204,7 @@ async function rolesOf(view: ReadableView, { id, issuer }: FoundIssuer, isDefaul
 
 const issuerPath = definePath('issuer/:issuer_ref', {
   fields: { ...refField, ...settings },
-  help: { synopsis: 'Shows, changes and removes an issuer.' },
+  help: { synopsis: 'Reads, updates and deletes an issuer.' },
   read: {
     summary: 'An issuer',
     handler: async (_: Pki, { issuer_ref: reference }, { view }) =>
@@ -228,7 +232,7 @@ const issuerPath = definePath('issuer/:issuer_ref', {
     },
   },
   patch: {
-    summary: 'Change some settings of an issuer',
+    summary: 'Patch the settings of an issuer',
     handler: async (pki: Pki, { issuer_ref: reference, ...sent }, context): Promise<Response> => {
       const { view } = context;
       const found = await findIssuer(view, reference);
@@ -237,7 +241,7 @@ const issuerPath = definePath('issuer/:issuer_ref', {
     },
   },
   delete: {
-    summary: 'Remove an issuer; its key stays',
+    summary: 'Delete an issuer; its key is kept',
     handler: async (_: Pki, { issuer_ref: reference }, { view, warn }): Promise<Response> => {
       const found = await lookUpIssuer(view, reference);
       if (!found) return { status: 200 };
@@ -245,7 +249,7 @@ const issuerPath = definePath('issuer/:issuer_ref', {
       const config = await issuersConfig.get(view);
       const isDefault = config?.defaultId === found.id;
       const users = await rolesOf(view, found, isDefault);
-      if (users > 0) warn(`Roles that name the issuer and cannot issue any more: ${String(users)}`);
+      if (users > 0) warn(`Roles that reference the issuer and can no longer issue certificates: ${String(users)}`);
       if (isDefault) {
         issuersConfig.put(view, { ...config, defaultId: '' });
         warn(
@@ -260,7 +264,7 @@ const issuerPath = definePath('issuer/:issuer_ref', {
 const openForms = (['json', 'pem', 'der'] as const).map((form) =>
   definePath(`issuer/:issuer_ref/${form}`, {
     fields: refField,
-    help: { synopsis: 'The certificate of an issuer. Nobody needs a token.' },
+    help: { synopsis: 'Returns the certificate of an issuer. No token is required.' },
     unauthenticated: true,
     read: {
       summary: 'The certificate',
@@ -294,10 +298,10 @@ async function chooseDefault(_: Pki, sent: SentDefault, { view }: RequestContext
 
 const configPath = definePath('config/issuers', {
   fields: {
-    default: field.string('The issuer that is used where none is named.'),
-    default_follows_latest_issuer: field.bool('The newest issuer becomes the default.'),
+    default: field.string('Issuer to use when a request or role specifies none.'),
+    default_follows_latest_issuer: field.bool('Make each newly created or imported issuer the default.'),
   },
-  help: { synopsis: 'Says which issuer is the default.' },
+  help: { synopsis: 'Configures the default issuer.' },
   read: {
     summary: 'The default',
     handler: async (_: Pki, _fields, { view }): Promise<Response> => {
@@ -305,14 +309,14 @@ const configPath = definePath('config/issuers', {
       return { data: { default: defaultId, default_follows_latest_issuer: followsLatest } };
     },
   },
-  update: { summary: 'Choose the default', handler: chooseDefault },
+  update: { summary: 'Set the default', handler: chooseDefault },
 });
 
 /** The second step of a change of roots, whose first is `root/rotate`. */
 const replacePath = definePath('root/replace', {
-  fields: { default: field.string('The issuer that is used from now on.', { default: 'next' }) },
+  fields: { default: field.string('Issuer to make the default.', { default: 'next' }) },
   help: { synopsis: 'Makes the next root the default.' },
-  update: { summary: 'Change the default', handler: chooseDefault },
+  update: { summary: 'Replace the default issuer', handler: chooseDefault },
 });
 
 export const issuerPaths = [issuersPath, issuerPath, ...openForms, configPath, replacePath];

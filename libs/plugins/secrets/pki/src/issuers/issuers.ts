@@ -105,10 +105,10 @@ export async function signingIssuer(
   const found = await lookUpIssuer(view, reference);
   if (!found) throw badRequest(`could not fetch the CA certificate (was one set?): ${notFound(reference)}`);
   if (!found.issuer.usages.includes('issuing-certificates'))
-    throw badRequest(`the issuer may not sign certificates: its usage is ${found.issuer.usages.join(',')}`);
-  if (found.issuer.revokedMs > 0) throw badRequest('the issuer was revoked, and signs no certificates any more');
+    throw badRequest(`the issuer is not allowed to sign certificates: its usage is ${found.issuer.usages.join(',')}`);
+  if (found.issuer.revokedMs > 0) throw badRequest('the issuer was revoked and can no longer sign certificates');
   const key = await keys.get(view, found.issuer.keyId);
-  if (!key) throw badRequest('the issuer has no key here, and cannot sign');
+  if (!key) throw badRequest('the issuer cannot sign: its private key is not in this mount');
   return { ...found, key };
 }
 
@@ -124,12 +124,17 @@ export async function checkIssuerName(view: ReadableView, name: string, ownId?: 
 }
 
 /** Keeps a certificate as an issuer; the first that has its key here is the default. @returns its id */
-export async function keepIssuer(
-  { mount }: Pki,
-  view: StorageView,
-  parts: Pick<Issuer, 'name' | 'certificate' | 'keyId'> & Partial<Issuer>,
-): Promise<string> {
+export async function keepIssuer({ mount }: Pki, view: StorageView, parts: IssuerParts): Promise<string> {
   const id = mount.random.uuid();
+  await putIssuer(view, id, parts);
+  if (parts.keyId !== '') await offerAsDefault(view, id);
+  return id;
+}
+
+type IssuerParts = Pick<Issuer, 'name' | 'certificate' | 'keyId'> & Partial<Issuer>;
+
+/** Stores a new issuer, with default settings for those that `parts` omits. */
+export async function putIssuer(view: StorageView, id: string, parts: IssuerParts): Promise<void> {
   issuers.put(view, id, {
     leafNotAfterBehavior: 'err',
     usages: USAGES,
@@ -140,8 +145,6 @@ export async function keepIssuer(
     ...parts,
   });
   knownIds.put(view, { ids: await issuers.list(view) });
-  if (parts.keyId !== '') await offerAsDefault(view, id);
-  return id;
 }
 
 /** @param id of an issuer that can sign from now on */

@@ -39,14 +39,14 @@ const keysPath = definePath('keys', {
 
 const generatePath = definePath('keys/generate/:exported', {
   fields: {
-    exported: field.name('internal: the key stays here. exported: it is shown once.'),
+    exported: field.name('internal: never return the private key. exported: return it once.'),
     key_name: field.string('Name of the key.', { default: '' }),
-    key_type: field.string('rsa, ec, ed25519 or ml-dsa.', { default: 'rsa' }),
-    key_bits: field.int('Bits of the key; 0 for the usual ones.', { default: 0 }),
+    key_type: field.string('Key type: rsa, ec, ed25519 or ml-dsa.', { default: 'rsa' }),
+    key_bits: field.int('Key size in bits; 0 for the default of the key type.', { default: 0 }),
     parameter_set: roleFields.parameter_set,
     ...managedKeyFields,
   },
-  help: { synopsis: 'Makes a key that issuers can have.' },
+  help: { synopsis: 'Generates a private key for use by issuers.' },
   update: {
     summary: 'A new key',
     handler: async (pki: Pki, sent, { view, offLoop }): Promise<Response> => {
@@ -68,10 +68,10 @@ const generatePath = definePath('keys/generate/:exported', {
 
 const importPath = definePath('keys/import', {
   fields: {
-    pem_bundle: field.string('A private key, as PEM.', { secret: true }),
+    pem_bundle: field.string('A private key in PEM format.', { secret: true }),
     key_name: field.string('Name of the key.', { default: '' }),
   },
-  help: { synopsis: 'Takes a key that was made elsewhere.' },
+  help: { synopsis: 'Imports a private key.' },
   update: {
     summary: 'Import a key',
     handler: async (pki: Pki, sent, context): Promise<Response> => {
@@ -84,7 +84,7 @@ const importPath = definePath('keys/import', {
       const known = (await idsByPublicKey(view)).get(key.publicKey);
       if (known === undefined)
         return { data: { key_id: await importKey(pki, key, context), key_name: name, key_type: key.type } };
-      warn('The key was here already and keeps its name: write key/… to change it.');
+      warn('The key already exists and keeps its name. To rename it, write key/<key_ref>.');
       const { key: kept } = await findKey(view, known);
       return { data: { key_id: known, key_name: kept.name, key_type: kept.type } };
     },
@@ -93,12 +93,12 @@ const importPath = definePath('keys/import', {
 
 const keyPath = definePath('key/:key_ref', {
   fields: {
-    key_ref: field.name('The key: an id, a name, or "default".'),
-    key_name: field.string('Another name.', { default: '' }),
+    key_ref: field.name('Key ID, key name, or "default".'),
+    key_name: field.string('New name of the key.', { default: '' }),
   },
-  help: { synopsis: 'Shows, renames and removes a key.' },
+  help: { synopsis: 'Reads, renames and deletes a key.' },
   read: {
-    summary: 'A key, without its secret',
+    summary: 'A key, without its private part',
     handler: async (_: Pki, { key_ref: reference }, { view }): Promise<Response> => {
       const { id, key } = await findKey(view, reference);
       const keyId = serialText(extensions.keyIdOf(Buffer.from(key.publicKey, 'base64')));
@@ -115,7 +115,7 @@ const keyPath = definePath('key/:key_ref', {
     },
   },
   delete: {
-    summary: 'Remove a key that no issuer has',
+    summary: 'Delete a key that no issuer uses',
     handler: async (_: Pki, { key_ref: reference }, { view }): Promise<Response | undefined> => {
       const found = await findKey(view, reference).catch(() => undefined);
       if (!found) return undefined;
@@ -130,8 +130,8 @@ const keyPath = definePath('key/:key_ref', {
 });
 
 const configPath = definePath('config/keys', {
-  fields: { default: field.string('The key that is used where none is named.') },
-  help: { synopsis: 'Says which key is the default.' },
+  fields: { default: field.string('Key to use when a request specifies none.') },
+  help: { synopsis: 'Configures the default key.' },
   read: {
     summary: 'The default',
     handler: async (_: Pki, _fields, { view }): Promise<Response> => ({
@@ -139,7 +139,7 @@ const configPath = definePath('config/keys', {
     }),
   },
   update: {
-    summary: 'Choose the default',
+    summary: 'Set the default',
     handler: async (_: Pki, { default: reference = '' }, { view }): Promise<Response> => {
       if (reference === '' || reference === 'default')
         throw badRequest("Invalid key specification; must be non-empty and can't be 'default'.");

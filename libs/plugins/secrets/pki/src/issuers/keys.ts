@@ -92,7 +92,7 @@ export function readKey(pem: string, name: string, sentIn = 'pem_bundle'): Key {
   const { secret, half, kind } = readPair(pem, sentIn);
   // OpenSSL checks by the public half what it signs.
   refuseDearKey(sentIn, half);
-  if (!isSoundKey(secret)) throw badRequest(`${sentIn}: expected a private key whose numbers fit each other`);
+  if (!isSoundKey(secret)) throw badRequest(`${sentIn}: invalid private key: its parameters are inconsistent`);
   return {
     name,
     ...kind,
@@ -107,7 +107,7 @@ function readPair(pem: string, sentIn: string) {
     return { secret, half: createPublicKey(secret), kind: kindOf(secret) };
   } catch {
     // OpenSSL names its own functions alone.
-    throw badRequest(`${sentIn}: expected a private key without a password`);
+    throw badRequest(`${sentIn}: expected an unencrypted private key`);
   }
 }
 
@@ -171,8 +171,12 @@ export async function idsByPublicKey(view: ReadableView): Promise<Map<string, st
 }
 
 /** Keeps a new key; the first one is the default. @returns its id */
-export async function keepKey({ mount }: Pki, view: Parameters<typeof keys.put>[0], key: Key): Promise<string> {
-  const id = mount.random.uuid();
+export async function keepKey(
+  { mount }: Pki,
+  view: Parameters<typeof keys.put>[0],
+  key: Key,
+  id = mount.random.uuid(),
+): Promise<string> {
   keys.put(view, id, key);
   if (!(await defaultKey.get(view))?.id) defaultKey.put(view, { id });
   return id;

@@ -58,9 +58,9 @@ const generateAt = (pattern: 'root/generate/:exported' | 'issuers/generate/root/
       ...keyFields,
       issuer_name: field.string('Name of the new issuer.', { default: '' }),
     },
-    help: { synopsis: 'Makes an authority that nobody signs but itself.' },
+    help: { synopsis: 'Generates a self-signed root CA.' },
     update: {
-      summary: 'A new root',
+      summary: 'The new root CA',
       handler: async (pki: Pki, sent, context): Promise<Response> => {
         const { view, nowMs, offLoop, warn } = context;
         checkFormat(sent);
@@ -118,15 +118,14 @@ const generateAt = (pattern: 'root/generate/:exported' | 'issuers/generate/root/
   });
 
 function warnOfLastAuthority(sent: { readonly max_path_length: number }, warn: (text: string) => void): void {
-  if (sent.max_path_length === 0)
-    warn('The maximum path length is zero: the new authority cannot sign certificates of further authorities.');
+  if (sent.max_path_length === 0) warn('The maximum path length is zero: the new CA cannot sign intermediate CAs.');
 }
 
 function warnOfRoot(
   sent: { readonly common_name?: string | undefined; readonly max_path_length: number },
   warn: (text: string) => void,
 ): void {
-  if (!sent.common_name) warn('common_name is empty: the authority has no name that people know');
+  if (!sent.common_name) warn('common_name is empty: the CA certificate has no common name');
   warnOfLastAuthority(sent, warn);
 }
 
@@ -157,19 +156,19 @@ const signIntermediateAt = (pattern: 'root/sign-intermediate' | 'issuer/:issuer_
     fields: {
       ...authorityFields,
       ...usageFields,
-      skid: field.string('Id of its key, in hex; made of the key if left out.', { default: '' }),
+      skid: field.string('Subject key identifier in hex. Default: derived from the public key.', { default: '' }),
       issuer_name: field.string('Ignored.', { noEffect: 'name the issuer in the mount that imports the certificate' }),
-      csr: field.string('The request of the other authority, as PEM.'),
+      csr: field.string('CSR of the intermediate CA, in PEM format.'),
       enforce_leaf_not_after_behavior: field.bool(
-        "The issuer's leaf_not_after_behavior counts here, too; otherwise the other authority may outlive it.",
+        "Apply the issuer's leaf_not_after_behavior. Otherwise the intermediate CA may outlive the issuer.",
         { default: false },
       ),
-      use_csr_values: field.bool('Subject, names and other extensions are those of the request.', { default: false }),
-      issuer_ref: field.string('The issuer: an id, a name, or "default".', { default: 'default' }),
+      use_csr_values: field.bool('Take the subject, SANs and other extensions from the CSR.', { default: false }),
+      issuer_ref: field.string('Issuer ID, issuer name, or "default".', { default: 'default' }),
     },
-    help: { synopsis: 'Signs the certificate of another authority.' },
+    help: { synopsis: 'Signs the CSR of an intermediate CA.' },
     update: {
-      summary: 'A certificate for an authority',
+      summary: 'The intermediate CA certificate',
       handler: async (pki: Pki, sent, context): Promise<Response> => {
         const { view, nowMs, offLoop, warn } = context;
         checkFormat(sent);
@@ -181,7 +180,7 @@ const signIntermediateAt = (pattern: 'root/sign-intermediate' | 'issuer/:issuer_
           sent.enforce_leaf_not_after_behavior || issuer.issuer.leafNotAfterBehavior === 'always_enforce_err';
         const validity = isBound ? withinIssuer(wanted, issuer, nowMs) : wanted;
         if (validity.notAfterMs > issuer.certificate.notAfterMs)
-          warn('The new authority outlives the one that signs it: its certificates are not trusted for longer.');
+          warn('The new CA certificate expires after its issuer: its chain is valid only until the issuer expires.');
         const terms = { ...sent, max_path_length: pathLengthBelow(issuer.certificate, sent.max_path_length) };
         warnOfLastAuthority(terms, warn);
         const signers = await chainOf(view, issuer);
@@ -225,10 +224,10 @@ const signIntermediateAt = (pattern: 'root/sign-intermediate' | 'issuer/:issuer_
 
 const rootPath = definePath('root', {
   fields: {},
-  help: { synopsis: 'Removes all authorities of the mount, and their keys.' },
+  help: { synopsis: 'Deletes all issuers and keys of the mount.' },
   sudo: true,
   delete: {
-    summary: 'Remove all issuers and keys',
+    summary: 'Delete all issuers and keys',
     handler: async (_: Pki, _fields, { view }): Promise<Response> => {
       for (const id of await issuers.list(view)) await removeIssuer(view, id);
       for (const id of await keys.list(view)) keys.delete(view, id);

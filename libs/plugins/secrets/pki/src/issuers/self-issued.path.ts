@@ -13,7 +13,7 @@ import { OF_SIGNER } from '../issuing/requested-extensions.ts';
 function rootIn(pem: string): Certificate {
   const [der, ...others] = pemBlocks(pem, 'CERTIFICATE');
   if (!der) throw badRequest('certificate could not be PEM-decoded');
-  if (others.length > 0) throw badRequest('certificate: expected one alone');
+  if (others.length > 0) throw badRequest('certificate: expected exactly one certificate');
   const certificate = readSentCertificate(der);
   if (!certificate.isCa) throw badRequest('given certificate is not a CA certificate');
   if (certificate.issuerName !== certificate.subjectName) throw badRequest('given certificate is not self-issued');
@@ -25,20 +25,26 @@ function rootIn(pem: string): Certificate {
 const signSelfIssuedAt = (pattern: 'root/sign-self-issued' | 'issuer/:issuer_ref/sign-self-issued') =>
   definePath(pattern, {
     fields: {
-      certificate: field.string('Certificate of a root, as PEM.', { default: '' }),
-      issuer_ref: field.string('The issuer that signs: an id, a name, or "default".', { default: 'default' }),
-      require_matching_certificate_algorithms: field.bool('Both keys must be of one kind.', { default: false }),
+      certificate: field.string('Self-issued CA certificate in PEM format.', { default: '' }),
+      issuer_ref: field.string('Signing issuer: ID, name, or "default".', { default: 'default' }),
+      require_matching_certificate_algorithms: field.bool(
+        'Require the certificate and the issuer to have the same key type.',
+        { default: false },
+      ),
     },
-    help: { synopsis: 'Signs the certificate of another root as it is: whoever trusts the issuer trusts that one.' },
+    help: {
+      synopsis:
+        'Cross-signs a self-issued root certificate, so that clients that trust the issuer also trust that root.',
+    },
     ...(pattern === 'root/sign-self-issued' ? { sudo: true } : {}),
     update: {
-      summary: 'Sign the certificate of a root',
+      summary: 'Cross-sign a root certificate',
       handler: async (_: Pki, sent, { view, offLoop }): Promise<Response> => {
         const root = rootIn(sent.certificate);
         const issuer = await signingIssuer(view, sent.issuer_ref);
         const { type } = kindOf(root.publicKey);
         if (sent.require_matching_certificate_algorithms && type !== issuer.key.type)
-          throw badRequest(`certificate: its key is ${type}, that of the issuer ${issuer.key.type}`);
+          throw badRequest(`certificate: its key type is ${type}, but that of the issuer is ${issuer.key.type}`);
         const own = [...root.extensions].filter(([oid]) => !OF_SIGNER.includes(oid));
         const signer = signerOf(issuer.key);
         const signed = await writeCertificate(

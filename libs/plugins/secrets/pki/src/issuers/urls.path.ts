@@ -5,26 +5,26 @@ import { NO_URLS, checkUrls, clusterConfig, isUrl, unfilledTemplates, urlsConfig
 
 /** Also of issuers, which may have their own. */
 export const urlFields = {
-  issuing_certificates: field.commaStrings('Addresses of the certificate of the issuer.'),
-  crl_distribution_points: field.commaStrings('Addresses of its list of revoked certificates.'),
-  delta_crl_distribution_points: field.commaStrings('Addresses of the list of what was revoked since.'),
-  ocsp_servers: field.commaStrings('Addresses that tell the status of one certificate.'),
+  issuing_certificates: field.commaStrings("URLs of the issuer's certificate (AIA caIssuers)."),
+  crl_distribution_points: field.commaStrings('URLs of the CRL distribution points.'),
+  delta_crl_distribution_points: field.commaStrings('URLs of the delta CRL distribution points.'),
+  ocsp_servers: field.commaStrings('URLs of the OCSP responders.'),
 };
 
 export const urlsPath = definePath('config/urls', {
   fields: {
     ...urlFields,
-    enable_templating: field.bool('{{cluster_path}}, {{cluster_aia_path}} and {{issuer_id}} stand for their values.'),
+    enable_templating: field.bool('Expand {{cluster_path}}, {{cluster_aia_path}} and {{issuer_id}} in the URLs.'),
   },
-  help: { synopsis: 'Addresses that new certificates name.' },
+  help: { synopsis: 'Configures the AIA, CRL and OCSP URLs in new certificates.' },
   read: {
-    summary: 'The addresses',
+    summary: 'The URLs',
     handler: async (_: Pki, _fields, { view }): Promise<Response> => ({
       data: { ...((await urlsConfig.get(view)) ?? NO_URLS) },
     }),
   },
   update: {
-    summary: 'Change the addresses',
+    summary: 'Update the URLs',
     handler: async (_: Pki, sent, { view, warn }): Promise<Response> => {
       const before = (await urlsConfig.get(view)) ?? NO_URLS;
       const given = Object.fromEntries(Object.entries(sent).filter(([, value]) => value !== undefined));
@@ -39,18 +39,18 @@ export const urlsPath = definePath('config/urls', {
 
 export const clusterPath = definePath('config/cluster', {
   fields: {
-    path: field.string('Address of this mount on the cluster, such as https://vault.example.com/v1/pki.'),
-    aia_path: field.string('Address of the same for those who only read, without TLS or on another host.'),
+    path: field.string('External URL of this mount, such as https://vault.example.com/v1/pki.'),
+    aia_path: field.string('URL of this mount for AIA and CRL downloads; may use plain HTTP or another host.'),
   },
-  help: { synopsis: 'Says where this mount is found from outside.' },
+  help: { synopsis: 'Configures the external URLs of this mount.' },
   read: {
-    summary: 'Both addresses',
+    summary: 'The URLs',
     handler: async (_: Pki, _fields, { view }): Promise<Response> => ({
       data: { ...((await clusterConfig.get(view)) ?? { path: '', aia_path: '' }) },
     }),
   },
   update: {
-    summary: 'Set the addresses',
+    summary: 'Set the URLs',
     handler: async (_: Pki, sent, { view }): Promise<Response> => {
       const before = (await clusterConfig.get(view)) ?? { path: '', aia_path: '' };
       const after = { path: sent.path ?? before.path, aia_path: sent.aia_path ?? before.aia_path };

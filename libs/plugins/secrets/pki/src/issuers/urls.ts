@@ -65,7 +65,9 @@ export async function urlsForRoot(view: ReadableView, warn: (text: string) => vo
   const urls = await urlsOfMount(view);
   if (!URL_LISTS.some((name) => urls[name].some((url) => url.includes('{{issuer_id}}'))))
     return urlsFor(view, undefined);
-  warn('the addresses of config/urls have an issuer_id template unsuitable for root generation: the root names none');
+  warn(
+    'the URLs in config/urls have an issuer_id template unsuitable for root generation: the root certificate omits them',
+  );
   return NO_URLS;
 }
 
@@ -89,8 +91,7 @@ export async function urlsFor(view: ReadableView, by: FoundIssuer | undefined): 
   const fill = (text: string): string =>
     text.replace(/\{\{(\w+)\}\}/g, (_, name: string) => {
       const value = values[name] ?? '';
-      if (value === '')
-        throw badRequest(`error building AIA URLs: {{${name}}} stands for nothing: write config/cluster`);
+      if (value === '') throw badRequest(`error building AIA URLs: {{${name}}} has no value: set it in config/cluster`);
       budget.spend(value.length);
       return value;
     });

@@ -34,7 +34,7 @@ export async function issueCertificate(
   const { der, serialNumber } = await newCertificate(random, signer, { ...parts, ...parts.validity }, offLoop);
   if (der.length > DOCUMENT_BYTES_MAX)
     throw badRequest(
-      `the certificate would have ${String(der.length)} bytes, and no client takes more than ${String(DOCUMENT_BYTES_MAX)}: expected fewer names`,
+      `the certificate would be ${String(der.length)} bytes, above the limit of ${String(DOCUMENT_BYTES_MAX)}: request fewer SANs`,
     );
   return { certificate: der.toString('base64'), serial: serialText(serialNumber) };
 }

@@ -6,9 +6,11 @@ import { secretForm, secretPem } from './secret-form.ts';
 import { pemOf } from '@coffer/x509';
 
 export const formatFields = {
-  format: field.string('pem, der (in base64), or pem_bundle: all in one text.', { default: 'pem' }),
-  private_key_format: field.string('der for the older form of the key, or pkcs8.', { default: 'der' }),
-  remove_roots_from_chain: field.bool('Leaves out authorities that nobody signed but themselves.', { default: false }),
+  format: field.string('Output format: pem, der (base64-encoded) or pem_bundle (concatenated PEM).', {
+    default: 'pem',
+  }),
+  private_key_format: field.string('Private key encoding: der (PKCS #1 or SEC 1) or pkcs8.', { default: 'der' }),
+  remove_roots_from_chain: field.bool('Omit self-signed root CAs from ca_chain.', { default: false }),
 };
 
 export interface Form {

@@ -42,20 +42,20 @@ export const certificateSecret = defineSecretType('certificate', {
 });
 
 export const subjectFields = {
-  common_name: field.string('The name.'),
-  alt_names: field.commaStrings('Further names, and mail addresses.', NAMES),
+  common_name: field.string('Common name (CN) of the certificate.'),
+  alt_names: field.commaStrings('DNS and email subject alternative names (SANs).', NAMES),
   ip_sans: field.commaStrings('Addresses.'),
   uri_sans: field.commaStrings('URIs.', NAMES),
-  other_sans: field.commaStrings('Names of other kinds, as OID;UTF8:text.', NAMES),
+  other_sans: field.commaStrings('Custom SANs, as OID;UTF8:value.', NAMES),
   serial_number: field.string('Serial number of the subject, not of the certificate.'),
-  user_ids: field.commaStrings('User ids of the subject.', NAMES),
-  exclude_cn_from_sans: field.bool('The common name stands in the subject alone.'),
+  user_ids: field.commaStrings('User IDs (UID) of the subject.', NAMES),
+  exclude_cn_from_sans: field.bool('Do not add the common name to the SANs.'),
 };
 
 export const timeFields = {
-  ttl: field.duration('How long it lives.'),
-  not_after: field.string('When it ends, in place of ttl.'),
-  not_before: field.string('When it begins.'),
+  ttl: field.duration('Requested TTL of the certificate.'),
+  not_after: field.string('Expiry time in RFC 3339 format, instead of ttl.'),
+  not_before: field.string('Start of validity in RFC 3339 format.'),
 };
 
 type Sent = TimeWish & Form & { readonly role?: string; readonly cert_metadata?: string | undefined };
@@ -77,7 +77,7 @@ async function answerCertificate(
   );
   // Vault issues it, and so callers may rely on that.
   if (wanted.isNameless)
-    context.warn('this certificate names nobody, and strict clients refuse it: send common_name or another name');
+    context.warn('the certificate has no subject or SAN, and strict clients reject it: send common_name or a SAN');
   const note = sent.cert_metadata && checkedNote(role, sent.cert_metadata);
   const { certificate, serial } = await signAndKeep(pki, wanted, validity, context);
   if (note) {
@@ -121,15 +121,15 @@ async function certify(
 }
 
 const answerFields = { ...formatFields, ...metadataField };
-const csrField = { csr: field.string('The request to sign, as PEM.') };
-const refField = { issuer_ref: field.name('The issuer: an id, a name, or "default".') };
+const csrField = { csr: field.string('CSR in PEM format.') };
+const refField = { issuer_ref: field.name('Issuer ID, issuer name, or "default".') };
 const roleName = { role: field.name('Name of the role.', { word: true }) };
 
 /** The same paths by the issuer of the role, and by one that the caller names. */
 type Place = '' | 'issuer/:issuer_ref/';
 
 const bodyRefField = {
-  issuer_ref: field.string('The issuer, where no role selects one: an id, a name, or "default".', {
+  issuer_ref: field.string('Issuer to use if no role selects one: ID, name, or "default".', {
     default: 'default',
   }),
 };
@@ -160,11 +160,11 @@ const issuePath = (place: Place) =>
       ...timeFields,
       ...answerFields,
       ...refOf(place),
-      key_type: field.string('Type of the key, where the role allows any.', { default: '' }),
-      key_bits: field.int('Bits of the key, where the role allows any.', { default: 0 }),
+      key_type: field.string("Key type, if the role's key_type is any.", { default: '' }),
+      key_bits: field.int("Key size in bits, if the role's key_type is any.", { default: 0 }),
       parameter_set: roleFields.parameter_set,
     },
-    help: { synopsis: 'Makes a key and a certificate for it.' },
+    help: { synopsis: 'Issues a certificate with a new private key.' },
     update: {
       summary: 'A new certificate with its key',
       handler: async (pki: Pki, sent, context): Promise<Response> => {
@@ -184,9 +184,9 @@ const issuePath = (place: Place) =>
 const signPath = (place: Place) =>
   definePath(`${place}sign/:role`, {
     fields: { ...roleName, ...csrField, ...subjectFields, ...timeFields, ...answerFields, ...refOf(place) },
-    help: { synopsis: 'Signs a request, as far as the role allows what it asks for.' },
+    help: { synopsis: 'Signs a CSR within the constraints of a role.' },
     update: {
-      summary: 'A certificate for a key of the caller',
+      summary: 'The signed certificate',
       handler: async (pki: Pki, sent, context): Promise<Response> => {
         checkFormat(sent);
         const role = await roleNamed(context.view, sent.role);
@@ -211,14 +211,14 @@ const verbatimPath = (place: Place, end: '' | '/:role') =>
       ...answerFields,
       ...usageFields,
       basic_constraints_valid_for_non_ca: field.bool(
-        'It says that it is no authority; as the role or the CSR says if not given.',
+        'Add Basic Constraints with CA set to false. Default: as in the role or the CSR.',
       ),
       ...refOf(place),
       ...(end === '' ? {} : roleName),
     },
-    help: { synopsis: 'Signs a request as it is, whatever names it has.' },
+    help: { synopsis: 'Signs a CSR verbatim, without restricting its names.' },
     update: {
-      summary: 'A certificate with all names of the request',
+      summary: 'The signed certificate',
       handler: async (pki: Pki, sent, context): Promise<Response> => {
         checkFormat(sent);
         const name = (sent as { readonly role?: string }).role;

@@ -13,7 +13,7 @@ export function policyOf(text: string): Policy {
   if (typeof oid !== 'string' || !der.isObjectId(oid))
     throw badRequest(`policy identifier "${text}" is not a valid OID`);
   if (typeof cps !== 'string' || /[^!-~]/.test(cps) || typeof notice !== 'string')
-    throw badRequest(`policy_identifiers: expected an address in ASCII as cps and a text as notice, got ${text}`);
+    throw badRequest(`policy_identifiers: cps must be an ASCII URL and notice a string, got ${text}`);
   return { oid, cps, notice };
 }
 

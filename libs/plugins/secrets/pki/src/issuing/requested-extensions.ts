@@ -69,7 +69,7 @@ export function checkReadable(certificate: string): void {
   try {
     readCertificate(Buffer.from(certificate, 'base64'));
   } catch (error) {
-    if (error instanceof X509Error) throw badRequest(`csr: expected extensions that can be read: ${error.message}`);
+    if (error instanceof X509Error) throw badRequest(`csr: failed to parse extensions: ${error.message}`);
     throw error;
   }
 }

@@ -79,10 +79,10 @@ describe('a request that is signed as it is', () => {
 
   it('is refused with an extension that nobody can read', async () => {
     const csr = csrOf('/CN=a', 'keyUsage=DER:30ff');
-    await expect(ask('sign-verbatim', { csr, ttl: '1h' })).rejects.toThrow('csr: expected extensions');
+    await expect(ask('sign-verbatim', { csr, ttl: '1h' })).rejects.toThrow('csr: failed to parse extensions');
     await expect(
       ask('root/sign-intermediate', { csr: csrOf('/CN=a', 'nameConstraints=DER:3000'), use_csr_values: true }),
-    ).rejects.toThrow('csr: expected extensions');
+    ).rejects.toThrow('csr: failed to parse extensions');
   });
 
   it('keeps the limits that an authority asks for', async () => {

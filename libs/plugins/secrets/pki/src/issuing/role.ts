@@ -12,74 +12,91 @@ const CN_VALIDATIONS: readonly string[] = ['email', 'hostname'];
 
 /** What a role lets its callers have. They are stored and shown under these names. */
 export const roleFields = {
-  issuer_ref: field.string('The issuer: an id, a name, or "default".', { default: 'default' }),
-  ttl: field.duration("How long certificates live; the mount's default if 0.", { default: 0 }),
-  max_ttl: field.duration("How long they live at most; the mount's maximum if 0.", { default: 0 }),
-  allow_localhost: field.bool('Names may be localhost.', { default: true }),
-  allowed_domains: field.commaStrings('Domains of names.', { default: none }),
-  allowed_domains_template: field.bool('{{identity…}} in allowed_domains stands for its value.', { default: false }),
-  allow_bare_domains: field.bool('Names may be these domains themselves.', { default: false }),
-  allow_subdomains: field.bool('Names may lie below these domains.', { default: false }),
-  allow_glob_domains: field.bool('* in allowed_domains stands for any text.', { default: false }),
-  allow_wildcard_certificates: field.bool('Names may begin with *.', { default: true }),
-  allow_any_name: field.bool('Any name is allowed.', { default: false }),
-  allow_token_displayname: field.bool('The name may be that of the token.', { default: false }),
-  enforce_hostnames: field.bool('Names must be those of hosts, or mail addresses.', { default: true }),
-  allow_ip_sans: field.bool('Addresses are allowed beside names.', { default: true }),
-  allowed_ip_sans_cidr: field.commaStrings('Blocks of such addresses; any if empty.', { default: none }),
-  allowed_uri_sans: field.commaStrings('URIs that are allowed beside names; * stands for any text.', { default: none }),
-  allowed_uri_sans_template: field.bool('{{identity…}} in allowed_uri_sans stands for its value.', { default: false }),
-  allowed_other_sans: field.commaStrings('Other names that are allowed, as OID;UTF8:text.', { default: none }),
-  allowed_serial_numbers: field.commaStrings('Serial numbers of subjects; * stands for any text.', { default: none }),
+  issuer_ref: field.string('Issuer ID, issuer name, or "default".', { default: 'default' }),
+  ttl: field.duration("Default TTL of certificates; 0 for the mount's default.", { default: 0 }),
+  max_ttl: field.duration("Maximum TTL of certificates; 0 for the mount's maximum.", { default: 0 }),
+  allow_localhost: field.bool('Allow localhost as a name.', { default: true }),
+  allowed_domains: field.commaStrings('Domains for which the role issues certificates.', { default: none }),
+  allowed_domains_template: field.bool('Expand identity templates in allowed_domains.', { default: false }),
+  allow_bare_domains: field.bool('Allow the domains in allowed_domains themselves.', { default: false }),
+  allow_subdomains: field.bool('Allow subdomains of allowed_domains.', { default: false }),
+  allow_glob_domains: field.bool('Allow * globs in allowed_domains.', { default: false }),
+  allow_wildcard_certificates: field.bool('Allow wildcard certificates.', { default: true }),
+  allow_any_name: field.bool('Allow any name.', { default: false }),
+  allow_token_displayname: field.bool("Allow the token's display name as a name.", { default: false }),
+  enforce_hostnames: field.bool('Require names to be valid host names or email addresses.', { default: true }),
+  allow_ip_sans: field.bool('Allow IP SANs.', { default: true }),
+  allowed_ip_sans_cidr: field.commaStrings('CIDR blocks allowed in IP SANs; any if empty.', { default: none }),
+  allowed_uri_sans: field.commaStrings('Allowed URI SANs; * is a glob.', { default: none }),
+  allowed_uri_sans_template: field.bool('Expand identity templates in allowed_uri_sans.', { default: false }),
+  allowed_other_sans: field.commaStrings('Allowed custom SANs, as OID;UTF8:value.', { default: none }),
+  allowed_serial_numbers: field.commaStrings('Allowed subject serial numbers; * is a glob.', { default: none }),
   serial_number_source: field.string(
     "Source of the subject's serial number: json-csr (serial_number, else the CSR) or json (serial_number only).",
     { default: 'json-csr' },
   ),
-  allowed_user_ids: field.commaStrings('User ids of subjects; * stands for any text.', { default: none }),
-  allow_globs_in_identity_templates: field.bool('Values of templates may hold a * that counts.', { default: false }),
-  server_flag: field.bool('Certificates are for servers.', { default: true }),
-  client_flag: field.bool('Certificates are for clients.', { default: true }),
-  code_signing_flag: field.bool('Certificates are for signing code.', { default: false }),
-  email_protection_flag: field.bool('Certificates are for mail.', { default: false }),
-  key_type: field.string('rsa, ec, ed25519, ml-dsa, or any for requests that are signed.', { default: 'rsa' }),
-  key_bits: field.int('Bits of keys; 0 for the usual ones.', { default: 0 }),
+  allowed_user_ids: field.commaStrings('Allowed subject user IDs; * is a glob.', { default: none }),
+  allow_globs_in_identity_templates: field.bool('Treat * in the value of an identity template as a glob.', {
+    default: false,
+  }),
+  server_flag: field.bool('Add the ServerAuth extended key usage.', { default: true }),
+  client_flag: field.bool('Add the ClientAuth extended key usage.', { default: true }),
+  code_signing_flag: field.bool('Add the CodeSigning extended key usage.', { default: false }),
+  email_protection_flag: field.bool('Add the EmailProtection extended key usage.', { default: false }),
+  key_type: field.string('Key type: rsa, ec, ed25519, ml-dsa, or any to accept every type in a CSR.', {
+    default: 'rsa',
+  }),
+  key_bits: field.int('Key size in bits; 0 for the default of the key type.', { default: 0 }),
   parameter_set: field.string('Parameter set of ml-dsa: 44, 65 or 87.'),
-  signature_bits: field.int('Bits of the hash in signatures by RSA: 256, 384 or 512.', { default: 0 }),
-  use_pss: field.bool('RSA signs by PSS.', { default: false }),
-  key_usage: field.commaStrings('What keys may do.', {
+  signature_bits: field.int('Hash size of RSA signatures in bits: 256, 384 or 512.', { default: 0 }),
+  use_pss: field.bool('Use PSS padding for RSA signatures.', { default: false }),
+  key_usage: field.commaStrings('Key usages of certificates.', {
     default: ['DigitalSignature', 'KeyAgreement', 'KeyEncipherment'],
   }),
-  ext_key_usage: field.commaStrings('What certificates are for, by name.', { default: none }),
-  ext_key_usage_oids: field.commaStrings('The same, by OID.', { default: none }),
-  use_csr_common_name: field.bool('The common name of a request counts.', { default: true }),
-  use_csr_sans: field.bool('The other names of a request count.', { default: true }),
-  ou: field.commaStrings('Organizational units of subjects.', { default: none }),
-  organization: field.commaStrings('Organizations of subjects.', { default: none }),
-  country: field.commaStrings('Countries of subjects.', { default: none }),
-  locality: field.commaStrings('Towns of subjects.', { default: none }),
-  province: field.commaStrings('Provinces of subjects.', { default: none }),
-  street_address: field.commaStrings('Streets of subjects.', { default: none }),
-  postal_code: field.commaStrings('Postal codes of subjects.', { default: none }),
-  generate_lease: field.bool('Certificates have leases, which revoke them.', { default: false }),
-  no_store: field.bool('Certificates are not kept, and cannot be revoked by number.', { default: false }),
-  no_store_metadata: field.bool('Callers may send no cert_metadata.', { default: false }),
-  require_cn: field.bool('A common name is needed.', { default: true }),
-  cn_validations: field.commaStrings('What common names are: email, hostname, or disabled.', {
+  ext_key_usage: field.commaStrings('Extended key usages, by name.', { default: none }),
+  ext_key_usage_oids: field.commaStrings('Extended key usages, by OID.', { default: none }),
+  use_csr_common_name: field.bool('Take the common name from the CSR.', { default: true }),
+  use_csr_sans: field.bool('Take the SANs from the CSR.', { default: true }),
+  ou: field.commaStrings('Organizational unit (OU) of the subject.', { default: none }),
+  organization: field.commaStrings('Organization (O) of the subject.', { default: none }),
+  country: field.commaStrings('Country (C) of the subject.', { default: none }),
+  locality: field.commaStrings('Locality (L) of the subject.', { default: none }),
+  province: field.commaStrings('State or province (ST) of the subject.', { default: none }),
+  street_address: field.commaStrings('Street address of the subject.', { default: none }),
+  postal_code: field.commaStrings('Postal code of the subject.', { default: none }),
+  generate_lease: field.bool('Attach a lease to each certificate. Revoking the lease revokes the certificate.', {
+    default: false,
+  }),
+  no_store: field.bool('Do not store certificates. They cannot then be listed or revoked by serial number.', {
+    default: false,
+  }),
+  no_store_metadata: field.bool('Reject requests that include cert_metadata.', { default: false }),
+  require_cn: field.bool('Require a common name.', { default: true }),
+  cn_validations: field.commaStrings('Allowed forms of the common name: email, hostname, or disabled.', {
     default: CN_VALIDATIONS,
   }),
-  policy_identifiers: field.commaStrings('OIDs of policies; or JSON: a list of objects with oid, cps and notice.', {
-    default: none,
-  }),
-  basic_constraints_valid_for_non_ca: field.bool('Certificates say that they are no authority.', { default: false }),
-  not_before: field.string('When certificates begin, as a time.', { default: '' }),
-  not_before_bound: field.string('Whether callers may say it: permit, forbid, or no earlier than by duration.', {
-    default: 'permit',
-  }),
-  not_before_duration: field.duration('How long before now they begin.', { default: 30 }),
-  not_after: field.string('When they end, as a time.', { default: '' }),
-  not_after_bound: field.string('Whether callers may say it: permit, forbid, ttl-limited; or the latest end.', {
-    default: 'permit',
-  }),
+  policy_identifiers: field.commaStrings(
+    'Certificate policy OIDs, or a JSON list of objects with oid, cps and notice.',
+    {
+      default: none,
+    },
+  ),
+  basic_constraints_valid_for_non_ca: field.bool('Add Basic Constraints with CA set to false.', { default: false }),
+  not_before: field.string('Fixed start of validity in RFC 3339 format.', { default: '' }),
+  not_before_bound: field.string(
+    'Whether requests may set not_before: permit, forbid, or duration (within not_before_duration).',
+    {
+      default: 'permit',
+    },
+  ),
+  not_before_duration: field.duration('How far to backdate the start of validity.', { default: 30 }),
+  not_after: field.string('Fixed expiry time in RFC 3339 format.', { default: '' }),
+  not_after_bound: field.string(
+    'Whether requests may set not_after: permit, forbid, ttl-limited, or the latest allowed time.',
+    {
+      default: 'permit',
+    },
+  ),
 };
 
 export type Role = FieldValues<typeof roleFields>;
@@ -127,7 +144,7 @@ export function checkedRole(role: Role, signsWithRsa: boolean): Role {
   const odd = validations.find((name) => !['email', 'hostname', 'disabled'].includes(name));
   if (odd !== undefined) throw badRequest(`cn_validations value incorrect: unknown type: \`${odd}\``);
   if (validations.includes('disabled') && validations.length > 1)
-    throw badRequest('cn_validations value incorrect: `disabled` stands alone');
+    throw badRequest('cn_validations value incorrect: `disabled` cannot be combined with other values');
   if (!role.allowed_other_sans.includes('*')) role.allowed_other_sans.forEach(otherName);
   checkUsageIds(role.ext_key_usage_oids);
   role.policy_identifiers.forEach(policyOf);

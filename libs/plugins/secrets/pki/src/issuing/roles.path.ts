@@ -25,11 +25,11 @@ async function save({ view, request }: RequestContext, name: string, sent: Role)
 function warningsOf(sent: Role, role: Role, hasIssuer: boolean): readonly string[] {
   const leases =
     sent.generate_lease && sent.no_store
-      ? 'generate_lease has no effect with no_store: a certificate that is not kept cannot be revoked by its lease'
-      : 'each certificate gets a lease: many of them make restarts slow. Prefer short lives, or revoke by number';
+      ? 'generate_lease has no effect with no_store: a certificate that is not stored cannot be revoked by its lease'
+      : 'each certificate gets a lease, and many leases slow down startup. Prefer short TTLs, or revoke by serial number';
   return [
     ...(sent.generate_lease ? [leases] : []),
-    ...(hasIssuer ? [] : [`issuer_ref: there is no issuer ${JSON.stringify(role.issuer_ref)} yet`]),
+    ...(hasIssuer ? [] : [`issuer_ref: issuer ${JSON.stringify(role.issuer_ref)} does not exist yet`]),
   ];
 }
 
@@ -37,9 +37,9 @@ export const rolePath = definePath('roles/:name', {
   fields: {
     name: field.name('Name of the role.', { word: true }),
     ...roleFields,
-    backend: field.string('Ignored.', { deprecated: true, noEffect: 'the path names the mount' }),
+    backend: field.string('Ignored.', { deprecated: true, noEffect: 'the mount is taken from the request path' }),
   },
-  help: { synopsis: 'Makes, shows, changes and removes roles, which say what certificates are given.' },
+  help: { synopsis: 'Manages roles, which constrain the certificates that are issued.' },
   read: {
     summary: 'A role',
     handler: async (_: Pki, { name }, { view }): Promise<Response | undefined> => {
@@ -48,11 +48,11 @@ export const rolePath = definePath('roles/:name', {
     },
   },
   update: {
-    summary: 'Make a role, or replace it',
+    summary: 'Create or replace a role',
     handler: (_: Pki, sent, context) => save(context, sent.name, settingsIn(sent)),
   },
   patch: {
-    summary: 'Change some settings of a role',
+    summary: 'Patch a role',
     handler: async (_: Pki, { name, ...sent }, context): Promise<Response> => {
       const { view, request } = context;
       const before = await roles.get(view, name);
@@ -66,7 +66,7 @@ export const rolePath = definePath('roles/:name', {
     },
   },
   delete: {
-    summary: 'Remove a role; its certificates stay good',
+    summary: 'Delete a role; its certificates stay valid',
     handler: (_: Pki, { name }, { view }): undefined => {
       roles.delete(view, name);
     },

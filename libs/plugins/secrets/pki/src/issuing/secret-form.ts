@@ -20,7 +20,7 @@ export function secretForm({ type, secret }: Key, format: 'pkcs8' | ''): SecretF
   if (label === undefined) return { label: 'PRIVATE KEY', der: secret };
   const [whole] = derElements(Buffer.from(secret, 'base64'));
   const [, algorithm, held] = derElements(whole?.content ?? Buffer.alloc(0));
-  if (!algorithm || !held) throw new Error('a stored key is no PKCS #8');
+  if (!algorithm || !held) throw new Error('a stored key is not in PKCS #8 format');
   const older = type === 'ec' ? withCurve(held.content, algorithm.content) : held.content;
   return { label, der: Buffer.from(older).toString('base64') };
 }
@@ -30,7 +30,7 @@ function withCurve(key: Uint8Array, algorithm: Uint8Array): Buffer {
   const [whole] = derElements(key);
   const [version, number, ...others] = derElements(whole?.content ?? Buffer.alloc(0));
   const [, curve] = derElements(algorithm);
-  if (!version || !number || !curve) throw new Error('a stored key is none of an elliptic curve');
+  if (!version || !number || !curve) throw new Error('a stored key is not an EC key');
   const half = others.filter(({ tag }) => tag === HALF_TAG).map((each) => each.whole);
   return der.sequence(version.whole, number.whole, der.explicit(0, curve.whole), ...half);
 }

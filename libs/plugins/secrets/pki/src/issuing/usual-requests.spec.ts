@@ -35,7 +35,7 @@ describe('requests as Terraform and templates make them', () => {
       expect(await issued({ policy_identifiers: sent })).toMatch(
         /Policy: 1.2.3.4\s+CPS: https:\/\/ca.example\/cps\s+User Notice:\s+Explicit Text: One, two/,
       );
-      await expect(ask('roles/r', { policy_identifiers: '[{"oid":"1.2.3","cps":1}]' })).rejects.toThrow('as cps');
+      await expect(ask('roles/r', { policy_identifiers: '[{"oid":"1.2.3","cps":1}]' })).rejects.toThrow('cps must be');
     },
   );
 

@@ -32,7 +32,7 @@ export function timeOf(field: string, text: string): number {
   const doing = `parsing time "${text}" as "2006-01-02T15:04:05Z07:00"`;
   // In Vault's words, which scripts look for.
   if (!/^\d{4}/.test(text)) throw badRequest(`${doing}: cannot parse "${text}" as "2006"`);
-  throw badRequest(`${field}: ${doing}: expected a time of the calendar with its zone, in the years 0000 to 9999`);
+  throw badRequest(`${field}: ${doing}: expected a valid RFC 3339 time with a zone, in the years 0000 to 9999`);
 }
 
 /** Roles from before may have a time without its zone: that is UTC on every node. @throws RequestError */
@@ -99,10 +99,10 @@ export function validityFor(
   const text = (ms: number): string => new Date(ms).toISOString();
   if (notAfterMs <= notBeforeMs)
     throw badRequest(
-      `not_after: the certificate would end at ${text(notAfterMs)}, before it begins at ${text(notBeforeMs)}`,
+      `not_after: the certificate would expire at ${text(notAfterMs)}, before it becomes valid at ${text(notBeforeMs)}`,
     );
   if (!AFTER_BOUNDS.includes(rules.not_after_bound) && notAfterMs > roleTime(rules, 'not_after_bound'))
-    throw badRequest(`the certificate would end at ${text(notAfterMs)}: this role allows ${rules.not_after_bound}`);
+    throw badRequest(`the certificate would expire at ${text(notAfterMs)}: this role allows ${rules.not_after_bound}`);
   if (named === undefined && wanted > maxSeconds)
     warn(`TTL "${String(wanted)}s" is longer than permitted maxTTL "${String(maxSeconds)}s", so maxTTL is being used`);
   return { notBeforeMs, notAfterMs };
@@ -116,7 +116,7 @@ export function withinIssuer(validity: Validity, { issuer, certificate }: FoundI
   if (issuer.leafNotAfterBehavior === 'truncate') {
     if (end <= nowMs) throw badRequest(`cannot satisfy request, as the issuer's NotAfter ${text(end)} is in the past`);
     if (end <= validity.notBeforeMs)
-      throw badRequest(`not_before: expected a time before the issuer ends at ${text(end)}`);
+      throw badRequest(`not_before: expected a time before the issuer expires at ${text(end)}`);
     return { ...validity, notAfterMs: end };
   }
   throw badRequest(

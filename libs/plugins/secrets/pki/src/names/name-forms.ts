@@ -39,7 +39,7 @@ export function asciiHost(name: string): string {
 export function refuseEndDots(names: readonly string[], chain: readonly { readonly certificate: Certificate }[]): void {
   const dotted = names.find((name) => name.endsWith('.'));
   if (dotted !== undefined && chain.some(({ certificate }) => certificate.nameConstraints))
-    throw badRequest(`${dotted}: expected a name without a dot at its end, as the issuer has name constraints`);
+    throw badRequest(`${dotted}: a trailing dot is not allowed, because the issuer has name constraints`);
 }
 
 /** The characters of RFC 3986, section 2. `URL` takes more, and reads a backslash as a slash where others do not. */

@@ -7,14 +7,14 @@ const names = (description: string) => field.commaStrings(description, { default
 
 /** Which names an authority may certify. Clients see to it. */
 export const nameLimitFields = {
-  permitted_dns_domains: names('Domains of all names that it may certify; any if empty.'),
-  excluded_dns_domains: names('Domains of names that it may not certify.'),
-  permitted_ip_ranges: names('Blocks of all addresses that it may certify; any if empty.'),
-  excluded_ip_ranges: names('Blocks of addresses that it may not certify.'),
-  permitted_email_addresses: names('Mail addresses, or their domains, that it may certify; any if empty.'),
-  excluded_email_addresses: names('Mail addresses, or their domains, that it may not certify.'),
-  permitted_uri_domains: names('Domains of all URIs that it may certify; any if empty.'),
-  excluded_uri_domains: names('Domains of URIs that it may not certify.'),
+  permitted_dns_domains: names('Name constraint: permitted DNS domains; any if empty.'),
+  excluded_dns_domains: names('Name constraint: excluded DNS domains.'),
+  permitted_ip_ranges: names('Name constraint: permitted IP ranges in CIDR notation; any if empty.'),
+  excluded_ip_ranges: names('Name constraint: excluded IP ranges in CIDR notation.'),
+  permitted_email_addresses: names('Name constraint: permitted email addresses or domains; any if empty.'),
+  excluded_email_addresses: names('Name constraint: excluded email addresses or domains.'),
+  permitted_uri_domains: names('Name constraint: permitted URI domains; any if empty.'),
+  excluded_uri_domains: names('Name constraint: excluded URI domains.'),
 };
 
 /** Address and mask. @throws RequestError */
@@ -22,7 +22,7 @@ function rangeOf(text: string, sentIn: string): Uint8Array {
   const [, host = '', bits] = /^([^/%]+)\/(\d{1,3})$/.exec(text) ?? [];
   const address = addressBytes(host);
   if (!address || Number(bits) > address.length * 8)
-    throw badRequest(`${sentIn}: expected blocks of addresses such as 10.0.0.0/8, got ${text}`);
+    throw badRequest(`${sentIn}: expected CIDR blocks such as 10.0.0.0/8, got ${text}`);
   const mask = address.map((_, at) => 0xff00 >> Math.min(8, Math.max(0, Number(bits) - at * 8)));
   return Buffer.concat([address.map((byte, at) => byte & (mask[at] ?? 0)), mask]);
 }
@@ -44,7 +44,7 @@ const FORMS = {
   },
   email_addresses: {
     fits: (text: string) => isDomain(text.replace(/^[\w.!#$%&'+/=?^`{|}~-]+@(?!\.)/, '')),
-    words: 'mail addresses, or domains such as example.com or .example.com',
+    words: 'email addresses, or domains such as example.com or .example.com',
   },
   uri_domains: {
     fits: (text: string) => isDomain(text.replace(SCHEME, '')),

@@ -29,8 +29,8 @@ describe('the names in a certificate', () => {
     await engine.update('roles/any', { require_cn: false, ttl: '1h', ...EC });
     const warningsOf = (path: string, sent: Record<string, unknown>) =>
       engine.update(path, { ttl: '1h', ...sent }).then(() => String(engine.warnings));
-    expect(await warningsOf('issue/any', {})).toContain('names nobody');
-    expect(await warningsOf('sign-verbatim', { csr: csrOf('/') })).toContain('names nobody');
+    expect(await warningsOf('issue/any', {})).toContain('has no subject or SAN');
+    expect(await warningsOf('sign-verbatim', { csr: csrOf('/') })).toContain('has no subject or SAN');
     expect(await warningsOf('issue/any', { ip_sans: '10.0.0.1' })).toBe('');
     expect(await warningsOf('sign-verbatim', { csr: csrOf('/', 'subjectAltName=DNS:a.example') })).toBe('');
     await engine.close();
@@ -63,7 +63,7 @@ describe('the names in a certificate', () => {
     for (const role of [{ allowed_domains: '*.example.com.*,*@*', allow_glob_domains: true }, { allow_any_name: true }])
       for (const each of sent) {
         const constrained = await issuing(role, { excluded_dns_domains: 'a.example.com' });
-        await expect(constrained(each)).rejects.toThrow('without a dot at its end');
+        await expect(constrained(each)).rejects.toThrow('a trailing dot is not allowed');
       }
     const free = await issuing({ allow_any_name: true });
     expect(subjectIn(await free({ common_name: 'a.example.com.' })).dnsNames).toEqual(['a.example.com.']);

@@ -81,7 +81,7 @@ export async function subjectFor(
   checkAddresses(role, names.addresses, by);
   checkUris(filled(role.allowed_uri_sans, role.allowed_uri_sans_template), names.uris, by);
   const requested = (csr && role.use_csr_sans ? csr.otherNames : []).map(({ oid, text }) => {
-    if (text === '') throw badRequest(`other SAN of OID ${oid} in the CSR: expected a text`);
+    if (text === '') throw badRequest(`other SAN of OID ${oid} in the CSR: expected a string`);
     return `${oid};UTF8:${text}`;
   });
   const others = unique([...(sent.other_sans ?? []), ...requested]).map(otherName);

@@ -10,15 +10,15 @@ import { pemOf } from '@coffer/x509';
 import { readList } from './list-store.ts';
 
 const configFields = {
-  expiry: field.string('How long lists are good.'),
-  disable: field.bool('Lists are empty.'),
-  auto_rebuild: field.bool('Lists are written anew now and then, not with each certificate that is revoked.'),
-  auto_rebuild_grace_period: field.string('How long before its end a list is replaced.'),
-  enable_delta: field.bool('Lists of what was revoked since the last whole one are written anew now and then.'),
-  delta_rebuild_interval: field.string('How often these are written anew.'),
-  allow_expired_cert_revocation: field.bool('Certificates that have ended can be revoked, too.'),
-  ocsp_disable: field.bool('Questions about single certificates are not answered.'),
-  ocsp_expiry: field.string('How long such answers are good.'),
+  expiry: field.string('Validity period of a CRL.'),
+  disable: field.bool('Publish empty CRLs.'),
+  auto_rebuild: field.bool('Rebuild CRLs periodically instead of on each revocation.'),
+  auto_rebuild_grace_period: field.string('How long before its expiry a CRL is rebuilt.'),
+  enable_delta: field.bool('Build delta CRLs between complete CRLs.'),
+  delta_rebuild_interval: field.string('Interval between delta CRL rebuilds.'),
+  allow_expired_cert_revocation: field.bool('Allow revoking expired certificates.'),
+  ocsp_disable: field.bool('Disable the OCSP responder.'),
+  ocsp_expiry: field.string('Validity period of an OCSP response.'),
   max_crl_entries: field.int('A CRL with more entries is not rebuilt; -1 for no limit.'),
 };
 
@@ -28,7 +28,7 @@ const ONE_CLUSTER = { noEffect: 'there is no replication between clusters, so th
 const crossClusterFields = {
   cross_cluster_revocation: field.bool('Revoke certificates of other clusters.', ONE_CLUSTER),
   unified_crl: field.bool('Build one CRL for all clusters.', ONE_CLUSTER),
-  unified_crl_on_existing_paths: field.bool('Serve that CRL at the usual paths.', ONE_CLUSTER),
+  unified_crl_on_existing_paths: field.bool('Serve the unified CRL at the standard paths.', ONE_CLUSTER),
 };
 
 const describeConfig = (config: CrlConfig): Response => ({
@@ -65,13 +65,13 @@ function checkConfig(config: CrlConfig): void {
 
 export const crlConfigPath = definePath('config/crl', {
   fields: { ...configFields, ...crossClusterFields },
-  help: { synopsis: 'Says how revoked certificates are made known.' },
+  help: { synopsis: 'Configures CRLs and OCSP.' },
   read: {
     summary: 'The configuration',
     handler: async (_: Pki, _fields, { view }): Promise<Response> => describeConfig(await crlConfigOf(view)),
   },
   update: {
-    summary: 'Change the configuration',
+    summary: 'Update the configuration',
     handler: async (
       pki: Pki,
       { max_crl_entries: max = 0, ...sent },
@@ -116,21 +116,21 @@ const rawList = (der: string | undefined, form: keyof typeof TYPES): Response =>
 const openList = (pattern: string, form: keyof typeof TYPES, isDelta: boolean) =>
   definePath(pattern, {
     fields: {},
-    help: { synopsis: 'The revoked certificates of the default issuer.' },
+    help: { synopsis: 'Returns the CRL of the default issuer.' },
     unauthenticated: true,
     read: {
-      summary: 'The list',
+      summary: 'The CRL',
       handler: async (_: Pki, _fields, { view }) => rawList(await listOf(view, 'default', isDelta), form),
     },
   });
 
 const ofIssuer = (end: '' | '/pem' | '/der' | '/delta' | '/delta/pem' | '/delta/der') =>
   definePath(`issuer/:issuer_ref/crl${end}`, {
-    fields: { issuer_ref: field.name('The issuer: an id, a name, or "default".') },
-    help: { synopsis: 'The revoked certificates of an issuer.' },
+    fields: { issuer_ref: field.name('Issuer ID, issuer name, or "default".') },
+    help: { synopsis: 'Returns the CRL of an issuer.' },
     unauthenticated: true,
     read: {
-      summary: 'The list',
+      summary: 'The CRL',
       handler: async (_: Pki, { issuer_ref: reference }, { view }): Promise<Response> => {
         await findIssuer(view, reference);
         const der = await listOf(view, reference, end.startsWith('/delta'));
@@ -143,9 +143,9 @@ const ofIssuer = (end: '' | '/pem' | '/der' | '/delta' | '/delta/pem' | '/delta/
 const rotate = (pattern: 'crl/rotate' | 'crl/rotate-delta') =>
   definePath(pattern, {
     fields: {},
-    help: { synopsis: 'Writes the lists of revoked certificates anew.' },
+    help: { synopsis: 'Rebuilds the CRLs.' },
     read: {
-      summary: 'Write the lists anew',
+      summary: 'Rebuild the CRLs',
       runs: 'active',
       handler: async (pki: Pki, _fields, { view, offLoop, nowMs, warn }): Promise<Response> => {
         const isDelta = pattern === 'crl/rotate-delta';

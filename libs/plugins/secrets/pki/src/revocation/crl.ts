@@ -128,6 +128,9 @@ export async function hasLists(view: ReadableView, id: string): Promise<boolean>
   );
 }
 
+/** By issuer ID: the highest CRL number that an imported issuer used on its former server. */
+export const importedCrlNumbers = collection<{ readonly number: number }>('imported-crl-number/');
+
 /** The next lists of an issuer. */
 interface Plan extends FoundIssuer {
   readonly key: Key;
@@ -146,7 +149,9 @@ async function planFor(view: ReadableView, found: FoundIssuer, what: Wanted, now
   if (!key || !found.issuer.usages.includes('crl-signing')) return undefined;
   const [config, ids] = [await crlConfigOf(view), await idsOfAuthority(view, found.issuer)];
   // Numbers of one authority rise, whichever of its issuers signs.
-  const numbers = await Promise.all(ids.map(async (id) => (await lists.get(view, id))?.number ?? 0));
+  const numbers = await Promise.all(
+    ids.flatMap((id) => [lists, importedCrlNumbers].map(async (records) => (await records.get(view, id))?.number ?? 0)),
+  );
   const before = await lists.get(view, found.id);
   return {
     ...found,
@@ -231,6 +236,7 @@ async function askForLong(mount: MountContext, view: StorageView, { id, what, be
 
 /** Signs outside of any transaction, which each revocation would have begin again. */
 export const signingLongLists = defineTask('long-lists', {
+  runsWhileHeld: true,
   async run({ mount }: Pki, id: string): Promise<void> {
     const asked = await askedFor.get(mount.view, id);
     const found = await lookUpIssuer(mount.view, id);
@@ -261,6 +267,7 @@ const DELTAS = 'delta';
 
 /** Signs lists again: a client takes none that has ended. */
 export const renewingLists = defineTask('lists', {
+  runsWhileHeld: true,
   run: async (pki: Pki, name: string): Promise<void> => {
     const { mount } = pki;
     const offLoop: OffLoop = (work, ...args) => mount.offLoop(work, ...args);

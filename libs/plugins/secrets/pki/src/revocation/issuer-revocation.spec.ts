@@ -71,7 +71,9 @@ describe('a revoked issuer', () => {
     await authority.engine.delete(`issuer/${id}`);
     const again = await take(certificate);
     expect((await authority.engine.read(`issuer/${again}`))?.data).toMatchObject({ revoked: true });
-    await expect(ask(`issuer/${again}/issue/any`, { common_name: 'a.example' })).rejects.toThrow('may not sign');
+    await expect(ask(`issuer/${again}/issue/any`, { common_name: 'a.example' })).rejects.toThrow(
+      'is not allowed to sign',
+    );
   });
 });
 
@@ -96,7 +98,7 @@ describe('a revoked certificate', () => {
     expect(authority.engine.warnings).toEqual([]);
     await authority.engine.delete(`issuer/${id}`);
     await ask('revoke', { serial_number: second.serial_number });
-    expect(authority.engine.warnings).toEqual([expect.stringContaining('No list names it')]);
+    expect(authority.engine.warnings).toEqual([expect.stringContaining('is on no CRL')]);
   });
 
   it.each(['tidy_revoked_certs', 'tidy_revocation_list'])('leaves the list when %s removes it', async (target) => {

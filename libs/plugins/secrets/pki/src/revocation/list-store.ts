@@ -52,6 +52,9 @@ export async function readList(view: ReadableView, issuerId: string, isDelta: bo
   if (typeof list !== 'object') return list;
   const parts = await Promise.all(list.map(async (name) => pieces.get(view, `${issuerId}/${name}`)));
   if (parts.every((part) => part !== undefined)) return parts.map(({ text }) => text).join('');
-  assert((await lists.get(view, issuerId))?.number !== found?.number, 'pieces go when another list takes their place');
+  assert(
+    (await lists.get(view, issuerId))?.number !== found?.number,
+    'CRL chunks are deleted only when another CRL replaces them',
+  );
   return readList(view, issuerId, isDelta);
 }

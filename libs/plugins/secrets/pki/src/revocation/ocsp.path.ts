@@ -44,7 +44,7 @@ const HASHES: Readonly<Record<string, string>> = {
 function questionOf(bytes: Uint8Array): Question {
   const inside = (content: Uint8Array | undefined, at: number) => {
     const found = derElements(content ?? new Uint8Array())[at];
-    if (!found) throw new X509Error('a question with parts missing');
+    if (!found) throw new X509Error('incomplete OCSP request');
     return found;
   };
   const tbs = inside(inside(bytes, 0).content, 0);
@@ -52,8 +52,7 @@ function questionOf(bytes: Uint8Array): Question {
   const id = inside(inside(list?.content, 0).content, 0);
   const [algorithm, name, key, serial] = derElements(id.content);
   const hash = HASHES[Buffer.from(inside(algorithm?.content, 0).content).toString('hex')];
-  if (!name || !key || !serial?.content.length || hash === undefined)
-    throw new X509Error('a question with parts missing');
+  if (!name || !key || !serial?.content.length || hash === undefined) throw new X509Error('incomplete OCSP request');
   return { id: id.whole, hash, nameHash: name.content, keyHash: key.content, serial: serial.content };
 }
 
@@ -116,8 +115,8 @@ async function respond(bytes: Uint8Array, { view, nowMs, offLoop }: RequestConte
 }
 
 const getPath = definePath('ocsp/:request+', {
-  fields: { request: field.name('The question, in base64.') },
-  help: { synopsis: 'Tells whether a certificate is still good (RFC 6960).' },
+  fields: { request: field.name('The OCSP request, as base64-encoded DER.') },
+  help: { synopsis: 'Returns the revocation status of a certificate by OCSP (RFC 6960).' },
   unauthenticated: true,
   read: {
     summary: 'The status of a certificate',
@@ -131,7 +130,7 @@ const getPath = definePath('ocsp/:request+', {
 
 const postPath = definePath('ocsp', {
   fields: {},
-  help: { synopsis: 'Tells whether a certificate is still good (RFC 6960).' },
+  help: { synopsis: 'Returns the revocation status of a certificate by OCSP (RFC 6960).' },
   unauthenticated: true,
   rawBody: true,
   update: {

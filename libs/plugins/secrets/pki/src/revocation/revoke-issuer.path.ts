@@ -6,8 +6,8 @@ import type { Pki } from '../pki.ts';
 import { listRevokedIssuer, markIssuerRevoked } from './revoke-issuer.ts';
 
 export const revokeIssuerPath = definePath('issuer/:issuer_ref/revoke', {
-  fields: { issuer_ref: field.name('The issuer: an id, a name, or "default".') },
-  help: { synopsis: 'Takes the certificate of an issuer back for good: it certifies nobody any more.' },
+  fields: { issuer_ref: field.name('Issuer ID, issuer name, or "default".') },
+  help: { synopsis: 'Revokes an issuer permanently. It can no longer issue certificates.' },
   update: {
     summary: 'Revoke an issuer',
     handler: async (pki: Pki, { issuer_ref: reference }, context): Promise<Response> => {
@@ -17,9 +17,11 @@ export const revokeIssuerPath = definePath('issuer/:issuer_ref/revoke', {
       const revoked = markIssuerRevoked(context, found, nowMs);
       const isListed = await listRevokedIssuer(pki, context, revoked);
       if (isSelfSigned(found.certificate))
-        warn('The issuer signed itself: its own list does not name it. Who trusts it has to remove it.');
+        warn(
+          'The issuer is self-signed, so it does not appear on its own CRL. Remove it from the trust stores of clients.',
+        );
       else if (!isListed)
-        warn('No other issuer of this mount signed it, so no list here names it. Revoke it where it was signed, too.');
+        warn('No other issuer of this mount signed it, so it appears on no CRL here. Also revoke it at its parent CA.');
       if ((await issuersConfig.get(view))?.defaultId === found.id)
         warn('It is the default issuer: write config/issuers to choose another.');
       return describeIssuer(view, revoked);

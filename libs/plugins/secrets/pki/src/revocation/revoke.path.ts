@@ -13,8 +13,8 @@ import type { Pki } from '../pki.ts';
 import { expiredText, revoke } from './revoke.ts';
 
 const fields = {
-  serial_number: field.string('Number of the certificate.'),
-  certificate: field.string('The certificate itself, as PEM, also where it was not kept.'),
+  serial_number: field.string('Serial number of the certificate.'),
+  certificate: field.string('The certificate in PEM format. Also works for certificates that are not stored.'),
 };
 
 interface Sent {
@@ -40,20 +40,22 @@ async function revokeOne(
   if (revokedMs === 0) return { warnings: [expiredText(serial)] };
   if (crlFailure) return failAfterCommit(`the certificate is revoked, but ${crlFailure}`);
   if (!(await hasLists(view, issuerId)))
-    warn('No list names it: its issuer is gone, or signs no lists. The list will, once the issuer signs one again.');
+    warn(
+      'The certificate is on no CRL: its issuer was deleted or cannot sign CRLs. It is added when the issuer next signs one.',
+    );
   return { data: { state: 'revoked', ...revocationTimes(revokedMs) } };
 }
 
 export const revokePath = definePath('revoke', {
   fields,
-  help: { synopsis: 'Takes a certificate back before its time.' },
+  help: { synopsis: 'Revokes a certificate.' },
   update: { summary: 'Revoke a certificate', handler: revokeOne },
 });
 
 /** A path of its own, so that policies let those revoke who have the key, and nobody else's certificates. */
 export const revokeWithKeyPath = definePath('revoke-with-key', {
-  fields: { ...fields, private_key: field.string('The key of the certificate, as PEM.', { secret: true }) },
-  help: { synopsis: 'Takes a certificate back for the one who has its key.' },
+  fields: { ...fields, private_key: field.string('Private key of the certificate in PEM format.', { secret: true }) },
+  help: { synopsis: 'Revokes a certificate, given its private key as proof of possession.' },
   update: {
     summary: 'Revoke a certificate by its key',
     handler: (pki: Pki, sent, context): Promise<Response> => {
@@ -71,7 +73,7 @@ async function checkIsKeyOf(view: ReadableView, serial: string, privateKey: stri
   if (!stored) throw badRequest(`certificate with serial ${serial} not found.`);
   const ofCertificate = readCertificate(Buffer.from(stored.certificate, 'base64')).publicKey;
   if (!isSameKey(createPublicKey({ key: publicKey, format: 'der', type: 'spki' }), ofCertificate))
-    throw badRequest('private_key: the certificate has another key');
+    throw badRequest('private_key does not match the certificate');
 }
 
 /** The number of a certificate by one of the issuers here, which is kept now if it was not. @throws RequestError */

@@ -12,11 +12,13 @@ import { serialBytes, serialKey, serialTextOf } from '../pki.ts';
 import type { Pki } from '../pki.ts';
 
 const listFields = {
-  issuer_ref: field.name('The issuer that signs: an id, a name, or "default".'),
-  crl_number: field.int('Number of the list.', { default: 0 }),
-  delta_crl_base_number: field.int('Of the whole list that this one adds to; none if -1.', { default: -1 }),
-  next_update: field.duration('How long the list is good.', { default: 72 * 3600 }),
-  format: field.lowerCaseString('pem, or der (in base64).', { default: 'pem' }),
+  issuer_ref: field.name('Signing issuer: ID, name, or "default".'),
+  crl_number: field.int('CRL number.', { default: 0 }),
+  delta_crl_base_number: field.int('For a delta CRL, the number of its base CRL; -1 for a complete CRL.', {
+    default: -1,
+  }),
+  next_update: field.duration('Validity period of the CRL.', { default: 72 * 3600 }),
+  format: field.lowerCaseString('Output format: pem or der (base64-encoded).', { default: 'pem' }),
 };
 
 /** @throws RequestError where the issuer may not sign lists, or has no key here */
@@ -24,7 +26,9 @@ async function listIssuer(view: ReadableView, reference: string): Promise<FoundI
   const found = await findIssuer(view, reference);
   const key = await keys.get(view, found.issuer.keyId);
   if (!key || !found.issuer.usages.includes('crl-signing'))
-    throw badRequest('the issuer signs no lists: it has no key here, or not the usage crl-signing');
+    throw badRequest(
+      'the issuer cannot sign CRLs: it has no private key in this mount, or lacks the usage crl-signing',
+    );
   return { ...found, key };
 }
 
@@ -69,7 +73,7 @@ function checkListFormat(format: string): void {
 /** What a list names that the issuer signed. @throws RequestError */
 function ownList(text: string, index: number, { certificate }: FoundIssuer): readonly Revocation[] {
   const place = `crls[${String(index)}]`;
-  if (pemBlocks(text, 'X509 CRL').length !== 1) throw badRequest(`${place}: expected one list in PEM`);
+  if (pemBlocks(text, 'X509 CRL').length !== 1) throw badRequest(`${place}: expected one CRL in PEM format`);
   try {
     const list = readRevocationList(Buffer.from(text));
     if (list.isSignedBy(certificate)) return list.revocations();
@@ -84,11 +88,14 @@ function ownList(text: string, index: number, { certificate }: FoundIssuer): rea
 const resignPath = definePath('issuer/:issuer_ref/resign-crls', {
   fields: {
     ...listFields,
-    crls: field.strings('Lists in PEM that the issuer signed.', { default: [], display: { editType: 'textarea' } }),
+    crls: field.strings('CRLs signed by the issuer, in PEM format.', {
+      default: [],
+      display: { editType: 'textarea' },
+    }),
   },
-  help: { synopsis: 'Makes one list of several of the same issuer.' },
+  help: { synopsis: 'Combines several CRLs of one issuer into one.' },
   update: {
-    summary: 'Sign several lists as one',
+    summary: 'Combine and re-sign CRLs',
     handler: async (_: Pki, sent, context): Promise<Response> => {
       checkListFormat(sent.format);
       const issuer = await listIssuer(context.view, sent.issuer_ref);
@@ -97,7 +104,7 @@ const resignPath = definePath('issuer/:issuer_ref/resign-crls', {
         for (const { serialNumber, revokedMs } of ownList(text, index, issuer)) {
           const known = oldest.get(serialNumber);
           if (known !== undefined && known !== revokedMs)
-            context.warn(`${serialNumber} was revoked at several times: the first one counts`);
+            context.warn(`${serialNumber} has several revocation times: the first one is used`);
           oldest.set(serialNumber, Math.min(known ?? revokedMs, revokedMs));
         }
       const revoked = [...oldest].map(([serial, revokedMs]) => ({
@@ -132,10 +139,10 @@ function extensionsOf(sent: unknown, place: string): readonly Uint8Array[] {
     const here = `${place}[${String(index)}]`;
     if (typeof id !== 'string' || !der.isObjectId(id)) throw badRequest(`${here}.id: expected an object identifier`);
     if (RESERVED.includes(id)) throw badRequest(`${here}.id: ${id} is reserved`);
-    if (seen.has(id)) throw badRequest(`${here}.id: ${id} is there twice`);
+    if (seen.has(id)) throw badRequest(`${here}.id: duplicate extension ${id}`);
     seen.add(id);
     const bytes = Buffer.from(typeof value === 'string' ? value : '', 'base64');
-    if (bytes.toString('base64') !== value) throw badRequest(`${here}.value: expected a text in base64`);
+    if (bytes.toString('base64') !== value) throw badRequest(`${here}.value: expected a base64 string`);
     const isCritical = coerce(`${here}.critical`, field.bool(''), critical ?? false) === true;
     return extensions.extension(id, isCritical, bytes);
   });
@@ -148,7 +155,7 @@ function revokedIn(sent: unknown): readonly ListMember[] {
     const here = `revoked_certs[${String(index)}]`;
     const serial = typeof member.serial_number === 'string' ? serialKey(member.serial_number) : undefined;
     if (serial === undefined) throw badRequest(`${here}.serial_number: expected a number in hex`);
-    if (seen.has(serial)) throw badRequest(`${here}.serial_number: it is there twice`);
+    if (seen.has(serial)) throw badRequest(`${here}.serial_number: duplicate serial number`);
     seen.add(serial);
     if (member.revocation_time === undefined) throw badRequest(`${here}: missing 'revocation_time' field`);
     const revokedMs = coerce(`${here}.revocation_time`, field.time(''), member.revocation_time) as number;
@@ -166,9 +173,9 @@ const signPath = definePath('issuer/:issuer_ref/sign-revocation-list', {
     revoked_certs: field.slice('Objects with serial_number, revocation_time and extensions.'),
     extensions: field.slice('Objects with id, critical and value (in base64).'),
   },
-  help: { synopsis: 'Signs a list of revoked certificates that the caller says.' },
+  help: { synopsis: 'Signs a CRL built from the entries in the request.' },
   update: {
-    summary: 'Sign a list',
+    summary: 'Sign a CRL',
     handler: async (_: Pki, sent, context): Promise<Response> => {
       checkListFormat(sent.format);
       const content = {

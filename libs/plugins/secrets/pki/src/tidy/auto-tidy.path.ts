@@ -7,11 +7,13 @@ import type { AutoTidy } from './tidy.ts';
 import { USUAL, hasTargets, wishFields, wishOf } from './tidy-wish.ts';
 
 const ownFields = {
-  enabled: field.bool('Tidies by itself.'),
-  interval_duration: field.duration('How often.'),
-  min_startup_backoff_duration: field.duration('Shortest wait for a run after a node has become the active one.'),
-  max_startup_backoff_duration: field.duration('Longest such wait.'),
-  maintain_stored_certificate_counts: field.bool('tidy-status reports how many certificates are stored and revoked.'),
+  enabled: field.bool('Enables automatic tidy.'),
+  interval_duration: field.duration('Interval between tidy runs.'),
+  min_startup_backoff_duration: field.duration('Minimum delay before the first run after a node becomes active.'),
+  max_startup_backoff_duration: field.duration('Maximum delay before the first run after a node becomes active.'),
+  maintain_stored_certificate_counts: field.bool(
+    'Report the numbers of stored and revoked certificates in tidy-status.',
+  ),
   publish_stored_certificate_count_metrics: field.bool('Publish these counts as metrics, too.'),
 };
 
@@ -44,13 +46,13 @@ const describeConfig = (config: AutoTidy): Response => ({ data: { ...config, tid
 
 export const autoTidyPath = definePath('config/auto-tidy', {
   fields: { ...wishFields, ...ownFields },
-  help: { synopsis: 'Tidies now and then.' },
+  help: { synopsis: 'Configures automatic tidy.' },
   read: {
     summary: 'The configuration',
     handler: async (_: Pki, _fields, { view }): Promise<Response> => describeConfig(await configOf(view)),
   },
   update: {
-    summary: 'Change the configuration',
+    summary: 'Update the configuration',
     handler: async ({ mount }: Pki, sent, { view }): Promise<Response> => {
       const before = await configOf(view);
       const own = Object.entries(sent).filter(([name, value]) => name in ownFields && value !== undefined);

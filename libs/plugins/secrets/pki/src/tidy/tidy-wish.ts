@@ -6,17 +6,19 @@ const ONE_CLUSTER = { noEffect: 'there is no replication between clusters' };
 
 /** Of `tidy` and `config/auto-tidy`. Those without effect are stored and shown, too: Terraform compares them. */
 export const wishFields = {
-  tidy_revocation_list: field.bool('The former name of tidy_revoked_certs.', { newerName: 'tidy_revoked_certs' }),
-  tidy_cert_store: field.bool('Removes certificates that have ended.'),
-  tidy_revoked_certs: field.bool('Removes certificates that were taken back and have ended.'),
-  tidy_expired_issuers: field.bool('Removes issuers that have ended, but for the default.'),
-  tidy_acme: field.bool('Removes orders and accounts of ACME that nobody uses any more.'),
-  tidy_cert_metadata: field.bool('Removes the metadata of certificates that have ended.'),
-  safety_buffer: field.duration('How long after their end.', { newerName: 'revoked_safety_buffer' }),
-  revoked_safety_buffer: field.duration('The same for what was taken back.'),
-  issuer_safety_buffer: field.duration('The same for issuers.'),
-  acme_account_safety_buffer: field.duration('The same for accounts of ACME, and their keys.'),
-  page_size: field.int('How many records are looked at between two pauses.'),
+  tidy_revocation_list: field.bool('Deprecated alias of tidy_revoked_certs.', { newerName: 'tidy_revoked_certs' }),
+  tidy_cert_store: field.bool('Removes expired certificates.'),
+  tidy_revoked_certs: field.bool('Removes revoked certificates that have expired.'),
+  tidy_expired_issuers: field.bool('Removes expired issuers, except the default.'),
+  tidy_acme: field.bool('Removes unused ACME orders and accounts.'),
+  tidy_cert_metadata: field.bool('Removes the metadata of expired certificates.'),
+  safety_buffer: field.duration('How long a certificate is kept after it expires.', {
+    newerName: 'revoked_safety_buffer',
+  }),
+  revoked_safety_buffer: field.duration('How long a revoked certificate is kept after it expires.'),
+  issuer_safety_buffer: field.duration('How long an issuer is kept after it expires.'),
+  acme_account_safety_buffer: field.duration('How long unused ACME accounts and EAB keys are kept.'),
+  page_size: field.int('Number of records to process between pauses.'),
   pause_duration: field.string('How long to wait between pages.'),
   tidy_revoked_cert_issuer_associations: field.bool('Repairs the links from revoked certificates to their issuers.', {
     noEffect: 'a revocation stays with its CA, also when the issuer is deleted and imported again',

@@ -13,16 +13,16 @@ const accepted = (warning: string): Response => ({ status: 202, mountType: '', w
 
 const tidyPath = definePath('tidy', {
   fields: wishFields,
-  help: { synopsis: 'Removes what has ended, in the background.' },
+  help: { synopsis: 'Removes expired certificates and related records in the background.' },
   update: {
-    summary: 'Begin to tidy',
+    summary: 'Start a tidy operation',
     handler: async ({ mount }: Pki, sent, { view, nowMs }): Promise<Response> => {
       const wish = wishOf(sent, USUAL);
       if (!hasTargets(wish)) return accepted('No targets to tidy; specify tidy_cert_store=true or another one.');
       if ((await tidyStatus.get(view))?.state === 'Running') return accepted('Tidy operation already in progress.');
       tidyStatus.put(view, begun('asked', wish, nowMs));
       await tidying.at(mount, view, 'asked', nowMs);
-      return accepted('Tidy operation successfully started. tidy-status tells what comes of it.');
+      return accepted('Tidy operation successfully started. Read tidy-status for its progress.');
     },
   },
 });
@@ -57,9 +57,9 @@ const time = (ms: number | undefined): string | null => (ms === undefined ? null
 
 const statusPath = definePath('tidy-status', {
   fields: {},
-  help: { synopsis: 'Tells what came of tidying.' },
+  help: { synopsis: 'Returns the status of the latest tidy operation.' },
   read: {
-    summary: 'The newest run',
+    summary: 'The tidy status',
     handler: async ({ mount, loadedMs }: Pki, _fields, { view }): Promise<Response> => {
       const found = await tidyStatus.get(view);
       const finished = time(found?.finishedMs);
@@ -93,9 +93,9 @@ const statusPath = definePath('tidy-status', {
 
 const cancelPath = definePath('tidy-cancel', {
   fields: {},
-  help: { synopsis: 'Ends a run of tidying.' },
+  help: { synopsis: 'Cancels the running tidy operation.' },
   update: {
-    summary: 'Stop tidying',
+    summary: 'Cancel the tidy operation',
     handler: async ({ mount }: Pki, _fields, { view, nowMs }): Promise<Response> => {
       const found = await tidyStatus.get(view);
       if (found?.state !== 'Running')

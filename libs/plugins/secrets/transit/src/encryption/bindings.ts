@@ -8,11 +8,15 @@ import type { Key } from '../keys/key.ts';
 
 /** Fields that both encryption and decryption know. */
 export const bindingFields = {
-  context: field.string('Context of a derived key, in base64.'),
-  associated_data: field.string('Data that the text is bound to, in base64.'),
-  nonce: field.string('Must be empty for encryption: the server chooses the nonce, and the ciphertext holds it.'),
-  partial_failure_response_code: field.int('Status where some of a batch fail and others do not; 400 if not given.'),
-  batch_input: field.any('Several at once: objects with the fields of one, and a `reference` that comes back.'),
+  context: field.string('Base64-encoded context for key derivation.'),
+  associated_data: field.string('Base64-encoded associated data (AAD), which is authenticated but not encrypted.'),
+  nonce: field.string(
+    'Must be empty for encryption: the server generates the nonce and includes it in the ciphertext.',
+  ),
+  partial_failure_response_code: field.int('HTTP status to return if only some batch items fail. Default: 400.'),
+  batch_input: field.any(
+    'Batch of items, each with the fields of a single request and an optional `reference` that is echoed.',
+  ),
 };
 
 /** Keys that took a client's nonce (Vault before 0.6.2) do not exist here. @throws RequestError */

@@ -11,16 +11,18 @@ const { context, associated_data, nonce } = bindingFields;
 
 export const dataKeyPath = definePath('datakey/:plaintext/:name', {
   fields: {
-    name: field.name('Name of the key that encrypts the new one.', { word: true }),
-    plaintext: field.name('"plaintext" shows the new key, "wrapped" only its ciphertext.'),
-    bits: field.int('Bits of the new key: 128, 256 or 512.', { default: 256 }),
-    key_version: field.int('Version of the key; the latest if not given.', { default: 0 }),
+    name: field.name('Name of the key that encrypts the data key.', { word: true }),
+    plaintext: field.name(
+      '"plaintext" returns the data key and its ciphertext; "wrapped" returns only the ciphertext.',
+    ),
+    bits: field.int('Size of the data key in bits: 128, 256 or 512.', { default: 256 }),
+    key_version: field.int('Version of the key. Default: the latest.', { default: 0 }),
     context,
     associated_data,
     nonce,
     padding_scheme: paddingField,
   },
-  help: { synopsis: 'Makes a key for work elsewhere, encrypted with one that stays here.' },
+  help: { synopsis: 'Generates a data key for envelope encryption, encrypted with the named key.' },
   secretAnswer: true,
   update: {
     summary: 'A new data key',

@@ -16,10 +16,12 @@ const MISSING = 'encryption key not found';
 
 const encryptFields = {
   name: field.name('Name of the key.', { word: true }),
-  plaintext: field.string('What to encrypt, in base64.', { secret: true }),
-  key_version: field.int('Version of the key; the latest if not given.', { default: 0 }),
-  type: field.string('Type of the key, if there is none yet.', { default: 'aes256-gcm96' }),
-  convergent_encryption: field.bool('The same for a new key: equal texts give equal ciphertexts.', { default: false }),
+  plaintext: field.string('Base64-encoded plaintext to encrypt.', { secret: true }),
+  key_version: field.int('Version of the key. Default: the latest.', { default: 0 }),
+  type: field.string('Key type, if this request creates the key.', { default: 'aes256-gcm96' }),
+  convergent_encryption: field.bool('Enable convergent encryption, if this request creates the key.', {
+    default: false,
+  }),
   padding_scheme: paddingField,
   iv: field.string('Initialization vector of an AES-CBC key.', { noEffect: 'AES-CBC keys are not supported' }),
   ...bindingFields,
@@ -45,7 +47,9 @@ function batchAnswer(
 
 export const encryptPath = definePath('encrypt/:name', {
   fields: encryptFields,
-  help: { synopsis: 'Encrypts a text; makes the key if there is none and the caller may create.' },
+  help: {
+    synopsis: 'Encrypts plaintext. Creates the key if it does not exist and the token has the create capability.',
+  },
   exists: (_: Transit, { name }, { view }) => keys.has(view, name),
   update: {
     summary: 'Encrypt',
@@ -107,11 +111,11 @@ function asVaultFails(error: unknown): never {
 export const decryptPath = definePath('decrypt/:name', {
   fields: {
     name: field.name('Name of the key.', { word: true }),
-    ciphertext: field.string('What to decrypt, as it was answered.'),
+    ciphertext: field.string('Ciphertext to decrypt, as returned by encrypt.'),
     padding_scheme: paddingField,
     ...bindingFields,
   },
-  help: { synopsis: 'Decrypts a text.' },
+  help: { synopsis: 'Decrypts ciphertext.' },
   secretAnswer: true,
   update: {
     summary: 'Decrypt',
@@ -140,15 +144,15 @@ export const decryptPath = definePath('decrypt/:name', {
 export const rewrapPath = definePath('rewrap/:name', {
   fields: {
     name: field.name('Name of the key.', { word: true }),
-    ciphertext: field.string('What to encrypt anew, as it was answered.'),
-    key_version: field.int('Version of the key; the latest if not given.', { default: 0 }),
+    ciphertext: field.string('Ciphertext to rewrap, as returned by encrypt.'),
+    key_version: field.int('Version of the key. Default: the latest.', { default: 0 }),
     decrypt_padding_scheme: paddingField,
     encrypt_padding_scheme: paddingField,
     ...bindingFields,
   },
-  help: { synopsis: 'Encrypts a text anew with the latest version of its key, without showing it.' },
+  help: { synopsis: 'Re-encrypts ciphertext with the latest key version, without returning the plaintext.' },
   update: {
-    summary: 'Encrypt anew',
+    summary: 'Rewrap ciphertext',
     runs: 'any',
     handler: async ({ mount }: Transit, sent, { view, offLoop, warn }): Promise<Response> => {
       const batch = batchOf(sent.batch_input, warn);

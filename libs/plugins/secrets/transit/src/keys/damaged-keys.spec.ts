@@ -8,9 +8,9 @@ const whole = atob(String((await engine.read('backup/k'))?.data?.backup));
 
 describe('a key that would fail at its first use', () => {
   it.each([
-    ['certificate_chain', '"a"', 'version 1 is no key'],
-    ['hmac_key', '1', 'version 1 is no key'],
-    ['ec_d', '12345678901234567890', 'version 1 is no key'],
+    ['certificate_chain', '"a"', 'version 1 is not a valid'],
+    ['hmac_key', '1', 'version 1 is not a valid'],
+    ['ec_d', '12345678901234567890', 'version 1 is not a valid'],
     ['auto_rotate_period', '1000000000000000000000000000000', '292 years at most'],
     ['deletion_allowed', '12345678901234567890', 'expected deletion_allowed to be true or false'],
   ])('is not restored with another %s', async (name, value, why) => {
@@ -25,7 +25,7 @@ describe('a key that would fail at its first use', () => {
       type: 'spki',
     });
     await expect(engine.update('keys/other/import', { type: 'rsa-2048', public_key })).rejects.toThrow(
-      'fit each other',
+      'parameters are inconsistent',
     );
   });
 });

@@ -26,16 +26,16 @@ async function presentKey(view: StorageView, name: string): Promise<Key> {
 export const keyConfigPath = definePath('keys/:name/config', {
   fields: {
     ...nameField,
-    min_decryption_version: field.int('Ciphertexts of older versions are refused.'),
-    min_encryption_version: field.int('Older versions do not encrypt; 0: the latest one does.'),
-    deletion_allowed: field.bool('Whether the key may be removed.'),
-    exportable: field.bool('The key may be read. This cannot be taken back.'),
-    allow_plaintext_backup: field.bool('The key may be backed up. This cannot be taken back.'),
-    auto_rotate_period: field.duration('How often the key gets another version; never if 0.'),
+    min_decryption_version: field.int('Minimum key version allowed for decryption and verification.'),
+    min_encryption_version: field.int('Minimum key version allowed for encryption and signing; 0 for the latest.'),
+    deletion_allowed: field.bool('Allow deleting the key.'),
+    exportable: field.bool('Allow exporting the key. Cannot be disabled again.'),
+    allow_plaintext_backup: field.bool('Allow plaintext backups of the key. Cannot be disabled again.'),
+    auto_rotate_period: field.duration('Interval of automatic rotation; 0 disables it.'),
   },
-  help: { synopsis: 'Changes what a key allows.' },
+  help: { synopsis: 'Configures a key.' },
   update: {
-    summary: 'Change what a key allows',
+    summary: 'Update the configuration of a key',
     handler: async ({ mount }: Transit, sent, { view, nowMs }): Promise<Response> => {
       const before = await presentKey(view, sent.name);
       const key = changedKey(before, sent);
@@ -48,7 +48,7 @@ export const keyConfigPath = definePath('keys/:name/config', {
 
 export const rotatePath = definePath('keys/:name/rotate', {
   fields: { ...nameField, ...managedKeyFields },
-  help: { synopsis: 'Gives a key another version, which encrypts from now on.' },
+  help: { synopsis: 'Creates a new key version, which is used for encryption from now on.' },
   update: {
     summary: 'Rotate a key',
     handler: async ({ mount }: Transit, { name }, { view, offLoop, nowMs }): Promise<Response> => {
@@ -65,10 +65,13 @@ export const rotatePath = definePath('keys/:name/rotate', {
 });
 
 export const trimPath = definePath('keys/:name/trim', {
-  fields: { ...nameField, min_available_version: field.int('Older versions are removed for good.') },
-  help: { synopsis: 'Removes old versions of a key for good.' },
+  fields: {
+    ...nameField,
+    min_available_version: field.int('Oldest version to keep. Older versions are deleted permanently.'),
+  },
+  help: { synopsis: 'Permanently deletes old versions of a key.' },
   update: {
-    summary: 'Remove old versions',
+    summary: 'Trim old versions',
     handler: async (_: Transit, { name, min_available_version: least }, { view }): Promise<Response> => {
       if (least === undefined) throw badRequest('missing min_available_version');
       const key = await keys.get(view, name);
@@ -92,18 +95,18 @@ const markSoftDeleted = async (view: StorageView, name: string, isSoftDeleted: b
 
 export const softDeletePath = definePath('keys/:name/soft-delete', {
   fields: nameField,
-  help: { synopsis: 'Takes a key out of use until it is restored.' },
+  help: { synopsis: 'Soft-deletes a key: it cannot be used until it is restored.' },
   delete: {
-    summary: 'Take a key out of use',
+    summary: 'Soft-delete a key',
     handler: (_: Transit, { name }, { view }) => markSoftDeleted(view, name, true),
   },
 });
 
 export const softRestorePath = definePath('keys/:name/soft-delete-restore', {
   fields: nameField,
-  help: { synopsis: 'Takes a key into use again.' },
+  help: { synopsis: 'Restores a soft-deleted key.' },
   update: {
-    summary: 'Take a key into use again',
+    summary: 'Restore a soft-deleted key',
     handler: (_: Transit, { name }, { view }) => markSoftDeleted(view, name, false),
   },
 });

@@ -5,8 +5,8 @@ import type { Transit } from '../transit.ts';
 export const keysConfig = singleton<{ readonly disablesUpsert: boolean }>('config/keys');
 
 export const keysConfigPath = definePath('config/keys', {
-  fields: { disable_upsert: field.bool('To encrypt makes no keys, whoever asks.', { default: false }) },
-  help: { synopsis: 'Says how keys of the mount come to be.' },
+  fields: { disable_upsert: field.bool('Prevent encrypt from creating keys that do not exist.', { default: false }) },
+  help: { synopsis: 'Configures key creation for the mount.' },
   read: {
     summary: 'The configuration',
     handler: async (_: Transit, _fields, { view }): Promise<Response> => ({
@@ -14,7 +14,7 @@ export const keysConfigPath = definePath('config/keys', {
     }),
   },
   update: {
-    summary: 'Change the configuration',
+    summary: 'Update the configuration',
     handler: (_: Transit, { disable_upsert: disablesUpsert }, { view }): Response => {
       keysConfig.put(view, { disablesUpsert });
       return { data: { disable_upsert: disablesUpsert } };

@@ -12,7 +12,9 @@ import type { KeyWish } from './new-key.ts';
 import type { Transit } from '../transit.ts';
 
 /** Of types that have several. */
-export const parameterSetField = field.string('Which kind of ml-dsa (44, 65, 87), ml-kem (512, 768, 1024) or slh-dsa.');
+export const parameterSetField = field.string(
+  'Parameter set for ml-dsa (44, 65, 87), ml-kem (512, 768, 1024) or slh-dsa.',
+);
 
 const NO_HYBRID = { noEffect: 'hybrid keys are not supported' };
 
@@ -26,29 +28,37 @@ function differs(key: Key, sent: KeyWish): boolean {
 export const keyPath = definePath('keys/:name', {
   fields: {
     name: field.name('Name of the key.', { word: true }),
-    type: field.string('What the key can do, and how.', { default: 'aes256-gcm96', allowedValues: KEY_TYPE_NAMES }),
+    type: field.string('Key type, which determines the algorithm and the supported operations.', {
+      default: 'aes256-gcm96',
+      allowedValues: KEY_TYPE_NAMES,
+    }),
     parameter_set: parameterSetField,
-    key_size: field.int('Bytes of a key of type hmac.', { default: 0 }),
-    derived: field.bool('Each request has a key of its own, made from this one and its context.', { default: false }),
-    convergent_encryption: field.bool('Equal texts give equal ciphertexts; for derived keys.', { default: false }),
-    exportable: field.bool('The key may be read. This cannot be taken back.', { default: false }),
-    allow_plaintext_backup: field.bool('The key may be backed up. This cannot be taken back.', { default: false }),
-    auto_rotate_period: field.duration('How often the key gets another version; never if 0.', { default: 0 }),
-    context: field.string('Context of a derived key whose public half is to be shown, in base64.'),
+    key_size: field.int('Key size in bytes, for type hmac.', { default: 0 }),
+    derived: field.bool('Enable key derivation: each request uses a key derived from its context.', { default: false }),
+    convergent_encryption: field.bool(
+      'Produce the same ciphertext for the same plaintext and context. Requires derived.',
+      { default: false },
+    ),
+    exportable: field.bool('Allow exporting the key. Cannot be disabled again.', { default: false }),
+    allow_plaintext_backup: field.bool('Allow plaintext backups of the key. Cannot be disabled again.', {
+      default: false,
+    }),
+    auto_rotate_period: field.duration('Interval of automatic rotation; 0 disables it.', { default: 0 }),
+    context: field.string('Base64-encoded context for which to return the public key of a derived key.'),
     hybrid_key_type_ec: field.string('Elliptic curve part of a hybrid key.', NO_HYBRID),
     hybrid_key_type_pqc: field.string('Post-quantum part of a hybrid key.', NO_HYBRID),
     ...managedKeyFields,
   },
-  help: { synopsis: 'Makes, shows and removes keys.' },
+  help: { synopsis: 'Creates, reads and deletes keys.' },
   read: {
-    summary: 'A key, without its secrets',
+    summary: 'A key, without its secret material',
     handler: async (_: Transit, { name, context }, { view }): Promise<Response | undefined> => {
       const key = await keys.get(view, name);
       return key && { data: await describeKey(name, key, decodeBase64(context ?? '')) };
     },
   },
   update: {
-    summary: 'Make a key; one that is there stays as it is',
+    summary: 'Create a key; an existing key is left unchanged',
     handler: async ({ mount }: Transit, sent, { view, offLoop, nowMs, warn }): Promise<Response> => {
       const { name } = sent;
       const wish = {
@@ -74,7 +84,7 @@ export const keyPath = definePath('keys/:name', {
     },
   },
   delete: {
-    summary: 'Remove a key for good, which its configuration must allow first',
+    summary: 'Delete a key permanently; requires deletion_allowed',
     handler: async ({ mount }: Transit, { name }, { view }): Promise<undefined> => {
       const key = await keys.get(view, name);
       if (!key) throw badRequest(`error deleting policy ${name}: could not delete key; not found`);

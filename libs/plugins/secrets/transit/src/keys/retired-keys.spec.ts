@@ -73,7 +73,7 @@ describe('a key from elsewhere', () => {
   }
 
   it.each([{ key: 'AAAA' }, { key: null }, { time: 'never' }])('is not restored with %j', async (change) => {
-    await expect(restoreWith(change)).rejects.toThrow('backup: version 1 is no key');
+    await expect(restoreWith(change)).rejects.toThrow('backup: version 1 is not a valid');
   });
 
   it('makes no HMAC that anybody could make, where its backup has no key for them', async () => {

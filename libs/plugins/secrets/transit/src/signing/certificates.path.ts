@@ -19,19 +19,19 @@ import type { Transit } from '../transit.ts';
 
 const common = {
   name: field.name('Name of the key.', { word: true }),
-  version: field.int('Its version; 0 for the latest.', { default: 0 }),
+  version: field.int('Key version; 0 for the latest.', { default: 0 }),
 };
 
 /** @throws RequestError where there is no key of that name, or it does not sign */
 async function signingKey(name: string, { view }: Pick<RequestContext, 'view'>): Promise<Key> {
   const key = await usableKey(view, name, `key with provided name '${name}' not found`);
   if (!signs(typeOf(key))) throw badRequest(`key type '${key.type}' does not support signing`);
-  if (key.isDerived) throw badRequest('a derived key has no certificate: it is another one for each context');
+  if (key.isDerived) throw badRequest('a derived key cannot have a certificate: it differs for each context');
   return key;
 }
 
 function signerOf(key: Key, version: KeyVersion): Signer {
-  if (version.secret === '') throw badRequest('the private half of this version is not here');
+  if (version.secret === '') throw badRequest('this key version has no private key');
   const { curve, isEd25519, wholeSigner } = typeOf(key);
   // A curve goes with a hash of its own length.
   const hashBits = curve?.shownAs === 'P-384' ? 384 : curve?.shownAs === 'P-521' ? 512 : 256;
@@ -55,11 +55,11 @@ function templateFrom(pem: string): CertificateRequest | undefined {
 export const csrPath = definePath('keys/:name/csr', {
   fields: {
     ...common,
-    csr: field.string('A request in PEM, whose subject and extensions the new one gets.', { default: '' }),
+    csr: field.string('Template CSR in PEM format, whose subject and extensions are copied.', { default: '' }),
   },
-  help: { synopsis: 'Asks an authority to certify the public half of a key.' },
+  help: { synopsis: 'Creates a CSR for a key.' },
   update: {
-    summary: 'A request for a certificate, signed by the key',
+    summary: 'A CSR signed by the key',
     runs: 'any',
     handler: async (_: Transit, { name, version: wanted, csr }, context): Promise<Response> => {
       const key = await signingKey(name, context);
@@ -101,13 +101,13 @@ const REFUSED = 'failed to persist certificate chain';
 export const setCertificatePath = definePath('keys/:name/set-certificate', {
   fields: {
     ...common,
-    certificate_chain: field.string('The certificate of the key, then those of its authorities, as PEM.', {
+    certificate_chain: field.string('Certificate chain in PEM format, leaf certificate first.', {
       default: '',
     }),
   },
-  help: { synopsis: 'Keeps a certificate beside its key.' },
+  help: { synopsis: 'Stores a certificate chain with its key.' },
   update: {
-    summary: 'Keep a certificate',
+    summary: 'Set the certificate chain',
     handler: async (_: Transit, { name, version: wanted, certificate_chain: pem }, { view }): Promise<Response> => {
       const key = await signingKey(name, { view });
       const chain = chainFrom(pem);

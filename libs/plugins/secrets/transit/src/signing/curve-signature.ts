@@ -5,7 +5,7 @@ const CURVES: Readonly<Record<string, typeof p256>> = { prime256v1: p256, secp38
 
 function curveOf(key: KeyObject): typeof p256 {
   const curve = CURVES[key.asymmetricKeyDetails?.namedCurve ?? ''];
-  if (!curve) throw new Error('the key is of another curve');
+  if (!curve) throw new Error('the key uses a different curve');
   return curve;
 }
 

@@ -16,14 +16,14 @@ import { readVersioned, versionedText } from '../versioned-text.ts';
 
 const inputFields = {
   name: field.name('Name of the key.', { word: true }),
-  input: field.string('What it is about, in base64.'),
-  context: field.string('Context of a derived key, in base64.'),
-  key_version: field.int('Version of the key; the latest if not given.', { default: 0 }),
-  batch_input: field.any('Several at once: objects with `input` and `context`, and a `reference` that comes back.'),
+  input: field.string('Base64-encoded input data.'),
+  context: field.string('Base64-encoded context for key derivation.'),
+  key_version: field.int('Version of the key. Default: the latest.', { default: 0 }),
+  batch_input: field.any('Batch of items, each with `input`, `context` and an optional `reference` that is echoed.'),
 };
 
 const ODD_DIGEST =
-  'input: prehashed is set, but the input has the length of no hash: bytes beyond the size of the curve are not signed';
+  'input: prehashed is set, but the input length matches no hash: bytes beyond the size of the curve are not signed';
 const INPUT = 'unable to decode input as base64: ';
 
 /** @throws RequestError */
@@ -46,7 +46,7 @@ const both = <T>(make: (end: '' | '/:urlalgorithm') => T): readonly T[] => [make
 export const signPaths = both((end) =>
   definePath(`sign/:name${end}`, {
     fields: { ...inputFields, ...signatureFields },
-    help: { synopsis: 'Signs a text.' },
+    help: { synopsis: 'Signs data.' },
     update: {
       summary: 'Sign',
       runs: 'any',
@@ -81,15 +81,15 @@ export const hmacPaths = both((end) =>
   definePath(`hmac/:name${end}`, {
     fields: {
       ...inputFields,
-      urlalgorithm: field.string('The hash function, in the URL; goes before the other.', {
+      urlalgorithm: field.string('Hash algorithm in the URL; overrides algorithm.', {
         default: '',
         newerName: 'algorithm',
       }),
-      algorithm: field.string('The hash function.', { default: 'sha2-256' }),
+      algorithm: field.string('Hash algorithm.', { default: 'sha2-256' }),
     },
-    help: { synopsis: 'Makes an HMAC of a text.' },
+    help: { synopsis: 'Generates an HMAC of data.' },
     update: {
-      summary: 'Make an HMAC',
+      summary: 'Generate an HMAC',
       runs: 'any',
       handler: async (_: Transit, sent, { view, offLoop, warn }): Promise<Response> => {
         const key = await usableKey(view, sent.name, 'encryption key not found');
@@ -119,12 +119,12 @@ export const verifyPaths = both((end) =>
     fields: {
       ...inputFields,
       ...signatureFields,
-      signature: field.string('The signature, as it was answered.'),
-      hmac: field.string('The HMAC, as it was answered.'),
+      signature: field.string('Signature to verify, as returned by sign.'),
+      hmac: field.string('HMAC to verify, as returned by hmac.'),
       cmac: field.string('A CMAC to verify.', { rejected: 'CMAC keys are not supported' }),
       mac_length: field.int('Length of a CMAC in bytes.', { noEffect: 'CMAC keys are not supported' }),
     },
-    help: { synopsis: 'Says whether a signature or an HMAC is that of a text.' },
+    help: { synopsis: 'Verifies a signature or an HMAC.' },
     update: {
       summary: 'Verify',
       runs: 'any',

@@ -15,19 +15,19 @@ export interface SignatureOptions {
 }
 
 export const signatureFields = {
-  urlalgorithm: field.string('The hash function, in the URL; goes before the others.', {
+  urlalgorithm: field.string('Hash algorithm in the URL; overrides hash_algorithm and algorithm.', {
     default: '',
     newerName: 'hash_algorithm',
   }),
-  hash_algorithm: field.string('The hash function; sha2-256 if not given.', { default: '' }),
-  algorithm: field.string('Older name of hash_algorithm.', { default: '', newerName: 'hash_algorithm' }),
+  hash_algorithm: field.string('Hash algorithm. Default: sha2-256.', { default: '' }),
+  algorithm: field.string('Deprecated alias of hash_algorithm.', { default: '', newerName: 'hash_algorithm' }),
   signature_algorithm: field.string('For RSA keys: pss or pkcs1v15. Other keys ignore it.', { default: '' }),
-  marshaling_algorithm: field.string('Form of signatures of elliptic curves: asn1 or jws.', { default: 'asn1' }),
-  salt_length: field.string('For PSS: auto, hash or a number of bytes.', { default: 'auto' }),
+  marshaling_algorithm: field.string('Encoding of ECDSA signatures: asn1 or jws.', { default: 'asn1' }),
+  salt_length: field.string('Salt length for PSS: auto, hash or a number of bytes.', { default: 'auto' }),
   signature_context: field.string('Context of Ed25519ctx and Ed25519ph signatures.', {
     rejected: 'only pure signatures are supported, which bind no context',
   }),
-  prehashed: field.bool('The input is a hash already.', { default: false }),
+  prehashed: field.bool('The input is already hashed.', { default: false }),
 };
 
 const SHA1 = ['sha1', 'sha1'] as const;

@@ -100,7 +100,7 @@ function ownPair(key: Key, version: KeyVersion, context: Buffer) {
 
 /** @throws RequestError for a hash: these keys sign whole texts (FIPS 204 and 205) */
 function checkWhole({ type }: Key, { isHashed }: SignatureOptions): void {
-  if (isHashed) throw badRequest(`prehashed: keys of type ${type} sign whole texts`);
+  if (isHashed) throw badRequest(`prehashed is not supported: keys of type ${type} sign the full message`);
 }
 
 const HASH_BYTES: Readonly<Record<string, number>> = {

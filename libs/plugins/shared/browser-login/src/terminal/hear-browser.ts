@@ -42,7 +42,9 @@ export async function hearBrowser<Answer extends LoginAnswer>(
   const server = createServer();
   await new Promise<void>((resolve, reject) => {
     server.once('error', (error) => {
-      reject(new LoginError(`cannot wait for the browser at ${listenAddress}:${String(port)}: ${error.message}`));
+      reject(
+        new LoginError(`cannot listen for the browser callback at ${listenAddress}:${String(port)}: ${error.message}`),
+      );
     });
     server.listen(port, listenAddress, resolve);
   });
@@ -63,13 +65,14 @@ function answerTo<Answer extends LoginAnswer>(
     });
     const hear = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
       const sent = await sentBy(request, login.path);
-      if (!sent || !login.isOwn(sent)) return show(response, failurePage('This belongs to no login at this terminal.'));
+      if (!sent || !login.isOwn(sent))
+        return show(response, failurePage('This callback does not match the login in progress.'));
       try {
         const token = await login.complete(sent);
         show(response, successPage(login.done));
         resolve(token);
       } catch (error) {
-        show(response, failurePage('The terminal in which you began says why.'));
+        show(response, failurePage('See the terminal for details.'));
         throw error;
       }
     };

@@ -10,7 +10,7 @@ const OPENERS: Readonly<Partial<Record<NodeJS.Platform, readonly string[]>>> = {
 export function openBrowser(url: string, failed: (reason: string) => void): void {
   // The server names it: it must not become a file, a program or an option.
   if (!/^https?:\/\//.test(url)) {
-    failed('the address is none of the web');
+    failed('the URL is not http or https');
     return;
   }
   const [program = '', ...options] = OPENERS[process.platform] ?? ['xdg-open'];
@@ -19,7 +19,7 @@ export function openBrowser(url: string, failed: (reason: string) => void): void
     failed(error.message);
   });
   opener.on('exit', (status) => {
-    if (status !== 0 && status !== null) failed(`${program} ended with status ${String(status)}`);
+    if (status !== 0 && status !== null) failed(`${program} exited with status ${String(status)}`);
   });
   opener.unref();
 }

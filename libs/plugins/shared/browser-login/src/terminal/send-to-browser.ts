@@ -32,6 +32,6 @@ export function sendToBrowser({ tell }: LoginSession, where: string, url: string
   tell(`Complete the login ${where}. ${what}\n\n    ${url}\n\n`);
   if (!opensBrowser) return;
   openBrowser(url, (reason) => {
-    tell(`No browser could be opened (${reason}). Please visit the address yourself.`);
+    tell(`Could not open a browser (${reason}). Open the URL manually.`);
   });
 }
