@@ -227,7 +227,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
   /** Why this node refuses all requests that are audited, if it does. */
   auditFault(): string | undefined {
     const works = this.#life.current?.audit.works ?? true;
-    return works ? undefined : 'no audit device works, so that requests are refused';
+    return works ? undefined : 'all audit devices are failing, so requests are rejected';
   }
 
   /** The cluster's CORS settings; undefined while they are off, and while sealed. */
@@ -320,7 +320,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
     if (state.role !== 'active') this.#life.resign();
     this.#turns
       .take(() => this.#life.follow())
-      .catch((error: unknown) => this.#parts.log.error('taking over failed', { error }));
+      .catch((error: unknown) => this.#parts.log.error('failed to become the active node', { error }));
   }
 
   stepDown(): Promise<void> {
@@ -346,7 +346,9 @@ export class CofferNode implements NodeOperations, NodeStatus {
   }
 
   #wasRemoved(): void {
-    this.seal().catch((error: unknown) => this.#parts.log.error('sealing a removed node failed', { error }));
+    this.seal().catch((error: unknown) =>
+      this.#parts.log.error('failed to seal this node after its removal', { error }),
+    );
   }
 
   /** The barrier sealed itself: the node follows, unless the whole state was replaced, which says more. */

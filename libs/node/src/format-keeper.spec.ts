@@ -103,7 +103,10 @@ describe('the data format of a cluster', () => {
   it('keeps older nodes out from the moment in which it is written', async () => {
     const write = Promise.withResolvers<void>();
     world.written = () => write.promise;
-    const refusal = { status: 400, message: expect.stringContaining('reads formats up to 1: upgrade it') as unknown };
+    const refusal = {
+      status: 400,
+      message: expect.stringContaining('supports only formats up to 1: upgrade it') as unknown,
+    };
     expect(await world.formatAfter(30)).toBe(1);
     await expect(world.keeper.admit(undefined)).rejects.toMatchObject(refusal);
     write.resolve();

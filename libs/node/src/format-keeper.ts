@@ -74,7 +74,7 @@ export class FormatKeeper {
     const needed = this.#mayHaveRisen ? DATA_FORMAT : await this.current();
     if (format >= needed) return;
     throw badRequest(
-      `the data of this cluster has format ${String(needed)}, and the program of the node that joins reads formats up to ${String(format)}: upgrade it`,
+      `the cluster uses data format ${String(needed)}, but the joining node supports only formats up to ${String(format)}: upgrade it`,
     );
   }
 
@@ -83,7 +83,7 @@ export class FormatKeeper {
     const older = format <= (await this.current()) ? [] : this.#olderThan(format);
     if (older.length === 0) return;
     throw badRequest(
-      `the snapshot has data of format ${String(format)}, and not all nodes are known to read it: upgrade or remove ${older.join(', ')}`,
+      `the snapshot uses data format ${String(format)}, which some nodes may not support: upgrade or remove ${older.join(', ')}`,
     );
   }
 
@@ -105,7 +105,7 @@ export class FormatKeeper {
     }
     const nodes = this.#olderThan(DATA_FORMAT).join(', ');
     if (nodes !== '' && nodes !== this.#awaited)
-      log.info('the data keeps its format until these nodes say that they read the next', { nodes });
+      log.info('the data format upgrade is waiting for these nodes to be upgraded', { nodes });
     this.#awaited = nodes;
     this.#clearLooks = nodes === '' ? this.#clearLooks + 1 : 0;
     if (this.#clearLooks < CLEAR_LOOKS_MIN || this.#raising) return;
@@ -113,9 +113,9 @@ export class FormatKeeper {
     try {
       await this.raise();
       this.stop();
-      log.info('all nodes read the data format of this program: it is written from now on', { format: DATA_FORMAT });
+      log.info('all nodes support the new data format; it is now in use', { format: DATA_FORMAT });
     } catch (error) {
-      log.warn('the data format could not be raised', { error });
+      log.warn('failed to upgrade the data format', { error });
     } finally {
       this.#raising = false;
     }

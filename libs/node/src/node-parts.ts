@@ -1,6 +1,6 @@
 import type { Clock, Log, Random } from '@coffer/kernel';
 import type { ForwardChannel } from '@coffer/cluster';
-import type { NodeLockout, PluginSource } from '@coffer/core-api';
+import type { NodeLockout, PluginSettings, PluginSource } from '@coffer/core-api';
 import type { RequestsInFlight } from '@coffer/core-pipeline';
 import type {
   AutopilotOperations,
@@ -38,6 +38,7 @@ export interface NodeParts {
   /** Seals encrypt no values that are written, whatever mounts ask for; left out: they do. */
   readonly wrapsNothing?: boolean;
   readonly plugins: PluginSource;
+  readonly externalPlugins?: PluginSettings | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;

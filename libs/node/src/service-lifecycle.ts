@@ -103,7 +103,7 @@ export class ServiceLifecycle {
     } else if (this.#activeEpoch !== state.epoch) {
       await this.#activate(services);
       this.#activeEpoch = state.epoch;
-      parts.log.info('this node is active', { epoch: state.epoch });
+      parts.log.info('post-unseal setup of the active node is complete');
     }
     this.wakeWaiters();
   }

@@ -2,7 +2,7 @@ import { usingThenWipe } from '@coffer/kernel';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import type { AesGcmBarrier } from '@coffer/barrier';
 import { JudgedTransactor } from '@coffer/core-api';
-import type { ActiveNode, BuiltInMount, NodeLockout, OtherNodes, PluginSource } from '@coffer/core-api';
+import type { ActiveNode, BuiltInMount, NodeLockout, OtherNodes, PluginSettings, PluginSource } from '@coffer/core-api';
 import { makeParts } from '@coffer/core-parts';
 import type { PartSequence, PartServices } from '@coffer/core-parts';
 import { StateTokens } from '@coffer/core-pipeline';
@@ -40,6 +40,7 @@ export interface ServiceDeps {
   /** The time from the expiry of an irrevocable lease until it is removed; undefined: never. */
   readonly irrevocableLeaseSecondsMax?: number | undefined;
   readonly userLockout?: NodeLockout;
+  readonly externalPlugins?: PluginSettings | undefined;
 }
 
 /** The services of an unsealed node: those of the core's parts, and what they stand on. */
@@ -75,6 +76,7 @@ export function makeServices(deps: ServiceDeps): NodeServices {
       irrevocableLeaseSecondsMax: deps.irrevocableLeaseSecondsMax,
       userLockout: deps.userLockout ?? {},
       othersWrite: deps.othersWrite ?? false,
+      externalPlugins: deps.externalPlugins,
     },
     plugins: deps.plugins,
     builtIn: deps.builtIn,

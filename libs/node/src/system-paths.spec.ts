@@ -15,7 +15,7 @@ interface Row {
 }
 
 /** One for each path that a row of the page names. */
-const rows: readonly Row[] = readFileSync(join(root, 'docs/system-paths.md'), 'utf8')
+const rows: readonly Row[] = readFileSync(join(root, 'docs/internals/system-paths.md'), 'utf8')
   .split('\n')
   .filter((line) => line.startsWith('| `'))
   .flatMap((line) => {
@@ -54,7 +54,7 @@ function rowOf(pattern: string): Row | undefined {
   return found.sort((a, b) => b.prefix.length - a.prefix.length)[0];
 }
 
-describe('docs/system-paths.md', () => {
+describe('docs/internals/system-paths.md', () => {
   it('names each path, and a file that declares it', () => {
     expect(patterns.length).toBeGreaterThan(100);
     const wrong = patterns.filter((pattern) => {

@@ -17,9 +17,6 @@ import {
   monitorPaths,
   mountPaths,
   openApiPaths,
-  pluginCatalogPaths,
-  pluginPinPaths,
-  pluginReloadPaths,
   pluginRuntimePaths,
   profilingPaths,
   raftPaths,
@@ -88,7 +85,6 @@ export function systemPaths(
     ...mountPaths('secret', mountDeps),
     ...mountPaths('auth', mountDeps),
     ...remountPaths({ mounts, namespaces: readers.namespaces }),
-    ...pluginReloadPaths({ mounts, plugins: parts.plugins }),
     ...(raft
       ? [
           ...raftPaths(raft),
@@ -128,8 +124,6 @@ function partPaths(node: NodeOperations, parts: SystemParts): readonly PathDecla
   return [
     ...rekeyPaths({ rekey: () => node.attempts.rekey(), recovery: () => node.attempts.recoveryRekey() }),
     ...generateRootPaths({ generateRoot: () => node.attempts.generateRoot() }),
-    ...pluginCatalogPaths({ plugins: parts.plugins, version: node.version }),
-    ...pluginPinPaths({ plugins: parts.plugins, version: node.version }),
     ...pluginRuntimePaths,
     ...absentFeaturePaths,
     ...toolsPaths(parts.random),

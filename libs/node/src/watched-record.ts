@@ -23,7 +23,7 @@ export async function watchRecord(
     if (everything !== true && !keys.includes(reader.key)) return;
     // After all who are told of the batch: the barrier's cache among them.
     setImmediate(() => {
-      readNow().catch((error: unknown) => log.error('a record of the cluster cannot be read', { error }));
+      readNow().catch((error: unknown) => log.error('failed to read a cluster-wide storage entry', { error }));
     });
   });
   try {

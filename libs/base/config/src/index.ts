@@ -13,6 +13,7 @@ export * from './server-config/load-server-config.ts';
 export { redundancyZoneError, upgradeVersionError } from './server-config/read-autopilot.ts';
 export { isSourced } from './server-config/read-initialize.ts';
 export { optional, readAddress, readTls } from './server-config/read-listener.ts';
+export { readSeals } from './server-config/read-seals.ts';
 export { allowsMetric, readTelemetry } from './server-config/read-telemetry.ts';
 export { BlockReader } from './server-config/reader.ts';
 export type { Block, ConfigNote, PlacedText } from './server-config/reader.ts';

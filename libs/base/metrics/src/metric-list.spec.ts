@@ -4,7 +4,7 @@ import { describe, expect, it } from '@jest/globals';
 import { COUNTERS, GAUGES, SUMMARIES } from './metric-list.ts';
 import type { MetricDeclaration } from './metric-list.ts';
 
-const page = readFileSync(join(import.meta.dirname, '../../../../docs/metrics.md'), 'utf8');
+const page = readFileSync(join(import.meta.dirname, '../../../../docs/reference/metrics.md'), 'utf8');
 
 /** Each row of a table: its cells, without the spaces that align them. */
 const rows = page
@@ -24,7 +24,7 @@ const expected = (list: Readonly<Record<string, MetricDeclaration>>): readonly (
     return [`\`${series}\``, shown.map((label) => `\`${label}\``).join(', '), help];
   });
 
-describe('docs/metrics.md', () => {
+describe('docs/reference/metrics.md', () => {
   it('lists each metric with its labels and its meaning, and no other', () => {
     const all = [GAUGES, COUNTERS, SUMMARIES].flatMap(expected);
     expect(all.length).toBeGreaterThan(100);

@@ -46,7 +46,7 @@ describe('metrics', () => {
     expect(lines.some((line) => /^vault_core_handle_request\{quantile="0.99"\} 20\d\d(\.\d+)?$/.test(line))).toBe(true);
     expect(lines).toContain('vault_core_handle_request_sum 2000');
     expect(lines).toContain(
-      '# HELP vault_core_handle_request_seconds Answering a request that is no login, in seconds.',
+      '# HELP vault_core_handle_request_seconds Time to handle a request other than a login, in seconds.',
     );
     expect(lines).toContain('vault_core_handle_request_seconds_bucket{le="1"} 0');
     expect(lines).toContain('vault_core_handle_request_seconds_bucket{le="2.5"} 1');

@@ -142,7 +142,7 @@ export class Agent {
     if (this.#token !== '') this.#runner.useToken(this.#token);
     this.#runner.refresh();
     const stanzas = changedFixedStanzas(this.#config, config).join(', ');
-    if (stanzas !== '') this.#world.log.warn('a change of the configuration needs a restart', { stanzas });
+    if (stanzas !== '') this.#world.log.warn('configuration changes require a restart', { stanzas });
   }
 
   async #serveWorkloads(): Promise<void> {
@@ -160,7 +160,7 @@ export class Agent {
       return await this.#cacheFile?.take();
     } catch (error) {
       if (!(error instanceof CacheFileError) || this.#config.persist?.exitsOnError) throw error;
-      this.#world.log.warn('the cache of an earlier agent cannot be used', { error });
+      this.#world.log.warn('failed to restore the persistent cache', { error });
       return undefined;
     }
   }
@@ -228,7 +228,7 @@ export class Agent {
 
   #endIfDone(): void {
     if (!this.#config.exitAfterAuth || !this.#isTokenWritten || !this.#areTemplatesDone || this.#child) return;
-    this.#world.log.info('all is written, and exit_after_auth is set');
+    this.#world.log.info('all sinks and templates are written; exiting because exit_after_auth is set');
     this.stop(0);
   }
 

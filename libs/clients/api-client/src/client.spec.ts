@@ -185,7 +185,7 @@ describe('the API client', () => {
     };
     // The time only ends the test where nothing bounds the bytes.
     await expect(client({ answerBytesMax: 5000, retriesMax: 1 }).send({ method: 'GET', path: 'x' })).rejects.toThrow(
-      `Get "${address}/v1/x": expected an answer of at most 5000 bytes`,
+      `Get "${address}/v1/x": expected a response of at most 5000 bytes`,
     );
     expect(seen).toHaveLength(1);
     await expect(client({ timeoutMs: 50 }).send({ method: 'GET', path: 'x' })).rejects.toThrow(
@@ -222,7 +222,7 @@ describe('the API client', () => {
       if (url === '/v1/next') response.end();
     };
     const stalled = client({ answerRoom }).send({ method: 'GET', path: 'stalled' });
-    const refused = expect(stalled).rejects.toThrow('the answers that are coming in are too large together');
+    const refused = expect(stalled).rejects.toThrow('concurrent responses exceed the memory limit');
     while (answerRoom.used === 0) await new Promise((resolve) => setImmediate(resolve));
     expect(await client({ answerRoom }).send({ method: 'GET', path: 'next' })).toEqual({});
     await refused;

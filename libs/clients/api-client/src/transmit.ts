@@ -3,7 +3,15 @@ import * as http from 'node:http';
 import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { decodePem, heldBytes, onceForEach, readPemFile, refuseUpgrade } from '@coffer/kernel';
+import {
+  decodePem,
+  heldBytes,
+  isUntrustedCertificate,
+  messageOf,
+  onceForEach,
+  readPemFile,
+  refuseUpgrade,
+} from '@coffer/kernel';
 import { DIRECT, USER_AGENT, outboundAgent, proxyFromEnvironment, tlsClientOptions } from '@coffer/outbound';
 import type { ProxySettings, TlsClientSettings } from '@coffer/outbound';
 import { ConnectionError } from './api-error.ts';
@@ -157,7 +165,7 @@ export async function collect(response: IncomingMessage, settings: ClientSetting
   const chunks: Buffer[] = [];
   let held = 0;
   const place = answerRoom?.enter(response.socket.remoteAddress ?? '', () =>
-    response.destroy(new Error('the answers that are coming in are too large together: try again')),
+    response.destroy(new Error('concurrent responses exceed the memory limit: try again')),
   );
   try {
     for await (const chunk of response as AsyncIterable<Buffer>) {
@@ -175,7 +183,7 @@ export async function collect(response: IncomingMessage, settings: ClientSetting
 
 class TooLargeAnswer extends Error {
   constructor(bytesMax: number) {
-    super(`expected an answer of at most ${String(bytesMax)} bytes`);
+    super(`expected a response of at most ${String(bytesMax)} bytes`);
   }
 }
 
@@ -281,6 +289,8 @@ function reasonOf(error: unknown): string {
   const first = isFailure(one) ? one : error;
   const { code, address, port, message } = first;
   if (first.syscall === 'proxyconnect') return `proxyconnect tcp: ${message ?? ''}`;
+  if (isUntrustedCertificate(code))
+    return 'tls: failed to verify certificate: x509: certificate signed by unknown authority (give its CA in VAULT_CACERT or -ca-cert)';
   switch (code) {
     case 'ECONNREFUSED':
       return `dial tcp ${address ?? ''}${port === undefined ? '' : `:${String(port)}`}: connect: connection refused`;
@@ -293,8 +303,8 @@ function reasonOf(error: unknown): string {
       return 'http: server gave HTTP response to HTTPS client';
     case 'ERR_STREAM_PREMATURE_CLOSE':
     case 'ECONNRESET':
-      return 'the connection was closed before the whole answer came';
+      return 'the connection was closed before the response was complete';
     default:
-      return message || code || 'unknown failure';
+      return messageOf(first);
   }
 }

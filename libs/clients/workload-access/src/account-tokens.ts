@@ -23,7 +23,11 @@ export class AccountTokens {
    */
   async make({ namespace, serviceAccount, pod }: Workload, audience: string): Promise<string> {
     const account = `service account ${namespace}/${serviceAccount}`;
-    if (!this.#config) throw new AccessFailure('unavailable', `no token of ${account}: there is no API server to ask`);
+    if (!this.#config)
+      throw new AccessFailure(
+        'unavailable',
+        `cannot request a token for ${account}: no Kubernetes API server is configured`,
+      );
     const spec = {
       audiences: audience === '' ? [] : [audience],
       expirationSeconds: LIFE_SECONDS,
@@ -38,7 +42,7 @@ export class AccountTokens {
     } catch (error) {
       throw new AccessFailure(
         'unavailable',
-        `no token of ${account}: ${explainedFailure(error, this.#config).message}`,
+        `failed to request a token for ${account}: ${explainedFailure(error, this.#config).message}`,
       );
     }
   }

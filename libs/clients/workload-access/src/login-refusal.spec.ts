@@ -14,13 +14,18 @@ const LOGIN: WorkloadLogin = {
 
 /** The answers are those of the server's login by service accounts. */
 it.each([
-  [400, 'invalid role name "app"', 'mistake', 'the role failed: there is no auth/kubernetes/role/app'],
-  [403, 'service account name not authorized', 'denied', 'the role failed'],
-  [403, 'namespace not authorized', 'denied', 'the role failed'],
-  [403, 'invalid audience (aud) claim: audience claim does not match any expected audience', 'denied', 'the audience'],
-  [403, 'permission denied', 'denied', 'the reviewer failed: Kubernetes did not confirm'],
-  [500, 'the Kubernetes API server cannot be asked', 'unavailable', 'the reviewer failed: see auth/kubernetes/config'],
-  [404, 'no handler for route', 'mistake', 'nothing is enabled at auth/kubernetes'],
+  [400, 'invalid role name "app"', 'mistake', 'role not found: auth/kubernetes/role/app does not exist'],
+  [403, 'service account name not authorized', 'denied', 'not authorized: auth/kubernetes/role/app does not allow'],
+  [403, 'namespace not authorized', 'denied', 'not authorized: auth/kubernetes/role/app does not allow'],
+  [
+    403,
+    'invalid audience (aud) claim: audience claim does not match any expected audience',
+    'denied',
+    'audience mismatch',
+  ],
+  [403, 'permission denied', 'denied', 'token review failed: Kubernetes did not confirm'],
+  [500, 'failed to verify the service account', 'unavailable', 'token review failed: check auth/kubernetes/config'],
+  [404, 'no handler for route', 'mistake', 'no auth method is enabled at auth/kubernetes'],
 ])('%i %j is a matter of %s: %s', (status, said, kind, expected) => {
   const refusal = loginRefusal(new ApiError({ method: 'POST', url: 'x', status }, [said], undefined), LOGIN);
   expect(refusal.kind).toBe(kind);
@@ -31,7 +36,7 @@ it.each([
 it('looks at the beginning of what a server says without end', () => {
   const said = 'role '.repeat(20_000);
   const refusal = loginRefusal(new ApiError({ method: 'POST', url: 'x', status: 400 }, [said], undefined), LOGIN);
-  expect(refusal.message).toContain('it was refused (400: role role');
+  expect(refusal.message).toContain('the login was rejected (400: role role');
   expect(refusal.message.length).toBeLessThan(2000);
   expect(new AccessFailure('missing', said).message).toHaveLength(4001);
 });

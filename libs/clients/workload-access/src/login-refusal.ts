@@ -20,19 +20,22 @@ export function loginRefusal({ status, errors }: ApiError, login: WorkloadLogin)
       `login of service account ${workload.namespace}/${workload.serviceAccount} at ${server.address}: ${why} (${String(status)}: ${said})`,
     );
   if (/invalid role name|role .*could not be found/.test(said))
-    return refuse('mistake', `the role failed: there is no ${at}/role/${role}`);
+    return refuse('mistake', `role not found: ${at}/role/${role} does not exist`);
   if (/audience/.test(said)) {
-    const given = audience === '' ? 'for the API server, since no audience is named' : `for "${audience}"`;
-    return refuse('denied', `the audience failed: the token is ${given}; name the audience of ${at}/role/${role}`);
+    const given = audience === '' ? 'for the API server, since no audience is set' : `for "${audience}"`;
+    return refuse(
+      'denied',
+      `audience mismatch: the token is ${given}; set the audience that ${at}/role/${role} requires`,
+    );
   }
   if (/not authorized/.test(said))
-    return refuse('denied', `the role failed: ${at}/role/${role} does not let this service account in`);
-  if (status === 404) return refuse('mistake', `nothing is enabled at ${at}`);
-  if (status >= 500) return refuse('unavailable', `the reviewer failed: see ${at}/config, and the log of the server`);
+    return refuse('denied', `not authorized: ${at}/role/${role} does not allow this service account`);
+  if (status === 404) return refuse('mistake', `no auth method is enabled at ${at}`);
+  if (status >= 500) return refuse('unavailable', `token review failed: check ${at}/config and the server log`);
   if (status === 403)
     return refuse(
       'denied',
-      `the reviewer failed: Kubernetes did not confirm the token; token_reviewer_jwt of ${at}/config needs system:auth-delegator`,
+      `token review failed: Kubernetes did not confirm the token; token_reviewer_jwt of ${at}/config needs system:auth-delegator`,
     );
-  return refuse('denied', 'it was refused');
+  return refuse('denied', 'the login was rejected');
 }

@@ -77,7 +77,8 @@ export class WorkloadSessions {
     try {
       const answer = await client.send({ method: 'POST', path, body: { role: login.role, jwt }, token: '' });
       const token = answer?.auth?.client_token;
-      if (!token) throw new AccessFailure('denied', `${path}: the server gave no token: does it want a second factor?`);
+      if (!token)
+        throw new AccessFailure('denied', `${path}: the login returned no token; check whether it requires MFA`);
       return token;
     } catch (error) {
       throw error instanceof ApiError ? loginRefusal(error, login) : error;
@@ -101,19 +102,19 @@ function mistakeOf(error: unknown, { server }: WorkloadLogin): AccessFailure | u
   const mistake = (message: string): AccessFailure => new AccessFailure('mistake', message);
   if (code === 'ERR_INVALID_URL')
     return mistake(
-      `the address of the server: expected http://host:port or https://host:port, got ${JSON.stringify(server.address)}`,
+      `server address: expected http://host:port or https://host:port, got ${JSON.stringify(server.address)}`,
     );
   if (code === 'ERR_INVALID_CHAR' && server.namespace !== undefined)
-    return mistake(`the namespace: expected a name that a header can hold, got ${JSON.stringify(server.namespace)}`);
+    return mistake(`namespace: expected a valid HTTP header value, got ${JSON.stringify(server.namespace)}`);
   if (code.startsWith('ERR_OSSL_'))
-    return mistake(`certificates and keys of TLS: expected PEM, and a key that fits its certificate (${code})`);
+    return mistake(`TLS certificates and keys: expected PEM, and a key that matches its certificate (${code})`);
   return undefined;
 }
 
 function refusalOf({ status, errors, body }: ApiError, path: string, { role }: WorkloadLogin): AccessFailure {
   const said = [...errors, ...(body?.warnings ?? [])].join('; ');
   const why = `${String(status)}${said === '' ? '' : `: ${said}`}`;
-  if (status === 404) return new AccessFailure('missing', `there is no secret at ${path} (${why})`);
+  if (status === 404) return new AccessFailure('missing', `no secret exists at ${path} (${why})`);
   if (status === 403) return new AccessFailure('denied', `role "${role}" may not read ${path} (${why})`);
   return new AccessFailure(status < 500 ? 'mistake' : 'unavailable', `${path}: ${why}`);
 }

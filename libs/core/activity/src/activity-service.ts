@@ -89,7 +89,7 @@ export class ActivityService implements Activity, TokenBelongings {
       await this.#turns.take(() => (this.#deps.isActive() ? this.#writeDue() : this.#tell()));
     } catch (error) {
       const isMoving = (error instanceof RequestError || error instanceof StorageError) && MOVING.has(error.code);
-      this.#deps.log[isMoving ? 'debug' : 'warn']('the last uses of tokens were not written down', { error });
+      this.#deps.log[isMoving ? 'debug' : 'warn']('failed to store the last-use times of tokens', { error });
     }
   }
 

@@ -22,7 +22,7 @@ export function wordsOf(condition: string, field: string): readonly Word[] {
   PIECE.lastIndex = 0;
   for (let at = 0; at < condition.length; at = PIECE.lastIndex) {
     const found = PIECE.exec(condition);
-    if (!found) throw badRequest(`${field}: nothing is known that begins with "${condition.slice(at, at + 20)}"`);
+    if (!found) throw badRequest(`${field}: unrecognized syntax at "${condition.slice(at, at + 20)}"`);
     const { name, number, raw, quoted, sign } = found.groups ?? {};
     if (name !== undefined) words.push({ kind: 'name', text: name, at });
     else if (number !== undefined) words.push({ kind: 'number', text: number, at });

@@ -38,6 +38,8 @@ export interface CoreRequestContext extends RequestContext {
    * @throws RequestError `audit-failed`
    */
   readonly auditAccesses?: (accesses: readonly IndirectAccess[]) => Promise<void>;
+  /** Wraps the response, whether or not the client asked for that. The shorter TTL counts. */
+  readonly wrapResponse?: (ttlSeconds: number) => void;
   /** The handler refuses for the caller's rules: the answer tells where to ask for the reason, if the caller may. */
   readonly leadToReason?: () => void;
 }

@@ -1,13 +1,14 @@
 import type { AuditLogs } from './audit.ts';
 import type { Authorizer } from './authorizer.ts';
 import type { EventSender } from './events.ts';
+import type { ExternalPlugins } from './external-plugins.ts';
 import type { LeaseManager } from './leases.ts';
 import type { Mounts, RoutingTable } from './mount-table.ts';
 import type { NamespaceTree } from './namespaces.ts';
 import type { PolicyStore } from './policies.ts';
 import type { SecondFactor } from './second-factor.ts';
 import type { Activity, Identity, Passwords, Quotas, Wrapping } from './services.ts';
-import type { TokenBelongings, TokenStore, TokenTaker } from './tokens.ts';
+import type { TokenBelongings, TokenStore, TokenTaker, WrappingImport } from './tokens.ts';
 
 /** Parts of the core that other parts call, by name, as these know them. A part that no other calls is not listed. */
 export interface KnownParts {
@@ -16,6 +17,7 @@ export interface KnownParts {
   readonly authorizer: Authorizer;
   readonly router: RoutingTable;
   readonly events: EventSender;
+  readonly externalPlugins: ExternalPlugins;
   readonly identity: Identity;
   readonly mfa: SecondFactor;
   readonly namespaces: NamespaceTree;
@@ -25,5 +27,5 @@ export interface KnownParts {
   readonly mounts: Mounts;
   readonly leases: LeaseManager;
   readonly tokens: TokenStore & TokenTaker;
-  readonly wrapping: Wrapping & TokenBelongings;
+  readonly wrapping: Wrapping & WrappingImport & TokenBelongings;
 }

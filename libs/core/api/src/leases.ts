@@ -104,11 +104,14 @@ export interface LeaseManager {
     id: string,
     options: { readonly sync: boolean; readonly force?: boolean },
   ): Promise<void>;
+  /** @throws RequestError for leases of held mounts, unless `force` or `dropHeld` removes them without revoking */
   revokePrefix(
     namespace: NamespaceRef,
     prefix: string,
-    options: { readonly sync: boolean; readonly force: boolean },
+    options: { readonly sync: boolean; readonly force: boolean; readonly dropHeld?: boolean },
   ): Promise<void>;
+  /** Looks again for due leases, since a mount is no longer held. */
+  resumeDue(): void;
   revokeByToken(saltedTokenId: string): Promise<void>;
   list(namespace: NamespaceRef, prefix: string): MaybePromise<readonly string[]>;
   /** Shows all leases that have an end, some in each transaction. */

@@ -44,7 +44,7 @@ export function askEngine<T>(mount: Worker, work: () => MaybePromise<T>): MaybeP
 }
 
 function contain(error: unknown): never {
-  if (error instanceof AssertionFailure) throw new Error('an engine broke a rule', { cause: error });
+  if (error instanceof AssertionFailure) throw new Error('an internal assertion failed in an engine', { cause: error });
   throw error;
 }
 

@@ -63,4 +63,5 @@ export class MountGate {
   }
 }
 
-const changed = (): StorageError => new StorageError('not-active', 'the mount is being changed; nothing was done');
+const changed = (): StorageError =>
+  new StorageError('not-active', 'the request was not applied: the mount is being changed');

@@ -1,7 +1,8 @@
 import type { MaybePromise } from '@coffer/kernel';
-import type { EngineType, FoldedPlaces, MountContext, NamespaceRef, PathDeclaration } from '@coffer/sdk';
+import type { FoldedPlaces, MountContext, NamespaceRef, PathDeclaration } from '@coffer/sdk';
 import type { BuiltInTraits } from './built-in-mount.ts';
 import type { Transaction } from '@coffer/storage';
+import type { ExternalPlugin, MountType } from './external-plugins.ts';
 import type { MountGate } from './mount-gate.ts';
 
 /** Tunable settings; durations in seconds, 0 for the system's default. */
@@ -19,8 +20,9 @@ export interface MountTuning {
   readonly delegatedAuthAccessors?: readonly string[];
   /** A write to a path that ends with a slash is authorized and served as one to the path without it. */
   readonly trimsTrailingSlashes?: boolean;
-  /** Only read back, as the next: there are no managed keys and no plugin identity tokens. */
+  /** Only read back: there are no managed keys. */
   readonly allowedManagedKeys?: readonly string[];
+  /** The named key that signs the mount's plugin identity tokens. */
   readonly identityTokenKey?: string;
   readonly tokenType?: 'default-service' | 'default-batch' | 'service' | 'batch';
   readonly userLockout?: UserLockoutTuning;
@@ -65,14 +67,20 @@ export interface MountEntry {
   readonly tainted: boolean;
   /** Its removal has begun to take data away: it never serves again. */
   readonly isGoing?: true;
+  /** The ID of the server it was imported from, until the cut-over: see `isHeld`. */
+  readonly heldFor?: string | undefined;
   /** The form of its data (`EngineType.dataVersion`); left out where its type has one form. */
   readonly dataVersion?: number;
+  /** Of a mount that an external plugin serves. Its data has that plugin's format, so it never becomes built-in. */
+  readonly external?: ExternalPlugin;
+  /** What an external plugin knows its mount by, where that was imported; `uuid` otherwise. */
+  readonly backendUuid?: string;
 }
 
 /** A mount that serves: its entry, type and instance. */
 export interface LiveMount {
   readonly entry: MountEntry;
-  readonly type: EngineType;
+  readonly type: MountType;
   readonly engine: unknown;
   readonly context: MountContext;
   /** Full prefix within the namespace: `secret/`, `auth/userpass/`. */
@@ -154,9 +162,16 @@ export interface MountRequest {
   readonly local?: boolean;
   readonly sealWrap?: boolean;
   readonly externalEntropyAccess?: boolean;
+  /** As the client sent it: it chooses among external plugins. */
   readonly pluginVersion?: string;
   /** Of a mount that moves here from another server, whose policies and aliases name it; a new one if left out. */
   readonly accessor?: string;
+  /** The same for its UUID. */
+  readonly uuid?: string;
+  /** See `MountEntry.backendUuid`. */
+  readonly backendUuid?: string;
+  /** See `MountEntry.heldFor`. */
+  readonly heldFor?: string;
   readonly tuning?: TuningChange;
 }
 
@@ -202,6 +217,8 @@ export interface Mounts {
   readonly failingTasks: number;
   /** Puts a new instance in the place of the one that serves a mount on this node. Nothing for one that is gone. */
   reload(entry: MountEntry): Promise<void>;
+  /** Stores which external plugin serves a mount now. */
+  notePlugin(uuid: string, external: ExternalPlugin): Promise<void>;
   /**
    * Has the mounts of a namespace serve: they do not before somebody asks for it. Called before anything is done there.
    */

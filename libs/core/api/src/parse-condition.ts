@@ -112,7 +112,7 @@ class ConditionParser<T> {
   #count(): void {
     if (++this.#parts > PARTS_MAX)
       throw badRequest(
-        `${this.#terms.field}: expected at most ${String(PARTS_MAX)} conditions, words between them and parentheses`,
+        `${this.#terms.field}: expected at most ${String(PARTS_MAX)} conditions, operators and parentheses`,
       );
   }
 

@@ -5,6 +5,7 @@ import type { Transactor } from '@coffer/storage';
 import type { ReservedFolder } from '@coffer/sdk';
 import type { ActiveNode } from './active-node.ts';
 import type { BuiltInMount } from './built-in-mount.ts';
+import type { PluginSettings } from './external-plugins.ts';
 import type { NodeLockout } from './lockout.ts';
 import type { OffLoop } from './off-loop.ts';
 import type { OtherNodes } from './other-nodes.ts';
@@ -24,6 +25,7 @@ export interface PartSettings {
   /** The time from the expiry of an irrevocable lease until it is removed; undefined: never. */
   readonly irrevocableLeaseSecondsMax?: number | undefined;
   readonly userLockout: NodeLockout;
+  readonly externalPlugins?: PluginSettings | undefined;
   /** Others than nodes may write to the storage. */
   readonly othersWrite: boolean;
 }

@@ -2,7 +2,7 @@ import type { MaybePromise } from '@coffer/kernel';
 import type { Request, RequestError } from '@coffer/sdk';
 import type { Route } from './mount-table.ts';
 
-/** Stages of a request's way that parts fill; docs/lifecycle.md says where they stand. */
+/** Stages of a request's way that parts fill; docs/internals/lifecycle.md says where they stand. */
 export type PartStageName = 'rate-limit';
 
 /** A request as a part sees it: its way is known, its client is not yet. */

@@ -1,5 +1,5 @@
 import type { MaybePromise } from '@coffer/kernel';
-import type { LoginAuth, NamespaceRef } from '@coffer/sdk';
+import type { LoginAuth, NamespaceRef, Request } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { LoginOrigin } from './tokens.ts';
 
@@ -20,10 +20,16 @@ export interface LoginMount {
   readonly namespace: NamespaceRef;
 }
 
+/** The request that shows a second factor. It is the same object in each run of its transaction. */
+export type FactorRequest = Pick<Request, 'connection' | 'signal'>;
+
 /** What a client shows besides its credentials. */
 export interface ShownFactors {
   /** Codes by the id or name of a method; none for a method that takes no code. */
   readonly codes: ReadonlyMap<string, readonly string[]>;
+  readonly request: FactorRequest;
+  /** When the request came: a passcode does not expire while the user responds to a push notification. */
+  readonly sentMs: number;
   /** The login that had to wait for them (`SecondFactorDemand.requestId`); undefined where they came with it. */
   readonly waitingId?: string;
 }
@@ -52,7 +58,7 @@ export interface SecondFactor {
    *
    * @param warn hears of what was shown in vain
    * @returns what it has yet to show; undefined where it may have its token
-   * @throws RequestError `permission-denied` where it showed something wrong
+   * @throws RequestError `permission-denied` where it showed something wrong; `MustWait` to ask an MFA provider
    */
   judge(
     tx: Transaction,

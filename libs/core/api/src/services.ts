@@ -2,6 +2,7 @@ import type { MaybePromise } from '@coffer/kernel';
 import type { AliasClaim, EntityView, NamespaceRef, Request, Response, WrapInfo } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { HeldRequest } from './approvals.ts';
+import type { MountEntry } from './mount-table.ts';
 import type { PartVerdict, RoutedRequest } from './part-stage.ts';
 import type { ShownBy, TokenEntry } from './tokens.ts';
 
@@ -47,6 +48,12 @@ export interface Identity {
     mountAccessor: string,
     groupAliases: readonly string[],
   ): MaybePromise<void>;
+  /**
+   * Signs a plugin identity token for a mount, on the active node.
+   *
+   * @throws RequestError `bad-request` if the mount's key is missing or does not allow the audience
+   */
+  pluginToken(mount: MountEntry, wanted: { audience: string; ttlSeconds: number; apiAddress: string }): Promise<string>;
   /** Removes, soon after the transaction, all aliases on a mount that is gone. */
   forgetMount(tx: Transaction, mountAccessor: string, namespace: NamespaceRef): void;
   /**
@@ -56,6 +63,8 @@ export interface Identity {
    */
   agentToken(token: string, saltedId: string, request: ShownBy): Promise<TokenEntry | undefined>;
   entity(entityId: string): MaybePromise<EntityView | undefined>;
+  /** The same with what the transaction has written, as of a login. */
+  entityIn(tx: Transaction, entityId: string): MaybePromise<EntityView | undefined>;
   /**
    * The entity as the policies of a token may see it: what logins say of an alias comes from the token's own login, so
    * that another one cannot change what the token may do.

@@ -9,6 +9,9 @@ export const isOfNamespace = ({ namespace }: MountEntry, isBuiltIn: boolean): bo
 export const shownType = (entry: MountEntry, isBuiltIn: boolean): string =>
   isOfNamespace(entry, isBuiltIn) ? `ns_${entry.type}` : entry.type;
 
-/** Of each plugin: all are built in. A semantic version has one `+`, so the server's own build metadata is left out. */
+/** Whether a version is that of a built-in plugin, of any release of this server or of Vault. */
+export const isBuiltInVersion = (version: string): boolean => /^v?\d[\w.+-]*[+.]builtin(?:\.[\w.-]+)?$/.test(version);
+
+/** Of each built-in plugin. A semantic version has one `+`, so the server's own build metadata is left out. */
 export const runningVersion = ({ version }: { readonly version: string }): string =>
   `v${version.replace(/\+.*/, '')}+builtin.coffer`;

@@ -1,5 +1,5 @@
 import type { MaybePromise, Secret } from '@coffer/kernel';
-import type { Asker, LoginAuth, NamespaceRef, TokenAuth } from '@coffer/sdk';
+import type { Asker, LoginAuth, NamespaceRef, Response, TokenAuth } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { LoginMount, SecondFactorDemand, ShownFactors } from './second-factor.ts';
 
@@ -180,4 +180,14 @@ export interface TokenTaker {
 export interface TokenBelongings {
   /** Called in the last transaction of the token's revocation. */
   cleanUp(tx: Transaction, saltedId: string): MaybePromise<void>;
+}
+
+/** Stores the response of a wrapping token that is imported in the same transaction. */
+export interface WrappingImport {
+  adopt(
+    tx: Transaction,
+    token: Pick<TokenEntry, 'saltedId' | 'createdMs' | 'ttlSeconds'>,
+    response: Response,
+    creationPath: string,
+  ): void;
 }

@@ -156,7 +156,7 @@ describe('AuditService', () => {
     await audit.request(event());
     expect(device('two').lines).toHaveLength(1);
     device('two').mode = 'fails';
-    await expect(audit.request(event())).rejects.toThrow('no audit device took the line');
+    await expect(audit.request(event())).rejects.toThrow('no audit device accepted the entry');
     device('one').mode = 'works';
     await audit.request(event());
     // What it lacks, then what it has.
@@ -193,7 +193,7 @@ describe('AuditService', () => {
     expect(device('fast').lines).toHaveLength(3);
     await audit.disable('fast');
     const waiting = Array.from({ length: 9997 }, () => Promise.resolve(audit.request(event())));
-    await expect(audit.request(event())).rejects.toThrow('no audit device took the line');
+    await expect(audit.request(event())).rejects.toThrow('no audit device accepted the entry');
     device('slow').release();
     await Promise.all(waiting);
     device('slow').mode = 'works';
@@ -283,7 +283,7 @@ describe('AuditService', () => {
     other.broken.add('one');
     await other.audit.start();
     expect(other.audit.enabled).toBe(true);
-    await expect(other.audit.request(event())).rejects.toThrow('no audit device took the line');
+    await expect(other.audit.request(event())).rejects.toThrow('no audit device accepted the entry');
   });
 
   it('tries again to open what could not be opened, while the others work and after a SIGHUP', async () => {
@@ -293,7 +293,7 @@ describe('AuditService', () => {
     const restarted = node();
     restarted.broken.add('a').add('b');
     await restarted.audit.start();
-    await expect(restarted.audit.request(event())).rejects.toThrow('no audit device took the line');
+    await expect(restarted.audit.request(event())).rejects.toThrow('no audit device accepted the entry');
     restarted.broken.delete('b');
     await clock.advance(5_000);
     await restarted.audit.request(event());

@@ -213,7 +213,9 @@ export class AuditService implements AuditBroker, AuditLogs {
     const others = [...this.#devices].filter(([name]) => name !== path);
     if (others.length === 0 || others.some(([, { works }]) => works)) return;
     const names = others.map(([name]) => name).join(', ');
-    throw badRequest(`no other audit device works (${names}): disable those first, or mend them`);
+    throw badRequest(
+      `cannot disable the last working audit device: repair or disable the failing devices first (${names})`,
+    );
   }
 
   /** Changes the list of devices. The newest that this node knows counts, whatever somebody did to the storage. */
@@ -271,7 +273,7 @@ export class AuditService implements AuditBroker, AuditLogs {
         await this.#reload();
         await this.#mendRecords();
       })
-      .catch((error: unknown) => this.#deps.log.error('following a change of the audit devices failed', { error }));
+      .catch((error: unknown) => this.#deps.log.error('failed to apply an audit device change', { error }));
   }
 
   async #reload(): Promise<void> {
@@ -307,18 +309,20 @@ export class AuditService implements AuditBroker, AuditLogs {
     const known = this.#cluster;
     this.#cluster = newerOf(cluster, known);
     if (this.#cluster !== cluster)
-      log.error('the storage lost the list of audit devices, or has an old one, without a request: they go on');
-    else if (!cluster) log.error('the storage lost the record of the cluster, which lists the audit devices');
+      log.error('the audit device list in storage is missing or rolled back; keeping the current devices');
+    else if (!cluster) log.error('the cluster record, which lists the audit devices, is missing from storage');
     const listed = this.#cluster?.auditDevices;
     if (!listed) return alone;
     const wanted = byPath(listed.devices);
     for (const path of wanted.keys()) {
       if (!alone.has(path))
-        log.error('the storage lost the record of an audit device, without a request: the device goes on', { path });
+        log.error('an audit device record disappeared from storage; keeping the device enabled', { path });
     }
     for (const path of alone.keys()) {
       if (!wanted.has(path))
-        log.warn('an older program enabled an audit device, or an old record was put back', { path });
+        log.warn('found an unlisted audit device: an older version enabled it, or an old record was restored', {
+          path,
+        });
     }
     return new Map([...alone, ...wanted]);
   }
@@ -333,7 +337,7 @@ export class AuditService implements AuditBroker, AuditLogs {
       meter,
       open: () => this.#openType(record, standing),
       failed: () => {
-        if (!this.works) log.error('no audit device works: this node refuses what has to be recorded');
+        if (!this.works) log.error('all audit devices are failing: this node rejects requests that must be audited');
         this.#retryLater();
       },
     });
@@ -355,7 +359,7 @@ export class AuditService implements AuditBroker, AuditLogs {
       this.#retryMs = Math.min(this.#retryMs * 2, RETRY_MS_MAX);
       this.#turns
         .take(() => this.#retryAll())
-        .catch((error: unknown) => this.#deps.log.error('trying the audit devices again failed', { error }));
+        .catch((error: unknown) => this.#deps.log.error('failed to retry the audit devices', { error }));
     });
   }
 

@@ -14,7 +14,7 @@ export const auditPaths: readonly PathDeclaration<AuditService>[] = [
     help: { synopsis: 'Lists the audit devices.' },
     sudo: true,
     read: {
-      summary: 'The devices',
+      summary: 'List audit devices',
       handler: (audit: AuditService): Response => ({
         alsoAtTopLevel: true,
         data: Object.fromEntries(audit.list().map((device) => [device.path, describe(device)])),
@@ -25,7 +25,7 @@ export const auditPaths: readonly PathDeclaration<AuditService>[] = [
     fields: {
       path: field.name('Name of the device.'),
       type: field.string("Type of the device, such as 'file'."),
-      description: field.string('What it is for.', { default: '' }),
+      description: field.string('Description of the device.', { default: '' }),
       options: field.keyValues('Options of the device.'),
       local: field.bool('Not replicated to other clusters.', { default: false }),
     },
@@ -50,10 +50,10 @@ export const auditPaths: readonly PathDeclaration<AuditService>[] = [
     },
   }),
   definePath('audit-hash/:path+', {
-    fields: { path: field.name('Name of the device.'), input: field.string('The text to hash.', { secret: true }) },
-    help: { synopsis: "Tells what a text looks like in a device's lines." },
+    fields: { path: field.name('Name of the device.'), input: field.string('The string to hash.', { secret: true }) },
+    help: { synopsis: 'Returns the HMAC of a string as an audit device logs it.' },
     update: {
-      summary: 'Hash a text',
+      summary: 'Hash a string',
       runs: 'any',
       handler: (audit: AuditService, { path, input }): Response => {
         if (!input) throw badRequest('the "input" parameter is empty');
@@ -63,22 +63,22 @@ export const auditPaths: readonly PathDeclaration<AuditService>[] = [
   }),
   definePath('config/auditing/request-headers', {
     fields: {},
-    help: { synopsis: 'Lists the request headers that audit devices write.' },
+    help: { synopsis: 'Lists the request headers that are audited.' },
     sudo: true,
     read: {
-      summary: 'The headers',
+      summary: 'List audited headers',
       handler: (audit: AuditService): Response => ({ alsoAtTopLevel: true, data: { headers: audit.headers() } }),
     },
   }),
   definePath('config/auditing/request-headers/:header', {
     fields: {
       header: field.name('Name of the header.', { spelling: 'folded', asWritten: true }),
-      hmac: field.bool('Hash its values.', { default: false }),
+      hmac: field.bool('Log the HMAC of the header values instead of the plaintext.', { default: false }),
     },
-    help: { synopsis: 'Says whether audit devices write a request header.' },
+    help: { synopsis: 'Configures the auditing of a request header.' },
     sudo: true,
     read: {
-      summary: 'How a header is written',
+      summary: 'Read the audit settings of a header',
       handler: (audit: AuditService, { header }): Response => {
         const headers = audit.headers();
         const lower = header.toLowerCase();
@@ -87,7 +87,7 @@ export const auditPaths: readonly PathDeclaration<AuditService>[] = [
       },
     },
     update: {
-      summary: 'Write a header from now on',
+      summary: 'Start auditing a header',
       handler: async (audit: AuditService, { header, hmac }): Promise<undefined> => {
         // The token of the caller is never a header to be written.
         if (['x-vault-token', 'authorization', 'cookie'].includes(header.toLowerCase()))
@@ -97,7 +97,7 @@ export const auditPaths: readonly PathDeclaration<AuditService>[] = [
       },
     },
     delete: {
-      summary: 'Write a header no more',
+      summary: 'Stop auditing a header',
       handler: async (audit: AuditService, { header }): Promise<undefined> => {
         await audit.setHeader(header, undefined);
       },

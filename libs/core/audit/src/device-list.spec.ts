@@ -16,9 +16,9 @@ async function enabled() {
 
 describe('the list of audit devices', () => {
   it.each([
-    ['its record', [ROW], 'lost the record of an audit device'],
-    ['the list', [CLUSTER_RECORD], 'lost the list of audit devices'],
-    ['both', [ROW, CLUSTER_RECORD], 'lost the list of audit devices'],
+    ['its record', [ROW], 'audit device record disappeared from storage'],
+    ['the list', [CLUSTER_RECORD], 'audit device list in storage is missing'],
+    ['both', [ROW, CLUSTER_RECORD], 'audit device list in storage is missing'],
   ])('keeps a device going whose storage lost %s, and says so', async (_, keys, text) => {
     const { audit, device, tamper, told, store } = await enabled();
     await tamper(Object.fromEntries(keys.map((key) => [key, undefined])));
@@ -28,7 +28,7 @@ describe('the list of audit devices', () => {
     await audit.request(event());
     expect(device('one').lines).toHaveLength(1);
     expect(audit.list().map(({ path }) => path)).toEqual(['one/']);
-    expect(told.join('\n')).toMatch(new RegExp(`^error the storage ${text}`));
+    expect(told.join('\n')).toMatch(new RegExp(`^error (an|the) ${text}`));
   });
 
   it('keeps the last device that works while there are others', async () => {
@@ -37,7 +37,7 @@ describe('the list of audit devices', () => {
     await enable('two');
     device('two').mode = 'fails';
     await audit.request(event());
-    await expect(audit.disable('one')).rejects.toThrow('no other audit device works (two/)');
+    await expect(audit.disable('one')).rejects.toThrow('disable the failing devices first (two/)');
     await audit.disable('two');
     await audit.disable('one');
     expect(audit.enabled).toBe(false);
@@ -67,7 +67,7 @@ describe('the list of audit devices', () => {
     await restarted.audit.start();
     await restarted.audit.request(event());
     expect(restarted.device('one').lines).toHaveLength(1);
-    expect(restarted.told.join('\n')).toContain('error the storage lost the record of an audit device');
+    expect(restarted.told.join('\n')).toContain('error an audit device record disappeared from storage');
   });
 
   it('opens a device whose record somebody wrote into', async () => {
@@ -82,7 +82,7 @@ describe('the list of audit devices', () => {
     await restarted.audit.start();
     await restarted.audit.request(event());
     expect(restarted.device('one').lines).toHaveLength(1);
-    expect(restarted.told.join('\n')).toContain('error the storage lost the record of an audit device');
+    expect(restarted.told.join('\n')).toContain('error an audit device record disappeared from storage');
   });
 
   it('says after a restart that the list is gone', async () => {
@@ -91,7 +91,9 @@ describe('the list of audit devices', () => {
     await tamper({ [ROW]: undefined, [CLUSTER_RECORD]: undefined });
     const restarted = node();
     await restarted.audit.start();
-    expect(restarted.told).toEqual(['error the storage lost the record of the cluster, which lists the audit devices']);
+    expect(restarted.told).toEqual([
+      'error the cluster record, which lists the audit devices, is missing from storage',
+    ]);
   });
 
   it('does not go back to an old list while the node runs, and writes the newest anew', async () => {
@@ -102,7 +104,7 @@ describe('the list of audit devices', () => {
     await settled();
     expect(audit.list().map(({ path }) => path)).toEqual(['one/', 'two/']);
     expect(told).toContain(
-      'error the storage lost the list of audit devices, or has an old one, without a request: they go on',
+      'error the audit device list in storage is missing or rolled back; keeping the current devices',
     );
     const other = node();
     await other.audit.start();
@@ -183,7 +185,7 @@ describe('the list of audit devices', () => {
     const { audit, device, clock } = await enabled();
     expect(audit.figures).toEqual({ devices: 1, working: 1, unrecorded: 0 });
     device('one').mode = 'fails';
-    await expect(audit.request(event())).rejects.toThrow('no audit device took the line');
+    await expect(audit.request(event())).rejects.toThrow('no audit device accepted the entry');
     expect(audit.figures).toEqual({ devices: 1, working: 0, unrecorded: 1 });
     await clock.advance(5_000);
     expect(audit.figures.working).toBe(0);
@@ -205,7 +207,7 @@ describe('the list of audit devices', () => {
     await clock.advance(5_000);
     await disabled;
     expect(audit.enabled).toBe(false);
-    expect(told).toContain('warn an audit device did not end well');
+    expect(told).toContain('warn audit device did not close cleanly');
     device('one').release();
     await waiting;
   });

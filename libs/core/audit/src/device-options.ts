@@ -35,7 +35,7 @@ export async function checkOptions(
   // collectors of logs want no more than "@cee: ".
   if (prefix !== undefined && (prefix.length > 64 || !/^(@?[\w.-]+: ?)?$/.test(prefix)))
     throw badRequest(
-      'option "prefix" may be a word of letters, digits and . _ - that ends with a colon, such as "@cee: "',
+      'option "prefix" must be an optional @, letters, digits or . _ -, a colon and an optional space, such as "@cee: "',
     );
   return own ? unknownOptions(Object.keys(options), [...own, ...COMMON_OPTIONS]) : [];
 }

@@ -39,7 +39,7 @@ export class DeviceRoom {
       this.#scarce = scarce;
     } catch (error) {
       this.#freeBytes = undefined;
-      this.#log.debug('the disk of an audit device cannot be measured', { path: this.#path, error });
+      this.#log.debug('failed to check the free disk space of an audit device', { path: this.#path, error });
     } finally {
       this.#measuring = false;
     }

@@ -32,7 +32,7 @@ describe('entries that a device writes together', () => {
   it('fail together, and each is missed', async () => {
     const { audit, device, write, waits, measured } = await waiting();
     write.reject(new Error('the disk is full'));
-    for (const wait of waits) await expect(wait).rejects.toThrow('no audit device took the line');
+    for (const wait of waits) await expect(wait).rejects.toThrow('no audit device accepted the entry');
     expect(audit.figures.unrecorded).toBe(5);
     expect(measured).toMatchObject({ 'audit.log_request_failure': 3, 'audit.{device}.log_response_failure': 2 });
     device('a').together = undefined;

@@ -59,7 +59,7 @@ export class EntryWaits {
     } catch (error) {
       this.#unrecorded += entries.size;
       entries.failed(this.#meter);
-      throw new Error('no audit device took the line', {
+      throw new Error('no audit device accepted the entry', {
         cause: error instanceof AggregateError ? error.errors[0] : error,
       });
     } finally {

@@ -63,23 +63,26 @@ it.each([
   ['{}', 'expected JSON such as'],
   ['[{"fields":[]}]', 'expected JSON such as'],
   ['[{"fields":["response"]}]', 'expected JSON such as'],
-  ['[{"fields":["/request"]}]', 'is in every entry'],
-  ['[{"fields":["/request/data"],"conditon":"type == x"}]', '"conditon" is not known'],
+  ['[{"fields":["/request"]}]', 'cannot be excluded'],
+  ['[{"fields":["/request/data"],"conditon":"type == x"}]', 'unknown key "conditon"'],
   [under(true), 'expected JSON such as'],
-  [under('mount_type == kv'), 'exclude: condition: expected a part of an entry'],
+  [under('mount_type == kv'), 'exclude: condition: expected a field of an audit entry'],
   [under('type =='), 'exclude: condition: expected a value, found the end'],
-  [under('type matches "["'), 'exclude: condition: expected a regular expression of Go'],
+  [under('type matches "["'), 'exclude: condition: invalid regular expression (Go syntax)'],
   [under('type matches "\\."'), 'exclude: condition: expected "\\\\" for a backslash'],
 ])('refuses %s', async (text, told) => {
   await expect(parseExclusions(text)).rejects.toThrow(told);
 });
 
 it.each([
-  ['[{"fields":["/respons/data"]}]', 'no entry has "respons": expected time, type, error, auth, request, response'],
-  ['[{"fields":["/response/dta"]}]', 'no entry has "response/dta": expected auth, data,'],
+  [
+    '[{"fields":["/respons/data"]}]',
+    'unknown audit entry field "respons": expected time, type, error, auth, request, response',
+  ],
+  ['[{"fields":["/response/dta"]}]', 'unknown audit entry field "response/dta": expected auth, data,'],
   ['[{"fields":["/request/data/"]}]', '"/request/data/" ends with a slash'],
-  [under('request.mount_typ != kv'), 'no entry has "request/mount_typ"'],
-  [under('request.request_uri == secret'), 'no entry has "request/request_uri"'],
+  [under('request.mount_typ != kv'), 'unknown audit entry field "request/mount_typ"'],
+  [under('request.request_uri == secret'), 'unknown audit entry field "request/request_uri"'],
 ])('enables no device with %s, which would not do what it says, and opens one that has it', async (exclude, told) => {
   await expect(checkOptions({ exclude }, [])).rejects.toThrow(told);
   await expect(parseExclusions(exclude)).resolves.toBeDefined();

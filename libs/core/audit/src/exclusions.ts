@@ -62,9 +62,12 @@ export async function checkExclusions(text: string | undefined): Promise<void> {
 
 function refuseUnwritten([part = '', member]: readonly string[]): void {
   const members = ENTRY_MEMBERS.get(part);
-  if (!members) throw badRequest(`exclude: no entry has "${part}": expected ${[...ENTRY_MEMBERS.keys()].join(', ')}`);
+  if (!members)
+    throw badRequest(`exclude: unknown audit entry field "${part}": expected ${[...ENTRY_MEMBERS.keys()].join(', ')}`);
   if (member === undefined || members.includes(member)) return;
-  throw badRequest(`exclude: no entry has "${part}/${member}": expected ${members.join(', ') || `"${part}" alone`}`);
+  throw badRequest(
+    `exclude: unknown audit entry field "${part}/${member}": expected ${members.join(', ') || `"${part}" alone`}`,
+  );
 }
 
 /** Patterns are Go's, and take linear time: strangers choose the texts. Few servers load their code. */
@@ -72,7 +75,7 @@ async function termsOfEntries(): Promise<ConditionTerms<object>> {
   const { RE2JS, RE2JSException } = await import('re2js');
   return {
     field: FIELD,
-    selectors: 'a part of an entry, such as "/request/mount_type",',
+    selectors: 'a field of an audit entry, such as "/request/mount_type",',
     select: (names) => (ENTRY_MEMBERS.has(names[0] ?? '') ? (entry) => asWritten(valueAt(entry, names)) : undefined),
     pattern(source) {
       try {
@@ -80,7 +83,7 @@ async function termsOfEntries(): Promise<ConditionTerms<object>> {
         return (text) => pattern.matcher(text).find();
       } catch (error) {
         if (!(error instanceof RE2JSException)) throw error;
-        throw badRequest(`${FIELD}: expected a regular expression of Go: ${error.message}`);
+        throw badRequest(`${FIELD}: invalid regular expression (Go syntax): ${error.message}`);
       }
     },
   };
@@ -102,7 +105,7 @@ function ruleOf(rule: unknown, terms: ConditionTerms<object>): Rule {
   if (!Array.isArray(fields) || fields.length === 0 || typeof condition !== 'string') throw badRequest(EXPECTED);
   // With a condition that is misspelt, the fields would be missing in all entries.
   const [other] = Object.keys(others);
-  if (other !== undefined) throw badRequest(`exclude: "${other}" is not known: expected condition or fields`);
+  if (other !== undefined) throw badRequest(`exclude: unknown key "${other}": expected condition or fields`);
   return { applies: parseCondition(condition, terms), pointers: fields.map(pointerOf) };
 }
 
@@ -110,7 +113,8 @@ function pointerOf(field: unknown): readonly string[] {
   if (typeof field !== 'string' || !field.startsWith('/')) throw badRequest(EXPECTED);
   const names = namesOfPointer(field);
   // Each entry must say who did what.
-  if (names.length < 2 && ENTRY_MEMBERS.has(names[0] ?? '')) throw badRequest(`exclude: "${field}" is in every entry`);
+  if (names.length < 2 && ENTRY_MEMBERS.has(names[0] ?? ''))
+    throw badRequest(`exclude: "${field}" is mandatory and cannot be excluded`);
   return names;
 }
 

@@ -112,7 +112,7 @@ export class OpenDevice {
   /** @throws RequestError */
   open(): Promise<void> {
     const seconds = String(STUCK_MS / 1000);
-    const late = badRequest(`the device did not open within ${seconds} s: does what its options name answer?`);
+    const late = badRequest(`the device did not open within ${seconds} s: check that its destination is reachable`);
     return this.#within(this.#openNow(), late);
   }
 
@@ -126,7 +126,7 @@ export class OpenDevice {
 
   /** Counts as failing until `retry` could open it. */
   openLater(error: unknown): void {
-    this.#deps.log.error('an audit device could not be opened; it is tried again', { path: this.record.path, error });
+    this.#deps.log.error('failed to open an audit device; retrying', { path: this.record.path, error });
     this.#fail();
   }
 
@@ -139,7 +139,7 @@ export class OpenDevice {
   write(type: EntryType, begunMs: number, format: (formatter: EntryFormatter) => string): Promise<void> {
     try {
       if (this.#waitingLines >= WAITING_LINES_MAX || this.#waitingCharacters >= WAITING_CHARACTERS_MAX)
-        throw new Error('the device does not keep up');
+        throw new Error('the device cannot keep up with the entries');
       const line = this.#lineOf(format(this.#formatter));
       const lines = this.#linesOf(this.#take(line));
       if (this.#waitingLines++ === 0) this.#progressMs = begunMs;
@@ -201,7 +201,7 @@ export class OpenDevice {
 
   #failed(error: unknown): void {
     if (this.#failing) return;
-    this.#deps.log.error('an audit device fails', { path: this.record.path, error });
+    this.#deps.log.error('audit device is failing', { path: this.record.path, error });
     this.#fail();
   }
 
@@ -226,7 +226,7 @@ export class OpenDevice {
     }
     this.#missed -= missed;
     this.#failing = false;
-    this.#deps.log.info('an audit device works again', { path: this.record.path, missingLines: missed });
+    this.#deps.log.info('audit device recovered', { path: this.record.path, missingLines: missed });
   }
 
   async #writeNote(note: Readonly<Record<string, unknown>>): Promise<void> {
@@ -241,7 +241,7 @@ export class OpenDevice {
       if (!this.#device) await this.open();
       if (this.#failing) await this.#within(this.#fillGap());
     } catch (error) {
-      this.#deps.log.warn('an audit device still fails; it is tried again', { path: this.record.path, error });
+      this.#deps.log.warn('audit device is still failing; retrying', { path: this.record.path, error });
     }
     return this.works;
   }
@@ -270,12 +270,12 @@ export class OpenDevice {
     try {
       await this.#within(work);
     } catch (error) {
-      this.#deps.log.warn('an audit device did not end well', { path: this.record.path, error });
+      this.#deps.log.warn('audit device did not close cleanly', { path: this.record.path, error });
     }
   }
 
   /** A device that hangs must not keep the node from being sealed, nor other devices from being opened. */
-  async #within(work: Promise<void>, error = new Error('the device hangs')): Promise<void> {
+  async #within(work: Promise<void>, error = new Error('the device is not responding')): Promise<void> {
     let cancel = (): void => undefined;
     const late = new Promise<never>((_, reject) => {
       cancel = this.#deps.clock.after(STUCK_MS, () => reject(error));

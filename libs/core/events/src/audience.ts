@@ -40,7 +40,9 @@ export class Audience {
     activeNode.serve(CALL, () => this.#extend());
     this.#stop = clock.every(AGAIN_MS, () => {
       if (!isWanted()) return;
-      this.#goOn().catch((error: unknown) => log.warn('the active node was not told of subscribers', { error }));
+      this.#goOn().catch((error: unknown) =>
+        log.warn('failed to report event subscribers to the active node', { error }),
+      );
     });
   }
 

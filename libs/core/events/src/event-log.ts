@@ -64,7 +64,7 @@ export class EventLog {
         if (event) await heard(event, index);
       } catch (error) {
         // The node was sealed, or its disk fails.
-        log.debug('an event could not be told', { error });
+        log.debug('failed to publish an event', { error });
         missed(1);
       }
     }

@@ -48,9 +48,9 @@ describe('parseFilter', () => {
     ['operation == )', 'filter: expected a value at character 14, found ")"'],
     ['operation == x y', 'filter: expected "and", "or" or the end at character 16, found "y"'],
     ['(operation == x', 'filter: expected ")", found the end'],
-    ['operation == "x', 'filter: nothing is known that begins with ""x"'],
-    ['operation matches "(a+)+$"', 'filter: "matches" is not served here'],
-    ['operation not matches "a"', 'filter: "matches" is not served here'],
+    ['operation == "x', 'filter: unrecognized syntax at ""x"'],
+    ['operation matches "(a+)+$"', 'filter: "matches" is not supported'],
+    ['operation not matches "a"', 'filter: "matches" is not supported'],
     [`${'('.repeat(200)}operation == x${')'.repeat(200)}`, 'filter: expected at most 60 conditions'],
     [
       `(${'operation==x or '.repeat(20)}operation==x) and (${'operation==x or '.repeat(20)}operation==x)`,

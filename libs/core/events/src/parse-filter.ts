@@ -18,7 +18,7 @@ const TERMS: ConditionTerms<Subjects> = {
     return subject && ((event) => event[subject]);
   },
   pattern() {
-    throw badRequest('filter: "matches" is not served here: use "==", "contains" or event types with "*"');
+    throw badRequest('filter: "matches" is not supported: use "==", "contains" or event types with "*"');
   },
 };
 

@@ -7,17 +7,18 @@ import { Selection } from './selection.ts';
 /** `sys/events/subscribe/:event_type`. */
 export const subscribePath = definePath('events/subscribe/:event_type+', {
   fields: {
-    event_type: field.name('The type of the events, in which `*` stands for any text: `kv-v2/data-write`, `kv*`.'),
-    json: field.bool("Messages are CloudEvents in JSON; otherwise Vault's messages in Protocol Buffers.", {
+    event_type: field.name('Event type, with `*` as a wildcard: `kv-v2/data-write`, `kv*`.'),
+    json: field.bool('Send events as CloudEvents JSON instead of Protocol Buffers.', {
       default: false,
     }),
-    namespaces: field.commaStrings('Namespaces below the own one whose events are wanted, too; `*` as above.'),
-    filter: field.string('Takes some of the events, as in `data_path == "secret/data/app"`.', { default: '' }),
+    namespaces: field.commaStrings('Child namespaces whose events to include, with `*` as a wildcard.'),
+    filter: field.string('Filter expression, such as `data_path == "secret/data/app"`.', { default: '' }),
   },
   help: {
-    synopsis: 'Tells by a WebSocket what the mounts do, as it happens.',
+    synopsis: 'Streams events over a WebSocket.',
     description:
-      'A subscriber hears of what lies at paths for which he has the capability `subscribe`, with the type in `subscribe_event_types`.',
+      'A subscriber receives events for paths on which it has the `subscribe` capability, if ' +
+      '`subscribe_event_types` allows the type.',
   },
   headers: ['upgrade'],
   neverWrapped: true,
@@ -31,7 +32,7 @@ export const subscribePath = definePath('events/subscribe/:event_type+', {
       const { event_type: type, namespaces = [], filter, json } = fields;
       const selection = new Selection(request.namespace, { types: [type], namespaces, filter });
       if (String(request.headers.upgrade).toLowerCase() !== 'websocket')
-        throw badRequest('expected a WebSocket: events are sent as they happen');
+        throw badRequest('this endpoint requires a WebSocket connection');
       const { remoteAddress: address } = request.connection;
       const asker = {
         token,

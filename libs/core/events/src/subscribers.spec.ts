@@ -77,6 +77,6 @@ it('leaves capacity for other tenants, however many entities one subscribes with
   const { subscribers } = world();
   const askerIn = (path: string, entityId: string): Asker => ({ token: { entityId, namespace: { path } } }) as Asker;
   for (let at = 0; at < 3000; at++) subscribers.add(askerIn(`red/${String(at)}/`, String(at)), {} as never);
-  expect(() => subscribers.refuseTooMany(askerIn('red/', 'new'))).toThrow('at most 3000');
+  expect(() => subscribers.refuseTooMany(askerIn('red/', 'new'))).toThrow('allows 3000');
   for (const path of ['blue/', '']) expect(() => subscribers.refuseTooMany(askerIn(path, 'new'))).not.toThrow();
 });

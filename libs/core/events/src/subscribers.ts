@@ -69,15 +69,17 @@ export class Subscribers {
     )
       throw new RequestError(
         'quota-exceeded',
-        `expected at most ${String(TENANT_MAX)} subscribers on a node for a top-level namespace and those below it`,
+        `too many subscribers: a node allows ${String(TENANT_MAX)} per top-level namespace, including its children`,
       );
     const holder = holderOf(asker);
     const own = [...this.#all].filter((other) => holderOf(other) === holder).length;
     if (own < HOLDER_MAX && this.#all.size < SUBSCRIBERS_MAX) return;
-    const text = `this node has ${String(this.#all.size)} subscribers already, ${String(own)} of them of this entity, or from this address without one`;
+    const text =
+      `too many subscribers: this node has ${String(this.#all.size)}, of which ${String(own)} belong to this ` +
+      'entity or address';
     throw new RequestError(
       'quota-exceeded',
-      `${text}: expected at most ${String(SUBSCRIBERS_MAX)} and ${String(HOLDER_MAX)}`,
+      `${text}; the limits are ${String(SUBSCRIBERS_MAX)} and ${String(HOLDER_MAX)}`,
     );
   }
 

@@ -16,13 +16,20 @@ import { rewrittenAlias } from './records.ts';
 import type { StoredAlias, StoredEntity } from './records.ts';
 
 const aliasFields = {
-  id: field.string('Id of the alias.'),
-  name: field.string('Name by which the mount knows the entity.', { spelling: 'folded', asWritten: true }),
-  external_id: field.string("The user's id at an identity provider. On the profile of an issuer, tokens name it."),
-  issuer: field.string('The identity provider that `external_id` is from.'),
-  mount_accessor: field.string('Accessor of the mount, or of the profile of an issuer.'),
-  canonical_id: field.string('Id of the entity; a new one if left out.', { aliases: ['entity_id'] }),
-  custom_metadata: field.keyValues('Metadata of yours, as key=value.'),
+  id: field.string('ID of the alias.'),
+  name: field.string("Name of the alias: the user's identifier in the auth method.", {
+    spelling: 'folded',
+    asWritten: true,
+  }),
+  external_id: field.string(
+    "The user's ID at an identity provider. For an issuer profile, it is matched against the token's claim.",
+  ),
+  issuer: field.string('Identity provider that assigned `external_id`.'),
+  mount_accessor: field.string('Accessor of the auth mount or issuer profile.'),
+  canonical_id: field.string('ID of the entity that the alias belongs to. If omitted, an entity is created.', {
+    aliases: ['entity_id'],
+  }),
+  custom_metadata: field.keyValues('Custom metadata, as key=value pairs.'),
 };
 type Sent = FieldValues<typeof aliasFields>;
 
@@ -200,23 +207,26 @@ export function entityAliasPaths(deps: IdentityPathDeps): readonly PathDeclarati
   return ['entity-alias', 'alias'].flatMap((base) => [
     definePath(base, {
       fields: aliasFields,
-      help: { synopsis: 'Makes or changes an alias.' },
+      help: { synopsis: 'Creates or updates an alias.' },
       update: {
-        summary: 'Make or change an alias',
+        summary: 'Create or update an alias',
         handler: (_: null, sent, context) => save(deps, sent, context),
       },
     }),
     definePath(`${base}/id`, {
       fields: pageFields,
       help: { synopsis: 'Lists aliases.' },
-      list: { summary: 'Ids of aliases', handler: (_: null, fields, context) => list(deps, pageOf(fields), context) },
+      list: {
+        summary: 'List aliases by ID',
+        handler: (_: null, fields, context) => list(deps, pageOf(fields), context),
+      },
     }),
     definePath(`${base}/id/:id`, {
-      fields: { ...aliasFields, id: field.name('Id of the alias.') },
-      help: { synopsis: 'Shows, changes or removes an alias.' },
-      read: { summary: 'An alias', handler: (_: null, { id }, context) => read(deps, id, context) },
-      update: { summary: 'Change an alias', handler: (_: null, sent, context) => save(deps, sent, context) },
-      delete: { summary: 'Remove an alias', handler: (_: null, { id }, context) => remove(id, context) },
+      fields: { ...aliasFields, id: field.name('ID of the alias.') },
+      help: { synopsis: 'Reads, updates or deletes an alias.' },
+      read: { summary: 'Read an alias', handler: (_: null, { id }, context) => read(deps, id, context) },
+      update: { summary: 'Update an alias', handler: (_: null, sent, context) => save(deps, sent, context) },
+      delete: { summary: 'Delete an alias', handler: (_: null, { id }, context) => remove(id, context) },
     }),
   ]);
 }
@@ -228,27 +238,27 @@ export function personaPaths(deps: IdentityPathDeps): readonly PathDeclaration<n
     id: entityFields.id,
     name: entityFields.name,
     metadata: entityFields.metadata,
-    entity_id: field.string('Id of an entity.', unused),
+    entity_id: field.string('ID of an entity.', unused),
     mount_accessor: field.string('Accessor of an auth method.', unused),
   };
   const write = (sent: FieldValues<typeof fields>, context: RequestContext) => saveEntity(deps, sent, context);
   return [
     definePath('persona', {
       fields,
-      help: { synopsis: 'Makes or changes an entity; the older form.' },
-      update: { summary: 'Make or change an entity', handler: (_: null, sent, context) => write(sent, context) },
+      help: { synopsis: 'Creates or updates an entity (legacy path).' },
+      update: { summary: 'Create or update an entity', handler: (_: null, sent, context) => write(sent, context) },
     }),
     definePath('persona/id', {
       fields: pageFields,
-      help: { synopsis: 'Lists aliases; the older form.' },
-      list: { summary: 'Ids of aliases', handler: (_: null, page, context) => list(deps, pageOf(page), context) },
+      help: { synopsis: 'Lists aliases (legacy path).' },
+      list: { summary: 'List aliases by ID', handler: (_: null, page, context) => list(deps, pageOf(page), context) },
     }),
     definePath('persona/id/:id', {
-      fields: { ...fields, id: field.name('Id of the alias or, to change it, of the entity.') },
-      help: { synopsis: 'Shows or removes an alias, or changes an entity; the older form.' },
-      read: { summary: 'An alias', handler: (_: null, { id }, context) => read(deps, id, context) },
-      update: { summary: 'Change an entity', handler: (_: null, sent, context) => write(sent, context) },
-      delete: { summary: 'Remove an alias', handler: (_: null, { id }, context) => remove(id, context) },
+      fields: { ...fields, id: field.name('ID of the alias or, for an update, of the entity.') },
+      help: { synopsis: 'Reads or deletes an alias, or updates an entity (legacy path).' },
+      read: { summary: 'Read an alias', handler: (_: null, { id }, context) => read(deps, id, context) },
+      update: { summary: 'Update an entity', handler: (_: null, sent, context) => write(sent, context) },
+      delete: { summary: 'Delete an alias', handler: (_: null, { id }, context) => remove(id, context) },
     }),
   ];
 }

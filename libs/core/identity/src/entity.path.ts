@@ -13,15 +13,17 @@ import type { StoredEntity } from './records.ts';
 import { refuseOwned, scimClientField } from './scim/records.ts';
 
 export const entityFields = {
-  id: field.string('Id of the entity.'),
+  id: field.string('ID of the entity.'),
   name: field.string('Name of the entity.', { spelling: 'folded', asWritten: true }),
   metadata: field.keyValues('Metadata, as key=value.'),
-  policies: field.commaStrings("Policies that the entity's tokens have besides their own.", {
+  policies: field.commaStrings("Policies granted to the entity's tokens in addition to their own.", {
     spelling: 'policy-name',
     asWritten: true,
   }),
-  disabled: field.bool('Refuses all requests with tokens of the entity.'),
-  external_id: field.string('Its id in another system. A write to `entity` without `id` finds the entity by it.'),
+  disabled: field.bool("Reject all requests made with the entity's tokens."),
+  external_id: field.string(
+    'ID of the entity in an external system. A write to `entity` without `id` looks up the entity by this value.',
+  ),
   scim_client_id: scimClientField,
 };
 type EntityFields = Partial<FieldValues<typeof entityFields>>;
@@ -97,7 +99,7 @@ function listPaths({ service, router }: IdentityPathDeps): readonly PathDeclarat
   return [
     definePath('entity/id', {
       fields: pageFields,
-      help: { synopsis: 'Lists entities by their ids.' },
+      help: { synopsis: 'Lists entities by their IDs.' },
       list: {
         summary: 'Ids',
         handler: async (_: null, fields, context): Promise<Response | undefined> => {
@@ -131,35 +133,35 @@ export function entityPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
   return [
     definePath('entity', {
       fields: entityFields,
-      help: { synopsis: 'Makes or changes an entity.' },
+      help: { synopsis: 'Creates or updates an entity.' },
       update: {
-        summary: 'Make or change an entity',
+        summary: 'Create or update an entity',
         handler: (_: null, sent, context) => saveEntity(deps, sent, context),
       },
     }),
     ...listPaths(deps),
     definePath('entity/id/:id', {
-      fields: { ...entityFields, id: field.name('Id of the entity.') },
-      help: { synopsis: 'Shows, changes or removes an entity.' },
+      fields: { ...entityFields, id: field.name('ID of the entity.') },
+      help: { synopsis: 'Reads, updates or deletes an entity.' },
       read: {
-        summary: 'An entity',
+        summary: 'Read an entity',
         handler: async (_: null, { id }, context) => entityAnswer(deps, await byId(id, context), context),
       },
-      update: { summary: 'Change an entity', handler: (_: null, sent, context) => saveEntity(deps, sent, context) },
+      update: { summary: 'Update an entity', handler: (_: null, sent, context) => saveEntity(deps, sent, context) },
       delete: {
-        summary: 'Remove an entity',
+        summary: 'Delete an entity',
         handler: async (_: null, { id }, context) => remove(deps, await byId(id, context), context),
       },
     }),
     definePath('entity/name/:name+', {
       fields: { ...entityFields, name: field.name('Name of the entity.', { spelling: 'folded', asWritten: true }) },
-      help: { synopsis: 'Shows, makes, changes or removes an entity by its name.' },
+      help: { synopsis: 'Reads, creates, updates or deletes an entity by name.' },
       read: {
-        summary: 'An entity',
+        summary: 'Read an entity',
         handler: async (_: null, { name }, context) => entityAnswer(deps, await byName(name, context), context),
       },
       update: {
-        summary: 'Make or change an entity',
+        summary: 'Create or update an entity',
         handler: async (_: null, sent, context): Promise<Response | undefined> => {
           const before = await byName(sent.name, context);
           // The spelling that the entity has stays: the path may have another.
@@ -167,15 +169,15 @@ export function entityPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
         },
       },
       delete: {
-        summary: 'Remove an entity',
+        summary: 'Delete an entity',
         handler: async (_: null, { name }, context) => remove(deps, await byName(name, context), context),
       },
     }),
     definePath('entity/batch-delete', {
-      fields: { entity_ids: field.commaStrings('Ids of the entities.', { itemsMax: IDS_MAX }) },
-      help: { synopsis: 'Removes several entities.' },
+      fields: { entity_ids: field.commaStrings('IDs of the entities.', { itemsMax: IDS_MAX }) },
+      help: { synopsis: 'Deletes multiple entities.' },
       update: {
-        summary: 'Remove entities',
+        summary: 'Delete entities',
         handler: async (_: null, { entity_ids: ids }, context): Promise<undefined> => {
           if (!ids || ids.length === 0) throw badRequest('missing entity ids to delete');
           for (const id of ids) await remove(deps, await byId(id, context), context);

@@ -22,6 +22,10 @@ export function unmarkGone(tx: Transaction, gone: Gone, atMs = 0): void {
   tx.delete(goneIndex.key(atMs, nameOf(gone)));
 }
 
+export async function isMarkedGone(tx: Transaction, gone: Gone, atMs = 0): Promise<boolean> {
+  return (await tx.get(goneIndex.key(atMs, nameOf(gone)))) !== undefined;
+}
+
 export function goneOf(name: string): Gone {
   const [what = ''] = name.split('/', 1);
   return { what: what as Gone['what'], id: name.slice(what.length + 1) };

@@ -28,8 +28,8 @@ import { scimPaths } from './scim/scim.path.ts';
 export function createIdentityEngine(deps: IdentityPathDeps): EngineType<null> {
   return {
     help: {
-      synopsis: 'Entities, the aliases by which auth methods know them, and groups.',
-      description: 'An entity is made at the first login of an alias, or here. Always mounted at identity/.',
+      synopsis: 'Manages entities, their aliases in auth methods, and groups.',
+      description: "An entity is created at an alias's first login, or through this API. Always mounted at identity/.",
     },
     paths: [
       ...entityPaths(deps),

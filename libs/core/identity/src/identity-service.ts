@@ -8,6 +8,7 @@ import type {
   Identity,
   LoginEntity,
   Meter,
+  MountEntry,
   OffLoop,
   Router,
   TokenEntry,
@@ -39,6 +40,7 @@ import { membershipOf } from './group/membership.ts';
 import type { StoredGroup } from './group/records.ts';
 import { KnownRecords } from './known-records.ts';
 import { KeyRotation } from './oidc/key-rotation.ts';
+import { pluginToken } from './oidc/plugin-tokens.ts';
 import { oidcClients } from './oidc/provider/records.ts';
 import type { KnownClient, OidcClient } from './oidc/provider/records.ts';
 import { oidcRoles } from './oidc/records.ts';
@@ -194,6 +196,10 @@ export class IdentityService implements Identity {
     return followLogin(tx, entityId, mountAccessor, groups);
   }
 
+  pluginToken(mount: MountEntry, wanted: Parameters<Identity['pluginToken']>[1]): Promise<string> {
+    return pluginToken(this.#deps, mount, wanted);
+  }
+
   forgetMount(tx: Transaction, mountAccessor: string, namespace: NamespaceRef): void {
     markGone(tx, { what: 'mount', id: idIn(namespace.id, mountAccessor) });
   }
@@ -262,6 +268,11 @@ export class IdentityService implements Identity {
 
   entity(entityId: string): MaybePromise<EntityView | undefined> {
     return this.#viewOf(entityId, (alias) => alias.metadata);
+  }
+
+  async entityIn(tx: Transaction, entityId: string): Promise<EntityView | undefined> {
+    const entity = await entityOfToken(tx, entityId);
+    return entity && viewOf(entity, await membershipOf(tx, entity), (alias) => alias.metadata);
   }
 
   entityOf(token: TokenIdentity): MaybePromise<EntityView | undefined> {

@@ -9,14 +9,14 @@ import type { IdentityPathDeps } from './identity-paths.ts';
 import type { StoredEntity } from './records.ts';
 
 const fields = {
-  id: field.string('Its id.'),
-  name: field.string('Its name.', { spelling: 'folded', asWritten: true }),
-  alias_id: field.string('Id of one of its aliases.'),
-  alias_name: field.string('Name of one of its aliases; together with alias_mount_accessor.', {
+  id: field.string('ID to look up.'),
+  name: field.string('Name to look up.', { spelling: 'folded', asWritten: true }),
+  alias_id: field.string('ID of an alias to look up.'),
+  alias_name: field.string('Name of an alias to look up. Requires alias_mount_accessor.', {
     spelling: 'folded',
     asWritten: true,
   }),
-  alias_mount_accessor: field.string('Mount of the alias.'),
+  alias_mount_accessor: field.string("Accessor of the alias's auth mount."),
 };
 type Sent = FieldValues<typeof fields>;
 
@@ -79,18 +79,18 @@ export function lookupPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
   return [
     definePath('lookup/entity', {
       fields,
-      help: { synopsis: 'Finds an entity by id, name or alias.' },
+      help: { synopsis: 'Finds an entity by ID, name or alias.' },
       update: {
-        summary: 'An entity',
+        summary: 'Look up an entity',
         runs: 'any',
         handler: async (_: null, sent, context) => entityAnswer(deps, await findEntity(deps, sent, context), context),
       },
     }),
     definePath('lookup/group', {
       fields,
-      help: { synopsis: 'Finds a group by id, name or alias.' },
+      help: { synopsis: 'Finds a group by ID, name or alias.' },
       update: {
-        summary: 'A group',
+        summary: 'Look up a group',
         runs: 'any',
         handler: async (_: null, sent, context): Promise<Response | undefined> => {
           const group = await findGroup(sent, context);

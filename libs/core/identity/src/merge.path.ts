@@ -18,7 +18,9 @@ async function refuseMfaConflict(
   for (const entity of entities) {
     for (const methodId of await service.enrolledMethods(transactionOf(context), context.request.namespace, entity)) {
       if (seen.has(methodId))
-        throw badRequest(`conflicting MFA config ID "${methodId}" in entity ID "${entity.id}": force drops its key`);
+        throw badRequest(
+          `conflicting MFA config ID "${methodId}" in entity ID "${entity.id}": set force to discard its MFA secret`,
+        );
       seen.add(methodId);
     }
   }
@@ -27,14 +29,17 @@ async function refuseMfaConflict(
 export function mergePath({ router, service }: IdentityPathDeps): PathDeclaration<null> {
   return definePath('entity/merge', {
     fields: {
-      to_entity_id: field.string('Id of the entity that gets the aliases and groups of the others.'),
-      from_entity_ids: field.commaStrings('Ids of the entities that end.'),
+      to_entity_id: field.string('ID of the entity that receives the aliases and group memberships.'),
+      from_entity_ids: field.commaStrings('IDs of the entities to merge. They are deleted.'),
       conflicting_alias_ids_to_keep: field.commaStrings(
-        'Where both sides have an alias of one mount: the ids of those that stay. For one entity at a time.',
+        'IDs of the aliases to keep when both entities have an alias on the same mount. Requires a single ' +
+          'source entity.',
       ),
-      force: field.bool('Merge even if several entities have a key of one MFA method; that of the target is kept.'),
+      force: field.bool(
+        "Merge even if several entities have a secret for the same MFA method. The target's secret is kept.",
+      ),
     },
-    help: { synopsis: 'Makes several entities one.' },
+    help: { synopsis: 'Merges entities into one.' },
     update: {
       summary: 'Merge entities',
       handler: async (_: null, sent, context): Promise<undefined> => {

@@ -2,7 +2,7 @@ import { DueQueue, namespaceIdOf } from '@coffer/core-api';
 import type { Clock, Log, MaybePromise } from '@coffer/kernel';
 import type { AppliedBatch, ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { entitiesById, entityAliases, putEntity, putGroupIds } from './entities.ts';
-import { goneIndex, goneOf, markGone, unmarkGone } from './gone.ts';
+import { goneIndex, goneOf, isMarkedGone, markGone, unmarkGone } from './gone.ts';
 import type { Gone } from './gone.ts';
 import { deleteGroup, groupAliases, groupById, groupsById, putGroup, withoutAlias } from './group/groups.ts';
 import type { NamedRecords } from './named-records.ts';
@@ -57,6 +57,8 @@ export class Sweeper {
     const step = STEPS[gone.what];
     for (let isDone = false; !isDone;)
       isDone = await this.#transactor.run(async (tx) => {
+        // An import may have brought it back.
+        if (!(await isMarkedGone(tx, gone, dueMs))) return true;
         if (await step(tx, gone.id, this.#removeEntity)) return false;
         unmarkGone(tx, gone, dueMs);
         return true;

@@ -55,7 +55,7 @@ export class AwayWatch {
         }
     } catch (error) {
       if (!this.#isActive) return;
-      log.warn('services that were away could not be looked for: it is tried again', { error });
+      log.warn('failed to load revocations that wait for an unreachable service; retrying', { error });
       clock.after(PAUSE_MS, () => void (this.#isActive && this.#adopt()));
     }
   }
@@ -105,7 +105,10 @@ export class AwayWatch {
         if (!this.#roles.has(roleKeyOf(name))) tx.delete(awayKey(name));
       });
     } catch (error) {
-      log.warn('a service is back, but its leases wait for their own next attempts', { lease: name.id, error });
+      log.warn('an external service is reachable again, but its lease revocations could not be rescheduled early', {
+        lease: name.id,
+        error,
+      });
     }
   }
 }

@@ -2,8 +2,8 @@ import { loopShare } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise } from '@coffer/kernel';
 import { TurnsByName } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
-import { isAway, keyPages, timed } from '@coffer/core-api';
-import type { Meter, Quotas } from '@coffer/core-api';
+import { isAway, isHeld, keyPages, timed } from '@coffer/core-api';
+import type { LiveMount, Meter, Quotas } from '@coffer/core-api';
 import { StorageError } from '@coffer/storage';
 import type { ParsingBackend, Transactor } from '@coffer/storage';
 import { AwayWatch } from './away-watch.ts';
@@ -23,6 +23,8 @@ export interface LeaseRevokerDeps extends SecretCallDeps {
   readonly awaken: (namespace: Pick<NamespaceRef, 'id'>) => MaybePromise<void>;
   /** What ends with the lease of a token (`TokenStore.revokeTree`). */
   readonly endToken: (saltedTokenId: string) => Promise<void>;
+  /** Whether the token exists and is valid. */
+  readonly hasToken: (saltedTokenId: string) => Promise<boolean>;
   readonly quotas: () => Pick<Quotas, 'addLease' | 'removeLease' | 'isCounted'>;
   readonly meter?: Meter;
   /** See `PartSettings.irrevocableLeaseSecondsMax`. */
@@ -112,6 +114,9 @@ export class LeaseRevoker {
       });
       return;
     }
+    // It stays in the index, where `resumeDue` finds it again.
+    if (await this.#holderOf(lease)) return;
+    if (lease.tokenEnded && (await this.#deps.hasToken(lease.saltedTokenId))) return this.#reinstate(name);
     if (lease.secret && this.#deps.clock.nowMs() - dueMs < PACED_MS) await this.#pace.next();
     try {
       await this.#end(name, dueMs);
@@ -123,6 +128,32 @@ export class LeaseRevoker {
       this.#deps.log.warn('an irrevocable lease was removed; its secret may still be valid', { lease: name.id, error });
       await this.#drop(idKey(name.namespaceId, name.id));
     }
+  }
+
+  /** The held mount of a secret's lease. Tokens end regardless of a hold, since that has no external effect. */
+  async #holderOf({ secret, namespace, mountAccessor }: StoredLease): Promise<LiveMount | undefined> {
+    if (!secret) return undefined;
+    await this.#deps.awaken(namespace);
+    const mount = this.#deps.router().byAccessor(mountAccessor);
+    return isHeld(mount) ? mount : undefined;
+  }
+
+  /** The mount of a lease, if that is held. */
+  async heldBy({ namespaceId, id }: LeaseName): Promise<LiveMount | undefined> {
+    const lease = await this.#deps.backend.getParsed(idKey(namespaceId, id), parseLease);
+    return lease && this.#holderOf(lease);
+  }
+
+  /** Removes a lease without revoking its secret. */
+  discard({ namespaceId, id }: LeaseName): Promise<void> {
+    return this.#drop(idKey(namespaceId, id));
+  }
+
+  #reinstate({ namespaceId, id }: LeaseName): Promise<void> {
+    return this.#deps.transactor.run(async (tx) => {
+      const lease = await tx.getParsed(idKey(namespaceId, id), parseLease);
+      if (lease) putLease(tx, { ...lease, tokenEnded: undefined, dueMs: lease.expiresMs }, lease);
+    });
   }
 
   /** Never the lease of a token: nothing else would revoke that token's children. */
@@ -228,7 +259,7 @@ export class LeaseRevoker {
     });
     this.#failing.add(roleKeyOf(name));
     if (isAway(error)) this.#away.watch(name);
-    this.#deps.log.warn('a lease could not be revoked', { lease: name.id, error });
+    this.#deps.log.warn('failed to revoke lease', { lease: name.id, error });
   }
 
   /**
@@ -255,13 +286,13 @@ export class LeaseRevoker {
           await this.#failed(name, error);
           throw error;
         }
-        this.#deps.log.warn('a lease was dropped though its secret could not be revoked', { lease: name.id, error });
+        this.#deps.log.warn('force-removed a lease whose secret could not be revoked', { lease: name.id, error });
         await this.#drop(key);
       }
     });
   }
 
-  /** They are revoked as soon as there is room. */
+  /** They are revoked as soon as there is room. Those of a held mount keep their expiry: see `tokenEnded`. */
   makeDue(names: readonly LeaseName[]): Promise<void> {
     return this.#expire(names, 0);
   }
@@ -273,6 +304,10 @@ export class LeaseRevoker {
       for (const name of names) {
         const lease = await tx.getParsed(idKey(name.namespaceId, name.id), parseLease);
         if (!lease) continue;
+        if (await this.#holderOf(lease)) {
+          putLease(tx, { ...lease, tokenEnded: true, dueMs: earlier(lease.dueMs, nowMs) }, lease);
+          continue;
+        }
         // Somebody asks for it: the attempts begin anew. An irrevocable one stays listed until it is gone.
         const { revokeAttempts, ...rest } = lease;
         void revokeAttempts;

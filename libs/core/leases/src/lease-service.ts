@@ -1,20 +1,21 @@
-import { withoutEndSlashes } from '@coffer/kernel';
+import { inParallel, withoutEndSlashes } from '@coffer/kernel';
 import type { MaybePromise, Secret } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import {
   DueQueue,
   decideLease,
+  heldError,
   idIn,
+  isHeld,
   keyPages,
   mayWriteRows,
   refuseUnlisted,
   timed,
   ttlBucket,
 } from '@coffer/core-api';
-import type { LeaseEntry, LeaseManager, TokenLease } from '@coffer/core-api';
+import type { LeaseEntry, LeaseManager, LiveMount, TokenLease } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
-import { inParallel } from './in-parallel.ts';
 import { LeaseRevoker } from './lease-revoker.ts';
 import type { LeaseRevokerDeps } from './lease-revoker.ts';
 import { LeaseSurvey } from './lease-survey.ts';
@@ -35,6 +36,8 @@ export type ForeignLease = Omit<StoredLease, 'dueMs' | 'mountAccessor' | 'path' 
     /** Undefined where it ends by itself only. */
     readonly token?: Secret<string>;
   };
+
+type RevokeOptions = Parameters<LeaseManager['revokePrefix']>[2];
 
 type Renewed = Awaited<ReturnType<LeaseManager['renew']>>;
 
@@ -108,12 +111,12 @@ export class LeaseService implements LeaseManager {
   ): Awaited<ReturnType<LeaseManager['registerSecret']>> => {
     const issuedMs = from.issuedMs ?? this.#deps.clock.nowMs();
     const mount = this.#deps.router().byAccessor(from.mountAccessor);
-    if (!mount) throw new RequestError('internal', 'the mount of the lease is gone');
+    if (!mount) throw new RequestError('internal', 'the mount of the lease no longer exists');
     refuseUnlisted(mount.type, 'secret', grant.type);
     const batchTokenExpiresMs = from.tokenType === 'batch' ? from.tokenExpiresMs : 0;
     const decided = decideLease(mount, grant, { issuedMs, nowMs: issuedMs, batchTokenExpiresMs });
     const { ttlSeconds = 0 } = decided;
-    if (ttlSeconds <= 0) throw badRequest('the token ends before a lease could begin');
+    if (ttlSeconds <= 0) throw badRequest('the token expires before a lease can be issued');
     const id = `${withoutEndSlashes(from.path)}/${idIn(from.namespace.id, this.#deps.random.base62(ID_CHARACTERS))}`;
     const expiresMs = issuedMs + ttlSeconds * 1000;
     this.#deps.meter?.count('secret.lease.creation', {
@@ -142,7 +145,8 @@ export class LeaseService implements LeaseManager {
   };
 
   /**
-   * Keeps a lease of another server under its id; one that is there stays. What is past its end is revoked soon.
+   * Keeps a lease of another server under its id; one that is there stays, unless its mount is held.
+   * What is past its end is revoked soon.
    *
    * @throws RequestError `bad-request` where no engine has given out such secrets
    */
@@ -151,11 +155,22 @@ export class LeaseService implements LeaseManager {
     const mount = this.#deps.router().mount(namespace, id);
     if (!mount?.type.secretTypes?.some(({ type }) => type === secret.type))
       throw badRequest(`lease_id: expected the path of an engine with secrets of type "${secret.type}"`);
-    if (await tx.getParsed(idKey(namespace.id, id), parseLease)) return;
+    const before = await tx.getParsed(idKey(namespace.id, id), parseLease);
+    if (before && !isHeld(mount)) return;
+    if (before) deleteLease(tx, before);
     const saltedTokenId = token ? this.#deps.saltedIdOf(token) : '';
     const path = id.slice(0, id.lastIndexOf('/'));
     putLease(tx, { ...lease, path, saltedTokenId, mountAccessor: mount.entry.accessor, dueMs: lease.expiresMs });
-    await this.#deps.quotas().addLease(tx, { namespace, path, mountAccessor: mount.entry.accessor, id });
+    if (!before) await this.#deps.quotas().addLease(tx, { namespace, path, mountAccessor: mount.entry.accessor, id });
+  }
+
+  /** Deletes the lease of a secret without calling its engine. @throws RequestError for the lease of a token */
+  async forget(tx: Transaction, namespace: NamespaceRef, id: string): Promise<void> {
+    const lease = await tx.getParsed(idKey(namespace.id, id), parseLease);
+    if (!lease) return;
+    if (!lease.secret) throw badRequest('lease_id: expected the lease of a secret, not of a token');
+    deleteLease(tx, lease);
+    await this.#deps.quotas().removeLease(tx, lease);
   }
 
   registerToken: LeaseManager['registerToken'] = async (tx, lease, counted) => {
@@ -205,6 +220,7 @@ export class LeaseService implements LeaseManager {
       if (!lease) throw badRequest('lease not found');
       if (!lease.secret) throw badRequest('tokens cannot be renewed through this endpoint');
       if (lease.expiresMs > 0 && lease.expiresMs <= nowMs) throw badRequest('lease expired');
+      if (lease.tokenEnded && !(await this.#deps.hasToken(lease.saltedTokenId))) throw badRequest('lease expired');
       if (!lease.renewable) throw badRequest('lease is not renewable');
       const { issuedMs, ttlSeconds: grantedTtlSeconds, batchTokenExpiresMs = 0 } = lease;
       const moment = { issuedMs, nowMs, incrementSeconds, grantedTtlSeconds, batchTokenExpiresMs };
@@ -213,7 +229,8 @@ export class LeaseService implements LeaseManager {
       if (decided.ttlSeconds === undefined) throw badRequest('past the max TTL, cannot renew');
       const { ttlSeconds } = decided;
       const expiresMs = nowMs + ttlSeconds * 1000;
-      putLease(tx, { ...lease, lastRenewedMs: nowMs, ttlSeconds, expiresMs, dueMs: expiresMs }, lease);
+      const secret = { ...lease.secret, internal: terms.internal ?? lease.secret.internal };
+      putLease(tx, { ...lease, secret, lastRenewedMs: nowMs, ttlSeconds, expiresMs, dueMs: expiresMs }, lease);
       return { leaseId: id, ttlSeconds, renewable: lease.renewable, warnings: decided.warnings };
     });
   }
@@ -221,20 +238,19 @@ export class LeaseService implements LeaseManager {
   async revoke(
     namespace: NamespaceRef,
     id: string,
-    options: { readonly sync: boolean; readonly force?: boolean },
+    options: Pick<RevokeOptions, 'sync'> & Partial<RevokeOptions>,
   ): Promise<void> {
     const name = { namespaceId: namespace.id, id };
+    const held = await this.#revoker.heldBy(name);
+    if (held && !options.force && !options.dropHeld) throw heldError(held.entry, 'revoke leases');
+    if (held) return this.#revoker.discard(name);
     if (!options.sync) return this.#revoker.makeDue([name]);
     await this.#revoker.beginNow([name]);
     await this.#revoker.revokeNow(name, options.force ?? false);
   }
 
   /** Also below the one spelling of the prefix: leases bear the names of paths as the router folds them. */
-  async revokePrefix(
-    namespace: NamespaceRef,
-    prefix: string,
-    options: { readonly sync: boolean; readonly force: boolean },
-  ): Promise<void> {
+  async revokePrefix(namespace: NamespaceRef, prefix: string, options: RevokeOptions): Promise<void> {
     const spelled = this.#deps.router().route(namespace, prefix)?.spelledPath ?? prefix;
     const revoke = async (): Promise<void> => {
       for (const each of new Set([prefix, spelled])) await this.#revokeBelow(namespace, each, options);
@@ -242,16 +258,34 @@ export class LeaseService implements LeaseManager {
     await (options.force ? timed(this.#deps, 'expire.revoke-force', revoke) : revoke());
   }
 
-  async #revokeBelow(
-    namespace: NamespaceRef,
-    prefix: string,
-    options: { readonly sync: boolean; readonly force: boolean },
-  ): Promise<void> {
+  async #revokeBelow(namespace: NamespaceRef, prefix: string, options: RevokeOptions): Promise<void> {
     if (!prefix.endsWith('/') && (await this.get(namespace, prefix))) await this.revoke(namespace, prefix, options);
     const below = prefix === '' || prefix.endsWith('/') ? prefix : `${prefix}/`;
-    if (options.sync)
-      await inParallel(this.#begunBelow(namespace, below), (name) => this.#revoker.revokeNow(name, options.force));
-    else for await (const names of this.#namesBelow(namespace, below)) await this.#revoker.makeDue(names);
+    const kept = new Set<LiveMount>();
+    const pages = this.#unheld(this.#namesBelow(namespace, below), (name, mount) =>
+      options.force || options.dropHeld ? this.#revoker.discard(name) : void kept.add(mount),
+    );
+    if (options.sync) await inParallel(this.#begun(pages), (name) => this.#revoker.revokeNow(name, options.force));
+    else for await (const names of pages) await this.#revoker.makeDue(names);
+    // Last, so that the leases of other mounts under the prefix are revoked all the same.
+    const [held] = kept;
+    if (held) throw heldError(held.entry, 'revoke leases');
+  }
+
+  /** The pages without the leases of held mounts, which go to `onHeld`. */
+  async *#unheld(
+    pages: AsyncIterable<readonly LeaseName[]>,
+    onHeld: (name: LeaseName, mount: LiveMount) => MaybePromise<void>,
+  ): AsyncGenerator<readonly LeaseName[]> {
+    for await (const names of pages) {
+      const holders = await Promise.all(names.map((name) => this.#revoker.heldBy(name)));
+      await Promise.all(names.map(async (name, at) => holders[at] && onHeld(name, holders[at])));
+      yield names.filter((_, at) => !holders[at]);
+    }
+  }
+
+  resumeDue(): void {
+    this.#due.look();
   }
 
   async *#namesBelow({ id: namespaceId }: NamespaceRef, below: string): AsyncGenerator<readonly LeaseName[]> {
@@ -260,8 +294,8 @@ export class LeaseService implements LeaseManager {
       yield keys.map((key) => ({ namespaceId, id: key.slice(naming.length) }));
   }
 
-  async *#begunBelow(namespace: NamespaceRef, below: string): AsyncGenerator<LeaseName> {
-    for await (const names of this.#namesBelow(namespace, below)) {
+  async *#begun(pages: AsyncIterable<readonly LeaseName[]>): AsyncGenerator<LeaseName> {
+    for await (const names of pages) {
       await this.#revoker.beginNow(names);
       yield* names;
     }
@@ -296,10 +330,10 @@ export class LeaseService implements LeaseManager {
   tidySoon(namespace: NamespaceRef): void {
     this.tidy(namespace).then(
       (count) => {
-        this.#deps.log.info('leases were looked through', { putBack: count });
+        this.#deps.log.info('lease tidy finished', { putBack: count });
         this.#due.look();
       },
-      (error: unknown) => this.#deps.log.warn('leases could not be looked through', { error }),
+      (error: unknown) => this.#deps.log.warn('lease tidy failed', { error }),
     );
   }
 

@@ -82,6 +82,7 @@ export function leaseWorld(store = new TestStore(), irrevocableSecondsMax?: numb
       endedTokens.push(id);
       return Promise.resolve();
     },
+    hasToken: () => Promise.resolve(false),
     saltedIdOf: (token) => `salted-${token.reveal()}`,
   });
   leases.start();

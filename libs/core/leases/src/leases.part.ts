@@ -1,5 +1,5 @@
 import { definePart } from '@coffer/core-api';
-import { importPath } from './import.path.ts';
+import { forgetPath, importPath } from './import.path.ts';
 import { LeaseService } from './lease-service.ts';
 import { leasePaths } from './leases.path.ts';
 
@@ -22,11 +22,12 @@ export const leases = definePart({
       meter,
       irrevocableSecondsMax: settings.irrevocableLeaseSecondsMax,
       endToken: (saltedId) => tokens().revokeTree(saltedId),
+      hasToken: async (saltedId) => (await tokens().bySaltedId(saltedId)) !== undefined,
       saltedIdOf: (token) => tokens().saltedIdOf(token),
     }),
   start: (service) => service.start(),
   activate: (service) => service.activate(),
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.stop(),
-  paths: [...leasePaths, importPath],
+  paths: [...leasePaths, importPath, forgetPath],
 });

@@ -5,13 +5,13 @@ import type { LeaseEntry } from '@coffer/core-api';
 import type { LeaseService } from './lease-service.ts';
 
 const leaseFields = {
-  lease_id: field.string('The lease.', { spelling: 'folder', asWritten: true }),
-  url_lease_id: field.string('The lease, as part of the path.', {
+  lease_id: field.string('ID of the lease.', { spelling: 'folder', asWritten: true }),
+  url_lease_id: field.string('ID of the lease, given in the URL.', {
     newerName: 'lease_id',
     spelling: 'folder',
   }),
-  increment: field.duration('By how much to renew.', { default: 0 }),
-  sync: field.bool('Answer when it is revoked; otherwise 202 at once.', { default: true }),
+  increment: field.duration('Requested TTL, counted from now.', { default: 0 }),
+  sync: field.bool('Wait for the revocation to finish. If false, respond with 202 immediately.', { default: true }),
 };
 
 /** Of a revocation that goes on: no body, as in Vault. */
@@ -97,11 +97,11 @@ const revokePath = (pattern: string): PathDeclaration<LeaseService> =>
 
 const prefixPath = (pattern: string, force: boolean): PathDeclaration<LeaseService> =>
   definePath(pattern, {
-    fields: { prefix: field.name('The leases below this path.', { spelling: 'folder' }), sync: leaseFields.sync },
+    fields: { prefix: field.name('Lease ID prefix.', { spelling: 'folder' }), sync: leaseFields.sync },
     help: {
       synopsis: force
-        ? 'Drops all leases below a path, whether they can be revoked or not.'
-        : 'Revokes all leases below a path.',
+        ? 'Removes all leases under a prefix, even if their secrets cannot be revoked.'
+        : 'Revokes all leases under a prefix.',
     },
     sudo: true,
     update: {
@@ -118,10 +118,10 @@ export const leasePaths: readonly PathDeclaration<LeaseService>[] = [
   ...both('revoke-force').map((name) => prefixPath(`${name}/:prefix+`, true)),
   definePath('leases/lookup', {
     fields: { lease_id: leaseFields.lease_id, url_lease_id: leaseFields.url_lease_id },
-    help: { synopsis: 'Shows a lease, or lists leases.' },
+    help: { synopsis: 'Looks up a lease, or lists leases.' },
     sudo: ['list'],
     update: {
-      summary: 'A lease',
+      summary: 'Look up a lease',
       runs: 'any',
       handler: async (leases: LeaseService, fields, { request, nowMs }): Promise<Response> => {
         const lease = await leases.lookUp(request.namespace, idOf(fields));
@@ -136,7 +136,7 @@ export const leasePaths: readonly PathDeclaration<LeaseService>[] = [
     },
   }),
   definePath('leases/lookup/:prefix+', {
-    fields: { prefix: field.name('The leases below this path.') },
+    fields: { prefix: field.name('Lease ID prefix.') },
     help: { synopsis: 'Lists leases.' },
     sudo: true,
     list: {
@@ -147,12 +147,12 @@ export const leasePaths: readonly PathDeclaration<LeaseService>[] = [
   }),
   definePath('leases/count', {
     fields: {
-      type: field.string("The kind of leases: 'irrevocable'."),
-      include_child_namespaces: field.bool('Count those of namespaces below, too.', { default: false }),
+      type: field.string("Type of leases: 'irrevocable'."),
+      include_child_namespaces: field.bool('Include leases in child namespaces.', { default: false }),
     },
-    help: { synopsis: 'Counts leases of a kind.' },
+    help: { synopsis: 'Counts leases of a type.' },
     read: {
-      summary: 'How many',
+      summary: 'Count leases',
       handler: async (leases: LeaseService, { type, include_child_namespaces: isDeep }, { request }) => {
         if (type !== 'irrevocable') return undefined;
         const found = await leases.irrevocable(Number.POSITIVE_INFINITY, request.namespace, isDeep);
@@ -164,11 +164,11 @@ export const leasePaths: readonly PathDeclaration<LeaseService>[] = [
   }),
   definePath('leases', {
     fields: {
-      type: field.string("The kind of leases: 'irrevocable'."),
-      limit: field.string("At most so many, or 'none'."),
-      include_child_namespaces: field.bool('List those of namespaces below, too.', { default: false }),
+      type: field.string("Type of leases: 'irrevocable'."),
+      limit: field.string("Maximum number of leases to return, or 'none'."),
+      include_child_namespaces: field.bool('Include leases in child namespaces.', { default: false }),
     },
-    help: { synopsis: 'Lists leases of a kind.' },
+    help: { synopsis: 'Lists leases of a type.' },
     sudo: true,
     read: {
       summary: 'Which',
@@ -190,7 +190,7 @@ export const leasePaths: readonly PathDeclaration<LeaseService>[] = [
   }),
   definePath('leases/tidy', {
     fields: {},
-    help: { synopsis: 'Looks for leases that are due, at once.' },
+    help: { synopsis: 'Checks for expired leases immediately.' },
     update: {
       summary: 'Tidy',
       handler: (leases: LeaseService, _fields, { request }): Response => {

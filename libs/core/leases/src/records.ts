@@ -17,6 +17,8 @@ const IRREVOCABLE_KEYS = 'sys/expire/irrevocable/';
 export interface StoredLease extends LeaseEntry {
   /** When it is due: its end, or the next attempt to revoke it. 0: never. */
   readonly dueMs: number;
+  /** Its token ended during a hold. It is revoked after the cut-over, unless the token was imported again. */
+  readonly tokenEnded?: true | undefined;
 }
 
 export interface LeaseName {

@@ -1,7 +1,7 @@
 import type { Clock, Random } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { LeaseTerms, RequestContext, SecretType } from '@coffer/sdk';
-import { MountView, callEngine, leaseEnd, nothingOutside } from '@coffer/core-api';
+import { MountView, callEngine, heldError, isHeld, leaseEnd, nothingOutside } from '@coffer/core-api';
 import type { CoreRequestContext, LeaseEntry, LeaseMoment, LiveMount, Router } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
 
@@ -22,10 +22,10 @@ interface Found {
 /** @throws RequestError where mount or secret type are gone */
 function find(deps: SecretCallDeps, lease: LeaseEntry): Found {
   const mount = deps.router().byAccessor(lease.mountAccessor);
-  if (!mount) throw new RequestError('internal', 'the mount of the lease is gone');
+  if (!mount) throw new RequestError('internal', 'the mount of the lease no longer exists');
   if (mount.unavailable !== undefined) throw new RequestError('internal', mount.unavailable);
   const type = mount.type.secretTypes?.find((candidate) => candidate.type === lease.secret?.type);
-  if (!type) throw new RequestError('internal', 'the mount has no secrets of the type of the lease');
+  if (!type) throw new RequestError('internal', 'the mount does not support the secret type of the lease');
   return { mount, type };
 }
 
@@ -69,6 +69,7 @@ function contextOf(
 export async function revokeSecret(deps: SecretCallDeps, tx: Transaction, lease: LeaseEntry): Promise<void> {
   const found = find(deps, lease);
   const { mount, type } = found;
+  if (isHeld(mount)) throw heldError(mount.entry, 'revoke leases');
   const moment = { issuedMs: lease.issuedMs, nowMs: deps.clock.nowMs() };
   const call = { hook: 'revoke', limitMs: DEADLINE_MS, until: [mount.context.signal] };
   await callEngine(mount, deps.clock, call, (signal) =>
@@ -84,7 +85,8 @@ export async function renewSecret(
   moment: LeaseMoment & { readonly incrementSeconds: number },
 ): Promise<{ readonly terms: LeaseTerms; readonly mount: LiveMount }> {
   const found = find(deps, lease);
-  if (found.mount.entry.tainted) throw new RequestError('bad-request', 'the mount of the lease is being removed');
+  if (found.mount.entry.tainted) throw new RequestError('bad-request', 'the mount of the lease is being disabled');
+  if (isHeld(found.mount)) throw heldError(found.mount.entry, 'renew leases');
   const { renew } = found.type;
   if (!renew) throw new RequestError('bad-request', 'lease is not renewable');
   const { mount } = found;

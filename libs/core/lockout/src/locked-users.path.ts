@@ -5,10 +5,10 @@ import type { LockoutService } from './lockout-service.ts';
 /** `sys/locked-users`. */
 export const lockedUserPaths: readonly PathDeclaration<LockoutService>[] = [
   definePath('locked-users', {
-    fields: { mount_accessor: field.string('Only users of this mount.') },
+    fields: { mount_accessor: field.string('List only users of the auth mount with this accessor.') },
     help: { synopsis: 'Lists the users that are locked out.' },
     read: {
-      summary: 'Locked users',
+      summary: 'List locked users',
       runs: 'active',
       handler: async (lockout: LockoutService, { mount_accessor: accessor }, { request }): Promise<Response> => {
         const { namespace } = request;
@@ -34,7 +34,9 @@ export const lockedUserPaths: readonly PathDeclaration<LockoutService>[] = [
   definePath('locked-users/:mount_accessor/unlock/:alias_identifier+', {
     fields: {
       mount_accessor: field.name('Accessor of the auth mount.'),
-      alias_identifier: field.name('Name of the user, as the list of locked users has it.', { spelling: 'folded' }),
+      alias_identifier: field.name('Alias name of the user, as shown in the list of locked users.', {
+        spelling: 'folded',
+      }),
     },
     help: { synopsis: 'Lets a locked user log in again.' },
     update: {

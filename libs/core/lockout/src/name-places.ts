@@ -5,7 +5,7 @@ import type { Client } from '@coffer/core-api';
 export class NamePlaces {
   /** How many are taken, of names that have any. Nobody waits for others. */
   readonly #taken = new Map<string, number>();
-  readonly #line = new WaitingLine<undefined, string>(LOGINS_WAITING, 'too many logins wait; try again');
+  readonly #line = new WaitingLine<undefined, string>(LOGINS_WAITING, 'too many logins are queued; try again');
 
   /**
    * Takes a place.

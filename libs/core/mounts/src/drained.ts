@@ -16,6 +16,9 @@ export async function drained(
     await callEngine(mount, clock, { hook: 'a request', limitMs: REQUESTS_MS_MAX }, () => gate.empty());
   } catch (error) {
     const fault = faultOf(mount, 'handler', error);
-    log.error('requests hang in a mount that is changed or removed: what they do later is lost', fault);
+    log.error(
+      'timed out waiting for requests to a mount being changed or disabled; their later writes are discarded',
+      fault,
+    );
   }
 }

@@ -5,10 +5,10 @@ import type { Transactor } from '@coffer/storage';
 import { MountView, ReadOnlyMountView, meterByName, refuseUnlisted } from '@coffer/core-api';
 import type { MountDuties } from './duties/mount-duties.ts';
 import { storagePrefixOf } from './mount-record.ts';
-import type { EventSender, Meter, MountEntry, OffLoop } from '@coffer/core-api';
+import type { EventSender, Meter, MountEntry, OffLoop, ParsingReader } from '@coffer/core-api';
 
 export interface MountContextDeps {
-  readonly barrier: Barrier;
+  readonly barrier: ParsingReader & Pick<Barrier, 'derive'>;
   readonly transactor: Transactor;
   readonly clock: Clock;
   readonly random: Random;

@@ -12,7 +12,7 @@ describe('a fault of one mount', () => {
     const started = other.mounts.start();
     await advance(5000);
     await started;
-    expect(other.at('a/')?.unavailable).toContain('a/ could not be started; it is tried again');
+    expect(other.at('a/')?.unavailable).toContain('a/ could not be started; the server is retrying');
     expect(other.at('b/')?.unavailable).toBeDefined();
     expect(other.at('c/')?.unavailable).toBeUndefined();
     const tried = () => other.log.filter((line) => line === 'create a/').length;
@@ -32,7 +32,7 @@ describe('a fault of one mount', () => {
     other.held.loading = Promise.reject(new Error('no such package'));
     await other.mounts.start();
     expect(other.at('sys/')?.unavailable).toBeUndefined();
-    expect(other.at('a/')?.unavailable).toContain('a/ could not be started; it is tried again');
+    expect(other.at('a/')?.unavailable).toContain('a/ could not be started; the server is retrying');
     delete other.held.loading;
     await advance(1000);
     expect(other.at('a/')?.unavailable).toBeUndefined();
@@ -74,7 +74,7 @@ describe('a fault of one mount', () => {
     const before = engineAt('a/');
     failing.add('invalidate a/');
     await before.context.transact((view) => view.putJson('config', 1));
-    expect(at('a/')?.unavailable).toContain('a/ has failed; it is tried again');
+    expect(at('a/')?.unavailable).toContain('a/ has failed; the server is retrying');
     expect(() => at('a/')?.gate?.enter()).toThrow('being changed');
     failing.clear();
     await advance(1000);

@@ -77,11 +77,11 @@ export class MountMover {
       .then(
         () => this.#moves.end(record, 'success'),
         (error: unknown) => {
-          log.error('moving a mount failed', { id: record.id, error });
+          log.error('remount failed', { id: record.id, error });
           return this.#moves.end(record, 'failure');
         },
       )
-      .catch((error: unknown) => log.error('the outcome of a move could not be stored', { id: record.id, error }))
+      .catch((error: unknown) => log.error('failed to store the remount status', { id: record.id, error }))
       .finally(() => this.#underWay.delete(record.id));
     return record.id;
   }
@@ -116,7 +116,7 @@ export class MountMover {
       const entry = this.#deps.entry(record.mountUuid);
       const arrived = entry !== undefined && entry.namespace.path + prefixOf(entry) === record.targetMount;
       if (entry?.tainted && !arrived) await this.#deps.change(entry.uuid, { tainted: false });
-      this.#deps.log.warn('a move was interrupted', { id: record.id, path: record.sourceMount, arrived });
+      this.#deps.log.warn('the remount was interrupted', { id: record.id, path: record.sourceMount, arrived });
       await this.#moves.end(record, arrived ? 'success' : 'failure');
     }
   }

@@ -276,7 +276,7 @@ describe('MountService', () => {
     expect(successor.at('app/x')?.unavailable).toBeUndefined();
     expect(successor.at('app/x')?.entry.description).toBe('tuned');
     // One whose start failed serves nobody, until it goes well.
-    expect(successor.at('other/x')?.unavailable).toContain('other/ could not be started; it is tried again');
+    expect(successor.at('other/x')?.unavailable).toContain('other/ could not be started; the server is retrying');
     successor.failing.clear();
     await advance(1000);
     expect(successor.at('other/x')?.unavailable).toBeUndefined();

@@ -2,12 +2,22 @@ import { SerialQueue, sleep } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
-import { EMPTY, callEngine, encodeJson, placeOf, prefixOf } from '@coffer/core-api';
-import type { LiveMount, MountEntry, MountRequest, MountTraits, Mounts, MoveEnd, TuningChange } from '@coffer/core-api';
+import { EMPTY, callEngine, encodeJson, isHeld, placeOf, prefixOf } from '@coffer/core-api';
+import type {
+  ExternalPlugin,
+  LiveMount,
+  MountEntry,
+  MountRequest,
+  MountTraits,
+  Mounts,
+  MoveEnd,
+  TuningChange,
+} from '@coffer/core-api';
 import type { AppliedBatch, Transaction } from '@coffer/storage';
 import { deleteBelow } from './delete-below.ts';
 import { drained } from './drained.ts';
 import { dutiesPrefixOf } from './duties/duty-keys.ts';
+import { ImportHold, indexHold } from './import-hold.ts';
 import { leasesLeft } from './leases-left.ts';
 import { MountMover } from './mount-mover.ts';
 import type { MoveRecord } from './mount-moves.ts';
@@ -34,6 +44,8 @@ export interface MountServiceDeps extends RunningMountsDeps {
   readonly systemTtl: { readonly defaultSeconds: number; readonly maxSeconds: number };
   /** Revokes all leases of a mount; before its storage is deleted. Rejects where one cannot be revoked. */
   readonly revokeLeases: (namespace: NamespaceRef, prefix: string) => Promise<void>;
+  /** See `LeaseManager.resumeDue`. */
+  readonly resumeLeases: () => void;
   /** Takes away what logins of an auth method left, with the method itself. */
   readonly forgetLogins: (transaction: Transaction, accessor: string, namespace: NamespaceRef) => void;
   /** Takes the quotas of a mount along into the namespace that it has now. */
@@ -54,6 +66,7 @@ const CLEAN_UP_MS_MAX = 60_000;
  * stored and told of every applied change; only the active node changes tables.
  */
 export class MountService implements Mounts {
+  readonly hold: ImportHold;
   readonly #deps: MountServiceDeps;
   readonly #running: RunningMounts;
   readonly #mover: MountMover;
@@ -85,6 +98,16 @@ export class MountService implements Mounts {
       },
     });
     this.#rounds = new PeriodicRounds(deps, () => this.#running.all());
+    this.hold = new ImportHold({
+      ...deps,
+      release: async ({ namespaceId, uuid }) => {
+        await this.awaken({ id: namespaceId });
+        await this.#change(uuid, { heldFor: undefined });
+        const live = this.#running.get(uuid);
+        await live?.type.external?.released(live.engine);
+        deps.resumeLeases();
+      },
+    });
   }
 
   async start(): Promise<void> {
@@ -96,12 +119,13 @@ export class MountService implements Mounts {
   /** On becoming active: the mounts that are there by themselves; the others start meanwhile, each by itself. */
   async activate(): Promise<void> {
     await this.#createBuiltIn();
+    await this.hold.report();
     this.#rounds.start();
     this.#running.lead();
     // Not waited for: this node may still be in the middle of another change.
     this.#mover
       .settleInterrupted()
-      .catch((error: unknown) => this.#deps.log.error('interrupted moves could not be settled', { error }));
+      .catch((error: unknown) => this.#deps.log.error('failed to recover interrupted remounts', { error }));
   }
 
   deactivate(): void {
@@ -142,8 +166,26 @@ export class MountService implements Mounts {
 
   async enable(request: MountRequest): Promise<MountEntry> {
     const entry = await this.#turns.take(() => this.#enable(request));
+    if (entry.heldFor !== undefined)
+      this.#deps.log.info('imported mount is on hold until the cut-over', { path: prefixOf(entry) });
     await this.#started(entry.uuid);
+    if (entry.external) await this.#keepIfStarted(entry);
     return entry;
+  }
+
+  /** A plugin needs its mount's storage to start, so the mount exists first. @throws why the plugin did not start */
+  async #keepIfStarted(entry: MountEntry): Promise<void> {
+    const live = this.#running.get(entry.uuid);
+    try {
+      await live?.type.external?.started(live.engine);
+    } catch (error) {
+      await this.#disableInTurn(entry);
+      throw error;
+    }
+  }
+
+  notePlugin(uuid: string, external: ExternalPlugin): Promise<void> {
+    return this.#change(uuid, { external });
   }
 
   async #started(uuid: string): Promise<void> {
@@ -164,20 +206,27 @@ export class MountService implements Mounts {
     // The token store is in the way of an auth method as any other mount is, below.
     if (table === 'secret') refuseProtected(this.#deps.builtIn, table, path, 'mount');
     if (request.type === '') throw badRequest('backend type must be specified as a string');
-    const { plugins } = this.#deps;
+    const { plugins, externalPlugins } = this.#deps;
     const plugin = plugins.info(table, request.type);
     if (plugin?.singleton || this.#deps.builtIn.some(({ type }) => type === request.type))
       refuseSingleton(table, request.type);
-    if (!plugin) throw badRequest(`plugin not found in the catalog: ${request.type}`);
+    const implied = plugin?.impliedOptions?.[request.type];
+    const version = await externalPlugins?.select(table, request.type, request.pluginVersion ?? '', namespace);
+    if (!plugin && version === undefined) throw badRequest(`plugin not found in the catalog: ${request.type}`);
+    if (request.backendUuid !== undefined && (version === undefined || request.heldFor === undefined))
+      throw badRequest('backend_uuid: expected an external plugin, and a mount on hold: run the import with -hold');
     const tuning = changedTuning(NO_TUNING, request.tuning ?? {});
     checkTuning(tuning, this.#deps.systemTtl.maxSeconds, true);
     refuseOverlap(this.list(table, namespace), path);
     if (request.accessor !== undefined) refuseAccessor(this.#deps.router, request.accessor);
-    const implied = plugin.impliedOptions?.[request.type];
+    if (request.uuid !== undefined) await this.#refuseUsedUuid(table, request.uuid);
     const options = { ...request.options, ...implied };
-    (await plugins.engine(table, request.type))?.checkOptions?.(options);
-    const typeName = plugin.names[0] ?? request.type;
-    const dataVersion = (await this.#running.typeOf({ namespace, table, type: typeName, options }))?.dataVersion;
+    if (version === undefined) (await plugins.engine(table, request.type))?.checkOptions?.(options);
+    const typeName = (version === undefined && plugin?.names[0]) || request.type;
+    const external =
+      version === undefined ? {} : { external: { version, sha256: '', sudoPaths: [], unauthenticatedPaths: [] } };
+    const dataVersion = (await this.#running.typeOf({ namespace, table, type: typeName, options, ...external }))
+      ?.dataVersion;
     const entry = newEntry(
       this.#deps.random,
       { table, namespace, path, type: typeName },
@@ -188,14 +237,25 @@ export class MountService implements Mounts {
         local: request.local ?? false,
         sealWrap: request.sealWrap ?? false,
         externalEntropyAccess: request.externalEntropyAccess ?? false,
-        pluginVersion: request.pluginVersion ?? '',
+        pluginVersion: version ?? '',
+        ...external,
         tuning,
         ...(request.accessor === undefined ? {} : { accessor: request.accessor }),
+        ...(request.uuid === undefined ? {} : { uuid: request.uuid }),
+        ...(request.backendUuid === undefined ? {} : { backendUuid: request.backendUuid }),
+        ...(request.heldFor === undefined ? {} : { heldFor: request.heldFor }),
         ...(dataVersion === undefined ? {} : { dataVersion }),
       },
     );
     await this.#put(entry);
     return entry;
+  }
+
+  /** Mounts of namespaces that are not loaded are known by their data. */
+  async #refuseUsedUuid(table: MountEntry['table'], uuid: string): Promise<void> {
+    const from = storagePrefixOf({ table, uuid });
+    const keys = await this.#deps.transactor.run(async (tx) => tx.keys({ from, to: `${from}\u{10ffff}`, limit: 1 }));
+    if (keys.length > 0 || this.#running.entry(uuid)) throw badRequest(`uuid ${uuid} is already in use`);
   }
 
   traitsOf(entry: MountEntry): MountTraits {
@@ -205,6 +265,8 @@ export class MountService implements Mounts {
   }
 
   async reload({ uuid }: MountEntry): Promise<void> {
+    const live = this.#running.get(uuid);
+    if (live?.type.external && live.unavailable === undefined) return live.type.external.reload(live.engine);
     await this.#running.renew(uuid);
     await this.#started(uuid);
   }
@@ -234,12 +296,15 @@ export class MountService implements Mounts {
     try {
       await this.#deps.revokeLeases(entry.namespace, prefix);
     } catch (error) {
-      log.error('a mount stays tainted: its leases could not be revoked', { path: prefix, error });
-      const remedy = `disable it again when they can be revoked, or drop them with sys/leases/revoke-force/${prefix}; tainted=false at sys/mounts/${prefix}tune has it serve, so that its configuration can be mended`;
-      throw leasesLeft(prefix, `the mount stays and is tainted: ${remedy}`, error);
+      log.error('failed to revoke the leases of a mount; it remains tainted', { path: prefix, error });
+      const remedy =
+        'disable it again once the leases can be revoked, or discard them with ' +
+        `sys/leases/revoke-force/${prefix}; to fix its configuration first, write tainted=false to ` +
+        `sys/mounts/${prefix}tune`;
+      throw leasesLeft(prefix, `the mount remains and is tainted: ${remedy}`, error);
     }
     await this.#change(entry.uuid, { isGoing: true });
-    if (live?.type.cleanUp && live.unavailable === undefined) {
+    if (live?.type.cleanUp && live.unavailable === undefined && !isHeld(live)) {
       const call = { hook: 'cleanUp', limitMs: CLEAN_UP_MS_MAX };
       await callEngine(live, clock, call, (signal) => live.type.cleanUp?.(live.engine, signal));
     }
@@ -250,6 +315,7 @@ export class MountService implements Mounts {
       await transactor.run((transaction) => {
         transaction.delete(mountRecordKey(entry));
         transaction.delete(atWorkKey(entry));
+        indexHold(transaction, entry, undefined);
         if (entry.table === 'auth') this.#deps.forgetLogins(transaction, entry.accessor, entry.namespace);
       });
       this.#running.forget(entry.uuid);
@@ -301,13 +367,25 @@ export class MountService implements Mounts {
       ...(optionsNull && !more.options ? { optionsNull } : {}),
       tuning: merged,
       description: more.description ?? current.description,
-      pluginVersion: more.pluginVersion ?? current.pluginVersion,
+      pluginVersion: await this.#tunedVersion(current, more.pluginVersion),
       tainted: current.tainted && (!more.serves || current.isGoing === true),
       options: more.options ? changedOptions(current.options, more.options) : current.options,
     };
     // Other options can make it another engine (a KV store of the other version), which brings the data over.
     await this.#put(next);
     return next;
+  }
+
+  /** An external plugin changes its version at the next reload. @throws RequestError as `ExternalPlugins.select` */
+  async #tunedVersion(entry: MountEntry, wanted: string | undefined): Promise<string> {
+    const { table, type, namespace, external, pluginVersion } = entry;
+    if (!external) return wanted ?? pluginVersion;
+    if (!wanted || wanted === pluginVersion) return pluginVersion;
+    const version = await this.#deps.externalPlugins?.select(table, type, wanted, namespace);
+    if (version !== undefined) return version;
+    throw badRequest(
+      'plugin_version: a mount of an external plugin cannot change to a built-in one, whose data differs',
+    );
   }
 
   get failingTasks(): number {
@@ -348,7 +426,7 @@ export class MountService implements Mounts {
     try {
       await this.#deps.revokeLeases(namespace, '');
     } catch (error) {
-      throw leasesLeft(namespace.path, 'the namespace stays until they can be revoked', error);
+      throw leasesLeft(namespace.path, 'the namespace cannot be deleted until they are revoked', error);
     }
     const isOwn = (entry: MountEntry): boolean => this.#running.builtIn(entry) === undefined;
     const entries = this.#running.entriesOf(namespace.id);
@@ -378,6 +456,7 @@ export class MountService implements Mounts {
         await this.#deps.moveQuotas(transaction, entry);
       }
       transaction.put(mountRecordKey(entry), encodeJson(entry));
+      indexHold(transaction, former, entry);
       if (isAtWork) transaction.put(atWorkKey(entry), EMPTY);
     });
   }

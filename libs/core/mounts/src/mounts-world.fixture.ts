@@ -175,6 +175,7 @@ export function world() {
       refuseEnding: (_, { path }) => {
         if (failing.has(`enter ${path}`)) throw new RequestError('no-route', 'namespace not found');
       },
+      resumeLeases: () => undefined,
       revokeLeases: (_, prefix) => {
         log.push(`revoke ${prefix}`);
         if (failing.has('revoke')) return Promise.reject(new Error('postgres://root:hunter2@db is down'));

@@ -5,18 +5,20 @@ import {
   OPENED_ADDRESSES_PREFIX,
   ReadOnlyMountView,
   definePart,
+  heldError,
   openedAddresses,
   readDataFormat,
   tenantOf,
 } from '@coffer/core-api';
-import type { MountEntry, PartContext, Passwords, Router } from '@coffer/core-api';
+import type { Identity, MountEntry, PartContext, Passwords, Router } from '@coffer/core-api';
+import { importHoldPaths } from './import-hold.path.ts';
 import { MountService } from './mount-service.ts';
 import { claimWellKnown } from './well-known.ts';
 
 /** The mount tables, and the engines that serve them. */
 export const mounts = definePart({
   name: 'mounts',
-  needs: ['router', 'identity', 'passwords', 'policies'],
+  needs: ['router', 'externalPlugins', 'identity', 'passwords', 'policies'],
   uses: ['events', 'leases', 'namespaces', 'quotas'],
   create: ({ router, identity, passwords, events, leases, namespaces, quotas, ...context }) =>
     new MountService({
@@ -25,17 +27,23 @@ export const mounts = definePart({
       systemTtl: context.settings.systemTtl,
       log: context.log.named('core').named('mounts'),
       sendEvent: (transaction, entry, event) => events().send(transaction, entry, event),
-      systemViewOf: (entry) => systemView(context, entry, passwords, router),
+      systemViewOf: (entry) => ({
+        ...systemView(context, entry, { passwords, router, identity }),
+        databasePlugins: context.externalPlugins.databasesFor(entry),
+      }),
       forgetLogins: (transaction, accessor, namespace) => identity.forgetMount(transaction, accessor, namespace),
       moveQuotas: (transaction, { accessor, namespace }) => quotas().followMount(transaction, accessor, namespace.path),
       hasNamespace: (transaction, parent, name) => namespaces().hasChild(transaction, parent, name),
       refuseEnding: (transaction, namespace) => namespaces().refuseEnding(transaction, namespace),
-      revokeLeases: (namespace, prefix) => leases().revokePrefix(namespace, prefix, { sync: true, force: false }),
+      revokeLeases: (namespace, prefix) =>
+        leases().revokePrefix(namespace, prefix, { sync: true, force: false, dropHeld: true }),
+      resumeLeases: () => leases().resumeDue(),
     }),
   start: (service) => service.start(),
   activate: (service) => service.activate(),
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.stop(),
+  paths: importHoldPaths,
 });
 
 const ALL_ADDRESSES = ['0.0.0.0/0', '::/0'];
@@ -43,8 +51,7 @@ const ALL_ADDRESSES = ['0.0.0.0/0', '::/0'];
 function systemView(
   { barrier, settings, clusterId, apiAddress, isActive }: PartContext,
   entry: () => MountEntry,
-  passwords: Passwords,
-  router: Router,
+  { passwords, router, identity }: { passwords: Passwords; router: Router; identity: Identity },
 ): SystemView {
   const { systemTtl } = settings;
   return {
@@ -57,6 +64,12 @@ function systemView(
     nodeIdentity: () => {
       if (entry().namespace.id === ROOT_NAMESPACE.id) return 'anywhere';
       return settings.namespacesUseNodeIdentity ? 'own-places' : 'never';
+    },
+    identityToken: (audience, ttlSeconds) => identity.pluginToken(entry(), { audience, ttlSeconds, apiAddress }),
+    connectionRefusal: () => {
+      // An auth method needs its provider to check a login, which changes nothing there.
+      const { heldFor, table } = entry();
+      return heldFor !== undefined && table === 'secret' ? heldError(entry(), 'connect to other servers') : undefined;
     },
     tenant: () => tenantOf(entry().namespace),
     openedAddresses: async () => {

@@ -10,7 +10,8 @@ type Place = Pick<MountEntry, 'table' | 'namespace' | 'path' | 'type'>;
 export function newEntry(
   random: Random,
   { table, namespace, path, type }: Place,
-  rest: Omit<MountEntry, keyof Place | 'uuid' | 'accessor' | 'tainted'> & Partial<Pick<MountEntry, 'accessor'>>,
+  rest: Omit<MountEntry, keyof Place | 'uuid' | 'accessor' | 'tainted'> &
+    Partial<Pick<MountEntry, 'accessor' | 'uuid'>>,
 ): MountEntry {
   const suffix = Buffer.from(random.bytes(4)).toString('hex');
   return Object.freeze({

@@ -50,7 +50,7 @@ describe('OffLoopPool', () => {
     const pool = new OffLoopPool({ threadsMax: 1 });
     const [died, after] = await Promise.allSettled([pool.run(work('die'), []), pool.run(work<number>('add'), [1, 1])]);
     expect(died).toMatchObject({ status: 'rejected', reason: { message: 'the thread died' } });
-    await expect(pool.run(work('exit'), [])).rejects.toThrow('the thread has ended');
+    await expect(pool.run(work('exit'), [])).rejects.toThrow('the worker thread exited');
     expect(after).toEqual({ status: 'fulfilled', value: 2 });
     await pool.close();
   });
@@ -97,12 +97,12 @@ describe('OffLoopPool', () => {
   it('refuses work once closed, and what waited', async () => {
     const pool = new OffLoopPool({ threadsMax: 1 });
     const running = pool.run(work('hang'), []);
-    const ended = expect(running).rejects.toThrow('the thread has ended');
+    const ended = expect(running).rejects.toThrow('the worker thread exited');
     const waiting = pool.run(work('add'), [1, 1]);
-    const refused = expect(waiting).rejects.toThrow('the pool is closed');
+    const refused = expect(waiting).rejects.toThrow('the worker pool is closed');
     await pool.close();
     await refused;
-    await expect(pool.run(work('add'), [1, 1])).rejects.toThrow('the pool is closed');
+    await expect(pool.run(work('add'), [1, 1])).rejects.toThrow('the worker pool is closed');
     await ended;
   });
 });

@@ -68,12 +68,12 @@ export class OffLoopPool implements OffLoop {
   constructor(settings: OffLoopSettings) {
     assert(settings.threadsMax > 0, 'the pool has a thread');
     this.#settings = settings;
-    const tooLong = 'too much work of this kind waits on this node; try again';
+    const tooLong = "too many operations are queued for this node's worker threads; try again";
     this.#line = new WaitingLine(settings.waiting ?? { lengthMax: Number.POSITIVE_INFINITY }, tooLong);
   }
 
   async run<A extends readonly unknown[], T>(work: OffLoopWork<A, T>, args: A, client?: Client): Promise<T> {
-    if (this.#closed) throw new Error('the pool is closed');
+    if (this.#closed) throw new Error('the worker pool is closed');
     if (client?.signal.aborted) throw new RequestError('gateway-timeout');
     const thread = this.#take() ?? (await this.#line.wait(undefined, client));
     return new Promise<T>((resolve, reject) => {
@@ -114,7 +114,7 @@ export class OffLoopPool implements OffLoop {
     });
     worker.on('error', (error) => this.#lost(thread, error));
     // Closed, or ended by what ran on it: whoever waits for the answer must not wait forever.
-    worker.on('exit', () => this.#lost(thread, new Error('the thread has ended')));
+    worker.on('exit', () => this.#lost(thread, new Error('the worker thread exited')));
     return thread;
   }
 
@@ -135,7 +135,7 @@ export class OffLoopPool implements OffLoop {
 
   async close(): Promise<void> {
     this.#closed = true;
-    this.#line.close(new Error('the pool is closed'));
+    this.#line.close(new Error('the worker pool is closed'));
     await Promise.all([...this.#threads].map(({ worker }) => worker.terminate()));
   }
 }

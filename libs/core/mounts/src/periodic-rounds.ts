@@ -1,5 +1,5 @@
 import type { CancelTimer, Clock, Log } from '@coffer/kernel';
-import { callEngine, faultOf } from '@coffer/core-api';
+import { callEngine, faultOf, isHeld } from '@coffer/core-api';
 import type { LiveMount, Meter } from '@coffer/core-api';
 
 const ROUND_MS = 60_000;
@@ -39,12 +39,13 @@ export class PeriodicRounds {
   stop(): void {
     this.#cancel?.();
     this.#cancel = undefined;
-    this.#lead.abort(new Error('this node no longer leads'));
+    this.#lead.abort(new Error('this node is no longer the active node'));
   }
 
   #round(): void {
     for (const mount of this.#mounts()) {
       const { type, unavailable, starting, entry } = mount;
+      if (isHeld(mount)) continue;
       if (type.periodic && unavailable === undefined && !starting && !this.#underWay.has(entry.uuid))
         void this.#visit(mount);
     }
@@ -59,7 +60,7 @@ export class PeriodicRounds {
       await visitMount(mount, this.#clock, signal);
     } catch (error) {
       if (!signal.aborted)
-        this.#log.warn('a mount failed in its periodic round; it is tried again', faultOf(mount, 'periodic', error));
+        this.#log.warn('periodic task of a mount failed; retrying', faultOf(mount, 'periodic', error));
     } finally {
       this.#underWay.delete(uuid);
       const tookMs = this.#clock.monotonicMs() - begunMs;

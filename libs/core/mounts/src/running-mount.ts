@@ -119,7 +119,7 @@ export class RunningMount {
     const before = this.#live;
     before?.gate?.close();
     this.#cancelRetry?.();
-    const replaced = new Error('a new instance takes the place of this one');
+    const replaced = new Error('the mount is being reloaded');
     this.#lead.abort(replaced);
     this.#instance.abort(replaced);
     const instance = (this.#instance = new AbortController());
@@ -192,7 +192,7 @@ export class RunningMount {
   /** This node no longer leads. */
   resign(): void {
     this.#leads = false;
-    this.#lead.abort(new Error('this node no longer leads'));
+    this.#lead.abort(new Error('this node is no longer the active node'));
     this.#attend();
   }
 
@@ -205,7 +205,7 @@ export class RunningMount {
 
   /** @param former of the instance before this one: requests may still be within it */
   #begin(former: MountGate | undefined): void {
-    this.#lead.abort(new Error('the engine starts anew'));
+    this.#lead.abort(new Error('the engine is restarting'));
     const lead = (this.#lead = new AbortController());
     const live = this.#live;
     if (!live || live.unavailable !== undefined || (!live.type.start && !live.behind)) return;
@@ -235,12 +235,13 @@ export class RunningMount {
     const { type, engine, entry, prefix } = live;
     const { clock, log, upgraded } = this.#deps;
     const { dataVersion = 1 } = type;
-    if ((entry.dataVersion ?? 0) > dataVersion) throw new Error('the data of the mount is of a newer program');
+    if ((entry.dataVersion ?? 0) > dataVersion)
+      throw new Error("the mount's data was written by a newer Coffer version; upgrade this node");
     await drained(live, former, this.#deps);
     const call = { hook: 'upgrade', limitMs: UPGRADE_MS_MAX, until };
     await callEngine(live, clock, call, (signal) => type.upgrade?.(engine, signal));
     await upgraded(entry.uuid, dataVersion);
-    log.info('the data of a mount was brought to the form of this program', { path: prefix, dataVersion });
+    log.info('upgraded the data format of a mount', { path: prefix, dataVersion });
   }
 
   /** Logs a failure and sees to the next attempt. @returns what clients are told */
@@ -253,13 +254,13 @@ export class RunningMount {
     const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** this.#failures, PAUSE_MS_MAX);
     const fault = faultOf({ prefix: path, entry: this.#entry }, hook, error);
     if (error instanceof UnknownType) {
-      log.error('a mount does not serve', fault);
-      return `the mount at ${path} is of the type ${this.#entry.type}, which this program does not have`;
+      log.error('mount is unavailable', fault);
+      return `the mount at ${path} has type ${this.#entry.type}, which this Coffer version does not support`;
     }
-    log.error('a mount does not serve and is tried again', { ...fault, pauseMs });
+    log.error('mount is unavailable; retrying', { ...fault, pauseMs });
     this.#cancelRetry?.();
     this.#cancelRetry = clock.after(pauseMs, () => void this.make());
-    return `the mount at ${path} ${TOLD[hook]}; it is tried again`;
+    return `the mount at ${path} ${TOLD[hook]}; the server is retrying, see its log for the cause`;
   }
 
   /** Shows the router what is known now. */
@@ -317,7 +318,7 @@ export class RunningMount {
     this.#ended = true;
     this.#cancelRetry?.();
     this.resign();
-    this.#instance.abort(new Error('the mount has ended'));
+    this.#instance.abort(new Error('the mount has been stopped'));
     const live = this.#live;
     if (!live) return;
     live.gate?.close();
@@ -331,13 +332,13 @@ export class RunningMount {
     try {
       await callEngine(live, this.#deps.clock, { hook: 'stop', limitMs: STOP_MS_MAX }, () => type.stop?.(engine));
     } catch (error) {
-      this.#deps.log.error('a mount did not stop well', faultOf(live, 'stop', error));
+      this.#deps.log.error('mount did not stop cleanly', faultOf(live, 'stop', error));
     }
   }
 }
 
 const MISSING_TYPE: EngineType = {
-  help: { synopsis: 'A type that this program does not have.', description: 'Its data is kept.' },
+  help: { synopsis: 'A mount type that this Coffer version does not support.', description: 'Its data is kept.' },
   paths: [],
   create: () => {
     throw new RequestError('internal');

@@ -5,6 +5,7 @@ import type { Barrier } from '@coffer/barrier';
 import type {
   BuiltInMount,
   EventSender,
+  ExternalPlugins,
   LiveMount,
   Meter,
   MountEntry,
@@ -24,6 +25,8 @@ export interface RunningMountsDeps {
   readonly barrier: Barrier;
   readonly transactor: Transactor;
   readonly plugins: PluginSource;
+  /** Left out: there are none. */
+  readonly externalPlugins?: ExternalPlugins;
   readonly router: RoutingTable;
   readonly builtIn: readonly BuiltInMount[];
   readonly clock: Clock;
@@ -142,7 +145,10 @@ export class RunningMounts {
   }
 
   /** The type that serves an entry; undefined where this program has none. Rejects where its code cannot be loaded. */
-  async typeOf(entry: Pick<MountEntry, 'namespace' | 'table' | 'type' | 'options'>): Promise<EngineType | undefined> {
+  async typeOf(
+    entry: Pick<MountEntry, 'namespace' | 'table' | 'type' | 'options' | 'external'>,
+  ): Promise<EngineType | undefined> {
+    if (entry.external) return this.#deps.externalPlugins?.mountType(entry.table);
     const builtIn = this.builtIn(entry)?.engine;
     const own = builtIn && entry.namespace.id !== ROOT_NAMESPACE.id ? withoutDuties(builtIn) : builtIn;
     const found = await (own ?? this.#deps.plugins.engine(entry.table, entry.type));

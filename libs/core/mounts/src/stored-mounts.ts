@@ -129,7 +129,7 @@ export class StoredMounts {
     } catch (error) {
       if (this.#ended) return;
       const { log, clock } = this.#deps;
-      log.error('mounts with work of their own could not be woken; it is tried again', { error });
+      log[levelOf(error)]('failed to start mounts with background tasks; retrying', { error });
       clock.after(FOLLOW_AGAIN_MS, () => void this.#awakenAll(namespaceIds));
     }
   }
@@ -148,7 +148,7 @@ export class StoredMounts {
       await this.#reload(namespaceId, uuid);
     } catch (error) {
       if (!(error instanceof BarrierError && error.code === 'corrupt')) throw error;
-      this.#deps.log.error('the record of a mount cannot be read; the others serve', {
+      this.#deps.log.error('failed to read a mount table entry; other mounts are unaffected', {
         key: mountRecordsOf(namespaceId) + uuid,
         error,
       });
@@ -187,8 +187,13 @@ export class StoredMounts {
     const { turns, log, clock } = this.#deps;
     turns.take(change).catch((error: unknown) => {
       if (this.#ended) return;
-      log.error('following a change of the mounts failed and is tried again', { error });
+      log[levelOf(error)]('failed to apply a mount table change; retrying', { error });
       clock.after(FOLLOW_AGAIN_MS, () => this.#follow(change));
     });
   }
+}
+
+/** A restore can seal the node just before its services stop; the seal is logged by itself. */
+function levelOf(error: unknown): 'debug' | 'error' {
+  return error instanceof BarrierError && error.code === 'sealed' ? 'debug' : 'error';
 }

@@ -30,11 +30,14 @@ export async function claimWellKnown(
   const own = [...places].map(([name, folder]) => ({ name, accessor, folder }));
   // A tenant would get the passwords that the devices of others send there.
   if (own[0] && namespace.id !== ROOT_NAMESPACE.id)
-    throw badRequest(`/.well-known/${own[0].name} is the same for all: expected a mount of the root namespace`);
+    throw badRequest(
+      `/.well-known/${own[0].name} is shared by all namespaces: only a mount in the root namespace can serve it`,
+    );
   const core = new MountView(MountView.storeOf(view), PREFIX);
   const others = ((await claims.get(core)) ?? []).filter((one) => one.accessor !== accessor && holderOf(router, one));
   const taken = others.find(({ name }) => places.has(name));
-  if (taken) throw badRequest(`/.well-known/${taken.name} belongs to ${holderOf(router, taken)?.prefix ?? ''}`);
+  if (taken)
+    throw badRequest(`/.well-known/${taken.name} is already served by ${holderOf(router, taken)?.prefix ?? ''}`);
   claims.put(core, [...others, ...own]);
 }
 

@@ -7,26 +7,31 @@ const placeBeside = (view: StorageView): MountView => new MountView(MountView.st
 /** `sys/config/internal-addresses`. */
 export const internalAddressesPath = definePath('config/internal-addresses', {
   fields: {
-    allowed_in_namespaces: field.commaStrings('Blocks within which allowed_internal_addresses of their mounts lie.', {
-      spelling: 'cidr',
-      asWritten: true,
-    }),
+    allowed_in_namespaces: field.commaStrings(
+      'CIDR blocks that mounts in namespaces may list in allowed_internal_addresses.',
+      {
+        spelling: 'cidr',
+        asWritten: true,
+      },
+    ),
   },
-  help: { synopsis: 'Says which private addresses mounts of namespaces may allow for ACME.' },
+  help: { synopsis: 'Configures the private addresses that mounts in namespaces may allow for ACME validation.' },
   sudo: true,
   rootNamespaceOnly: true,
   read: {
-    summary: 'The blocks',
+    summary: 'Read the allowed CIDR blocks',
     handler: async (_: unknown, _fields, { view }): Promise<Response> => ({
       data: { allowed_in_namespaces: (await openedAddresses.get(placeBeside(view)))?.blocks ?? [] },
     }),
   },
   update: {
-    summary: 'Change the blocks',
+    summary: 'Update the allowed CIDR blocks',
     handler: (_: unknown, { allowed_in_namespaces: blocks }, { view }): undefined => {
       const wrong = blocks?.find((text) => !parseCidr(text));
       if (wrong !== undefined)
-        throw badRequest(`allowed_in_namespaces: expected addresses or blocks like "10.0.0.0/8", got "${wrong}"`);
+        throw badRequest(
+          `allowed_in_namespaces: expected IP addresses or CIDR blocks like "10.0.0.0/8", got "${wrong}"`,
+        );
       if (blocks) openedAddresses.put(placeBeside(view), { blocks });
     },
   },

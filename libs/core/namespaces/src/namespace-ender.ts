@@ -60,7 +60,7 @@ export class NamespaceEnder {
     } catch (error) {
       // Another node goes on.
       if (error instanceof StorageError) throw error;
-      log.warn('a namespace could not be removed and is tried again', { namespace: namespace.path, error });
+      log.warn('failed to delete a namespace; retrying', { namespace: namespace.path, error });
       return this.#postpone(name, key, dueMs, error);
     }
     await transactor.run(async (tx) => {
@@ -68,7 +68,7 @@ export class NamespaceEnder {
       tx.delete(key);
       tx.delete(endings.key(dueMs, name));
     });
-    log.info('a namespace was removed', { namespace: namespace.path });
+    log.info('namespace deleted', { namespace: namespace.path });
   }
 
   #postpone(name: string, key: string, dueMs: number, error: unknown): Promise<void> {
@@ -78,8 +78,7 @@ export class NamespaceEnder {
       const attempts = (record?.ending?.attempts ?? 0) + 1;
       const nextMs = clock.nowMs() + Math.min(FIRST_PAUSE_MS * 2 ** (attempts - 1), PAUSE_MS_MAX);
       // Clients read it. What an engine or a database says of itself is for the log.
-      const text =
-        error instanceof RequestError ? error.message : 'an unexpected failure: the log of the server has it';
+      const text = error instanceof RequestError ? error.message : 'internal error: see the server log';
       if (record) tx.put(key, encode({ ...record, ending: { dueMs: nextMs, attempts, error: text } }));
       tx.delete(endings.key(dueMs, name));
       tx.put(endings.key(nextMs, name), EMPTY);

@@ -24,7 +24,7 @@ export function refuseName(name: string, reserved: ReadonlySet<string>): void {
   const refuse = (what: string): never => {
     throw badRequest(`"${name}" ${what} that cannot be used in a namespace name`);
   };
-  if (name === '') throw badRequest('the namespace needs a name');
+  if (name === '') throw badRequest('namespace name is required');
   if (reserved.has(name)) throw badRequest(`"${name}/" is a reserved path and cannot be used as a namespace name`);
   if (name.length > LENGTH_MAX) throw badRequest(`namespace names have at most ${String(LENGTH_MAX)} characters`);
   if (/[\s\p{Z}]/u.test(name)) refuse('contains space characters');
@@ -44,6 +44,7 @@ export function refusePath(path: string): void {
   const bytes = encodeURIComponent(path).length;
   if (depth > DEPTH_MAX || bytes > PATH_BYTES_MAX)
     throw badRequest(
-      `path of the namespace: expected at most ${String(DEPTH_MAX)} levels and ${String(PATH_BYTES_MAX)} bytes as in a URL, got ${String(depth)} and ${String(bytes)}`,
+      `namespace path: expected at most ${String(DEPTH_MAX)} levels and ${String(PATH_BYTES_MAX)} ` +
+        `URL-encoded bytes, got ${String(depth)} and ${String(bytes)}`,
     );
 }

@@ -130,7 +130,7 @@ describe('names of namespaces', () => {
     const { put, namespaces } = world();
     const above: NamespaceRef[] = [ROOT_NAMESPACE];
     for (let level = 0; level < levels; level++) above.push(await put(name, above.at(-1)));
-    await expect(put(name, above.at(-1))).rejects.toThrow('expected at most 32 levels and 4096 bytes as in a URL');
+    await expect(put(name, above.at(-1))).rejects.toThrow('expected at most 32 levels and 4096 URL-encoded bytes');
     expect(await namespaces.end(above.at(-2) ?? ROOT_NAMESPACE, name, 0)).toBe('in-progress');
   });
 
@@ -152,7 +152,7 @@ describe('a locked namespace', () => {
     for (const namespace of [team, inner]) await expect(ask(namespace)).rejects.toMatchObject({ status: 503 });
     await ask(team, 'sys/namespaces/api-lock/unlock');
     await expect(namespaces.lock('team/')).rejects.toThrow('is already locked');
-    await expect(namespaces.lock('team/inner/')).rejects.toThrow('a namespace above it is locked');
+    await expect(namespaces.lock('team/inner/')).rejects.toThrow('a parent namespace is locked');
     await expect(namespaces.unlock('team/', 'wrong')).rejects.toThrow('incorrect unlock key');
     await namespaces.unlock('team/', key);
     for (const namespace of [team, inner]) await ask(namespace);

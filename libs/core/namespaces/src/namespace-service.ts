@@ -204,8 +204,9 @@ export class NamespaceService implements NamespaceTree {
     await mounts.found(parent, made, async (tx) => {
       // Read by the transaction: neither may the parent end meanwhile, nor may two make the same.
       await this.refuseEnding(tx, parent);
-      if (await this.#child(tx, parent, name)) throw badRequest(`namespace "${made.path}" was made meanwhile`);
-      if (!(await this.#isFree(tx, id))) throw badRequest('the id of the namespace is taken; try again');
+      if (await this.#child(tx, parent, name))
+        throw badRequest(`namespace "${made.path}" was created by a concurrent request`);
+      if (!(await this.#isFree(tx, id))) throw badRequest('the generated namespace ID is already in use; try again');
       tx.put(recordKey(parent, name), encode(made));
       tx.put(pathKey(id), encodePath(made.path));
     });
@@ -279,7 +280,7 @@ export class NamespaceService implements NamespaceTree {
       await this.refuseClosed({ namespace: parent, path: '' });
     } catch (error) {
       if (!(error instanceof RequestError && error.code === 'locked')) throw error;
-      throw badRequest(`cannot lock or unlock "${path}": a namespace above it is locked`);
+      throw badRequest(`cannot lock or unlock "${path}": a parent namespace is locked`);
     }
     if (!(await this.change(parent, name, change))) throw badRequest('requested namespace does not exist');
   }

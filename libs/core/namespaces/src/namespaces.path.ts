@@ -6,7 +6,7 @@ import type { NamespaceService } from './namespace-service.ts';
 import type { StoredNamespace } from './records.ts';
 
 const path = field.name('Name of the namespace.', { spelling: 'folder' });
-const customMetadata = field.map('Metadata of yours, as key=value.');
+const customMetadata = field.map('Custom metadata, as key=value pairs.');
 
 function describe({
   id,
@@ -50,14 +50,14 @@ function patched(before: Metadata, patch: Readonly<Record<string, unknown>>): Me
 /** Lists take long where there are many: they are read from the store, not as a part of a transaction. */
 const listPath: PathDeclaration<NamespaceService> = definePath('namespaces', {
   fields: pageFields,
-  help: { synopsis: 'Lists the namespaces below this one.' },
+  help: { synopsis: 'Lists child namespaces.' },
   list: {
-    summary: 'The namespaces right below',
+    summary: 'List direct child namespaces',
     handler: async (namespaces: NamespaceService, page, { request: { namespace } }) =>
       listed(namespace, await namespaces.list(namespace, pageOf(page))),
   },
   scan: {
-    summary: 'All namespaces below',
+    summary: 'List all descendant namespaces',
     handler: async (namespaces: NamespaceService, _fields, context) => {
       const {
         acl,
@@ -80,25 +80,25 @@ const listPath: PathDeclaration<NamespaceService> = definePath('namespaces', {
 const onePath: PathDeclaration<NamespaceService> = definePath('namespaces/:path+', {
   fields: { path, custom_metadata: customMetadata },
   help: {
-    synopsis: 'Makes, shows, changes and deletes a namespace.',
-    description: 'A deletion revokes all leases and tokens of the namespace and goes on in the background.',
+    synopsis: 'Creates, reads, updates or deletes a namespace.',
+    description: 'Deletion runs in the background and revokes all leases and tokens of the namespace.',
   },
   read: {
-    summary: 'A namespace',
+    summary: 'Read a namespace',
     handler: async (namespaces: NamespaceService, fields, { request }): Promise<Response | undefined> => {
       const found = await namespaces.get(request.namespace, nameIn(fields.path));
       return found && { data: describe(found) };
     },
   },
   update: {
-    summary: 'Make a namespace, or replace its metadata',
+    summary: 'Create a namespace, or replace its metadata',
     handler: async (namespaces: NamespaceService, fields, { request }): Promise<Response> => {
       const metadata = strings(fields.custom_metadata ?? {});
       return { data: describe(await namespaces.put(request.namespace, nameIn(fields.path), metadata)) };
     },
   },
   patch: {
-    summary: 'Change some of its metadata',
+    summary: 'Patch the metadata of a namespace',
     handler: async (namespaces: NamespaceService, fields, { request }): Promise<Response> => {
       const { custom_metadata: patch } = request.data;
       const after = await namespaces.change(request.namespace, nameIn(fields.path), (before) => ({
@@ -129,18 +129,19 @@ function refuseWithoutKey(context: RequestContext, path: string): void {
   const { token } = coreContext(context);
   if (!token || token.namespace.path === path)
     throw badRequest(
-      'unlock_key: expected the key that locking answered: only tokens from above the namespace need none',
+      'unlock_key is required: use the key returned by the lock request, or a token with sudo from a parent ' +
+        'namespace',
     );
 }
 
 /** `lock` and `unlock`: of this namespace, or of one below. */
 function lockPaths(pattern: '' | '/:path+'): readonly PathDeclaration<NamespaceService>[] {
-  const fields = pattern === '' ? {} : { path: field.name('Path of a namespace below.', { spelling: 'folder' }) };
+  const fields = pattern === '' ? {} : { path: field.name('Path of a descendant namespace.', { spelling: 'folder' }) };
   const below = (sent: object): string | undefined => (sent as { readonly path?: string }).path;
   return [
     definePath(`namespaces/api-lock/lock${pattern}`, {
       fields,
-      help: { synopsis: 'Closes a namespace and all below it, until it is unlocked.' },
+      help: { synopsis: 'Blocks API access to a namespace and its descendants until it is unlocked.' },
       update: {
         summary: 'Lock a namespace',
         handler: async (namespaces: NamespaceService, sent, context): Promise<Response> => ({
@@ -152,11 +153,11 @@ function lockPaths(pattern: '' | '/:path+'): readonly PathDeclaration<NamespaceS
       fields: {
         ...fields,
         unlock_key: field.string(
-          'The key that locking answered; who has sudo, by a token from above the namespace, needs none.',
+          'The key returned by the lock request. Not required with sudo on a token from a parent namespace.',
           { secret: true },
         ),
       },
-      help: { synopsis: 'Opens a namespace that was locked.' },
+      help: { synopsis: 'Restores API access to a locked namespace.' },
       update: {
         summary: 'Unlock a namespace',
         handler: async (namespaces: NamespaceService, sent, context): Promise<Response | undefined> => {

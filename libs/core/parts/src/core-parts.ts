@@ -8,7 +8,8 @@ import { mfa } from '@coffer/core-mfa';
 import { mounts } from '@coffer/core-mounts';
 import { namespaces } from '@coffer/core-namespaces';
 import { passwords } from '@coffer/core-passwords';
-import { authorizer, capabilities, explanations, policies, policyTrials } from '@coffer/core-policies';
+import { externalPlugins } from '@coffer/core-plugins';
+import { authorizer, capabilities, evaluations, explanations, policies, policyTrials } from '@coffer/core-policies';
 import { quotas } from '@coffer/core-quotas';
 import { receipts } from '@coffer/core-receipts';
 import { router } from '@coffer/core-router';
@@ -29,6 +30,8 @@ export const CORE_PARTS = [
   controlGroups,
   events,
   explanations,
+  evaluations,
+  externalPlugins,
   identity,
   leases,
   lockout,

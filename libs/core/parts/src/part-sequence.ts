@@ -53,7 +53,7 @@ export class PartSequence {
     try {
       await step();
     } catch (error) {
-      this.#log.error('a part of the node did not stop well', { part: name, error });
+      this.#log.error('a core service did not stop cleanly', { part: name, error });
     }
   }
 }

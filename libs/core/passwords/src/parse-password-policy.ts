@@ -117,5 +117,5 @@ function charsetRule(body: HclObject, name: string, warn: (text: string) => void
 function wholeNumber({ key, value, at }: HclItem): number {
   if (value.kind === 'number' && Number.isSafeInteger(value.value)) return value.value;
   const found = value.kind === 'number' ? value.text : value.kind;
-  throw new ConfigError('policy', at, `${key}: expected a whole number, found ${found}`);
+  throw new ConfigError('policy', at, `${key}: expected an integer, found ${found}`);
 }

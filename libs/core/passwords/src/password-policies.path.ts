@@ -16,16 +16,16 @@ export const passwordPolicyPaths: readonly PathDeclaration<PasswordPolicyService
     fields: {},
     help: { synopsis: 'Lists the password policies.' },
     list: {
-      summary: 'The password policies',
+      summary: 'List password policies',
       handler: async (policies: PasswordPolicyService, _fields, { request }) =>
         listResponse(await policies.list(request.namespace)),
     },
   }),
   definePath('policies/password/:name+/generate', {
     fields: { name },
-    help: { synopsis: 'Makes a password by a password policy.' },
+    help: { synopsis: 'Generates a password from a password policy.' },
     read: {
-      summary: 'A new password',
+      summary: 'Generate a password',
       handler: async (policies: PasswordPolicyService, fields, { request: { namespace } }): Promise<Response> => {
         if (!(await policies.get(namespace, fields.name))) throw missing();
         return { data: { password: await policies.generate(namespace, fields.name) } };
@@ -35,16 +35,18 @@ export const passwordPolicyPaths: readonly PathDeclaration<PasswordPolicyService
   definePath('policies/password/:name+', {
     fields: {
       name,
-      policy: field.string('The policy, in HCL or JSON, also in base64.', {
+      policy: field.string('The policy in HCL or JSON, optionally base64-encoded.', {
         spelling: 'policy-text',
         asWritten: true,
       }),
-      entropy_source: field.string('Source of randomness: "platform". "seal" draws a warning.', { default: '' }),
+      entropy_source: field.string('Source of randomness: "platform". "seal" is accepted with a warning.', {
+        default: '',
+      }),
     },
     help: { synopsis: 'Reads, writes and deletes a password policy.' },
     auditPublicFields: ['name', 'policy', 'entropy_source'],
     read: {
-      summary: 'A password policy',
+      summary: 'Read a password policy',
       handler: async (policies: PasswordPolicyService, fields, { request }): Promise<Response> => {
         const found = await policies.get(request.namespace, fields.name);
         if (!found) throw missing();

@@ -8,7 +8,7 @@ import type { AtLeast, Run, UnsealedRun } from './run.ts';
 /*
  * A write that is committed shows that its node led, so it needs no read barrier before it. Until then the request is
  * judged by a state that may be old. If it ends in any other way, it makes up for the barrier before anybody hears of
- * its end. docs/design/standbys.md has the argument.
+ * its end. docs/internals/design/standbys.md has the argument.
  */
 
 /** What a request has taken for granted in the place of a read barrier. */
@@ -80,4 +80,4 @@ export async function confirmedFailure(run: AtLeast<Run>, error: unknown): Promi
 }
 
 const leadLost = (): StorageError =>
-  new StorageError('epoch-lost', 'the active node changed while the request was judged; nothing was written');
+  new StorageError('epoch-lost', 'the active node changed while the request was being authorized; nothing was written');

@@ -24,12 +24,12 @@ function ofForwarding(error: ForwardFailure): RequestError {
     case 'unsent':
       return new RequestError('standby', undefined, { cause: error, retryAfterSeconds: 1 });
     case 'busy':
-      return new RequestError('standby', 'too many requests wait for the active node; try again', {
+      return new RequestError('standby', 'too many requests are waiting for the active node; try again', {
         cause: error,
         retryAfterSeconds: 1,
       });
     case 'too-large':
-      return new RequestError('too-large', 'the request is too large to be sent on to the active node', {
+      return new RequestError('too-large', 'the request is too large to forward to the active node', {
         cause: error,
       });
     case 'interrupted':
@@ -51,13 +51,13 @@ function ofStorage(error: StorageError): RequestError {
     case 'too-large':
       return new RequestError('too-large', error.message, { cause: error });
     case 'conflict':
-      return new RequestError('standby', 'too many requests change the same entry; try again', {
+      return new RequestError('standby', 'too many concurrent writes to the same entry; try again', {
         cause: error,
         retryAfterSeconds: 1,
       });
     case 'disk':
       // Nothing was written; another node can do it, or this one when its disk works again.
-      return new RequestError('standby', 'the storage of this node does not work', {
+      return new RequestError('standby', "this node's storage is unavailable", {
         cause: error,
         retryAfterSeconds: 1,
       });
@@ -69,6 +69,6 @@ function ofStorage(error: StorageError): RequestError {
 
 /** For a token that has ended only if the clock of this node is right. */
 export function timeUnknown(): RequestError {
-  const text = 'the clock of this node is wrong, or not compared yet: it cannot tell whether the token is still good';
+  const text = "cannot check token expiry: this node's clock is skewed or not yet compared with the cluster";
   return new RequestError('standby', text, { retryAfterSeconds: 1 });
 }

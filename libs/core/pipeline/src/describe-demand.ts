@@ -25,7 +25,7 @@ function describeMethod({ id, type, name, usesPasscode, mayEnrol }: OfferedMetho
   return {
     type,
     id,
-    uses_passcode: usesPasscode,
+    ...(usesPasscode ? { uses_passcode: true } : {}),
     ...(name === '' ? {} : { name }),
     ...(mayEnrol ? { self_enrollment_enabled: true } : {}),
   };

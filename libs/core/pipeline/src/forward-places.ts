@@ -21,7 +21,7 @@ const LOGINS_OF_CLIENT: Limit = { requests: 16, bytes: Infinity };
 const TENANT: Limit = { requests: 192, bytes: 32 * MIB };
 const TOKEN: Limit = { requests: 64, bytes: 8 * MIB };
 
-const TOO_MANY = 'too many requests wait; try again';
+const TOO_MANY = 'too many requests are waiting to be forwarded; try again';
 
 /** The groups that a request counts in, by name. The narrowest is the first. */
 type Groups = readonly (readonly [name: string, limit: Limit])[];

@@ -6,8 +6,8 @@ const DRAWN = /^ ?(\d+) ([a-z-]+)/gm;
 const CODED = /(?<=\/\/ )\d+ [a-z-]+$/gm;
 
 describe('the stages of a request', () => {
-  it('are those that docs/lifecycle.md draws, in that order', () => {
-    const page = readFileSync(new URL('../../../../docs/lifecycle.md', import.meta.url), 'utf8');
+  it('are those that docs/internals/lifecycle.md draws, in that order', () => {
+    const page = readFileSync(new URL('../../../../docs/internals/lifecycle.md', import.meta.url), 'utf8');
     const drawing = page.slice(page.indexOf('```text'), page.indexOf('```', page.indexOf('```text') + 3));
     const drawn = [...drawing.matchAll(DRAWN)].map(([, number, name]) => `${String(number)} ${String(name)}`);
     expect(drawn).toEqual(readFileSync(new URL('lifecycle.ts', import.meta.url), 'utf8').match(CODED));

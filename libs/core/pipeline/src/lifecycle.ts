@@ -4,6 +4,7 @@ import type { HeldRequest } from '@coffer/core-api';
 import { RequestError } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import { confirmedFailure } from './assumed-lead.ts';
+import { isRetryable } from './retryable.ts';
 import { classify } from './classify-error.ts';
 import type { Answered, Outcome } from './outcome.ts';
 import { isUnsealed, newRun, withCaller } from './run.ts';
@@ -25,8 +26,8 @@ import { serveRequest } from './stages/serve-request.stage.ts';
 import { awaitState } from './stages/state.stage.ts';
 
 /**
- * Takes a request through all stages, from its path to its outcome. docs/lifecycle.md draws them under the same
- * numbers. A stage lets the request go on, throws, responds, or hands it to the active node. Never rejects.
+ * Takes a request through all stages, from its path to its outcome. docs/internals/lifecycle.md draws them under the
+ * same numbers. A stage lets the request go on, throws, responds, or hands it to the active node. Never rejects.
  */
 export async function runLifecycle(run: AtLeast<Run>, context: StageContext): Promise<Passage> {
   const { node } = context;
@@ -35,7 +36,10 @@ export async function runLifecycle(run: AtLeast<Run>, context: StageContext): Pr
   // A restore stops the services as sealing does, but new ones follow: the request is tried again on those.
   const isReplaced = (): boolean => node.replacing?.() === true || (node.services() ?? services) !== services;
   if (!run.isCommitted && isSealedFailure(passage) && isReplaced())
-    return { kind: 'failure', error: new StorageError('epoch-lost', 'the state was replaced; nothing was done') };
+    return {
+      kind: 'failure',
+      error: new StorageError('epoch-lost', 'the request was not applied: a snapshot was restored'),
+    };
   if (run.request.isTrial && passage.kind === 'answered' && passage.auth) return endTrial(run, passage);
   return run.released && isOutcome(passage) ? serveReleased(run, run.released, context) : passage;
 }
@@ -139,7 +143,8 @@ export async function settle(run: AtLeast<Run>, stages: Promise<Outcome | Forwar
     if (!run.assumedLead || passage.kind === 'forward') return passage;
     return { kind: 'failure', error: new Error('a stage answered by a state that was not confirmed') };
   } catch (error) {
-    return { kind: 'failure', error: await confirmedFailure(run, error), isUnauthenticated: !run.token };
+    const failure = notRepeated(run, await confirmedFailure(run, error));
+    return { kind: 'failure', error: failure, isUnauthenticated: !run.token };
   } finally {
     run.receipt?.end();
   }
@@ -182,4 +187,10 @@ async function endTrial({ services }: AtLeast<Run>, answered: Answered): Promise
   } catch (error) {
     return { kind: 'failure', error };
   }
+}
+
+/** A request that an external plugin has had does not begin anew on the next active node. */
+function notRepeated({ outside, route }: AtLeast<Run>, error: unknown): unknown {
+  const isInDoubt = outside !== undefined && route?.mount.entry.external !== undefined && isRetryable(error);
+  return isInDoubt ? new RequestError('in-doubt', undefined, { cause: error }) : error;
 }

@@ -1,6 +1,6 @@
 import { RequestError } from '@coffer/sdk';
 import type { DefinedIntent, LeaseEnd } from '@coffer/sdk';
-import { OutsideWork, leaseEnd } from '@coffer/core-api';
+import { OutsideWork, heldError, isHeld, leaseEnd } from '@coffer/core-api';
 import type { TokenEntry, WantedTerms } from '@coffer/core-api';
 import type { AtLeast, RoutedRun, ServingRun } from './run.ts';
 import { permitted } from './stages/reauthorize.ts';
@@ -19,6 +19,10 @@ export function outside<D extends object, T>(
     return Promise.reject(
       new RequestError('internal', 'a handler that is declared `onlyStores` did something outside'),
     );
+  // A login may ask its identity provider: that changes no credential of the source server.
+  const isLogin = route.mount.entry.table === 'auth' && route.path?.unauthenticated;
+  if (isHeld(route.mount) && !isLogin)
+    return Promise.reject(heldError(route.mount.entry, 'create or change external credentials'));
   run.outside ??= new OutsideWork(route.mount, route.mount.context.clock, request);
   return run.outside.do(intent, (begin, signal) => permitted(run, () => work(begin, signal)));
 }

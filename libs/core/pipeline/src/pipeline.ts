@@ -253,9 +253,10 @@ export class Pipeline {
       // What a client itself gave up, or is asked to try again, is no failure of this request: strangers would fill the
       // log with it. Storage and cluster say themselves, once, that there is no leader or that a disk does not work.
       const isAskedAgain = told.code === 'standby' || told.code === 'gateway-timeout' || told.code === 'locked';
-      if (request.signal.aborted) log.debug('request given up by its client', fields);
-      else if (isAskedAgain) log.debug('request refused for now', fields);
-      else if (this.#isNews(request, passage, told)) log.error('request failed', fields);
+      if (request.signal.aborted) log.debug('request canceled by the client', fields);
+      else if (isAskedAgain) log.debug('request temporarily rejected', fields);
+      // `mistake` is an invalid request that has status 500 only because it has in Vault.
+      else if (told.code !== 'mistake' && this.#isNews(request, passage, told)) log.error('request failed', fields);
       else log.debug('request failed', fields);
     }
     return render(request, { kind: 'failed', error: told });
@@ -289,7 +290,7 @@ const isCutOff = (ha: HaState): boolean => ha.role === 'standby' && ha.isCutOff 
 
 /** For a request that has had no effect. */
 function cutOff(): Unanswered {
-  const text = 'this node is cut off from the active node or the storage; try again, or try another node';
+  const text = 'this node cannot reach the leader, a quorum or its storage; try again, or try another node';
   return { kind: 'failure', error: new RequestError('standby', text, { retryAfterSeconds: 1 }) };
 }
 

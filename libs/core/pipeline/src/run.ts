@@ -110,6 +110,8 @@ export interface ServingRun extends RoutedRun {
   /** The token that its login has created. */
   auth?: TokenAuth | undefined;
   workDone?: WorkDone;
+  /** The same object in each run of the handler: auth methods know by it that they have asked their server. */
+  engineRequest?: { readonly of: Request; readonly seen: Request };
   /** Its effects on external systems. */
   outside?: OutsideWork;
   /** Authorizes what the handler writes in transactions of its own. */

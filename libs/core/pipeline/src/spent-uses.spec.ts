@@ -74,7 +74,7 @@ describe('the pipeline spends a use of the token', () => {
     const { status, text } = await ask({ operation: 'update' });
     expect([status, errorsOf(text)]).toEqual([
       503,
-      ['the active node changed, and the last use of the token is spent'],
+      ["the active node changed after the token's last use was consumed"],
     ]);
     expect(order).not.toContain('forwarded');
   });

@@ -166,7 +166,7 @@ describe('Pipeline on a standby', () => {
     for (const operation of ['read', 'update'] as const) {
       const { status, text } = await ask({ path: 'kv/figures', operation });
       expect(status).toBe(400);
-      expect(text).toContain('the uses of a token are counted on the active node');
+      expect(text).toContain('a standby cannot count token uses');
     }
     expect(order).not.toContain('handler');
     expect(order).not.toContain('forwarded');
@@ -207,7 +207,11 @@ describe('Pipeline on a standby', () => {
     state.haChange = () => Promise.resolve(void ((state.isCutOff = true), (state.nowMs += 200)));
     for (const waits of [1, 0]) {
       const { status, headers, text } = await ask({ operation: 'update' });
-      expect([status, headers['retry-after'], text]).toEqual([503, '1', expect.stringContaining('is cut off')]);
+      expect([status, headers['retry-after'], text]).toEqual([
+        503,
+        '1',
+        expect.stringContaining('cannot reach the leader, a quorum or its storage'),
+      ]);
       expect(order.splice(0).filter((step) => step === 'waited')).toHaveLength(waits);
     }
   });
@@ -222,7 +226,7 @@ describe('Pipeline on a standby', () => {
     for (let count = 0; count < 4; count++) void write();
     const refused = await write();
     expect([refused.status, refused.headers['retry-after']]).toEqual([503, '1']);
-    expect(refused.body).toContain('too many requests wait');
+    expect(refused.body).toContain('too many requests are waiting');
   });
 
   it.each([
@@ -337,6 +341,6 @@ describe('a read after a write', () => {
     const other = new StateTokens(Buffer.from('key'), () => 'c2').issue(1);
     const { status, text } = await world().ask({ requiredState: other });
     expect(status).toBe(400);
-    expect(text).toContain('this cluster has not issued it');
+    expect(text).toContain('not issued by this cluster');
   });
 });

@@ -46,11 +46,11 @@ export class StateTokens {
     // Its key is gone, so it cannot be verified. It gets its sender nothing but the newest state.
     if (clusterId !== this.#clusterId() && clusterId === this.#ownClusterId()) return Infinity;
     if (clusterId !== this.#clusterId() || !equalInConstantTime(whole.slice(end + 1), this.#hmac.hex(state)))
-      throw badRequest('X-Vault-Index: this cluster has not issued it');
+      throw badRequest('X-Vault-Index: the value was not issued by this cluster');
     return Number(index);
   }
 }
 
 function malformed(): Error {
-  return badRequest('X-Vault-Index: expected a value that a write was answered with');
+  return badRequest('X-Vault-Index: expected a value from the response to a write');
 }

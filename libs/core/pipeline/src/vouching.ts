@@ -37,7 +37,7 @@ export function saltedIdAtOnce(
 ): string | undefined {
   const failed = (error: unknown): void => {
     if (error instanceof AssertionFailure) throw error;
-    log.debug('a token could not be looked up, and counts as none', { error });
+    log.debug('token lookup failed; treating the client as unauthenticated', { error });
   };
   try {
     const found = node.services()?.tokens.lookup(token);

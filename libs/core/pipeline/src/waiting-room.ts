@@ -14,7 +14,7 @@ export class WaitingRoom {
   enter(request: Request): void {
     const bytes = request.rawBody?.length ?? 0;
     if (this.#requests >= REQUESTS_MAX || (this.#requests > 0 && this.#bytes + bytes > BYTES_MAX))
-      throw new ForwardFailure('busy', 'too many requests wait for a leader');
+      throw new ForwardFailure('busy', 'too many requests are waiting for a leader');
     this.#requests++;
     this.#bytes += bytes;
   }

@@ -12,8 +12,8 @@ export interface Judges {
 }
 
 const pathFields = {
-  paths: field.commaStrings('Paths to judge.'),
-  path: field.commaStrings('Paths to judge, under an older name.', { deprecated: true, newerName: 'paths' }),
+  paths: field.commaStrings('Paths to check.'),
+  path: field.commaStrings('Deprecated alias of paths.', { deprecated: true, newerName: 'paths' }),
 };
 
 /** `sys/capabilities…`: what a token may do on some paths. */
@@ -21,12 +21,12 @@ export const capabilityPaths: readonly PathDeclaration<Judges>[] = [
   definePath('capabilities-self', {
     fields: {
       ...pathFields,
-      token: field.string('Ignored: the caller is judged.', { secret: true }),
-      namespace: field.string("Namespace that the paths are in: the request's, or one below it."),
+      token: field.string('Ignored: the calling token is checked.', { secret: true }),
+      namespace: field.string("Namespace of the paths: the request's namespace or a descendant."),
     },
-    help: { synopsis: 'What the caller may do on some paths.' },
+    help: { synopsis: 'Returns the capabilities of the calling token on the given paths.' },
     update: {
-      summary: "The caller's capabilities",
+      summary: 'Check the capabilities of the calling token',
       runs: 'any',
       handler: (_: Judges, fields, context): Promise<Response> => {
         const { acl } = coreContext(context);
@@ -36,10 +36,10 @@ export const capabilityPaths: readonly PathDeclaration<Judges>[] = [
     },
   }),
   definePath('capabilities', {
-    fields: { ...pathFields, token: field.string('The token to judge.', { secret: true }) },
-    help: { synopsis: 'What a token may do on some paths.' },
+    fields: { ...pathFields, token: field.string('The token to check.', { secret: true }) },
+    help: { synopsis: 'Returns the capabilities of a token on the given paths.' },
     update: {
-      summary: "A token's capabilities",
+      summary: 'Check the capabilities of a token',
       runs: 'any',
       handler: async ({ tokens, policies }: Judges, fields, context): Promise<Response> => {
         if (!fields.token) throw badRequest('no token found');
@@ -51,10 +51,10 @@ export const capabilityPaths: readonly PathDeclaration<Judges>[] = [
     },
   }),
   definePath('capabilities-accessor', {
-    fields: { ...pathFields, accessor: field.string('Accessor of the token to judge.') },
-    help: { synopsis: 'What the token of an accessor may do on some paths.' },
+    fields: { ...pathFields, accessor: field.string('Accessor of the token to check.') },
+    help: { synopsis: 'Returns the capabilities of a token on the given paths, given its accessor.' },
     update: {
-      summary: "A token's capabilities",
+      summary: 'Check the capabilities of a token by accessor',
       runs: 'any',
       handler: async ({ tokens, policies }: Judges, fields, context): Promise<Response> => {
         if (!fields.accessor) throw badRequest('missing accessor');

@@ -38,6 +38,7 @@ export class AddressKeys {
 
 /** The field `client_address` of a request about others. @throws RequestError `bad-request` */
 export function addressOf(sent: string | undefined, own: string): string {
-  if (sent !== undefined && isIP(sent) === 0) throw badRequest(`client_address: expected an address, found "${sent}"`);
+  if (sent !== undefined && isIP(sent) === 0)
+    throw badRequest(`client_address: expected an IP address, found "${sent}"`);
   return sent ?? own;
 }

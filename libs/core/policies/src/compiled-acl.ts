@@ -254,7 +254,7 @@ export class CompiledAcl implements Acl {
     wrapTtlSeconds: number | undefined,
   ): Decision {
     if (operation === 'help')
-      return { allowed: true, sudo: false, root: false, grantingPolicies: [], reason: 'help is open to all' };
+      return { allowed: true, sudo: false, root: false, grantingPolicies: [], reason: 'help requires no capability' };
     const deciding = this.deciding(namespace, path, operation);
     const { own: permission, bare } = deciding;
     if (!permission) return refusal('no rule matches the path');
@@ -378,9 +378,9 @@ export function capabilityFault(
   if (!permission.capabilities.has(needed)) return `the rule for "${permission.path}" does not grant ${needed}`;
   const { minWrappingTtlSeconds: min, maxWrappingTtlSeconds: max } = permission;
   if (max !== undefined && max > 0 && (wrapTtl === undefined || wrapTtl > max))
-    return `the rule for "${permission.path}" wants the answer wrapped for at most ${String(max)} s`;
+    return `the rule for "${permission.path}" requires response wrapping with a TTL of at most ${String(max)} s`;
   if (min !== undefined && min > 0 && (wrapTtl === undefined || wrapTtl < min))
-    return `the rule for "${permission.path}" wants the answer wrapped for at least ${String(min)} s`;
+    return `the rule for "${permission.path}" requires response wrapping with a TTL of at least ${String(min)} s`;
   return undefined;
 }
 

@@ -97,7 +97,7 @@ function objectOf(value: HclValue, name: string): HclObject {
 function textsOf(value: HclValue, name: string): readonly string[] {
   const items = value.kind === 'list' ? value.items : [value];
   return items.map((item) => {
-    if (item.kind !== 'string') throw new ConfigError('policy', item.at, `${name}: expected texts`);
+    if (item.kind !== 'string') throw new ConfigError('policy', item.at, `${name}: expected strings`);
     return item.value;
   });
 }

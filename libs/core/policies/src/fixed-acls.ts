@@ -13,7 +13,7 @@ export const ROOT_ACL: Acl = {
 
 /** What a token may do whose entity is disabled or gone: nothing, whatever its policies grant. */
 export const BARRED_ACL: Acl = {
-  decide: () => refusal('the entity of the token is disabled or gone'),
+  decide: () => refusal('the entity of the token is disabled or deleted'),
   capabilities: () => ['deny'],
   denies: () => true,
   maySubscribe: () => false,

@@ -11,3 +11,5 @@ export type { Explainer } from './explain/explainer.ts';
 export * from './trial/policy-trial.part.ts';
 export type { PolicyTrial } from './trial/policy-trial.ts';
 export * from './authorizer.part.ts';
+export * from './evaluate/evaluate.part.ts';
+export type { Evaluator } from './evaluate/evaluator.ts';

@@ -24,7 +24,7 @@ export class JointAcl implements Acl {
     if (refused) return refused;
     const kinds = new Set(decisions.flatMap(({ onlyAs }) => onlyAs ?? []));
     const [onlyAs] = kinds;
-    if (kinds.size > 1) return refusal('one policy allows to create here, and another to update');
+    if (kinds.size > 1) return refusal('one policy allows only create on this path, and another only update');
     const controlGroup = allControlGroups(decisions.flatMap((decision) => decision.controlGroup ?? []));
     return {
       allowed: true,

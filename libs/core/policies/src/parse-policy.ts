@@ -65,14 +65,15 @@ export function parsePolicy(name: string, text: string): ParsedPolicy {
     const rules = rulesOf(text, (fault) => {
       throw fault;
     });
-    if (rules.length > RULES_MAX) throw badRequest(`a policy has at most ${String(RULES_MAX)} rules: write several`);
+    if (rules.length > RULES_MAX)
+      throw badRequest(`a policy can have at most ${String(RULES_MAX)} rules: split it into several policies`);
     for (const { rule, at } of rules) {
       const unknown = isDeny(rule) ? unknownPlaceholder(rule.path) : undefined;
       if (unknown !== undefined)
         throw new ConfigError(
           'policy',
           at,
-          `path "${rule.path}": nothing fills "${unknown}", so nothing would be denied`,
+          `path "${rule.path}": unknown template parameter "${unknown}", so the rule would deny nothing`,
         );
     }
     return { name, rules: rules.map(({ rule }) => rule) };
@@ -187,7 +188,7 @@ function ruleOf(written: string, path: string, body: HclObject): PathRule {
 function valuesOf(written: string, body: HclObject): ReadonlyMap<string, HclValue> {
   for (const item of body.items) {
     if (NOT_ENFORCED.has(item.key))
-      throw new ConfigError('policy', item.at, `path "${written}": "${item.key}" is not enforced here: leave it out`);
+      throw new ConfigError('policy', item.at, `path "${written}": "${item.key}" is not supported: remove it`);
     if (!KNOWN.has(item.key)) {
       const expected = [...KNOWN].join(', ');
       throw new ConfigError('policy', item.at, `path "${written}": invalid key "${item.key}": expected ${expected}`);
@@ -251,11 +252,11 @@ function cidrsOf(
     throw new ConfigError(
       'policy',
       value.at,
-      `${name}: expected addresses or blocks like "10.0.0.0/8", found ${found}`,
+      `${name}: expected IP addresses or CIDR blocks like "10.0.0.0/8", found ${found}`,
     );
   }
   if (capabilities.has('deny'))
-    throw new ConfigError('policy', value.at, `path "${path}": a rule that denies does so for all: leave out ${name}`);
+    throw new ConfigError('policy', value.at, `path "${path}": a deny rule applies to all clients: remove ${name}`);
   return cidrs;
 }
 

@@ -11,14 +11,14 @@ const text = { spelling: 'policy-text', asWritten: true } as const;
 
 const policyFields = {
   name: field.name('Name of the policy.', { spelling: 'folded', asWritten: true }),
-  policy: field.string('The rules, in HCL or JSON, also in base64.', text),
-  rules: field.string('The rules, under an older name.', { deprecated: true, newerName: 'policy', ...text }),
-  cas: field.int('The version that must be the current one; -1 or 0: there must be none.'),
-  cas_required: field.bool('Whether later writes must name the current version.'),
-  allow_slashes_in_identity_templates: field.bool('Let the values of templates hold slashes.'),
-  allow_wildcards_in_identity_templates: field.bool('Let the values of templates hold wildcards.'),
-  ttl: field.duration('How long the policy lives.', { newerName: 'expiration', opaque: true }),
-  expiration: field.time('When the policy ends.'),
+  policy: field.string('The policy in HCL or JSON, optionally base64-encoded.', text),
+  rules: field.string('Deprecated alias of policy.', { deprecated: true, newerName: 'policy', ...text }),
+  cas: field.int('Check-and-set: the expected current version. -1 or 0 requires that the policy does not exist.'),
+  cas_required: field.bool('Whether later writes must set cas.'),
+  allow_slashes_in_identity_templates: field.bool('Allow slashes in the values of template parameters.'),
+  allow_wildcards_in_identity_templates: field.bool('Allow wildcards in the values of template parameters.'),
+  ttl: field.duration('Time until the policy expires.', { newerName: 'expiration', opaque: true }),
+  expiration: field.time('Time at which the policy expires.'),
   detailed: field.bool('Also return the version, the modification time and the settings.', { inQuery: true }),
 };
 
@@ -137,7 +137,7 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
     fields: {},
     help: { synopsis: 'Lists the ACL policies.' },
     list: {
-      summary: 'The policies',
+      summary: 'List policies',
       handler: async (policies: PolicyService, _fields, { request }) => ({
         data: { keys: await policies.list(request.namespace) },
       }),
@@ -147,7 +147,7 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
     fields: {},
     help: { synopsis: 'Lists the ACL policies with their rules.' },
     list: {
-      summary: 'The policies and their rules',
+      summary: 'List policies with their rules',
       handler: async (policies: PolicyService, _fields, context): Promise<Response> => {
         const keys = await policies.list(context.request.namespace);
         const info = await Promise.all(
@@ -159,9 +159,9 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
   }),
   definePath('policies/detailed/acl/:name+', {
     fields: { name: policyFields.name },
-    help: { synopsis: 'Lists the ACL policies below a name, with their rules.' },
+    help: { synopsis: 'Lists the ACL policies under a name prefix, with their rules.' },
     list: {
-      summary: 'The policies and their rules',
+      summary: 'List policies with their rules',
       handler: async (policies: PolicyService, { name }, context): Promise<Response | undefined> => {
         const keys = await below(policies, context, name);
         if (keys.length === 0) return undefined;
@@ -177,12 +177,12 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
     help: { synopsis: 'Reads, writes and deletes an ACL policy.' },
     auditPublicFields: ['name', 'policy'],
     read: {
-      summary: 'A policy',
+      summary: 'Read a policy',
       handler: (policies: PolicyService, { name, detailed }, context) =>
         read(policies, context, name, 'policy', detailed),
     },
     list: {
-      summary: 'The policies below a name',
+      summary: 'List policies under a name prefix',
       handler: async (policies: PolicyService, { name }, context) => listResponse(await below(policies, context, name)),
     },
     update: {
@@ -193,7 +193,7 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
       },
     },
     patch: {
-      summary: 'Change some fields of a policy',
+      summary: 'Patch a policy',
       handler: async (policies: PolicyService, fields, context): Promise<Response | undefined> => {
         const before = await policies.get(context.request.namespace, fields.name);
         if (!before) throw badRequest('policy not found');
@@ -220,22 +220,22 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
   }),
   definePath('policy', {
     fields: {},
-    help: { synopsis: 'Lists the ACL policies; the older form.' },
+    help: { synopsis: 'Lists the ACL policies (legacy path).' },
     read: {
-      summary: 'The policies',
+      summary: 'List policies',
       handler: async (policies: PolicyService, _fields, { request }) => older(await policies.list(request.namespace)),
     },
     list: {
-      summary: 'The policies',
+      summary: 'List policies',
       handler: async (policies: PolicyService, _fields, { request }) => older(await policies.list(request.namespace)),
     },
   }),
   definePath('policy/:name+', {
     fields: policyFields,
-    help: { synopsis: 'Reads, writes and deletes an ACL policy; the older form.' },
+    help: { synopsis: 'Reads, writes and deletes an ACL policy (legacy path).' },
     auditPublicFields: ['name', 'policy', 'rules'],
     read: {
-      summary: 'A policy',
+      summary: 'Read a policy',
       handler: async (policies: PolicyService, { name, detailed }, context): Promise<Response | undefined> => {
         const found = await read(policies, context, name, 'rules', detailed);
         return found && { ...found, alsoAtTopLevel: true };

@@ -173,7 +173,7 @@ describe('PolicyService', () => {
     }
     expect(names.length).toBeGreaterThan(3000);
     expect(lost).toEqual([]);
-    await expect(write(' p', grant('a'))).rejects.toThrow('expected no space before or after it');
+    await expect(write(' p', grant('a'))).rejects.toThrow('leading or trailing whitespace');
   });
 
   it('keeps policies of one name in a thousand namespaces apart', async () => {

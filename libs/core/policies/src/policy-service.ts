@@ -153,7 +153,7 @@ export class PolicyService implements PolicyStore {
     const name = foldName(as);
     if (IMMUTABLE.has(name)) throw badRequest(`cannot update "${name}" policy`);
     // Lists of policies are read without such space: no token would ever have this one.
-    if (policyName(name) !== name) throw badRequest(`policy name "${name}": expected no space before or after it`);
+    if (policyName(name) !== name) throw badRequest(`policy name "${name}" cannot have leading or trailing whitespace`);
     const { rules } = parsePolicy(name, write.text);
     if (write.expiresMs && write.expiresMs <= this.#deps.clock.nowMs())
       throw badRequest('refusing to update policy as expiration time has already elapsed');

@@ -26,9 +26,9 @@ function inheritance(place: Omit<QuotaPlace, 'inheritable'>, sent: boolean | und
 export const leaseCountPaths: readonly PathDeclaration<QuotaService>[] = [
   definePath('quotas/lease-count', {
     fields: {},
-    help: { synopsis: 'Lists the lease count quotas, those of all namespaces.' },
+    help: { synopsis: 'Lists the lease count quotas of all namespaces.' },
     list: {
-      summary: 'The quotas',
+      summary: 'List lease count quotas',
       handler: async (quotas: QuotaService, _fields, context): Promise<Response | undefined> =>
         listResponse((await quotas.leaseLimits.list(coreContext(context).transaction)).map(({ name }) => name)),
     },
@@ -36,16 +36,16 @@ export const leaseCountPaths: readonly PathDeclaration<QuotaService>[] = [
   definePath('quotas/lease-count/:name', {
     fields: {
       name: field.name('Name of the quota.', { word: true }),
-      type: field.string('The kind of the quota, which is always "lease-count".'),
+      type: field.string('Type of the quota. Always "lease-count".'),
       ...placeFields,
-      max_leases: field.int('How many leases there may be at a time.', { default: 0 }),
+      max_leases: field.int('Maximum number of leases.', { default: 0 }),
     },
     help: {
-      synopsis: 'Reads, writes and deletes a limit for the leases that there may be.',
-      description: 'Tokens have leases, too. Root tokens are made however many there are.',
+      synopsis: 'Reads, writes or deletes a lease count quota.',
+      description: 'Token leases count toward the quota. Root tokens can always be created.',
     },
     read: {
-      summary: 'A quota, and how many leases it counts',
+      summary: 'Read a quota and its current lease count',
       handler: async (quotas: QuotaService, { name }, context): Promise<Response | undefined> => {
         const { transaction } = coreContext(context);
         const limit = await quotas.leaseLimits.get(transaction, name);

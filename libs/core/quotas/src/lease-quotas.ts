@@ -177,7 +177,7 @@ export class LeaseQuotas {
   #countInBackground(): void {
     this.counted().catch((error: unknown) => {
       if (!this.#isActive) return;
-      this.#deps.log.warn('the leases of quotas could not be counted; it is tried again', { error });
+      this.#deps.log.warn('failed to count leases for quotas; retrying', { error });
       this.#cancelRetry = this.#deps.clock.after(RETRY_MS, () => this.#countInBackground());
     });
   }

@@ -7,28 +7,33 @@ import type { QuotaService } from './quota-service.ts';
 export const quotaConfigPath: PathDeclaration<QuotaService> = definePath('quotas/config', {
   fields: {
     enable_rate_limit_audit_logging: field.bool(
-      'Whether each request that a rate limit rejects is audited; otherwise one for each quota every 10 s.',
+      'Audit every request that a rate limit rejects. If false, one per quota is audited every 10 s.',
       {
         default: false,
       },
     ),
-    enable_rate_limit_response_headers: field.bool('Whether answers say what a client may still send.', {
+    enable_rate_limit_response_headers: field.bool('Add rate limit headers to responses.', {
       default: false,
     }),
-    rate_limit_exempt_paths: field.strings('Paths, in each namespace, that no limit counts for.', { default: [] }),
-    absolute_rate_limit_exempt_paths: field.strings('The same, with the path of their namespace before them.', {
+    rate_limit_exempt_paths: field.strings('Paths exempt from rate limits, relative to each namespace.', {
       default: [],
     }),
+    absolute_rate_limit_exempt_paths: field.strings(
+      'Paths exempt from rate limits, including their namespace prefix.',
+      {
+        default: [],
+      },
+    ),
   },
-  help: { synopsis: 'Settings of all rate limit quotas.' },
+  help: { synopsis: 'Configures all rate limit quotas.' },
   read: {
-    summary: 'The settings',
+    summary: 'Read the configuration',
     handler: async (quotas: QuotaService, _fields, context): Promise<Response> => ({
       data: { ...(await quotas.config(coreContext(context).transaction)) },
     }),
   },
   update: {
-    summary: 'Write the settings',
+    summary: 'Update the configuration',
     handler: (quotas: QuotaService, fields, context): undefined => {
       quotas.writeConfig(coreContext(context).transaction, fields);
     },

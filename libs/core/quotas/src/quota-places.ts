@@ -7,13 +7,15 @@ import type { QuotaPlace } from './quota-place.ts';
 
 /** How a client says what a quota is for. */
 export const placeFields = {
-  path: field.string('A namespace, a mount or a path within one, which may end with "*"; nothing stands for all.', {
+  path: field.string('Namespace, mount or path within a mount, with an optional trailing "*". Empty means global.', {
     default: '',
     spelling: 'folder',
     asWritten: true,
   }),
-  role: field.string('Only logins with this role count; the path is an auth method that has roles.', { default: '' }),
-  inheritable: field.bool('Whether it counts in namespaces below; only a quota of the whole cluster does by itself.'),
+  role: field.string('Apply only to logins with this role. The path must be an auth method that has roles.', {
+    default: '',
+  }),
+  inheritable: field.bool('Whether the quota applies to child namespaces. Default: true only for a global quota.'),
 };
 
 export interface QuotaPlacesDeps {

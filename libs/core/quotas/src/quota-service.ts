@@ -130,7 +130,9 @@ export class QuotaService implements Quotas {
         if (this.#reading !== reading) return;
         this.#reading = undefined;
         if (this.#unsubscribe === undefined) return;
-        this.#deps.log.warn('the limits of requests could not be read; the former ones count', { error });
+        // A restore can seal the node just before this service stops; the seal is logged by itself.
+        const level = (error as { readonly code?: unknown }).code === 'sealed' ? 'debug' : 'warn';
+        this.#deps.log[level]('failed to load rate limit quotas; the previous ones stay in effect', { error });
         this.#cancelRetry = this.#deps.clock.after(RETRY_MS, () => this.#follow());
       },
     );
@@ -296,7 +298,8 @@ async function roleOf(route: Route, { request }: RoutedRequest): Promise<string 
   if (!type.loginRole || !path) return undefined;
   try {
     const { values } = coerceFields(path.fields, captures, request.data, path.arbitraryFields ?? false);
-    return await askEngine(mount, () => type.loginRole?.(engine, values, relativePath, context.view));
+    const data = type.external ? request.data : values;
+    return await askEngine(mount, () => type.loginRole?.(engine, data, relativePath, context.view));
   } catch (error) {
     if (error instanceof RequestError) return undefined;
     throw error;

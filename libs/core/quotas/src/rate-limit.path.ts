@@ -23,9 +23,9 @@ function groupingOf(sent: string, secondaryRate: number): { groupBy: Grouping; s
 export const rateLimitPaths: readonly PathDeclaration<QuotaService>[] = [
   definePath('quotas/rate-limit', {
     fields: {},
-    help: { synopsis: 'Lists the rate limit quotas, those of all namespaces.' },
+    help: { synopsis: 'Lists the rate limit quotas of all namespaces.' },
     list: {
-      summary: 'The quotas',
+      summary: 'List rate limit quotas',
       handler: async (quotas: QuotaService, _fields, context): Promise<Response | undefined> =>
         listResponse((await quotas.rateLimits.list(coreContext(context).transaction)).map((limit) => limit.name)),
     },
@@ -33,25 +33,25 @@ export const rateLimitPaths: readonly PathDeclaration<QuotaService>[] = [
   definePath('quotas/rate-limit/:name', {
     fields: {
       name: field.name('Name of the quota.', { word: true }),
-      type: field.string('The kind of the quota, which is always "rate-limit".'),
+      type: field.string('Type of the quota. Always "rate-limit".'),
       ...placeFields,
-      rate: field.float('How many requests a client may send in an interval.'),
-      interval: field.duration('The interval; one second if left out.', { default: 0 }),
-      block_interval: field.duration('How long a client that sends more is refused everything.', { default: 0 }),
+      rate: field.float('Maximum number of requests per client in each interval.'),
+      interval: field.duration('Interval that the rate applies to. Default: 1s.', { default: 0 }),
+      block_interval: field.duration('How long to block a client that exceeds the rate.', { default: 0 }),
       group_by: field.string(
-        'Who is one client: an address, all together, or the entity of a token, where it has one.',
+        "How requests are grouped: by IP address, all together, or by the token's entity if it has one.",
         {
           default: 'ip',
           allowedValues: GROUPINGS,
         },
       ),
-      secondary_rate: field.float('The rate of clients without an entity, where entities are told apart.', {
+      secondary_rate: field.float('Rate for requests without an entity, when grouping by entity.', {
         default: 0,
       }),
     },
-    help: { synopsis: 'Reads, writes and deletes a limit for the requests that each client may send.' },
+    help: { synopsis: 'Reads, writes or deletes a rate limit quota.' },
     read: {
-      summary: 'A quota',
+      summary: 'Read a quota',
       handler: async (quotas: QuotaService, fields, context): Promise<Response | undefined> => {
         const limit = await quotas.rateLimits.get(coreContext(context).transaction, fields.name);
         if (!limit) return undefined;

@@ -100,7 +100,7 @@ export class ReceiptService implements Receipts {
       former: found && formerOf(place, found),
       keep: (tx, answer) => {
         // Since then another node may have done the same request.
-        if (tx.epoch !== epoch) throw new StorageError('epoch-lost', 'the lead moved; nothing was written');
+        if (tx.epoch !== epoch) throw new StorageError('epoch-lost', 'leadership changed; nothing was written');
         this.#keep(tx, place, atMs, answer);
       },
       end,
@@ -123,7 +123,7 @@ const nameOf = ({ key, number }: Place): string => `${key}/${String(number)}`;
 /** @throws RequestError `bad-request` for a client's key that stands for another request */
 function formerOf(place: Place, { by, number, atMs, answer }: StoredReceipt): Former | undefined {
   if (place.name !== undefined && by !== place.by)
-    throw badRequest('Idempotency-Key: it was given to another request; expected a new one for each');
+    throw badRequest('Idempotency-Key was already used for a different request: use a new key for each request');
   // Left by another session of the standby, or by an earlier request of this one.
   if (by !== place.by || number < place.number) return undefined;
   // A later one has the place: nobody waits for this one any more.

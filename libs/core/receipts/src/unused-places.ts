@@ -28,7 +28,7 @@ export class UnusedPlaces {
   start(): void {
     this.#cancel ??= this.#deps.clock.every(LOOK_MS, () => {
       this.#sweep().catch((error: unknown) => {
-        if (this.#cancel) this.#deps.log.warn('unused receipts could not be removed: that is tried again', { error });
+        if (this.#cancel) this.#deps.log.warn('failed to remove unused idempotency records; retrying', { error });
       });
     });
   }

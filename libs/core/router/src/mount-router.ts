@@ -78,6 +78,8 @@ export class MountRouter implements Router {
     const mount = this.mount(namespace, path);
     if (!mount) return undefined;
     const asked = path.slice(mount.prefix.length);
+    const external = mount.type.external?.pathAt(mount.entry, asked);
+    if (external) return { mount, spelledPath: path, relativePath: asked, path: external, captures: NO_CAPTURES };
     const match = compiled(mount.type).table.match(asked);
     if (!match) return { mount, spelledPath: path, relativePath: asked, captures: NO_CAPTURES };
     const { relativePath, captures, folded } = match;

@@ -35,7 +35,9 @@ export class ArchiveRoom {
     const end = new AbortController();
     const place = this.#room.enter(connection.remoteAddress, () =>
       end.abort(
-        new RequestError('standby', 'too much is being taken out of snapshots; try again', { retryAfterSeconds: 1 }),
+        new RequestError('standby', 'too many snapshot recoveries are in progress; try again', {
+          retryAfterSeconds: 1,
+        }),
       ),
     );
     try {

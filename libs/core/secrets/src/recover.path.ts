@@ -82,24 +82,26 @@ export function recoverPaths(
   return [
     definePath('secrets/recover', {
       fields: {
-        path: field.string('A secret, or a folder that ends with "/"; it begins with a mount.', { default: '' }),
-        to: field.string('Where to; the same place if left out.', { default: '' }),
-        overwrite: field.bool('Whether secrets that are there are replaced, with all their versions.', {
+        path: field.string('Path of a secret, or a prefix that ends with "/", including the mount.', { default: '' }),
+        to: field.string('Destination path. Default: the original path.', { default: '' }),
+        overwrite: field.bool('Replace existing secrets, including all their versions.', {
           default: false,
         }),
-        dry_run: field.bool('Tells what would be done, and does nothing.', { default: false }),
+        dry_run: field.bool('Report what would change without writing anything.', { default: false }),
       },
       auditPublicFields: ['path', 'to'],
       help: {
-        synopsis: 'Takes secrets out of a snapshot, with versions and metadata, and leaves all else as it is.',
-        description: 'The body is the archive, and the fields are in the query. The rights are those of a copy.',
+        synopsis: 'Recovers secrets from a snapshot, with their versions and metadata. Other data is unchanged.',
+        description:
+          'Send the snapshot as the body and the parameters in the query string. Requires the same ' +
+          'capabilities as a copy.',
       },
       streamedBody: true,
       update: {
         summary: 'Recover secrets from a snapshot',
         handler: (_: unknown, { path, to, overwrite, dry_run: isPreview }, context): Response => {
           const { bodyStream } = context.request;
-          if (!bodyStream) throw badRequest('expected the archive of a snapshot as the body of the request');
+          if (!bodyStream) throw badRequest('the request body must be a snapshot archive');
           const asked = { path, to: to === '' ? path : to, overwrite, isPreview };
           const work = (archive: IncomingArchive): Promise<Response> =>
             recover(snapshots, service(), coreContext(context), archive, asked);

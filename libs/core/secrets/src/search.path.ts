@@ -9,15 +9,15 @@ const LIMIT_MAX = 10_000;
 /** `sys/secrets/search`. Whoever has a token may search: for what its own rules let it list or read. */
 export const searchPath: PathDeclaration<SecretsService> = definePath('secrets/search', {
   fields: {
-    text: field.string('Part of the path, in any case; below `path` where that is given.', { default: '' }),
-    custom_metadata: field.keyValues('Texts of the custom metadata; a key without a value stands for any.'),
-    path: field.string('Only below this folder, which begins with a mount.', { default: '' }),
-    after: field.string('Only paths behind this one: the last of the page before.', { default: '' }),
-    limit: field.int(`At most so many paths, up to ${String(LIMIT_MAX)}.`, { default: 1000 }),
+    text: field.string("Case-insensitive substring of the secret's path, relative to `path` if set.", { default: '' }),
+    custom_metadata: field.keyValues('Custom metadata to match. A key without a value matches any value.'),
+    path: field.string('Search only under this prefix, which includes the mount.', { default: '' }),
+    after: field.string('Return only paths after this one: the last path of the previous page.', { default: '' }),
+    limit: field.int(`Maximum number of paths, up to ${String(LIMIT_MAX)}.`, { default: 1000 }),
   },
   help: {
     synopsis: 'Finds secrets by their path and custom metadata, in all mounts of the namespace.',
-    description: 'Gives the paths that the caller may list or read. The values of secrets are never looked at.',
+    description: 'Returns only paths that the caller may list or read. Secret values are never searched.',
   },
   unauthenticated: true,
   optionalToken: true,

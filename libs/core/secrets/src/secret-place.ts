@@ -49,8 +49,7 @@ export async function placeOf(
   const mount = router.mount(namespace, path) ?? router.mount(namespace, `${path}/`);
   if (!principal.acl.touches(namespace, mount?.prefix ?? path)) throw new RequestError('permission-denied');
   const tree = mount?.type.secrets;
-  if (!mount || !tree)
-    throw badRequest(`${field} "${path}" is in no mount of this namespace that keeps secrets by path`);
+  if (!mount || !tree) throw badRequest(`${field} "${path}" is not in a KV mount of this namespace`);
   if (mount.unavailable !== undefined) throw new RequestError('internal', mount.unavailable);
   // What is written stays with the mount: one that goes meanwhile has the request judged again.
   if (!(await mounts().stillServes(transaction, mount.entry)))

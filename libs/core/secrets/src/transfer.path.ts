@@ -7,22 +7,23 @@ import type { SecretsService } from './secrets-service.ts';
 import { transfer } from './transfer.ts';
 
 const RIGHTS =
-  'Needed are the rights to read all versions of the old secret, to write the new one and, to move, to delete the old one with its metadata. Who has sudo on this path need not be able to read.';
+  'Requires permission to read all versions of the source and write the destination; a move also requires ' +
+  'deleting the source and its metadata. With sudo on this path, read permission is not required.';
 
 function transferPath(kind: 'copy' | 'move', summary: string): PathDeclaration<SecretsService> {
   return definePath(`secrets/${kind}`, {
     fields: {
-      from: field.string('A secret, or a folder that ends with "/"; it begins with a mount.', { default: '' }),
-      to: field.string('Where to. Of a secret that goes to a folder the name stays.', { default: '' }),
-      overwrite: field.bool('Whether secrets that are there are replaced, with all their versions.', {
+      from: field.string('Path of a secret, or a prefix that ends with "/", including the mount.', { default: '' }),
+      to: field.string('Destination path. If it ends with "/", the secret keeps its name.', { default: '' }),
+      overwrite: field.bool('Replace existing secrets, including all their versions.', {
         default: false,
       }),
-      dry_run: field.bool('Tells what would be done, and does nothing.', { default: false }),
+      dry_run: field.bool('Report what would change without writing anything.', { default: false }),
     },
     auditPublicFields: ['from', 'to'],
     help: {
-      synopsis: `${kind === 'copy' ? 'Copies' : 'Moves'} a secret, or all below a folder, with versions and metadata.`,
-      description: `All of it is done at once or nothing. ${RIGHTS}`,
+      synopsis: `${kind === 'copy' ? 'Copies' : 'Moves'} a secret or a whole prefix, with versions and metadata.`,
+      description: `The operation is atomic. ${RIGHTS}`,
     },
     update: {
       summary,

@@ -78,17 +78,20 @@ export async function transfer(
     for (const { path } of accessesOf(from, to, wish, { name, target, replaces })) await count(path);
     const secret = await from.tree.take(wish.snapshot ?? from.view, name);
     refuseWithoutRight(from, to, terms, { name, target, secret: secret ?? NOTHING, replaces });
-    if (!secret) throw new RequestError('not-found', `there is no secret "${from.mount.prefix + name}"`);
+    if (!secret) throw new RequestError('not-found', `secret "${from.mount.prefix + name}" not found`);
     characters += JSON.stringify(secret).length;
     if (characters > CHARACTERS_MAX)
-      throw new RequestError('too-large', `these secrets have more than ${String(CHARACTERS_MAX)} bytes: take fewer`);
+      throw new RequestError(
+        'too-large',
+        `the secrets exceed ${String(CHARACTERS_MAX)} bytes in total: use a narrower prefix`,
+      );
     const admitted = (await to.tree.admit?.({ ...arrival, name: target, secret })) ?? secret;
     pieces.push({ name, target, secret, admitted, replaces });
   }
   const taken = pieces.find(({ replaces }) => replaces !== undefined);
   if (taken && !wish.overwrite && !wish.isPreview)
     throw badRequest(
-      `"${to.mount.prefix + taken.target}" is there already: overwrite replaces it with all its versions`,
+      `"${to.mount.prefix + taken.target}" already exists: set overwrite to replace it and all its versions`,
     );
   if (!wish.isPreview) await context.auditAccesses?.(pieces.flatMap((piece) => accessesOf(from, to, wish, piece)));
   await authorizeAgain(context, from, to, wish, pieces);
@@ -173,7 +176,8 @@ async function namesOf(
     return [[from.name, target]];
   }
   const folder = to.name === '' || to.name.endsWith('/') ? to.name : `${to.name}/`;
-  if (isSameMount && folder.startsWith(from.name)) throw badRequest('to lies within from: a folder cannot hold itself');
+  if (isSameMount && folder.startsWith(from.name))
+    throw badRequest('the destination (to) cannot be inside the source (from)');
   const { prefix } = from.tree;
   const begin = prefix + from.name;
   const keys = await (snapshot ?? from.view).keys({ from: begin, to: `${begin}\u{10ffff}`, limit: SECRETS_MAX + 1 });
@@ -183,9 +187,9 @@ async function namesOf(
   if (!allows(from, from.tree.listPath(from.name), 'list') || !names.every((name) => sight.sees(name)))
     throw new RequestError('permission-denied');
   if (names.length === 0)
-    throw new RequestError('not-found', `there is nothing below "${from.mount.prefix + from.name}"`);
+    throw new RequestError('not-found', `no secrets found under "${from.mount.prefix + from.name}"`);
   if (names.length > SECRETS_MAX)
-    throw new RequestError('too-large', `there are more than ${String(SECRETS_MAX)} secrets below from: take fewer`);
+    throw new RequestError('too-large', `more than ${String(SECRETS_MAX)} secrets match from: use a narrower prefix`);
   return names.map((name) => [name, folder + name.slice(from.name.length)]);
 }
 

@@ -16,7 +16,7 @@ const open = { unauthenticated: true } as const;
  * `vault debug` ask for these, and give up on a 404.
  */
 export const absentFeaturePaths: readonly PathDeclaration<unknown>[] = [
-  statusPath('replication/status', 'Says that no other cluster is replicated.', open, { data: { mode: 'disabled' } }),
+  statusPath('replication/status', 'Reports that replication is disabled.', open, { data: { mode: 'disabled' } }),
   statusPath('experiments', 'Lists the experimental features: none.', {}, { data: { available: [], enabled: [] } }),
   statusPath(
     'internal/ui/feature-flags',

@@ -10,14 +10,14 @@ const flags = (): Response => ({ data: { activated: FEATURES, unactivated: [] } 
 export const activationFlagPaths: readonly PathDeclaration<unknown>[] = [
   definePath('activation-flags', {
     fields: {},
-    help: { synopsis: 'Features that Vault has switches for. All are on.' },
-    read: { summary: 'The features', handler: flags },
+    help: { synopsis: 'Lists the features that Vault gates behind activation flags. All are always active.' },
+    read: { summary: 'List activation flags', handler: flags },
   }),
   definePath('activation-flags/:feature/activate', {
     fields: { feature: field.name('Name of the feature.') },
-    help: { synopsis: 'Switches a feature on that is on already.' },
+    help: { synopsis: 'Accepted for compatibility: the feature is already active.' },
     update: {
-      summary: 'Switch a feature on',
+      summary: 'Activate a feature',
       handler: (_: unknown, { feature }) => {
         if (!FEATURES.includes(feature)) throw badRequest(`feature: expected ${FEATURES.join(', ')}, got "${feature}"`);
         return flags();

@@ -43,7 +43,7 @@ describe('sys/config/cors', () => {
   it.each<[Record<string, unknown>, number, string]>([
     [{}, 400, 'at least one origin or the wildcard must be provided'],
     [{ allowed_origins: ['*', 'https://a.example'] }, 400, "to allow all origins the '*' must be the only value"],
-    [{ allowed_origins: ['*'], allow_credentials: true }, 400, 'needs origins by their names'],
+    [{ allowed_origins: ['*'], allow_credentials: true }, 400, 'requires explicit origins'],
     [{ allowed_origins: ['*'], allowed_headers: ['X-A\r\nX-B'] }, 400, 'is not a valid header name'],
   ])('refuses %j', async (sent, status, text) => {
     const { call } = corsWorld();
@@ -71,9 +71,9 @@ describe('sys/config/ui/headers', () => {
     ['x-vault-thing', { values: ['one'] }, 'X-Vault headers cannot be set'],
     ['X-Conf', { values: [] }, 'header and values must be specified'],
     ['X-Conf', {}, 'header and values must be specified'],
-    ['X-Conf', { values: ['a\r\nSet-Cookie: b'] }, 'a header value holds no line breaks'],
-    ['X-Conf', { values: ['5 €'] }, 'a header value holds printable characters of Latin-1 only'],
-    ['Content-Length', { values: ['1'] }, 'Content-Length cannot be set: the server says where an answer ends'],
+    ['X-Conf', { values: ['a\r\nSet-Cookie: b'] }, 'header values cannot contain line breaks'],
+    ['X-Conf', { values: ['5 €'] }, 'header values can only contain printable Latin-1 characters'],
+    ['Content-Length', { values: ['1'] }, 'Content-Length cannot be set: the server controls response framing'],
     ['X Conf', { values: ['a'] }, '"X Conf" is not a valid header name'],
   ])('refuses %s %j', async (name, sent, text) => {
     expect(await outcome(caller(uiHeaderPaths).call('update', `config/ui/headers/${name}`, sent))).toEqual([400, text]);
@@ -96,8 +96,11 @@ describe('sys/config/ui', () => {
   });
 
   it.each([
-    [{ enabled: false }, 'enabled: expected true: nothing turns pages off'],
-    [{ enabled: true, default_headers: { 'X-A': 5 } }, 'default_headers: expected a text or a list of texts for "X-A"'],
+    [{ enabled: false }, 'enabled must be true: the web UI cannot be disabled here'],
+    [
+      { enabled: true, default_headers: { 'X-A': 5 } },
+      'default_headers: expected a string or a list of strings for "X-A"',
+    ],
     [{ enabled: true, default_headers: { 'X-Vault-A': 'a' } }, 'X-Vault headers cannot be set'],
   ])('refuses %j', async (sent, text) => {
     expect(await outcome(caller(uiPaths).call('update', 'config/ui', sent))).toEqual([400, text]);

@@ -65,16 +65,16 @@ function storeOfRequest(context: RequestContext): RawStore {
 function rawPath(traits: object, storeOf: (context: RequestContext) => RawStore): PathDeclaration<unknown> {
   return definePath('raw/:path*', {
     fields: {
-      path: field.name('The key in the store.'),
+      path: field.name('The storage key.'),
       value: field.string('The new value.', { secret: true }),
-      encoding: field.string('"base64", or nothing for text.', { default: '' }),
+      encoding: field.string('Encoding of the value: "base64", or empty for UTF-8 text.', { default: '' }),
       compressed: field.bool('Whether to decompress a value that is read. No value is stored compressed.'),
       compression_type: field.string('How to compress a value that is written.', {
         allowedValues: ['', 'gzip', 'lz4', 'lzw', 'snappy'],
         noEffect: 'values are stored uncompressed, and read back the same',
       }),
     },
-    help: { synopsis: 'Reads and writes the store directly.' },
+    help: { synopsis: 'Reads and writes storage entries directly.' },
     ...traits,
     rootNamespaceOnly: true,
     read: {
@@ -101,7 +101,7 @@ function rawPath(traits: object, storeOf: (context: RequestContext) => RawStore)
         storeOf(context).set(allowed(path), undefined),
     },
     list: {
-      summary: 'The keys of a folder',
+      summary: 'List the keys under a prefix',
       handler: async (_: unknown, { path }, context): Promise<Response | undefined> => {
         const store = storeOf(context);
         const folder = allowed(path);
@@ -113,17 +113,17 @@ function rawPath(traits: object, storeOf: (context: RequestContext) => RawStore)
 
 function encode(bytes: Uint8Array, encoding: string): string {
   if (encoding === 'base64') return Buffer.from(bytes).toString('base64');
-  if (encoding !== '') throw badRequest(`invalid encoding "${encoding}": expected "base64" or nothing`);
+  if (encoding !== '') throw badRequest(`invalid encoding "${encoding}": must be "base64" or empty`);
   try {
     return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
   } catch (cause) {
-    throw new RequestError('bad-request', 'the value is not text: ask for encoding=base64', { cause });
+    throw new RequestError('bad-request', 'the value is not valid UTF-8: use encoding=base64', { cause });
   }
 }
 
 function decode(text: string, encoding: string): Uint8Array {
   if (encoding === '') return new TextEncoder().encode(text);
-  if (encoding !== 'base64') throw badRequest(`invalid encoding "${encoding}": expected "base64" or nothing`);
+  if (encoding !== 'base64') throw badRequest(`invalid encoding "${encoding}": must be "base64" or empty`);
   if (!/^[A-Za-z0-9+/]*={0,2}$/.test(text)) throw badRequest('value is not base64');
   return new Uint8Array(Buffer.from(text, 'base64'));
 }

@@ -1,3 +1,4 @@
+export { loginMetadata } from './login-metadata.ts';
 export * from './token-auth.ts';
 export * from './token-service.ts';
 export type { CleanUp } from './revocations.ts';

@@ -73,7 +73,8 @@ export async function logIn(
     issuedMs: nowMs,
     nowMs,
   });
-  if (decided.ttlSeconds === undefined) throw badRequest('the token would end at once');
+  if (decided.ttlSeconds === undefined)
+    throw badRequest('the token would expire immediately: check its TTL and max TTL');
   const ttlSeconds = Math.min(decided.ttlSeconds, login.ttlSecondsMax ?? Number.POSITIVE_INFINITY);
   const warnings = [...decided.warnings];
   const demand = await deps.secondFactor().judge(tx, { login, mount, from, entityId }, (text) => warnings.push(text));

@@ -54,7 +54,7 @@ describe('the revocation of a deep tree', () => {
 
   it.each([
     [10, 'permission denied'],
-    [300, 'too deep'],
+    [300, 'or more ancestors'],
   ])('lets a tree of %i grow no further, and others as ever', async (depth, refusal) => {
     const w = slowWorld();
     const [all, others] = [await chain(w, depth), await chain(w, 3)];

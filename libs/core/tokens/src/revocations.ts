@@ -123,7 +123,9 @@ export class Revocations {
     const record = marked && (await backend.getParsed(revokingKey(marked.saltedId), parseRevocation));
     if (record?.children === 'revoked') throw new RequestError('invalid-token');
     if (marked ?? line.length < ANCESTORS_MAX) return;
-    const text = `the token lies too deep to make children while others are revoked: expected fewer than ${String(ANCESTORS_MAX)} above it; try again`;
+    const text =
+      `cannot create a child of a token with ${String(ANCESTORS_MAX)} or more ancestors while a revocation is ` +
+      'in progress; try again';
     throw new RequestError('standby', text, { retryAfterSeconds: 1 });
   }
 
@@ -269,7 +271,7 @@ export class Revocations {
   #inBackground(work: Promise<void>): void {
     work.catch((error: unknown) => {
       if (!this.#active) return;
-      this.#deps.log.warn('a revocation of tokens could not be finished and is tried again', { error });
+      this.#deps.log.warn('token revocation did not finish; retrying', { error });
       this.#cancelRetry ??= this.#deps.clock.after(RETRY_MS, () => {
         this.#cancelRetry = undefined;
         if (this.#active) this.#inBackground(this.#resume());

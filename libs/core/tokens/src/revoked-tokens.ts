@@ -31,7 +31,7 @@ export class RevokedTokens {
     if (told === undefined || !DRAWN.test(text)) return false;
     if (!told) {
       this.#ids.set(saltedId, true);
-      this.#log.error('a revoked token is in the storage again, and is refused: was it put back to an earlier state?', {
+      this.#log.error('rejected a revoked token that reappeared in storage; check whether storage was rolled back', {
         accessor,
       });
     }

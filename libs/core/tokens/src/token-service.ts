@@ -28,6 +28,7 @@ import { logIn } from './login.ts';
 import {
   REVOKING_KEYS,
   accessorKey,
+  childKey,
   elsewhereOf,
   encode,
   parseAccessor,
@@ -80,7 +81,7 @@ const ACCESSOR_CHARACTERS = 24;
 const DERIVED_KEY_BYTES = 32;
 
 function stopped(): never {
-  throw new StorageError('epoch-lost', 'the state was replaced, or the node was sealed; nothing was done');
+  throw new StorageError('epoch-lost', 'the request was not applied: a snapshot was restored or the node was sealed');
 }
 
 const batchTokenTooLong = (length: number): RequestError =>
@@ -137,7 +138,7 @@ export class TokenService implements TokenStore {
     try {
       if (!(await this.bySaltedId(saltedId))) revoked.remember(saltedId);
     } catch (error) {
-      this.#deps.log.debug('a revoked token could not be looked at', { error });
+      this.#deps.log.debug('failed to check whether a token is revoked', { error });
     }
   }
 
@@ -271,6 +272,19 @@ export class TokenService implements TokenStore {
     const saltedIdOf = (text: string): string => (text === '' ? '' : this.#salts.ofToken(text));
     const entry = Object.freeze({ ...rest, parent: saltedIdOf(parent), saltedId: saltedIdOf(token) });
     return this.#write(tx, entry, undefined);
+  }
+
+  /** Removes a token's indexes and lease, so that `adopt` can write it again. Its children and cubbyhole stay. */
+  async release(tx: Transaction, token: string): Promise<void> {
+    const saltedId = this.#salts.ofToken(token);
+    // A revocation under way would remove the new entry, too.
+    if (await this.#deps.backend.get(revokingKey(saltedId))) await this.revokeTree(saltedId);
+    const entry = await tx.getParsed(tokenKey(saltedId), parseToken);
+    if (!entry) return;
+    if (entry.revoking || entry.numUses < 0) throw badRequest('the token is being revoked: try again');
+    tx.delete(accessorKey(this.#salts.ofAccessor(entry.accessor)));
+    if (entry.parent !== '') tx.delete(childKey(entry.parent, saltedId));
+    if (entry.expiresMs > 0) await this.#deps.leases().dropToken(tx, entry.namespace, entry.path, saltedId);
   }
 
   async #write(tx: Transaction, entry: TokenEntry, role: string | undefined): Promise<void> {

@@ -47,7 +47,7 @@ export const tokens = definePart({
   activate: (service) => service.activate(),
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.stop(),
-  mount: (service, { activity, policies, identity, router, log }) => ({
+  mount: (service, { activity, policies, identity, router, wrapping, log }) => ({
     table: 'auth',
     path: 'token/',
     type: 'token',
@@ -59,6 +59,7 @@ export const tokens = definePart({
       policies,
       identity,
       router,
+      wrapping,
       log: log.named('core').named('tokens'),
     }),
   }),

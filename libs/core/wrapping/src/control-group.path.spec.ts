@@ -60,7 +60,7 @@ describe('sys/control-group', () => {
       for (const sent of [{}, { accessor: 'none' }, { accessor: 'plain' }])
         expect(await tell('update', path, sent)).toEqual([
           400,
-          expect.stringContaining('a request that waits for approval'),
+          expect.stringContaining('a pending control group request'),
         ]);
   });
 

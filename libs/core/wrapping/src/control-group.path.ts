@@ -15,7 +15,7 @@ export interface ControlGroups extends ApprovalDeps {
 }
 
 const accessorField = {
-  accessor: field.string('Accessor of the token that stands for the request.', { required: true }),
+  accessor: field.string('Accessor of the wrapping token of the control group request.', { required: true }),
 };
 
 /** `sys/control-group`: requests that wait for the approval of others. */
@@ -23,8 +23,10 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
   definePath('control-group/authorize', {
     fields: accessorField,
     help: {
-      synopsis: 'Approves a request.',
-      description: 'It counts for each factor whose groups the caller is in. Nobody approves a request of their own.',
+      synopsis: 'Approves a control group request.',
+      description:
+        'The approval counts for each factor whose groups include the caller. Requesters cannot approve their ' +
+        'own requests.',
     },
     update: {
       summary: 'Approve a request',
@@ -34,9 +36,10 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
         const { key, wrapped } = await wrapping.heldBy(transaction, await holderOf(tokens, accessor, context));
         const { held } = wrapped;
         const entity = token?.entityId ? await identity.entity(token.entityId) : undefined;
-        if (!token || !entity) throw new RequestError('permission-denied', 'only somebody with an entity can approve');
+        if (!token || !entity)
+          throw new RequestError('permission-denied', 'approval requires a token that has an entity');
         if ([token.makerId ?? token.entityId, ...(token.laterMakerIds ?? [])].some((id) => id !== token.entityId))
-          throw new RequestError('permission-denied', 'a token that was made for another entity cannot approve');
+          throw new RequestError('permission-denied', 'a token created on behalf of another entity cannot approve');
         if (caller?.actsForAnother)
           throw new RequestError('permission-denied', 'an agent cannot approve on behalf of a person');
         const logins = loginsOf(entity);
@@ -45,7 +48,7 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
         const requester = await requesterOf(deps, held);
         const counts = held.controlGroup.factors.some((factor) => countsFor(factor, given));
         if (!counts || [entity.id, ...logins].some((mark) => requester.has(mark))) {
-          const reason = counts ? 'the request is your own' : 'you are in none of the groups that are asked';
+          const reason = counts ? 'the request is your own' : 'you are not a member of any approver group';
           return {
             data: { approved: isApproved(held.controlGroup, await validApprovals(deps, held)) },
             warnings: [`This approval does not count: ${reason}`],
@@ -60,9 +63,9 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
   }),
   definePath('control-group/request', {
     fields: accessorField,
-    help: { synopsis: 'Tells what a request is that waits for approval, and who has approved it.' },
+    help: { synopsis: 'Returns a pending control group request and its approvals.' },
     update: {
-      summary: 'A request that waits',
+      summary: 'Read the status of a control group request',
       handler: async (deps: ControlGroups, { accessor }, context): Promise<Response> => {
         const { wrapping, tokens } = deps;
         const holder = await holderOf(tokens, accessor, context);
@@ -83,22 +86,22 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
   }),
   definePath('config/control-group', {
     fields: {
-      max_ttl: field.string('How long a request may wait for approval; a day if nothing is set.', {
+      max_ttl: field.string('Maximum time that a request can wait for approval. Default: 24h.', {
         spelling: 'duration',
         asWritten: true,
       }),
     },
-    help: { synopsis: 'The settings of control groups.' },
+    help: { synopsis: 'Configures control groups.' },
     sudo: true,
     read: {
-      summary: 'The settings',
+      summary: 'Read the configuration',
       handler: async (_: ControlGroups, _fields, context): Promise<Response | undefined> => {
         const limit = await coreContext(context).transaction.getParsed(HOLDING_LIMIT, parseHoldingLimit);
         return limit && { alsoAtTopLevel: true, data: { max_ttl: limit.maxTtl } };
       },
     },
     update: {
-      summary: 'Change the settings',
+      summary: 'Update the configuration',
       handler: (_: ControlGroups, { max_ttl: maxTtl = '' }, context): undefined => {
         const maxTtlSeconds = parseDurationSeconds(maxTtl);
         if (!maxTtlSeconds || maxTtlSeconds < 0) throw badRequest('max_ttl: expected a duration above 0');
@@ -106,7 +109,7 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
       },
     },
     delete: {
-      summary: 'Go back to the default',
+      summary: 'Reset the configuration to the default',
       handler: (_: ControlGroups, _fields, context): undefined => {
         coreContext(context).transaction.delete(HOLDING_LIMIT);
       },
@@ -124,7 +127,7 @@ async function holderOf(
   accessor: string | undefined,
   { request }: RequestContext,
 ): Promise<TokenEntry | undefined> {
-  if (!accessor) throw badRequest('accessor: expected that of a request that waits for approval');
+  if (!accessor) throw badRequest('accessor: expected the accessor of a pending control group request');
   const holder = await tokens.byAccessor(accessor);
   return holder && isWithin(holder.namespace, request.namespace) ? holder : undefined;
 }

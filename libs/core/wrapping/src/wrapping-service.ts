@@ -11,6 +11,7 @@ import type {
   TokenStore,
   TokenTaker,
   Wrapping,
+  WrappingImport,
 } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
 import { holdingSeconds } from './holding-time.ts';
@@ -70,7 +71,7 @@ const creationPathOf = ({ operation, path }: Request): string =>
 
 /** Raw bytes, as `raw` answers may have them, are no JSON. */
 function refuseRaw(response: Response): void {
-  if (response.raw) throw badRequest('an answer of this form cannot be wrapped');
+  if (response.raw) throw badRequest('this type of response cannot be wrapped');
 }
 
 /**
@@ -84,7 +85,7 @@ export function refuseEmptyToken({ data }: Request): void {
 }
 
 /** Keeps answers under the salted ids of their wrapping tokens; they go with the token. */
-export class WrappingService implements Wrapping, TokenBelongings {
+export class WrappingService implements Wrapping, WrappingImport, TokenBelongings {
   readonly #deps: WrappingServiceDeps;
 
   constructor(deps: WrappingServiceDeps) {
@@ -195,7 +196,7 @@ export class WrappingService implements Wrapping, TokenBelongings {
   ): Promise<{ readonly key: string; readonly wrapped: WrappedRequest }> {
     const key = wrappedKey(entry?.saltedId ?? '');
     const wrapped = entry?.wrapping ? await tx.getParsed(key, parseWrapped) : undefined;
-    if (!wrapped?.held) throw badRequest('invalid accessor: expected that of a request that waits for approval');
+    if (!wrapped?.held) throw badRequest('invalid accessor: expected the accessor of a pending control group request');
     await this.#deps.authorizer.requireOpen(wrapped.held);
     return { key, wrapped: { ...wrapped, held: wrapped.held } };
   }
@@ -208,10 +209,24 @@ export class WrappingService implements Wrapping, TokenBelongings {
    */
   async rewrap(tx: Transaction, found: FoundWrapping, request: Request): Promise<WrapInfo> {
     const { wrapped } = found;
-    if (wrapped.held) throw badRequest('a request that waits for approval cannot be wrapped again');
+    if (wrapped.held) throw badRequest('a pending control group request cannot be rewrapped');
     this.#take(tx, found);
     const ttlSeconds = Math.min(wrapped.ttlSeconds, request.wrapTtlSeconds || wrapped.ttlSeconds);
     return this.#store(tx, request, { ...wrapped, ttlSeconds, createdMs: this.#deps.clock.nowMs() });
+  }
+
+  adopt(
+    ...[tx, { saltedId, createdMs, ttlSeconds }, response, creationPath]: Parameters<WrappingImport['adopt']>
+  ): void {
+    const wrappedAccessor = response.auth?.accessor;
+    const wrapped: WrappedResponse = {
+      response,
+      createdMs,
+      creationPath,
+      ttlSeconds,
+      ...(wrappedAccessor && { wrappedAccessor }),
+    };
+    tx.put(wrappedKey(saltedId), encodeJson(wrapped));
   }
 
   /** Part of a token's revocation (`TokenServiceDeps.cleanUps`). */
@@ -222,7 +237,7 @@ export class WrappingService implements Wrapping, TokenBelongings {
   async #store(tx: Transaction, request: Request, wrapped: WrappedResponse): Promise<WrapInfo> {
     const { ttlSeconds, createdMs, creationPath, wrappedAccessor = '' } = wrapped;
     refuseRaw(wrapped.response);
-    if (!Number.isSafeInteger(ttlSeconds) || ttlSeconds <= 0) throw badRequest('the TTL of wrapping must be positive');
+    if (!Number.isSafeInteger(ttlSeconds) || ttlSeconds <= 0) throw badRequest('the wrapping TTL must be positive');
     const { token, entry } = await this.#deps.tokens.create(tx, {
       namespace: request.namespace,
       policies: [wrapped.held ? HOLDING_POLICY : WRAPPING_POLICY],

@@ -6,7 +6,7 @@ import { refuseEmptyToken } from './wrapping-service.ts';
 import type { WrappingService } from './wrapping-service.ts';
 
 const tokenField = {
-  token: field.string("The wrapping token; the caller's own token if left out.", { default: '', secret: true }),
+  token: field.string('The wrapping token. Default: the calling token.', { default: '', secret: true }),
 };
 
 async function lookup(
@@ -33,7 +33,7 @@ async function lookup(
 export const wrappingPaths: readonly PathDeclaration<WrappingService>[] = [
   definePath('wrapping/wrap', {
     fields: {},
-    help: { synopsis: 'Answers what was sent, wrapped.' },
+    help: { synopsis: 'Wraps the request data in a wrapping token.' },
     arbitraryFields: true,
     update: {
       summary: 'Wrap data',
@@ -46,7 +46,7 @@ export const wrappingPaths: readonly PathDeclaration<WrappingService>[] = [
   }),
   definePath('wrapping/unwrap', {
     fields: tokenField,
-    help: { synopsis: 'Gives out what a wrapping token stands for, once.' },
+    help: { synopsis: 'Returns the wrapped response and invalidates the wrapping token.' },
     unauthenticated: true,
     secretAnswer: true,
     update: {
@@ -63,7 +63,7 @@ export const wrappingPaths: readonly PathDeclaration<WrappingService>[] = [
   }),
   definePath('wrapping/rewrap', {
     fields: tokenField,
-    help: { synopsis: 'Replaces a wrapping token by a new one.' },
+    help: { synopsis: 'Replaces a wrapping token with a new one.' },
     unauthenticated: true,
     neverWrapped: true,
     update: {
@@ -81,9 +81,9 @@ export const wrappingPaths: readonly PathDeclaration<WrappingService>[] = [
   }),
   definePath('wrapping/lookup', {
     fields: tokenField,
-    help: { synopsis: 'Tells when and where an answer was wrapped. The token stays good.' },
+    help: { synopsis: 'Returns the creation time, path and TTL of a wrapping token, without using it up.' },
     unauthenticated: true,
-    read: { summary: 'Of the own token', handler: lookup },
-    update: { summary: 'Of a wrapping token', runs: 'any', handler: lookup },
+    read: { summary: 'Look up the calling wrapping token', handler: lookup },
+    update: { summary: 'Look up a wrapping token', runs: 'any', handler: lookup },
   }),
 ];

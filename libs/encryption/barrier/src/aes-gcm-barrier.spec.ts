@@ -269,7 +269,7 @@ describe('keys', () => {
     await standby.unseal(rootKey);
     await backend.tamper([{ kind: 'put', key: KEYRING_KEY, value: systemRandom.bytes(100) }]);
     expect(standby.sealed).toBe(true);
-    expect(errors).toEqual([expect.stringContaining('seals itself')]);
+    expect(errors).toEqual([expect.stringContaining('sealing this node')]);
     expect(lost).toBe(1);
   });
 
@@ -288,8 +288,8 @@ describe('keys', () => {
     await backend.tamper([{ kind: 'delete', key: KEYRING_KEY }]);
     expect([kept.sealed, kept.keyStatus().term, await read(kept, 'logical/a')]).toEqual([false, 2, 'x']);
     expect(errors).toEqual([
-      expect.stringContaining('older keys'),
-      ...Array.from({ length: 3 }, () => expect.stringContaining('cannot be read') as unknown),
+      expect.stringContaining('older than the one in use'),
+      ...Array.from({ length: 3 }, () => expect.stringContaining('cannot read the stored keyring') as unknown),
     ]);
     await kept.rotate();
     kept.seal();

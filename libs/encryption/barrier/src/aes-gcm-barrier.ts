@@ -201,7 +201,8 @@ export class AesGcmBarrier implements Barrier {
   }
 
   #unwrapped(key: string, wrapped: Uint8Array): MaybePromise<Uint8Array> {
-    if (!this.#wrap) throw new BarrierError('unopened', `the value of "${key}" is wrapped by a seal that is not here`);
+    if (!this.#wrap)
+      throw new BarrierError('unopened', `the value of "${key}" is seal-wrapped by a seal that is not configured`);
     return this.#wrap.unwrap(key, wrapped);
   }
 
@@ -317,7 +318,7 @@ export class AesGcmBarrier implements Barrier {
     const { random } = this.#deps;
     const wrap = this.#wrap;
     return ops.map((op) => {
-      if (isBarrierKey(op.key)) throw new StorageError('conflict', 'this key belongs to the barrier');
+      if (isBarrierKey(op.key)) throw new StorageError('conflict', 'this storage key is reserved for the barrier');
       if (op.kind === 'delete') return op;
       if (!wrap?.covers(op.key)) return sealedOp(keyring, op.key, op.value, random);
       return sealedOp(keyring, op.key, wrap.wrap(op.key, op.value), random, true);

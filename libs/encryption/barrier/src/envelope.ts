@@ -57,7 +57,7 @@ export const isWrappedEnvelope = (envelope: Uint8Array): boolean => envelope[TER
 export function termOf(envelope: Uint8Array): number {
   const isKnown = envelope[TERM_BYTES] === VERSION || isWrappedEnvelope(envelope);
   if (envelope.length < TEXT_AT + TAG_BYTES || !isKnown)
-    throw new BarrierError('corrupt', 'a stored value is no envelope');
+    throw new BarrierError('corrupt', 'a stored value has an invalid encryption header');
   return new DataView(envelope.buffer, envelope.byteOffset, TERM_BYTES).getUint32(0);
 }
 
@@ -74,6 +74,6 @@ export function openEnvelope(key: CipherKey, path: string, envelope: Uint8Array)
     decipher.final();
     return plaintext;
   } catch (cause) {
-    throw new BarrierError('wrong-key', 'a stored value does not decrypt', { cause });
+    throw new BarrierError('wrong-key', 'failed to decrypt a stored value', { cause });
   }
 }

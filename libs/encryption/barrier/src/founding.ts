@@ -79,10 +79,7 @@ export class Founding {
     const present = await backend.keys({ from: '', to: '\u{10ffff}' });
     const before = noted ? (JSON.parse(new TextDecoder().decode(noted)) as readonly string[]) : present;
     if (before.includes(KEYRING_KEY))
-      throw new BarrierError(
-        'corrupt',
-        'the store holds the keys of a cluster, but not its seal: restore it from a backup',
-      );
+      throw new BarrierError('corrupt', 'storage has a keyring but no seal configuration: restore it from a backup');
     const left = present.filter((key) => !before.includes(key));
     const note = new TextEncoder().encode(JSON.stringify(before));
     return [...left.map((key): WriteOp => ({ kind: 'delete', key })), { kind: 'put', key: FOUNDING_KEY, value: note }];
@@ -90,7 +87,8 @@ export class Founding {
 
   async #write(ops: readonly WriteOp[]): Promise<void> {
     const state = this.#deps.ha.state();
-    if (state.role !== 'active') throw new StorageError('not-active', 'only the active node initialises');
+    if (state.role !== 'active')
+      throw new StorageError('not-active', 'only the active node can initialize the cluster');
     await this.#deps.backend.write({ ops, epoch: state.epoch });
   }
 }

@@ -60,7 +60,8 @@ export class HeldSealKey {
   bound(key: Secret<Uint8Array>, purpose: SealPurpose): SealKey {
     const held = (): Uint8Array => {
       // A wiped key is all zeros, which anybody can guess.
-      if (this.#givenUp.has(key)) throw new BarrierError('sealed', 'the key of the seal was given up meanwhile');
+      if (this.#givenUp.has(key))
+        throw new BarrierError('sealed', 'the node was sealed or its seal key changed during the operation');
       return key.reveal();
     };
     return {

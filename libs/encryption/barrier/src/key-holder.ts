@@ -119,10 +119,10 @@ export class KeyHolder {
     derivation: Uint8Array | undefined,
     noted: Uint8Array | undefined,
   ): OpenKeys {
-    if (!stored) throw new BarrierError('not-initialized', 'the store holds no keyring');
+    if (!stored) throw new BarrierError('not-initialized', 'the keyring is missing from storage');
     const keyring = openKeyring(rootKey, stored);
     try {
-      if (!derivation) throw new BarrierError('corrupt', 'the store holds no derivation key');
+      if (!derivation) throw new BarrierError('corrupt', 'the derivation key is missing from storage');
       const derivationKey = decrypt(keyring, DERIVATION_KEY, derivation);
       const usage = new KeyUsage(keyring.newest.term);
       if (noted) this.#learnAtStart(keyring, usage, noted);
@@ -139,7 +139,7 @@ export class KeyHolder {
       usage.learn(decrypt(keyring, KEY_USAGE_KEY, noted));
     } catch (error) {
       if (!this.#deps.othersWrite) throw error;
-      this.#deps.log.error('how often the newest key was used cannot be read: rotate it', { error });
+      this.#deps.log.error('cannot read the usage count of the encryption key: run "operator rotate"', { error });
     }
   }
 
@@ -169,9 +169,9 @@ export class KeyHolder {
     this.#rotating = true;
     this.rotate()
       .then(
-        ({ term }) => this.#deps.log.info('the barrier key was used often enough and was rotated', { term }),
+        ({ term }) => this.#deps.log.info('rotated the encryption key, which had reached its usage limit', { term }),
         // The next write tries again: its count is still too high.
-        (error: unknown) => this.#deps.log.error('the barrier key is due for rotation, which failed', { error }),
+        (error: unknown) => this.#deps.log.error('automatic rotation of the encryption key failed', { error }),
       )
       .finally(() => {
         this.#rotating = false;
@@ -271,7 +271,8 @@ export class KeyHolder {
     const isNewUsage = batch.everything === true || batch.keys.includes(KEY_USAGE_KEY);
     if (isNewKeyring || isNewUsage) this.#keysGeneration++;
     if (!this.#opened) return;
-    if (isNewKeyring || isNewUsage) this.#waitFor(this.#guarded(() => this.#followKeys(isNewKeyring, isNewUsage)));
+    if (isNewKeyring || isNewUsage)
+      this.#waitFor(this.#guarded(() => this.#followKeys(isNewKeyring, isNewUsage), batch.everything));
     for (const key of this.#watched.keys()) {
       if (batch.everything || batch.keys.includes(key)) this.#guarded(() => this.tell(key));
     }
@@ -316,17 +317,20 @@ export class KeyHolder {
   }
 
   /** Seals when what was stored cannot be followed: better than to go on with keys that are no longer the cluster's. */
-  #guarded(work: () => MaybePromise<void>): MaybePromise<void> {
+  #guarded(work: () => MaybePromise<void>, isSnapshot = false): MaybePromise<void> {
     const failed = (error: unknown): void => {
       if (!this.#opened) return;
       if (this.#deps.othersWrite) {
         this.#deps.log.error(
-          'what the storage holds of the keys cannot be read: this node goes on with those that it has; a rotation writes them anew',
+          'cannot read the stored keyring; using the keys in memory. Run "operator rotate" to rewrite it',
           { error },
         );
         return;
       }
-      this.#deps.log.error('the keys that the cluster uses now cannot be read: this node seals itself', { error });
+      // A snapshot of another cluster has other keys. If it is corrupt instead, unsealing reports that.
+      if (isSnapshot && error instanceof BarrierError)
+        this.#deps.log.info('the snapshot is encrypted with a different root key; sealing this node');
+      else this.#deps.log.error('cannot read the current keyring of the cluster; sealing this node', { error });
       this.#deps.seal();
       this.#deps.lost?.();
     };
@@ -370,7 +374,7 @@ export class KeyHolder {
     const opened = this.open();
     if (this.#deps.othersWrite && keyring.newest.term < opened.keyring.newest.term) {
       // To follow would be to forget the keys that the newest values are encrypted with.
-      this.#deps.log.error('the storage holds older keys than those in use: was it put back to an earlier state?');
+      this.#deps.log.error('the stored keyring is older than the one in use: storage may have been rolled back');
       keyring.wipe();
       return false;
     }
@@ -388,7 +392,7 @@ export class KeyHolder {
 
   async #write(ops: readonly WriteOp[]): Promise<void> {
     const state = this.#deps.ha.state();
-    if (state.role !== 'active') throw new StorageError('not-active', 'only the active node writes');
+    if (state.role !== 'active') throw new StorageError('not-active', 'only the active node can write');
     await this.#deps.backend.write({ ops, epoch: state.epoch });
   }
 }

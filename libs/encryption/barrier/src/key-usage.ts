@@ -63,9 +63,9 @@ function parse(bytes: Uint8Array): StoredUsage {
   try {
     stored = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes)) as StoredUsage;
   } catch (cause) {
-    throw new BarrierError('corrupt', 'the count of encryptions cannot be read', { cause });
+    throw new BarrierError('corrupt', 'cannot read the encryption count', { cause });
   }
   if (!Number.isSafeInteger(stored.term) || !Number.isSafeInteger(stored.noted))
-    throw new BarrierError('corrupt', 'the count of encryptions has an unknown form');
+    throw new BarrierError('corrupt', 'the encryption count has an unknown format');
   return stored;
 }

@@ -82,7 +82,7 @@ export class Keyring {
       throw new BarrierError('corrupt', 'the keyring cannot be read');
     }
     if (stored?.version !== 1 || !Array.isArray(stored.keys) || stored.keys.length === 0)
-      throw new BarrierError('corrupt', 'the keyring has an unknown form');
+      throw new BarrierError('corrupt', 'the keyring has an unknown format');
     return new Keyring(stored.keys.map(dataKey));
   }
 
@@ -104,6 +104,6 @@ export class Keyring {
 function dataKey({ term, key, installedMs }: StoredKeyring['keys'][number]): DataKey {
   const bytes = typeof key === 'string' ? keyFromText(key) : new Uint8Array(0);
   if (!Number.isSafeInteger(term) || term < 1 || !Number.isFinite(installedMs) || bytes.length !== KEY_BYTES)
-    throw new BarrierError('corrupt', 'a key of the keyring has an unknown form');
+    throw new BarrierError('corrupt', 'a key in the keyring has an unknown format');
   return { term, installedMs, key: bytes };
 }

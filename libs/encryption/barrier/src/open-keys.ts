@@ -33,7 +33,9 @@ export function decrypt(keyring: Keyring, key: string, envelope: Uint8Array): Ui
     if (dataKey) return openEnvelope(dataKey, key, envelope);
   } catch (cause) {
     if (cause instanceof BarrierError && cause.code === 'sealed') throw cause;
-    throw new BarrierError('corrupt', `the value of "${key}" was changed or moved: it does not decrypt`, { cause });
+    throw new BarrierError('corrupt', `failed to decrypt the value of "${key}": it was modified or moved in storage`, {
+      cause,
+    });
   }
   throw new BarrierError('corrupt', `the value of "${key}" was encrypted under an unknown key`);
 }

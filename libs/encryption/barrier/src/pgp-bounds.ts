@@ -37,7 +37,7 @@ export function boundKey(key: Key): void {
   if (signatures.length > SIGNATURES_MAX)
     throw new BarrierError(
       'invalid-config',
-      `the PGP key has ${String(signatures.length)} signatures of its own, expected at most ${String(SIGNATURES_MAX)}: export it with "gpg --export-options export-minimal"`,
+      `the PGP key has ${String(signatures.length)} self-signatures, expected at most ${String(SIGNATURES_MAX)}: export it with "gpg --export-options export-minimal"`,
     );
   // An old subkey beside a good one does no harm where nobody uses it.
   key.subkeys = key.subkeys.filter(({ keyPacket }) => isQuick(keyPacket));

@@ -106,7 +106,7 @@ describe('encryption for PGP keys', () => {
       [keyOfNumbers(enums.publicKey.rsaEncryptSign, 16_384, 24), /expected RSA/],
       [keyOfNumbers(enums.publicKey.rsaEncryptSign, 4096, 4096), /expected RSA/],
       [repeated(await make('curve448'), 1), /expected RSA/],
-      [repeated(quick, 17), /has 34 signatures/],
+      [repeated(quick, 17), /has 34 self-signatures/],
       [repeated(quick, 2, (signature) => signature.fill(enums.hash.sha3_512, hashAt, hashAt + 1)), /expected RSA/],
     ] as const) {
       await expect(encryptFor(slow, 'x')).rejects.toThrow(reason);

@@ -129,7 +129,7 @@ export class SealChanges {
       }));
       if (!wrapped && !wrapKeys) return;
       const state = ha.state();
-      if (state.role !== 'active') throw new StorageError('not-active', 'only the active node writes');
+      if (state.role !== 'active') throw new StorageError('not-active', 'only the active node can write');
       const type = guard?.type ?? config.type;
       const ops = [
         ...(wrapped ? [sealConfigOp({ config: { ...config, type, wrapped } })] : []),
@@ -149,7 +149,7 @@ export class SealChanges {
     if (!recoveryKey || !isRecoveryKey(recoveryKey, await this.#recovery()))
       throw new BarrierError(
         'invalid-config',
-        'the recovery keys are not those of now: restart this node, and unseal it with -migrate',
+        'the recovery keys are out of date: restart this node, and unseal it with -migrate',
       );
     return {
       config: { type: 'shamir', shares, threshold },
@@ -229,7 +229,7 @@ export class SealChanges {
     const { guard } = this.#deps;
     if (guard?.type !== undefined) return guard;
     const { type } = await this.#present();
-    throw new BarrierError('invalid-config', `the configuration of the active node lacks the seal of type "${type}"`);
+    throw new BarrierError('invalid-config', `the active node's configuration has no seal of type "${type}"`);
   }
 
   /**
@@ -241,7 +241,8 @@ export class SealChanges {
   async #whileHeld<T>(work: (key: Secret<Uint8Array>) => Promise<T>): Promise<T> {
     const key = this.#held();
     const result = await work(key);
-    if (this.#deps.key.current !== key) throw new BarrierError('sealed', 'the key of the seal was given up meanwhile');
+    if (this.#deps.key.current !== key)
+      throw new BarrierError('sealed', 'the node was sealed or its seal key changed during the operation');
     return result;
   }
 
@@ -253,7 +254,7 @@ export class SealChanges {
 
   async #recovery(): Promise<Uint8Array> {
     const stored = await this.#deps.backend.get(RECOVERY_KEY_KEY);
-    if (!stored) throw new BarrierError('corrupt', 'the store says nothing of the recovery key');
+    if (!stored) throw new BarrierError('corrupt', 'the recovery key is missing from storage');
     return openRecovery(stored, this.#held());
   }
 }

@@ -40,9 +40,9 @@ export interface SealManagerDeps {
   readonly wrapsNothing?: boolean;
 }
 
-const MISFIT = 'the key shares do not fit: begin again';
+const MISFIT = 'invalid key shares: check that they belong to this cluster, and enter them again';
 /** Of a member that was away, or a node that waits to join, and found nobody to tell it of new shares. */
-const UNTOLD = 'if they were made since this node last heard of its cluster, the active node must be within its reach';
+const UNTOLD = 'if the cluster was rekeyed while this node was down, this node must be able to reach the active node';
 
 interface ExpectedJoin {
   readonly config: SealConfig;
@@ -205,7 +205,10 @@ export class SealManager {
     let sealKey: Secret<Uint8Array> | undefined;
     try {
       if (!guard || !(await backend.get(SEAL_CONFIG_KEY)))
-        throw new BarrierError('invalid-config', 'this node joins its cluster by itself, and wants no recovery keys');
+        throw new BarrierError(
+          'invalid-config',
+          'this node joins its cluster with auto-unseal, and needs no recovery keys',
+        );
       sealKey = await guard.unwrap(wrapped);
       if (!(await this.#isRecoveryKey(key, sealKey))) throw new BarrierError('wrong-key', MISFIT);
       await this.#unsealWith(sealKey);
@@ -312,7 +315,7 @@ export class SealManager {
 
   async #rootKeyBy(sealKey: Secret<Uint8Array>): Promise<Secret<Uint8Array>> {
     const stored = await this.#deps.backend.get(ROOT_KEY_KEY);
-    if (!stored) throw new BarrierError('corrupt', 'the store holds no root key');
+    if (!stored) throw new BarrierError('corrupt', 'the root key is missing from storage');
     try {
       return new Secret(openEnvelope(sealKey.reveal(), ROOT_KEY_KEY, stored));
     } catch (cause) {

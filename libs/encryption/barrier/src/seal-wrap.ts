@@ -89,7 +89,7 @@ export class SealWrap implements ValueWrap {
       try {
         return openEnvelope(key, path, wrapped.subarray(ID_BYTES + SALT_BYTES));
       } catch (cause) {
-        throw new BarrierError('corrupt', `the wrapped value of "${path}" does not decrypt`, { cause });
+        throw new BarrierError('corrupt', `failed to decrypt the seal-wrapped value of "${path}"`, { cause });
       } finally {
         wipe(key);
       }
@@ -175,7 +175,7 @@ export class SealWrap implements ValueWrap {
     const records = await Promise.all(known.map((record) => this.#reguarded(record, isGuarded, reguard)));
     const last = known.at(-1);
     const made = isGuarded && (!last || last.key) ? await this.#made(reguard) : undefined;
-    if (this.#records !== before) throw new BarrierError('sealed', 'the keys of wrapped values changed meanwhile');
+    if (this.#records !== before) throw new BarrierError('sealed', 'the seal wrap keys changed during the operation');
     // A lost one that no service took is tried again.
     const kept = records.filter(({ wrapped, key }) => wrapped.length > 0 || key);
     const isSame = !made && kept.length === before.length && kept.every((record) => before.includes(record));
@@ -219,7 +219,7 @@ export class SealWrap implements ValueWrap {
 /** @throws BarrierError */
 function throwUnopened(cause?: unknown): never {
   const reason = cause instanceof BarrierError ? `: ${cause.message}` : '';
-  throw new BarrierError('unopened', `the seal wraps this value, and nothing opens its key${reason}`, { cause });
+  throw new BarrierError('unopened', `the value is seal-wrapped, and no seal can decrypt its key${reason}`, { cause });
 }
 
 const deriveKey = (key: Secret<Uint8Array>, salt: Uint8Array): Uint8Array =>

@@ -12,7 +12,10 @@ export const SHARE_LIFE_MS = 3_600_000;
 export function checkShareLength(share: Uint8Array, { threshold }: SealConfig): void {
   const expected = threshold === 1 ? KEY_BYTES : KEY_BYTES + 1;
   if (share.length === expected) return;
-  throw new BarrierError('invalid-share', `a key share has ${String(expected)} bytes, got ${String(share.length)}`);
+  throw new BarrierError(
+    'invalid-share',
+    `invalid key share: expected ${String(expected)} bytes, got ${String(share.length)}`,
+  );
 }
 
 /** Shares of one attempt, given one by one, until they are enough. They are wiped an hour after the last one. */

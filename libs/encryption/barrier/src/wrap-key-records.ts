@@ -33,6 +33,6 @@ export function decodeWrapKeys(stored: Uint8Array): readonly WrapKeyRecord[] {
     }));
   } catch {
     // The cause might quote a key.
-    throw new BarrierError('corrupt', 'the keys of wrapped values cannot be read');
+    throw new BarrierError('corrupt', 'the seal wrap keys cannot be read');
   }
 }

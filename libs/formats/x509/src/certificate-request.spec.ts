@@ -15,7 +15,7 @@ it('refuses a request by an RSA key for which anybody can sign', () => {
   const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 1024 });
   expect(readRequest(requestBy(privateKey)).publicKey.asymmetricKeyType).toBe('rsa');
   const key = { ...privateKey.export({ format: 'jwk' }), e: 'AQ', d: 'AQ', dp: 'AQ', dq: 'AQ' };
-  expect(() => readRequest(requestBy(createPrivateKey({ key, format: 'jwk' })))).toThrow('key is unsound');
+  expect(() => readRequest(requestBy(createPrivateKey({ key, format: 'jwk' })))).toThrow('public key is invalid');
 });
 
 it('refuses a request by the point at infinity, for which anybody can sign', () => {
@@ -26,5 +26,5 @@ it('refuses a request by the point at infinity, for which anybody can sign', () 
   const signature = der.sequence(...numbers.map((hex) => der.integer(Buffer.from(hex, 'hex'))));
   const bits = Buffer.of(3, signature.length + 1, 0, ...signature);
   const request = der.sequence(content, der.sequence(der.objectId('1.2.840.10045.4.3.2')), bits);
-  expect(() => readRequest(request)).toThrow('key is unsound');
+  expect(() => readRequest(request)).toThrow('public key is invalid');
 });

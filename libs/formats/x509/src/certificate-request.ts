@@ -47,26 +47,25 @@ export function readRequest(der: Uint8Array): CertificateRequest {
 
 function parsed(der: Uint8Array): CertificateRequest {
   checkLength(der, 'a certificate request');
-  if (bringsOwnCurve(der)) throw new X509Error('a certificate request whose key brings a curve of its own');
+  if (bringsOwnCurve(der)) throw new X509Error("the CSR's key uses explicit curve parameters: use a named curve");
   const whole = only(der);
   const [content, algorithm, signature] = derElements(whole.content);
-  if (whole.tag !== SEQUENCE || !content || !algorithm || !signature)
-    throw new X509Error('a certificate request with parts missing');
+  if (whole.tag !== SEQUENCE || !content || !algorithm || !signature) throw new X509Error('the CSR is incomplete');
   const [, name, key, ...attributes] = derElements(content.content);
-  if (!name || !key) throw new X509Error('a certificate request without subject or key');
+  if (!name || !key) throw new X509Error('the CSR has no subject or no public key');
   const publicKey = createPublicKey({ key: Buffer.from(key.whole), format: 'der', type: 'spki' });
-  if (isDearKey(publicKey)) throw new X509Error('a certificate request whose key takes long to compute with');
+  if (isDearKey(publicKey)) throw new X509Error("the CSR's public key is too expensive to verify");
   // Anybody signs for an exponent of 1, and for the point at infinity.
-  if (!isSoundKey(publicKey)) throw new X509Error('a certificate request whose key is unsound');
+  if (!isSoundKey(publicKey)) throw new X509Error("the CSR's public key is invalid");
   const identifier = AsnConvert.parse(algorithm.whole, AlgorithmIdentifier);
   if (!isSignatureOf(content.whole, bytesOfBits(signature), identifier, publicKey))
-    throw new X509Error('a certificate request that is not signed by its own key');
+    throw new X509Error("the CSR's signature does not match its public key");
   const extensions = extensionsOf(attributes);
   const alternatives = valueOf(extensions.get(ALTERNATIVE_NAMES));
   const names = alternatives ? derElements(only(alternatives).content) : [];
   const { emails, addresses } = generalNames(names);
   if (addresses.some(({ length }) => length !== 4 && length !== 16))
-    throw new X509Error('a certificate request with a malformed address: expected 4 or 16 bytes');
+    throw new X509Error('the CSR has a malformed IP address: expected 4 or 16 bytes');
   return {
     subjectDer: name.whole,
     subject: { ...subjectOf(AsnConvert.parse(name.whole, Name), alternatives), emails },
@@ -80,7 +79,7 @@ function parsed(der: Uint8Array): CertificateRequest {
 /** @throws X509Error */
 function otherNameOf({ content }: DerElement): CertificateRequest['otherNames'][number] {
   const [id, value] = derElements(content);
-  if (id?.tag !== OBJECT_ID || !value) throw new X509Error('a certificate request with a malformed name');
+  if (id?.tag !== OBJECT_ID || !value) throw new X509Error('the CSR has a malformed name');
   return { oid: objectIdText(id.content), text: derText(value.content) };
 }
 
@@ -102,9 +101,9 @@ function extensionsOf([attributes]: readonly DerElement[]): Map<string, Uint8Arr
     if (!type || !values || hexOf(type.content) !== EXTENSION_REQUEST) continue;
     for (const extension of derElements(only(values.content).content)) {
       const [id] = derElements(extension.content);
-      if (id?.tag !== OBJECT_ID) throw new X509Error('a certificate request with a malformed extension');
+      if (id?.tag !== OBJECT_ID) throw new X509Error('the CSR has a malformed extension');
       const oid = objectIdText(id.content);
-      if (found.has(oid)) throw new X509Error(`a certificate request with the extension ${oid} twice`);
+      if (found.has(oid)) throw new X509Error(`the CSR has the extension ${oid} twice`);
       found.set(oid, extension.whole);
     }
   }

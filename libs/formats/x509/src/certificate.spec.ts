@@ -40,13 +40,13 @@ describe('readCertificate', () => {
   it('refuses a key that brings a curve of its own', () => {
     const curve = ['-pkeyopt', 'ec_paramgen_curve:P-256', '-pkeyopt', 'ec_param_enc:explicit'];
     const pem = openssl('req', '-x509', '-newkey', 'ec', ...curve, '-nodes', '-subj', '/CN=a', '-keyout', '/dev/null');
-    expect(() => certificatesOf(pem.toString())).toThrow('a curve of its own');
+    expect(() => certificatesOf(pem.toString())).toThrow('explicit curve parameters');
   });
 
   it('refuses names that hold what ends a text elsewhere', async () => {
     const names = Buffer.from([0x30, 5, 0x82, 3, 0x61, 0, 0x62]);
     const { der } = await certify('CN=a', { extensions: [['2.5.29.17', names]] });
-    expect(() => readCertificate(der)).toThrow('no ASCII');
+    expect(() => readCertificate(der)).toThrow('non-ASCII');
   });
 
   it('refuses whatever is cut short or changed, and throws nothing else', async () => {

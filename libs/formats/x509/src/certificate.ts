@@ -88,7 +88,8 @@ export function readCertificate(der: Uint8Array): Certificate {
 
 function parsed(der: Uint8Array): Certificate {
   checkLength(der, 'a certificate');
-  if (bringsOwnCurve(der)) throw new X509Error('a certificate whose key brings a curve of its own');
+  if (bringsOwnCurve(der))
+    throw new X509Error("the certificate's key uses explicit curve parameters: use a named curve");
   const native = new X509Certificate(der);
   // The library would take anything else for PEM, hex or base64.
   if (der[0] !== SEQUENCE) throw new X509Error('malformed certificate');
@@ -105,7 +106,7 @@ function parsed(der: Uint8Array): Certificate {
   const constraints = read(id_ce_basicConstraints, BasicConstraints);
   const usages = read(id_ce_keyUsage, KeyUsage)?.toJSON();
   const extended = read(id_ce_extKeyUsage, ExtendedKeyUsage);
-  if (extended?.length === 0) throw new X509Error('a certificate with an empty list of usages');
+  if (extended?.length === 0) throw new X509Error('the certificate has an empty list of key usages');
   const subjectKeyId = read(id_ce_subjectKeyIdentifier, SubjectKeyIdentifier);
   const authorityKeyId = read(id_ce_authorityKeyIdentifier, AuthorityKeyIdentifier)?.keyIdentifier;
   const sameAlgorithm =
@@ -138,9 +139,9 @@ function parsed(der: Uint8Array): Certificate {
 function extensionsOf({ version, extensions = [] }: AsnCertificate['tbsCertificate']): Map<string, Extension> {
   const found = new Map<string, Extension>();
   for (const { extnID, critical, extnValue } of extensions) {
-    if (found.has(extnID)) throw new X509Error(`a certificate with the extension ${extnID} twice`);
+    if (found.has(extnID)) throw new X509Error(`the certificate has the extension ${extnID} twice`);
     found.set(extnID, { critical, value: bytes(extnValue.buffer) });
   }
-  if (found.size > 0 && version !== 2) throw new X509Error('a certificate with extensions that is not of version 3');
+  if (found.size > 0 && version !== 2) throw new X509Error('the certificate has extensions but is not X.509 version 3');
   return found;
 }

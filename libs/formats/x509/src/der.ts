@@ -25,7 +25,7 @@ export function derElements(bytes: Uint8Array, countMax = Number.POSITIVE_INFINI
     for (let index = 0; index < lengthBytes; index++) length = length * 256 + (bytes[at + 2 + index] ?? 0);
     const begin = at + 2 + lengthBytes;
     const end = begin + length;
-    if (end > bytes.length) throw new X509Error('malformed DER: an element is cut short');
+    if (end > bytes.length) throw new X509Error('malformed DER: an element is truncated');
     found.push({ tag, whole: bytes.subarray(at, end), content: bytes.subarray(begin, end) });
     at = end;
   }

@@ -72,10 +72,10 @@ export function whyUnusable(certificate: Certificate, { nowMs, usage }: ChainRul
   // It is valid until the end of its last second.
   if (nowMs >= notAfterMs + 1000) return 'it has expired';
   if (extendedUsages && !extendedUsages.includes(USAGES[usage]) && !extendedUsages.includes(USAGES.any))
-    return `it is not for this use: expected the extended key usage ${usage}`;
+    return `it lacks the required extended key usage ${usage}`;
   for (const [oid, { critical }] of extensions)
-    if (critical && !UNDERSTOOD.has(oid)) return `its critical extension ${oid} is not known here`;
-  return isStrong(publicKey) ? undefined : 'its key is too weak, or of a kind that is not taken';
+    if (critical && !UNDERSTOOD.has(oid)) return `it has the unsupported critical extension ${oid}`;
+  return isStrong(publicKey) ? undefined : 'its key is too weak or of an unsupported type';
 }
 
 const same = (one: Certificate, other: Certificate): boolean => Buffer.compare(one.der, other.der) === 0;

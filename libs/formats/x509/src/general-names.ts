@@ -68,6 +68,6 @@ export function generalNames(elements: readonly DerElement[]): GeneralNames {
 
 /** What others take for another name must not pass as this one: a zero byte ends texts in C. */
 function asciiText(content: Uint8Array): string {
-  if (content.some((byte) => byte < 0x20 || byte > 0x7e)) throw new X509Error('a name that is no ASCII');
+  if (content.some((byte) => byte < 0x20 || byte > 0x7e)) throw new X509Error('a name contains non-ASCII characters');
   return Buffer.from(content).toString('latin1');
 }

@@ -34,7 +34,7 @@ export function readNameConstraints(der: Uint8Array): NameConstraints {
     return names;
   };
   const [permitted, excluded] = [subtrees(PERMITTED), subtrees(EXCLUDED)];
-  if (!permitted && !excluded) throw new X509Error('name constraints that say nothing');
+  if (!permitted && !excluded) throw new X509Error('empty name constraints');
   return { ...(permitted && { permitted }), ...(excluded && { excluded }) };
 }
 

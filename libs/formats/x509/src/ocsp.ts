@@ -77,7 +77,7 @@ export function readOcspAnswer(
     .map((one) => readCertificate(new Uint8Array(AsnConvert.serialize(one))))
     .filter((one) => isDelegate(one, issuer, nowMs));
   if (![issuer, ...responders, ...delegates].some(isBy))
-    throw new X509Error('the answer about a certificate is not signed by its authority');
+    throw new X509Error("the OCSP response is not signed by the certificate's CA");
   const [nameHash, keyHash] = hashesOf(issuer);
   const found = basic.tbsResponseData.responses.find(
     ({ certID }) =>
@@ -86,11 +86,11 @@ export function readOcspAnswer(
       areSame(certID.issuerKeyHash.buffer, keyHash) &&
       areSame(certID.serialNumber, serialBytes(certificate)),
   );
-  if (!found) throw new X509Error('the answer is about another certificate');
+  if (!found) throw new X509Error('the OCSP response is for another certificate');
   const [thisUpdateMs, nextUpdateMs] = [found.thisUpdate.getTime(), found.nextUpdate?.getTime()];
-  if (thisUpdateMs > nowMs + LEEWAY_MS) throw new X509Error('the answer about a certificate is from the future');
+  if (thisUpdateMs > nowMs + LEEWAY_MS) throw new X509Error('the OCSP response is dated in the future');
   if (nextUpdateMs !== undefined && nextUpdateMs < nowMs - LEEWAY_MS)
-    throw new X509Error('the answer about a certificate is out of date');
+    throw new X509Error('the OCSP response has expired');
   const { certStatus } = found;
   const status = certStatus.revoked ? 'revoked' : certStatus.good === undefined ? 'unknown' : 'good';
   return { status, thisUpdateMs, ...(nextUpdateMs === undefined ? {} : { nextUpdateMs }) };
@@ -101,10 +101,10 @@ function basicAnswer(answer: Uint8Array): BasicOCSPResponse {
   try {
     const { responseStatus, responseBytes } = AsnConvert.parse(answer, OCSPResponse);
     if (responseStatus !== OCSPResponseStatus.successful || responseBytes?.responseType !== id_pkix_ocsp_basic)
-      throw new X509Error('the server does not say anything about the certificate');
+      throw new X509Error('the OCSP responder returned no status for the certificate');
     return AsnConvert.parse(responseBytes.response.buffer, BasicOCSPResponse);
   } catch (error) {
-    throw error instanceof X509Error ? error : new X509Error('the answer is malformed', { cause: error });
+    throw error instanceof X509Error ? error : new X509Error('the OCSP response is malformed', { cause: error });
   }
 }
 

@@ -49,7 +49,7 @@ function reading<T>(read: () => T): T {
   try {
     return read();
   } catch (error) {
-    throw error instanceof X509Error ? error : new X509Error('a malformed revocation list', { cause: error });
+    throw error instanceof X509Error ? error : new X509Error('malformed CRL', { cause: error });
   }
 }
 
@@ -58,10 +58,10 @@ function parsed(bytes: Uint8Array): RevocationList {
   const der = text.includes('-----BEGIN') ? pemBlocks(Buffer.from(bytes).toString('latin1'), 'X509 CRL')[0] : bytes;
   const [list] = derElements(der ?? new Uint8Array());
   const [signed, algorithm, signature] = list?.tag === SEQUENCE ? derElements(list.content) : [];
-  if (!signed || !algorithm || !signature) throw new X509Error('expected a revocation list in DER or PEM');
+  if (!signed || !algorithm || !signature) throw new X509Error('expected a CRL in DER or PEM');
   // The version may be left out; it is the only number.
   const [, issuer, issued, ...rest] = derElements(signed.content).filter(({ tag }) => tag !== INTEGER);
-  if (!issuer || !issued) throw new X509Error('a revocation list without an issuer or a date');
+  if (!issuer || !issued) throw new X509Error('the CRL has no issuer or no date');
   const next = rest.find(({ tag }) => TIMES.includes(tag));
   const revoked = rest.find(({ tag }) => tag === SEQUENCE);
   const members = (): readonly DerElement[] => (revoked ? derElements(revoked.content) : []);
@@ -83,7 +83,7 @@ const timeOf = ({ whole }: DerElement): number => AsnConvert.parse(whole, Time).
 
 function serialNumberOf({ content }: DerElement): string {
   const [serial] = derElements(content);
-  if (serial?.tag !== INTEGER || serial.content.length === 0) throw new X509Error('a malformed revocation list');
+  if (serial?.tag !== INTEGER || serial.content.length === 0) throw new X509Error('malformed CRL');
   return decimalSerial(Buffer.from(serial.content).toString('hex'));
 }
 
@@ -93,6 +93,6 @@ function revokedMsOf({ content }: DerElement): number {
   const text = time && TIMES.includes(time.tag) ? Buffer.from(time.content).toString('latin1') : '';
   const century = text.length > SHORT_TIME_LENGTH ? '' : text < '50' ? '20' : '19';
   const ms = parseIsoTime((century + text).replace(/^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)Z$/, '$1-$2-$3T$4:$5:$6Z'));
-  if (ms === undefined) throw new X509Error('a malformed revocation list');
+  if (ms === undefined) throw new X509Error('malformed CRL');
   return ms;
 }

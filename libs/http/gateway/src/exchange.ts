@@ -82,7 +82,7 @@ export class Exchange {
   whileWaited(): AbortSignal {
     const controller = new AbortController();
     this.#response.once('close', () => {
-      if (!this.#response.writableFinished) controller.abort(new Error('the client went away'));
+      if (!this.#response.writableFinished) controller.abort(new Error('the client disconnected'));
     });
     return controller.signal;
   }
@@ -106,7 +106,7 @@ export class Exchange {
       response.writeHead(status, [...headers]);
     } catch (cause) {
       // Thrown on, it would end the process.
-      log.error('an answer has headers that cannot be sent', { cause });
+      log.error('a response has invalid headers', { cause });
       if (stream) dropStream(stream, log);
       response.shouldKeepAlive = false;
       response.writeHead(500, STATUS_CODES[500], { 'content-length': '0' }).end();

@@ -87,7 +87,7 @@ describe('requests between nodes', () => {
   it('are refused cut short or garbled, without a word of what was in them', () => {
     const whole = encodeRequest(REQUEST, 0);
     for (let length = 0; length < whole.length; length += 7)
-      expect(() => openRequest(whole.subarray(0, length), 0).read(signal)).toThrow('cut short');
+      expect(() => openRequest(whole.subarray(0, length), 0).read(signal)).toThrow('truncated');
     for (const header of ['{"token":"s.secret"', 'null', 's.secret']) {
       const frame = Buffer.concat([Buffer.from([0, 0, 0, header.length]), Buffer.from(header)]);
       expect(() => openRequest(frame, 0).read(signal)).toThrow(/^a forwarded message has a malformed header$/);
@@ -102,7 +102,7 @@ describe('answers between nodes', () => {
       expect(answer).toMatchObject({ status: 200, headers: { 'x-a': 'b' } });
       expect(answer.body === undefined ? undefined : Buffer.from(answer.body as Uint8Array).toString()).toBe(body);
     }
-    expect(() => decodeAnswer(Buffer.from('??'))).toThrow('cut short');
+    expect(() => decodeAnswer(Buffer.from('??'))).toThrow('truncated');
   });
 
   it('say whether they give a token', () => {

@@ -67,7 +67,7 @@ function frame(header: unknown, body: Uint8Array | string = ''): Uint8Array {
 function unframe(bytes: Uint8Array): { readonly header: unknown; readonly body: Uint8Array } {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const length = buffer.length >= 4 ? buffer.readUInt32BE(0) : Number.POSITIVE_INFINITY;
-  if (4 + length > buffer.length) throw new Error('a forwarded message is cut short');
+  if (4 + length > buffer.length) throw new Error('a forwarded message is truncated');
   return { header: parseHeader(buffer.toString('utf8', 4, 4 + length)), body: buffer.subarray(4 + length) };
 }
 

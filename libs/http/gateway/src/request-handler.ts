@@ -30,7 +30,7 @@ import type { BodyJsonLimits } from './request/request-data.ts';
 import { WELL_KNOWN, parseTarget } from './request/request-path.ts';
 import type { ResponseHeaders } from './response/response-headers.ts';
 import type { ParsedTarget } from './request/request-path.ts';
-import type { Client } from './limits/turnstile.ts';
+import type { Client } from './limits/connection-gate.ts';
 
 /** Limits and habits of one listener. */
 export interface HandlerOptions extends ListenerRules {
@@ -52,7 +52,7 @@ export interface HandlerOptions extends ListenerRules {
 }
 
 /** What a `RequestHandler` asks: the pipeline, or something before it. */
-export type Answerer = Pick<
+export type Responder = Pick<
   Pipeline,
   | 'handle'
   | 'auditRejected'
@@ -73,7 +73,7 @@ export type Answerer = Pick<
 export type WholeRequest = { readonly [Member in keyof Required<Request>]: Request[Member] };
 
 export interface HandlerDeps {
-  readonly pipeline: Answerer;
+  readonly pipeline: Responder;
   readonly namespaces: Namespaces;
   readonly clock: Clock;
   readonly random: Random;
@@ -157,7 +157,9 @@ export class RequestHandler {
     const judge = async (): Promise<void> => {
       if (await this.deps.pipeline.isKnown(new Secret(token), this.#addressOf(exchange))) client.trust();
     };
-    judge().catch((error: unknown) => this.deps.log.debug('a connection stays a stranger', { error }));
+    judge().catch((error: unknown) =>
+      this.deps.log.debug('failed to authenticate a connection; unauthenticated limits still apply', { error }),
+    );
   }
 
   async #respond(exchange: Exchange): Promise<void> {
@@ -192,7 +194,7 @@ export class RequestHandler {
     const { pipeline, log } = this.deps;
     const error = thrown instanceof RequestError ? thrown : new RequestError('internal', undefined, { cause: thrown });
     // What is expected to fail now and then writes no line: anybody could have it written without end.
-    if (error.code === 'internal') log.error('a request failed before it was understood', { cause: error.cause });
+    if (error.code === 'internal') log.error('failed to parse a request', { cause: error.cause });
     try {
       await pipeline.auditRejected(await rejectedRequest(exchange, this.deps, this.options), error);
     } catch (cause) {

@@ -11,7 +11,7 @@ import type { BodyBudget } from './limits/body-budget.ts';
 import type { CorsRules } from './response/cors.ts';
 import { RequestHandler } from './request-handler.ts';
 import type { HandlerOptions } from './request-handler.ts';
-import type { Client } from './limits/turnstile.ts';
+import type { Client } from './limits/connection-gate.ts';
 
 const namespaces = {
   resolve: (header: string, path: string) => ({

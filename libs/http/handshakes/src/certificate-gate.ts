@@ -76,8 +76,7 @@ class ClientSocket extends GuardedSocket {
   inspect(inspected: Map<string, ClientSocket>): void {
     const greeted = (random: string): void => {
       // Its secret would be told to the other one.
-      if (inspected.has(random) && inspected.get(random) !== this)
-        throw new RangeError('a hello that somebody else has sent');
+      if (inspected.has(random) && inspected.get(random) !== this) throw new RangeError('a replayed ClientHello');
       inspected.set(random, this);
       this.once('close', () => inspected.delete(random));
     };

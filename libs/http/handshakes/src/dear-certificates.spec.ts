@@ -56,14 +56,14 @@ describe('certificates of strangers', () => {
     ['a curve that takes long', () => [onCurve('sect571r1')], 'a key on a curve other than'],
     ['a long RSA key', () => [rsaKey(8193, 17)], 'an RSA key with more than 8192 bits'],
     ['a long exponent', () => [rsaKey(3072, 65)], 'an RSA key whose exponent has more than 64 bits'],
-    ['a key for an exchange', () => [publicOf(generateKeyPairSync('x448'))], 'a key of an unknown kind'],
+    ['a key for an exchange', () => [publicOf(generateKeyPairSync('x448'))], 'a key of an unknown type'],
     ['too many', () => Array<Buffer>(8).fill(onCurve('P-256')), 'more than 8 certificates'],
   ])('are refused for %s', (_, keys, reason) => {
     expect(whatIsDear(listOf(chainOfKeys(keys())))).toContain(reason);
   });
 
   it('are refused for names that take long to compare', async () => {
-    expect(whatIsDear(listOf(constrainedChain(1, 1)))).toBe('a mail address in Unicode');
+    expect(whatIsDear(listOf(constrainedChain(1, 1)))).toBe('an internationalized email address');
     expect(whatIsDear(listOf({ cert: (await certify('CN=a', named(501))).certPem }))).toBe('more than 500 names');
     const subtree = der.sequence(der.implicit(2, Buffer.from('a')));
     const constrained = await certify('CN=a', {
@@ -74,7 +74,7 @@ describe('certificates of strangers', () => {
     expect(whatIsDear([Buffer.from(long.der)])).toBe('a name with more than 32 parts');
     const places = der.sequence(...Array<Buffer>(9).fill(der.sequence()));
     const listed = await certify('CN=a', { extensions: [['2.5.29.31', places]] });
-    expect(whatIsDear([Buffer.from(listed.der)])).toBe('more than 8 places of revocation lists');
+    expect(whatIsDear([Buffer.from(listed.der)])).toBe('more than 8 CRL distribution points');
     const extended = await certify('CN=a', { extensions: [['2.5.29.32', Buffer.alloc(2049)]] });
     expect(whatIsDear([Buffer.from(extended.der)])).toBe('an extension with more than 2048 bytes');
   });
@@ -82,7 +82,7 @@ describe('certificates of strangers', () => {
   it('are refused where names come in pieces, which only OpenSSL puts together', () => {
     const hidden = listOf(constrainedChain(2, 1, true));
     expect(new X509Certificate(hidden[0] ?? '').subjectAltName).toMatch(/a@b.*a@b/);
-    expect(whatIsDear(hidden)).toBe('a certificate that is not well formed');
+    expect(whatIsDear(hidden)).toBe('a malformed certificate');
   });
 
   it('are refused for their size, before anything is read of them', () => {
@@ -93,7 +93,7 @@ describe('certificates of strangers', () => {
     const [whole = Buffer.alloc(0)] = listOf(dearChain(1));
     expect(new X509Certificate(whole).subject).toBe('CN=dear 0');
     for (let length = 0; length < whole.length; length++)
-      expect(whatIsDear([whole.subarray(0, length)])).toBe('a certificate that is not well formed');
+      expect(whatIsDear([whole.subarray(0, length)])).toBe('a malformed certificate');
     for (let at = 0; at < whole.length; at++) {
       const changed = Buffer.from(whole);
       changed[at] = 0x80;

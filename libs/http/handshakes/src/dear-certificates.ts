@@ -62,7 +62,7 @@ function whatIsDearInKey(key: Buffer): string | undefined {
   const kind = hexOf(id);
   if (kind === ELLIPTIC)
     return CURVES.has(hexOf(parameters)) ? undefined : 'a key on a curve other than P-256 to P-521';
-  if (!RSA.has(kind)) return OTHERS.has(kind) ? undefined : 'a key of an unknown kind';
+  if (!RSA.has(kind)) return OTHERS.has(kind) ? undefined : 'a key of an unknown type';
   // A bit string begins with the number of bits that are left over.
   const [modulus, exponent] = onlySequence((bits?.content ?? Buffer.alloc(0)).subarray(1));
   if (bitsOf(modulus) > RSA_BITS_MAX) return `an RSA key with more than ${String(RSA_BITS_MAX)} bits`;
@@ -84,11 +84,11 @@ class Names {
     if (kind === ALTERNATIVE_NAMES) {
       this.#names += onlySequence(value).length;
       if (this.#names > NAMES_MAX) return `more than ${String(NAMES_MAX)} names`;
-      return value.includes(UNICODE_MAILBOX) ? 'a mail address in Unicode' : undefined;
+      return value.includes(UNICODE_MAILBOX) ? 'an internationalized email address' : undefined;
     }
     if (value.length > EXTENSION_BYTES_MAX) return `an extension with more than ${String(EXTENSION_BYTES_MAX)} bytes`;
     if (kind === LIST_PLACES && onlySequence(value).length > LIST_PLACES_MAX)
-      return `more than ${String(LIST_PLACES_MAX)} places of revocation lists`;
+      return `more than ${String(LIST_PLACES_MAX)} CRL distribution points`;
     if (kind !== NAME_CONSTRAINTS) return undefined;
     for (const { content } of onlySequence(value)) this.#constraints += [...derParts(content)].length;
     return this.#constraints > CONSTRAINTS_MAX ? `more than ${String(CONSTRAINTS_MAX)} name constraints` : undefined;
@@ -132,7 +132,7 @@ export function whatIsDear(certificates: readonly Buffer[]): string | undefined 
       if (dear !== undefined) return dear;
     }
   } catch (error) {
-    if (error instanceof RangeError) return 'a certificate that is not well formed';
+    if (error instanceof RangeError) return 'a malformed certificate';
     throw error;
   }
   return undefined;

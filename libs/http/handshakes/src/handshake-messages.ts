@@ -61,7 +61,7 @@ export class HandshakeMessages {
 
   /** Hands on all that came. @throws RangeError where more has begun: keys change between two records */
   release(): void {
-    if (this.#rest.length > 0) throw new RangeError('a message where keys change');
+    if (this.#rest.length > 0) throw new RangeError('a handshake message that spans a key change');
     for (const record of this.#held) this.#pass(record);
     this.#held = [];
   }

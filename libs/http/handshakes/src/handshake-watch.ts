@@ -114,7 +114,7 @@ export class HandshakeWatch {
       // After a request for another hello there may be a change of ciphers, which changes none.
       const message = (await this.#messages.next()) ?? (await this.#messages.next());
       if (message?.kind !== (isClient ? MessageKind.clientHello : MessageKind.serverHello))
-        throw new RangeError('a handshake that does not begin with a hello');
+        throw new RangeError('a handshake that does not begin with a ClientHello');
       if (isClient) {
         this.#means.greeted?.(clientRandom(message.body));
         this.#messages.release();
@@ -131,11 +131,11 @@ export class HandshakeWatch {
     const message = await this.#messages.next();
     const isPrime = message?.kind === MessageKind.keyExchange && !hasCurve(suite);
     if (isPrime && message.body.readUInt16BE(0) > PRIME_BYTES_MAX)
-      throw new RangeError('a key exchange that takes long');
+      throw new RangeError('a key exchange that is too expensive');
     if (message?.kind !== MessageKind.certificate) return message?.kind;
     const certificates = certificatesIn(message.body, this.#messages.cipher !== undefined);
     const dear = whatIsDear(certificates);
-    if (dear !== undefined) throw new RangeError(`certificates that take long to check: ${dear}`);
+    if (dear !== undefined) throw new RangeError(`certificates that are too expensive to verify: ${dear}`);
     if (certificates.length > 0) await this.#means.turn();
     return message.kind;
   }
@@ -162,12 +162,12 @@ const clientRandom = (hello: Buffer): string => hello.toString('hex', 2, 2 + RAN
  */
 function certificatesIn(body: Buffer, isTls13: boolean): readonly Buffer[] {
   let at = isTls13 ? 1 + body.readUInt8(0) : 0;
-  if (body.readUIntBE(at, 3) !== body.length - at - 3) throw new RangeError('a list of certificates that is cut short');
+  if (body.readUIntBE(at, 3) !== body.length - at - 3) throw new RangeError('a truncated certificate list');
   const found: Buffer[] = [];
   for (at += 3; at < body.length;) {
     const begin = at + 3;
     const end = begin + body.readUIntBE(at, 3);
-    if (end > body.length) throw new RangeError('a certificate that is cut short');
+    if (end > body.length) throw new RangeError('a truncated certificate');
     found.push(body.subarray(begin, end));
     // What else is told of it.
     at = isTls13 ? end + 2 + body.readUInt16BE(end) : end;

@@ -39,7 +39,7 @@ export class LaterRecords {
     if (!record) return undefined;
     const isLast = this.#mayFinish && record.content.length <= LAST_RECORD_BYTES_MAX;
     if (this.#wasInspected && record.kind === RecordKind.handshake && !isLast)
-      throw new RangeError('another handshake on the same connection');
+      throw new RangeError('a renegotiation attempt');
     this.#mayFinish = false;
     return record.whole;
   }

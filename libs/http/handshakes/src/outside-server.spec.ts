@@ -62,7 +62,7 @@ describe('a server outside', () => {
     for (const [shown, reason] of [
       [ownCurveChain(2, false), /a key on a curve other than/],
       [dearChain(2), /an RSA key whose exponent/],
-      [constrainedChain(10, 10), /a mail address in Unicode/],
+      [constrainedChain(10, 10), /an internationalized email address/],
     ] as const) {
       await serve({ ...shown, maxVersion });
       expect(await bytesFrom(open({ rejectUnauthorized: false }))).toMatch(reason);
@@ -76,7 +76,7 @@ describe('a server outside', () => {
     const { certPem, keyPem } = await certify('CN=a', { issuer: own, keys });
     for (const [group, outcome] of [
       ['modp16', 3_000_000],
-      ['modp17', 'a key exchange that takes long'],
+      ['modp17', 'a key exchange that is too expensive'],
     ] as const) {
       const parameters = der.sequence(der.integer(getDiffieHellman(group).getPrime()), der.integer(2));
       const lines = parameters.toString('base64').replace(/.{1,64}/g, '$&\n');
@@ -123,7 +123,7 @@ describe('a server outside', () => {
     server.on('secureConnection', (socket) => {
       socket.on('error', () => undefined).renegotiate({}, () => undefined);
     });
-    expect(await bytesFrom(open({ ca: own.certPem }))).toMatch(/another handshake/);
+    expect(await bytesFrom(open({ ca: own.certPem }))).toMatch(/renegotiation/);
   });
 
   it('has none in the record that ends the first either', async () => {
@@ -139,7 +139,7 @@ describe('a server outside', () => {
     await once(crowded.listen(0, '127.0.0.1'), 'listening');
     const { port } = crowded.address() as AddressInfo;
     const socket = connectToOutside({ ca: own.certPem, servername: 'a.example', socket: connect(port, '127.0.0.1') });
-    expect(await bytesFrom(socket)).toMatch(/another handshake/);
+    expect(await bytesFrom(socket)).toMatch(/renegotiation/);
     crowded.close();
   });
 });

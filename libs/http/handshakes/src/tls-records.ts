@@ -26,7 +26,7 @@ export class TlsRecords {
   next(): TlsRecord | undefined {
     if (this.#rest.length < RECORD_HEAD_BYTES) return undefined;
     const kind = this.#rest.readUInt8(0);
-    if (!KINDS.has(kind)) throw new RangeError('an answer that is no TLS');
+    if (!KINDS.has(kind)) throw new RangeError('data that is not TLS');
     const length = this.#rest.readUInt16BE(3);
     if (length > CONTENT_BYTES_MAX) throw new RangeError('a TLS record that is too long');
     const end = RECORD_HEAD_BYTES + length;

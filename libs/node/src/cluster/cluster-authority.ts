@@ -63,7 +63,8 @@ export class ClusterAuthority {
   /** Reads it, and follows it from then on. @throws RequestError `internal` where the store holds none */
   async follow(): Promise<void> {
     this.#stop = await watchRecord(this.#deps, { key: TLS_RECORD, read: (value) => this.#trust(value) });
-    if (this.#record === undefined) throw new RequestError('internal', 'the store holds no cluster certificate');
+    if (this.#record === undefined)
+      throw new RequestError('internal', 'the cluster certificate is missing from storage');
   }
 
   /** Looks for successors, from time to time. */
@@ -92,7 +93,7 @@ export class ClusterAuthority {
     this.#record = record;
     if (!isOther) return;
     await this.#cluster.renew(tlsOf(record));
-    this.#deps.log.info('the authority of the cluster port changed', trustOf(record));
+    this.#deps.log.info('the cluster CA changed', trustOf(record));
   }
 
   /** Does something while this node takes no step of a succession. */
@@ -109,9 +110,7 @@ export class ClusterAuthority {
   #look(): void {
     if (this.#succeeding !== undefined || this.#stopped > 0 || this.#deps.ha.state().role !== 'active') return;
     this.#succeeding = this.#succeed()
-      .catch((error: unknown) =>
-        this.#deps.log.warn('the authority of the cluster port could not be renewed', { error }),
-      )
+      .catch((error: unknown) => this.#deps.log.warn('failed to rotate the cluster CA', { error }))
       .finally(() => {
         this.#succeeding = undefined;
       });

@@ -153,8 +153,8 @@ export class ClusterMember implements RaftOperations, RaftStatusOperations, Auto
     if (others.length > 0) {
       throw new RequestError(
         'bad-request',
-        `this node writes in recovery mode only as the one member of its cluster, which also has ${others.join(', ')}: ` +
-          'start it with a raft/peers.json that names it alone (docs/runbooks.md, "A record keeps all nodes from serving")',
+        `writes in recovery mode need a single-node cluster, but this one also has ${others.join(', ')}: ` +
+          'start with a raft/peers.json that lists only this node (docs/operations/runbooks.md, "Recovery mode")',
       );
     }
     // An authority that nobody else has: no node gets in, and the stored one may be damaged.
@@ -231,7 +231,10 @@ export class ClusterMember implements RaftOperations, RaftStatusOperations, Auto
   /** See `RaftOperations.join`. */
   async join(request: RaftJoinRequest, source: string): Promise<{ readonly joined: boolean }> {
     if (this.removed()) {
-      throw new RequestError('bad-request', 'this node was removed from its cluster: wipe its storage folder first');
+      throw new RequestError(
+        'bad-request',
+        'this node was removed from its cluster: empty its storage directory first',
+      );
     }
     await this.#requests.join(request, source);
     return { joined: true };

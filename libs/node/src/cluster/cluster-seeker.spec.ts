@@ -89,8 +89,8 @@ it('goes on copying a large state when patience ends, and does not begin again',
     joins++;
     return promise;
   });
-  await expect(withKey()).rejects.toThrow('still copies the state of the cluster: unseal it again');
-  await expect(withKey()).rejects.toThrow('the others cannot reach its cluster_addr, https://n:1');
+  await expect(withKey()).rejects.toThrow('still copying the cluster’s data: unseal it again');
+  await expect(withKey()).rejects.toThrow('the other nodes cannot reach its cluster_addr, https://n:1');
   expect([joins, granted]).toEqual([1, 1]);
   resolve();
 });

@@ -59,13 +59,13 @@ export class ClusterSeeker {
   /** In the background, until this node belongs to a cluster. */
   seek(targets: JoinTargets, nonVoter: boolean, signal: AbortSignal = this.#ended.signal): void {
     this.#seek(targets, nonVoter, signal).catch((error: unknown) => {
-      if (!signal.aborted) this.#deps.log.error('looking for a cluster to join ended', { error });
+      if (!signal.aborted) this.#deps.log.error('stopped looking for a cluster to join', { error });
     });
   }
 
   /** The same, in the place of the last search that a client asked for: there is one at a time. */
   seekInstead(targets: JoinTargets, nonVoter: boolean): void {
-    this.#instead.abort(new Error('another search began'));
+    this.#instead.abort(new Error('superseded by another join attempt'));
     this.#instead = new AbortController();
     this.seek(targets, nonVoter, AbortSignal.any([this.#ended.signal, this.#instead.signal]));
   }
@@ -105,7 +105,7 @@ export class ClusterSeeker {
   }
 
   stop(): void {
-    this.#ended.abort(new Error('the node is closing'));
+    this.#ended.abort(new Error('the node is shutting down'));
   }
 
   /**
@@ -116,7 +116,7 @@ export class ClusterSeeker {
    * @throws JoinError of the last node asked; `mismatch` where it is of another cluster than the one that was found
    */
   async find(targets: JoinTargets, nonVoter: boolean, given: AbortSignal = this.#ended.signal): Promise<void> {
-    let failure: JoinError | undefined = new JoinError('unreachable', 'there is no node to join');
+    let failure: JoinError | undefined = new JoinError('unreachable', 'no node to join was found');
     for (const target of await targets.now()) {
       failure = await this.#ask(targets, target, nonVoter, given);
       if (!failure) return;
@@ -149,14 +149,17 @@ export class ClusterSeeker {
     const { clusterId, sealConfig, shareHashes, sealed: proof } = challenge;
     const own = this.#deps.raft.clusterId();
     if (own !== undefined && own !== clusterId)
-      throw new JoinError('mismatch', 'this node belongs to a cluster already, and the node asked to another one');
+      throw new JoinError(
+        'mismatch',
+        'this node already belongs to a cluster, and the target node belongs to a different one',
+      );
     if (this.#found && this.#found.clusterId !== clusterId) {
-      const text = `this node waits to join the cluster of ${this.#found.leader}: restart it to choose another one`;
+      const text = `this node is waiting to join the cluster of ${this.#found.leader}: restart it to join a different one`;
       throw new JoinError('mismatch', text);
     }
     this.#seal()?.expectJoin({ sealConfig, shareHashes, proof }, join);
     if (!this.#found && own === undefined)
-      this.#deps.log.info('found a cluster to join: its unseal keys, or its key service, let this node in', {
+      this.#deps.log.info('found a cluster to join; the join completes when this node is unsealed', {
         leader: leaderApiAddress,
       });
     this.#found = { clusterId, leader: leaderApiAddress };
@@ -167,10 +170,10 @@ export class ClusterSeeker {
     if (this.#complaints.get(who) === error.message) return;
     this.#complaints.set(who, error.message);
     if (this.#deps.raft.clusterId() !== undefined) {
-      this.#deps.log.info('a node does not say how the seal of the cluster is now', { leader, error });
+      this.#deps.log.info('failed to fetch the current seal configuration from a node', { leader, error });
       return;
     }
-    this.#deps.log.warn('no cluster to join yet: a node does not let this one in', { leader, error });
+    this.#deps.log.warn('failed to join the cluster; retrying', { leader, error });
   }
 
   async #seek(targets: JoinTargets, nonVoter: boolean, signal: AbortSignal): Promise<void> {
@@ -199,8 +202,8 @@ export class ClusterSeeker {
     let cancel: (() => void) | undefined;
     const patience = new Promise<never>((_, reject) => {
       cancel = clock.after(COPY_MS_MAX, () => {
-        const copies = 'this node joined and still copies the state of the cluster: unseal it again';
-        const doubt = `If nothing comes, the others cannot reach its cluster_addr, ${raft.self.clusterAddress}`;
+        const copies = 'this node has joined and is still copying the cluster’s data: unseal it again';
+        const doubt = `If this persists, the other nodes cannot reach its cluster_addr, ${raft.self.clusterAddress}`;
         reject(new JoinError('refused', `${copies}. ${doubt}`));
       });
     });
@@ -218,8 +221,8 @@ export class ClusterSeeker {
       this.#copying = undefined;
     });
     copying.then(
-      () => log.info('joined a cluster', { clusterId: grant.clusterId, peerId: grant.peerId }),
-      (error: unknown) => log.warn('joining a cluster came to nothing', { error }),
+      () => log.info('joined the cluster', { clusterId: grant.clusterId, peerId: grant.peerId }),
+      (error: unknown) => log.warn('failed to complete the join', { error }),
     );
     return copying;
   }
@@ -227,7 +230,7 @@ export class ClusterSeeker {
   /** Through the node that was found, or any other. */
   async #grant(targets: JoinTargets, found: JoinTarget, nonVoter: boolean, key: SealKey): Promise<JoinGrant> {
     const { raft } = this.#deps;
-    let failure = new JoinError('unreachable', 'there is no node to join');
+    let failure = new JoinError('unreachable', 'no node to join was found');
     for (const target of [found, ...(await targets.now())]) {
       const signal = AbortSignal.any([this.#ended.signal, AbortSignal.timeout(ASK_MS_MAX)]);
       try {
@@ -244,5 +247,5 @@ export class ClusterSeeker {
 }
 
 function asJoinError(error: unknown): JoinError {
-  return error instanceof JoinError ? error : new JoinError('unreachable', 'no answer in time', { cause: error });
+  return error instanceof JoinError ? error : new JoinError('unreachable', 'timed out', { cause: error });
 }

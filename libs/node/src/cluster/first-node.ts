@@ -45,7 +45,7 @@ export async function refuseSecondCluster(configured: JoinTargets, clock: Clock)
   const reason = reasons.find((some) => some !== undefined);
   if (reason === undefined) return;
   throw badRequest(
-    `${reason}. This node is to join the cluster of its retry_join. For a new cluster, take retry_join out of its configuration and restart it`,
+    `${reason}. This node has retry_join configured. To initialize a new cluster, remove retry_join and restart it`,
   );
 }
 
@@ -55,11 +55,11 @@ async function reasonToJoin(target: JoinTarget, clock: Clock): Promise<string | 
     const { clusterId } = await askWhereabouts(target, clock);
     return clusterId === ''
       ? undefined
-      : `${address} belongs to a cluster: unseal that, then this node with the same keys`;
+      : `${address} is already initialized: unseal it, then unseal this node with the same keys`;
   } catch (error) {
     if (!(error instanceof JoinError)) throw error;
     const { cause } = error;
     if (cause instanceof Error && 'code' in cause && NOBODY_THERE.has(cause.code)) return undefined;
-    return `${address} cannot be asked whether there is a cluster (${error.message})`;
+    return `cannot check whether ${address} is already initialized (${error.message})`;
   }
 }

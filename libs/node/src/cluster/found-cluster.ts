@@ -43,7 +43,7 @@ export async function foundCluster(
     // Keys that nobody got would open a cluster that nobody can begin anew.
     request.signal?.throwIfAborted();
     if (await isInDoubt(() => founding.commit()))
-      log.warn('it is unknown whether the initialisation was written: if not, begin it again');
+      log.warn('the outcome of the initialization is unknown: check the status, and retry if it is not initialized');
     return { ...founding.result, rootToken };
   } catch (error) {
     await node.abandon();

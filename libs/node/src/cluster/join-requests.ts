@@ -55,7 +55,7 @@ export class JoinRequests {
     const targets = await told(() => Promise.resolve(this.#targetsOf(request)));
     const nodes = request.autoJoin === undefined ? request.leaderApiAddress : 'found by auto_join';
     await this.#answer(async (signal) => {
-      log.warn('a client without a token asks this node to join a cluster', { client: source, nodes });
+      log.warn('received an unauthenticated request to join a cluster', { client: source, nodes });
       if (isMember) await finder.follow(targets, request.retry);
       else if (request.retry) seeker.seekInstead(targets, request.nonVoter);
       else await seeker.find(targets, request.nonVoter, signal);
@@ -70,7 +70,7 @@ export class JoinRequests {
   #checkPeer({ leaderApiAddress }: RaftJoinRequest): void {
     if (this.#deps.raft.peers().some(({ apiAddress }) => sameOrigin(apiAddress, leaderApiAddress))) return;
     throw badRequest(
-      'this node belongs to a cluster already and knows its leader: only addresses of its members are taken',
+      'this node already belongs to a cluster with a leader: only addresses of its members are accepted',
     );
   }
 
@@ -78,11 +78,9 @@ export class JoinRequests {
   async #checkConfigured({ leaderApiAddress, nonVoter }: RaftJoinRequest): Promise<void> {
     const targets = await this.#deps.configured.now();
     if (!targets.some((target) => sameOrigin(target.leaderApiAddress, leaderApiAddress)))
-      throw badRequest(
-        'leader_api_addr: expected a node of retry_join: this node joins only the cluster that it names',
-      );
+      throw badRequest("leader_api_addr: expected an address from this node's retry_join configuration");
     if (nonVoter && !this.#deps.joinsAsNonVoter)
-      throw badRequest('non_voter: retry_join_as_non_voter in the configuration of this node decides that');
+      throw badRequest("non_voter: set retry_join_as_non_voter in this node's configuration instead");
   }
 
   /** @throws JoinError `malformed` for what `auto_join` cannot be */
@@ -94,21 +92,19 @@ export class JoinRequests {
   async #answer(ask: (signal: AbortSignal) => Promise<void>): Promise<void> {
     const { clock, log } = this.#deps;
     if (this.#underWay >= REQUESTS_MAX)
-      throw new RequestError('quota-exceeded', 'too many joins are under way; try again', { retryAfterSeconds: 1 });
+      throw new RequestError('quota-exceeded', 'too many joins are in progress; try again', { retryAfterSeconds: 1 });
     this.#underWay++;
     const end = new AbortController();
-    const failureTold = sleep(clock, ANSWER_MS).then(() =>
-      end.abort(new JoinError('unreachable', 'no answer in time')),
-    );
+    const failureTold = sleep(clock, ANSWER_MS).then(() => end.abort(new JoinError('unreachable', 'timed out')));
     try {
       await told(() => Promise.race([ask(end.signal), abortionOf(end.signal)]));
     } catch (error) {
       const { cause } = error as Error;
       // What this program itself found out about a node may be told.
       if (!(cause instanceof JoinError) || cause.code === 'mismatch') throw error;
-      log.warn('no node of a cluster could be asked', { cause });
+      log.warn('no cluster node could be contacted', { cause });
       await failureTold;
-      throw badRequest('cannot reach the node: no node of a cluster answered there in time; the log here says more');
+      throw badRequest('cannot reach the node: no cluster node responded there in time; see the server log');
     } finally {
       clock.after(REQUEST_MS_MIN, () => this.#underWay--);
     }

@@ -69,7 +69,7 @@ export class RemoteMember implements ClusterPart {
       this.#isEmptied = (await backend.get(KEYRING_KEY)) === undefined;
       if (this.#isEmptied) log.error(EMPTIED);
     } catch (error) {
-      log.warn('the database went back in time, and does not say whether it has data left', { error });
+      log.warn('the database was rolled back, and checking for remaining data failed', { error });
     }
   }
 
@@ -104,7 +104,7 @@ export class RemoteMember implements ClusterPart {
     });
     await this.#authority.follow();
     const info = await readClusterInfo(barrier);
-    if (!info) throw new RequestError('internal', 'the store holds no cluster');
+    if (!info) throw new RequestError('internal', 'storage has no cluster data');
     await port.open(info.id, this.#authority.tls);
     this.#authority.tend();
   }
@@ -116,7 +116,7 @@ export class RemoteMember implements ClusterPart {
     if (backend.ha.state().role === 'active') return;
     throw new RequestError(
       'standby',
-      'this node did not get the lock of the storage: in recovery mode, all other nodes have to be stopped before a write',
+      'failed to acquire the storage lock: stop all other nodes before writing in recovery mode',
     );
   }
 
@@ -158,7 +158,7 @@ export class RemoteMember implements ClusterPart {
     while ((await barrier.get(TLS_RECORD)) === undefined) {
       if (backend.ha.state().role === 'active') await this.createTls(barrier);
       else if (clock.monotonicMs() > untilMs)
-        throw new RequestError('internal', 'the store holds no cluster certificate');
+        throw new RequestError('internal', 'the cluster certificate is missing from storage');
       else await sleep(clock, LOOK_AGAIN_MS);
       await backend.readBarrier();
     }

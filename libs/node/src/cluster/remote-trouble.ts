@@ -45,29 +45,29 @@ export function remoteTrouble(found: RemoteCondition): StorageTrouble | undefine
   if (isLeaderless && isSlow && !found.clockWrong && found.silentMs <= GONE_MS)
     return {
       status: 'slow',
-      text: 'the database answers too slowly for a node to stay active, or to be known as such',
+      text: 'the database is too slow for any node to hold the HA lock',
     };
   if (found.silentMs > SILENT_MS_MAX || found.lacksDatabase)
     return {
       status: 'failed',
-      text: 'the database does not answer in time: the node comes back by itself when it does',
+      text: 'the database is timing out: the node recovers automatically when it responds',
     };
   if (!found.takesPart) return undefined;
   if (found.isEmptied) return { status: 'failed', text: EMPTIED };
-  if (found.clockWrong) return { status: 'clock', text: 'the clock of this node differs from those of the others' };
+  if (found.clockWrong) return { status: 'clock', text: "this node's clock is out of sync with the other nodes" };
   if (found.dataFailsMs > DATA_FAILS_MS_MAX)
-    return { status: 'failed', text: 'the database answers, but serves no data: see the log of this node' };
+    return { status: 'failed', text: 'the database responds, but reads fail: see the server log' };
   if (isLeaderless && found.electionFails)
-    return { status: 'failed', text: 'the database refuses the election of an active node: see the log of this node' };
+    return { status: 'failed', text: 'the database rejects operations on the HA lock: see the server log' };
   if (isLeaderless || found.lacksLeader)
-    return { status: 'no-leader', text: 'no active node is known: the others are down, sealed or out of reach' };
+    return { status: 'no-leader', text: 'no active node is known: the other nodes are down, sealed or unreachable' };
   if (found.refusesWrites)
-    return { status: 'read-only', text: 'the database refuses every write: see the log of this node', serves: true };
+    return { status: 'read-only', text: 'the database rejects all writes: see the server log', serves: true };
   // Told until the node is started again: somebody has to look at it.
   if (found.wentBack)
     return {
       status: 'went-back',
-      text: 'the database went back in time while this node ran: what was revoked since then may be good again',
+      text: 'the database was rolled back while this node was running: revoked credentials may be valid again',
       serves: true,
     };
   return undefined;

@@ -68,9 +68,9 @@ export class StandbyList {
     this.#toldMs = nowMs;
     const { leader } = state;
     const payload = Buffer.from(JSON.stringify(this.#own));
-    within(this.#clock, ANSWER_MS_MAX, new Error('no answer in time'), (signal) =>
+    within(this.#clock, ANSWER_MS_MAX, new Error('timed out'), (signal) =>
       this.#forward.call(leader, KIND, payload, signal),
-    ).catch((error: unknown) => this.#log.debug('the active node did not hear of this one', { error }));
+    ).catch((error: unknown) => this.#log.debug('failed to send a heartbeat to the active node', { error }));
   }
 }
 

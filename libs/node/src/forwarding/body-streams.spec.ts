@@ -88,7 +88,7 @@ describe('a body on its way to another node', () => {
   it('is not given to anybody else', async () => {
     const { a, c } = pair();
     const { state, body } = source(1, 1);
-    await expect(bytesOf(c.fetch(a.offer(body, 'b'), signal))).rejects.toThrow('not offered');
+    await expect(bytesOf(c.fetch(a.offer(body, 'b'), signal))).rejects.toThrow('not available');
     expect(state.begun).toBe(false);
   });
 
@@ -110,6 +110,6 @@ describe('a body on its way to another node', () => {
     await iterator.next();
     await expire();
     expect(state.closed).toBe(true);
-    await expect(iterator.next()).rejects.toThrow('not offered');
+    await expect(iterator.next()).rejects.toThrow('not available');
   });
 });

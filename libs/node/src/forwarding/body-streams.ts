@@ -86,7 +86,7 @@ export class BodyStreams {
 
   async #next(id: string, from: string): Promise<Uint8Array> {
     const offered = this.#offered.get(id);
-    if (offered?.to !== from) throw new Error('a body that is not offered');
+    if (offered?.to !== from) throw new Error('the forwarded request body is not available');
     offered.cancelIdle();
     const gathered: Uint8Array[] = [Uint8Array.of(MORE)];
     let bytes = 0;

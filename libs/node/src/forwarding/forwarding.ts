@@ -61,7 +61,7 @@ export class ClusterForwarder implements RequestForwarder {
     if (!this.#channel || !leader) throw new ForwardFailure('unsent', 'no active node is known');
     // The former active node has the part of the body that was read.
     if (request.bodyStream?.begun) {
-      const text = 'the active node changed while the body came in: send the request again';
+      const text = 'the active node changed while the request body was being received: send the request again';
       throw new RequestError('standby', text, { retryAfterSeconds: 1 });
     }
     const exchange = this.#streams && exchangeWith(this.#streams, leader.nodeId, request.signal);
@@ -69,7 +69,7 @@ export class ClusterForwarder implements RequestForwarder {
       const payload = encodeRequest(request, this.#clock.monotonicMs(), exchange);
       const answer = decodeAnswer(await this.#call(this.#channel, leader, request, payload), exchange);
       // It was the active node when it was asked, and nothing was done: it says so by the standby's status.
-      if (answer.status === NOT_ACTIVE) throw new ForwardFailure('unsent', 'the node asked is no longer active');
+      if (answer.status === NOT_ACTIVE) throw new ForwardFailure('unsent', 'the target node is no longer active');
       return answer;
     } catch (error) {
       if (error instanceof ForwardError)
@@ -93,13 +93,17 @@ export class ClusterForwarder implements RequestForwarder {
         return await channel.call(leader, AGAIN, payload, signal, giveUpMs);
       } catch (error) {
         if (!(error instanceof ForwardError)) throw error;
-        if (error.code === 'unanswered') throw new ForwardFailure('unanswered', 'no answer came', { cause: error });
+        if (error.code === 'unanswered')
+          throw new ForwardFailure('unanswered', 'no response was received', { cause: error });
         if (error.code !== 'unserved') throw error;
         this.#older = leader.nodeId;
       }
     }
     if (slot?.again)
-      throw new ForwardFailure('interrupted', 'sent before, and the active node is too old to know the request');
+      throw new ForwardFailure(
+        'interrupted',
+        "the request was already sent, and the active node's version cannot deduplicate it",
+      );
     return channel.call(leader, KIND, payload, signal, giveUpMs);
   }
 }

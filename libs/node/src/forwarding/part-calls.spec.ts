@@ -60,7 +60,7 @@ describe('calls of a part on the active node', () => {
 
   it.each([
     [{ role: 'standby' } as const, undefined, 'no active node can serve the request'],
-    [{ role: 'standby', leader } as const, new ForwardError('unserved', ''), 'the active node is of an older version'],
+    [{ role: 'standby', leader } as const, new ForwardError('unserved', ''), 'the active node runs an older version'],
     [{ role: 'standby', leader } as const, new ForwardError('unreachable', ''), 'no active node can serve the request'],
   ])('fail with 503: %j, %s', async (state, failure, text) => {
     const asked = callsOf(state, failure).calls.ask('listen', NEVER_ABORTED);

@@ -90,7 +90,10 @@ export class PartCalls implements ActiveNode, OtherNodes {
       await this.#channel.call(state.leader, PREFIX + kind, told, signal, giveUpMs);
     } catch (error) {
       if (!(error instanceof ForwardError)) throw error;
-      const text = error.code === 'unserved' ? 'the active node is of an older version that cannot do this' : undefined;
+      const text =
+        error.code === 'unserved'
+          ? 'the active node runs an older version that does not support this operation'
+          : undefined;
       throw new RequestError('standby', text, { cause: error });
     }
   }

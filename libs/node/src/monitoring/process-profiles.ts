@@ -104,7 +104,7 @@ export class ProcessProfiles implements Profiles {
 
   /** One of a kind at a time: each slows the process down. @throws RequestError 400 while another one runs */
   async #alone(kind: string, take: (session: Session) => Promise<string>): Promise<string> {
-    if (this.#running.has(kind)) throw new RequestError('bad-request', `another ${kind} profile is being taken`);
+    if (this.#running.has(kind)) throw new RequestError('bad-request', `another ${kind} profile is in progress`);
     this.#running.add(kind);
     const session = new Session();
     try {

@@ -13,29 +13,28 @@ export function storageTrouble(health: RaftHealth): StorageTrouble | undefined {
   const { disk } = health;
   switch (disk) {
     case 'ok':
-      if (health.clockWrong)
-        return { status: 'clock', text: 'the clock of this node differs from those of the others' };
+      if (health.clockWrong) return { status: 'clock', text: "this node's clock is out of sync with the other nodes" };
       return health.running && (health.isCutOff || health.unservedMs > UNSERVED_MS_MAX)
-        ? { status: 'no-leader', text: 'no active node is known: the others are down, sealed or out of reach' }
+        ? { status: 'no-leader', text: 'no active node is known: the other nodes are down, sealed or unreachable' }
         : undefined;
     case 'stuck':
-      return { status: disk, text: 'a write to the disk does not come to an end' };
+      return { status: disk, text: 'a disk write is stalled' };
     case 'full':
-      return { status: disk, text: 'the disk is full: the node comes back by itself when there is room' };
+      return { status: disk, text: 'the disk is full: the node recovers automatically when space is freed' };
     case 'failed':
-      return { status: disk, text: 'the disk fails: the node comes back by itself when the disk works' };
+      return { status: disk, text: 'the disk is failing: the node recovers automatically when it works again' };
     case 'outdated':
       return {
         status: disk,
-        text: 'the disk went back to an older state: the node comes back by itself while most others are there',
+        text: 'the disk was rolled back: the node recovers automatically if the other nodes have a quorum',
       };
     case 'diverged':
       return {
         status: disk,
-        text: 'most other nodes went back to an earlier state and went on without writes that this node has: see the runbook',
+        text: 'most other nodes were rolled back and continued without writes that this node has: see the runbooks',
       };
     case 'damaged':
-      return { status: disk, text: 'the disk is damaged: start the node with an empty storage folder' };
+      return { status: disk, text: 'the data on disk is corrupt: start the node with an empty storage directory' };
     default:
       return assertNever(disk, 'condition of the disk');
   }

@@ -82,7 +82,7 @@ export class UsageSurvey {
       const counted = await this.#kind.count(services, this.#clock.nowMs());
       if (this.#of === services) this.#counted = counted;
     } catch (error) {
-      this.#log.debug('a count for the metrics failed', { error });
+      this.#log.debug('failed to collect usage metrics', { error });
     }
     const endMs = this.#clock.monotonicMs();
     this.#nextMs = endMs + Math.max(this.#kind.restMsMin, (endMs - begunMs) * REST_SHARE);
@@ -133,6 +133,7 @@ async function countLeases(services: NodeServices, namespaces: readonly Namespac
   return [
     gauge('expire.num_leases', all),
     gauge('expire.num_irrevocable_leases', irrevocable),
+    gauge('mounts.import_held', (await mounts.hold.mounts()).length),
     gauge('mounts.tasks_failing', mounts.failingTasks),
   ];
 }

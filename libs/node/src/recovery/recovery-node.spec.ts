@@ -135,7 +135,7 @@ describe('a node in recovery mode', () => {
     const node = new Recovering(backend);
     await node.give((await found(backend, [])).slice(1));
     await backend.write({ epoch: 1, ops: [{ kind: 'put', key: SECRET, value: Buffer.from('rubbish') }] });
-    expect((await node.ask('read', `sys/raw/${SECRET}`)).body.errors[0]).toMatch(/does not decrypt/);
+    expect((await node.ask('read', `sys/raw/${SECRET}`)).body.errors[0]).toMatch(/failed to decrypt/);
     expect((await node.ask('delete', `sys/raw/${SECRET}`)).status).toBe(204);
     expect(backend.get(SECRET)).toBeUndefined();
   });

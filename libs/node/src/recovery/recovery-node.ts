@@ -70,7 +70,7 @@ export class RecoveryNode implements NodeStatus {
       createRootToken: async (id) => {
         await this.#applyLog();
         this.#token = new Secret(id);
-        log.warn('the recovery token was made: it reads and writes the whole storage until this server ends');
+        log.warn('generated a recovery token; it can read and write all storage until this server stops');
       },
     });
   }
@@ -99,7 +99,9 @@ export class RecoveryNode implements NodeStatus {
     if (!this.#parts.raft || this.#hasOtherMembers()) return;
     await this.#store
       .whileLeading(() => Promise.resolve())
-      .catch((error: unknown) => this.#parts.log.warn('this node cannot lead: reads may miss last writes', { error }));
+      .catch((error: unknown) =>
+        this.#parts.log.warn('this node cannot become the leader: reads may miss the latest writes', { error }),
+      );
   }
 
   #hasOtherMembers(): boolean {
@@ -115,7 +117,7 @@ export class RecoveryNode implements NodeStatus {
     if (!this.#hasOtherMembers()) return store;
     // Only beside what was found: a warning alone would make a 200 of a 404.
     const warned = <T>(found: T, isThere: boolean): T => {
-      if (isThere) warn('this is the disk of one member: the others may have newer values');
+      if (isThere) warn('reading the local data of one node: other nodes may have newer values');
       return found;
     };
     return {
@@ -131,7 +133,7 @@ export class RecoveryNode implements NodeStatus {
     if (!this.#parts.raft || !this.#hasOtherMembers()) return;
     const { logLastTerm: term, logLastIndex: index, disk } = this.#parts.raft.storageStatus();
     this.#parts.log.warn(
-      'the log of this disk ends here; repair the member with the highest term, and among those the highest index',
+      'last Raft log entry on this node; repair the node with the highest term, then the highest index',
       { term, index, disk },
     );
   }

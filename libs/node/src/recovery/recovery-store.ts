@@ -27,7 +27,7 @@ export class RecoveryStore implements RawStore {
       return await this.#barrier.get(key);
     } catch (cause) {
       if (!(cause instanceof BarrierError) || !['corrupt', 'wrong-key'].includes(cause.code)) throw cause;
-      throw new RequestError('internal', `the value of "${key}" does not decrypt: write it anew, or delete it`, {
+      throw new RequestError('internal', `failed to decrypt the value of "${key}": overwrite or delete it`, {
         cause,
       });
     }

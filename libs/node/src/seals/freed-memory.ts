@@ -69,7 +69,7 @@ const outsideRequests = AsyncLocalStorage.snapshot();
 export function clearFreedMemorySoon({ clock, log }: Pick<NodeParts, 'clock' | 'log'>, isWanted: () => boolean): void {
   const clear = (): void => {
     if (!isWanted()) return;
-    clearFreedMemory().catch((error: unknown) => log.warn('memory that held keys could not be cleared', { error }));
+    clearFreedMemory().catch((error: unknown) => log.warn('failed to clear memory that held keys', { error }));
   };
   for (const ms of FORGET_MS) outsideRequests(() => clock.after(ms, clear));
 }

@@ -48,7 +48,7 @@ describe('two key services', () => {
     second.failure = away;
     await expect(services.wrap(key)).rejects.toMatchObject({
       code: 'guard-away',
-      message: expect.stringContaining('seal "transit" does not do it: nobody there') as string,
+      message: expect.stringContaining('provider "transit" failed: nobody there') as string,
     });
   });
 
@@ -151,7 +151,7 @@ describe('two key services', () => {
     first.failure = undefined;
     await services.check(wrapped);
     expect(services.enabled[0]?.unhealthySinceMs).toBeUndefined();
-    expect(lines).toEqual(['a key service does not do what the seal needs', 'a key service answers again']);
+    expect(lines).toEqual(['the auto-unseal provider is failing', 'the auto-unseal provider is healthy again']);
   });
 });
 
@@ -215,7 +215,7 @@ it('what a key service encrypted for others is no key', async () => {
   const { first, services } = world();
   for (const plaintext of [systemRandom.bytes(32), systemRandom.bytes(48)]) {
     const foreign = { name: 'awskms', type: 'awskms', ...(await first.encrypt(plaintext)) };
-    await expect(services.unwrap([foreign])).rejects.toThrow('no key of a seal');
+    await expect(services.unwrap([foreign])).rejects.toThrow('not a seal key');
   }
 });
 

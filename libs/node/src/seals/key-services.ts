@@ -82,7 +82,7 @@ export class KeyServices implements KeyGuard {
         failure ??= failureOf(service, error);
       }
     }
-    throw failure ?? new BarrierError('guard-away', 'no seal of the configuration guards the key of this cluster');
+    throw failure ?? new BarrierError('guard-away', "no configured seal can decrypt this cluster's seal key");
   }
 
   /**
@@ -127,7 +127,7 @@ export class KeyServices implements KeyGuard {
         failure ??= failureOf(service, error);
       }
     }
-    throw failure ?? new BarrierError('guard-away', 'no seal of the configuration gives random bytes');
+    throw failure ?? new BarrierError('guard-away', 'no configured seal provides entropy');
   }
 
   /** Has each enabled service open its key: a restart would need that. Their health says what came of it. */
@@ -173,7 +173,7 @@ async function opensTo(key: Secret<Uint8Array>, opening: Promise<Secret<Uint8Arr
 }
 
 const failureOf = ({ seal }: WatchedService, cause: unknown): BarrierError =>
-  new BarrierError('guard-away', `the key service of seal "${seal.name}" does not do it: ${(cause as Error).message}`, {
+  new BarrierError('guard-away', `auto-unseal provider "${seal.name}" failed: ${(cause as Error).message}`, {
     cause,
   });
 

@@ -69,12 +69,12 @@ export class SealKeeper {
   /** From now on, in the background. */
   start(): void {
     this.#keep().catch((error: unknown) => {
-      if (!this.#ended.signal.aborted) this.#log.error('the seal is kept no more', { error });
+      if (!this.#ended.signal.aborted) this.#log.error('seal monitoring has stopped', { error });
     });
   }
 
   async stop(): Promise<void> {
-    this.#ended.abort(new Error('the node is closing'));
+    this.#ended.abort(new Error('the node is shutting down'));
     await this.#services.close();
   }
 
@@ -155,7 +155,7 @@ export class SealKeeper {
     const { message } = error as Error;
     if (message === this.#complaint || (error instanceof BarrierError && error.code === 'guard-away')) return;
     this.#complaint = message;
-    this.#log.warn('the seal of this node could not be opened or kept; trying again', { error });
+    this.#log.warn('could not join, unseal or update the stored seal configuration yet; retrying', { error });
   }
 
   async #look(): Promise<void> {
@@ -191,7 +191,9 @@ export class SealKeeper {
       (error: unknown) => (error as Error).message,
     );
     if (failure !== '' && failure !== this.#unstirred)
-      this.#log.warn('keys are made without new random bytes of a seal', { reason: failure });
+      this.#log.warn('entropy augmentation failed; keys are generated without fresh entropy from the seal', {
+        reason: failure,
+      });
     this.#unstirred = failure;
   }
 
@@ -208,16 +210,14 @@ export class SealKeeper {
   async #tellMisfit(): Promise<void> {
     if (this.#toldMisfit) return;
     this.#toldMisfit = true;
-    this.#log.error(
-      `this node cannot be unsealed once it was restarted: ${misfitText(await this.#node.seal.config())}`,
-    );
+    this.#log.error(`this node will not unseal after a restart: ${misfitText(await this.#node.seal.config())}`);
   }
 
   async #migrate(): Promise<void> {
-    this.#log.info('the key of the seal is about to be guarded otherwise', { to: this.#services.type ?? 'shamir' });
+    this.#log.info('starting seal migration', { to: this.#services.type ?? 'shamir' });
     await this.#node.seal.migrate();
     this.#migrates = false;
-    this.#log.info('the seal was migrated', { to: this.#services.type ?? 'shamir' });
+    this.#log.info('seal migration complete', { to: this.#services.type ?? 'shamir' });
   }
 
   async #check(leads: boolean): Promise<void> {
@@ -234,6 +234,6 @@ export class SealKeeper {
       return renewed;
     });
     // Once it is stored: who reads this forbids the former keys.
-    if (names.size > 0) this.#log.info('the key of the seal is guarded anew', { by: [...names] });
+    if (names.size > 0) this.#log.info('rewrapped the seal key', { by: [...names] });
   }
 }

@@ -33,7 +33,7 @@ it.each([
 
 it('shares are taken for the plan alone', () => {
   expect(() => checkAttempt('migration', false, shamir)).toThrow('migrate option not provided');
-  expect(() => checkAttempt('misfit', false, guardedBy(kms))).toThrow('seal "awskms", which the configuration');
+  expect(() => checkAttempt('misfit', false, guardedBy(kms))).toThrow(`seal "awskms", which this node's configuration`);
   checkAttempt('migration', true, shamir);
   checkAttempt('shares', false, shamir);
   expect(misfitText(guardedBy({ ...kms, name: 'eu' }, transit))).toContain(

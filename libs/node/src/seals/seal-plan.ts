@@ -35,7 +35,7 @@ export function misfitText(config: SealConfig | undefined): string {
     name === type ? `seal "${type}"` : `seal "${type}" with the name "${name}"`,
   );
   return (
-    `the key of this cluster is guarded by ${wanted.join(' and ')}, which the configuration of this node lacks: ` +
-    'add the stanza, with disabled = "true" to leave that seal'
+    `this cluster is sealed by ${wanted.join(' and ')}, which this node's configuration lacks: ` +
+    'add the seal block, with disabled = "true" to migrate away from it'
   );
 }

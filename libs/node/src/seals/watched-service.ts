@@ -105,7 +105,8 @@ export class WatchedService {
         const { name, type } = this.seal;
         const encrypted = await this.#encrypt(service, labelled, signal);
         opened = await this.#metered('decrypt', () => service.decrypt(encrypted.ciphertext, signal));
-        if (!equalInConstantTime(opened, labelled)) throw new Error('what it encrypted does not decrypt to the same');
+        if (!equalInConstantTime(opened, labelled))
+          throw new Error('health check failed: the decrypted value differs from the one encrypted');
         return { name, type, ...encrypted };
       } finally {
         wipe(labelled);
@@ -122,7 +123,7 @@ export class WatchedService {
         const isKey =
           labelled.length === LABEL.length + KEY_BYTES &&
           equalInConstantTime(labelled.subarray(0, LABEL.length), LABEL);
-        if (!isKey) throw new Error('what it decrypted is no key of a seal');
+        if (!isKey) throw new Error('the decrypted value is not a seal key');
         return new Secret(new Uint8Array(labelled.subarray(LABEL.length)));
       } finally {
         wipe(labelled);
@@ -140,7 +141,7 @@ export class WatchedService {
     return this.#request(async (service, signal) => {
       const bytes = await service.random?.(ENTROPY_BYTES, signal);
       if (!bytes) return false;
-      if (bytes.length < ENTROPY_BYTES) throw new Error('it gave fewer random bytes than it was asked for');
+      if (bytes.length < ENTROPY_BYTES) throw new Error('it returned fewer random bytes than requested');
       random.stir(bytes);
       await seedLibrary(bytes).finally(() => wipe(bytes));
       return true;
@@ -176,21 +177,22 @@ export class WatchedService {
 
   async #request<T>(work: (service: KeyService, signal: AbortSignal) => Promise<T>): Promise<T> {
     const service = await (this.#service ??= this.seal.open());
-    const late = new Error('no answer in time');
+    const late = new Error('timed out');
     return within(this.#clock, ANSWER_MS_MAX, late, (signal) => work(service, signal));
   }
 
   async #ask<T>(work: (service: KeyService, signal: AbortSignal) => Promise<T>): Promise<T> {
     try {
       const answer = await this.#request(work);
-      if (this.#unhealthySinceMs !== undefined) this.#log.info('a key service answers again', { seal: this.seal.name });
+      if (this.#unhealthySinceMs !== undefined)
+        this.#log.info('the auto-unseal provider is healthy again', { seal: this.seal.name });
       this.#unhealthySinceMs = undefined;
       this.#unhealthyReason = undefined;
       return answer;
     } catch (error) {
       // Told once: it is asked again and again.
       if (this.#unhealthySinceMs === undefined)
-        this.#log.warn('a key service does not do what the seal needs', { seal: this.seal.name, error });
+        this.#log.warn('the auto-unseal provider is failing', { seal: this.seal.name, error });
       this.#unhealthySinceMs ??= this.#clock.nowMs();
       this.#unhealthyReason = error instanceof KeyRefusal ? error.reason : undefined;
       throw error;

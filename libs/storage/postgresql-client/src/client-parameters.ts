@@ -50,12 +50,15 @@ const WITHOUT_EFFECT: readonly Rule[] = [
   [/^sslcompression$/, 'TLS is never compressed', /^0$/],
   [/^max_protocol_version$/, 'protocol 3.0 is used', /^(3\.\d|latest)$/],
   [/^client_encoding$/, 'sessions use UTF-8', /^(utf-?8|unicode|auto)$/i],
-  [/^load_balance_hosts$/, 'hosts are tried in their order', /^disable$/],
+  [/^load_balance_hosts$/, 'hosts are tried in the order given', /^disable$/],
   [/^(keepalives_(interval|count)|tcp_user_timeout)$/, 'this TCP option cannot be set', /^0$/],
   [/^(krbsrvname|krbspn|gsslib|gssdelegation)$/, 'Kerberos is not supported'],
-  [/^pool_\w+$/, 'the pool has settings of its own'],
-  [/^(default_query_exec_mode|(statement|description)_cache_\w+|prefer_simple_protocol)$/, "it is for Go's drivers"],
-  [/^(min_read_buffer_size|binary_parameters|disable_prepared_binary_result)$/, "it is for Go's drivers"],
+  [/^pool_\w+$/, 'the connection pool has its own settings'],
+  [
+    /^(default_query_exec_mode|(statement|description)_cache_\w+|prefer_simple_protocol)$/,
+    'it applies only to Go drivers',
+  ],
+  [/^(min_read_buffer_size|binary_parameters|disable_prepared_binary_result)$/, 'it applies only to Go drivers'],
 ];
 
 /**

@@ -51,11 +51,12 @@ export function parseMeta(bytes: Uint8Array): ArchiveMeta {
   }
   if (typeof raw !== 'object' || raw === null) throw new ArchiveError('damaged', `${META_FILE} is not an object`);
   const { Version, ID, Index, Term, Size, Configuration, Format, Layout, ClusterID } = raw as Partial<ArchiveMeta>;
-  if (Version !== 1) throw new ArchiveError('damaged', `${META_FILE}: Version: expected 1`);
-  if (typeof ID !== 'string') throw new ArchiveError('damaged', `${META_FILE}: ID: expected a text`);
+  if (Version !== 1)
+    throw new ArchiveError(Number(Version) > 1 ? 'newer-version' : 'damaged', `${META_FILE}: Version: expected 1`);
+  if (typeof ID !== 'string') throw new ArchiveError('damaged', `${META_FILE}: ID: expected a string`);
   for (const [name, value] of Object.entries({ Index, Term, Size }))
     if (!Number.isSafeInteger(value) || (value as number) < 0)
-      throw new ArchiveError('damaged', `${META_FILE}: ${name}: expected a whole number`);
+      throw new ArchiveError('damaged', `${META_FILE}: ${name}: expected an integer`);
   const servers: unknown = Configuration?.Servers;
   return {
     Version,

@@ -167,7 +167,7 @@ describe('what is refused', () => {
         `a file named ${name}`,
         () => changed((files) => [...files, [{ name }, Buffer.from('x')]]),
         'damaged',
-        'no snapshot has',
+        'an unexpected file',
       ],
     ),
     [
@@ -179,13 +179,13 @@ describe('what is refused', () => {
           ...rest,
         ]),
       'damaged',
-      'not a plain file',
+      'not a regular file',
     ],
     [
       'a folder in the place of a file',
       () => changed((files) => [...files, [{ name: 'state.bin', type: 'directory' }, Buffer.alloc(0)]]),
       'damaged',
-      'not a plain file',
+      'not a regular file',
     ],
     [
       'a state that was changed',
@@ -249,7 +249,7 @@ describe('what is refused', () => {
       () =>
         changed((files) => files.map((file) => (file[0].name === 'SHA256SUMS' ? [file[0], Buffer.from('x\n')] : file))),
       'damaged',
-      'does not fit',
+      'does not match',
     ],
     ...[
       '[]',
@@ -261,21 +261,21 @@ describe('what is refused', () => {
     ].map((text): [string, () => Promise<Uint8Array>, string, string] => [
       `the metadata ${text}`,
       () => changed(([, ...rest]) => [[{ name: 'meta.json' }, Buffer.from(text)], ...rest]),
-      'damaged',
+      text === '{"Version":2}' ? 'newer-version' : 'damaged',
       'meta.json',
     ]),
     [
       'a state of another size than was told',
       () => changed(([meta, , ...rest]) => [meta as File, [{ name: 'state.bin' }, Buffer.alloc(100)], ...rest]),
       'damaged',
-      'has not the size',
+      'the size of state.bin does not match',
     ],
     ['a state that is too large', () => written(Buffer.alloc(10_000_001)), 'too-large', '10000001 bytes'],
     [
       'metadata that are too large',
       () => changed(([, ...rest]) => [[{ name: 'meta.json' }, Buffer.alloc(2 << 20, ' ')], ...rest]),
       'too-large',
-      'meta.json is larger',
+      'meta.json is too large',
     ],
   ];
   it.each(cases)('%s', async (_, archive, code, text) => {

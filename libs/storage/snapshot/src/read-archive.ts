@@ -103,11 +103,11 @@ function drained(tar: Extract): Promise<void> {
 function told(error: unknown): unknown {
   const code = (error as { readonly code?: unknown }).code;
   if (typeof code === 'string' && (code.startsWith('Z_') || code === 'ERR_STREAM_PREMATURE_CLOSE')) {
-    return new ArchiveError('damaged', 'this is no complete gzip file', { cause: error });
+    return new ArchiveError('damaged', 'not a gzip file, or truncated', { cause: error });
   }
   const fromTar =
     error instanceof Error && error.constructor === Error && /header|tar|end of data/i.test(error.message);
-  return fromTar ? new ArchiveError('damaged', 'this is no complete tar file', { cause: error }) : error;
+  return fromTar ? new ArchiveError('damaged', 'not a tar file, or truncated', { cause: error }) : error;
 }
 
 /** The parts of one archive that were read so far. */
@@ -140,24 +140,24 @@ class Reading {
   unpacked(bytes: number, packedBytes: number): void {
     this.#unpacked += bytes;
     if (this.#unpacked > GROWTH_MAX * packedBytes + GROWTH_BYTES)
-      throw new ArchiveError('too-large', 'the archive unpacks to far more than any state does');
+      throw new ArchiveError('too-large', "the archive's compression ratio is too high for a snapshot");
     this.#unseen += bytes;
     if (this.#unseen > UNSEEN_BYTES_MAX)
-      throw new ArchiveError('too-large', 'the archive unpacks to more than its files');
+      throw new ArchiveError('too-large', 'the archive unpacks to more data than its files declare');
   }
 
   async take(entry: Entry): Promise<void> {
     const { name, type, size } = entry.header;
-    if (!KNOWN.has(name)) throw new ArchiveError('damaged', 'the archive holds a file that no snapshot has');
-    if (type !== 'file') throw new ArchiveError('damaged', `${name} is not a plain file`);
+    if (!KNOWN.has(name)) throw new ArchiveError('damaged', 'the archive has an unexpected file');
+    if (type !== 'file') throw new ArchiveError('damaged', `${name} is not a regular file`);
     if (this.#small.has(name) || (name === STATE_FILE && this.#stateSum !== undefined))
-      throw new ArchiveError('damaged', `the archive holds ${name} twice`);
+      throw new ArchiveError('damaged', `the archive has ${name} twice`);
     if (name === STATE_FILE) await this.#takeState(entry, size);
     else await this.#takeSmall(entry, name, size);
   }
 
   async #takeSmall(entry: Entry, name: string, size: number): Promise<void> {
-    if (size > SMALL_BYTES_MAX) throw new ArchiveError('too-large', `${name} is larger than it may be`);
+    if (size > SMALL_BYTES_MAX) throw new ArchiveError('too-large', `${name} is too large`);
     const pieces: Uint8Array[] = [];
     for await (const piece of this.#seen(entry)) pieces.push(piece);
     const bytes = Buffer.concat(pieces);
@@ -168,7 +168,7 @@ class Reading {
   async #takeState(entry: Entry, size: number): Promise<void> {
     const meta = this.#meta;
     if (meta === undefined) throw new ArchiveError('damaged', `${META_FILE} does not come before ${STATE_FILE}`);
-    if (meta.Size !== size) throw new ArchiveError('damaged', `${STATE_FILE} has not the size that ${META_FILE} tells`);
+    if (meta.Size !== size) throw new ArchiveError('damaged', `the size of ${STATE_FILE} does not match ${META_FILE}`);
     if (size > this.#options.stateBytesMax)
       throw new ArchiveError(
         'too-large',

@@ -21,7 +21,7 @@ export function checkSums(bytes: Uint8Array, actual: Sums, file: string): void {
     if (line === '') continue;
     const [, sum = '', name = ''] = /^([0-9a-f]{64}) [ *](.+)$/.exec(line) ?? [];
     const expected = left.get(name);
-    if (expected === undefined) throw new ArchiveError('damaged', `${file} does not fit the archive`);
+    if (expected === undefined) throw new ArchiveError('damaged', `${file} does not match the archive`);
     if (expected !== sum) throw new ArchiveError('damaged', `hash check failed for "${name}"`);
     left.delete(name);
   }

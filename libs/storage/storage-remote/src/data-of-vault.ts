@@ -4,6 +4,6 @@ import { StorageError } from '@coffer/storage';
 export const dataOfVaultError = (kind: string): StorageError =>
   new StorageError(
     'conflict',
-    `${kind} holds data of Vault there (core/keyring), which has another form. ` +
-      'Name another path or table, and take the data over with "operator import"',
+    `${kind} holds data of Vault there (core/keyring), which has a different format. ` +
+      'Use another path or table, and migrate the data with "operator import"',
   );

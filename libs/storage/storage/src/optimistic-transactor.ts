@@ -15,7 +15,7 @@ const ANYTHING = '';
 const nothing = (): void => undefined;
 
 const closed = (): StorageError =>
-  new StorageError('epoch-lost', 'the state was replaced, or the node was sealed; nothing was written');
+  new StorageError('epoch-lost', 'a snapshot was restored, or the node was sealed; nothing was written');
 
 /**
  * Backward validation (Kung and Robinson 1981, section 3). A transaction that only reads is valid if nothing that it
@@ -60,7 +60,8 @@ export class OptimisticTransactor implements Transactor {
       for (let count = 1; ; count++) {
         const attempt = await this.#attempt(body, leave !== undefined);
         if ('result' in attempt) return attempt.result;
-        if (count >= ATTEMPTS_MAX) throw new StorageError('conflict', 'a transaction was overtaken too often');
+        if (count >= ATTEMPTS_MAX)
+          throw new StorageError('conflict', 'the transaction conflicted with other writes too often');
         leave ??= await this.#queue(attempt.contended);
         // How the other's commit ends is its own business.
         await this.#onTheirWay.get(attempt.contended)?.then(nothing, nothing);
@@ -123,7 +124,7 @@ export class OptimisticTransactor implements Transactor {
 
   async #commit(tx: RunningTransaction): Promise<void> {
     const { epoch } = tx;
-    if (epoch === undefined) throw new StorageError('not-active', 'only the active node writes');
+    if (epoch === undefined) throw new StorageError('not-active', 'only the active node can write');
     const ops = tx.ops();
     const written = this.#backend.write({ ops, epoch });
     for (const { key } of ops) this.#onTheirWay.set(key, written);

@@ -21,8 +21,8 @@ const SOON_MS = 2000;
 /** Then the log says so, and it is tried as often as this, in milliseconds. So is one that has proved itself. */
 const LATER_MS = 2000;
 
-const UNPROVEN = 'the node that is said to be active does not prove it: nobody is sent there';
-const LOST = 'the active node is out of reach: requests that only it can answer fail here';
+const UNPROVEN = 'cannot verify the node that claims to be active; requests are not redirected to it';
+const LOST = 'the active node is unreachable: requests that need it fail on this node';
 
 /**
  * The leader, as far as that is proven. A record in the storage only claims it: an attacker who writes there could name
@@ -66,8 +66,9 @@ export class ProvenLeader {
   setCutOff(isCutOff: boolean): void {
     if (isCutOff === this.#isCutOff) return;
     this.#isCutOff = isCutOff;
-    if (isCutOff) this.#parts.log.warn('this node is cut off: it rejects requests that need the cluster');
-    else this.#parts.log.info('this node is no longer cut off');
+    if (isCutOff)
+      this.#parts.log.warn('this node is partitioned from the cluster; rejecting requests that need the cluster');
+    else this.#parts.log.info('this node is no longer partitioned, or is stopping');
   }
 
   /** @returns what a standby is by now; undefined where that is still `state` */
@@ -82,7 +83,7 @@ export class ProvenLeader {
   /** What the storage says now of who leads. */
   claim(claimed: NodeAddress | undefined): void {
     if (sameAddress(claimed, this.#claimed)) return;
-    this.#attempt?.abort(new Error('another node is said to lead'));
+    this.#attempt?.abort(new Error('another node claims leadership'));
     this.#attempt = undefined;
     this.#cancelAgain?.();
     this.#claimed = claimed;

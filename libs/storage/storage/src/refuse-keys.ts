@@ -9,9 +9,9 @@ import type { WriteOp } from './backend.ts';
 export function refuseKeys(ops: readonly WriteOp[], bytesMax = KEY_BYTES_MAX): StorageError | undefined {
   for (const { key } of ops) {
     // Half a surrogate pair has no bytes of its own: two keys would become one.
-    if (!key.isWellFormed()) return new StorageError('conflict', 'a key is not valid Unicode');
+    if (!key.isWellFormed()) return new StorageError('conflict', 'a storage key is not valid Unicode');
     if (key.length * 3 <= bytesMax || Buffer.byteLength(key) <= bytesMax) continue;
-    return new StorageError('too-large', `a key is longer than the ${String(bytesMax)} bytes that keys may have`);
+    return new StorageError('too-large', `a storage key exceeds the limit of ${String(bytesMax)} bytes`);
   }
   return undefined;
 }

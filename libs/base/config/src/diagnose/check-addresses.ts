@@ -30,7 +30,9 @@ export async function checkListenAddresses(listeners: readonly ListenerConfig[])
   const findings: Finding[] = [];
   for (const [index, address] of wanted.entries()) {
     if (hostPort(address).port !== 0 && wanted.indexOf(address) !== index)
-      findings.push(fail(LISTEN, `${address} is wanted twice`, 'Give every listener an address of its own.'));
+      findings.push(
+        fail(LISTEN, `${address} is used by more than one listener`, 'Give each listener its own address.'),
+      );
     else findings.push(await checkFree(address));
   }
   return findings;
@@ -40,20 +42,22 @@ function checkFree(address: string): Promise<Finding> {
   return new Promise((resolve) => {
     const server = createServer();
     server.once('error', (error) => {
-      const message = `${address} cannot be listened on: ${codeOf(error)}`;
+      const message = `cannot listen on ${address}: ${codeOf(error)}`;
       // Mostly the server itself, whose next configuration is looked at.
       if (codeOf(error) === 'EADDRINUSE')
         resolve(
-          warn(LISTEN, message, 'Unless that is the server itself, stop what listens there, or change the port.'),
+          warn(
+            LISTEN,
+            message,
+            'Unless this server is already running, stop the process that listens there, or change the port.',
+          ),
         );
       else
-        resolve(
-          fail(LISTEN, message, 'Choose an address that this machine has, and a port that the server’s user may use.'),
-        );
+        resolve(fail(LISTEN, message, 'Use an address of this machine, and a port that the server’s user may bind.'));
     });
     const { host, port } = hostPort(address);
     server.listen({ host: listenHost(host), port }, () =>
-      server.close(() => resolve(ok(LISTEN, `${address} is free`))),
+      server.close(() => resolve(ok(LISTEN, `${address} is available`))),
     );
   });
 }
@@ -68,7 +72,11 @@ function checkApiAddr({ apiAddr, listeners, storage }: ServerConfig): readonly F
   if (apiAddr === undefined) {
     if (storage.kind === 'inmem') return [ok(name, 'api_addr is not set, and not needed')];
     return [
-      warn(name, 'api_addr is not set: others are sent to the listener’s address', 'Set it to what clients can reach.'),
+      warn(
+        name,
+        'api_addr is not set: clients are redirected to the listener’s address',
+        'Set it to an address that clients can reach.',
+      ),
     ];
   }
   const findings: Finding[] = [...checkReachable(name, 'api_addr', apiAddr, storage)];
@@ -76,10 +84,14 @@ function checkApiAddr({ apiAddr, listeners, storage }: ServerConfig): readonly F
   const hasPlain = listeners.some(({ tls }) => tls === undefined);
   if (apiAddr.startsWith('https:') && !hasTls)
     findings.push(
-      warn(name, `api_addr is ${apiAddr}, but no listener has TLS`, 'Right only behind a proxy that ends TLS.'),
+      warn(
+        name,
+        `api_addr is ${apiAddr}, but no listener has TLS`,
+        'This is correct only behind a proxy that terminates TLS.',
+      ),
     );
   if (apiAddr.startsWith('http:') && !hasPlain)
-    findings.push(fail(name, `api_addr is ${apiAddr}, but every listener has TLS`, 'Write https:// there.'));
+    findings.push(fail(name, `api_addr is ${apiAddr}, but every listener has TLS`, 'Use https:// in api_addr.'));
   return findings.length > 0 ? findings : [ok(name, `api_addr is ${apiAddr}`)];
 }
 
@@ -90,8 +102,8 @@ function checkClusterAddr({ clusterAddr, storage }: ServerConfig): readonly Find
     return [
       warn(
         name,
-        'cluster_addr is not set: other nodes are told the listener’s address, one port up',
-        'Set it to what the other nodes can reach.',
+        'cluster_addr is not set: it defaults to the listener’s address, with the port plus one',
+        'Set it to an address that the other nodes can reach.',
       ),
     ];
   const findings = checkReachable(name, 'cluster_addr', clusterAddr, storage);
@@ -109,8 +121,8 @@ function checkReachable(
     return [
       fail(
         name,
-        `${key} is ${address}, which is every address and none`,
-        'Name the address that others reach this node at.',
+        `${key} is ${address}, a wildcard address that nobody can connect to`,
+        'Set it to an address at which other machines reach this node.',
       ),
     ];
   const isLoopback = host === 'localhost' || host === '[::1]' || /^127\./.test(host);
@@ -118,8 +130,8 @@ function checkReachable(
   return [
     warn(
       name,
-      `${key} is ${address}, which leads every other machine to itself`,
-      'Right only if all nodes run on this machine.',
+      `${key} is ${address}, a loopback address that other machines cannot reach`,
+      'This is correct only if all nodes run on this machine.',
     ),
   ];
 }
@@ -132,7 +144,7 @@ function checkDistinct({ apiAddr, clusterAddr }: ServerConfig): readonly Finding
     fail(
       'Check Cluster Address',
       `api_addr and cluster_addr are both ${api.host}`,
-      'They are two ports: 8200 and 8201 by default.',
+      'Use two different ports: 8200 and 8201 by default.',
     ),
   ];
 }

@@ -18,7 +18,7 @@ describe('audit_log_folders', () => {
 
   it.each(['["logs"]', '["/"]', '["/logs/.."]', '[""]', '["/logs", "."]'])('is refused as %s', (value) => {
     expect(() => parse(`audit_log_folders = ${value}`)).toThrow(
-      /^c\.hcl:3:\d+: audit_log_folders: expected absolute paths/,
+      /^c\.hcl:3:\d+: audit_log_folders: expected absolute directory paths/,
     );
   });
 
@@ -28,7 +28,7 @@ describe('audit_log_folders', () => {
       writeFileSync(join(folder, 'file'), '');
       const found = checkAuditFolders([folder, join(folder, 'file'), join(folder, 'none')]);
       expect(found.map(({ status }) => status)).toEqual(['ok', 'warn', 'warn']);
-      expect(found[1]?.message).toContain('no folder');
+      expect(found[1]?.message).toContain('not a directory');
       expect(found[2]?.message).toContain('ENOENT');
     } finally {
       rmSync(folder, { recursive: true });

@@ -8,21 +8,23 @@ const NAME = 'Check Audit Log Folders';
 /** The folders of `audit_log_folders`. Without the setting there is nothing to check. */
 export function checkAuditFolders(configured: readonly string[] | undefined): readonly Finding[] {
   if (configured?.length === 0)
-    return [warn(NAME, 'audit_log_folders is empty: no file can take the audit log', 'Name a folder for it.')];
+    return [
+      warn(NAME, 'audit_log_folders is empty: no file audit device can be enabled', 'Add a directory for audit logs.'),
+    ];
   return (configured ?? []).map((folder) => {
     const trouble = troubleWith(folder);
-    if (trouble === undefined) return ok(NAME, `${folder} can be written`);
+    if (trouble === undefined) return ok(NAME, `${folder} is writable`);
     return warn(
       NAME,
-      `${folder} cannot take an audit log: ${trouble}`,
-      'Make it, for the user that the server runs as.',
+      `cannot write audit logs to ${folder}: ${trouble}`,
+      'Create the directory, and make it writable for the server’s user.',
     );
   });
 }
 
 function troubleWith(folder: string): string | undefined {
   try {
-    if (!statSync(folder).isDirectory()) return 'it is no folder';
+    if (!statSync(folder).isDirectory()) return 'not a directory';
     accessSync(folder, constants.W_OK | constants.X_OK);
     return undefined;
   } catch (error) {

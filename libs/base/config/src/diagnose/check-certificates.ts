@@ -19,7 +19,7 @@ export function checkListenerTls(address: string, tls: ListenerTls, nowMs: numbe
     findings.push(
       warn(
         name,
-        `${address}: tls_min_version allows ${tls.minVersion}, which is broken`,
+        `${address}: tls_min_version allows ${tls.minVersion}, which is insecure`,
         'Set it to "tls12" or "tls13".',
       ),
     );
@@ -28,8 +28,8 @@ export function checkListenerTls(address: string, tls: ListenerTls, nowMs: numbe
     findings.push(
       warn(
         name,
-        `${address}: client certificates are required, and any public authority may have signed them`,
-        'Name your own authority in tls_client_ca_file.',
+        `${address}: client certificates are required, but those of any public CA are accepted`,
+        'Set tls_client_ca_file to your own CA.',
       ),
     );
   return findings;
@@ -47,7 +47,7 @@ export function checkPair(name: string, certFile: string, keyFile: string, nowMs
       fail(
         name,
         `${keyFile} is not the key of ${certFile}`,
-        'Put the pair that was made together; of a chain the server’s own certificate comes first.',
+        'Use the matching certificate and key. In a chain, the server certificate comes first.',
       ),
     ];
   const findings = certificates.found.map((certificate) => checkValidity(name, certFile, certificate, nowMs));
@@ -55,8 +55,8 @@ export function checkPair(name: string, certFile: string, keyFile: string, nowMs
     findings.push(
       warn(
         name,
-        `${certFile} names no host in its subject alternative names`,
-        'Clients refuse it: issue one with them.',
+        `${certFile} has no host name or IP address in its subject alternative names`,
+        'Clients will reject it: issue a certificate with subject alternative names.',
       ),
     );
   return [...findings, ...checkSecrecy(name, keyFile)];
@@ -68,7 +68,9 @@ export function checkCa(name: string, file: string, nowMs: number): readonly Fin
   if ('status' in certificates) return [certificates];
   const findings = certificates.found.map((certificate) => checkValidity(name, file, certificate, nowMs));
   if (!certificates.found.some(({ ca }) => ca))
-    findings.push(warn(name, `${file} holds no certificate of an authority`, 'Put the one that signs here.'));
+    findings.push(
+      warn(name, `${file} contains no CA certificate`, 'Put the certificate of the issuing CA into this file.'),
+    );
   return findings;
 }
 
@@ -79,7 +81,7 @@ function readText(name: string, file: string): Finding | string {
     return fail(
       name,
       `${file} cannot be read: ${readFailureOf(error)}`,
-      'Check the path and the rights of the server’s user.',
+      'Check the path, and the permissions of the server’s user.',
     );
   }
 }
@@ -93,7 +95,7 @@ function readCertificates(name: string, file: string): Finding | { readonly foun
   } catch {
     // Said below: what OpenSSL says does not help a person.
   }
-  return fail(name, `${file} holds no certificate that can be read`, 'It must be PEM: -----BEGIN CERTIFICATE-----.');
+  return fail(name, `${file} contains no valid certificate`, 'It must be PEM: -----BEGIN CERTIFICATE-----.');
 }
 
 function readKey(name: string, file: string): Finding | { readonly found: KeyObject } {
@@ -102,11 +104,7 @@ function readKey(name: string, file: string): Finding | { readonly found: KeyObj
   try {
     return { found: createPrivateKey(text) };
   } catch {
-    return fail(
-      name,
-      `${file} holds no private key that can be read`,
-      'It must be PEM, and not be protected by a passphrase.',
-    );
+    return fail(name, `${file} contains no valid private key`, 'It must be PEM, and not be protected by a passphrase.');
   }
 }
 
@@ -119,11 +117,11 @@ function checkValidity(name: string, file: string, certificate: X509Certificate,
   const daysLeft = (Date.parse(validTo) - nowMs) / DAY_MS;
   if (daysLeft < 0) return fail(name, `${what} expired on ${validTo}`, 'Renew it.');
   if (daysLeft < SOON_DAYS)
-    return warn(name, `${what} expires on ${validTo}`, 'Renew it, and send the server SIGHUP to have it read.');
+    return warn(name, `${what} expires on ${validTo}`, 'Renew it, then send the server SIGHUP to reload it.');
   return ok(name, `${what} is valid until ${validTo}`);
 }
 
 function checkSecrecy(name: string, file: string): readonly Finding[] {
   if (process.platform === 'win32' || (statSync(file).mode & 0o007) === 0) return [];
-  return [warn(name, `${file} can be read by every user of this machine`, 'Run chmod 600, or 640, on it.')];
+  return [warn(name, `${file} is world-readable`, 'Run chmod 600, or 640, on it.')];
 }

@@ -12,13 +12,13 @@ export function checkPidFile(path: string | undefined): readonly Finding[] {
   const folder = dirname(path);
   try {
     accessSync(folder, constants.W_OK | constants.X_OK);
-    return [ok(NAME, `${path} can be written`)];
+    return [ok(NAME, `${path} is writable`)];
   } catch (error) {
     return [
       fail(
         NAME,
         `${path} cannot be written: ${codeOf(error)}`,
-        `Make ${folder}, for the user that the server runs as.`,
+        `Create ${folder}, and make it writable for the server’s user.`,
       ),
     ];
   }

@@ -65,12 +65,16 @@ describe('a certificate', () => {
 
   it.each([
     ['server.pem', 'other.key', 'fail: $F/other.key is not the key of $F/server.pem'],
-    ['none.pem', 'server.key', 'fail: $F/none.pem cannot be read: ENOENT'],
-    ['server.pem', 'none.key', 'fail: $F/none.key cannot be read: ENOENT'],
-    ['garbage.pem', 'server.key', 'fail: $F/garbage.pem holds no certificate that can be read'],
-    ['server.key', 'server.key', 'fail: $F/server.key holds no certificate that can be read'],
-    ['server.pem', 'garbage.pem', 'fail: $F/garbage.pem holds no private key that can be read'],
-    ['nameless.pem', 'nameless.key', 'warn: $F/nameless.pem names no host in its subject alternative names'],
+    ['none.pem', 'server.key', 'fail: $F/none.pem cannot be read: ENOENT (no such file or directory)'],
+    ['server.pem', 'none.key', 'fail: $F/none.key cannot be read: ENOENT (no such file or directory)'],
+    ['garbage.pem', 'server.key', 'fail: $F/garbage.pem contains no valid certificate'],
+    ['server.key', 'server.key', 'fail: $F/server.key contains no valid certificate'],
+    ['server.pem', 'garbage.pem', 'fail: $F/garbage.pem contains no valid private key'],
+    [
+      'nameless.pem',
+      'nameless.key',
+      'warn: $F/nameless.pem has no host name or IP address in its subject alternative names',
+    ],
   ])('%s with the key %s is found wanting', async (cert, key, expected) => {
     expect(await ofTls(tls(cert, key))).toEqual([expected]);
   });
@@ -81,9 +85,7 @@ describe('a certificate', () => {
 
   it('has a key that not everybody may read', async () => {
     chmodSync(join(folder, 'other.key'), 0o644);
-    expect(await ofTls(tls('other.pem', 'other.key'))).toEqual([
-      'warn: $F/other.key can be read by every user of this machine',
-    ]);
+    expect(await ofTls(tls('other.pem', 'other.key'))).toEqual(['warn: $F/other.key is world-readable']);
     chmodSync(join(folder, 'other.key'), 0o600);
   });
 
@@ -91,7 +93,7 @@ describe('a certificate', () => {
     const require = 'tls_require_and_verify_client_cert = true\n';
     expect(await ofTls(tls('server.pem', 'server.key', `${require}tls_client_ca_file = "$F/other.pem"`))).toEqual([]);
     expect(await ofTls(tls('server.pem', 'server.key', `${require}tls_client_ca_file = "$F/server.pem"`))).toEqual([
-      'warn: $F/server.pem holds no certificate of an authority',
+      'warn: $F/server.pem contains no CA certificate',
     ]);
     expect((await ofTls(tls('server.pem', 'server.key', require)))[0]).toContain('client certificates are required');
   });
@@ -116,8 +118,8 @@ describe('storage', () => {
     writeFileSync(join(folder, 'file'), '');
     mkdirSync(join(folder, 'open'));
     chmodSync(join(folder, 'open'), 0o755);
-    expect(await ofStorage(raft('$F/file'))).toEqual(['fail: $F/file is no folder']);
-    expect(await ofStorage(raft('$F/open'))).toEqual(['warn: $F/open is open to every user of this machine']);
+    expect(await ofStorage(raft('$F/file'))).toEqual(['fail: $F/file is not a directory']);
+    expect(await ofStorage(raft('$F/open'))).toEqual(['warn: $F/open is accessible to all users of this machine']);
   });
 
   const itAsRoot = process.geteuid?.() === 0 ? it : it.skip;
@@ -128,14 +130,14 @@ describe('storage', () => {
     expect(await ofStorage(raft('$F/owned'))).toEqual([]);
     chownSync(data, 12_345, 12_345);
     expect(await ofStorage(raft('$F/owned'))).toEqual([
-      'fail: $F/owned/000030.log belongs to another user than $F/owned',
+      'fail: $F/owned/000030.log has a different owner than $F/owned',
     ]);
     const said = (await diagnose(raft('$F/owned'))).find(({ name }) => name === 'Check Storage')?.message;
-    expect(said).toMatch(/can be written by user 12345, whom the server has to run as$/);
+    expect(said).toMatch(/is writable by user 12345, which the server must run as$/);
   });
 
   it('in memory is for trying only', async () => {
-    expect((await ofStorage(`storage "inmem" {}\n${PLAIN}`))[0]).toContain('lost at the end');
+    expect((await ofStorage(`storage "inmem" {}\n${PLAIN}`))[0]).toContain('lost when the server stops');
   });
 
   it('says how much room there is', async () => {
@@ -150,10 +152,10 @@ describe('storage', () => {
         'retry_join { leader_api_addr = "http://a:8200" }\nretry_join { leader_api_addr = "https://b:8200"\nleader_ca_cert_file = "$F/none" }\nretry_join { leader_api_addr = "https://c:8200"\nleader_client_cert_file = "$F/server.pem" }\nretry_join { leader_api_addr = "https://d:99999" }',
       ),
     ).toEqual([
-      'warn: http://a:8200 is asked without TLS',
-      'fail: $F/none cannot be read: ENOENT',
-      'fail: https://c:8200: leader_client_cert and leader_client_key belong together, and only one is set',
-      'fail: https://d:99999 is no address',
+      'warn: http://a:8200 is contacted without TLS',
+      'fail: $F/none cannot be read: ENOENT (no such file or directory)',
+      'fail: https://c:8200: only one of leader_client_cert and leader_client_key is set',
+      'fail: https://d:99999 is not a valid address',
     ]);
   });
 });
@@ -172,11 +174,14 @@ describe('addresses', () => {
 
   it.each([
     ['api_addr = "http://10.0.0.1:8200"', []],
-    ['', ['warn: api_addr is not set: others are sent to the listener’s address']],
-    ['api_addr = "http://0.0.0.0:8200"', ['fail: api_addr is http://0.0.0.0:8200, which is every address and none']],
+    ['', ['warn: api_addr is not set: clients are redirected to the listener’s address']],
+    [
+      'api_addr = "http://0.0.0.0:8200"',
+      ['fail: api_addr is http://0.0.0.0:8200, a wildcard address that nobody can connect to'],
+    ],
     [
       'api_addr = "http://127.0.0.1:1"',
-      ['warn: api_addr is http://127.0.0.1:1, which leads every other machine to itself'],
+      ['warn: api_addr is http://127.0.0.1:1, a loopback address that other machines cannot reach'],
     ],
     ['api_addr = "https://10.0.0.1:8200"', ['warn: api_addr is https://10.0.0.1:8200, but no listener has TLS']],
   ])('of the API: %s', async (text, expected) => {
@@ -185,8 +190,11 @@ describe('addresses', () => {
 
   it.each([
     ['cluster_addr = "https://10.0.0.1:8201"', []],
-    ['', ['warn: cluster_addr is not set: other nodes are told the listener’s address, one port up']],
-    ['cluster_addr = "https://[::]:1"', ['fail: cluster_addr is https://[::]:1, which is every address and none']],
+    ['', ['warn: cluster_addr is not set: it defaults to the listener’s address, with the port plus one']],
+    [
+      'cluster_addr = "https://[::]:1"',
+      ['fail: cluster_addr is https://[::]:1, a wildcard address that nobody can connect to'],
+    ],
     [
       'api_addr = "http://10.0.0.1:8200"\ncluster_addr = "https://10.0.0.1:8200"',
       ['fail: api_addr and cluster_addr are both 10.0.0.1:8200'],
@@ -206,7 +214,7 @@ describe('addresses', () => {
     const text = `storage "inmem" {}\nlistener "tcp" { address = "127.0.0.1:0"\ntls_disable = 1 }\nlistener "tcp" { address = "127.0.0.1:${String(port)}"\ntls_disable = 1 }`;
     const found = troubles(await diagnose(text), 'Check Listener Address');
     await new Promise((resolve) => server.close(resolve));
-    expect(found).toEqual([`warn: 127.0.0.1:${String(port)} cannot be listened on: EADDRINUSE`]);
+    expect(found).toEqual([`warn: cannot listen on 127.0.0.1:${String(port)}: EADDRINUSE`]);
     expect(troubles(await diagnose(text), 'Check Listener Address')).toEqual([]);
     expect(troubles(await diagnose(text), 'Check Listener Address')).toEqual([]);
   });
@@ -217,7 +225,9 @@ describe('addresses', () => {
     await new Promise((resolve) => server.close(resolve));
     const address = `127.0.0.1:${String(port)}`;
     const text = `storage "inmem" {}\nlistener "tcp" { address = "${address}"\ncluster_address = "${address}"\ntls_disable = 1 }`;
-    expect(troubles(await diagnose(text), 'Check Listener Address')).toEqual([`fail: ${address} is wanted twice`]);
+    expect(troubles(await diagnose(text), 'Check Listener Address')).toEqual([
+      `fail: ${address} is used by more than one listener`,
+    ]);
   });
 });
 

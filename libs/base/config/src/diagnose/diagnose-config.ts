@@ -36,7 +36,7 @@ function checkNotes({ notes }: ServerConfig): readonly Finding[] {
   return notes.map(({ key, file, position, kind, reason }) => {
     const where = `${file}:${String(position.line)}:${String(position.column)}`;
     return kind === 'unknown'
-      ? warn(PARSE, `${where}: "${key}" is unknown and ignored`, 'Check its spelling, or take it out.')
+      ? warn(PARSE, `${where}: "${key}" is unknown and ignored`, 'Check its spelling, or remove it.')
       : warn(PARSE, `${where}: "${key}" is not in effect`, reason ?? 'Do not rely on it.');
   });
 }
@@ -48,16 +48,16 @@ function checkListener({ address, tls, forwardedFor }: ListenerConfig, nowMs: nu
     findings.push(
       warn(
         'Check Listener TLS',
-        `${address}: TLS is off, so that tokens and secrets travel in the clear`,
-        'Set tls_cert_file and tls_key_file, unless a proxy on this machine ends TLS.',
+        `${address}: TLS is disabled, so tokens and secrets are sent unencrypted`,
+        'Set tls_cert_file and tls_key_file, unless a proxy on this machine terminates TLS.',
       ),
     );
   if (forwardedFor?.authorizedCidrs.some((cidr) => cidr.endsWith('/0')))
     findings.push(
       warn(
         'Check Listener Proxies',
-        `${address}: every client may say in X-Forwarded-For who it is`,
-        'Name only your proxies in x_forwarded_for_authorized_addrs.',
+        `${address}: X-Forwarded-For is trusted from every client, so any client can forge its address`,
+        'List only your proxies in x_forwarded_for_authorized_addrs.',
       ),
     );
   return findings;

@@ -75,8 +75,7 @@ export function itemsOnce(object: HclObject, file: string, keyOf = (key: string)
   const lines = new Map<string, number>();
   for (const { key, labels, at } of object.items) {
     const line = lines.get(keyOf(key));
-    if (line !== undefined)
-      throw new ConfigError(file, at, `"${key}": expected it once, but it is set in line ${String(line)} already`);
+    if (line !== undefined) throw new ConfigError(file, at, `"${key}" is already set in line ${String(line)}`);
     if (labels.length > 0) throw new ConfigError(file, at, `"${key}": expected no labels after it`);
     lines.set(keyOf(key), at.line);
   }

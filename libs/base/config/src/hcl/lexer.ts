@@ -142,9 +142,8 @@ export class Lexer {
     this.#at += found.length;
     const after = this.#text[this.#at];
     if (after !== undefined && IDENTIFIER_PART.test(after))
-      throw this.error(at, 'expected a number; other texts, such as durations, need quotes');
-    if (!Number.isFinite(numberValue(found)))
-      throw this.error(at, `expected a number that fits, found ${found.slice(0, 40)}`);
+      throw this.error(at, 'expected a number; other values, such as durations, need quotes');
+    if (!Number.isFinite(numberValue(found))) throw this.error(at, `number out of range: ${found.slice(0, 40)}`);
     return found;
   }
 
@@ -215,13 +214,13 @@ export class Lexer {
   #heredoc(at: Position): string {
     const [head = '', dash = '', name = ''] =
       /^<<(-?)([\p{L}\p{Nd}_]+)\r?\n/u.exec(this.#text.slice(this.#at, this.#at + HEREDOC_NAME_CHARS_MAX)) ?? [];
-    if (name === '') throw this.error(at, 'expected a name and a line end after <<, as in <<EOF');
+    if (name === '') throw this.error(at, 'expected a name and a line break after <<, as in <<EOF');
     this.#at += head.length;
     this.#line++;
     const lines: string[] = [];
     for (;;) {
       if (this.#at >= this.#text.length)
-        throw this.error(at, `expected a line with ${name} alone, the end of this text`);
+        throw this.error(at, `unterminated heredoc: expected a line with only ${name}`);
       const found = this.#text.indexOf('\n', this.#at);
       const end = found === -1 ? this.#text.length : found;
       const line = this.#text.slice(this.#at, end).replace(/\r$/, '');

@@ -125,7 +125,7 @@ describe('HCL', () => {
 
   it('keeps keys that come twice, and names such as __proto__ without harm', () => {
     expect(parseHcl('a = 1\na = 2').items).toHaveLength(2);
-    expect(() => plain('a = 1\na = 2')).toThrow('input:2:1: "a": expected it once, but it is set in line 1 already');
+    expect(() => plain('a = 1\na = 2')).toThrow('input:2:1: "a" is already set in line 1');
     expect(() => plain('a "b" {}')).toThrow('input:1:1: "a": expected no labels after it');
     const object = plain('"__proto__" { polluted = true }\nconstructor = 1') as Record<string, unknown>;
     expect(Object.keys(object)).toEqual(['__proto__', 'constructor']);
@@ -137,11 +137,11 @@ describe('HCL', () => {
     ['a', 'f.hcl:1:2: expected = or { after "a", found the end of the file'],
     ['a = ', 'f.hcl:1:5: expected a value, found the end of the file'],
     ['\n a = }', 'f.hcl:2:6: expected a value, found "}"'],
-    ['a = b', 'f.hcl:1:5: expected a value (texts need quotes), found "b"'],
-    ['a = null', 'f.hcl:1:5: expected a value (texts need quotes), found "null"'],
-    ['a = 1h', 'f.hcl:1:5: expected a number; other texts, such as durations, need quotes'],
-    ['a = 08', 'f.hcl:1:5: expected a number that fits, found 08'],
-    ['a = 1e999', 'f.hcl:1:5: expected a number that fits, found 1e999'],
+    ['a = b', 'f.hcl:1:5: expected a value (strings need quotes), found "b"'],
+    ['a = null', 'f.hcl:1:5: expected a value (strings need quotes), found "null"'],
+    ['a = 1h', 'f.hcl:1:5: expected a number; other values, such as durations, need quotes'],
+    ['a = 08', 'f.hcl:1:5: number out of range: 08'],
+    ['a = 1e999', 'f.hcl:1:5: number out of range: 1e999'],
     ['a = -', 'f.hcl:1:5: expected a number, found "-"'],
     ['a = +1', 'f.hcl:1:5: expected a name or a value, found "+"'],
     ['a: 1', 'f.hcl:1:2: expected a name or a value, found ":"'],
@@ -154,12 +154,12 @@ describe('HCL', () => {
     [String.raw`a = "\UFFFFFFFF"`, 'f.hcl:1:6: expected 8 hexadecimal digits of a character in this escape'],
     [String.raw`a = "\400"`, 'f.hcl:1:6: expected 3 octal digits of a character in this escape'],
     ['a = [1 2]', 'f.hcl:1:8: expected , or ], found "2"'],
-    ['a {', 'f.hcl:1:4: expected a name, found the end of the file'],
+    ['a {', 'f.hcl:1:4: expected } for the { on line 1, found the end of the file'],
     ['a = {}\n}', 'f.hcl:2:1: expected a name, found "}"'],
     ['/* a', 'f.hcl:1:1: expected the end of this comment: */'],
     ['/ a', 'f.hcl:1:1: expected a name or a value, found "/"'],
-    ['a = <<EOF\nb', 'f.hcl:1:5: expected a line with EOF alone, the end of this text'],
-    ['a = << EOF\nEOF', 'f.hcl:1:5: expected a name and a line end after <<, as in <<EOF'],
+    ['a = <<EOF\nb', 'f.hcl:1:5: unterminated heredoc: expected a line with only EOF'],
+    ['a = << EOF\nEOF', 'f.hcl:1:5: expected a name and a line break after <<, as in <<EOF'],
     ['a = 1\nb\0', 'f.hcl:2:2: expected text, found a NUL byte'],
   ])('refuses %j, saying where and what was expected', (text, expected) => {
     expect(hclComplaint(text)).toBe(expected);
@@ -192,12 +192,12 @@ describe('JSON', () => {
     ['{"a" 1}', 'f.json:1:6: expected : after "a", found "1"'],
     ['{"a": 1 "b": 2}', 'f.json:1:9: expected , or }, found a string'],
     ['{"a": 1} {', 'f.json:1:10: expected the end of the file, found "{"'],
-    ['{"a": 01}', 'f.json:1:7: expected a number; other texts, such as durations, need quotes'],
-    ['{"a": yes}', 'f.json:1:7: expected a value (texts need quotes), found "yes"'],
+    ['{"a": 01}', 'f.json:1:7: expected a number; other values, such as durations, need quotes'],
+    ['{"a": yes}', 'f.json:1:7: expected a value (strings need quotes), found "yes"'],
     ['{"a": "\t"}', 'f.json:1:8: expected an escape such as \\t in a string, found a control character'],
     ['{"a": "\\x41"}', String.raw`f.json:1:8: expected an escape such as \n or \", found "\\x"`],
     ['{ // a\n}', 'f.json:1:3: expected a name or a value, found "/"'],
-    ['{"a": {', 'f.json:1:8: expected a name in quotes, found the end of the file'],
+    ['{"a": {', 'f.json:1:8: expected } for the { on line 1, found the end of the file'],
   ])('refuses %j, saying where and what was expected', (text, expected) => {
     expect(jsonComplaint(text)).toBe(expected);
   });
@@ -254,7 +254,7 @@ describe('hostile input', () => {
   });
 
   it('meets the bounds on size and on members, labels and list items', () => {
-    const most = `expected at most ${String(HCL_LIMITS.itemsMax)} members`;
+    const most = `expected at most ${String(HCL_LIMITS.itemsMax)} attributes`;
     expect(hclComplaint(' '.repeat(HCL_LIMITS.charsMax + 1))).toContain('characters');
     expect(hclComplaint('a=1\n'.repeat(HCL_LIMITS.itemsMax + 1))).toContain(most);
     expect(hclComplaint(`a = [${'1,'.repeat(HCL_LIMITS.itemsMax)}1]`)).toContain(most);

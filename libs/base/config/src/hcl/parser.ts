@@ -78,7 +78,7 @@ class Parser {
 
   #count(at: Position): void {
     if (++this.#items > HCL_LIMITS.itemsMax)
-      throw new ConfigError(this.#file, at, `expected at most ${String(HCL_LIMITS.itemsMax)} members and values`);
+      throw new ConfigError(this.#file, at, `expected at most ${String(HCL_LIMITS.itemsMax)} attributes and values`);
   }
 
   #hclItem(): HclItem {
@@ -119,6 +119,7 @@ class Parser {
     this.#advance();
     const items: HclItem[] = [];
     while (!this.#is('}')) {
+      if (this.#is('end')) throw this.#expected(`} for the { on line ${String(at.line)}`);
       items.push(this.#grammar === 'json' ? this.#jsonItem() : this.#hclItem());
       if (this.#grammar === 'hcl') {
         if (this.#is(',')) this.#advance();
@@ -156,7 +157,7 @@ class Parser {
     if (kind === '{') return this.#object();
     if (kind === '[') return this.#list();
     const scalar = this.#scalar(kind, text, at);
-    if (!scalar) throw this.#expected(kind === 'identifier' ? 'a value (texts need quotes)' : 'a value');
+    if (!scalar) throw this.#expected(kind === 'identifier' ? 'a value (strings need quotes)' : 'a value');
     this.#advance();
     return scalar;
   }

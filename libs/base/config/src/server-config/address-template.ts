@@ -16,7 +16,7 @@ export function renderAddress(text: string, reject: (reason: string) => Error): 
   }
   if (/^(?:\w+:\/\/)?(?:\[\])?(?::\d+)?\/?$/.test(address))
     throw reject('the address template matches no address of this machine');
-  if (/\s/.test(address)) throw reject(`the address template gives several addresses: ${address}`);
+  if (/\s/.test(address)) throw reject(`the address template matches more than one address: ${address}`);
   return address;
 }
 

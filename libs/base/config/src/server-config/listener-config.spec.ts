@@ -126,8 +126,8 @@ describe('listener "tcp"', () => {
     const refused = (text: string): string => complaint(() => listener(`custom_response_headers { ${text} }`));
     for (const wrong of ['nope', '"600"', '"2XX"', '"20"', '"4xxx"', '"099"'])
       expect(refused(`${wrong} {}`)).toContain('expected "default", or a status');
-    expect(refused('default { "a b" = ["a"] }')).toContain('expected the name of a header');
-    expect(refused(String.raw`default { a = ["b\r\nc: d"] }`)).toContain('characters that may stand in a header');
+    expect(refused('default { "a b" = ["a"] }')).toContain('expected a header name');
+    expect(refused(String.raw`default { a = ["b\r\nc: d"] }`)).toContain('characters that are not allowed in a header');
     expect(refused('default { a = [1] }')).toContain('expected a list of strings');
   });
 

@@ -30,10 +30,10 @@ describe('server settings', () => {
   it.each([
     [tcp(`address = "${NOTHING}:8200"`), /^f\.hcl:2:\d+: address: the address template matches no address/],
     [`${TCP} api_addr = "https://[${NOTHING}]:8200"`, /api_addr: the address template matches no address/],
-    [`${TCP} api_addr = "https://${LOOPBACK} ${LOOPBACK}"`, /several addresses/],
+    [`${TCP} api_addr = "https://${LOOPBACK} ${LOOPBACK}"`, /more than one address/],
     [`${TCP} cluster_addr = "{{ GetPrivateIp }}:1"`, /cluster_addr: invalid address template.*GetPrivateIp/],
     [tcp('chroot_namespace = "a/../b"'), /chroot_namespace: expected the path of a namespace/],
-    [tcp('max_json_token = "many"'), /max_json_token: expected a whole number/],
+    [tcp('max_json_token = "many"'), /max_json_token: expected an integer/],
     ['listener "unix" { socket_mode = "rw" }', /socket_mode: expected an octal mode/],
     ['listener "unix" { socket_user = "no-such-user" }', /there is no user "no-such-user"/],
     [`listener "unix" { address = "/${'a'.repeat(107)}" }`, /at most 107 bytes/],

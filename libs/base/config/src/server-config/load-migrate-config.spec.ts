@@ -47,10 +47,10 @@ describe('what is to be migrated', () => {
     [SOURCE, 'expected a block storage_destination'],
     [DESTINATION, 'expected a block storage_source'],
     [SOURCE + SOURCE + DESTINATION, ':2:1: expected one storage_source block only'],
-    [`storage_source "inmem" {}\n${DESTINATION}`, ':1:1: storage_source "inmem": expected a storage that outlives'],
+    [`storage_source "inmem" {}\n${DESTINATION}`, ':1:1: storage_source "inmem": expected a persistent storage'],
     [
       `${DESTINATION.replace('destination', 'source')}storage_destination "raft" { path = "/d" }`,
-      ':2:1: storage_destination "raft": expected cluster_addr beside it',
+      ':2:1: storage_destination "raft": expected a top-level cluster_addr',
     ],
     [`${SOURCE}${DESTINATION}cluster_addr = "here"`, ':3:16: cluster_addr: expected an address'],
   ])('is refused where it is incomplete: %s', (text, expected) => {

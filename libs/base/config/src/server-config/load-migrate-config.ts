@@ -36,7 +36,7 @@ export function loadMigrateConfig(path: string): MigrateConfig {
     throw new ConfigError(
       name,
       destination.at,
-      'storage_destination "raft": expected cluster_addr beside it, the address of the first node',
+      'storage_destination "raft": expected a top-level cluster_addr, the address of the first node',
     );
   if (clusterAddr !== undefined && !/^https?:\/\/[^/\s?#@]+\/?$/.test(clusterAddr))
     throw reader.error(
@@ -60,7 +60,6 @@ function readEnd(
   const [block, second] = reader.typedBlocks(name);
   if (!block) throw reader.error(reader.at, `expected a block ${name} "…" { … }`);
   if (second) throw reader.error(second.at, `expected one ${name} block only`);
-  if (block.type === 'inmem')
-    throw reader.error(block.at, `${name} "inmem": expected a storage that outlives its process`);
+  if (block.type === 'inmem') throw reader.error(block.at, `${name} "inmem": expected a persistent storage backend`);
   return { ...readStorage(file, block.type, block.body, block.at), at: block.at };
 }

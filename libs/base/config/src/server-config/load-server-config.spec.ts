@@ -111,7 +111,7 @@ describe('the top of a file', () => {
 
   it('accepts the retired reader_threads, with a note', () => {
     expect(top('reader_threads = 2').notes).toMatchObject([
-      { key: 'reader_threads', kind: 'not-in-effect', reason: expect.stringContaining('retired') },
+      { key: 'reader_threads', kind: 'not-in-effect', reason: expect.stringContaining('deprecated') },
     ]);
   });
 
@@ -138,7 +138,7 @@ describe('the top of a file', () => {
   it.each([
     ['ui = "maybe"', '1:6: ui: expected true or false'],
     ['ui = 2', '1:6: ui: expected true or false'],
-    ['ui = true\nui = false', '2:1: ui: expected it once, but it is set in line 1 already'],
+    ['ui = true\nui = false', '2:1: ui is already set in line 1'],
     ['default_lease_ttl = "1w"', '1:21: default_lease_ttl: expected a duration such as "30s" or "768h"'],
     ['cluster_authority_ttl = "4s"', '1:25: cluster_authority_ttl: expected "5s" to "87600h"'],
     ['cluster_authority_ttl = "4000d"', '1:25: cluster_authority_ttl: expected "5s" to "87600h"'],
@@ -153,30 +153,30 @@ describe('the top of a file', () => {
     ['cluster_addr = "https://a:99999"', '1:16: cluster_addr: expected an address such as "https://10.0.0.1:8200"'],
     ['cluster_addr = "https://u:p@a"', '1:16: cluster_addr: expected an address such as "https://10.0.0.1:8200"'],
     // Known and not in effect is no reason to let a mistake pass.
-    ['log_rotate_bytes = "many"', '1:20: log_rotate_bytes: expected a whole number from 0 up'],
+    ['log_rotate_bytes = "many"', '1:20: log_rotate_bytes: expected an integer from 0 up'],
     ['seal = "awskms"', '1:1: seal: expected a block: seal { … }'],
     [
       'seal "shamir" { disabled = true }',
-      '1:1: seal "shamir": expected no disabled: a seal that is added takes its place',
+      '1:1: seal "shamir" cannot be disabled: to migrate to auto-unseal, add the new seal block',
     ],
-    ['seal "static" { priority = 0 }', '1:28: priority: expected a whole number from 1 to 1000'],
+    ['seal "static" { priority = 0 }', '1:28: priority: expected an integer from 1 to 1000'],
     [
       'seal "static" { disabled = true }\nseal "static" {}',
-      '2:1: seal "static": expected a name of its own: another one is called "static", too',
+      '2:1: seal "static": expected a unique name: another seal is also named "static"',
     ],
     [
       'seal "static" {}\nseal "transit" {}',
-      '2:1: seal "transit": expected one seal only. To leave the other one, set disabled = "true" there; to use both, enable_multiseal = true',
+      '2:1: seal "transit": expected one seal only. Set disabled = "true" on the old seal to migrate, or enable_multiseal = true',
     ],
     [
       'enable_multiseal = true\nseal "static" {}\nseal "transit" {}',
-      '3:1: seal "transit": expected a priority of its own: the seal with the lowest is asked first',
+      '3:1: seal "transit": expected a unique priority: the seal with the lowest is tried first',
     ],
     ['entropy "seal" {}', '1:16: entropy "seal": mode: expected "augmentation"'],
     ['entropy "seal" { mode = "all" }', '1:25: entropy "seal": mode: expected "augmentation"'],
     [
       'entropy "seal" {\n mode = "augmentation"\n seal = "a"\n}',
-      '3:2: entropy "seal": seal is not known: expected mode or seal_name',
+      '3:2: entropy "seal": unknown setting seal: expected mode or seal_name',
     ],
     ['entropy "moon" {}', '1:1: entropy "moon": expected entropy "seal"'],
     ['experiments = [1]', '1:16: experiments: expected strings'],
@@ -190,14 +190,14 @@ describe('the top of a file', () => {
   });
 
   it.each([
-    ['storage "raft" {}', '1:16: storage "raft": expected path, the folder of the data'],
+    ['storage "raft" {}', '1:16: storage "raft": expected path, the data directory'],
     [
       'storage "floppy" {}',
       '1:1: storage "floppy" is not known: expected one of "raft", "file", "postgresql", "etcd", "consul", "dynamodb", "kubernetes", "inmem"',
     ],
     [
       'storage "s3" { bucket = "a" }',
-      '1:1: storage "s3" is not available: expected one of "raft", "file", "postgresql", "etcd", "consul", "dynamodb", "kubernetes", "inmem". To move its data, run "coffer operator import" against the running Vault (docs/moving-in.md)',
+      '1:1: storage "s3" is not available: expected one of "raft", "file", "postgresql", "etcd", "consul", "dynamodb", "kubernetes", "inmem". To move its data, run "coffer operator import" against the running Vault (docs/getting-started/migrate-from-vault.md)',
     ],
   ])('refuses %j, saying why', (text, expected) => {
     expect(complaint(() => parse(`${text}\n${LISTENER}`))).toBe(`f.hcl:${expected}`);
@@ -286,15 +286,15 @@ describe('storage "raft"', () => {
       'retry_join: expected leader_api_addr or',
     ],
     ['retry_join { auto_join = "provider=dns"\nauto_join_scheme = "ftp" }', 'auto_join_scheme: expected http or https'],
-    ['retry_join { auto_join = "provider=dns"\nauto_join_port = 0 }', 'auto_join_port: expected a whole number'],
+    ['retry_join { auto_join = "provider=dns"\nauto_join_port = 0 }', 'auto_join_port: expected an integer'],
     ['autopilot_redundancy_zone = " a"', 'autopilot_redundancy_zone: expected up to 128 letters'],
     ['autopilot_redundancy_zone = "a\\nb"', 'autopilot_redundancy_zone: expected up to 128 letters'],
     ['autopilot_upgrade_version = "latest"', 'autopilot_upgrade_version: expected a semantic version'],
     ['autopilot_upgrade_version = true', 'autopilot_upgrade_version: expected'],
     ['retry_join_as_non_voter = "perhaps"', 'retry_join_as_non_voter: expected true or false'],
     ['retry_join = "a"', 'retry_join: expected a block: retry_join { … }'],
-    ['performance_multiplier = 11', 'performance_multiplier: expected a whole number from 0 to 10'],
-    ['max_entry_size = 1', 'max_entry_size: expected a whole number'],
+    ['performance_multiplier = 11', 'performance_multiplier: expected an integer from 0 to 10'],
+    ['max_entry_size = 1', 'max_entry_size: expected an integer'],
     ['snapshot_interval = true', 'snapshot_interval: expected a duration'],
   ])('refuses %j', (text, expected) => {
     expect(complaint(() => raft(text))).toContain(`: ${expected}`);
@@ -343,7 +343,7 @@ describe('files and folders', () => {
     expect(loadServerConfig([one, two]).clusterName).toBe('two');
     expect(loadServerConfig([two, one]).clusterName).toBe('one');
     expect(complaint(() => loadServerConfig([one, bad]))).toBe(
-      `${bad}:2:6: expected a value (texts need quotes), found "nope"`,
+      `${bad}:2:6: expected a value (strings need quotes), found "nope"`,
     );
   });
 

@@ -45,6 +45,14 @@ export function loadSeeds(paths: readonly string[]): readonly SeedRequest[] {
   return seeds;
 }
 
+/** `plugin_directory` alone, for a development server. @throws ConfigError */
+export const loadPluginDirectory = (paths: readonly string[]): string | undefined =>
+  paths
+    .flatMap(filesOf)
+    .map(parseFile)
+    .map(({ name, body }) => new BlockReader(name, body).text('plugin_directory'))
+    .findLast(Boolean);
+
 /** The same from texts, by name. @throws ConfigError */
 export function parseServerConfig(text: string, name = 'configuration'): ServerConfig {
   return combine([{ name, body: parseHclOrJson(text, name) }]);
@@ -99,7 +107,7 @@ function combine(files: readonly ParsedFile[]): ServerConfig {
     });
     notes.push(...telemetry.notes, ...lockout.notes, ...notesOfRegistration, ...notesOfSwitches);
     notes.push(...reader.notInEffect(TOP_NOT_IN_EFFECT));
-    notes.push(...reader.withoutEffect('reader_threads', 'it is retired, since one thread serves all requests'));
+    notes.push(...reader.withoutEffect('reader_threads', 'it is deprecated, because one thread serves all requests'));
     // Memory is never locked here: only the wish to do it has no effect.
     if (reader.bool('disable_mlock') === false) notes.push(...reader.notInEffect({ disable_mlock: 'bool' }));
     if (reader.has('storage')) notes.push(...reader.notInEffect({ backend: 'block' }));
@@ -107,7 +115,7 @@ function combine(files: readonly ParsedFile[]): ServerConfig {
   }
   const file = files[0]?.name ?? 'configuration';
   if (!storage)
-    throw new ConfigError(file, undefined, 'expected a storage block: storage "raft" { … } or storage "inmem" {}');
+    throw new ConfigError(file, undefined, 'expected a storage block, such as storage "raft" { path = "…" }');
   if (listeners.length === 0) throw new ConfigError(file, undefined, 'expected a listener block: listener "tcp" { … }');
   if (haStorage) refuseContradiction(storage, haStorage);
   checkSeals(seals, takesSeveral);
@@ -158,16 +166,28 @@ function readTop(reader: BlockReader): Partial<TopLevel> {
     ...optional('rawStorageEndpoint', reader.bool('raw_storage_endpoint')),
     ...optional('pidFile', reader.text('pid_file')),
     ...optional('pluginDirectory', reader.text('plugin_directory')),
+    ...optional('pluginTmpdir', reader.text('plugin_tmpdir')),
+    ...optional('pluginFileUid', reader.int('plugin_file_uid', ANY)),
+    ...optional('pluginFileMode', readPluginFileMode(reader)),
     ...optional('auditLogFolders', readLogFolders(reader)),
     ...optional('namespacesUseNodeIdentity', reader.bool('namespaces_use_node_identity')),
   };
+}
+
+function readPluginFileMode(reader: BlockReader): number | undefined {
+  const name = 'plugin_file_permissions';
+  const octal = reader.text(name);
+  if (!octal) return undefined;
+  if (!/^0?[0-7]{1,3}$/.test(octal))
+    throw reader.error(reader.position(name), `${name}: expected an octal file mode, such as "0775"`);
+  return Number.parseInt(octal, 8);
 }
 
 function readLogFolders(reader: BlockReader): readonly string[] | undefined {
   const name = 'audit_log_folders';
   const folders = reader.texts(name);
   if (folders?.some((folder) => !isAbsolute(folder) || resolve(folder) === parse(folder).root))
-    throw reader.error(reader.position(name), `${name}: expected absolute paths of folders, such as "/var/log"`);
+    throw reader.error(reader.position(name), `${name}: expected absolute directory paths, such as "/var/log"`);
   return folders;
 }
 

@@ -7,7 +7,7 @@ const ZONE_LENGTH_MAX = 128;
 export function redundancyZoneError(zone: string): string | undefined {
   if (zone.length <= ZONE_LENGTH_MAX && /^[\p{L}\p{N}](?:[\p{L}\p{N}_.:/ -]*[\p{L}\p{N}])?$/u.test(zone))
     return undefined;
-  return `expected up to ${String(ZONE_LENGTH_MAX)} letters, digits, spaces and "_.:/-", a letter or digit at both ends`;
+  return `expected up to ${String(ZONE_LENGTH_MAX)} letters, digits, spaces and "_.:/-", with a letter or digit at both ends`;
 }
 
 /** What is wrong with a version by which upgrades are to go, if anything. */

@@ -13,7 +13,7 @@ export function readConsul(reader: BlockReader, at: ConsulAccess['at']): ConsulC
   if (!PATH.test(path))
     throw reader.error(
       reader.position('path'),
-      'path: expected what all keys begin with, such as "coffer/": letters, digits, "_", "-", "." and "/"',
+      'path: expected a key prefix, such as "coffer/": letters, digits, "_", "-", "." and "/"',
     );
   // All reads are of the newest state, whichever of the two it says.
   reader.word('consistency_mode', ['default', 'strong'] as const);

@@ -48,7 +48,7 @@ initialize "logins" {
   });
 
   it.each([
-    [request('path = "x"'), '2:3: request: expected operation = "update"'],
+    [request('path = "x"'), '2:3: request: expected an operation, such as operation = "update"'],
     [request('operation = "updat"'), '3:17: operation: expected one of create, read, update'],
     [request('operation = "update"'), '2:3: request: expected path = "…"'],
     [request('operation = "update" path = 1'), '3:33: path: expected a string'],
@@ -61,7 +61,7 @@ initialize "logins" {
       'response_name: expected an earlier request, not "a/r"',
     ],
     ['initialize "a b" {}', '1:1: initialize: expected a name of letters'],
-    ['initialize "a" {}\ninitialize "a" {}', '2:1: initialize "a": expected a name that no other has'],
+    ['initialize "a" {}\ninitialize "a" {}', '2:1: initialize "a": expected a unique name'],
     ['initialize "a" { requst "r" {} }', '1:18: initialize: "requst" is unknown'],
   ])('is refused where it is wrong: %s', (text, told) => {
     const complaint = (): unknown => seedsOf(text);

@@ -41,7 +41,7 @@ function checkName(
 ): void {
   if (!NAME.test(name))
     throw reader.error(at, `${kind}: expected a name of letters, digits, _ and -: ${kind} "…" { … }`);
-  if (taken.has(name)) throw reader.error(at, `${kind} "${name}": expected a name that no other has`);
+  if (taken.has(name)) throw reader.error(at, `${kind} "${name}": expected a unique name`);
   taken.add(name);
 }
 
@@ -70,7 +70,7 @@ class SeedReader {
       return body.items.find(({ key }) => key === name);
     };
     const operation = reader.word('operation', SEED_OPERATIONS);
-    if (!operation) throw reader.error(at, `request: expected operation = "update" or another`);
+    if (!operation) throw reader.error(at, 'request: expected an operation, such as operation = "update"');
     const path = member('path');
     if (!path) throw reader.error(at, 'request: expected path = "…"');
     const token = member('token');
@@ -124,7 +124,7 @@ class SeedReader {
     const source = reader.word('eval_source', ['env', 'file', 'request', 'response'] as const) ?? 'env';
     const type = reader.word('eval_type', SEED_TYPES) ?? 'string';
     const from = this.#source(reader, source);
-    refuseRest(reader, `eval_source = "${source}"`, 'only the members of this source');
+    refuseRest(reader, `eval_source = "${source}"`, 'only the attributes of this eval_source');
     return { from, type, place: { file: this.#file, position: object.at } };
   }
 

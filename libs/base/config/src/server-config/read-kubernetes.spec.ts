@@ -19,8 +19,8 @@ it('takes what a tutorial says', () => {
 });
 
 it.each([
-  ['namespace = "a/b"', 'namespace: expected a name of Kubernetes'],
-  ['address = "10.0.0.1"', 'address: expected that of the API server'],
+  ['namespace = "a/b"', 'namespace: expected a Kubernetes name'],
+  ['address = "10.0.0.1"', 'address: expected the URL of the API server'],
 ])('refuses %s', (setting, expected) => {
   expect(() => parse(`storage "kubernetes" { ${setting} }`)).toThrow(ConfigError);
   expect(() => parse(`storage "kubernetes" { ${setting} }`)).toThrow(expected);

@@ -29,7 +29,10 @@ export function readPodRegistration(reader: BlockReader, at: ConfigPlace): PodRe
 function readAccess(reader: BlockReader, at: ConfigPlace): KubernetesAccess {
   const address = reader.text('address');
   if (address !== undefined && !/^https?:\/\/[^/\s?#@]+\/?$/.test(address))
-    throw reader.error(reader.position('address'), 'address: expected that of the API server: "https://10.0.0.1:6443"');
+    throw reader.error(
+      reader.position('address'),
+      'address: expected the URL of the API server, such as "https://10.0.0.1:6443"',
+    );
   return {
     at,
     ...optional('namespace', readName(reader, 'namespace')),
@@ -42,9 +45,6 @@ function readAccess(reader: BlockReader, at: ConfigPlace): KubernetesAccess {
 function readName(reader: BlockReader, name: string): string | undefined {
   const text = reader.text(name) || undefined;
   if (text !== undefined && !NAME.test(text))
-    throw reader.error(
-      reader.position(name),
-      `${name}: expected a name of Kubernetes: lower-case letters, digits, "-"`,
-    );
+    throw reader.error(reader.position(name), `${name}: expected a Kubernetes name: lower-case letters, digits, "-"`);
   return text;
 }

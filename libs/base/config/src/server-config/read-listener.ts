@@ -254,12 +254,12 @@ const isReserved = ({ key }: HclItem): boolean => /^x-vault-/i.test(key) || FRAM
 /** Several values are joined by `; `, as Vault does. */
 function readHeader(reader: BlockReader, { key, value, at }: HclItem): [string, string] {
   const name = `custom_response_headers: "${key}"`;
-  if (!/^[A-Za-z0-9!#$%&'*+.^_`|~-]+$/.test(key)) throw reader.error(at, `${name}: expected the name of a header`);
+  if (!/^[A-Za-z0-9!#$%&'*+.^_`|~-]+$/.test(key)) throw reader.error(at, `${name}: expected a header name`);
   const text = (entry: HclValue): string => {
     if (entry.kind !== 'string') throw reader.error(entry.at, `${name}: expected a list of strings`);
     // What Node would refuse in the middle of an answer.
     if (!/^[\t\u0020-\u007e\u0080-\u00ff]*$/.test(entry.value))
-      throw reader.error(entry.at, `${name}: expected characters that may stand in a header`);
+      throw reader.error(entry.at, `${name}: the value has characters that are not allowed in a header`);
     return entry.value.trim();
   };
   const values = value.kind === 'list' ? value.items.map(text) : [text(value)];

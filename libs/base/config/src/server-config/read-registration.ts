@@ -33,7 +33,7 @@ export function readRegistration(file: string, reader: BlockReader): ReadRegistr
 export function readService(reader: BlockReader, access: ConsulAccess): ConsulRegistration | undefined {
   const service = reader.text('service') || 'vault';
   if (!/^[A-Za-z0-9-]{1,63}$/.test(service))
-    throw reader.error(reader.position('service'), 'service: expected a name of DNS: letters, digits and "-"');
+    throw reader.error(reader.position('service'), 'service: expected a DNS name: letters, digits and "-"');
   const checkSeconds = reader.duration('check_timeout') ?? CHECK_SECONDS.otherwise;
   if (checkSeconds < CHECK_SECONDS.min || checkSeconds > CHECK_SECONDS.max)
     throw reader.error(reader.position('check_timeout'), 'check_timeout: expected "1s" to "1h"');

@@ -53,9 +53,9 @@ describe('storage "postgresql"', () => {
   });
 
   it.each([
-    ['table = "a; DROP TABLE b"', 2, 'table: expected the name of a table'],
-    ['table = "same"\nha_table = "same"', 3, 'ha_table: expected another table than table'],
-    ['max_parallel = 0', 2, 'max_parallel: expected a whole number from 1 to 10000'],
+    ['table = "a; DROP TABLE b"', 2, 'table: expected TABLE or SCHEMA.TABLE'],
+    ['table = "same"\nha_table = "same"', 3, 'ha_table: must differ from table'],
+    ['max_parallel = 0', 2, 'max_parallel: expected an integer from 1 to 10000'],
     ['connection_url = "mysql://user:hidden@db/x"', 2, 'connection_url: expected an address such as'],
   ])('refuses %s, saying where and what was expected', (setting, line, expected) => {
     const said = complaint(`storage "postgresql" {\n${setting}\n}`);
@@ -78,7 +78,7 @@ describe('storage "etcd"', () => {
 
   it.each([
     ['address = "a:2379"', 'address: expected client URLs'],
-    ['discovery_srv = "example.com"', 'discovery_srv is not available'],
+    ['discovery_srv = "example.com"', 'discovery_srv is not supported'],
     ['tls_cert_file = "/a.pem"', 'tls_cert_file and tls_key_file: expected both, or neither'],
   ])('refuses %s', (setting, expected) => {
     expect(complaint(`storage "etcd" {\n${setting}\n}`)).toContain(expected);
@@ -107,11 +107,11 @@ describe('storage "consul"', () => {
 
   it.each([
     ['address = "a/b"', 'address: expected host and port'],
-    ['path = "../x"', 'path: expected what all keys begin with'],
+    ['path = "../x"', 'path: expected a key prefix'],
     ['scheme = "ftp"', 'scheme: expected one of http, https'],
     ['consistency_mode = "stale"', 'consistency_mode: expected one of default, strong'],
     ['tls_key_file = "/a.pem"', 'tls_cert_file and tls_key_file: expected both, or neither'],
-    ['service = "a b"', 'service: expected a name of DNS'],
+    ['service = "a b"', 'service: expected a DNS name'],
     ['check_timeout = 0', 'check_timeout: expected "1s" to "1h"'],
   ])('refuses %s', (setting, expected) => {
     expect(complaint(`storage "consul" {\n${setting}\n}`)).toContain(expected);
@@ -153,21 +153,21 @@ describe('ha_storage', () => {
   });
 
   it.each([
-    [`${data}ha_storage "raft" { path = "/x" }`, 'f.hcl:2:1: ha_storage "raft" is not available'],
+    [`${data}ha_storage "raft" { path = "/x" }`, 'f.hcl:2:1: ha_storage "raft" is not supported'],
     [`${data}ha_storage "inmem" {}`, 'f.hcl:2:1: ha_storage "inmem": expected one of "postgresql", "etcd", "consul"'],
-    [`${data}ha_storage "etcd" { ha_enabled = false }`, 'ha_enabled: expected true in ha_storage'],
+    [`${data}ha_storage "etcd" { ha_enabled = false }`, 'ha_enabled: expected true in an ha_storage block'],
     [
       `storage "raft" { path = "/x" }\nha_storage "etcd" {}`,
-      'f.hcl:2:1: ha_storage: expected none beside storage "raft"',
+      'f.hcl:2:1: ha_storage cannot be used with storage "raft"',
     ],
-    [`storage "inmem" {}\nha_storage "etcd" {}`, 'ha_storage: expected none beside storage "inmem"'],
+    [`storage "inmem" {}\nha_storage "etcd" {}`, 'ha_storage cannot be used with storage "inmem"'],
     [
       `storage "etcd" { ha_enabled = true }\nha_storage "postgresql" {}`,
-      'expected none beside ha_enabled = true of storage "etcd"',
+      'cannot be used with ha_enabled = true in storage "etcd"',
     ],
     [
       `storage "dynamodb" { ha_enabled = true }\nha_storage "consul" {}`,
-      'expected none beside ha_enabled = true of storage "dynamodb"',
+      'cannot be used with ha_enabled = true in storage "dynamodb"',
     ],
     [`${data}ha_storage "etcd" {}\nha_storage "etcd" {}`, 'f.hcl:3:1: expected one ha_storage block only'],
   ])('refuses %s', (text, expected) => {

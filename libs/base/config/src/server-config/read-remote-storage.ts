@@ -54,10 +54,7 @@ export function readRemoteStorage(
   // What elects the active node does so without being told.
   const haEnabled = reader.bool('ha_enabled') ?? role === 'ha_storage';
   if (role === 'ha_storage' && !haEnabled)
-    throw reader.error(
-      reader.position('ha_enabled'),
-      'ha_enabled: expected true in ha_storage, which is there for nothing else',
-    );
+    throw reader.error(reader.position('ha_enabled'), 'ha_enabled: expected true in an ha_storage block');
   const storage = DATABASES[type](reader, { file, position: at }, haEnabled);
   return { storage, notes: [...reader.notInEffect(NOT_IN_EFFECT[type]), ...reader.rest()] };
 }
@@ -72,7 +69,7 @@ function readPostgresql(reader: BlockReader, at: PostgresqlConfig['at'], haEnabl
     );
   const table = readTable(reader, 'table', 'coffer_kv_store');
   const haTable = readTable(reader, 'ha_table', 'coffer_ha_locks');
-  if (table === haTable) throw reader.error(reader.position('ha_table'), 'ha_table: expected another table than table');
+  if (table === haTable) throw reader.error(reader.position('ha_table'), 'ha_table: must differ from table');
   return {
     kind: 'postgresql',
     at,
@@ -92,7 +89,7 @@ function readTable(reader: BlockReader, name: string, otherwise: string): string
   if (!TABLE.test(table))
     throw reader.error(
       reader.position(name),
-      `${name}: expected the name of a table, perhaps behind a schema and a dot: letters, digits and "_", at most 48 each`,
+      `${name}: expected TABLE or SCHEMA.TABLE, each of at most 48 letters, digits and "_"`,
     );
   return table;
 }
@@ -101,7 +98,7 @@ function readEtcd(reader: BlockReader, at: EtcdConfig['at'], haEnabled: boolean)
   if (reader.has('discovery_srv') || reader.has('discovery_srv_name'))
     throw reader.error(
       reader.position(reader.has('discovery_srv') ? 'discovery_srv' : 'discovery_srv_name'),
-      'discovery_srv is not available: name the nodes of etcd by address',
+      'discovery_srv is not supported: list the etcd members in address',
     );
   const addresses = reader.texts('address');
   for (const address of addresses ?? []) {
@@ -131,11 +128,7 @@ export function readHaStorage(
   { type, body, at }: Block,
 ): { readonly haStorage: HaStorageConfig; readonly notes: readonly ConfigNote[] } {
   if (type === 'raft')
-    throw new ConfigError(
-      file,
-      at,
-      'ha_storage "raft" is not available: raft elects the active node where it is the storage itself',
-    );
+    throw new ConfigError(file, at, 'ha_storage "raft" is not supported: use storage "raft", which has HA built in');
   if (!isDatabase(type)) throw new ConfigError(file, at, `ha_storage "${type}": expected one of ${databaseKinds()}`);
   const { storage, notes } = readRemoteStorage(file, type, body, at, 'ha_storage');
   return { haStorage: storage, notes };
@@ -146,10 +139,9 @@ export function refuseContradiction(storage: StorageConfig, { at }: HaStorageCon
   const refuse = (text: string): never => {
     throw new ConfigError(at.file, at.position, text);
   };
-  if (storage.kind === 'raft')
-    refuse('ha_storage: expected none beside storage "raft", which elects the active node by itself');
-  if (storage.kind === 'inmem') refuse('ha_storage: expected none beside storage "inmem", which no other node can see');
+  if (storage.kind === 'raft') refuse('ha_storage cannot be used with storage "raft", which has HA built in');
+  if (storage.kind === 'inmem') refuse('ha_storage cannot be used with storage "inmem", which nodes cannot share');
   // Consul elects without being asked: that is no wish against another one.
   if ('haEnabled' in storage && storage.kind !== 'consul' && storage.haEnabled)
-    refuse(`ha_storage: expected none beside ha_enabled = true of storage "${storage.kind}": only one can elect`);
+    refuse(`ha_storage cannot be used with ha_enabled = true in storage "${storage.kind}": remove one of them`);
 }

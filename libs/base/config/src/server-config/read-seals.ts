@@ -18,7 +18,7 @@ export function readSeals(file: string, reader: BlockReader): readonly SealStanz
         throw new ConfigError(
           file,
           position,
-          'seal "shamir": expected no disabled: a seal that is added takes its place',
+          'seal "shamir" cannot be disabled: to migrate to auto-unseal, add the new seal block',
         );
       return [];
     }
@@ -39,7 +39,7 @@ export function readEntropy(file: string, reader: BlockReader): EntropyStanza | 
   const sealName = block.text('seal_name') || undefined;
   const [unknown] = block.rest();
   if (unknown)
-    throw block.error(unknown.position, `entropy "seal": ${unknown.key} is not known: expected mode or seal_name`);
+    throw block.error(unknown.position, `entropy "seal": unknown setting ${unknown.key}: expected mode or seal_name`);
   return { sealName, at: { file, position } };
 }
 
@@ -52,16 +52,16 @@ export function checkSeals(seals: readonly SealStanza[], takesSeveral: boolean):
     new ConfigError(at.file, at.position, `seal "${type}": ${text}`);
   for (const [index, seal] of seals.entries()) {
     if (seals.findIndex(({ name }) => name === seal.name) !== index)
-      throw refuse(seal, `expected a name of its own: another one is called "${seal.name}", too`);
+      throw refuse(seal, `expected a unique name: another seal is also named "${seal.name}"`);
   }
   const [first, second, ...more] = seals.filter(({ disabled }) => !disabled);
   if (!first || !second) return;
   if (!takesSeveral)
     throw refuse(
       second,
-      'expected one seal only. To leave the other one, set disabled = "true" there; to use both, enable_multiseal = true',
+      'expected one seal only. Set disabled = "true" on the old seal to migrate, or enable_multiseal = true',
     );
   if (more.length + 2 > SEALS_MAX) throw refuse(second, `expected ${String(SEALS_MAX)} seals at most`);
   if (first.priority === second.priority || more.some(({ priority }) => priority === first.priority))
-    throw refuse(second, 'expected a priority of its own: the seal with the lowest is asked first');
+    throw refuse(second, 'expected a unique priority: the seal with the lowest is tried first');
 }

@@ -29,7 +29,8 @@ const KNOWN_ELSEWHERE: ReadonlySet<string> = new Set([
   'zookeeper',
 ]);
 
-const MIGRATION = '. To move its data, run "coffer operator import" against the running Vault (docs/moving-in.md)';
+const MIGRATION =
+  '. To move its data, run "coffer operator import" against the running Vault (docs/getting-started/migrate-from-vault.md)';
 
 /** `storage "…" { … }`. @throws ConfigError, also for a kind of storage that this program does not have */
 export function readStorage(
@@ -52,7 +53,7 @@ export function readStorage(
   }
   const path = reader.text('path');
   if (path === undefined || path === '')
-    throw reader.error(reader.at, 'storage "raft": expected path, the folder of the data');
+    throw reader.error(reader.at, 'storage "raft": expected path, the data directory');
   const nodeId = reader.text('node_id');
   if (nodeId !== undefined && !/^[A-Za-z0-9]([A-Za-z0-9_.-]{0,62}[A-Za-z0-9])?$/.test(nodeId)) {
     throw reader.error(reader.position('node_id'), 'node_id: expected up to 64 letters, digits, ".", "_" and "-"');
@@ -80,7 +81,7 @@ export function readStorage(
 function readFileStorage(reader: BlockReader): ReturnType<typeof readStorage> {
   const path = reader.text('path');
   if (path === undefined || path === '')
-    throw reader.error(reader.at, 'storage "file": expected path, the folder of the data');
+    throw reader.error(reader.at, 'storage "file": expected path, the data directory');
   return {
     storage: { kind: 'raft', path, performanceMultiplier: 1, retryJoin: [], joinAsNonVoter: false },
     notes: reader.rest(),

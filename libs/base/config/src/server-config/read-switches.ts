@@ -16,7 +16,7 @@ export function readSwitches(reader: BlockReader): Switches {
   const notes: ConfigNote[] = [];
   const families = reader.texts('enable_unauthenticated_access');
   for (const family of families?.filter((name) => !OPENINGS.has(name)) ?? []) {
-    const reason = `for "${family}"; only ${[...OPENINGS.keys()].join(' and ')} can be opened`;
+    const reason = `for "${family}"; only ${[...OPENINGS.keys()].join(' and ')} are supported`;
     notes.push(...reader.withoutEffect('enable_unauthenticated_access', reason));
   }
   const seconds = reader.duration('remove_irrevocable_lease_after') ?? 0;

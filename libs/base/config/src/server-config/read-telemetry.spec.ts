@@ -48,7 +48,7 @@ describe('telemetry', () => {
     ['dogstatsd_tags = ["a|b"]', '1:30: dogstatsd_tags: expected tags such as "environment:production", found "a|b"'],
     ['otlp_endpoint = "collector:4318"', '1:29: otlp_endpoint: expected a URL'],
     ['otlp_endpoint = "http://u:p@collector"', '1:29: otlp_endpoint: expected a URL'],
-    ['otlp_headers = { "a b" = "c" }', 'otlp_headers: expected headers, each with a string'],
+    ['otlp_headers = { "a b" = "c" }', 'otlp_headers: expected a map of header names to strings'],
     ['otlp_endpoint = "http://collector#a"', '1:29: otlp_endpoint: expected a URL'],
     ['otlp_headers = { a = "b\\n" }', 'otlp_headers: expected printable ASCII on one line as the value of "a"'],
     ['metrics_prefix = "9a"', '1:30: metrics_prefix: expected a letter'],

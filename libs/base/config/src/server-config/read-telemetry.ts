@@ -83,7 +83,7 @@ function readPairs(block: BlockReader, name: string): Readonly<Record<string, st
     block.blocks(name).flatMap(({ body }) =>
       body.items.map(({ key, value, at }) => {
         if (value.kind !== 'string' || !/^[A-Za-z0-9-]+$/.test(key))
-          throw block.error(at, `${name}: expected headers, each with a string`);
+          throw block.error(at, `${name}: expected a map of header names to strings`);
         if (/[^\t -~]/.test(value.value))
           throw block.error(at, `${name}: expected printable ASCII on one line as the value of "${key}"`);
         return [key.toLowerCase(), value.value];

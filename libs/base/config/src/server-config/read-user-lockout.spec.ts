@@ -23,7 +23,7 @@ describe('user_lockout', () => {
 
   it.each([
     ['user_lockout "cert" {}', 'user_lockout "cert": expected one of all, approle'],
-    ['user_lockout "all" { lockout_threshold = -1 }', 'lockout_threshold: expected a whole number'],
+    ['user_lockout "all" { lockout_threshold = -1 }', 'lockout_threshold: expected an integer'],
   ])('refuses %s', (text, complaint) => {
     expect(() => parse(text)).toThrow(complaint);
   });

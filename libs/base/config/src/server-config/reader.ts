@@ -53,7 +53,7 @@ export class BlockReader {
     const [first, second] = this.#items.filter((item) => item.key === name);
     if (second) {
       const line = String(first?.at.line ?? 0);
-      throw this.error(second.at, `${name}: expected it once, but it is set in line ${line} already`);
+      throw this.error(second.at, `${name} is already set in line ${line}`);
     }
     // JSON's null is as good as nothing.
     return first?.value.kind === 'null' ? undefined : first?.value;
@@ -109,7 +109,7 @@ export class BlockReader {
         range.max === Number.MAX_SAFE_INTEGER
           ? `${String(range.min)} up`
           : `${String(range.min)} to ${String(range.max)}`;
-      throw this.error(value.at, `${name}: expected a whole number from ${bound}`);
+      throw this.error(value.at, `${name}: expected an integer from ${bound}`);
     }
     return number;
   }

@@ -85,7 +85,7 @@ export interface ConfigPlace {
   readonly position: Position;
 }
 
-/** A PostgreSQL database; see docs/configuration.md for the meaning of each. */
+/** A PostgreSQL database; see docs/reference/configuration.md for the meaning of each. */
 export interface PostgresqlConfig {
   readonly kind: 'postgresql';
   readonly at: ConfigPlace;
@@ -302,8 +302,12 @@ export interface ServerConfig {
    * `audit_log_folders`: absolute, none of them the root. Files of audit devices that requests enable lie below them.
    */
   readonly auditLogFolders?: readonly string[];
-  /** `plugin_directory`: nothing is loaded from it, but audit files are kept out of it. */
+  /** `plugin_directory`: the programs of external plugins. */
   readonly pluginDirectory?: string;
+  readonly pluginTmpdir?: string;
+  readonly pluginFileUid?: number;
+  /** `plugin_file_permissions`. */
+  readonly pluginFileMode?: number;
   /** `namespaces_use_node_identity`. */
   readonly namespacesUseNodeIdentity?: boolean;
   /** `enable_unauthenticated_access`: what every listener serves without a token. */

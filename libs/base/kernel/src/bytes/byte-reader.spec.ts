@@ -42,13 +42,13 @@ describe('a byte string', () => {
 describe('damaged bytes', () => {
   it.each([
     ['a number without an end', [...new Uint8Array(12).fill(0xff)], (reader: ByteReader) => reader.varint(), 'eight'],
-    ['a number that is cut off', [0x80], (reader: ByteReader) => reader.varint(), 'early'],
+    ['a number that is cut off', [0x80], (reader: ByteReader) => reader.varint(), 'truncated'],
     ['a number beyond 2^53', [...new Uint8Array(7).fill(0xff), 0x7f], (reader: ByteReader) => reader.varint(), 'safe'],
     ['a number in a longer form', [0x81, 0], (reader: ByteReader) => reader.varint(), 'shortest'],
-    ['a text beyond the end', [200, 1, 65], (reader: ByteReader) => reader.text(), 'early'],
-    ['more things than there are bytes', [3, 1, 1], (reader: ByteReader) => reader.count(1), 'early'],
+    ['a text beyond the end', [200, 1, 65], (reader: ByteReader) => reader.text(), 'truncated'],
+    ['more things than there are bytes', [3, 1, 1], (reader: ByteReader) => reader.count(1), 'truncated'],
     ['another flag', [2], (reader: ByteReader) => reader.flag(), '0 or 1'],
-    ['bytes after the end', [2], (reader: ByteReader) => reader.end(), 'after its end'],
+    ['bytes after the end', [2], (reader: ByteReader) => reader.end(), 'trailing bytes'],
   ])('are refused: %s', (_, bytes, take, reason) => {
     expect(() => take(read(...bytes))).toThrow(RangeError);
     expect(() => take(read(...bytes))).toThrow(reason);

@@ -26,7 +26,7 @@ export class ByteReader {
 
   byte(): number {
     const value = this.#buffer[this.#at];
-    if (value === undefined) throw this.#errorOf('ends early');
+    if (value === undefined) throw this.#errorOf('is truncated');
     this.#at++;
     return value;
   }
@@ -60,7 +60,7 @@ export class ByteReader {
   /** How many things follow, of at least `bytesEach` bytes. */
   count(bytesEach: number): number {
     const count = this.varint();
-    if (count * bytesEach > this.remaining) throw this.#errorOf('ends early');
+    if (count * bytesEach > this.remaining) throw this.#errorOf('is truncated');
     return count;
   }
 
@@ -82,17 +82,17 @@ export class ByteReader {
 
   /** @throws if anything is left */
   end(): void {
-    if (this.remaining > 0) throw this.#errorOf('goes on after its end');
+    if (this.remaining > 0) throw this.#errorOf('has trailing bytes');
   }
 
   /** The error for a value that the reader itself cannot judge. */
-  damaged(reason = 'has an unknown form'): Error {
+  damaged(reason = 'has an unknown format'): Error {
     return this.#errorOf(reason);
   }
 
   /** Goes on by `length` bytes. @returns where they begin */
   #take(length: number): number {
-    if (length > this.remaining) throw this.#errorOf('ends early');
+    if (length > this.remaining) throw this.#errorOf('is truncated');
     const at = this.#at;
     this.#at += length;
     return at;

@@ -22,10 +22,10 @@ export function* derParts(bytes: Buffer): Generator<DerPart, void, undefined> {
     const first = bytes.readUInt8(at + 1);
     const lengthBytes = first < 0x80 ? 0 : first & 0x7f;
     const isLong = first === 0x80 || lengthBytes > LENGTH_BYTES_MAX;
-    if ((tag & 0x1f) === 0x1f || isLong || isConstructedText(tag)) throw new RangeError('not DER');
+    if ((tag & 0x1f) === 0x1f || isLong || isConstructedText(tag)) throw new RangeError('invalid DER encoding');
     const begin = at + 2 + lengthBytes;
     const length = lengthBytes === 0 ? first : bytes.readUIntBE(at + 2, lengthBytes);
-    if (begin + length > bytes.length) throw new RangeError('DER that is cut short');
+    if (begin + length > bytes.length) throw new RangeError('truncated DER encoding');
     yield { tag, content: bytes.subarray(begin, begin + length) };
     at = begin + length;
   }

@@ -2,8 +2,8 @@
  * Where one HTTP/1.1 message ends and the next begins, before Node's parser sees a byte of them (RFC 9112, sections 2,
  * 6 and 7). Two things need that. Node's parser knows neither LIST nor SCAN: the first bytes of such a message are
  * rewritten, in place, to a method of the same length that it knows and that nothing here serves. And a connection is
- * given its next message only when the last one is answered (`Turnstile`). What is not plainly framed (two lengths,
- * folded headers, an unknown transfer coding) is refused: two programs could read it in two ways.
+ * given its next message only when the last one is answered (`ConnectionGate`). What is not plainly framed (two
+ * lengths, folded headers, an unknown transfer coding) is refused: two programs could read it in two ways.
  */
 
 /** What LIST and SCAN are called between the socket and the gateway. Clients that send these get 405. */

@@ -9,6 +9,6 @@ import type { ClientRequest } from 'node:http';
 export function refuseUpgrade(request: ClientRequest): ClientRequest {
   return request.once('upgrade', (_, socket) => {
     socket.destroy();
-    request.emit('error', new Error('the server switched to another protocol (101): expected an answer'));
+    request.emit('error', new Error('the server switched protocols (status 101) instead of sending a response'));
   });
 }

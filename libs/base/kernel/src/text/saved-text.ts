@@ -47,10 +47,19 @@ export function decodePem(bytes: Buffer): string {
   return normalizePem(isBareBytes ? bytes.toString('latin1') : decodeText(bytes));
 }
 
+const FILE_ERRORS: Readonly<Record<string, string>> = {
+  ENOENT: 'no such file or directory',
+  EACCES: 'permission denied',
+  EISDIR: 'is a directory',
+};
+
 /** Why reading a file failed, for a message: the cause of a `NotTextError`, or a system error's code (`ENOENT`). */
 export function readFailureOf(error: unknown): string {
   if (error instanceof NotTextError) return error.message;
-  return (error as NodeJS.ErrnoException | undefined)?.code ?? 'unknown error';
+  const code = (error as NodeJS.ErrnoException | undefined)?.code;
+  if (code === undefined) return 'unknown error';
+  const meaning = FILE_ERRORS[code];
+  return meaning === undefined ? code : `${code} (${meaning})`;
 }
 
 /** JSON without the commas that follow the last member of an object or array. Every position stays the same. */

@@ -5,5 +5,5 @@ it('is used up for good by what is too much, however little is asked for afterwa
   expect([budget.take(10), budget.take(0), budget.take(1), budget.take(0)]).toEqual([true, true, false, false]);
   expect(() => {
     budget.spend(0);
-  }).toThrow(new RangeError('expected texts of at most 10 characters, all steps together'));
+  }).toThrow(new RangeError('expected at most 10 characters of output, over all steps'));
 });

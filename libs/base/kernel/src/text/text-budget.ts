@@ -26,6 +26,6 @@ export class TextBudget {
   /** @throws the error that it was made with, when it is used up */
   spend(characters: number): void {
     if (!this.take(characters))
-      throw this.#fault(`expected texts of at most ${String(this.#max)} characters, all steps together`);
+      throw this.#fault(`expected at most ${String(this.#max)} characters of output, over all steps`);
   }
 }

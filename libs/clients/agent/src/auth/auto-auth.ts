@@ -106,7 +106,7 @@ export class AutoAuth {
         this.#outdated.abort();
       } catch (error) {
         if (!isExpected(error)) throw error;
-        if (error.message !== lastFailure) this.#log.warn('cannot look for new credentials', { error });
+        if (error.message !== lastFailure) this.#log.warn('failed to check for new credentials', { error });
         lastFailure = error.message;
       }
     }
@@ -128,7 +128,7 @@ export class AutoAuth {
       metrics.isAuthenticated = false;
       if (exitOnError) throw error;
       const pauseMs = this.#backoff.next();
-      this.#log.error('the login failed, and is tried again', { error, pauseSeconds: pauseMs / 1000 });
+      this.#log.error('login failed; retrying', { error, pauseSeconds: pauseMs / 1000 });
       await pause(this.#world.clock, pauseMs, signal);
       return undefined;
     }
@@ -149,16 +149,15 @@ export class AutoAuth {
       return this.#accept(await lookUp(this.#client, token));
     } catch (error) {
       if (!isExpected(error)) throw error;
-      this.#log.info('the token of an earlier agent is no longer good', { error });
+      this.#log.info('the token in the persistent cache is no longer valid', { error });
       return undefined;
     }
   }
 
   #accept(answer: ApiResponse | undefined): Lease {
     const auth = answer?.auth;
-    if (auth?.mfa_requirement)
-      throw new LoginError('the server asks for a second factor, which an agent does not have');
-    if (!auth?.client_token) throw new LoginError('the server gave no token');
+    if (auth?.mfa_requirement) throw new LoginError('the login requires MFA, which the agent does not support');
+    if (!auth?.client_token) throw new LoginError('the login response contains no token');
     this.#log.info('logged in', { leaseSeconds: auth.lease_duration, renewable: auth.renewable });
     this.#current = auth.client_token;
     this.#doubted = Promise.withResolvers<void>();
@@ -169,7 +168,7 @@ export class AutoAuth {
   async #ask(config: Readonly<Record<string, string>>, signal: AbortSignal): Promise<ApiResponse | undefined> {
     const { type, mountPath, wrapTtl = '' } = this.#method;
     const method = await this.#world.loginMethod(type);
-    if (!method) throw new LoginError(`there is no auth method "${type}"`);
+    if (!method) throw new LoginError(`unknown auth method "${type}"`);
     return method.login({
       path: mountPath ?? method.defaultPath,
       apiUrl: this.#client.apiUrl,
@@ -177,7 +176,8 @@ export class AutoAuth {
       env: this.#world.env,
       mayAsk: false,
       signal,
-      askHidden: () => Promise.reject(new LoginError('an agent cannot be asked')),
+      askHidden: () =>
+        Promise.reject(new LoginError('a required credential is missing, and the agent cannot prompt for it')),
       // A person has to act on it, so it shows at the level that most agents run with.
       tell: (text) => this.#log.warn(text.trim().replace(/\s+/g, ' ')),
       // The address for that person is ours to read: only the token is wrapped.
@@ -231,7 +231,7 @@ export class AutoAuth {
     const pauseMs = this.#losses.next();
     if (this.#losses.failures === 1 || signal.aborted) return;
     this.#log.error(
-      'another new token is refused: expected one without num_uses that may read auth/token/lookup-self',
+      'new token was rejected again: it must have no use limit (token_num_uses) and be allowed to read auth/token/lookup-self',
       {
         pauseSeconds: pauseMs / 1000,
       },
@@ -247,7 +247,7 @@ export class AutoAuth {
     } catch (error) {
       if (!isExpected(error)) throw error;
       const isGone = error instanceof ApiError && error.status === 403;
-      if (isGone) this.#log.warn('the token is no longer good');
+      if (isGone) this.#log.warn('the token is no longer valid');
       return !isGone;
     }
   }

@@ -40,6 +40,8 @@ export class CredentialFiles {
         return config.name === undefined ? {} : { name: config.name };
       case 'jwt':
         return { role: config.role ?? '', jwt: await this.#secret('path', 'remove_jwt_after_reading') };
+      case 'azure':
+      case 'gcp':
       case 'kerberos':
         return config;
       case 'kubernetes':
@@ -97,7 +99,7 @@ export class CredentialFiles {
       // It was removed after an earlier login.
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return;
       // Secrets of a pod are on a disk that cannot be written.
-      this.#log.warn('a file with a secret could not be removed', { path, error });
+      this.#log.warn('failed to remove a credential file', { path, error });
     }
   }
 
@@ -166,7 +168,7 @@ async function unwrapped(client: ApiClient, token: string, creationPath: string)
   const seen = await client.send({ method: 'PUT', path: 'sys/wrapping/lookup', body: { token }, token: '' });
   if (seen?.data?.creation_path !== creationPath)
     throw new LoginError(
-      `the wrapped SecretID was made by ${String(seen?.data?.creation_path)}, expected ${creationPath}`,
+      `the wrapped SecretID has the creation path ${String(seen?.data?.creation_path)}, expected ${creationPath}`,
     );
   const answer = await client.send({ method: 'PUT', path: 'sys/wrapping/unwrap', body: null, token });
   const secretId = answer?.data?.secret_id;

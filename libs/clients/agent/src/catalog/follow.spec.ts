@@ -71,7 +71,7 @@ describe('a blocking query', () => {
     const { texts, told } = running('{{ nomadVarList }}', env);
     await answer(status, undefined, {});
     await until(() => told.length > 0);
-    expect({ texts, told }).toEqual({ texts: [], told: [`Nomad answers ${String(status)}: {}`] });
+    expect({ texts, told }).toEqual({ texts: [], told: [`Nomad responded with ${String(status)}: {}`] });
   });
 });
 
@@ -147,6 +147,6 @@ describe('a blocking query', () => {
   it('tells of a refusal', async () => {
     const { told } = running('{{ key "app/a" }}', { ...env, CONSUL_HTTP_TOKEN: 'other' });
     await until(() => told.length > 0);
-    expect(told[0]).toMatch(/^Consul answers 403: .*ACL not found/);
+    expect(told[0]).toMatch(/^Consul responded with 403: .*ACL not found/);
   });
 });

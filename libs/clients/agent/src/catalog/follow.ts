@@ -54,7 +54,8 @@ export function follow(question: Question, { env, log }: AgentWorld): (signal?: 
         ),
       );
       const isLacking = value === null && reading.isNeeded === true;
-      if (isLacking) log.warn(`a template needs what ${program} does not have`, { query: `${kind} ${name}` });
+      if (isLacking)
+        log.warn(`a template is waiting for data that is missing in ${program}`, { query: `${kind} ${name}` });
       // The last value of a deleted key stays, so that the template's other secrets are still kept new.
       last = { body: answer.body, value: isLacking ? (last?.value ?? null) : value };
     }

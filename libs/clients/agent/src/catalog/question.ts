@@ -54,7 +54,7 @@ function questionOf(kind: Kind, text: string): Question {
   if (!match) throw new TemplateError(`invalid format: expected ${form}`);
   const { name = '', states, query, ...parameters } = match.groups ?? {};
   // A name may come from data, and must not lead the token to another part of the API.
-  if (/(^|\/)\.\.?(\/|$)/.test(name)) throw new TemplateError('expected a name without the parts "." and ".."');
+  if (/(^|\/)\.\.?(\/|$)/.test(name)) throw new TemplateError('expected a name without "." or ".." segments');
   const options = Object.fromEntries(new URLSearchParams(query));
   if (Object.keys(options).some((option) => !OPTIONS.includes(option)))
     throw new TemplateError(`invalid query parameter: expected ${OPTIONS.join(', ')}`);

@@ -52,7 +52,7 @@ function headersOf(program: Program, env: Environment): Record<string, string> {
   const { CONSUL_HTTP_TOKEN_FILE: file, CONSUL_HTTP_TOKEN, CONSUL_TOKEN, NOMAD_TOKEN } = env;
   const given = program === 'Nomad' ? NOMAD_TOKEN : file ? tokenIn(file) : CONSUL_HTTP_TOKEN || CONSUL_TOKEN;
   const token = given?.trim() ?? '';
-  if (/[^ -~]/.test(token)) throw new ConnectionError(`expected a token for ${program} of one line in ASCII`);
+  if (/[^ -~]/.test(token)) throw new ConnectionError(`expected the ${program} token to be a single line of ASCII`);
   const login = env[`${program.toUpperCase()}_HTTP_AUTH`];
   return {
     ...(token ? { [`X-${program}-Token`]: token } : {}),
@@ -64,7 +64,7 @@ function urlOf(program: Program, { address }: ClientSettings, path: string): URL
   const base = address.startsWith('unix://') ? 'http://localhost' : address.replace(/\/+$/, '');
   // Errors name the URL, so it must hold no password.
   if (!/^https?:\/\/[^@]+$/.test(base) || !URL.canParse(base))
-    throw new ConnectionError(`expected an address of ${program} with http, https or unix, and without a user`);
+    throw new ConnectionError(`expected the ${program} address to use http, https or unix, without a username`);
   return new URL(`${base}/v1/${path.split('/').map(encodeURIComponent).join('/')}`);
 }
 
@@ -86,12 +86,12 @@ export async function askRemote(
   const { signal } = request;
   const answer = await openRequest(settings, url, { method: 'GET', headers, body: Buffer.alloc(0), signal });
   const body = await text(answer).catch((cause: unknown) => {
-    throw new ConnectionError(`the answer of ${program} broke off`, { cause });
+    throw new ConnectionError(`the response from ${program} was interrupted`, { cause });
   });
   const header = String(answer.headers[`x-${program.toLowerCase()}-index`]);
   const index = /^\d+$/.test(header) ? Number(header) : undefined;
   // A 404 without an index is that of another server, and must not empty a file.
   if (answer.statusCode === 404 && index !== undefined) return { body: 'null', index };
   if (answer.statusCode === 200) return { body, index };
-  throw new MissingSecret(`${program} answers ${String(answer.statusCode)}: ${body.slice(0, 200).trim()}`);
+  throw new MissingSecret(`${program} responded with ${String(answer.statusCode)}: ${body.slice(0, 200).trim()}`);
 }

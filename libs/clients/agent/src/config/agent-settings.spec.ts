@@ -53,7 +53,7 @@ describe("Vault's settings of an agent and a proxy", () => {
   it('has a cache beside a template without a listener, but not beside a sink alone', () => {
     expect(loaded(`cache {} ${template()}`).caches).toBe(true);
     expect(() => loaded(`cache {} auto_auth { ${METHOD} sink "file" { config = { path = "s" } } }`)).toThrow(
-      'cache: expected a listener or a template',
+      'cache: requires a listener or a template',
     );
   });
 

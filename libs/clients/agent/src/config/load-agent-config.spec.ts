@@ -122,25 +122,25 @@ describe('the configuration of an agent', () => {
     ['auto_auth {}', ':1:1: auto_auth: expected a method'],
     ['auto_auth { method "x" {} }', ':1:13: method "x": expected one of approle, '],
     ['auto_auth { method "jwt" { config = { role = "a" } } }', 'method "jwt": path is missing in its config'],
-    [`auto_auth { ${APPROLE} }`, 'nothing would use the token'],
+    [`auto_auth { ${APPROLE} }`, 'requires a sink, a listener or a template'],
     ['workload_api { address = "a" }', ':1:14: spiffe_id: expected the identity'],
     ['workload_api { spiffe_id = "spiffe://a/b" }', 'address is missing'],
     ['workload_api { address = "a" spiffe_id = "https://a/b" }', ':1:42: spiffe_id: expected'],
     ['workload_api { address = "a" spiffe_id = "spiffe://a/b" }', 'expected jwt_role'],
-    ['workload_api { address = "a" spiffe_id = "spiffe://a/b" jwt_role = "r" }', 'expected an auto_auth block'],
+    ['workload_api { address = "a" spiffe_id = "spiffe://a/b" jwt_role = "r" }', 'requires an auto_auth block'],
     [
       `auto_auth { ${APPROLE} }\ntemplate { contents = "a" source = "b" destination = "c" }`,
-      ':2:1: template: expected either',
+      ':2:1: template: expected exactly one of',
     ],
     [
       `auto_auth { ${APPROLE} }\ntemplate { contents = "a" destination = "c" perms = 999 }`,
       ':2:53: perms: expected octal',
     ],
-    [`auto_auth { ${APPROLE} }\nenv_template "A" { contents = "a" }`, 'env_template: expected an exec block, too'],
+    [`auto_auth { ${APPROLE} }\nenv_template "A" { contents = "a" }`, 'env_template: requires an exec block'],
     ['listener "tcp" {}', 'expected tls_cert_file and tls_key_file'],
     ['listener "udp" {}', 'listener "udp": expected "tcp" or "unix"'],
-    ['listener "tcp" { tls_disable = true }\napi_proxy { use_auto_auth_token = true }', 'expected an auto_auth block'],
-    ['template { contents = "a" destination = "c" }', 'template: expected an auto_auth block'],
+    ['listener "tcp" { tls_disable = true }\napi_proxy { use_auto_auth_token = true }', 'requires an auto_auth block'],
+    ['template { contents = "a" destination = "c" }', 'template: requires an auto_auth block'],
   ])('says what is wrong: %j', (text, message) => {
     expect(() => loaded(text)).toThrow(message);
   });

@@ -159,8 +159,8 @@ function warningsTogether({ method, staticCache, persist, listeners, envTemplate
     ...(staticCache && (!method || method.wrapTtl)
       ? ['cache_static_secrets: has no effect without an unwrapped auto_auth token, which subscribes to events']
       : []),
-    ...(persist && listeners.length === 0 ? ['persist: keeps the token, but not the leases of templates'] : []),
-    ...[...twice].map((name) => `env_template "${name}": is there twice, and only one of them sets the variable`),
+    ...(persist && listeners.length === 0 ? ['persist: stores the token, but not the leases of templates'] : []),
+    ...[...twice].map((name) => `env_template "${name}": is defined twice, and only one definition sets the variable`),
   ];
 }
 
@@ -168,21 +168,20 @@ function warningsTogether({ method, staticCache, persist, listeners, envTemplate
 function checkTogether(config: AgentConfig, file: string): void {
   const refuse = (text: string): ConfigError => new ConfigError(file, undefined, text);
   const { method, listeners, templates, envTemplates, exec, caches, useToken, workloadApi } = config;
-  if (!method && workloadApi) throw refuse('workload_api: expected an auto_auth block, too: it says how to log in');
+  if (!method && workloadApi) throw refuse('workload_api: requires an auto_auth block');
   if (method?.wrapTtl && workloadApi) throw refuse('auto_auth: a wrapped token cannot be used for workload_api');
-  if (!method && useToken !== 'no') throw refuse('use_auto_auth_token: expected an auto_auth block, too');
-  if (!method && templates.length + envTemplates.length > 0)
-    throw refuse('template: expected an auto_auth block, too: it says how to log in');
+  if (!method && useToken !== 'no') throw refuse('use_auto_auth_token: requires an auto_auth block');
+  if (!method && templates.length + envTemplates.length > 0) throw refuse('template: requires an auto_auth block');
   const users = [...config.sinks, ...listeners, ...templates, ...envTemplates, ...(workloadApi ? [workloadApi] : [])];
   if (method && users.length === 0)
-    throw refuse('auto_auth: expected a sink, a listener or a template, too: nothing would use the token');
+    throw refuse('auto_auth: requires a sink, a listener or a template to use the token');
   if (method?.wrapTtl && useToken !== 'no') throw refuse('auto_auth: a wrapped token cannot be used for requests');
   if (method?.wrapTtl && templates.length + envTemplates.length > 0)
     throw refuse('auto_auth: a wrapped token cannot be used for templates');
   if (caches && listeners.length + templates.length + envTemplates.length === 0)
-    throw refuse('cache: expected a listener or a template block, too');
-  if (!exec && envTemplates.length > 0) throw refuse('env_template: expected an exec block, too: the program to start');
-  if (exec && envTemplates.length === 0) throw refuse('exec: expected an env_template block, too');
-  if (exec && templates.length > 0) throw refuse('exec: expected no template block beside it, only env_template');
+    throw refuse('cache: requires a listener or a template block');
+  if (!exec && envTemplates.length > 0) throw refuse('env_template: requires an exec block with the command to run');
+  if (exec && envTemplates.length === 0) throw refuse('exec: requires an env_template block');
+  if (exec && templates.length > 0) throw refuse('exec: cannot be combined with template blocks; use env_template');
   if (!method && listeners.length === 0) throw refuse('expected an auto_auth or a listener block');
 }

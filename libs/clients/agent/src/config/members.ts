@@ -85,7 +85,11 @@ export function fileMode(file: FileReader, reader: BlockReader, name: string): n
     return octalMode(reader, name);
   }
   if (OCTAL.test(text) && mode & WRITABLE_BY_OTHERS)
-    file.warn(reader, name, `${text} is decimal for 0${mode.toString(8)}, which others may write: octal is 0${text}`);
+    file.warn(
+      reader,
+      name,
+      `${text} is decimal for 0${mode.toString(8)}, which lets other users write: for octal, write 0${text}`,
+    );
   return mode;
 }
 

@@ -23,8 +23,13 @@ const METHOD_MEMBERS: Readonly<Record<string, readonly string[]>> = {
     'secret_id_response_wrapping_path',
   ],
   aws: ['type', 'role', 'access_key', 'secret_key', 'session_token', 'region', 'header_value', 'nonce'],
+  azure: [
+    ...['role', 'resource', 'object_id', 'client_id', 'scope', 'authenticate_from_environment'],
+    ...['subscription_id', 'resource_group_name', 'vm_name', 'vmss_name', 'resource_id'],
+  ],
   // Certificates are read for each connection; `reload` has them watched between logins, too.
   cert: ['name', 'ca_cert', 'client_cert', 'client_key', 'reload'],
+  gcp: ['type', 'role', 'credentials', 'service_account', 'jwt_exp'],
   jwt: ['path', 'role', 'remove_jwt_after_reading', 'remove_jwt_follows_symlinks'],
   // `kinit` needs no `disable_fast_negotiation`.
   kerberos: ['username', 'service', 'realm', 'keytab_path', 'krb5conf_path', 'disable_fast_negotiation'],
@@ -67,6 +72,8 @@ const POLLED: Readonly<Record<string, Polled>> = {
 /** Members without which a method cannot log in. */
 const NEEDED: Readonly<Record<string, readonly string[]>> = {
   approle: ['role_id_file_path'],
+  azure: ['role', 'resource'],
+  gcp: ['type', 'role'],
   jwt: ['path', 'role'],
   kerberos: ['username', 'service', 'realm', 'keytab_path'],
   kubernetes: ['role'],
@@ -148,6 +155,8 @@ function readMembers(
   { notes }: FileReader,
 ): Readonly<Record<string, string>> {
   notes.push(...reader.notInEffect(NOT_IN_EFFECT));
+  // Google finds the project of a service account by itself.
+  if (type === 'gcp') notes.push(...reader.notInEffect({ project: 'text' }));
   const entries = names.flatMap((name) => {
     const text = reader.text(name);
     return text === undefined || text === '' ? [] : [[name, text] as const];
@@ -156,6 +165,7 @@ function readMembers(
   for (const name of NEEDED[type] ?? [])
     if (config[name] === undefined) throw reader.error(reader.at, `method "${type}": ${name} is missing in its config`);
   if (type === 'aws') reader.word('type', ['iam', 'ec2']);
+  if (type === 'gcp') reader.word('type', ['iam', 'gce']);
   return config;
 }
 

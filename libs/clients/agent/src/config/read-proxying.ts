@@ -72,7 +72,7 @@ function readPersist(file: FileReader, reader: BlockReader): PersistConfig | und
   return file.in(block, (inner) => {
     inner.text('type');
     const path = inner.text('path');
-    if (!path) throw inner.error(block.at, 'persist: path is missing: the folder that the cache is kept in');
+    if (!path) throw inner.error(block.at, 'persist: path is missing: the directory of the cache file');
     return {
       path,
       keepsAfterImport: inner.bool('keep_after_import') ?? false,

@@ -18,12 +18,13 @@ const COMMAND_SECONDS = 30;
 export const readTemplate = (file: FileReader, block: Block): TemplateConfig =>
   file.in(block, (reader) => {
     const destination = reader.text('destination');
-    if (!destination) throw reader.error(block.at, 'template: destination is missing: the file that it makes');
+    if (!destination) throw reader.error(block.at, 'template: destination is missing: the file to render');
     const exec = file.only(reader, 'exec');
     const inner =
       exec && file.in(exec, (body) => ({ command: commandOf(body), seconds: exactSeconds(body, 'timeout') }));
     const outer = { command: commandOf(reader), seconds: exactSeconds(reader, 'command_timeout') };
-    if (inner?.command.length && outer.command.length > 0) file.warn(reader, 'command', 'has no effect beside exec');
+    if (inner?.command.length && outer.command.length > 0)
+      file.warn(reader, 'command', 'has no effect when exec is set');
     return {
       ...readSource(reader, block, 'template'),
       destination,
@@ -68,7 +69,7 @@ function readSource(reader: BlockReader, block: Block, what: string): TemplateSo
   const source = reader.text('source') || undefined;
   const contents = reader.text('contents');
   if ((source === undefined) === (contents === undefined))
-    throw reader.error(block.at, `${what}: expected either source, a file, or contents`);
+    throw reader.error(block.at, `${what}: expected exactly one of source and contents`);
   return {
     ...optional('source', source),
     ...optional('contents', contents),
@@ -100,7 +101,10 @@ export const readExec = (file: FileReader, block: Block): ExecConfig =>
     if (command.length === 0) throw reader.error(block.at, 'exec: command is missing');
     const signal = reader.text('restart_stop_signal') ?? 'SIGTERM';
     if (!Object.hasOwn(constants.signals, signal))
-      throw reader.error(reader.position('restart_stop_signal'), `restart_stop_signal: "${signal}" is no signal`);
+      throw reader.error(
+        reader.position('restart_stop_signal'),
+        `restart_stop_signal: "${signal}" is not a valid signal`,
+      );
     return {
       command,
       restartsOnChange:

@@ -54,10 +54,10 @@ export class SupervisedChild {
    */
   set(name: string, text: string): boolean {
     if (text.includes('\0') || name.length + text.length > VARIABLE_BYTES_MAX)
-      throw new TemplateError(`${name}: expected a text without zero bytes, of less than 128 KiB`);
+      throw new TemplateError(`${name}: expected a value of less than 128 KiB without NUL bytes`);
     // Node would replace the other bytes.
     if (!isUtf8(Buffer.from(text, 'latin1')))
-      throw new TemplateError(`${name}: expected a text in UTF-8: encode binary data with base64`);
+      throw new TemplateError(`${name}: expected valid UTF-8: encode binary data with base64`);
     const value = fromBytesText(text);
     if (this.#secrets.get(name) === value) return false;
     this.#secrets.set(name, value);
@@ -74,7 +74,7 @@ export class SupervisedChild {
   start(): Promise<void> {
     this.#work = this.#work.then(async () => {
       if (this.#isStopped || (this.#child && !this.#config.restartsOnChange)) return;
-      if (this.#child) this.#world.log.info('secrets changed: the program is started anew');
+      if (this.#child) this.#world.log.info('secrets changed; restarting the child process');
       await this.#end(this.#config.stopSignal);
       this.#spawn();
     });
@@ -95,7 +95,7 @@ export class SupervisedChild {
     const started = startCommand(command, { stdio: ['inherit', ...this.#output], env }, stopSignal);
     this.#child = started;
     started.child.once('error', (error) => {
-      this.#world.log.error('the program could not be started', { error });
+      this.#world.log.error('failed to start the child process', { error });
       this.#ended(started, NOT_FOUND);
     });
     started.child.once('exit', (code, signal) =>

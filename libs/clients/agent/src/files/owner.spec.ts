@@ -11,7 +11,7 @@ describe('the owner of a file', () => {
 
   it('is a mistake of the operator where this machine has none of that name', () => {
     expect(() => idOf('user', 'no-such-user')).toThrow(
-      expect.objectContaining({ name: 'TemplateError', message: 'there is no user "no-such-user" on this machine' }),
+      expect.objectContaining({ name: 'TemplateError', message: 'user "no-such-user" does not exist on this machine' }),
     );
   });
 });

@@ -9,6 +9,6 @@ import { accountId } from '@coffer/kernel';
 export function idOf(kind: 'user' | 'group', name: string | undefined): number | undefined {
   if (name === undefined || name === '') return undefined;
   const id = accountId(kind, name);
-  if (id === undefined) throw new TemplateError(`there is no ${kind} "${name}" on this machine`);
+  if (id === undefined) throw new TemplateError(`${kind} "${name}" does not exist on this machine`);
   return id;
 }

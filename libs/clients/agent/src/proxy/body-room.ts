@@ -22,7 +22,7 @@ export class BodyRoom {
         length += chunk.length;
         if (length > BODY_BYTES_MAX)
           throw new Refusal(413, `expected a body of at most ${String(BODY_BYTES_MAX)} bytes`);
-        if (chunk.length > this.#free) throw new Refusal(503, 'the agent has no room for another body: try again');
+        if (chunk.length > this.#free) throw new Refusal(503, 'too many request bodies are being buffered: try again');
         this.#free -= chunk.length;
         held += chunk.length;
         chunks.push(chunk);

@@ -15,7 +15,7 @@ export function refuseForeignHost({ headers, socket }: IncomingMessage, address:
   if (!LOOPBACK.test(socket.localAddress ?? '')) return;
   const host = nameIn(headers.host ?? 'localhost');
   if (isIP(host) === 0 && host !== 'localhost' && !host.endsWith('.localhost') && host !== nameIn(address))
-    throw new Refusal(421, 'Host: expected localhost or an address');
+    throw new Refusal(421, 'Host: expected localhost or an IP address');
 }
 
 const nameIn = (place: string): string =>

@@ -124,7 +124,9 @@ describe('requests through an agent', () => {
   it.each(['{"type":"request_path","value":5}', '{"type":"lease","value":[""]}', '[]', 'all'])(
     'clear no cache by %s',
     async (body) => {
-      expect(await ask('POST /agent/v1/cache-clear HTTP/1.1', body)).toMatch(/^HTTP\S+ 400 [^]*texts type and value/);
+      expect(await ask('POST /agent/v1/cache-clear HTTP/1.1', body)).toMatch(
+        /^HTTP\S+ 400 [^]*string fields type and value/,
+      );
     },
   );
 

@@ -76,7 +76,7 @@ async function answer(
   if (listener.asksForHeader && headers['x-vault-request'] !== 'true')
     throw new Refusal(412, "missing 'X-Vault-Request' header");
   // Nothing is read, or done, for what the listener does not serve.
-  if (listener.servesMetricsOnly) throw new Refusal(404, 'this listener serves /agent/v1/metrics alone');
+  if (listener.servesMetricsOnly) throw new Refusal(404, 'this listener serves only /agent/v1/metrics');
   if (own === 'cache-clear')
     return site.bodies.use(async (read) => clearCache(method, await read(request), response, site));
   if (own !== undefined) return ownPath(own, method, response, listener, site);
@@ -88,7 +88,7 @@ async function answer(
 /** The path and query as the server will get them, without `./` or `#`: the agent has to judge the same. */
 function asSent(url: string): string {
   if (!url.startsWith('/'))
-    throw new Refusal(400, 'expected the path of a request: this is no proxy for other servers');
+    throw new Refusal(400, 'expected a request path, not an absolute URL: this is not a forward proxy');
   const { pathname, search } = new URL(`http://localhost${url}`);
   return pathname + search;
 }
@@ -114,7 +114,7 @@ function clearCache(method: string, body: Buffer, response: ServerResponse, site
   if (method !== 'POST' && method !== 'PUT') throw new Refusal(405, 'expected POST');
   const { type, value } = clearRequest(body);
   if (!EVICTIONS.includes(type)) throw new Refusal(400, `type: expected one of ${EVICTIONS.join(', ')}`);
-  if (value === '' && type !== 'all') throw new Refusal(400, 'value: expected what is to be forgotten');
+  if (value === '' && type !== 'all') throw new Refusal(400, 'value: required to select the cache entries to evict');
   for (const cache of cachesOf(site)) cache.evict(type as Eviction, value);
   response.writeHead(200).end();
 }
@@ -123,7 +123,7 @@ function clearRequest(body: Buffer): { readonly type: string; readonly value: st
   const sent = jsonObjectIn(body.toString('utf8'));
   const [type, value] = [sent?.type ?? '', sent?.value ?? ''];
   if (!sent || typeof type !== 'string' || typeof value !== 'string')
-    throw new Refusal(400, 'expected JSON with the texts type and value');
+    throw new Refusal(400, 'expected JSON with the string fields type and value');
   return { type, value };
 }
 
@@ -189,7 +189,10 @@ async function fromServer(
   const isOwn = token !== '' && token === site.ownToken();
   const hides = isOwn && site.config.useToken !== 'no' && showsToken(request.url);
   if (hides && request.headers['x-vault-wrap-ttl'])
-    throw new Refusal(400, 'X-Vault-Wrap-TTL: expected none, as the answer would hold the token of the agent');
+    throw new Refusal(
+      400,
+      'X-Vault-Wrap-TTL: not allowed here, because the wrapped response would contain the auto-auth token',
+    );
   const found = await forward(site.world, request, site.config.proxyRetriesMax);
   if (found.status === 403 && isOwn) site.refused(token);
   if (!(caches.length > 0 || hides) || !isKept(found)) return found;

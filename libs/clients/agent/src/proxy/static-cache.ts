@@ -163,9 +163,12 @@ export class StaticCache {
     const has = await capabilitiesOf(new ApiClient({ ...settings, token: this.#subscriber, retriesMax: 0 }), paths);
     const missing = paths.filter((one) => !has(one, 'subscribe'));
     if (missing.length > 0 && !this.#isPolicyTold)
-      log.warn('the auto-auth token lacks "subscribe": such a secret is not cached, or its deletion is seen late', {
-        paths: missing.join(', '),
-      });
+      log.warn(
+        'the auto-auth token lacks "subscribe" on a secret: it is not cached, or its deletion is detected late',
+        {
+          paths: missing.join(', '),
+        },
+      );
     this.#isPolicyTold ||= missing.length > 0;
     return !missing.includes(path);
   }
@@ -235,8 +238,7 @@ export class StaticCache {
     if (this.#readers.digestFor(token, key) === undefined) return true;
     const headers = { 'x-vault-token': token, 'x-vault-namespace': namespace, 'x-vault-request': 'true' };
     const request = { method: 'GET', url, headers, body: Buffer.alloc(0) };
-    const warn = (cause: object): void =>
-      this.#world.log.warn('a static secret could not be read again', { path, ...cause });
+    const warn = (cause: object): void => this.#world.log.warn('failed to refresh a static secret', { path, ...cause });
     try {
       const answer = await this.around(request, token, async () => {
         const found = await forward(this.#world, request);

@@ -37,7 +37,7 @@ export async function followChanges(
   const onOpen = (): void => {
     wasOpen = true;
     backoff.succeeded();
-    log.info('the server tells of changes');
+    log.info('subscribed to KV events');
     events.changed(undefined);
   };
   const onMessage = (message: Buffer): void => events.changed(pathsOf(message));
@@ -47,14 +47,14 @@ export async function followChanges(
     } catch (error) {
       if (!isExpected(error)) throw error;
       if (error instanceof ApiError && error.status < 500 && error.status !== 429) {
-        log.info('the server does not tell of changes, so secrets are asked for now and then', {
+        log.info('cannot subscribe to KV events; polling for changes instead', {
           path: SUBSCRIPTION.path,
           status: error.status,
         });
         if (wasOpen) events.refused(token);
         return;
       }
-      log.debug('the subscription to changes broke off', { error });
+      log.debug('the event subscription was interrupted', { error });
     }
     await pause(clock, backoff.next(), signal);
   }

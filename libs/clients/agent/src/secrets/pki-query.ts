@@ -50,7 +50,7 @@ export function pkiQuery(
         (text) => typeof text === 'string',
       );
       made = pairIn(texts.join('\n'));
-      if (!made) throw new MissingSecret(`${clean} gave no certificate`);
+      if (!made) throw new MissingSecret(`${clean} returned no certificate`);
       return { value: made.value, answer: {}, againMs: Math.max(leftMs(made), 1000) };
     },
   };

@@ -53,7 +53,7 @@ export function readQuery(text: string): Query {
       );
       // What is deleted is answered like what never was, with its metadata.
       if (!answer || (isVersion(answer) && answer.data?.data === null))
-        throw new MissingSecret(`there is no secret at ${place}`);
+        throw new MissingSecret(`no secret exists at ${place}`);
       return { value: secretValue(answer), answer, isStored: isOfKv(answer) };
     },
   };
@@ -64,7 +64,7 @@ async function foundAt<T>(path: string, asked: Promise<T>): Promise<T> {
   try {
     return await asked;
   } catch (error) {
-    if (error instanceof ApiError && error.status === 404) throw new MissingSecret(`there is no secret at ${path}`);
+    if (error instanceof ApiError && error.status === 404) throw new MissingSecret(`no secret exists at ${path}`);
     throw error;
   }
 }
@@ -100,7 +100,7 @@ export function listQuery(text: string): Query {
       const place = await find(client);
       const answer = await foundAt(place, client.send({ method: 'GET', path: place, query: { list: 'true' } }));
       const keys = answer?.data?.keys;
-      if (!Array.isArray(keys)) throw new MissingSecret(`there is nothing below ${place}`);
+      if (!Array.isArray(keys)) throw new MissingSecret(`no secrets exist under ${place}`);
       return { value: keys.map((key) => toBytesText(String(key))), answer: answer ?? {}, isStored: true };
     },
   };

@@ -130,7 +130,7 @@ export class SecretStore {
         if (client !== this.#client || watch.stop.signal.aborted) continue;
         const pauseMs = backoff.next();
         const [what = ''] = query.key.split(' {');
-        log.warn('a secret is not there yet, and is asked for again', {
+        log.warn('failed to fetch a secret; retrying', {
           query: what,
           error,
           pauseSeconds: pauseMs / 1000,

@@ -18,7 +18,7 @@ function checkFolder(path: string): void {
     accessSync(dirname(path), constants.W_OK);
   } catch (error) {
     const { code = 'unknown error' } = error as NodeJS.ErrnoException;
-    throw new SinkError(`sink ${path}: expected a folder that can be written: ${code}`, { cause: error });
+    throw new SinkError(`sink ${path}: expected a writable directory: ${code}`, { cause: error });
   }
 }
 
@@ -48,7 +48,7 @@ export class Sink {
         return;
       } catch (error) {
         const pauseMs = backoff.next();
-        log.error('the token could not be written, which is tried again', {
+        log.error('failed to write the token to a sink; retrying', {
           path,
           error,
           pauseSeconds: pauseMs / 1000,
@@ -79,7 +79,7 @@ export class Sink {
   async #sealed(text: string, encryption: NonNullable<SinkConfig['encryption']>): Promise<string> {
     const { keyPath, derivesKey: derives, aad } = encryption;
     const file = await readOrNone(keyPath);
-    if (!file) throw new Error(`dh_path: there is no file ${keyPath} with the public key of the other side`);
+    if (!file) throw new Error(`dh_path: the public key file ${keyPath} does not exist`);
     const { curve25519_public_key: key } = JSON.parse(withoutTrailingCommas(decodeText(file))) as Readonly<
       Record<string, unknown>
     >;

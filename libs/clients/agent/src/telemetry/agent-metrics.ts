@@ -7,13 +7,13 @@ import type { AgentKind } from '../config/agent-config.ts';
 
 /** By Vault's names. Its proxy has `proxy` in the place of `{kind}`, and `agent` in the others, too. */
 const COUNTERS = {
-  '{kind}.auth.success': 'Logins that gave a token.',
-  '{kind}.auth.failure': 'Logins that failed.',
-  'agent.proxy.success': 'Requests that were answered with a status below 400.',
-  'agent.proxy.client_error': 'Requests that the server refused.',
-  'agent.proxy.error': 'Requests for which no answer of the server could be had.',
-  'agent.cache.hit': 'Requests that were answered from the cache.',
-  'agent.cache.miss': 'Requests that went on to the server, though there is a cache.',
+  '{kind}.auth.success': 'Successful auto-auth logins.',
+  '{kind}.auth.failure': 'Failed auto-auth logins.',
+  'agent.proxy.success': 'Proxied requests with a response status below 400.',
+  'agent.proxy.client_error': 'Proxied requests that the server rejected.',
+  'agent.proxy.error': 'Proxied requests that got no response from the server.',
+  'agent.cache.hit': 'Requests served from the cache.',
+  'agent.cache.miss': 'Requests that missed the cache and were forwarded to the server.',
 } as const;
 
 type CounterName = keyof typeof COUNTERS;

@@ -136,18 +136,18 @@ describe('templates of an agent', () => {
   it.each([
     ['a\n{{ .x | nope }}', {}, 'contents of /a.conf:2:9: function "nope" not defined'],
     ['{{ partitions }}', {}, 'contents of /a.conf:1:4: error calling partitions: this function for Consul is not'],
-    ['{{ key "a/../../agent/self" }}', {}, 'expected a name without the parts "." and ".."'],
+    ['{{ key "a/../../agent/self" }}', {}, 'expected a name without "." or ".." segments'],
     ['{{ key "a?token=b" }}', {}, 'invalid query parameter: expected ns, partition'],
     ['{{ service "web" "well" }}', {}, 'invalid format: expected tag.name'],
     ['{{ split "," "a" | byTag }}', {}, 'wrong argument type []string'],
     ['{{ env "FOO" }}', { denied: ['env*'] }, 'function is disabled'],
     ['{{ (sprig_dict).x }}', { failsOnMissingKey: true }, 'map has no entry for key "x"'],
-    ['{{ indent 9999999999 "a" }}', {}, 'contents of /a.conf: the template calls itself without end, or its text'],
-    ['{{ define "t" }}{{ executeTemplate "t" }}{{ end }}{{ template "t" }}', {}, 'calls itself without end'],
-    ['{{ $m := sprig_dict }}{{ sprig_set $m "m" $m }}', {}, 'calls itself without end'],
+    ['{{ indent 9999999999 "a" }}', {}, 'contents of /a.conf: the template recurses without limit, or its output'],
+    ['{{ define "t" }}{{ executeTemplate "t" }}{{ end }}{{ template "t" }}', {}, 'recurses without limit'],
+    ['{{ $m := sprig_dict }}{{ sprig_set $m "m" $m }}', {}, 'recurses without limit'],
     ['{{ sprig_repeat 73 "a" | sprig_bcrypt }}', {}, 'expected a password of at most 72 bytes'],
     ['{{ sprig_htpasswd "a:b" "c" }}', {}, 'expected a name without ":"'],
-    ['{{ "x=" | parseJSON }}', {}, 'parseJSON: the text cannot be parsed'],
+    ['{{ "x=" | parseJSON }}', {}, 'parseJSON: the input cannot be parsed'],
   ])('name the place of a mistake: %j', (contents, more, message) => {
     expect(() => template(contents, more).render(() => undefined)).toThrow(message);
   });

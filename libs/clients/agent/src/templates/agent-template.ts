@@ -108,7 +108,7 @@ export class AgentTemplate {
       if (error instanceof TemplateError && !isWhole) return { text: undefined, used };
       // The stack is full, or a text too long for JavaScript: that fails this template, not the agent.
       if (!(error instanceof RangeError)) throw error;
-      throw new TemplateError('the template calls itself without end, or its text is too long', this.#name);
+      throw new TemplateError('the template recurses without limit, or its output is too large', this.#name);
     }
   }
 

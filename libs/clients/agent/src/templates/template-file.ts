@@ -43,7 +43,7 @@ export class TemplateFile implements Rendered {
     this.#log.info('rendered', { destination });
     if (command.length === 0) return;
     const end = await runCommand(command, commandTimeoutSeconds * 1000, this.#world);
-    if (end === 'exit 0') this.#log.info('the command was run', { destination });
-    else this.#log.error('the command failed', { destination, end });
+    if (end === 'exit 0') this.#log.info('the template command succeeded', { destination });
+    else this.#log.error('the template command failed', { destination, end });
   }
 }

@@ -144,7 +144,10 @@ export class TemplateRunner {
     if (!(error instanceof Error)) throw error;
     const isMistake = error instanceof TemplateError;
     if (!isMistake && !('syscall' in error)) throw error;
-    this.#log.error('rendering failed, and what was there stays', { destination: entry.target.name, error });
+    this.#log.error('failed to render a template; the previous output is unchanged', {
+      destination: entry.target.name,
+      error,
+    });
     if (isMistake && this.#settings.exitsOnRetryFailure && !entry.target.template.toleratesErrors)
       this.#events.gaveUp(error);
     // What looks like a mistake may pass, too: `writeToFile` and `plugin` fail as their disk or their service does.

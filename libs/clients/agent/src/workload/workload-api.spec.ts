@@ -91,7 +91,10 @@ describe('the workload interface', () => {
     server.answer = () => ({ body: { data: { token: tokenFor('spiffe://example.org/other') } } });
     expect(await token({ audience })).toEqual([status.FAILED_PRECONDITION, expect.any(String)]);
     server.answer = () => ({ status: 204 });
-    expect(await token({ audience })).toEqual([status.FAILED_PRECONDITION, expect.stringContaining('no tokens')]);
+    expect(await token({ audience })).toEqual([
+      status.FAILED_PRECONDITION,
+      expect.stringContaining('returned no JWT-SVID'),
+    ]);
     expect(refused).toEqual([]);
     server.answer = () => ({ status: 403, body: { errors: ['permission denied'] } });
     expect(refused).toEqual([]);

@@ -22,7 +22,7 @@ import type { WorkloadMethods, X509Svid } from './workload-service.ts';
 const RETRY_MS_MIN = 250;
 const RETRY_MS_MAX = 60_000;
 
-const NO_AUDIENCE = 'audience: expected whom the token is for';
+const NO_AUDIENCE = 'audience: at least one is required';
 
 /** What a call of the interface fails with. */
 class CallFault extends Error {
@@ -105,7 +105,7 @@ export class WorkloadApi {
       } catch (error) {
         if (!isExpected(error) && !(error instanceof MissingSecret)) throw error;
         delayMs = backoff.next();
-        log.warn('the identity is not there yet, and is asked for again', {
+        log.warn('failed to fetch workload identity data; retrying', {
           what,
           error,
           pauseSeconds: delayMs / 1000,
@@ -137,7 +137,7 @@ export class WorkloadApi {
     const mount = role.replace(/\/role\/[^/]+$/, '');
     const answer = (await client.send({ method: 'GET', path: `${mount}/trust_bundle/web` })) as unknown;
     const bundle = (answer ?? {}) as TokenBundle;
-    if (!Array.isArray(bundle.keys)) throw new MissingSecret(`there are no keys at ${mount}/trust_bundle/web`);
+    if (!Array.isArray(bundle.keys)) throw new MissingSecret(`no keys were found at ${mount}/trust_bundle/web`);
     if (JSON.stringify(bundle) !== JSON.stringify(this.#bundle.value)) this.#bundle.set(bundle);
     return Math.max(bundle.spiffe_refresh_hint ?? 300, 1) * 1000;
   }
@@ -163,7 +163,7 @@ export class WorkloadApi {
           // The library takes tokens for anybody then.
           if (request.audience === '') throw new CallFault(status.INVALID_ARGUMENT, NO_AUDIENCE);
           const bundle = this.#bundle.value;
-          if (!bundle) throw new CallFault(status.UNAVAILABLE, 'the keys of the trust domain are not there yet');
+          if (!bundle) throw new CallFault(status.UNAVAILABLE, 'the trust bundle is not available yet');
           const claims = await tokenClaims(request.svid, request.audience, bundle, this.#world.clock.nowMs());
           if (typeof claims === 'string') throw new CallFault(status.INVALID_ARGUMENT, claims);
           return { spiffeId: claims.sub ?? '', claims: structOf(claims) };
@@ -173,7 +173,8 @@ export class WorkloadApi {
 
   async #mint(audience: readonly string[], wanted: string): Promise<string> {
     const { jwtRole, spiffeId } = this.#config;
-    if (!jwtRole) throw new CallFault(status.PERMISSION_DENIED, 'the agent gives no tokens: jwt_role is not set');
+    if (!jwtRole)
+      throw new CallFault(status.PERMISSION_DENIED, 'the agent does not issue JWT-SVIDs: jwt_role is not set');
     if (audience.length === 0) throw new CallFault(status.INVALID_ARGUMENT, NO_AUDIENCE);
     if (wanted !== '' && wanted !== spiffeId)
       throw new CallFault(status.PERMISSION_DENIED, `the identity is ${spiffeId}, not ${wanted}`);
@@ -188,7 +189,10 @@ export class WorkloadApi {
     }
     const token = answer?.data?.token;
     if (typeof token !== 'string')
-      throw new CallFault(status.FAILED_PRECONDITION, `${jwtRole} gives no tokens: expected a role of a spiffe engine`);
+      throw new CallFault(
+        status.FAILED_PRECONDITION,
+        `${jwtRole} returned no JWT-SVID: expected a role of a spiffe secrets engine`,
+      );
     const { sub } = decodeJwt(token);
     if (sub === spiffeId) return token;
     throw new CallFault(status.FAILED_PRECONDITION, `${jwtRole} is for ${String(sub)}, and spiffe_id is ${spiffeId}`);

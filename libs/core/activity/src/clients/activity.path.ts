@@ -5,17 +5,22 @@ import { EXPORT_FORMS } from './export-text.ts';
 import { endOf, startOf, timeText } from './months.ts';
 
 const period = {
-  start_time: field.time('A time in the first month: RFC 3339, or seconds since 1970. Left out: as configured.'),
-  end_time: field.time('A time in the last month. Left out: now.'),
+  start_time: field.time(
+    'A time in the first month of the report, in RFC 3339 or Unix seconds. Default: from default_report_months.',
+  ),
+  end_time: field.time('A time in the last month of the report. Default: now.'),
 };
 
 /** `sys/internal/counters/activity`: clients of the asking namespace, and of those below it. */
 export const activityPaths: readonly PathDeclaration<ActivityService>[] = [
   definePath('internal/counters/activity', {
-    fields: { ...period, limit_namespaces: field.int('Only so many, those with most clients.', { default: 0 }) },
-    help: { synopsis: 'Tells how many clients there were, by namespace, auth method and month.' },
+    fields: {
+      ...period,
+      limit_namespaces: field.int('Return only this many namespaces, those with the most clients.', { default: 0 }),
+    },
+    help: { synopsis: 'Returns client counts by namespace, auth method and month.' },
     read: {
-      summary: 'Clients of a period',
+      summary: 'Read client counts for a period',
       runs: 'active',
       handler: async (
         service: ActivityService,
@@ -40,9 +45,9 @@ export const activityPaths: readonly PathDeclaration<ActivityService>[] = [
   }),
   definePath('internal/counters/activity/monthly', {
     fields: {},
-    help: { synopsis: 'Tells how many clients there were in this month.' },
+    help: { synopsis: 'Returns client counts for the current month.' },
     read: {
-      summary: 'Clients of this month',
+      summary: 'Read client counts for the current month',
       runs: 'active',
       handler: async (service: ActivityService, _fields, { request, nowMs }): Promise<Response> => {
         await service.settle();
@@ -55,14 +60,14 @@ export const activityPaths: readonly PathDeclaration<ActivityService>[] = [
   definePath('internal/counters/activity/export', {
     fields: {
       ...period,
-      format: field.string('"json" for an object in each line, or "csv".', { default: 'json' }),
+      format: field.string('Output format: "json" (one object per line) or "csv".', { default: 'json' }),
     },
-    help: { synopsis: 'Lists the clients of a period, with their first use in it.' },
+    help: { synopsis: 'Exports the clients of a period, with the time of their first use in it.' },
     sudo: true,
     neverWrapped: true,
     read: {
       summary: 'Export clients',
-      responses: { 200: { description: 'A line for each client' }, 204: { description: 'There were none' } },
+      responses: { 200: { description: 'One line per client' }, 204: { description: 'No clients in the period' } },
       runs: 'active',
       handler: async (
         service: ActivityService,

@@ -32,13 +32,13 @@ function changed(before: CountingConfig, sent: Sent, { warn }: Pick<RequestConte
 /** `sys/internal/counters/config`. */
 export const countingConfigPath: PathDeclaration<ActivityService> = definePath('internal/counters/config', {
   fields: {
-    enabled: field.string('"enable", "disable", or "default", which counts.'),
-    default_report_months: field.int('Months that a report covers where its request names no start.'),
-    retention_months: field.int('Months that are kept.'),
+    enabled: field.string('"enable", "disable", or "default" (enabled).'),
+    default_report_months: field.int('Number of months to report when a request has no start_time.'),
+    retention_months: field.int('Number of months of data to retain.'),
   },
-  help: { synopsis: 'Says whether clients are counted, and how long that is remembered.' },
+  help: { synopsis: 'Configures client counting and its retention.' },
   read: {
-    summary: 'How clients are counted',
+    summary: 'Read the client count configuration',
     runs: 'active',
     handler: async ({ clients }: ActivityService, _fields, context): Promise<Response> => {
       const config = await readConfig(coreContext(context).transaction);
@@ -57,7 +57,7 @@ export const countingConfigPath: PathDeclaration<ActivityService> = definePath('
     },
   },
   update: {
-    summary: 'Change how clients are counted',
+    summary: 'Update the client count configuration',
     handler: async ({ clients }: ActivityService, sent, context): Promise<Response> => {
       const { transaction } = coreContext(context);
       const before = await readConfig(transaction);
@@ -65,7 +65,7 @@ export const countingConfigPath: PathDeclaration<ActivityService> = definePath('
       putConfig(transaction, after);
       if (!isCounting(before) || isCounting(after)) return {};
       const now = monthOf(context.nowMs);
-      context.warn('the clients of this month are forgotten');
+      context.warn('the client counts of the current month are discarded');
       return { afterCommit: async () => clients.forget((month) => month === now).then(() => undefined) };
     },
   },

@@ -113,7 +113,7 @@ export class DueQueue {
       for (const [name, lane] of this.#lanes) await this.#refill(name, lane);
       nextMs = await this.#handOut();
     } catch (error) {
-      this.#deps.log.warn('what is due could not be looked for: it is tried again', { error });
+      this.#deps.log.warn('failed to scan for due expirations and tasks; retrying', { error });
       this.#missed = this.#deps.index.prefix;
     } finally {
       this.#sweeping = false;
@@ -182,7 +182,7 @@ export class DueQueue {
       await settle(index.nameOf(key), index.dueMsOf(key));
     } catch (error) {
       if (!this.#running) return;
-      log.warn('what is due could not be dealt with and is tried again', { error });
+      log.warn('failed to process a due expiration or task; retrying', { error });
       this.#restUntilMs = this.#deps.clock.monotonicMs() + RETRY_MS;
       this.#miss(key, RETRY_MS);
     }

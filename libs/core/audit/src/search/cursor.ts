@@ -30,5 +30,5 @@ export function decodeCursor(text: string): Cursor {
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
   }
-  throw badRequest('cursor: expected that of the page before');
+  throw badRequest('cursor: expected the cursor returned with the previous page');
 }

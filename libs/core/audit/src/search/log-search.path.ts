@@ -17,30 +17,31 @@ const LIMIT_MAX = 1000;
 export const logSearchPaths: readonly PathDeclaration<LogSearch>[] = [
   definePath('internal/audit/search', {
     fields: {
-      start_time: field.time('Entries since then: RFC 3339, or seconds since 1970.'),
-      end_time: field.time('Entries until then.'),
-      path: field.string('The path of the request; with "*" at its end, all that begins so.'),
-      operation: field.string('What was done: read, create, update, patch, delete, list, scan.'),
-      mount: field.string('Path of the engine or login, such as "secret/" or "auth/userpass/".'),
-      entity_id: field.string('Id of the entity that asked.'),
-      display_name: field.string('Name of who asked, such as "userpass-ann".'),
-      accessor: field.string('Accessor of the token that asked.', { secret: true }),
-      remote_address: field.string('Address of the client.'),
-      request_id: field.string('Id of one request.'),
-      outcome: field.string('How it ended; a sign-in that failed is "refused".', { allowedValues: OUTCOMES }),
-      value: field.string('A text, such as a token, that stands hashed in the entry.', { secret: true }),
-      type: field.string('"response": how requests ended. "request": also those that got no answer.', {
+      start_time: field.time('Start of the time range, in RFC 3339 or Unix seconds.'),
+      end_time: field.time('End of the time range.'),
+      path: field.string('Request path. A trailing "*" matches a prefix.'),
+      operation: field.string('Operation: read, create, update, patch, delete, list or scan.'),
+      mount: field.string('Mount path, such as "secret/" or "auth/userpass/".'),
+      entity_id: field.string('Entity ID of the caller.'),
+      display_name: field.string('Display name of the caller, such as "userpass-ann".'),
+      accessor: field.string("Accessor of the caller's token.", { secret: true }),
+      remote_address: field.string('IP address of the client.'),
+      request_id: field.string('Request ID.'),
+      outcome: field.string('Outcome of the request. A failed login is "refused".', { allowedValues: OUTCOMES }),
+      value: field.string('A plaintext value, such as a token, whose HMAC appears in the entry.', { secret: true }),
+      type: field.string('Entry type: "response", or "request" to include requests that got no response.', {
         default: 'response',
         allowedValues: ['response', 'request'],
       }),
-      device: field.string('The audit device; left out, one that keeps files.'),
-      limit: field.int(`At most so many entries, up to ${String(LIMIT_MAX)}.`, { default: 100 }),
-      cursor: field.string('That of the page before.'),
+      device: field.string('Audit device to search. Default: a device that writes to files.'),
+      limit: field.int(`Maximum number of entries, up to ${String(LIMIT_MAX)}.`, { default: 100 }),
+      cursor: field.string('Cursor returned with the previous page.'),
     },
     help: {
-      synopsis: 'Finds entries of the audit log on all nodes, the newest first.',
+      synopsis: 'Searches the audit log on all nodes, newest entries first.',
       description:
-        'Searches the files of one audit device, for about a second. Where more is left, the answer has a cursor for the next page.',
+        'Searches the files of one audit device for about a second. If more remains, the response has a ' +
+        'cursor for the next page.',
     },
     sudo: true,
     update: {
@@ -99,9 +100,9 @@ function filterOf(sent: Sent): Omit<EntryFilter, 'namespacePath'> {
 function described({ device, entries, cursor, searchedBackToMs, ...rest }: LogAnswer): Response {
   const { damaged, missed, unread, silent } = rest;
   const warnings = [
-    ...silent.map((nodeId) => `the node "${nodeId}" did not answer: what it recorded is missing`),
+    ...silent.map((nodeId) => `node "${nodeId}" did not respond: its entries are missing from the results`),
     ...(unread > 0 ? [`${String(unread)} files of the device could not be read`] : []),
-    ...(missed > 0 ? [`the device missed ${String(missed)} entries while it failed`] : []),
+    ...(missed > 0 ? [`the device missed ${String(missed)} entries while it was failing`] : []),
   ];
   return {
     data: {

@@ -110,8 +110,12 @@ it('shows a namespace nothing of others, not even of a former one of its name', 
 it('says what to enable, and which devices there are', async () => {
   const { ask } = cluster(['a'], devices().slice(0, 1));
   await expect(ask()).rejects.toThrow('coffer audit enable file file_path=');
-  await expect(cluster(['a']).ask({ device: 'other' })).rejects.toThrow('"other": expected an audit device that keeps');
-  await expect(cluster(['a']).ask({ cursor: 'bm9uZQ' })).rejects.toThrow('cursor: expected that of the page before');
+  await expect(cluster(['a']).ask({ device: 'other' })).rejects.toThrow(
+    '"other": expected an audit device that writes to files',
+  );
+  await expect(cluster(['a']).ask({ cursor: 'bm9uZQ' })).rejects.toThrow(
+    'cursor: expected the cursor returned with the previous page',
+  );
 });
 
 it('reads nothing more of a disk that hangs until it has answered', async () => {
@@ -127,13 +131,13 @@ it('reads nothing more of a disk that hangs until it has answered', async () => 
   const first = scan();
   const second = scan();
   setTimeout(disk.resolve, 100, undefined);
-  await expect(second).rejects.toThrow('the search before still waits for the disk');
+  await expect(second).rejects.toThrow('the previous search is still waiting');
   expect((await first).found).toHaveLength(1);
   expect((await scan()).found).toHaveLength(1);
 });
 
 it('says that it does not search JSONx, where it would find nothing', async () => {
   const { ask } = cluster(['a'], devices({ format: 'jsonx' }));
-  await expect(ask()).rejects.toThrow('no audit device keeps files that could be searched');
+  await expect(ask()).rejects.toThrow('no audit device writes to searchable files');
   await expect(ask({ device: 'file' })).rejects.toThrow('device "file" writes JSONx');
 });

@@ -61,11 +61,11 @@ const KIND = 'audit-search';
 const WORK_MS = 1000;
 /** A disk or a node that does not answer keeps nobody waiting for longer. On a busy machine the thread begins late. */
 const ANSWER_MS_MAX = 15_000;
-const TOO_MANY = 'too many searches of the audit log are under way; try again';
+const TOO_MANY = 'too many audit log searches are in progress; try again';
 const isJson = ({ options }: AuditDeviceRecord): boolean => !isJsonx(options);
 
 const NO_FILES =
-  'no audit device keeps files that could be searched: enable one, such as ' +
+  'no audit device writes to searchable files: enable one, such as ' +
   '"coffer audit enable file file_path=/var/log/coffer/audit.log"';
 
 /**
@@ -158,7 +158,7 @@ export class LogSearch {
       if (found && !isJson(found)) throw badRequest(`device "${name}" writes JSONx: expected one with format=json`);
       if (found) return found;
       const names = kept.map(({ path }) => `"${path}"`).join(' or ');
-      throw badRequest(`device "${name}": expected an audit device that keeps files${names && `: ${names}`}`);
+      throw badRequest(`device "${name}": expected an audit device that writes to files${names && `: ${names}`}`);
     }
     const lack = ({ options }: AuditDeviceRecord): number =>
       Number(isTrue(options.log_raw)) * 2 + Number(Boolean(options.exclude));
@@ -205,7 +205,7 @@ export class LogSearch {
     const others = otherNodes.list().map((node) =>
       ask(node.nodeId, async (question) => {
         const told = Buffer.from(JSON.stringify(question));
-        const late = new Error('no answer in time');
+        const late = new Error('timed out waiting for a response');
         const answer = await within(clock, ANSWER_MS_MAX, late, (signal) =>
           otherNodes.askNode(node, KIND, told, signal),
         );
@@ -218,8 +218,8 @@ export class LogSearch {
   /** On each node. @throws Error where the device does not work here, or its disk does not answer */
   async #scan(question: NodeQuestion): Promise<Scan> {
     // Each look at a disk that hangs would take one more of the threads that the storage needs.
-    if (this.#isReading) throw new Error('the search before still waits for the disk of its audit device');
-    const late = new Error('the disk of the audit device does not answer');
+    if (this.#isReading) throw new Error("the previous search is still waiting for the audit device's disk");
+    const late = new Error("the audit device's disk is not responding");
     return within(this.#deps.clock, ANSWER_MS_MAX, late, async (signal) => {
       const { promise, reject } = Promise.withResolvers<never>();
       signal.addEventListener('abort', () => reject(late), { once: true });

@@ -39,7 +39,7 @@ export class WebhookClient {
     const headers = { 'content-type': 'application/json', 'user-agent': 'coffer', ...signature };
     const { status } = await this.#http.send({ url, method: 'POST', headers, body, signal });
     if (status < 200 || status > 299)
-      throw new RequestError('outside-failed', `the receiver answered ${String(status)}: expected 2xx`);
+      throw new RequestError('outside-failed', `the receiver responded with status ${String(status)}: expected 2xx`);
   }
 
   close(): void {

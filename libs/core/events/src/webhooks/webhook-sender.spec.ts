@@ -85,7 +85,7 @@ describe('a webhook', () => {
       [3, 2000],
     ] as const) {
       while (sender.state.attempts < times - 1) await new Promise((resolve) => setImmediate(resolve));
-      expect(sender.state).toMatchObject({ waiting: 2, fault: 'the receiver answered 500: expected 2xx' });
+      expect(sender.state).toMatchObject({ waiting: 2, fault: 'the receiver responded with status 500: expected 2xx' });
       await clock.advance(pauseMs - 1);
       expect(received).toHaveLength(times - 1);
       if (times === 3) status = 204;

@@ -60,10 +60,10 @@ export class WebhookSender {
       } catch (error) {
         if (signal.aborted) return;
         this.#attempts++;
-        this.#fault = error instanceof RequestError ? error.message : 'an unexpected failure: the log has it';
+        this.#fault = error instanceof RequestError ? error.message : 'internal error: see the server log';
         const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** (this.#attempts - 1), PAUSE_MS_MAX);
         const about = { webhook: name, namespace: namespace.path, pauseMs, error };
-        log.warn('a webhook did not take an event, which is sent again', about);
+        log.warn('webhook delivery failed; retrying', about);
         await sleep(clock, pauseMs, signal).catch(() => undefined);
       }
     }
@@ -111,7 +111,7 @@ export class WebhookSender {
 
   /** The webhook is changed or gone, or this node leads no more. */
   stop(): void {
-    this.#end.abort(new Error('the webhook ends here'));
+    this.#end.abort(new Error('the webhook was stopped on this node'));
     this.#client.close();
     this.wake();
   }

@@ -38,7 +38,7 @@ describe('webhooks in a cluster that another one was restored into', () => {
     const copy = serviceOf('copy');
     for (const service of [first, copy]) await service.activate();
     expect(first.state(await stored())).toMatchObject({ fault: undefined });
-    expect(copy.state(await stored())).toMatchObject({ fault: expect.stringContaining('it rests') });
+    expect(copy.state(await stored())).toMatchObject({ fault: expect.stringContaining('paused because a snapshot') });
     await transactor.run((tx) => copy.write(tx, HOOK));
     await copy.activate();
     expect(copy.state(await stored())).toMatchObject({ fault: undefined });

@@ -26,7 +26,8 @@ export interface WebhookServiceDeps {
 
 /** Shown as an error: nobody should take its silence for success. */
 const RESTS =
-  'it rests, since the state was restored from another cluster, which sends the same: write the webhook anew to have this one send, too';
+  'paused because a snapshot of another cluster was restored, which may send the same events: write the ' +
+  'webhook again to resume';
 
 /** Each webhook is matched against each event, and all of them are one record. */
 const SLOTS_MAX = 200;
@@ -88,7 +89,7 @@ export class WebhookService {
       } else if (key === LISTENERS)
         this.#turns
           .take(() => this.#follow())
-          .catch((error: unknown) => this.#deps.log.error('webhooks could not be followed', { error }));
+          .catch((error: unknown) => this.#deps.log.error('failed to load webhook changes', { error }));
     }
   }
 
@@ -108,7 +109,7 @@ export class WebhookService {
     for (const webhook of webhooks) {
       if (this.#senders.has(webhook.id)) continue;
       if (this.rests(webhook)) {
-        this.#deps.log.warn('a webhook rests', { name: webhook.name, reason: RESTS });
+        this.#deps.log.warn('webhook is paused', { name: webhook.name, reason: RESTS });
         continue;
       }
       const sender = new WebhookSender({ ...this.#deps, queue: this.queue }, webhook, allowedAddresses);

@@ -40,8 +40,8 @@ function shown(
 function checkUrl(url: string): void {
   const parsed = parseUrl(url);
   if (!parsed || !['https:', 'http:'].includes(parsed.protocol))
-    throw badRequest(`url: expected one that begins with https:// or http://`);
-  if (parsed.username !== '' || parsed.password !== '') throw badRequest('url: expected no name or password in it');
+    throw badRequest('url must start with https:// or http://');
+  if (parsed.username !== '' || parsed.password !== '') throw badRequest('url cannot contain a username or password');
 }
 
 /**
@@ -65,7 +65,7 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
     fields: {},
     help: { synopsis: 'Lists the webhooks of the namespace.' },
     list: {
-      summary: 'The webhooks',
+      summary: 'List webhooks',
       handler: async ({ webhooks }: EventService, _fields, context): Promise<Response | undefined> => {
         const { transaction } = coreContext(context);
         const found = await webhooks.list(transaction, context.request.namespace);
@@ -76,25 +76,26 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
   definePath('events/webhooks/:name', {
     fields: {
       name,
-      url: field.string('Where events are sent by POST: `https://…`.'),
-      event_types: field.commaStrings('Types of events, in which `*` stands for any text; all if left out.'),
-      namespaces: field.commaStrings('Namespaces below the own one whose events are sent, too; `*` as above.'),
-      filter: field.string('Takes some of the events, as in `data_path == "secret/data/app"`.'),
-      secret: field.string('Signs the messages: `whsec_` and 24 to 64 bytes in base64. Made if left out.', {
+      url: field.string('URL to POST events to: `https://…`.'),
+      event_types: field.commaStrings('Event types, with `*` as a wildcard. Default: all.'),
+      namespaces: field.commaStrings('Child namespaces whose events to include, with `*` as a wildcard.'),
+      filter: field.string('Filter expression, such as `data_path == "secret/data/app"`.'),
+      secret: field.string('Signing secret: `whsec_` followed by 24 to 64 bytes in base64. Generated if omitted.', {
         secret: true,
       }),
-      ca_pem: field.string("Certificates of the authorities that the receiver's server may have, in PEM."),
+      ca_pem: field.string('PEM-encoded CA certificates that verify the receiver.'),
     },
     help: {
-      synopsis: 'Reads, writes and deletes a webhook: a server that gets the events of the namespace.',
+      synopsis: "Reads, writes or deletes a webhook, which delivers the namespace's events to a URL.",
       description:
-        'Messages are CloudEvents in JSON, signed as Standard Webhooks has it. Each is sent until the server answers 2xx, with growing pauses; up to 10,000 wait.',
+        'Messages are CloudEvents JSON, signed according to Standard Webhooks. Each is retried with backoff ' +
+        'until the receiver responds with 2xx. Up to 10,000 are queued.',
     },
     sudo: true,
     exists: async ({ webhooks }: EventService, fields, context) =>
       (await webhooks.get(coreContext(context).transaction, context.request.namespace, fields.name)) !== undefined,
     read: {
-      summary: 'A webhook, and how its messages fare',
+      summary: 'Read a webhook and its delivery status',
       runs: 'active',
       handler: async ({ webhooks }: EventService, fields, context): Promise<Response | undefined> => {
         const found = await webhooks.get(coreContext(context).transaction, context.request.namespace, fields.name);
@@ -102,7 +103,7 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
       },
     },
     update: {
-      summary: 'Write a webhook; what is left out stays',
+      summary: 'Create or update a webhook; omitted fields are unchanged',
       handler: async ({ webhooks, random }: EventService, fields, context): Promise<Response | undefined> => {
         const { transaction } = coreContext(context);
         const { namespace } = context.request;
@@ -115,7 +116,7 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
         };
         checkUrl(url);
         refusePrivate(url, (await readListeners(transaction)).allowedAddresses);
-        if (wish.types.length === 0) throw badRequest('event_types: expected one at least');
+        if (wish.types.length === 0) throw badRequest('event_types cannot be empty');
         void new Selection(namespace, wish);
         if (fields.secret) checkSecret(fields.secret);
         const secret = (fields.secret || before?.secret) ?? newSecret(random);
@@ -129,7 +130,7 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
       },
     },
     delete: {
-      summary: 'Delete a webhook, and what waits for it',
+      summary: 'Delete a webhook and its queued events',
       handler: async ({ webhooks }: EventService, fields, context): Promise<undefined> => {
         await webhooks.delete(coreContext(context).transaction, context.request.namespace, fields.name);
       },
@@ -137,14 +138,14 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
   }),
   definePath('events/webhooks/:name/test', {
     fields: { name },
-    help: { synopsis: 'Sends a message that says nothing, to see whether the server takes it.' },
+    help: { synopsis: 'Sends a test message to the receiver.' },
     sudo: true,
     update: {
       summary: 'Test a webhook',
       handler: async ({ webhooks }: EventService, fields, context): Promise<Response> => {
         const { request } = context;
         const found = await webhooks.get(coreContext(context).transaction, request.namespace, fields.name);
-        if (!found) throw badRequest(`there is no webhook ${fields.name}`);
+        if (!found) throw badRequest(`webhook ${fields.name} not found`);
         const afterCommit = async (): Promise<Response> => {
           const error = await webhooks.test(found, request.signal);
           return { data: { delivered: error === undefined, error: error ?? '' } };
@@ -156,27 +157,27 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
   definePath('events/config', {
     fields: {
       allowed_internal_addresses: field.commaStrings(
-        'Private addresses, or blocks of them, at which webhooks may be; public ones always may.',
+        'Private IP addresses or CIDR blocks that webhooks may target. Public addresses are always allowed.',
       ),
     },
-    help: { synopsis: 'Reads and writes where webhooks may be.' },
+    help: { synopsis: 'Configures the addresses that webhooks may target.' },
     sudo: true,
     rootNamespaceOnly: true,
     read: {
-      summary: 'The settings',
+      summary: 'Read the configuration',
       handler: async (_: EventService, _fields, context): Promise<Response> => {
         const { allowedAddresses } = await readListeners(coreContext(context).transaction);
         return { data: { allowed_internal_addresses: allowedAddresses } };
       },
     },
     update: {
-      summary: 'Change the settings',
+      summary: 'Update the configuration',
       handler: async (events: EventService, fields, context): Promise<undefined> => {
         const { allowed_internal_addresses: allowed } = fields;
         const wrong = allowed?.find((text) => !parseCidr(text));
         if (wrong !== undefined)
           throw badRequest(
-            `allowed_internal_addresses: expected addresses or blocks like "10.0.0.0/8", found "${wrong}"`,
+            `allowed_internal_addresses: expected IP addresses or CIDR blocks like "10.0.0.0/8", found "${wrong}"`,
           );
         if (allowed) await events.setAllowedAddresses(coreContext(context).transaction, allowed);
       },

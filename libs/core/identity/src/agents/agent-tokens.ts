@@ -89,22 +89,23 @@ export class AgentTokens {
       const keys = this.#keysOf(tenantOf(asker.namespace), profile);
       const claims = await verifyJwt(token, keys, algorithms as readonly SigningAlgorithm[], asker);
       // `null` and 0 are no end either, and an entry with 0 would be good for ever.
-      if (!(Number(claims.exp) > 0)) throw new InvalidJwt('the token has no end (exp)');
+      if (!(Number(claims.exp) > 0)) throw new InvalidJwt('the token has no expiration (exp) claim');
       const leeway = { clockSkewLeewaySeconds: leewaySeconds === 0 ? -1 : leewaySeconds };
       checkClaims(claims, { audiences, ...leeway }, this.#deps.clock.nowMs());
       return claims;
     } catch (error) {
       const { issuer } = profile;
       if (error instanceof InvalidJwt) {
-        this.#deps.log.debug('the token of an agent was refused', { issuer, error });
+        this.#deps.log.debug('rejected an agent token', { issuer, error });
         return undefined;
       }
       // A full line of tokens that wait is no failure of the issuer.
       if (!(error instanceof RequestError) || error.code === 'standby') throw error;
       // Strangers can come here, and are not to hear of addresses in the network. One failure answers many of them.
-      if (error !== this.#toldFailure) this.#deps.log.warn('the keys of an issuer cannot be had', { issuer, error });
+      if (error !== this.#toldFailure)
+        this.#deps.log.warn('failed to fetch the signing keys of an issuer', { issuer, error });
       this.#toldFailure = error;
-      throw new RequestError(error.code, `cannot get the keys of the issuer ${issuer}`);
+      throw new RequestError(error.code, `failed to fetch the signing keys of issuer ${issuer}`);
     }
   }
 
@@ -118,7 +119,7 @@ export class AgentTokens {
     const named = async (who: string, name: string): Promise<string> => {
       const id = name === '' ? undefined : await this.#deps.entityOf(namespace.id, accessor, name);
       if (id !== undefined && !(await this.#deps.isBarred(id))) return id;
-      throw refusal(`no entity has the alias of the ${who} of the token on ${accessor}`);
+      throw refusal(`no entity has an alias for the token's ${who} on ${accessor}`);
     };
     const subject = textIn(claims, profile.userClaim);
     const entityId = await named('subject', subject);
@@ -130,7 +131,7 @@ export class AgentTokens {
     const text = rulesOfDetails(claims.authorization_details);
     if (text !== undefined) limits.push({ text, entityId });
     else if (!profile.needsNoDetails && !agent.needsNoDetails)
-      throw refusal('the token has no authorization_details: it has to say what it is for');
+      throw refusal('the token lacks the required authorization_details claim');
     const expiresMs = Number(claims.exp) * 1000;
     return {
       ...about,

@@ -73,10 +73,10 @@ describe('the token of an agent', () => {
 
   it.each([
     ['of a person alone', { sub: 'ann-id' }, 'is not registered as an agent'],
-    ['of nobody who is known', { sub: 'cat-id' }, 'no entity has the alias of the subject'],
-    ['of an actor who is not known', { sub: 'ann-id', act: { sub: 'x' } }, 'no entity has the alias of the actor'],
-    ['of an actor without a name', { sub: 'bot-id', act: {} }, 'no entity has the alias of the actor'],
-    ['of an actor that is nothing', { sub: 'bot-id', act: null }, 'no entity has the alias of the actor'],
+    ['of nobody who is known', { sub: 'cat-id' }, "no entity has an alias for the token's subject"],
+    ['of an unknown actor', { sub: 'ann-id', act: { sub: 'x' } }, "no entity has an alias for the token's actor"],
+    ['of an actor without a name', { sub: 'bot-id', act: {} }, "no entity has an alias for the token's actor"],
+    ['of an actor that is nothing', { sub: 'bot-id', act: null }, "no entity has an alias for the token's actor"],
     ['that does not say what it is for', { sub: 'bot-id', authorization_details: undefined }, 'authorization_details'],
     ['that says it in another way', { sub: 'bot-id', authorization_details: 'all' }, 'authorization_details'],
   ])('is refused %s', async (_, claims, text) => {
@@ -98,7 +98,7 @@ describe('the token of an agent', () => {
   it('is not judged while its issuer is away, and the answer says so', async () => {
     const { enter, set } = await world();
     await set({ use_jwks: true, jwks_uri: 'http://127.0.0.1:1/jwks' });
-    expect(await enter({ sub: 'bot-id' })).toEqual([500, `cannot get the keys of the issuer ${ISSUER}`]);
+    expect(await enter({ sub: 'bot-id' })).toEqual([500, `failed to fetch the signing keys of issuer ${ISSUER}`]);
   });
 
   it('is none by another key, or of other letters', async () => {
@@ -114,7 +114,7 @@ describe('the token of an agent', () => {
     const good = await token({ sub: 'bot-id' }, privateKey, {});
     const flood = Array.from({ length: 1100 }, () => entryOf(forged, '10.0.0.66'));
     expect(await entryOf(good)).toMatchObject({ type: 'batch' });
-    expect(await Promise.all(flood)).toContainEqual([503, expect.stringContaining('too many signatures')]);
+    expect(await Promise.all(flood)).toContainEqual([503, expect.stringContaining('too many signature verifications')]);
   });
 
   it('ends with the agent, its entity, the trust in its issuer, and at once', async () => {
@@ -159,7 +159,7 @@ it.each([null, 0])('takes no token whose end is %s', async (exp) => {
 
 it('tells strangers nothing of the address where the keys of an issuer are', async () => {
   const { enter } = await world({ use_jwks: true, public_keys: undefined, jwks_uri: 'http://127.0.0.1:1/inner' });
-  expect(await enter({ sub: 'x' })).toEqual([500, `cannot get the keys of the issuer ${ISSUER}`]);
+  expect(await enter({ sub: 'x' })).toEqual([500, `failed to fetch the signing keys of issuer ${ISSUER}`]);
 });
 
 describe('registrations', () => {
@@ -189,11 +189,11 @@ describe('registrations', () => {
   });
 
   it.each([
-    [{ display_name: 'bot' }, 'there is another agent'],
-    [{ display_name: 'x', entity_id: 'BOT' }, 'is another agent already'],
-    [{ display_name: 'x', entity_id: 'none' }, 'expected the id of an entity'],
+    [{ display_name: 'bot' }, 'already exists'],
+    [{ display_name: 'x', entity_id: 'BOT' }, 'already registered as another agent'],
+    [{ display_name: 'x', entity_id: 'none' }, 'expected the ID of an entity'],
     [{}, 'display_name'],
-    [{ id: 'none' }, 'there is no agent'],
+    [{ id: 'none' }, 'agent "none" not found'],
     [{ display_name: 'x', ceiling_policies: 'root' }, 'cannot contain root'],
   ])('are refused: %j', async (data, text) => {
     const { tell, ann, bot } = await world();
@@ -206,14 +206,14 @@ describe('registrations', () => {
 describe('issuers whose tokens agents show', () => {
   it.each([
     [{ issuer_id: '' }, 'issuer_id'],
-    [{ issuer_id: 'HTTPS://id.example.com//' }, 'that of the profile idp'],
-    [{ jwks_uri: 'https://a' }, 'jwks_uri: expected none'],
-    [{ public_keys: [{ key_id: 'k', pem: 'x' }] }, 'no public key'],
+    [{ issuer_id: 'HTTPS://id.example.com//' }, 'already used by profile idp'],
+    [{ jwks_uri: 'https://a' }, 'jwks_uri cannot be set'],
+    [{ public_keys: [{ key_id: 'k', pem: 'x' }] }, 'not a PEM-encoded public key'],
     [{ public_keys: [null] }, 'key_id and pem'],
-    [{ public_keys: [] }, 'expected a key'],
+    [{ public_keys: [] }, 'public_keys is required'],
     [{ supported_algorithms: 'HS256' }, 'supported_algorithms'],
     [{ jwt_type: 'other' }, 'jwt_type'],
-    [{ use_jwks: true, public_keys: undefined }, 'jwks_uri: expected the address'],
+    [{ use_jwks: true, public_keys: undefined }, 'jwks_uri: expected a JWKS URL'],
   ])('are refused: %j', async (data, text) => {
     const { sys } = await world();
     const asked = sys.ask('update', 'config/oauth-resource-server/new', {

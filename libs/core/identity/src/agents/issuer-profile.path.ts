@@ -9,19 +9,19 @@ import type { IssuerProfile } from './records.ts';
 
 const fields = {
   name: field.name('Name of the profile.', { word: true }),
-  issuer_id: field.string('The issuer, as its tokens name it (iss).'),
-  use_jwks: field.bool('Whether the keys come from jwks_uri, and not from public_keys; true at first.'),
-  jwks_uri: field.string('Address of the key set of the issuer.'),
-  jwks_ca_pem: field.string('Authorities that its certificate may be from, in PEM.'),
-  public_keys: field.slice('Its keys: `key_id` and `pem` of each.'),
-  audiences: field.commaStrings('Whom the tokens may be for (aud); anybody if empty.'),
-  user_claim: field.string('The claim that names the user; sub at first.'),
-  supported_algorithms: field.commaStrings('How tokens may be signed; in any safe way if empty.'),
-  jwt_type: field.string('The kind of token.', { allowedValues: ['access_token'] }),
-  clock_skew_leeway: field.duration('How far the clocks may differ.'),
-  no_default_policy: field.bool('Leaves out the policy default.'),
-  optional_authorization_details: field.bool('Tokens need not say what they are for.'),
-  enabled: field.bool('Whether tokens of the issuer are taken; true at first.'),
+  issuer_id: field.string('Issuer identifier, matched against the iss claim.'),
+  use_jwks: field.bool('Fetch signing keys from jwks_uri instead of using public_keys. Default: true.'),
+  jwks_uri: field.string("URL of the issuer's JWKS."),
+  jwks_ca_pem: field.string('PEM-encoded CA certificates that verify the JWKS endpoint.'),
+  public_keys: field.slice('Static signing keys, each with `key_id` and `pem`.'),
+  audiences: field.commaStrings('Allowed values of the aud claim. If empty, any audience is accepted.'),
+  user_claim: field.string('Claim that identifies the user. Default: sub.'),
+  supported_algorithms: field.commaStrings('Allowed signing algorithms. If empty, all supported algorithms.'),
+  jwt_type: field.string('Type of JWT to accept.', { allowedValues: ['access_token'] }),
+  clock_skew_leeway: field.duration('Allowed clock skew when validating token times.'),
+  no_default_policy: field.bool('Do not attach the default policy.'),
+  optional_authorization_details: field.bool('Accept tokens without an authorization_details claim.'),
+  enabled: field.bool('Whether tokens from this issuer are accepted. Default: true.'),
 };
 type Sent = FieldValues<typeof fields>;
 
@@ -53,11 +53,11 @@ function keysIn(sent: readonly unknown[]): IssuerProfile['publicKeys'] {
   return sent.map((each) => {
     const { key_id: id, pem } = (each ?? {}) as { readonly key_id?: unknown; readonly pem?: unknown };
     if (typeof id !== 'string' || typeof pem !== 'string')
-      throw badRequest('public_keys: expected key_id and pem of each');
+      throw badRequest('public_keys: each entry requires key_id and pem');
     try {
       publicKeyOf(pem);
     } catch {
-      throw badRequest(`public_keys: "${id}" is no public key in PEM`);
+      throw badRequest(`public_keys: "${id}" is not a PEM-encoded public key`);
     }
     return { id, pem };
   });
@@ -70,15 +70,15 @@ function sourceOf(
 ): Pick<IssuerProfile, 'jwksUri' | 'jwksCaPem' | 'publicKeys'> {
   const usesSet = sent.use_jwks ?? (before ? before.jwksUri !== '' : true);
   if (!usesSet) {
-    if (sent.jwks_uri) throw badRequest('jwks_uri: expected none beside use_jwks=false');
+    if (sent.jwks_uri) throw badRequest('jwks_uri cannot be set when use_jwks=false');
     const publicKeys = sent.public_keys ? keysIn(sent.public_keys) : (before?.publicKeys ?? []);
-    if (publicKeys.length === 0) throw badRequest('public_keys: expected a key, since use_jwks is false');
+    if (publicKeys.length === 0) throw badRequest('public_keys is required when use_jwks=false');
     return { jwksUri: '', jwksCaPem: '', publicKeys };
   }
-  if (sent.public_keys) throw badRequest('public_keys: expected none beside use_jwks=true');
+  if (sent.public_keys) throw badRequest('public_keys cannot be set when use_jwks=true');
   const jwksUri = sent.jwks_uri ?? before?.jwksUri ?? '';
   if (!/^https?:$/.test(parseUrl(jwksUri)?.protocol ?? ''))
-    throw badRequest('jwks_uri: expected the address of a key set, such as https://id.example.com/jwks');
+    throw badRequest('jwks_uri: expected a JWKS URL, such as https://id.example.com/jwks');
   return { jwksUri, jwksCaPem: sent.jwks_ca_pem ?? before?.jwksCaPem ?? '', publicKeys: [] };
 }
 
@@ -87,10 +87,10 @@ async function save(service: IdentityService, sent: Sent, context: RequestContex
   const { id: namespaceId } = context.request.namespace;
   const before = await find(sent.name, context);
   const issuer = issuerOf(sent.issuer_id ?? before?.issuer ?? '');
-  if (issuer === '') throw badRequest('issuer_id: expected the issuer, as its tokens name it');
+  if (issuer === '') throw badRequest("issuer_id is required: the value of the iss claim in the issuer's tokens");
   const all = await issuerProfiles.all(tx, namespaceId);
   const other = all.find(([name, profile]) => name !== sent.name && profile.issuer === issuer);
-  if (other) throw badRequest(`issuer_id: it is that of the profile ${other[0]}`);
+  if (other) throw badRequest(`issuer_id is already used by profile ${other[0]}`);
   const algorithms = sent.supported_algorithms ?? before?.algorithms ?? [];
   const strange = algorithms.find((name) => !(SIGNING_ALGORITHMS as readonly string[]).includes(name));
   if (strange !== undefined)
@@ -109,25 +109,25 @@ async function save(service: IdentityService, sent: Sent, context: RequestContex
     isEnabled: sent.enabled ?? before?.isEnabled ?? true,
     revision: service.newId(),
   });
-  if (issuer.startsWith('http:')) context.warn('The issuer is no https address.');
+  if (issuer.startsWith('http:')) context.warn('The issuer is not an HTTPS URL.');
 }
 
 /** `sys/config/oauth-resource-server`: issuers whose tokens are taken without a login. */
 export const issuerProfilePaths: readonly PathDeclaration<IdentityService>[] = [
   definePath('config/oauth-resource-server', {
     fields: pageFields,
-    help: { synopsis: 'Lists issuers whose tokens agents may show.' },
+    help: { synopsis: 'Lists the profiles of issuers whose tokens agents can present.' },
     list: {
-      summary: 'Names of profiles',
+      summary: 'List profiles',
       handler: async (_: IdentityService, page, context) =>
         listResponse(await issuerProfiles.names(transactionOf(context), context.request.namespace.id, pageOf(page))),
     },
   }),
   definePath('config/oauth-resource-server/id/:config_id', {
-    fields: { config_id: field.name('Id of the profile.') },
-    help: { synopsis: 'Shows an issuer by the id of its profile.' },
+    fields: { config_id: field.name('ID of the profile.') },
+    help: { synopsis: 'Reads an issuer profile by ID.' },
     read: {
-      summary: 'A profile',
+      summary: 'Read a profile',
       handler: async (_: IdentityService, { config_id: id }, context) => {
         const all = await issuerProfiles.all(transactionOf(context), context.request.namespace.id);
         const [name, profile] = all.find(([, each]) => each.id === id) ?? [];
@@ -137,21 +137,21 @@ export const issuerProfilePaths: readonly PathDeclaration<IdentityService>[] = [
   }),
   definePath('config/oauth-resource-server/:name', {
     fields,
-    help: { synopsis: 'Shows, makes, changes or removes an issuer whose tokens agents may show.' },
+    help: { synopsis: 'Reads, creates, updates or deletes the profile of an issuer whose tokens agents can present.' },
     exists: async (_: IdentityService, { name }, context) => (await find(name, context)) !== undefined,
     read: {
-      summary: 'A profile',
+      summary: 'Read a profile',
       handler: async (_: IdentityService, { name }, context) => {
         const profile = await find(name, context);
         return profile && describe(name, profile);
       },
     },
     update: {
-      summary: 'Make or change a profile',
+      summary: 'Create or update a profile',
       handler: (service: IdentityService, sent, context) => save(service, sent, context),
     },
     delete: {
-      summary: 'Remove a profile: tokens of the issuer are good for nothing from then on',
+      summary: "Delete a profile; the issuer's tokens are no longer accepted",
       handler: async (service: IdentityService, { name }, context): Promise<undefined> => {
         const profile = await find(name, context);
         if (!profile) return;

@@ -9,16 +9,16 @@ import { agentEntities, agentNames, agents, ceilingOf } from './records.ts';
 import type { Agent } from './records.ts';
 
 const fields = {
-  id: field.string('Id of the agent; a new one is registered without it.'),
+  id: field.string('ID of the agent to update. If omitted, a new agent is registered.'),
   display_name: field.string('Name of the agent.', { spelling: 'folded', asWritten: true }),
-  entity_id: field.string('Id of the entity that the agent is.'),
-  description: field.string('What it is for.'),
-  owner: field.string('The person or the team that it belongs to.'),
-  ceiling_policies: field.commaStrings('Policies that allow what it may do at most on behalf of somebody.', {
+  entity_id: field.string("ID of the agent's entity."),
+  description: field.string('Description of the agent.'),
+  owner: field.string('Person or team that owns the agent.'),
+  ceiling_policies: field.commaStrings('Policies that limit what the agent can do on behalf of a user.', {
     spelling: 'policy-name',
   }),
-  no_default_ceiling_policy: field.bool('Leaves out the policy default.'),
-  optional_authorization_details: field.bool('Its tokens need not say what they are for.'),
+  no_default_ceiling_policy: field.bool('Do not attach the default policy.'),
+  optional_authorization_details: field.bool("Accept the agent's tokens without an authorization_details claim."),
 };
 type Sent = FieldValues<typeof fields>;
 
@@ -57,11 +57,11 @@ async function save(
   if (name === '' || name.length > NAME_LENGTH_MAX) throw badRequest('display_name: expected the name of the agent');
   const entityId = sent.entity_id ?? before?.entityId ?? '';
   if (!ofNamespace(await entityById(tx, entityId), context))
-    throw badRequest(`entity_id: expected the id of an entity of this namespace, got "${entityId}"`);
+    throw badRequest(`entity_id: expected the ID of an entity in this namespace, got "${entityId}"`);
   const id = before?.id ?? service().newId();
   for (const [index, key, what] of [
-    [agentNames, name, `display_name: there is another agent "${name}"`],
-    [agentEntities, entityId, 'entity_id: the entity is another agent already'],
+    [agentNames, name, `display_name: an agent named "${name}" already exists`],
+    [agentEntities, entityId, 'entity_id: the entity is already registered as another agent'],
   ] as const) {
     const holder = await index.get(tx, namespaceId, key);
     if (holder !== undefined && holder !== id) throw badRequest(what);
@@ -104,21 +104,21 @@ function onePath(
   return definePath(pattern, {
     fields: {
       ...fields,
-      [name]: field.name('The agent.', name === 'id' ? {} : { spelling: 'folded', asWritten: true }),
+      [name]: field.name('Identifies the agent.', name === 'id' ? {} : { spelling: 'folded', asWritten: true }),
     },
-    help: { synopsis: 'Shows, changes or removes the registration of an agent.' },
+    help: { synopsis: 'Reads, updates or deletes the registration of an agent.' },
     read: {
-      summary: 'An agent',
+      summary: 'Read an agent',
       handler: async (_: null, sent, context) => {
         const agent = await find(sent as Sent, context);
         return agent && describe(agent);
       },
     },
     update: {
-      summary: 'Change an agent',
+      summary: 'Update an agent',
       handler: async (_: null, sent, context) => {
         const before = await find(sent as Sent, context);
-        if (!before) throw badRequest('there is no such agent: register it at agent-registry/register');
+        if (!before) throw badRequest('agent not found: register it at agent-registry/register');
         // The spelling that the agent has stays: the path may have another.
         return save(
           deps,
@@ -129,7 +129,7 @@ function onePath(
       },
     },
     delete: {
-      summary: 'Remove an agent: its tokens are good for nothing from then on',
+      summary: 'Delete an agent; its tokens are no longer accepted',
       handler: async (_: null, sent, context): Promise<undefined> => {
         const agent = await find(sent as Sent, context);
         if (agent) forget(context, agent);
@@ -143,7 +143,7 @@ const listPath = (pattern: string, keyOf: (agent: Agent) => string): PathDeclara
     fields: pageFields,
     help: { synopsis: 'Lists agents.' },
     list: {
-      summary: 'The agents',
+      summary: 'List agents',
       handler: async (_: null, page, context) => {
         const all = await agents.all(transactionOf(context), context.request.namespace.id);
         const { after = '', limit } = pageOf(page);
@@ -163,12 +163,12 @@ const listPath = (pattern: string, keyOf: (agent: Agent) => string): PathDeclara
 export const agentRegistryPaths = (deps: IdentityPathDeps): readonly PathDeclaration<null>[] => [
   definePath('agent-registry/register', {
     fields,
-    help: { synopsis: 'Registers an agent, or changes one.' },
+    help: { synopsis: 'Registers or updates an agent.' },
     update: {
       summary: 'Register an agent',
       handler: async (_: null, sent, context) => {
         const before = sent.id ? await byId(sent.id, context) : undefined;
-        if (sent.id && !before) throw badRequest(`id: there is no agent "${sent.id}"`);
+        if (sent.id && !before) throw badRequest(`id: agent "${sent.id}" not found`);
         return save(deps, sent, before, context);
       },
     },
@@ -183,10 +183,10 @@ export const agentRegistryPaths = (deps: IdentityPathDeps): readonly PathDeclara
     ({ display_name: name = '' }, context) => byIndex(agentNames, name, context),
   ),
   definePath('agent-registry/registration/entity-id/:entity_id', {
-    fields: { entity_id: field.name('Id of the entity.') },
-    help: { synopsis: 'Shows the agent that an entity is.' },
+    fields: { entity_id: field.name('ID of the entity.') },
+    help: { synopsis: 'Reads an agent registration by entity ID.' },
     read: {
-      summary: 'An agent',
+      summary: 'Read an agent',
       handler: async (_: null, { entity_id: entityId }, context) => {
         const agent = await byIndex(agentEntities, entityId, context);
         return agent && describe(agent);

@@ -17,10 +17,13 @@ import {
 import type { StoredGroup, StoredGroupAlias } from './records.ts';
 
 const fields = {
-  id: field.string('Id of the alias.'),
-  name: field.string('Name by which logins of the mount know the group.', { spelling: 'folded', asWritten: true }),
+  id: field.string('ID of the alias.'),
+  name: field.string('Name of the group as the auth method reports it at login.', {
+    spelling: 'folded',
+    asWritten: true,
+  }),
   mount_accessor: field.string('Accessor of the mount.'),
-  canonical_id: field.string('Id of the external group; a new one if left out.'),
+  canonical_id: field.string('ID of the external group. If omitted, a group is created.'),
 };
 type Sent = FieldValues<typeof fields>;
 
@@ -100,9 +103,9 @@ export function groupAliasPaths(deps: IdentityPathDeps): readonly PathDeclaratio
   return [
     definePath('group-alias', {
       fields,
-      help: { synopsis: 'Makes or changes an alias of an external group.' },
+      help: { synopsis: 'Creates or updates an alias of an external group.' },
       update: {
-        summary: 'Make or change an alias',
+        summary: 'Create or update an alias',
         handler: (_: null, sent, context) =>
           sent.id ? change(deps, sent.id, sent, context) : save(deps, sent, undefined, context),
       },
@@ -111,7 +114,7 @@ export function groupAliasPaths(deps: IdentityPathDeps): readonly PathDeclaratio
       fields: pageFields,
       help: { synopsis: 'Lists the aliases of external groups.' },
       list: {
-        summary: 'Ids of aliases',
+        summary: 'List aliases by ID',
         handler: async (_: null, page, context): Promise<Response | undefined> => {
           const { reader } = deps.service();
           const ids = await groupAliases.ids(reader, context.request.namespace.id, pageOf(page));
@@ -123,18 +126,18 @@ export function groupAliasPaths(deps: IdentityPathDeps): readonly PathDeclaratio
       },
     }),
     definePath('group-alias/id/:id', {
-      fields: { ...fields, id: field.name('Id of the alias.') },
-      help: { synopsis: 'Shows, changes or removes an alias of an external group.' },
+      fields: { ...fields, id: field.name('ID of the alias.') },
+      help: { synopsis: 'Reads, updates or deletes an alias of an external group.' },
       read: {
-        summary: 'An alias',
+        summary: 'Read an alias',
         handler: async (_: null, { id }, context): Promise<Response | undefined> => {
           const known = await findAlias(id, context);
           return known && { data: describeGroupAlias(deps.router(), known.group, known.alias) };
         },
       },
-      update: { summary: 'Change an alias', handler: (_: null, sent, context) => change(deps, sent.id, sent, context) },
+      update: { summary: 'Update an alias', handler: (_: null, sent, context) => change(deps, sent.id, sent, context) },
       delete: {
-        summary: 'Remove an alias',
+        summary: 'Delete an alias',
         handler: async (_: null, { id }, context): Promise<undefined> => {
           const known = await findAlias(id, context);
           if (known) await putGroup(transactionOf(context), withoutAlias(known.group), known.group);

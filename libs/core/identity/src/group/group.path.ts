@@ -11,18 +11,23 @@ import { saveGroup } from './save-group.ts';
 import type { GroupChange } from './save-group.ts';
 
 const fields = {
-  id: field.string('Id of the group.'),
+  id: field.string('ID of the group.'),
   name: field.string('Name of the group.', { spelling: 'folded', asWritten: true }),
-  type: field.string('Whether operators (internal) or logins (external) say who is in it; internal at first.', {
-    allowedValues: ['internal', 'external'],
-  }),
-  policies: field.commaStrings('Policies that tokens of the members have besides their own.', {
+  type: field.string(
+    'Group type: internal (members are set explicitly) or external (set at login). Default: internal.',
+    {
+      allowedValues: ['internal', 'external'],
+    },
+  ),
+  policies: field.commaStrings("Policies granted to the members' tokens in addition to their own.", {
     spelling: 'policy-name',
     asWritten: true,
   }),
   metadata: field.keyValues('Metadata, as key=value.'),
-  member_entity_ids: field.commaStrings('Ids of the entities in the group.', { itemsMax: IDS_MAX }),
-  member_group_ids: field.commaStrings('Ids of groups whose members are in the group, too.', { itemsMax: IDS_MAX }),
+  member_entity_ids: field.commaStrings('IDs of the entities in the group.', { itemsMax: IDS_MAX }),
+  member_group_ids: field.commaStrings('IDs of subgroups, whose members are also members of this group.', {
+    itemsMax: IDS_MAX,
+  }),
   scim_client_id: scimClientField,
 };
 
@@ -71,7 +76,7 @@ function listPaths({ service, router }: IdentityPathDeps): readonly PathDeclarat
   return [
     definePath('group/id', {
       fields: pageFields,
-      help: { synopsis: 'Lists groups by their ids.' },
+      help: { synopsis: 'Lists groups by their IDs.' },
       list: {
         summary: 'Ids',
         handler: async (_: null, page, context): Promise<Response | undefined> => {
@@ -103,9 +108,9 @@ export function groupPaths(deps: IdentityPathDeps): readonly PathDeclaration<nul
   return [
     definePath('group', {
       fields,
-      help: { synopsis: 'Makes or changes a group.' },
+      help: { synopsis: 'Creates or updates a group.' },
       update: {
-        summary: 'Make or change a group',
+        summary: 'Create or update a group',
         handler: async (_: null, sent, context): Promise<Response | undefined> => {
           if (context.request.data.id === '') throw badRequest('empty group ID');
           if (context.request.data.name === '') throw badRequest('empty group name');
@@ -116,27 +121,27 @@ export function groupPaths(deps: IdentityPathDeps): readonly PathDeclaration<nul
     }),
     ...listPaths(deps),
     definePath('group/id/:id', {
-      fields: { ...fields, id: field.name('Id of the group.') },
-      help: { synopsis: 'Shows, changes or removes a group.' },
+      fields: { ...fields, id: field.name('ID of the group.') },
+      help: { synopsis: 'Reads, updates or deletes a group.' },
       read: {
-        summary: 'A group',
+        summary: 'Read a group',
         handler: async (_: null, { id }, context) => show(deps, await byId(id, context), context),
       },
-      update: { summary: 'Change a group', handler: (_: null, sent, context) => change(deps, sent.id, sent, context) },
+      update: { summary: 'Update a group', handler: (_: null, sent, context) => change(deps, sent.id, sent, context) },
       delete: {
-        summary: 'Remove a group',
+        summary: 'Delete a group',
         handler: async (_: null, { id }, context) => remove(await byId(id, context), context),
       },
     }),
     definePath('group/name/:name+', {
       fields: { ...fields, name: field.name('Name of the group.', { spelling: 'folded', asWritten: true }) },
-      help: { synopsis: 'Shows, makes, changes or removes a group by its name.' },
+      help: { synopsis: 'Reads, creates, updates or deletes a group by its name.' },
       read: {
-        summary: 'A group',
+        summary: 'Read a group',
         handler: async (_: null, { name }, context) => show(deps, await byName(name, context), context),
       },
       update: {
-        summary: 'Make or change a group',
+        summary: 'Create or update a group',
         handler: async (_: null, sent, context): Promise<Response | undefined> => {
           const before = await byName(sent.name, context);
           // The spelling that the group has stays: the path may have another.
@@ -144,7 +149,7 @@ export function groupPaths(deps: IdentityPathDeps): readonly PathDeclaration<nul
         },
       },
       delete: {
-        summary: 'Remove a group',
+        summary: 'Delete a group',
         handler: async (_: null, { name }, context) => remove(await byName(name, context), context),
       },
     }),

@@ -25,10 +25,12 @@ const name = field.name('Name of the key.', { word: true });
 /** What operators say of a key. */
 export const keyFields = {
   name,
-  rotation_period: field.duration('How often a new pair of keys signs; 24 h at first.'),
-  verification_ttl: field.duration('How long tokens can be verified after their pair was rotated; 24 h at first.'),
-  algorithm: field.string('Algorithm of signatures; RS256 at first.', { allowedValues: ALGORITHMS }),
-  allowed_client_ids: field.commaStrings('Client ids of the roles and clients that it signs for; * for all.'),
+  rotation_period: field.duration('How often the signing key is rotated. Default: 24h.'),
+  verification_ttl: field.duration(
+    'How long a public key remains available for verification after rotation. Default: 24h.',
+  ),
+  algorithm: field.string('Signing algorithm. Default: RS256.', { allowedValues: ALGORITHMS }),
+  allowed_client_ids: field.commaStrings('Client IDs of the roles and clients that may use this key, or * for all.'),
 };
 
 /** @throws RequestError `bad-request` */
@@ -113,10 +115,10 @@ const rotatePath = (deps: IdentityPathDeps): PathDeclaration<null> =>
     fields: {
       name,
       verification_ttl: field.duration(
-        'How long tokens of the former pair can be verified; as the key says if left out.',
+        "How long the previous public key remains available for verification. Default: the key's verification_ttl.",
       ),
     },
-    help: { synopsis: 'Gives the next pair of a key its turn.' },
+    help: { synopsis: 'Rotates a signing key.' },
     update: {
       summary: 'Rotate a key',
       handler: async (_: null, sent, context): Promise<undefined> => {
@@ -137,9 +139,9 @@ export function oidcKeyPaths(deps: IdentityPathDeps): readonly PathDeclaration<n
   return [
     definePath('oidc/key', {
       fields: pageFields,
-      help: { synopsis: 'Lists the keys that sign tokens.' },
+      help: { synopsis: 'Lists the signing keys for identity tokens.' },
       list: {
-        summary: 'Names of keys',
+        summary: 'List keys',
         handler: async (_: null, page, context) =>
           listResponse(
             await withAlways(namedKeys, transactionOf(context), context.request.namespace.id, DEFAULT_KEY, page),
@@ -148,11 +150,11 @@ export function oidcKeyPaths(deps: IdentityPathDeps): readonly PathDeclaration<n
     }),
     definePath('oidc/key/:name', {
       fields: keyFields,
-      help: { synopsis: 'Shows, makes, changes or removes a key that signs tokens.' },
+      help: { synopsis: 'Reads, creates, updates or deletes a signing key for identity tokens.' },
       exists: async (_: null, sent, context) =>
         (await keySettings(transactionOf(context), context.request.namespace.id, sent.name)) !== undefined,
       read: {
-        summary: 'A key, without its secrets',
+        summary: 'Read the settings of a key',
         handler: async (_: null, sent, context): Promise<Response | undefined> => {
           const key = await keySettings(transactionOf(context), context.request.namespace.id, sent.name);
           if (!key) return undefined;
@@ -166,8 +168,8 @@ export function oidcKeyPaths(deps: IdentityPathDeps): readonly PathDeclaration<n
           };
         },
       },
-      update: { summary: 'Make or change a key', handler: (_: null, sent, context) => save(deps, sent, context) },
-      delete: { summary: 'Remove a key', handler: (_: null, sent, context) => remove(sent.name, context) },
+      update: { summary: 'Create or update a key', handler: (_: null, sent, context) => save(deps, sent, context) },
+      delete: { summary: 'Delete a key', handler: (_: null, sent, context) => remove(sent.name, context) },
     }),
     rotatePath(deps),
   ];

@@ -9,9 +9,9 @@ import { TEMPLATE_RULES, oidcRoles } from './records.ts';
 const fields = {
   name: field.name('Name of the role.', { word: true }),
   key: field.string('Name of the key that signs its tokens.', { required: true }),
-  template: field.string('Claims besides the usual ones: JSON with placeholders, as it is or in base64.'),
-  ttl: field.duration('How long its tokens are good; 24 h at first.'),
-  client_id: field.string('Whom its tokens are for (aud); made up if left out.'),
+  template: field.string('JSON template for additional claims, optionally base64-encoded.'),
+  ttl: field.duration('TTL of the tokens. Default: 24h.'),
+  client_id: field.string('Client ID, used as the aud claim. Generated if omitted.'),
 };
 
 const DAY_SECONDS = 86_400;
@@ -43,29 +43,29 @@ export function oidcRolePaths(deps: IdentityPathDeps): readonly PathDeclaration<
   return [
     definePath('oidc/role', {
       fields: pageFields,
-      help: { synopsis: 'Lists the roles by which entities get tokens.' },
+      help: { synopsis: 'Lists identity token roles.' },
       list: {
-        summary: 'Names of roles',
+        summary: 'List roles',
         handler: async (_: null, page, context) =>
           listResponse(await oidcRoles.names(transactionOf(context), context.request.namespace.id, pageOf(page))),
       },
     }),
     definePath('oidc/role/:name', {
       fields,
-      help: { synopsis: 'Shows, makes, changes or removes a role by which entities get tokens.' },
+      help: { synopsis: 'Reads, creates, updates or deletes an identity token role.' },
       exists: async (_: null, { name }, context) =>
         (await oidcRoles.get(transactionOf(context), context.request.namespace.id, name)) !== undefined,
       read: {
-        summary: 'A role',
+        summary: 'Read a role',
         handler: async (_: null, { name }, context): Promise<Response | undefined> => {
           const role = await oidcRoles.get(transactionOf(context), context.request.namespace.id, name);
           if (!role) return undefined;
           return { data: { client_id: role.clientId, key: role.key, template: role.template, ttl: role.ttlSeconds } };
         },
       },
-      update: { summary: 'Make or change a role', handler: (_: null, sent, context) => save(deps, sent, context) },
+      update: { summary: 'Create or update a role', handler: (_: null, sent, context) => save(deps, sent, context) },
       delete: {
-        summary: 'Remove a role',
+        summary: 'Delete a role',
         handler: (_: null, { name }, context): undefined => {
           oidcRoles.delete(transactionOf(context), context.request.namespace.id, name);
         },

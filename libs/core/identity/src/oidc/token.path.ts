@@ -15,7 +15,7 @@ import { rolesKeySet } from './well-known.path.ts';
 /** A signed token that says who the caller is. */
 async function makeToken(deps: IdentityPathDeps, name: string, context: RequestContext): Promise<Response> {
   if (context.caller?.actsForAnother)
-    throw new RequestError('permission-denied', 'an agent gets no identity token of the person for whom it acts');
+    throw new RequestError('permission-denied', 'an agent cannot get an identity token for the user it acts for');
   const tx = transactionOf(context);
   const { namespace } = context.request;
   const role = await oidcRoles.get(tx, namespace.id, name);
@@ -76,22 +76,22 @@ export function oidcTokenPaths(deps: IdentityPathDeps): readonly PathDeclaration
   return [
     definePath('oidc/token/:name', {
       fields: { name: field.name('Name of the role.', { word: true }) },
-      help: { synopsis: 'Gives the caller a signed token that says who he is.' },
+      help: { synopsis: "Generates a signed identity token for the caller's entity." },
       secretAnswer: true,
       read: {
-        summary: 'A token',
+        summary: 'Generate an identity token',
         ...ONE_ISSUER,
         handler: (_: null, { name }, context) => makeToken(deps, name, context),
       },
     }),
     definePath('oidc/introspect', {
       fields: {
-        token: field.string('The token.', { default: '', secret: true }),
-        client_id: field.string('Whom it is to be for.', { default: '' }),
+        token: field.string('The identity token to verify.', { default: '', secret: true }),
+        client_id: field.string('Expected audience of the token.', { default: '' }),
       },
-      help: { synopsis: 'Tells whether a signed token is good, and its entity not disabled.' },
+      help: { synopsis: 'Verifies an identity token and checks that its entity is enabled.' },
       update: {
-        summary: 'Whether a token is good',
+        summary: 'Verify an identity token',
         ...ONE_ISSUER,
         handler: async (_: null, { token, client_id: clientId }, context): Promise<Response> => {
           const error = await faultOf(deps, token, clientId, context);

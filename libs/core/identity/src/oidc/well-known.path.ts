@@ -6,6 +6,7 @@ import type { IdentityPathDeps } from '../identity-paths.ts';
 import type { IndexReader } from '../reader.ts';
 import { CONFIG, ONE_ISSUER, checkIssuer, issuerOf } from './issuer.ts';
 import { ALGORITHMS, publicKeys } from '@coffer/signed-claims';
+import { PLUGIN_ISSUER, pluginKeys } from './plugin-tokens.ts';
 import { namedKeys, oidcConfig } from './records.ts';
 
 const DISCOVERY_AGE_SECONDS = 3600;
@@ -47,8 +48,8 @@ export function publicAnswer(body: unknown, maxAgeSeconds?: number): Response {
   return { raw: { status: 200, contentType: 'application/json', body: JSON.stringify(body), headers } };
 }
 
-async function discovery(deps: IdentityPathDeps, context: RequestContext): Promise<Response> {
-  const issuer = await issuerOf(transactionOf(context), context.request.namespace, deps.apiAddress);
+async function discovery(deps: IdentityPathDeps, context: RequestContext, child = ''): Promise<Response> {
+  const issuer = (await issuerOf(transactionOf(context), context.request.namespace, deps.apiAddress)) + child;
   const body = {
     issuer,
     jwks_uri: `${issuer}/.well-known/keys`,
@@ -63,10 +64,10 @@ async function discovery(deps: IdentityPathDeps, context: RequestContext): Promi
 export function wellKnownPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
   return [
     definePath('oidc/config', {
-      fields: { issuer: field.string('Address of the server that tokens name; that of the node if empty.') },
-      help: { synopsis: 'Shows or says who signs the tokens.' },
+      fields: { issuer: field.string("Scheme, host and port for the iss claim. Default: the node's API address.") },
+      help: { synopsis: 'Configures the issuer of identity tokens.' },
       read: {
-        summary: 'The issuer',
+        summary: 'Read the issuer',
         handler: async (_: null, _fields, context): Promise<Response> => {
           const config = await oidcConfig.get(transactionOf(context), context.request.namespace.id, CONFIG);
           return { data: { issuer: config?.issuer ?? '' } };
@@ -77,44 +78,59 @@ export function wellKnownPaths(deps: IdentityPathDeps): readonly PathDeclaration
         handler: (_: null, { issuer }, context): undefined => {
           if (issuer === undefined) return;
           checkIssuer(issuer);
-          if (issuer !== '') context.warn('Tokens are good only for who asks this very address for the keys.');
+          if (issuer !== '')
+            context.warn('Tokens must be validated against this issuer address: clients must fetch the keys from it.');
           oidcConfig.put(transactionOf(context), context.request.namespace.id, CONFIG, { issuer });
         },
       },
     }),
     definePath('oidc/.well-known/openid-configuration', {
       fields: {},
-      help: { synopsis: 'Tells anybody who signs the tokens, and where the keys are.' },
+      help: { synopsis: 'Returns the OIDC discovery document for identity tokens. Unauthenticated.' },
       unauthenticated: true,
       read: {
-        summary: 'The issuer and his keys',
+        summary: 'Read the discovery document',
         ...ONE_ISSUER,
         handler: (_: null, _fields, context) => discovery(deps, context),
       },
     }),
     definePath('oidc/.well-known/keys', {
       fields: {},
-      help: { synopsis: 'Shows anybody the public keys of the tokens.' },
+      help: { synopsis: 'Returns the public keys (JWKS) for identity tokens. Unauthenticated.' },
       unauthenticated: true,
       read: {
-        summary: 'The public keys',
+        summary: 'Read the public keys',
         handler: async (_: null, _fields, context) => keySetAnswer(await rolesKeySet(deps, context)),
       },
     }),
-    ...['openid-configuration', 'keys'].map(childIssuerPath),
+    childIssuerPath('openid-configuration', 'discovery document', (context) =>
+      discovery(deps, context, `/${PLUGIN_ISSUER}`),
+    ),
+    childIssuerPath('keys', 'public keys', pluginKeySet),
   ];
 }
 
-/** Child issuers sign plugin identity tokens in Vault Enterprise. There is none here, nor in Vault Community. */
-const childIssuerPath = (document: string): PathDeclaration<null> =>
+/** The only child issuer signs plugin identity tokens. */
+const childIssuerPath = (
+  document: string,
+  what: string,
+  read: (context: RequestContext) => Promise<Response>,
+): PathDeclaration<null> =>
   definePath(`oidc/:child/.well-known/${document}`, {
-    fields: { child: field.name('Name of the child issuer.') },
-    help: { synopsis: 'Discovery for child issuers. No child issuer exists, so every name is rejected.' },
+    fields: { child: field.name(`Name of the child issuer: '${PLUGIN_ISSUER}'.`) },
+    help: { synopsis: `Returns the ${what} for plugin identity tokens. Unauthenticated.` },
     unauthenticated: true,
     read: {
-      summary: 'A discovery document of a child issuer',
-      handler: (_: null, { child }): never => {
-        throw badRequest(`invalid child issuer "${child}"`);
+      summary: `Read the ${what} of a child issuer`,
+      ...ONE_ISSUER,
+      handler: (_: null, { child }, context) => {
+        if (child !== PLUGIN_ISSUER) throw badRequest(`invalid child issuer "${child}"`);
+        return read(context);
       },
     },
   });
+
+async function pluginKeySet(context: RequestContext): Promise<Response> {
+  const [tx, { id }] = [transactionOf(context), context.request.namespace];
+  return keySetAnswer(await keySetOf(tx, id, await pluginKeys.names(tx, id), context.nowMs));
+}

@@ -11,8 +11,8 @@ export type Resource = Readonly<Record<string, unknown>>;
 
 /** What clients say of the attributes that they want. */
 export const selectionFields = {
-  attributes: field.commaStrings('Attributes that are wanted, and no others.', { inQuery: true }),
-  excludedAttributes: field.commaStrings('Attributes that are not wanted.', { inQuery: true }),
+  attributes: field.commaStrings('Return only these attributes.', { inQuery: true }),
+  excludedAttributes: field.commaStrings('Attributes to omit from the response.', { inQuery: true }),
 };
 export type Selection = FieldValues<typeof selectionFields>;
 

@@ -10,13 +10,14 @@ import { scimClients } from './records.ts';
 import type { ScimClient } from './records.ts';
 
 const fields = {
-  client_name: field.name('Name of the directory.', { word: true, spelling: 'folded' }),
-  access_grant_principal: field.string('Id of the entity by whose tokens the directory comes.'),
+  client_name: field.name('Name of the SCIM client.', { word: true, spelling: 'folded' }),
+  access_grant_principal: field.string('ID of the entity that the SCIM client authenticates as.'),
   alias_mount_accessor: field.string(
-    'Accessor of the auth method by which its users log in: each gets an alias there. It can be changed once that is gone.',
+    'Accessor of the auth method where provisioned users get an alias. Can be changed only after that method ' +
+      'is disabled.',
   ),
-  allow_user_adoption: field.bool('Whether it may take over entities with the names of its users.'),
-  allow_group_adoption: field.bool('Whether it may take over groups with the names of its own.'),
+  allow_user_adoption: field.bool('Allow the client to adopt existing entities that have the names of its users.'),
+  allow_group_adoption: field.bool('Allow the client to adopt existing groups that have the names of its groups.'),
 };
 
 const find = (name: string, context: RequestContext) =>
@@ -33,10 +34,10 @@ async function save(
   if (before?.isDeleting) throw badRequest(`${sent.client_name} is being deleted`);
   const principalId = sent.access_grant_principal ?? before?.principalId ?? '';
   if (!ofNamespace(await entityById(tx, principalId), context))
-    throw badRequest(`access_grant_principal: expected the id of an entity of this namespace, got "${principalId}"`);
+    throw badRequest(`access_grant_principal: expected the ID of an entity in this namespace, got "${principalId}"`);
   const all = await scimClients.all(tx, namespaceId);
   const other = all.find(([name, client]) => name !== sent.client_name && client.principalId === principalId);
-  if (other) throw badRequest(`access_grant_principal: the entity is that of the client ${other[0]}`);
+  if (other) throw badRequest(`access_grant_principal: the entity is already used by SCIM client ${other[0]}`);
   const client: ScimClient = {
     id: before?.id ?? idIn(namespaceId, deps.service().newId()),
     principalId,
@@ -58,10 +59,10 @@ async function mountOf(
   const former = before?.aliasMountAccessor ?? '';
   if (accessor === former && before) return accessor;
   if (former !== '' && !(await isMountGone(deps, former, context)))
-    throw badRequest('alias_mount_accessor cannot be changed while the auth method is there');
+    throw badRequest('alias_mount_accessor cannot be changed while its auth method is enabled');
   // From a command that found no such method, say.
   if (sent === '')
-    throw badRequest('alias_mount_accessor: expected the accessor of an auth method; leave it out to have no aliases');
+    throw badRequest('alias_mount_accessor: expected the accessor of an auth method; omit it to create no aliases');
   if (accessor === '') return accessor;
   refuseMount(deps, accessor, context);
   if (deps.router().byAccessor(accessor)?.entry.local)
@@ -95,30 +96,33 @@ const describe = (name: string, client: ScimClient): Response => ({
 export const scimClientPaths = (deps: IdentityPathDeps): readonly PathDeclaration<null>[] => [
   definePath('scim/client', {
     fields: pageFields,
-    help: { synopsis: 'Lists directories that bring users and groups.' },
+    help: { synopsis: 'Lists SCIM clients.' },
     list: {
-      summary: 'Names of directories',
+      summary: 'List SCIM clients',
       handler: async (_: null, page, context) =>
         listResponse(await scimClients.names(transactionOf(context), context.request.namespace.id, pageOf(page))),
     },
   }),
   definePath('scim/client/:client_name', {
     fields,
-    help: { synopsis: 'Shows, makes, changes or removes a directory that brings users and groups.' },
+    help: { synopsis: 'Reads, creates, updates or deletes a SCIM client, which provisions users and groups.' },
     exists: async (_: null, sent, context) => (await find(sent.client_name, context)) !== undefined,
     read: {
-      summary: 'A directory',
+      summary: 'Read a SCIM client',
       handler: async (_: null, { client_name: name }, context) => {
         const client = await find(name, context);
         const accessor = client?.aliasMountAccessor ?? '';
         if (accessor !== '' && (await isMountGone(deps, accessor, context)))
-          context.warn('The auth method of alias_mount_accessor is gone: name another one.');
+          context.warn('The auth method of alias_mount_accessor no longer exists: set another accessor.');
         return client && describe(name, client);
       },
     },
-    update: { summary: 'Make or change a directory', handler: (_: null, sent, context) => save(deps, sent, context) },
+    update: {
+      summary: 'Create or update a SCIM client',
+      handler: (_: null, sent, context) => save(deps, sent, context),
+    },
     delete: {
-      summary: 'Remove a directory with its users and groups',
+      summary: 'Delete a SCIM client with its users and groups',
       handler: (_: null, { client_name: name }, context) => remove(name, context),
     },
   }),

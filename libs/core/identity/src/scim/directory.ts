@@ -14,7 +14,7 @@ export async function directoryOf(context: RequestContext): Promise<ScimClient> 
   const ids = new Set(entity ? idsOfEntity(entity) : []);
   const all = await scimClients.all(tx, context.request.namespace.id);
   const client = all.map(([, each]) => each).find(({ principalId }) => ids.has(principalId));
-  if (!client) throw new ScimFault(403, 'the token is not that of a SCIM client: see access_grant_principal');
+  if (!client) throw new ScimFault(403, 'the token does not belong to a SCIM client: see access_grant_principal');
   if (client.isDeleting) throw new ScimFault(403, 'the SCIM client is being deleted');
   return client;
 }

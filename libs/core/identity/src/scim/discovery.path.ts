@@ -25,10 +25,10 @@ export function discoveryPaths(deps: IdentityPathDeps): readonly PathDeclaration
   return [
     definePath('scim/v2/ServiceProviderConfig', {
       fields: {},
-      help: { synopsis: 'What of SCIM 2.0 there is here.' },
+      help: { synopsis: 'Returns the supported SCIM 2.0 features.' },
       unauthenticated: true,
       read: {
-        summary: 'What is supported',
+        summary: 'Read the service provider configuration',
         handler: (_: null, __, context) =>
           scimAnswer({
             ...SERVICE,
@@ -42,9 +42,9 @@ export function discoveryPaths(deps: IdentityPathDeps): readonly PathDeclaration
     ...kinds.flatMap(([place, type, all]) => [
       definePath(`scim/v2/${place}`, {
         fields: {},
-        help: { synopsis: `${place} of SCIM 2.0.` },
+        help: { synopsis: `Lists the SCIM 2.0 ${place}.` },
         read: {
-          summary: 'All of them',
+          summary: 'List the resources',
           handler: (_: null, __, context) =>
             listAnswer(
               all.map((one) => shown(place, type, one, context)),
@@ -53,14 +53,14 @@ export function discoveryPaths(deps: IdentityPathDeps): readonly PathDeclaration
         },
       }),
       definePath(`scim/v2/${place}/:id`, {
-        fields: { id: field.name('Its id.') },
-        help: { synopsis: `One of the ${place} of SCIM 2.0.` },
+        fields: { id: field.name('ID of the resource.') },
+        help: { synopsis: `Reads one of the SCIM 2.0 ${place}.` },
         read: {
-          summary: 'One of them',
+          summary: 'Read a resource',
           handler: (_: null, { id }, context) =>
             answerScim(() => {
               const found = all.find((one) => one.id === id);
-              if (!found) throw new ScimFault(404, `there is nothing with the id "${id}"`);
+              if (!found) throw new ScimFault(404, `resource "${id}" not found`);
               return scimAnswer(shown(place, type, found, context));
             }),
         },

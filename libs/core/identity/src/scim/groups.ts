@@ -82,15 +82,15 @@ export async function saveDirectoryGroup(
   const canAdopt = client.adoptsGroups && named?.type === 'internal' && !named.scim;
   const known = before ?? (canAdopt ? named : undefined);
   if (named && named.id !== known?.id)
-    throw new ScimFault(409, `displayName: there is another group "${displayName}"`, 'uniqueness');
+    throw new ScimFault(409, `displayName: a group named "${displayName}" already exists`, 'uniqueness');
   const other = externalId === undefined ? undefined : await scimGroups.idByExternalId(tx, client.id, externalId);
   if (other !== undefined && other !== known?.id)
-    throw new ScimFault(409, `externalId: it is that of the group ${other}`, 'uniqueness');
+    throw new ScimFault(409, `externalId is already used by group ${other}`, 'uniqueness');
   const { own, others } = known ? await membersOf(tx, client.id, known.id) : { own: [], others: [] };
   const present = new Set(own);
   for (const id of members)
     if (!present.has(id) && !(await scimUsers.has(tx, client.id, id)))
-      throw invalidValue(`members: there is no user with the id "${id}"`);
+      throw invalidValue(`members: user "${id}" not found`);
   const sent = {
     type: undefined,
     name: displayName,

@@ -53,10 +53,10 @@ export function patchesOf(schema: string, operations: readonly unknown[]): reado
     if (operation !== 'add' && operation !== 'replace' && operation !== 'remove')
       throw new ScimFault(400, 'op: expected add, replace or remove', 'invalidSyntax');
     if (path === undefined || path === '' || isSchema(schema, path)) {
-      if (operation === 'remove') throw new ScimFault(400, 'path: expected what to remove', 'noTarget');
+      if (operation === 'remove') throw new ScimFault(400, 'path is required for a remove operation', 'noTarget');
       return patchesIn(schema, operation, value);
     }
-    if (typeof path !== 'string') throw new ScimFault(400, 'path: expected a text', 'invalidPath');
+    if (typeof path !== 'string') throw new ScimFault(400, 'path: expected a string', 'invalidPath');
     const attribute = attributeIn(schema, path);
     const isWhole = !path.includes('[') || (attribute !== 'members' && attribute !== METADATA.toLowerCase());
     if (isWhole) return [{ operation, attribute, value }];
@@ -69,7 +69,7 @@ export function patchesOf(schema: string, operations: readonly unknown[]): reado
 /** @throws ScimFault */
 export function textOf({ attribute, value }: Patch): string {
   if (typeof value === 'string' && value !== '') return value;
-  throw invalidValue(`${attribute}: expected a text`);
+  throw invalidValue(`${attribute}: expected a string`);
 }
 
 /** Entra writes `"False"`. @throws ScimFault */

@@ -88,11 +88,11 @@ export const scimUsers = new OwnedIndex('user');
 export const scimGroups = new OwnedIndex('group');
 
 /** Vault declares it on entities and groups, and rejects it, too. */
-export const scimClientField = field.string('Id of the SCIM client that owns it.', {
+export const scimClientField = field.string('ID of the SCIM client that owns it.', {
   rejected: 'only SCIM requests set it',
 });
 
 /** Otherwise the next message of the directory would undo it. @throws RequestError `bad-request` */
 export function refuseOwned({ scim }: Marked, what: string): void {
-  if (scim) throw badRequest(`${what} belongs to the SCIM client ${scim.clientId}: change it in the directory`);
+  if (scim) throw badRequest(`${what} is managed by SCIM client ${scim.clientId}: change it in the identity provider`);
 }

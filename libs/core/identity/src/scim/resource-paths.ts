@@ -24,13 +24,13 @@ export function resourcePaths<T extends Searchable, V, const F extends Fields>(
     definePath(`scim/v2/${place}`, {
       ...traits,
       fields: { ...ownFields, ...searchFields, ...selectionFields },
-      help: { synopsis: `${place} of a directory (SCIM 2.0).` },
+      help: { synopsis: `Lists or creates SCIM 2.0 ${place}.` },
       read: {
-        summary: 'Those that match',
+        summary: 'List matching resources',
         handler: (_: null, sent, context) => answerScim(() => resources.list(sent, context)),
       },
       update: {
-        summary: 'Make one',
+        summary: 'Create a resource',
         handler: (_: null, sent, context) => answerScim(() => resources.create(own(sent), context)),
       },
     }),
@@ -39,24 +39,24 @@ export function resourcePaths<T extends Searchable, V, const F extends Fields>(
       fields: {
         ...ownFields,
         ...selectionFields,
-        id: field.name('Id here, of the entity or the group.'),
-        Operations: field.slice('Changes: `op`, `path`, `value`.', { default: [] }),
+        id: field.name('ID of the entity or group.'),
+        Operations: field.slice('Patch operations, each with `op`, `path` and `value`.', { default: [] }),
       },
-      help: { synopsis: `One of the ${place.toLowerCase()} of a directory (SCIM 2.0).` },
+      help: { synopsis: `Reads, replaces, patches or deletes one of a SCIM client's ${place.toLowerCase()}.` },
       read: {
-        summary: 'One of them',
+        summary: 'Read a resource',
         handler: (_: null, sent, context) => answerScim(() => resources.read(sent.id, sent, context)),
       },
       update: {
-        summary: 'Put another in its place',
+        summary: 'Replace a resource',
         handler: (_: null, sent, context) => answerScim(() => resources.replace(sent.id, own(sent), context)),
       },
       patch: {
-        summary: 'Change some attributes',
+        summary: 'Patch a resource',
         handler: (_: null, { id, Operations }, context) => answerScim(() => resources.patch(id, Operations, context)),
       },
       delete: {
-        summary: 'Remove it',
+        summary: 'Delete a resource',
         handler: (_: null, { id }, context) => answerScim(() => resources.remove(id, context)),
       },
     }),

@@ -107,7 +107,7 @@ export class Resources<T extends Searchable, V, F extends Fields> {
   /** @throws ScimFault 404 also for what another directory owns */
   async #find(client: ScimClient, id: string, context: RequestContext): Promise<T> {
     const one = await this.#kind.byId(transactionOf(context), id);
-    if (one?.scim?.clientId !== client.id) throw new ScimFault(404, `there is nothing with the id "${id}"`);
+    if (one?.scim?.clientId !== client.id) throw new ScimFault(404, `resource "${id}" not found`);
     return one;
   }
 

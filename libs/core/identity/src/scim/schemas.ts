@@ -34,8 +34,8 @@ const list = (name: string, description: string, subAttributes: readonly Attribu
   attribute(name, description, { type: 'complex', multiValued: true, subAttributes, ...more });
 
 const reference = (type: string, more: Partial<Attribute>) => [
-  attribute('value', `Id of the ${type.toLowerCase()}.`, { caseExact: true, ...more }),
-  attribute('$ref', `Address of the ${type.toLowerCase()}.`, {
+  attribute('value', `ID of the ${type.toLowerCase()}.`, { caseExact: true, ...more }),
+  attribute('$ref', `URL of the ${type.toLowerCase()}.`, {
     type: 'reference',
     referenceTypes: [type],
     caseExact: true,
@@ -52,10 +52,10 @@ export const SCHEMAS = [
     description: 'An entity',
     attributes: [
       attribute('userName', 'Name of the entity.', { required: true, uniqueness: 'server' }),
-      attribute('active', 'Whether tokens of the entity are good; true if nothing is said.', { type: 'boolean' }),
+      attribute('active', "Whether the entity's tokens are accepted. Default: true.", { type: 'boolean' }),
       list(
         'groups',
-        'Groups of the same directory that the user is in.',
+        "The user's groups that the same SCIM client manages.",
         [...reference('Group', readOnly), attribute('display', 'Name of the group.', readOnly)],
         readOnly,
       ),
@@ -79,8 +79,8 @@ export const SCHEMAS = [
     description: 'Metadata of the entity, for templates in policies',
     attributes: [
       list('items', 'Pairs.', [
-        attribute('key', 'Name of the pair.', { required: true, caseExact: true }),
-        attribute('value', 'Value of the pair.', { required: true, caseExact: true }),
+        attribute('key', 'Metadata key.', { required: true, caseExact: true }),
+        attribute('value', 'Metadata value.', { required: true, caseExact: true }),
       ]),
     ],
   },

@@ -308,7 +308,7 @@ describe('a SCIM client', () => {
     const { ask, tell, user, scim, make } = await world();
     const id = await user('ann');
     const group = (await scim('update', 'Groups', { displayName: 'g' })).body.id ?? '';
-    const refusal = [400, expect.stringContaining('change it in the directory')];
+    const refusal = [400, expect.stringContaining('change it in the identity provider')];
     expect(await tell('delete', `entity/id/${id}`)).toEqual(refusal);
     expect(await tell('update', `entity/id/${id}`, { name: 'other' })).toEqual(refusal);
     expect(await tell('delete', `group/id/${group}`)).toEqual(refusal);

@@ -19,7 +19,7 @@ import type { UserValues } from './users.ts';
 
 const userFields = {
   userName: field.string('Name of the entity.', { spelling: 'folded', asWritten: true }),
-  externalId: field.string("The directory's own id."),
+  externalId: field.string('ID assigned by the identity provider.'),
   active: field.bool('Whether tokens of the entity are valid. If omitted: true for a new user, else unchanged.'),
   [METADATA]: field.map('Metadata of the entity: `items`, each with `key` and `value`.'),
 };
@@ -33,7 +33,7 @@ const users: ResourceKind<StoredEntity, UserValues, typeof userFields> = {
   byName: entityByName,
   fields: userFields,
   sent: ({ userName = '', externalId, active, [METADATA]: extension }, before) => {
-    if (userName === '') throw invalidValue('userName: expected a text');
+    if (userName === '') throw invalidValue('userName: expected a string');
     const metadata = extension ? metadataIn(extension.items) : (before?.metadata ?? {});
     return { userName, externalId, active: active ?? before?.active ?? true, metadata };
   },
@@ -46,8 +46,8 @@ const users: ResourceKind<StoredEntity, UserValues, typeof userFields> = {
 
 const groupFields = {
   displayName: field.string('Name of the group.', { spelling: 'folded', asWritten: true }),
-  externalId: field.string("The directory's own id."),
-  members: field.slice('Users in the group, each with its id as `value`.', { default: [], itemsMax: IDS_MAX }),
+  externalId: field.string('ID assigned by the identity provider.'),
+  members: field.slice('Users in the group, each with its ID as `value`.', { default: [], itemsMax: IDS_MAX }),
 };
 
 const groups: ResourceKind<StoredGroup, GroupValues, typeof groupFields> = {
@@ -59,7 +59,7 @@ const groups: ResourceKind<StoredGroup, GroupValues, typeof groupFields> = {
   byName: groupByName,
   fields: groupFields,
   sent: ({ displayName = '', externalId, members }) => {
-    if (displayName === '') throw invalidValue('displayName: expected a text');
+    if (displayName === '') throw invalidValue('displayName: expected a string');
     return { displayName, externalId, members: new Set(textsIn('members', members, 'value')) };
   },
   valuesOf: valuesOfGroup,
@@ -74,8 +74,8 @@ const ABSENT = new Set(['me', 'bulk', '.search', 'users/.search', 'groups/.searc
 
 /** What is nowhere else, told in the form of SCIM. */
 const otherPath = definePath('scim/v2/:path+', {
-  fields: { path: field.name('What was asked for.') },
-  help: { synopsis: 'All else of SCIM: it is not there.' },
+  fields: { path: field.name('The requested path.') },
+  help: { synopsis: 'Rejects all other SCIM paths.' },
   hidden: true,
   ...Object.fromEntries(
     (['read', 'update', 'patch', 'delete'] as const).map((operation) => [
@@ -85,7 +85,7 @@ const otherPath = definePath('scim/v2/:path+', {
         handler: (_: null, { path }: { readonly path: string }): Promise<Response> =>
           answerScim(() => {
             if (ABSENT.has(path.toLowerCase())) throw new ScimFault(501, `${path} is not supported`);
-            throw new ScimFault(404, `there is no ${path}`);
+            throw new ScimFault(404, `${path} not found`);
           }),
       },
     ]),

@@ -14,8 +14,8 @@ export const COUNT_MAX = 1000;
 
 export const searchFields = {
   filter: field.string('One comparison, such as `userName eq "ann"`.', { inQuery: true }),
-  startIndex: field.int('Number of the first one; 1 for the first of all.', { inQuery: true, default: 1 }),
-  count: field.int('How many are wanted at most.', { inQuery: true, default: COUNT }),
+  startIndex: field.int('1-based index of the first result.', { inQuery: true, default: 1 }),
+  count: field.int('Maximum number of results.', { inQuery: true, default: COUNT }),
 };
 
 export type SearchValues = FieldValues<typeof searchFields>;
@@ -90,7 +90,7 @@ interface Comparison {
 const COMPARISON = /^\s*([\w.:-]+)\s+(eq|gt|ge|lt|le)\s+("(?:[^"\\]|\\.)*"|true|false)\s*$/i;
 
 const invalidFilter = (): ScimFault =>
-  new ScimFault(400, 'filter: expected one comparison of an attribute that can be asked for', 'invalidFilter');
+  new ScimFault(400, 'filter: expected a single comparison on a filterable attribute', 'invalidFilter');
 
 function comparisonOf(schema: string, filter: string): Comparison {
   const [, path = '', operator = '', text = ''] = COMPARISON.exec(filter) ?? [];

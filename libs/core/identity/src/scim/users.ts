@@ -123,7 +123,7 @@ async function adopted(
   return found?.scim ? undefined : found;
 }
 
-const ADOPTION = 'allow_user_adoption lets a client take it over';
+const ADOPTION = 'set allow_user_adoption on the SCIM client to adopt it';
 
 const taken = (what: string): ScimFault => new ScimFault(409, what, 'uniqueness');
 
@@ -138,11 +138,11 @@ async function refuseTaken(
   if (holder && holder.id !== id)
     throw taken(
       holder.scim
-        ? `userName: there is another user "${userName}"`
-        : `userName: an entity "${userName}" is there already; ${ADOPTION}`,
+        ? `userName: a user named "${userName}" already exists`
+        : `userName: an entity named "${userName}" already exists; ${ADOPTION}`,
     );
   const other = externalId === undefined ? undefined : await scimUsers.idByExternalId(tx, client.id, externalId);
-  if (other !== undefined && other !== id) throw taken(`externalId: it is that of the user ${other}`);
+  if (other !== undefined && other !== id) throw taken(`externalId is already used by user ${other}`);
 }
 
 /** The alias by which the user logs in has the name of the user. @throws ScimFault 409 */
@@ -158,13 +158,13 @@ async function aliasesOf(
   const holder = await service().findAlias(transactionOf(context), namespaceId, accessor, userName);
   if (holder) {
     if (holder.entity.id === id) return aliases;
-    const text = `userName: the login "${userName}" is that of the entity ${holder.entity.id}`;
+    const text = `userName: the login name "${userName}" belongs to entity ${holder.entity.id}`;
     throw taken(adoptsUsers || holder.entity.scim ? text : `${text}; ${ADOPTION}`);
   }
   const login = { mountAccessor: accessor, name: service().spelled(accessor, userName) };
   const former = await formerOwner(transactionOf(context), namespaceId, login);
   if (former && former.id !== id && isDisabledByOperator(former))
-    throw taken(`userName: the login "${userName}" was that of the entity ${former.id}, which an operator disabled`);
+    throw taken(`userName: the login name "${userName}" belonged to entity ${former.id}, which an operator disabled`);
   const own = aliases.find(({ mountAccessor }) => mountAccessor === accessor);
   if (!own) return [...aliases, service().newAlias(accessor, userName, {})];
   const renamed = {

@@ -1,4 +1,4 @@
-import { DueQueue, faultOf } from '@coffer/core-api';
+import { DueQueue, faultOf, isHeld } from '@coffer/core-api';
 import type { DueQueueDeps, LiveMount } from '@coffer/core-api';
 import type { AppliedBatch } from '@coffer/storage';
 import { MountIntents } from './mount-intents.ts';
@@ -40,10 +40,12 @@ export class MountDuties {
   /** @param live the instance that serves on the active node; undefined where none does */
   follow(live: LiveMount | undefined): void {
     if (this.#shift && this.#shift.live.context === live?.context) {
+      const isReleased = isHeld(this.#shift.live) && !isHeld(live);
       this.#shift.live = live;
+      if (isReleased) for (const queue of this.#shift.queues) queue.look();
       return;
     }
-    this.#shift?.end.abort(new Error('the mount does not serve here any more'));
+    this.#shift?.end.abort(new Error('the mount is no longer active on this node'));
     for (const queue of this.#shift?.queues ?? []) queue.stop();
     this.#shift = undefined;
     this.tasks.failing.clear();
@@ -54,6 +56,7 @@ export class MountDuties {
     const { intentTypes = [], taskTypes = [] } = live.type;
     const end = new AbortController();
     const until = [end.signal, live.context.signal];
+    const typeOf = (kind: string) => taskTypes.find((type) => type.kind === kind);
     const queueOf = (duties: MountIntents | MountTasks, lanes: Pick<DueQueueDeps, 'laneOf' | 'placesOf'>): DueQueue =>
       new DueQueue({
         reader: this.#deps.barrier,
@@ -61,11 +64,15 @@ export class MountDuties {
         log: this.#deps.log,
         index: duties.index,
         ...lanes,
-        settle: (name, dueMs) => this.#noted(duties.settleDue(shift.live, name, dueMs, until)),
+        // What is skipped stays in the index, where `follow` finds it again after the cut-over.
+        settle: (name, dueMs) =>
+          isHeld(shift.live) && !(duties === this.tasks && typeOf(MountTasks.kindOf(name))?.runsWhileHeld)
+            ? Promise.resolve()
+            : this.#noted(duties.settleDue(shift.live, name, dueMs, until)),
       });
     const byKind = {
       laneOf: MountTasks.kindOf,
-      placesOf: (kind: string) => taskTypes.find((type) => type.kind === kind)?.atOnce,
+      placesOf: (kind: string) => typeOf(kind)?.atOnce,
     };
     const queues = [
       ...(intentTypes.length > 0 ? [queueOf(this.intents, {})] : []),
@@ -84,7 +91,7 @@ export class MountDuties {
     const look = (): void => {
       this.tasks.bringForward().catch((error: unknown) => {
         if (end.aborted) return;
-        log.warn('tasks that a wrong clock has put off could not be looked for', faultOf(live, 'task', error));
+        log.warn('failed to check for tasks delayed by a clock change', faultOf(live, 'task', error));
       });
     };
     end.addEventListener('abort', clock.every(PUT_OFF_LOOK_MS, look), { once: true });
@@ -110,7 +117,7 @@ export class MountDuties {
       await this.intents.adopt();
     } catch (error) {
       if (end.aborted) return;
-      log.warn('what was begun could not be looked for: it is tried again', faultOf(live, 'undo', error));
+      log.warn('failed to load pending rollbacks; retrying', faultOf(live, 'undo', error));
       clock.after(LOOK_AGAIN_MS, () => end.aborted || void this.#adopt(live, end));
     }
   }

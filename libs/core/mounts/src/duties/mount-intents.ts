@@ -113,7 +113,7 @@ export class MountIntents implements Intents {
         if (await this.#get(id)) this.abandon(id, { mayStillHappen });
         else this.#underWay.delete(id);
       } catch (error) {
-        this.#deps.log.debug('an intent is left to the next active node', { error });
+        this.#deps.log.debug('leaving a pending rollback to the next active node', { error });
       }
   }
 
@@ -148,7 +148,7 @@ export class MountIntents implements Intents {
     } catch (error) {
       // The next active node finds them.
       if (isInterrupted(error, [])) return;
-      log.warn('effects that are to be undone could not be noted; it is tried again', { error });
+      log.warn('failed to record pending rollbacks; retrying', { error });
       clock.after(FIRST_PAUSE_MS, () => void this.#hurry(names));
     }
   }
@@ -172,7 +172,7 @@ export class MountIntents implements Intents {
         const { failures = 0 } = intent;
         // The first time, and each time that there were twice as many.
         const level = (failures & (failures - 1)) === 0 ? 'warn' : 'debug';
-        log[level]('an effect could not be undone and is tried again', faultOf(mount, 'undo', error));
+        log[level]('failed to roll back a change in an external system; retrying', faultOf(mount, 'undo', error));
         if (isAway(error)) this.#scout ??= id;
         else await this.#followScout(id);
         return this.#failed(`${times}/${id}${isAway(error) ? AWAY : ''}`, key, id, intent);
@@ -223,7 +223,7 @@ export class MountIntents implements Intents {
     if (mount.unavailable !== undefined) throw new Error(mount.unavailable);
     const type = mount.type.intentTypes?.find((candidate) => candidate.kind === kind);
     const settle = type?.undo ?? type?.resume;
-    if (!settle) throw new Error(`the engine knows no intent of the kind ${kind}`);
+    if (!settle) throw new Error(`the engine has no rollback handler of type ${kind}`);
     const call = { hook: 'undo', limitMs: UNDO_MS_MAX, until };
     await callEngine(mount, this.#deps.clock, call, (signal) => settle(mount.engine, data, signal));
   }
@@ -237,7 +237,7 @@ export class MountIntents implements Intents {
         if (intent) await this.#undo(mount, intent, []);
       } catch (error) {
         const fault = faultOf(mount, 'undo', error);
-        this.#deps.log.error('a mount that is removed could not undo all that it began', fault);
+        this.#deps.log.error('failed to roll back all incomplete operations of a mount being disabled', fault);
       }
     };
     for (let at = 0; at < ids.length; at += AT_ONCE) await Promise.all(ids.slice(at, at + AT_ONCE).map(undo));

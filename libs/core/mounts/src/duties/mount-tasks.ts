@@ -151,7 +151,7 @@ export class MountTasks implements Tasks {
       if (isInterrupted(error, until)) throw error;
       this.failing.add(id);
       const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** stored.failures, PAUSE_MS_MAX);
-      log.warn('a task failed and is tried again', { ...faultOf(mount, 'task', error), task: id, pauseMs });
+      log.warn('background task failed; retrying', { ...faultOf(mount, 'task', error), task: id, pauseMs });
       return this.#move(id, dueMs, {
         ...stored,
         dueMs: clock.nowMs() + pauseMs,
@@ -166,7 +166,7 @@ export class MountTasks implements Tasks {
   async #run(mount: LiveMount, id: string, stored: StoredTask, until: readonly AbortSignal[]): Promise<void> {
     const kind = MountTasks.kindOf(id);
     const type = mount.type.taskTypes?.find((candidate) => candidate.kind === kind);
-    if (!type) throw new Error(`the engine knows no task of the kind ${kind}`);
+    if (!type) throw new Error(`the engine has no task handler of type ${kind}`);
     const name = id.slice(kind.length + 1);
     const run = { dueMs: stored.wantedMs, attempt: stored.failures + 1 };
     const begun = new BegunIntents();

@@ -164,7 +164,12 @@ export async function auditStart(run: CallerRun, { log }: StageContext): Promise
   } catch (error) {
     if (!run.path?.serveDespiteAuditFailure) throw error;
     const { id, path } = run.request;
-    log.error('a request was served unrecorded', { requestId: id, path, accessor: run.token?.accessor, error });
+    log.error('a request was served without an audit entry', {
+      requestId: id,
+      path,
+      accessor: run.token?.accessor,
+      error,
+    });
   }
 }
 
@@ -213,7 +218,7 @@ export async function auditFailure(run: CallerRun, error: unknown, context: Stag
   } catch (cause) {
     if (!isRetryable(error)) throw cause;
     // The next try is recorded by itself, and may be on a node whose devices work.
-    context.log.warn('the end of a try was not recorded', { requestId: run.request.id, error: cause });
+    context.log.warn('failed to audit the end of a request attempt', { requestId: run.request.id, error: cause });
   }
   return error;
 }
@@ -234,13 +239,16 @@ async function unrecorded(run: AuditedRun, outcome: Outcome, failure: unknown, l
   // That the device fails was said with the request.
   if (run.path?.serveDespiteAuditFailure) return;
   if (run.path?.answerDespiteAuditFailure) {
-    log.error('an answer that must not be lost was given unrecorded', { ...fields, error: failure });
+    log.error('returned a response without an audit entry, because it cannot be produced again', {
+      ...fields,
+      error: failure,
+    });
     return;
   }
   try {
     if (outcome.kind === 'answered') await takeBack(run, outcome);
   } catch (error) {
-    log.error('what an answer that nobody gets had made could not be taken back', { ...fields, error });
+    log.error('failed to revoke the credentials of a response that was not delivered', { ...fields, error });
   }
   throw failure;
 }

@@ -52,7 +52,8 @@ function loginRequest(request: Request, { entry }: LiveMount, wish: DelegatedLog
   )
     throw new RequestError(
       'permission-denied',
-      "the login is not delegated: expected an auth method of the mount's namespace among its delegated_auth_accessors",
+      "cannot delegate the login: the auth method must be in the mount's namespace and in its " +
+        'delegated_auth_accessors',
     );
   // The client has chosen a part of it, which no gateway has looked at.
   const path = method.prefix + wish.path;
@@ -77,6 +78,9 @@ function tokenOf(passage: Passage, { refusal }: DelegatedLogin): Secret<string> 
   const auth = passage.kind === 'answered' ? passage.auth : undefined;
   if (!auth) throw refusal;
   if (auth.tokenType !== 'batch')
-    throw new RequestError('permission-denied', 'the login gave a service token: expected token_type=batch');
+    throw new RequestError(
+      'permission-denied',
+      'the delegated login returned a service token: expected token_type=batch',
+    );
   return new Secret(auth.clientToken);
 }

@@ -17,6 +17,6 @@ export function refuseLargeForAnybody({ rawBody }: Request, bytesMax = GUEST_BOD
 export function tooLargeForAnybody(bytesMax: number): RequestError {
   return new RequestError(
     'too-large',
-    `http: request body too large: at most ${String(bytesMax)} bytes are accepted where no token is needed`,
+    `http: request body too large: at most ${String(bytesMax)} bytes are accepted on unauthenticated paths`,
   );
 }

@@ -13,11 +13,13 @@ import { answer } from './wrap.stage.ts';
 export async function hold(run: ServingRun, controlGroup: ControlGroup): Promise<Answered> {
   const { request, token, operation, services } = run;
   if (!token) throw new RequestError('permission-denied');
-  if (request.bodyStream || run.path.rawBody) throw badRequest('a request with such a body cannot wait for approval');
-  if (token.type === 'batch') throw badRequest('a request of a batch token cannot wait for approval');
+  if (request.bodyStream || run.path.rawBody)
+    throw badRequest('a request with this type of body cannot be held for control group approval');
+  if (token.type === 'batch')
+    throw badRequest('a request with a batch token cannot be held for control group approval');
   const entity = token.entityId === '' ? undefined : await services.identity.entity(token.entityId);
   // Its sender would be unknown, and could approve it by another token.
-  if (!entity) throw badRequest('a request of a token without an entity cannot wait for approval: log in first');
+  if (!entity) throw badRequest('control group approval requires a token with an entity: log in first');
   const { namespace, path, data, wrapTtlSeconds } = request;
   const held: HeldRequest = {
     namespace,
@@ -47,5 +49,8 @@ function whoseApproval({ factors }: ControlGroup): string {
     const groups = [...groupNames, ...groupIds].map((group) => `"${group}"`).join(' or ');
     return `${String(approvals)} of the group ${groups}`;
   });
-  return `The request waits for approval by ${asked.join(', and ')}. Give them the accessor. Once they have approved it, unwrap the token: that does the request.`;
+  return (
+    `The request requires approval by ${asked.join(', and ')}. Give the accessor to the approvers. After they ` +
+    'approve, unwrap the token to run the request.'
+  );
 }

@@ -20,7 +20,8 @@ import { isOpened } from './opened-path.stage.ts';
  * namespace has; `too-large`
  */
 export async function locate(run: Run, { node }: StageContext): Promise<LocatedRun> {
-  if (node.replacing?.()) throw new StorageError('epoch-lost', 'the state is being replaced; nothing was done');
+  if (node.replacing?.())
+    throw new StorageError('epoch-lost', 'the request was not applied: a snapshot is being restored');
   const services = node.services();
   if (services) await enterNamespace(run, services);
   const router = services?.router ?? node.sealedRouter;
@@ -94,7 +95,12 @@ function refuseListOfOpenPath({ namespace, path }: Request, router: Router): voi
 export function typeFields(run: LocatedRun): void {
   const { path, route, request } = run;
   if (!path || !route) return;
-  const typed = coerceFields(path.fields, route.captures, request.data, path.arbitraryFields ?? false);
+  const typed = coerceFields(
+    path.fields,
+    route.captures,
+    request.data,
+    path.arbitraryFields ?? path.moreFields ?? false,
+  );
   run.fields = typed.values;
   run.dropsInput = typed.dropsInput;
   run.warnings.push(...typed.warnings);

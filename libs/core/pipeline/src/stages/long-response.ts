@@ -56,7 +56,7 @@ async function auditClosedStream(opened: ServingRun, { clock, log }: StageContex
   const error = classify(cause);
   // A sealed node has no audit devices.
   if (error.code === 'sealed') return;
-  const reason = 'the authorization ended while the response was being sent';
+  const reason = 'the authorization expired or was revoked while the response was being sent';
   const decision = { allowed: false, sudo: false, root: false, grantingPolicies: [], reason };
   const run: ServingRun = { ...opened, nowMs: clock.nowMs(), decision, auditNotes: [] };
   try {

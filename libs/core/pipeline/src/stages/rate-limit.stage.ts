@@ -15,7 +15,7 @@ export async function limitRate(run: UnsealedRun, { log }: StageContext): Promis
     if (recorded) await auditRequest(run, refusal);
   } catch (error) {
     // A failing audit device must not hold up the rejection of a flood. The device logs its failure itself, once.
-    log.debug('a refused request could not be recorded', { requestId: run.request.id, error });
+    log.debug('failed to audit a rate-limited request', { requestId: run.request.id, error });
   }
   throw refusal;
 }

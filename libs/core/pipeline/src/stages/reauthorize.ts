@@ -1,4 +1,4 @@
-import { Permit, withPermit } from '@coffer/core-api';
+import { IMPORT_RUN_HEADER, Permit, fenceImportRun, withPermit } from '@coffer/core-api';
 import type { Access, Authorized, Decision } from '@coffer/core-api';
 import { RequestError } from '@coffer/sdk';
 import type { BodyStream, Operation, Response } from '@coffer/sdk';
@@ -24,15 +24,22 @@ export function reauthorize(run: CallerRun, tx?: Transaction): Promise<Authorize
 /**
  * A token may be revoked while a write waits: it is validated again in the transaction that writes. What the handler
  * writes by itself is authorized by the permit that this gives to the request. Most reads write nothing, and skip this.
+ * The run of an import may be superseded in the same way.
  *
- * @throws RequestError `invalid-token`
+ * @throws RequestError `invalid-token`; as `fenceImportRun`
  */
 export async function revalidateWrite(run: ServingRun, transaction: Transaction): Promise<void> {
-  const { token, receipt, services } = run;
-  if (!token || !mayWrite(run)) return;
+  const { token, receipt, request, services } = run;
+  if (!token) return;
+  // An import that has begun a change finishes it, as any request does.
+  if (IMPORT_RUN_HEADER in request.headers && !run.permit?.used) await fenceImportRun(request, transaction);
+  if (!mayWrite(run)) return;
   run.permit ??= new Permit(
     services.transactor,
-    (tx) => (run.decision ? isStillAllowed(run, run.decision, tx) : services.tokens.stillGood(tx, token)),
+    async (tx) => {
+      await fenceImportRun(request, tx);
+      return run.decision ? isStillAllowed(run, run.decision, tx) : services.tokens.stillGood(tx, token);
+    },
     receipt && ((tx) => receipt.keep(tx)),
   );
   if (await isTokenInvalid(run, transaction)) throw new RequestError('invalid-token');

@@ -21,6 +21,11 @@ export async function recall(run: UnsealedRun, context: StageContext): Promise<A
   const { slot } = request;
   const key = keyOf(run);
   if (slot === undefined && key === undefined) return undefined;
+  if (route?.mount.entry.external && key === undefined) {
+    // A plugin acts without a transaction, so no receipt would show that it has had the request.
+    if (slot?.again) throw new RequestError('in-doubt');
+    return undefined;
+  }
   if (!isKnownAgain(request, route) || context.node.ha().role !== 'active') return undefined;
   run.receipt = await run.services.receipts.open(request, key);
   const former = run.receipt?.former;
@@ -66,9 +71,14 @@ export function asBefore(former: Former): Answered {
   return former.answer as Answered;
 }
 
+/** Before an external plugin gets a request that its client may send again with the same key. */
+export async function noteBegun({ receipt, services }: UnsealedRun): Promise<void> {
+  if (receipt) await services.transactor.run((transaction) => receipt.keep(transaction));
+}
+
 /** Notes what a request is answered, in the transaction by which it takes effect. */
-export function keepAnswer({ receipt }: UnsealedRun, transaction: Transaction, outcome: Answered): void {
-  if (!receipt || !transaction.dirty) return;
+export function keepAnswer({ receipt, route }: UnsealedRun, transaction: Transaction, outcome: Answered): void {
+  if (!receipt || !(transaction.dirty || route?.mount.entry.external)) return;
   const { response } = outcome;
   const body = response?.raw?.body;
   const isText = body === undefined || typeof body === 'string';

@@ -1,6 +1,7 @@
-import { isApproved } from '@coffer/core-api';
+import { askEngine, isApproved } from '@coffer/core-api';
 import type { Route } from '@coffer/core-api';
 import { describeHelp } from '@coffer/core-system';
+import type { Request } from '@coffer/sdk';
 import { confirmLead } from '../assumed-lead.ts';
 import type { Outcome } from '../outcome.ts';
 import type { CallerRun, ServingRun } from '../run.ts';
@@ -16,7 +17,7 @@ import { forOneUse } from './use.stage.ts';
 
 /** Serves an authorized request. @throws as `requireHandler`, and as the handler */
 export async function serveRequest(authorized: CallerRun, context: StageContext): Promise<Outcome> {
-  if (authorized.request.operation === 'help' && authorized.route) return help(authorized.route);
+  if (authorized.request.operation === 'help' && authorized.route) return help(authorized.route, authorized.request);
   const run = requireHandler(authorized);
   if (run.assumedLead && !isOneTransaction(run)) await confirmLead(run);
   if (run.receipt?.former) return asBefore(run.receipt.former);
@@ -34,7 +35,12 @@ function isOneTransaction({ receipt, decision, token }: ServingRun): boolean {
   return !receipt?.former && !decision?.controlGroup && !token?.numUses;
 }
 
-/** Comes from the declarations; no handler runs. */
-function help(route: Route): Outcome {
-  return { kind: 'answered', response: describeHelp(route), warnings: [], mountType: route.mount.entry.type };
+/** Comes from the declarations, or from an external plugin; no handler runs. */
+async function help(route: Route, request: Request): Promise<Outcome> {
+  const { mount, relativePath } = route;
+  const { external } = mount.type;
+  const response = external
+    ? await askEngine(mount, () => external.help(mount.engine, relativePath, request))
+    : describeHelp(route);
+  return { kind: 'answered', response, warnings: [], mountType: mount.entry.type };
 }

@@ -2,9 +2,10 @@ import { RequestError } from '@coffer/sdk';
 import type { Caller, LoginAuth, OffLoopWork, Operation, Request, Response } from '@coffer/sdk';
 import type { CoreRequestContext, LiveMount, LoginOutcome, TokenEntry } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
-import { MountView, askEngine, headersFor, withAllowedHeaders } from '@coffer/core-api';
+import { MountView, MustWait, askEngine, headersFor, withAllowedHeaders } from '@coffer/core-api';
 import { codesOfHeader } from '@coffer/core-mfa';
 import { stillServes } from '@coffer/core-mounts';
+import { MountVisit } from '../mount-visit.ts';
 import { confirmLead, leadShown, refuseOtherReign } from '../assumed-lead.ts';
 import type { Answered } from '../outcome.ts';
 import { leaseTerms, outside } from '../outside.ts';
@@ -16,7 +17,7 @@ import { noteKept } from './home.ts';
 import { refuseGone } from './namespace.stage.ts';
 import { isTokenInvalid, permitted, reauthorize, revalidateRead, revalidateWrite } from './reauthorize.ts';
 import { limitFoundRole } from './rate-limit.stage.ts';
-import { keepAnswer } from './recall.stage.ts';
+import { keepAnswer, noteBegun } from './recall.stage.ts';
 import { untilStarted } from './start.stage.ts';
 import { refuseLeaseOfLastUse } from './use.stage.ts';
 import { refuseOtherWrite } from './which-write.ts';
@@ -51,6 +52,9 @@ export function contextFor(run: AtLeast<RoutedRun>, transaction: Transaction, wa
     release: (held) => {
       run.released = held;
     },
+    wrapResponse: (ttlSeconds) => {
+      run.request = { ...run.request, wrapTtlSeconds: Math.min(ttlSeconds, run.request.wrapTtlSeconds ?? ttlSeconds) };
+    },
     auditAccesses: (accesses) => auditAccesses(run, accesses),
     leadToReason: () => {
       leadToReason(run);
@@ -71,13 +75,16 @@ function offLoop<A extends readonly unknown[], T>(
 }
 
 /** An engine sees no client token, and only those headers that are for it. */
-function requestFor({ request, path }: RoutedRun, mount: LiveMount): Request {
+function requestFor(run: AtLeast<RoutedRun>, mount: LiveMount): Request {
+  const { request, path } = run;
   if (mount.builtIn?.seesToken) return request;
+  if (run.engineRequest?.of === request) return run.engineRequest.seen;
   // Copied whole and then changed: to leave members out of a copy takes V8 many times as long.
   const seen: { -readonly [Member in keyof Request]: Request[Member] } = { ...request };
   seen.token = undefined;
   if (seen.slot) seen.slot = undefined;
   seen.headers = headersFor(request, mount, path);
+  run.engineRequest = { of: request, seen };
   return seen;
 }
 
@@ -110,9 +117,10 @@ export async function serve(run: ServingRun): Promise<Answered> {
   const { mount } = run.route;
   if (mount.starting) await untilStarted(mount, run.request, run.services);
   // The mount knows of the request until all is written: it is not taken away or changed before.
-  const pass = mount.gate?.enter();
+  const visit = new MountVisit(mount.gate);
   try {
-    const { outcome, hasWritten } = await commit(run, pass);
+    if (mount.entry.external) await noteBegun(run);
+    const { outcome, hasWritten } = await commit(run, visit);
     run.isCommitted = true;
     run.permit?.use();
     if (hasWritten) leadShown(run);
@@ -120,7 +128,7 @@ export async function serve(run: ServingRun): Promise<Answered> {
     const work = outcome.response?.afterCommit;
     return work ? await afterCommit(run, outcome, work) : outcome;
   } finally {
-    mount.gate?.leave();
+    visit.leave();
   }
 }
 
@@ -129,8 +137,8 @@ interface Committed {
   readonly hasWritten: boolean;
 }
 
-/** The handler's transaction. External effects that it did not commit are undone. @param pass of the mount's gate */
-async function commit(run: ServingRun, pass: number | undefined): Promise<Committed> {
+/** The handler's transaction. External effects that it did not commit are undone. */
+async function commit(run: ServingRun, visit: MountVisit): Promise<Committed> {
   const { decision } = run;
   let done: Answered | undefined;
   const attempt = async (transaction: Transaction): Promise<Committed> => {
@@ -142,14 +150,23 @@ async function commit(run: ServingRun, pass: number | undefined): Promise<Commit
     run.decision = decision;
     await refuseGone(run, transaction);
     await revalidateWrite(run, transaction);
-    const outcome = await handle(run, transaction, pass);
+    const outcome = await handle(run, transaction, visit.pass);
     if (run.permit?.used && !transaction.dirty) done = outcome;
     keepAnswer(run, transaction, outcome);
     return { outcome, hasWritten: transaction.dirty };
   };
   let committed: Committed | undefined;
   try {
-    committed = await run.services.transactor.run(attempt);
+    while (!committed) {
+      try {
+        committed = await run.services.transactor.run(attempt);
+      } catch (error) {
+        if (!(error instanceof MustWait)) throw error;
+        // The credentials were right, and other logins of the name need not wait with this one.
+        run.loginAttempt?.succeeded();
+        await visit.awayFor(error.wait);
+      }
+    }
     return committed;
   } finally {
     run.outside?.end(committed !== undefined);
@@ -241,7 +258,7 @@ async function logIn(
       path: requestPath,
       remoteAddress: connection.remoteAddress,
       requestId,
-      ...(codes ? { shown: { codes } } : {}),
+      ...(codes ? { shown: { codes, request: run.request, sentMs: run.nowMs } } : {}),
       ...(role === undefined ? {} : { role }),
     },
   );

@@ -23,7 +23,7 @@ const readsWrapped = ({ request }: CallerRun, token: TokenEntry): boolean =>
 export async function forOneUse<T>(run: ServingRun, serve: () => Promise<T>): Promise<T> {
   const token = payingToken(run);
   if (token && readsWrapped(run, token) && token.policies.includes('control-group'))
-    throw badRequest('the token stands for a request that needs approval: use sys/wrapping/unwrap');
+    throw badRequest('the token wraps a control group request: use sys/wrapping/unwrap');
   if (!token) return serve();
   const { services } = run;
   const { allowed, last } = await services.tokens.spendUseFirst(token);
@@ -54,7 +54,7 @@ export function refuseLeaseOfLastUse({ isLastUse }: AtLeast<CallerRun>): void {
 /** What is about this very node cannot be asked of the active one, and only that one counts uses. */
 export function usesAreCountedElsewhere(): RequestError {
   return badRequest(
-    'the uses of a token are counted on the active node: on a standby, ask this with a token without a limit of uses',
+    'a standby cannot count token uses: send this request to the active node, or use a token without num_uses',
   );
 }
 
@@ -80,7 +80,7 @@ async function endSpent({ tokens }: CoreServices, { saltedId }: TokenEntry): Pro
  */
 function explained(error: unknown): unknown {
   if (!isRetryable(error)) return error;
-  return new RequestError('standby', 'the active node changed, and the last use of the token is spent', {
+  return new RequestError('standby', "the active node changed after the token's last use was consumed", {
     cause: error,
   });
 }

@@ -64,7 +64,7 @@ export async function wrapLate(
   }
 }
 
-const NOT_WRAPPED = 'This answer could not be wrapped. It must not be lost, and so it is given in clear.';
+const NOT_WRAPPED = 'The response could not be wrapped. It cannot be produced again, so it is returned unwrapped.';
 
 /**
  * Only for who is known by a token or a login: what others get is public, and a stranger could have tokens stored

@@ -126,7 +126,7 @@ describe('sys/internal/explain', () => {
       operation: 'write',
       allowed: false,
       reason: 'missing-capability',
-      message: 'update alone is refused: the rule for "kv/dev/*" does not grant update (policy "dev", line 2)',
+      message: 'only update is denied: the rule for "kv/dev/*" does not grant update (policy "dev", line 2)',
       rules: [
         {
           policy: 'dev',
@@ -134,7 +134,7 @@ describe('sys/internal/explain', () => {
           path: 'kv/dev/*',
           capabilities: ['create', 'read', 'list'],
           decides: true,
-          why: 'it decides: of all that match, none is more specific',
+          why: 'it applies: it is the most specific matching rule',
         },
         {
           policy: 'dev',
@@ -142,7 +142,7 @@ describe('sys/internal/explain', () => {
           path: 'kv/*',
           capabilities: ['read'],
           decides: false,
-          why: 'the rule for "kv/dev/*" comes first: its first wildcard comes later',
+          why: 'the rule for "kv/dev/*" takes priority: its first wildcard comes later',
         },
       ],
       grant: 'path "kv/dev/a" {\n  capabilities = ["create", "read", "update", "list"]\n}\n',
@@ -192,8 +192,8 @@ describe('sys/internal/explain', () => {
     });
     // Strangers to a mount hear the same whether it is there or not.
     const told = async (path: string) => (await explain('bob', { path })) as { readonly advice?: string };
-    expect((await told('secret/app')).advice).toContain('of version 2, the secret is at "secret/data/app"');
-    expect((await told('nosuch/app')).advice).toContain('of version 2, the secret is at "nosuch/data/app"');
+    expect((await told('secret/app')).advice).toContain('KV version 2 mount, the secret is at "secret/data/app"');
+    expect((await told('nosuch/app')).advice).toContain('KV version 2 mount, the secret is at "nosuch/data/app"');
     expect((await told('secret/data/app')).advice).toBeUndefined();
   });
 
@@ -220,7 +220,7 @@ describe('sys/internal/explain', () => {
     const short = {
       allowed: false,
       reason: 'deny',
-      message: 'a rule denies it; some of the rules are not yours to read',
+      message: 'a rule denies it; you do not have permission to read some of the rules',
     };
     expect(await explain('auditor', asked)).toEqual({ path: 'kv/dev/prod', operation: 'read', rules: [], ...short });
     expect(await explain('chief', asked)).toMatchObject({ rules: [{ policy: 'dev', line: 6 }, {}, {}] });
@@ -261,7 +261,7 @@ describe('sys/internal/explain', () => {
     expect(await explain('bob', {})).toEqual([400, 'path: expected the path of a request']);
     expect(await explain('bob', { path: 'a', client_address: 'here' })).toEqual([
       400,
-      'client_address: expected an address, found "here"',
+      'client_address: expected an IP address, found "here"',
     ]);
     expect(await explain('bob', { path: 'a/'.repeat(2001) })).toEqual([
       400,

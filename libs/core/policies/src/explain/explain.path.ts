@@ -13,24 +13,25 @@ export const explainPaths: readonly PathDeclaration<Explainer>[] = [
   definePath('internal/explain', {
     fields: {
       path: field.string('The path of the request.', { required: true }),
-      operation: field.string('What is done there; "write" stands for create and update.', {
+      operation: field.string('The operation. "write" means create and update.', {
         default: 'read',
         allowedValues: [...OPERATIONS, 'write'],
       }),
       parameters: field.map('The parameters of the request.', { secret: true, default: {} }),
-      wrap_ttl: field.duration('For how long the answer is to be wrapped.'),
-      client_address: field.string("The client's address; left out, that of who asks."),
-      accessor: field.string('Accessor of the token that sends it; left out, the own one.'),
-      policies: field.commaStrings('In the place of an accessor: the policies of the token, as an audit log has them.'),
-      entity_id: field.string('Beside "policies": the entity of the token.', { default: '' }),
+      wrap_ttl: field.duration('Response wrapping TTL of the request.'),
+      client_address: field.string("IP address of the client. Default: the caller's address."),
+      accessor: field.string('Accessor of the token that sends the request. Default: the calling token.'),
+      policies: field.commaStrings('Policies of the token, as shown in the audit log. An alternative to accessor.'),
+      entity_id: field.string('Entity ID of the token. Used with "policies".', { default: '' }),
     },
     help: {
-      synopsis: 'Says which rule of which policy decides of a request, and what would grant it.',
+      synopsis: 'Explains which policy rule allows or denies a request, and what would grant it.',
       description:
-        'Nothing is done at the path. About other tokens it tells who may use sys/capabilities-accessor, and of their policies only those that the caller may read.',
+        'The request is not executed. Explaining another token requires access to sys/capabilities-accessor, ' +
+        'and shows only the policies that the caller may read.',
     },
     update: {
-      summary: 'Why a request is allowed or refused',
+      summary: 'Explain why a request is allowed or denied',
       runs: 'any',
       handler: async (explainer: Explainer, fields, context): Promise<Response> => {
         const { token, acl, request } = coreContext(context);
@@ -70,7 +71,7 @@ function operationsOf(text: string): readonly Asked['operation'][] {
 
 function described({ allowed, reason, message, rules, grant, ...told }: Told): Record<string, unknown> {
   const { secretPath, perhapsAt } = told;
-  const mayBeElsewhere = `If this is a key-value store of version 2, the secret is at "${perhapsAt ?? ''}": ask for that path.`;
+  const mayBeElsewhere = `If this is a KV version 2 mount, the secret is at "${perhapsAt ?? ''}": check that path.`;
   return {
     ...(secretPath === undefined ? {} : { secret_path: secretPath }),
     allowed,

@@ -64,17 +64,17 @@ export function explain(acl: CompiledAcl, asked: Asked, router: NameRouter, nowM
     message: reason === 'open' || places.length === 0 ? message : `${message} (${places.join('; ')})`,
     rules,
   });
-  if (declared?.unauthenticated) return verdict('open', 'the path is open to all: no policy is asked');
+  if (declared?.unauthenticated) return verdict('open', 'the path is unauthenticated: no policy applies');
   if (allowed && declared && needsSudo(declared, asked.operation) && !sudo)
     return verdict('sudo', `${text}, but the path needs the capability "sudo" as well`);
   const factors = controlGroup?.factors.map(({ name }) => `"${name}"`).join(', ');
-  if (allowed) return verdict('granted', factors ? `${text}, once others have approved it: ${factors}` : text);
+  if (allowed) return verdict('granted', factors ? `${text}, after control group approval: ${factors}` : text);
   const without = (change: (rule: PathRule) => PathRule): boolean =>
     decide(acl.withPolicies(policiesOf(matching, change), asked.address), asked).allowed;
   if (without(({ expiresMs, ...rule }) => (void expiresMs, rule)))
-    return verdict('expired', `a rule that granted it has ended; now ${text}`);
+    return verdict('expired', `a rule that granted it has expired; now ${text}`);
   if (without(({ clientCidrs, ...rule }) => (void clientCidrs, rule)))
-    return verdict('client-address', `the rule that grants it is for clients elsewhere, not for ${asked.address}`);
+    return verdict('client-address', `the rule that grants it does not apply to the client address ${asked.address}`);
   return verdict(reasonOf(deciding, asked, router), text);
 }
 
@@ -102,20 +102,20 @@ function reasonOf(deciding: Deciding, asked: Asked, router: NameRouter): Reason 
 function fateOf(matching: MatchingRule, { own, bare }: Deciding, address: string, nowMs: number): RuleFate {
   const { rule, path } = matching;
   if (rule.expiresMs !== undefined && rule.expiresMs <= nowMs)
-    return { ...matching, decides: false, why: `it ended at ${new Date(rule.expiresMs).toISOString()}` };
+    return { ...matching, decides: false, why: `it expired at ${new Date(rule.expiresMs).toISOString()}` };
   const decides = path === own?.path || path === bare?.path;
   if (decides && ruleAt(rule, address) !== rule) {
-    const why = `it is for clients at ${rule.clientCidrs?.join(', ') ?? ''}: to one at ${address} it grants nothing`;
+    const why = `it applies to clients at ${rule.clientCidrs?.join(', ') ?? ''} and grants nothing to ${address}`;
     return { ...matching, decides, why };
   }
   if (decides) {
-    const why = ['it decides: of all that match, none is more specific', ...(rule.warnings ?? [])].join('; ');
+    const why = ['it applies: it is the most specific matching rule', ...(rule.warnings ?? [])].join('; ');
     return { ...matching, decides, why };
   }
   const first = own?.path ?? '';
   return {
     ...matching,
     decides,
-    why: `the rule for "${first}" comes first: ${whyFirst(first, path, own?.denied ?? false)}`,
+    why: `the rule for "${first}" takes priority: ${whyFirst(first, path, own?.denied ?? false)}`,
   };
 }

@@ -69,7 +69,10 @@ const mayReadIn =
 function refuseStranger(asker: Principal, { namespace, path }: AskedOf, sent: object): void {
   const data = { ...sent, paths: [path] };
   if (!permits(asker, { namespace, path: 'sys/capabilities-accessor', operation: 'update', data }))
-    throw new RequestError('permission-denied', 'of other tokens this tells who may use sys/capabilities-accessor');
+    throw new RequestError(
+      'permission-denied',
+      'explaining another token requires access to sys/capabilities-accessor',
+    );
 }
 
 /** Explains what the policies of a token say of a request. */
@@ -109,7 +112,7 @@ export class Explainer {
     // By the id alone: the response is the same whether or not another tenant has such an entity.
     const home = await this.#homeOf(likeness.entityId);
     if (likeness.entityId !== '' && !(home && isWithin(home, asked.namespace)))
-      throw badRequest('entity_id: expected an entity of this namespace, or of one below it');
+      throw badRequest('entity_id: expected an entity in this namespace or a descendant');
     return this.#explain(tokenLike(likeness, asked.namespace), asked, mayReadIn(asker, asked.namespace));
   }
 
@@ -138,7 +141,7 @@ export class Explainer {
     const closed = await this.#closed(entry, sent);
     if (closed !== undefined) return refused('namespace', closed);
     if (!isAllowedFrom(sent.address, entry.boundCidrs))
-      return refused('client-address', `the token is good for clients at ${entry.boundCidrs.join(', ')} only`);
+      return refused('client-address', `the token is only valid for clients at ${entry.boundCidrs.join(', ')}`);
     const acl = await policies.aclFor(entry, sent.address);
     if (!(acl instanceof CompiledAcl)) {
       const principal = { token: entry, acl, connection: {} };
@@ -165,8 +168,10 @@ export class Explainer {
     const seen = rules.filter(({ policy }) => mayRead(policy));
     const verdict = { allowed: why.allowed, reason: why.reason, rules: seen };
     const isWhole = seen.length === rules.length;
-    const only = against.length === 1 && all.length > 1 ? `${asked.operation} alone is refused: ` : '';
-    const text = isWhole ? why.message : `${WITHOUT_RULES[why.reason]}; some of the rules are not yours to read`;
+    const only = against.length === 1 && all.length > 1 ? `only ${asked.operation} is denied: ` : '';
+    const text = isWhole
+      ? why.message
+      : `${WITHOUT_RULES[why.reason]}; you do not have permission to read some of the rules`;
     const missing = why.allowed ? [] : (await this.#missing(entry)).filter(mayRead);
     const none = missing.length > 0 ? `; there is no policy ${missing.map((name) => `"${name}"`).join(', ')}` : '';
     const wanted = against.map((request) => request.asked.operation);
@@ -203,16 +208,16 @@ export class Explainer {
 /** What is said where the rules that decide may not be told. */
 const WITHOUT_RULES: Readonly<Record<Reason, string>> = {
   granted: 'a rule grants it',
-  open: 'the path is open to all',
+  open: 'the path is unauthenticated',
   'no-rule': 'no rule matches the path',
   deny: 'a rule denies it',
-  'missing-capability': 'the rule that decides does not grant the operation',
-  'wrapping-time': 'the rule that decides wants the answer wrapped',
-  'required-parameter': 'the rule that decides requires a parameter that was not sent',
-  'parameter-not-allowed': 'the rule that decides does not allow a parameter that was sent',
-  'client-address': 'the rule that grants it is for clients elsewhere',
+  'missing-capability': 'the applicable rule does not grant the operation',
+  'wrapping-time': 'the applicable rule requires response wrapping',
+  'required-parameter': 'the applicable rule requires a parameter that was not sent',
+  'parameter-not-allowed': 'the applicable rule does not allow a parameter that was sent',
+  'client-address': 'the rule that grants it does not apply to the client address',
   sudo: 'the path needs the capability "sudo" as well',
-  expired: 'the rule that granted it has ended',
+  expired: 'the rule that granted it has expired',
 };
 
 const toldRule = ({ policy, rule, decides, why }: Explanation['rules'][number]): ToldRule => ({
@@ -232,6 +237,6 @@ const toldSilent = ({ policy, line, namespace, path, capabilities, endedMs }: Si
   decides: false,
   why:
     endedMs === undefined
-      ? 'the token has no value, or none that is one plain name, for a placeholder of its path'
-      : `its policy ended at ${new Date(endedMs).toISOString()}`,
+      ? 'a template parameter in its path has no value for this token, or one with a slash or wildcard'
+      : `its policy expired at ${new Date(endedMs).toISOString()}`,
 });

@@ -49,10 +49,12 @@ export function smallestGrant(
   const bare = withoutEndSlashes(asked.path);
   const whole = namespace.path + bare;
   const path = whole.slice(home.path.length);
-  if (!whole.startsWith(home.path)) return { advice: 'no policy of the token reaches into that namespace' };
+  if (!whole.startsWith(home.path)) return { advice: 'no policy of the token can apply to that namespace' };
   if (/\*$|(^|\/)\+(\/|$)|\{\{|\}\}/.test(path))
-    return { advice: 'no rule is for this path alone: "*" at its end, "+" and "{{" stand for other paths in a rule' };
-  if (Object.keys(asked.data).length > PARAMETERS_MAX) return { advice: 'a policy cannot name so many parameters' };
+    return {
+      advice: 'no rule can match only this path: a trailing "*", "+" and "{{" are wildcards or templates in a rule',
+    };
+  if (Object.keys(asked.data).length > PARAMETERS_MAX) return { advice: 'a policy cannot list that many parameters' };
   const deciding = acl.deciding(namespace, `${bare}/`, 'list');
   const own = deciding.path.slice(0, -1);
   const kept = why.rules
@@ -74,7 +76,7 @@ export function smallestGrant(
     const policy = tried(acl, base, rules, requests, home);
     if (policy !== undefined) return { policy };
   }
-  return { advice: 'no further policy grants it: the rules that decide have to be changed' };
+  return { advice: 'an additional policy cannot grant it: change the rules that apply' };
 }
 
 /** Others than those who may go to a mount do not learn which of its paths need it. */

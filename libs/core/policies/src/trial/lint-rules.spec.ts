@@ -26,18 +26,18 @@ describe('lint of a policy', () => {
 
   it.each([
     ['path "secret/app" { policy = "read" }', 'begin with "secret/config", "secret/data", "secret/metadata"'],
-    ['path "secret/app/*" { policy = "read" }', 'nothing is there'],
-    ['path "v1/secret/data/a" { policy = "read" }', 'rules name paths without "v1/"'],
-    ['path "secret/data/*/a" { policy = "read" }', 'for one part of a path take "+"'],
-    ['path "a" {}', 'takes away what wider rules grant'],
+    ['path "secret/app/*" { policy = "read" }', 'the rule matches nothing'],
+    ['path "v1/secret/data/a" { policy = "read" }', 'rule paths must not start with "v1/"'],
+    ['path "secret/data/*/a" { policy = "read" }', 'use "+" to match one segment'],
+    ['path "a" {}', 'removes what broader rules grant'],
     [
       'path "a" { policy = "read" }\npath "a" { policy = "deny" }',
       '1: path "a": no effect: line 2 denies the same path',
     ],
-    ['path "a" { policy = "write" }\npath "a" { policy = "read" }', '2: path "a": no effect: line 1 says it already'],
+    ['path "a" { policy = "write" }\npath "a" { policy = "read" }', '2: path "a": no effect: it duplicates line 1'],
     [
       'path "a/*" { policy = "read" }\npath "a/b" { policy = "read" }',
-      'no effect by itself: line 1 says the same of "a/*"',
+      'no effect on its own: line 1 grants the same on "a/*"',
     ],
   ])('finds what is wrong with %s', async (text, expected) => {
     const found = await lint(text);

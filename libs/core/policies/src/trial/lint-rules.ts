@@ -35,7 +35,7 @@ export async function lintPolicy(
 ): Promise<readonly Finding[]> {
   const { rules } = parsePolicy('', text);
   if (text.length > LENGTH_MAX)
-    return [{ line: 0, text: `nothing was looked at: the policy has more than ${String(LENGTH_MAX)} characters` }];
+    return [{ line: 0, text: `not checked: the policy has more than ${String(LENGTH_MAX)} characters` }];
   const seen = new Map<LiveMount, boolean>();
   return lintRules(rules, (path) => {
     const mount = router.route(namespace, path)?.mount;
@@ -64,14 +64,15 @@ export async function lintRules(
       if (text !== undefined) found.push({ line: rule.line ?? 0, text: `path "${rule.path}": ${text}` });
   }
   const [rest] = all.slice(RULES_MAX);
-  if (rest) found.push({ line: rest.line ?? 0, text: 'from here on nothing was looked at: there are too many' });
+  if (rest) found.push({ line: rest.line ?? 0, text: 'too many findings: the rest of the policy was not checked' });
   return found;
 }
 
 function wrongPath({ path, capabilities }: PathRule): string | undefined {
-  if (path.startsWith('v1/')) return 'rules name paths without "v1/"';
-  if (path.slice(0, -1).includes('*')) return '"*" stands for others at the end alone: for one part of a path take "+"';
-  if (capabilities.size === 0) return 'it has no capabilities, so that it takes away what wider rules grant';
+  if (path.startsWith('v1/')) return 'rule paths must not start with "v1/"';
+  if (path.slice(0, -1).includes('*'))
+    return '"*" is a wildcard only at the end of a path: use "+" to match one segment';
+  if (capabilities.size === 0) return 'the rule has no capabilities, so it removes what broader rules grant';
   return undefined;
 }
 
@@ -85,5 +86,8 @@ function unknownPart({ path }: PathRule, mountOf: (path: string) => LiveMount | 
   const known = placesIn(mount);
   if (hasPlace(known, first)) return undefined;
   const shown = known.slice(0, PARTS_SHOWN).map((part) => `"${mount.prefix}${part}"`);
-  return `nothing is there: paths of this mount begin with ${shown.join(', ')}${known.length > PARTS_SHOWN ? ', …' : ''}`;
+  return (
+    'the rule matches nothing: paths of this mount begin with ' +
+    `${shown.join(', ')}${known.length > PARTS_SHOWN ? ', …' : ''}`
+  );
 }

@@ -12,20 +12,20 @@ export const policyTrialPaths: readonly PathDeclaration<PolicyTrial>[] = [
   definePath('policies/trial/acl/:name+', {
     fields: {
       name: field.name('Name of the policy.', { spelling: 'folded' }),
-      policy: field.string('The rules that it would have; empty: it would be deleted.', {
+      policy: field.string('The proposed policy. Empty simulates deleting it.', {
         spelling: 'policy-text',
         asWritten: true,
       }),
-      paths: field.commaStrings('Paths to look at besides those of the rules.', { default: [] }),
-      client_address: field.string("The clients' address; left out, that of who asks."),
+      paths: field.commaStrings('Paths to check in addition to those in the rules.', { default: [] }),
+      client_address: field.string("IP address of the clients. Default: the caller's address."),
     },
     help: {
-      synopsis: 'Says who would gain and who would lose by a change of a policy. Nothing is written.',
-      description: 'For who may write the policy. Tokens are compared with all the policies that they have.',
+      synopsis: 'Previews who would gain or lose access through a policy change. Nothing is written.',
+      description: 'Requires permission to write the policy. Each token is evaluated with all its policies.',
     },
     auditPublicFields: ['name', 'policy'],
     update: {
-      summary: 'Try a change of a policy',
+      summary: 'Preview a policy change',
       runs: 'any',
       handler: async (trial: PolicyTrial, fields, context): Promise<Response> => {
         const { acl, request } = coreContext(context);
@@ -36,7 +36,7 @@ export const policyTrialPaths: readonly PathDeclaration<PolicyTrial>[] = [
         const written = `sys/policies/acl/${name}`;
         const decision = acl?.decide(request.namespace, written, 'update', { policy }, undefined);
         if (!acl || !decision?.allowed || decision.controlGroup)
-          throw new RequestError('permission-denied', `a change is tried for who may write ${written}`);
+          throw new RequestError('permission-denied', `previewing a change requires permission to write ${written}`);
         const proposal = {
           namespace: request.namespace,
           name,

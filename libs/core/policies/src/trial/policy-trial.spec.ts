@@ -110,7 +110,7 @@ describe('sys/policies/trial/acl', () => {
     expect(await attempt({ policy: 'path "a" {' })).toEqual([400, expect.stringContaining('policy:1:11')]);
     expect(await attempt({ policy: DEV, paths: Array.from({ length: 1001 }, String) })).toEqual([
       400,
-      'paths: at most 1000 may be asked for at a time',
+      'paths: at most 1000 can be checked per request',
     ]);
     expect(await attempt({})).toEqual([400, expect.stringContaining('expected the rules')]);
     expect(await attempt({ policy: DEV }, 'root', 'root')).toEqual([400, 'cannot update "root" policy']);

@@ -43,12 +43,12 @@ export class EffectFinder {
     const own = compared(rule);
     const said = there.said.get(own.restrictions) ?? [];
     const earlier = said.find((other) => grantsAsMuch(other, rule));
-    if (earlier) return `no effect: line ${String(earlier.line)} says it already`;
+    if (earlier) return `no effect: it duplicates line ${String(earlier.line)}`;
     there.said.set(own.restrictions, said);
     said.push(rule);
     const wider = this.#widerThan(rule);
     return wider?.restrictions === own.restrictions && grantsAsMuch(wider.rule, rule) && grantsAsMuch(rule, wider.rule)
-      ? `no effect by itself: line ${String(wider.rule.line)} says the same of "${wider.rule.path}"`
+      ? `no effect on its own: line ${String(wider.rule.line)} grants the same on "${wider.rule.path}"`
       : undefined;
   }
 

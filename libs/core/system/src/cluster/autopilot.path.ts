@@ -28,9 +28,9 @@ export function autopilotPaths(raft: AutopilotOperations): readonly PathDeclarat
   return [
     definePath('storage/raft/autopilot/state', {
       fields: {},
-      help: { synopsis: 'How the members of the raft cluster are, as the active node finds them.' },
+      help: { synopsis: 'Returns the health of the Raft cluster, as seen by the active node.' },
       read: {
-        summary: 'The state of the members',
+        summary: 'Read the autopilot state',
         runs: 'active',
         handler: (): Response | undefined => {
           const state = raft.autopilotState();
@@ -45,22 +45,24 @@ export function autopilotPaths(raft: AutopilotOperations): readonly PathDeclarat
 function configurationPath(raft: AutopilotOperations): PathDeclaration<unknown> {
   return definePath('storage/raft/autopilot/configuration', {
     fields: {
-      cleanup_dead_servers: field.bool('Remove members that have been dead for long.'),
-      last_contact_threshold: field.duration('Silence after which a member is unhealthy.'),
-      dead_server_last_contact_threshold: field.duration('Silence after which a member counts as dead.'),
-      max_trailing_logs: field.int('Entries of the log that a healthy member may be behind.'),
-      min_quorum: field.int('The fewest voters that the removal of dead members leaves; at least 3.'),
-      server_stabilization_time: field.duration('How long a new member must be healthy before it gets a vote.'),
-      disable_upgrade_migration: field.bool('Leave votes where they are when members of a newer version come.'),
+      cleanup_dead_servers: field.bool('Remove dead servers from the cluster automatically.'),
+      last_contact_threshold: field.duration('Time without contact after which a server is unhealthy.'),
+      dead_server_last_contact_threshold: field.duration(
+        'Time without contact after which a server is considered dead.',
+      ),
+      max_trailing_logs: field.int('Maximum number of Raft log entries that a healthy server can lag behind.'),
+      min_quorum: field.int('Minimum number of voters to keep when removing dead servers. At least 3.'),
+      server_stabilization_time: field.duration('How long a new server must be healthy before it becomes a voter.'),
+      disable_upgrade_migration: field.bool('Do not move voter status to servers that join with a newer version.'),
     },
-    help: { synopsis: 'When a member counts as unhealthy or dead, and what is done about it.' },
+    help: { synopsis: 'Configures autopilot health thresholds and dead server cleanup.' },
     read: {
-      summary: 'The settings',
+      summary: 'Read the configuration',
       runs: 'active',
       handler: async (): Promise<Response> => ({ data: settingsData(await raft.autopilotSettings()) }),
     },
     update: {
-      summary: 'Change the settings',
+      summary: 'Update the configuration',
       handler: async (_: unknown, fields): Promise<undefined> => {
         const change = {
           ...given('cleanupDeadServers', fields.cleanup_dead_servers),

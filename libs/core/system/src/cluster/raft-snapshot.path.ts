@@ -32,11 +32,11 @@ const isOlderCommandLine = ({ headers }: Request): boolean =>
 /** `sys/storage/raft/snapshot` and `…/snapshot-force`. */
 export function raftSnapshotPaths(snapshots: SnapshotOperations): readonly PathDeclaration<unknown>[] {
   const restore = (force: boolean): OperationDeclaration<unknown, typeof NO_FIELDS> => ({
-    summary: force ? 'Restore a snapshot, whatever keys it was sealed with' : 'Restore a snapshot',
+    summary: force ? 'Force-restore a snapshot, even if it was sealed with other keys' : 'Restore a snapshot',
     runs: 'active',
     handler: (_: unknown, _fields, { request }): Response => {
       const { bodyStream } = request;
-      if (!bodyStream) throw badRequest('expected the archive of a snapshot as the body of the request');
+      if (!bodyStream) throw badRequest('the request body must be a snapshot archive');
       return {
         afterCommit: async () => {
           await snapshots.restore(bodyStream, force);
@@ -51,7 +51,8 @@ export function raftSnapshotPaths(snapshots: SnapshotOperations): readonly PathD
       help: {
         synopsis: 'Saves and restores the state of the cluster.',
         description:
-          'Reading gives an archive (tar, compressed by gzip) of the whole state, encrypted as it is stored. Writing such an archive puts the cluster back to it, on every node.',
+          'A read returns a snapshot of all data, encrypted as in storage (tar.gz). A write restores a ' +
+          'snapshot on every node.',
       },
       // A caller that can replace the whole state can do everything.
       sudo: ['update'],
@@ -77,9 +78,9 @@ export function raftSnapshotPaths(snapshots: SnapshotOperations): readonly PathD
     definePath('storage/raft/snapshot-force', {
       fields: NO_FIELDS,
       help: {
-        synopsis: 'Restores a snapshot, whatever keys it was sealed with.',
+        synopsis: 'Restores a snapshot, even if it was sealed with other keys.',
         description:
-          'Where its keys are other ones, every node seals itself and wants the shares of the snapshot’s cluster.',
+          "If the keys differ, every node seals and must be unsealed with the keys of the snapshot's cluster.",
       },
       sudo: true,
       streamedBody: true,

@@ -42,9 +42,9 @@ export function raftStatusPaths(
   return [
     definePath('storage/raft/status', {
       fields: {},
-      help: { synopsis: "The condition and the sizes of this node's raft storage." },
+      help: { synopsis: "Returns the health and size of this node's Raft storage." },
       read: {
-        summary: 'Condition and sizes',
+        summary: 'Read the Raft storage status',
         runs: 'local',
         handler: (): Response => {
           const status = raft.storageStatus();

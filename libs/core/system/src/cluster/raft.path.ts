@@ -66,7 +66,7 @@ const ADDRESS_LENGTH_MAX = 1024;
 
 function configurationPath(raft: RaftOperations): PathDeclaration<unknown> {
   const members = {
-    summary: 'The members',
+    summary: 'Read the Raft configuration',
     runs: 'active',
     handler: (): Response => {
       const { index, servers } = raft.configuration();
@@ -82,7 +82,7 @@ function configurationPath(raft: RaftOperations): PathDeclaration<unknown> {
   } as const;
   return definePath('storage/raft/configuration', {
     fields: {},
-    help: { synopsis: 'The members of the raft cluster.' },
+    help: { synopsis: 'Lists the servers in the Raft cluster.' },
     read: members,
     // As in Vault, a POST reads, too.
     update: members,
@@ -92,20 +92,23 @@ function configurationPath(raft: RaftOperations): PathDeclaration<unknown> {
 function joinPath(raft: RaftOperations): PathDeclaration<unknown> {
   return definePath('storage/raft/join', {
     fields: {
-      leader_api_addr: field.string('Address of a node of the cluster to join.', { default: '' }),
-      leader_ca_cert: field.string('Certificate authority of that address, in PEM.'),
-      leader_client_cert: field.string('Client certificate to show there, in PEM.'),
-      leader_client_key: field.string('Key of the client certificate, in PEM.', { secret: true }),
-      retry: field.bool('Try again until it succeeds.', { default: false }),
-      non_voter: field.bool('Join without a vote.', { default: false }),
-      auto_join: field.string('How to find nodes instead: "provider=dns name=…", "provider=k8s …", "provider=aws …".', {
-        secret: true,
-      }),
-      auto_join_scheme: field.string('Scheme of the addresses found: https or http.'),
-      auto_join_port: field.int('Port of the addresses found.'),
-      leader_tls_servername: field.string('The name that the certificate of that address is for.'),
+      leader_api_addr: field.string('API address of a node in the cluster to join.', { default: '' }),
+      leader_ca_cert: field.string('PEM-encoded CA certificate that verifies that node.'),
+      leader_client_cert: field.string('PEM-encoded client certificate to present to that node.'),
+      leader_client_key: field.string('PEM-encoded private key of the client certificate.', { secret: true }),
+      retry: field.bool('Keep retrying until the join succeeds.', { default: false }),
+      non_voter: field.bool('Join as a non-voter.', { default: false }),
+      auto_join: field.string(
+        'Discover nodes automatically: "provider=dns name=…", "provider=k8s …", "provider=aws …".',
+        {
+          secret: true,
+        },
+      ),
+      auto_join_scheme: field.string('URL scheme for discovered addresses: https or http.'),
+      auto_join_port: field.int('Port for discovered addresses.'),
+      leader_tls_servername: field.string("TLS server name to verify in that node's certificate."),
     },
-    help: { synopsis: 'Makes this node join a cluster.' },
+    help: { synopsis: 'Joins this node to a Raft cluster.' },
     unauthenticated: true,
     whileSealed: true,
     update: {
@@ -117,7 +120,7 @@ function joinPath(raft: RaftOperations): PathDeclaration<unknown> {
         if (fields.leader_api_addr.length > ADDRESS_LENGTH_MAX)
           throw badRequest(`leader_api_addr: expected at most ${String(ADDRESS_LENGTH_MAX)} characters`);
         if (fields.leader_api_addr !== '' && fields.auto_join)
-          throw badRequest('leader_api_addr and auto_join: expected one of them');
+          throw badRequest('leader_api_addr and auto_join cannot both be set');
         const wanted: RaftJoinRequest = {
           leaderApiAddress: fields.leader_api_addr,
           nonVoter: fields.non_voter,
@@ -140,12 +143,12 @@ function joinPath(raft: RaftOperations): PathDeclaration<unknown> {
 function addressPath(raft: RaftOperations): PathDeclaration<unknown> {
   return definePath('storage/raft/bootstrap/address', {
     fields: {},
-    help: { synopsis: 'Which node this is, and where its cluster port is: for members that look for each other.' },
+    help: { synopsis: "Returns this node's ID and cluster address, for peer discovery." },
     unauthenticated: true,
     whileSealed: true,
     neverWrapped: true,
     read: {
-      summary: 'The address of the cluster port',
+      summary: 'Read the cluster address',
       runs: 'local',
       handler: (): Response => {
         const { nodeId, clusterAddress, clusterId, leader, isActive, logEnd } = raft.whereabouts();
@@ -167,12 +170,12 @@ function addressPath(raft: RaftOperations): PathDeclaration<unknown> {
 
 function challengePath(raft: RaftOperations): PathDeclaration<unknown> {
   return definePath('storage/raft/bootstrap/challenge', {
-    fields: { server_id: field.string('Name of the node that asks.', { default: '' }) },
-    help: { synopsis: 'A challenge that only a node with the same unseal keys can solve.' },
+    fields: { server_id: field.string('Node ID of the joining node.', { default: '' }) },
+    help: { synopsis: "Issues a join challenge that only a node with the cluster's unseal keys can decrypt." },
     unauthenticated: true,
     neverWrapped: true,
     update: {
-      summary: 'Ask for a challenge',
+      summary: 'Request a join challenge',
       runs: 'active',
       handler: async (_: unknown, fields): Promise<Response> => {
         if (fields.server_id === '') throw badRequest('no server id provided');
@@ -185,14 +188,14 @@ function challengePath(raft: RaftOperations): PathDeclaration<unknown> {
 function answerPath(raft: RaftOperations): PathDeclaration<unknown> {
   return definePath('storage/raft/bootstrap/answer', {
     fields: {
-      server_id: field.string('Name of the node that asks.', { default: '' }),
-      answer: field.string('The solved challenge.', { default: '', secret: true }),
+      server_id: field.string('Node ID of the joining node.', { default: '' }),
+      answer: field.string('The decrypted challenge.', { default: '', secret: true }),
     },
-    help: { synopsis: 'Takes a node in that solved its challenge.' },
+    help: { synopsis: 'Adds a node that has answered its join challenge to the cluster.' },
     unauthenticated: true,
     neverWrapped: true,
     update: {
-      summary: 'Answer a challenge',
+      summary: 'Answer a join challenge',
       runs: 'active',
       handler: async (_: unknown, fields): Promise<Response> => {
         if (fields.server_id === '') throw badRequest('no server id provided');
@@ -210,12 +213,8 @@ export function raftPaths(raft: RaftOperations): readonly PathDeclaration<unknow
     configurationPath(raft),
     joinPath(raft),
     changePath('remove-peer', 'Removes a node from the cluster.', (id) => turns.take(() => raft.removePeer(id))),
-    changePath('promote', 'Gives a vote to a node that joined without one.', (id) =>
-      turns.take(() => raft.promotePeer(id)),
-    ),
-    changePath('demote', 'Takes the vote of a node, which stays a member.', (id) =>
-      turns.take(() => raft.demotePeer(id)),
-    ),
+    changePath('promote', 'Promotes a non-voter to a voter.', (id) => turns.take(() => raft.promotePeer(id))),
+    changePath('demote', 'Demotes a voter to a non-voter.', (id) => turns.take(() => raft.demotePeer(id))),
     addressPath(raft),
     challengePath(raft),
     answerPath(raft),
@@ -229,7 +228,7 @@ function changePath(
   change: (serverId: string) => Promise<void>,
 ): PathDeclaration<unknown> {
   return definePath(`storage/raft/${name}`, {
-    fields: { server_id: field.string('Name of the node.', { default: '' }) },
+    fields: { server_id: field.string('ID of the node.', { default: '' }) },
     help: { synopsis },
     sudo: true,
     update: {

@@ -1,7 +1,9 @@
 import { withoutEndSlashes } from '@coffer/kernel';
 import { badRequest, definePath, field, listResponse } from '@coffer/sdk';
-import type { PathDeclaration, Response } from '@coffer/sdk';
+import type { FieldValues, PathDeclaration, Response } from '@coffer/sdk';
+import { AZURE_SETTINGS, azureTarget, describeAzureTarget } from './snapshot-azure-target.ts';
 import { credentialsFor } from './snapshot-credentials.ts';
+import { GOOGLE_SETTINGS, describeGoogleTarget, googleTarget } from './snapshot-google-target.ts';
 import { SCHEDULES, SCHEDULE_RESULTS, checkSchedule } from './snapshot-schedule.ts';
 import type { ScheduleResult, SnapshotSchedule, SnapshotTarget } from './snapshot-schedule.ts';
 
@@ -25,27 +27,31 @@ export interface ScheduleStatus extends ScheduleResult {
 
 const name = field.name('Name of the configuration.');
 
+const STORAGE_TYPES = ['local', 'aws-s3', 'azure-blob', 'google-gcs'];
+
 /** With Vault's names. */
 const SETTINGS = {
   interval: field.duration('Time between snapshots.'),
-  retain: field.int('How many snapshots are kept.'),
-  path_prefix: field.string('Folder on the active node, or what the names of objects begin with.'),
-  file_prefix: field.string('What the names of files begin with.'),
-  storage_type: field.string('Where snapshots go.', { allowedValues: ['local', 'aws-s3'] }),
-  local_max_space: field.int('No more snapshots once those that are there take up so many bytes; 0: no limit.'),
+  retain: field.int('Number of snapshots to keep.'),
+  path_prefix: field.string('Directory on the active node, or prefix of the object keys.'),
+  file_prefix: field.string('Prefix of the snapshot file names.'),
+  storage_type: field.string('Storage type for the snapshots.', { allowedValues: STORAGE_TYPES }),
+  local_max_space: field.int('Disk space in bytes at which no more snapshots are written. 0 means unlimited.'),
   aws_s3_bucket: field.string('Bucket.'),
   aws_s3_region: field.string('Region of the bucket.'),
-  aws_s3_endpoint: field.string('Endpoint of a service that speaks the protocol of S3.'),
-  aws_s3_disable_tls: field.bool('Speak HTTP to the endpoint.'),
-  aws_s3_force_path_style: field.bool('Name the bucket in the path and not in the host.'),
-  aws_s3_server_side_encryption: field.bool('Let the service encrypt what it stores with keys of its own.'),
-  aws_s3_kms_key: field.string('Key of AWS KMS with which the service encrypts what it stores.'),
-  aws_access_key_id: field.string('Access key; left out, as the environment of the node says.'),
-  aws_secret_access_key: field.string('Secret of the access key.', { secret: true }),
-  aws_session_token: field.string('Session of the access key.', { secret: true }),
+  aws_s3_endpoint: field.string('Endpoint of an S3-compatible service.'),
+  aws_s3_disable_tls: field.bool('Connect to the endpoint without TLS.'),
+  aws_s3_force_path_style: field.bool('Use path-style bucket URLs.'),
+  aws_s3_server_side_encryption: field.bool('Enable server-side encryption with S3-managed keys.'),
+  aws_s3_kms_key: field.string('AWS KMS key for server-side encryption.'),
+  aws_access_key_id: field.string("AWS access key ID. Default: the credentials in the node's environment."),
+  aws_secret_access_key: field.string('AWS secret access key.', { secret: true }),
+  aws_session_token: field.string('AWS session token.', { secret: true }),
+  ...AZURE_SETTINGS,
+  ...GOOGLE_SETTINGS,
 };
 
-type Sent = { readonly [K in keyof typeof SETTINGS]: unknown };
+type Sent = FieldValues<typeof SETTINGS>;
 
 /** `sys/storage/raft/snapshot-auto/…`. */
 export function snapshotAutoPaths(schedules: SnapshotSchedules): readonly PathDeclaration<unknown>[] {
@@ -69,7 +75,7 @@ export function snapshotAutoPaths(schedules: SnapshotSchedules): readonly PathDe
     }),
     definePath('storage/raft/snapshot-auto/config/:name', {
       fields: { name, ...SETTINGS },
-      help: { synopsis: 'Takes snapshots by itself, keeps the newest of them, and reads each back.' },
+      help: { synopsis: 'Configures automated snapshots, which are taken on a schedule, verified and pruned.' },
       sudo: true,
       rootNamespaceOnly: true,
       read: {
@@ -81,10 +87,12 @@ export function snapshotAutoPaths(schedules: SnapshotSchedules): readonly PathDe
       },
       update: {
         summary: 'Write',
-        handler: async (_: unknown, { name: key, ...sent }, { view }): Promise<Response> => {
+        handler: async (_: unknown, { name: key, ...sent }, { view, warn }): Promise<Response> => {
           const before = await view.getJson<SnapshotSchedule>(SCHEDULES + key);
           const schedule = { ...merged(sent, before), cluster: schedules.cluster() };
           checkSchedule(schedule);
+          const { kind } = schedule.target;
+          for (const unused of unusedFields(sent, kind)) warn(`${unused} has no effect with storage_type=${kind}`);
           view.putJson(SCHEDULES + key, schedule);
           return told();
         },
@@ -100,7 +108,7 @@ export function snapshotAutoPaths(schedules: SnapshotSchedules): readonly PathDe
     }),
     definePath('storage/raft/snapshot-auto/status/:name', {
       fields: { name },
-      help: { synopsis: 'What became of the automatic snapshots of a configuration.' },
+      help: { synopsis: 'Returns the status of an automated snapshot configuration.' },
       sudo: true,
       rootNamespaceOnly: true,
       read: {
@@ -116,13 +124,19 @@ export function snapshotAutoPaths(schedules: SnapshotSchedules): readonly PathDe
   ];
 }
 
+/** Names of the fields of Azure and Google Cloud that were sent for another storage type. */
+function unusedFields(sent: Sent, kind: SnapshotTarget['kind']): readonly string[] {
+  const others = { ...(kind !== 'azure-blob' && AZURE_SETTINGS), ...(kind !== 'google-gcs' && GOOGLE_SETTINGS) };
+  return Object.keys(others).filter((name) => sent[name as keyof Sent]);
+}
+
 /** The former schedule, with the fields that were sent in place of its own. @throws RequestError */
 function merged(sent: Sent, before: SnapshotSchedule | undefined): SnapshotSchedule {
   const pick = <T>(value: unknown, former: T | undefined, fallback: T): T =>
     (value as T | undefined) ?? former ?? fallback;
   if (sent.interval === undefined && !before) throw badRequest('interval: expected the time between snapshots');
   if (sent.path_prefix === undefined && !before)
-    throw badRequest('path_prefix: expected a folder, or a prefix of names');
+    throw badRequest('path_prefix: expected a directory or an object key prefix');
   const prefix = pick(sent.path_prefix, before?.pathPrefix, '');
   return {
     intervalSeconds: pick(sent.interval, before?.intervalSeconds, 0),
@@ -137,9 +151,11 @@ function mergedTarget(sent: Sent, before: SnapshotTarget | undefined): SnapshotT
   const kind = sent.storage_type ?? before?.kind;
   if (kind === 'local') {
     const former = before?.kind === 'local' ? before.bytesMax : 0;
-    return { kind, bytesMax: (sent.local_max_space as number | undefined) ?? former };
+    return { kind, bytesMax: sent.local_max_space ?? former };
   }
-  if (kind !== 'aws-s3') throw badRequest('storage_type: expected local or aws-s3');
+  if (kind === 'azure-blob') return azureTarget(sent, before?.kind === kind ? before : undefined);
+  if (kind === 'google-gcs') return googleTarget(sent, before?.kind === kind ? before : undefined);
+  if (kind !== 'aws-s3') throw badRequest(`storage_type: expected one of ${STORAGE_TYPES.join(', ')}`);
   const former = before?.kind === 'aws-s3' ? before : undefined;
   const text = (value: unknown, stored: string | undefined): string => (value as string | undefined) ?? stored ?? '';
   const yes = (value: unknown, stored: boolean | undefined): boolean =>
@@ -151,9 +167,9 @@ function mergedTarget(sent: Sent, before: SnapshotTarget | undefined): SnapshotT
     disableTls: yes(sent.aws_s3_disable_tls, former?.disableTls),
   };
   const credentials = credentialsFor(place, former, {
-    accessKeyId: sent.aws_access_key_id as string | undefined,
-    secretAccessKey: sent.aws_secret_access_key as string | undefined,
-    sessionToken: sent.aws_session_token as string | undefined,
+    accessKeyId: sent.aws_access_key_id,
+    secretAccessKey: sent.aws_secret_access_key,
+    sessionToken: sent.aws_session_token,
   });
   return {
     kind,
@@ -173,18 +189,23 @@ function shown({ target, ...schedule }: SnapshotSchedule): Readonly<Record<strin
     path_prefix: schedule.pathPrefix,
     file_prefix: schedule.filePrefix,
     storage_type: target.kind,
-    ...(target.kind === 'local'
-      ? { local_max_space: target.bytesMax }
-      : {
-          aws_s3_bucket: target.bucket,
-          aws_s3_region: target.region,
-          aws_s3_endpoint: target.endpoint,
-          aws_s3_disable_tls: target.disableTls,
-          aws_s3_force_path_style: target.forcePathStyle,
-          aws_s3_server_side_encryption: target.serverSideEncryption,
-          aws_s3_kms_key: target.kmsKey,
-          aws_access_key_id: target.accessKeyId,
-        }),
+    ...shownTarget(target),
+  };
+}
+
+function shownTarget(target: SnapshotTarget): Readonly<Record<string, unknown>> {
+  if (target.kind === 'local') return { local_max_space: target.bytesMax };
+  if (target.kind === 'azure-blob') return describeAzureTarget(target);
+  if (target.kind === 'google-gcs') return describeGoogleTarget(target);
+  return {
+    aws_s3_bucket: target.bucket,
+    aws_s3_region: target.region,
+    aws_s3_endpoint: target.endpoint,
+    aws_s3_disable_tls: target.disableTls,
+    aws_s3_force_path_style: target.forcePathStyle,
+    aws_s3_server_side_encryption: target.serverSideEncryption,
+    aws_s3_kms_key: target.kmsKey,
+    aws_access_key_id: target.accessKeyId,
   };
 }
 

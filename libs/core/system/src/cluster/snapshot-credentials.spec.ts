@@ -14,7 +14,9 @@ describe('credentials of snapshots', () => {
     (change) => {
       const elsewhere = { ...place, ...change };
       const before = { ...place, ...keys };
-      expect(() => credentialsFor(elsewhere, before, nothing)).toThrow('aws_secret_access_key: expected again');
+      expect(() => credentialsFor(elsewhere, before, nothing)).toThrow(
+        'aws_secret_access_key and aws_access_key_id must be sent again',
+      );
       const sent = { ...nothing, accessKeyId: 'A2', secretAccessKey: 'S2' };
       expect(credentialsFor(elsewhere, before, sent)).toEqual({
         accessKeyId: 'A2',

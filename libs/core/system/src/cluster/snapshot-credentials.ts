@@ -39,7 +39,7 @@ export function credentialsFor(
     before.disableTls === place.disableTls;
   if (before && before.secretAccessKey !== '' && !isSamePlace && sent.secretAccessKey === undefined)
     throw badRequest(
-      'aws_secret_access_key: expected again, with aws_access_key_id, where bucket, region or endpoint change',
+      'aws_secret_access_key and aws_access_key_id must be sent again when the bucket, region or endpoint changes',
     );
   const stored = isSamePlace ? before : undefined;
   const accessKeyId = sent.accessKeyId ?? stored?.accessKeyId ?? '';
@@ -49,7 +49,7 @@ export function credentialsFor(
   const sessionToken = sent.sessionToken ?? (isSameKey ? stored.sessionToken : '');
   if (accessKeyId === '' && place.endpoint !== '' && !S3_HOST.test(hostOf(place.endpoint)))
     throw badRequest(
-      'aws_access_key_id: expected with this aws_s3_endpoint, since the credentials of the node go to AWS alone',
+      "aws_access_key_id is required with this aws_s3_endpoint: the node's own credentials are only sent to AWS",
     );
   return { accessKeyId, secretAccessKey, sessionToken };
 }

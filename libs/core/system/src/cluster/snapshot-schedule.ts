@@ -1,4 +1,6 @@
 import { badRequest } from '@coffer/sdk';
+import type { AzureTarget } from './snapshot-azure-target.ts';
+import type { GoogleTarget } from './snapshot-google-target.ts';
 
 /** Where `sys/storage/raft/snapshot-auto` keeps its configurations and what became of their snapshots, by name. */
 export const SCHEDULES = 'raft/snapshot-auto/config/';
@@ -34,7 +36,9 @@ export type SnapshotTarget =
       readonly sessionToken: string;
       readonly serverSideEncryption: boolean;
       readonly kmsKey: string;
-    };
+    }
+  | AzureTarget
+  | GoogleTarget;
 
 /** What became of the snapshots of one schedule; times in milliseconds since 1970. */
 export interface ScheduleResult {
@@ -60,13 +64,19 @@ export function checkSchedule(schedule: SnapshotSchedule): void {
   if (!FILE_PREFIX.test(filePrefix)) throw badRequest('file_prefix: expected letters, digits, ".", "_" and "-"');
   if (target.kind === 'local') {
     if (!pathPrefix.startsWith('/') || pathPrefix.split('/').includes('..') || pathPrefix.includes('\0'))
-      throw badRequest('path_prefix: expected the absolute path of a folder of the node');
+      throw badRequest('path_prefix: expected an absolute directory path on the node');
     if (target.bytesMax < 0) throw badRequest('local_max_space: expected a number of bytes, or 0');
+    return;
+  }
+  if (pathPrefix.startsWith('/')) throw badRequest('path_prefix: an object key prefix cannot start with a slash');
+  if (target.kind !== 'aws-s3') {
+    // In a URL, these would lead out of the container.
+    if (pathPrefix.split('/').some((part) => part === '.' || part === '..'))
+      throw badRequest('path_prefix: an object key prefix cannot have the segments "." and ".."');
     return;
   }
   if (target.bucket === '') throw badRequest('aws_s3_bucket: expected the name of a bucket');
   if (target.region === '') throw badRequest('aws_s3_region: expected the name of a region');
   if ((target.accessKeyId === '') !== (target.secretAccessKey === ''))
-    throw badRequest('aws_access_key_id and aws_secret_access_key: expected both or none');
-  if (pathPrefix.startsWith('/')) throw badRequest('path_prefix: expected no slash in front of the names of objects');
+    throw badRequest('aws_access_key_id and aws_secret_access_key must be set together');
 }

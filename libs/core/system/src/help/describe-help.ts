@@ -36,7 +36,7 @@ const indent = (text: string, by: string): string =>
  *
  * @throws RequestError `unsupported-path`
  */
-export function describeHelp(route: Route, version = ''): Response {
+export function describeHelp(route: Pick<Route, 'mount' | 'relativePath' | 'path'>, version = ''): Response {
   const { mount, relativePath, path } = route;
   if (relativePath === '' || relativePath === '/') return answer(rootHelp(mount), mount, mount.type.paths, version);
   if (!path) throw new RequestError('unsupported-path');
@@ -89,9 +89,9 @@ function rootHelp({ type }: LiveMount): string {
     '',
     '## PATHS',
     '',
-    'These paths are served by this backend. To view help on one of them, ask for',
-    'help on any path that fits its pattern. Which ones you may use is for the',
-    'policies of your token to say.',
+    'This backend serves the following paths. For details on one of them, request',
+    'help for any path that matches its pattern. The policies of your token',
+    'determine which paths you can use.',
     '',
     ...routes.map(({ route, synopsis: line }) => `    ${route}\n        ${line}\n`),
   ].join('\n');

@@ -1,7 +1,7 @@
 import { ROOT_NAMESPACE, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-api';
-import type { LiveMount, Router } from '@coffer/core-api';
+import type { LiveMount, PluginApi, Router } from '@coffer/core-api';
 import { BoundedCache } from '@coffer/kernel';
 import { tagOf } from './describe-help.ts';
 import { openApiDocument } from './openapi.ts';
@@ -19,27 +19,33 @@ const KEPT_LENGTH_MAX = 16 * 1024 * 1024;
 export function openApiPaths(deps: OpenApiDeps): readonly PathDeclaration<unknown>[] {
   /** By the mounts that they show, and how much of each. */
   const kept = new BoundedCache<string, string>(KEPT_LENGTH_MAX, (text) => text.length);
-  /** One type may have several sets of paths, as `kv` has for its versions. */
+  /** One type may have several sets of paths, as `kv` has for its versions, and a plugin for each start. */
   const numbers = new WeakMap<object, number>();
   let sets = 0;
-  const numberOf = ({ type: { paths } }: LiveMount): number => {
+  const numberOf = (paths: object): number => {
     const number = numbers.get(paths) ?? ++sets;
     numbers.set(paths, number);
     return number;
   };
-  const answer = (context: RequestContext): Response => {
+  const answer = async (context: RequestContext): Promise<Response> => {
     const { acl } = coreContext(context);
     const { namespace } = context.request;
     const isRoot = namespace.id === ROOT_NAMESPACE.id;
-    const shown = deps
+    const visible = deps
       .router()
       .all(namespace)
       .map((mount) => ({ mount, part: partFor(mount, acl?.touches(namespace, mount.prefix) ?? false) }))
       .filter(({ part }) => part !== 'none');
-    const key = JSON.stringify([isRoot, ...shown.map(({ mount, part }) => [mount.prefix, numberOf(mount), part])]);
+    const shown = await Promise.all(
+      visible.map(async ({ mount, part }) => {
+        const plugin = await mount.type.external?.api(mount.engine, context.request);
+        return { mount, part, plugin, number: numberOf(plugin ?? mount.type.paths) };
+      }),
+    );
+    const key = JSON.stringify([isRoot, ...shown.map(({ mount, part, number }) => [mount.prefix, number, part])]);
     let text = kept.get(key);
     if (text === undefined) {
-      const sources = shown.map(({ mount, part }) => sourceOf(mount, part, isRoot));
+      const sources = shown.map(({ mount, part, plugin }) => sourceOf(mount, part, isRoot, plugin));
       text = `${JSON.stringify(openApiDocument(deps.version, sources))}\n`;
       kept.set(key, text);
     }
@@ -48,8 +54,8 @@ export function openApiPaths(deps: OpenApiDeps): readonly PathDeclaration<unknow
   return [
     definePath('internal/specs/openapi', {
       fields: {
-        context: field.string('Accepted for clients that send it; nothing depends on it.'),
-        generic_mount_paths: field.bool('Accepted for clients that send it; paths are those of the mounts.', {
+        context: field.string('Accepted for compatibility and ignored.'),
+        generic_mount_paths: field.bool('Accepted for compatibility and ignored: the actual mount paths are used.', {
           default: false,
         }),
       },
@@ -58,8 +64,12 @@ export function openApiPaths(deps: OpenApiDeps): readonly PathDeclaration<unknow
       optionalToken: true,
       keepsUseCount: true,
       neverWrapped: true,
-      read: { summary: 'The document', handler: (_: unknown, _fields, context) => answer(context) },
-      update: { summary: 'The document', runs: 'any', handler: (_: unknown, _fields, context) => answer(context) },
+      read: { summary: 'Read the OpenAPI document', handler: (_: unknown, _fields, context) => answer(context) },
+      update: {
+        summary: 'Read the OpenAPI document',
+        runs: 'any',
+        handler: (_: unknown, _fields, context) => answer(context),
+      },
     }),
   ];
 }
@@ -72,9 +82,17 @@ function partFor({ prefix, entry }: LiveMount, mayUse: boolean): Part {
   return prefix === 'sys/' || entry.tuning.listingVisibility === 'unauth' ? 'open' : 'none';
 }
 
-function sourceOf(mount: LiveMount, part: Part, isRoot: boolean): OpenApiSource {
+function sourceOf(mount: LiveMount, part: Part, isRoot: boolean, plugin: PluginApi | undefined): OpenApiSource {
   const paths = mount.type.paths.filter(
     ({ unauthenticated, rootNamespaceOnly }) => (part === 'all' || unauthenticated) && (isRoot || !rootNamespaceOnly),
   );
-  return { prefix: mount.prefix, tag: tagOf(mount), paths };
+  const items = Object.entries(plugin?.paths ?? {}).filter(
+    ([, item]) => part === 'all' || item['x-vault-unauthenticated'] === true,
+  );
+  return {
+    prefix: mount.prefix,
+    tag: tagOf(mount),
+    paths,
+    plugin: plugin && { ...plugin, paths: Object.fromEntries(items) },
+  };
 }

@@ -92,7 +92,7 @@ describe('the OpenAPI document', () => {
     const { schemas, responses } = parsed.components;
     const there = [...Object.keys(schemas).map((name) => `schemas/${name}`), 'responses/Refusal'];
     expect([...new Set(used)].sort()).toEqual(there.sort());
-    expect(responses).toMatchObject({ Refusal: { description: 'What was wrong' } });
+    expect(responses).toMatchObject({ Refusal: { description: 'Error response' } });
   });
 
   it('says what is special', () => {

@@ -1,4 +1,5 @@
-import type { Field, Fields, OperationDeclaration, PathDeclaration } from '@coffer/sdk';
+import type { PluginApi } from '@coffer/core-api';
+import type { Field, Fields, JsonObject, OperationDeclaration, PathDeclaration } from '@coffer/sdk';
 import { pathTemplates } from './path-text.ts';
 import type { PathTemplate } from './path-text.ts';
 
@@ -21,12 +22,16 @@ export interface OpenApiSource {
   readonly prefix: string;
   readonly tag: 'secrets' | 'auth' | 'system' | 'identity';
   readonly paths: readonly PathDeclaration<unknown>[];
+  /** Of an external plugin. Only the schemas that its paths refer to are taken. */
+  readonly plugin?: PluginApi | undefined;
 }
 
 type Schema = Readonly<Record<string, unknown>>;
 type Declared = OperationDeclaration<unknown, Fields>;
 
 const STRING: Schema = { type: 'string' };
+const SCHEMA_REFERENCE = '#/components/schemas/';
+const METHODS = ['get', 'head', 'post', 'patch', 'delete'];
 
 const SECURITY_SCHEMES = { token: { type: 'apiKey', in: 'header', name: 'X-Vault-Token' } };
 type Security = { readonly [name in keyof typeof SECURITY_SCHEMES]?: readonly string[] };
@@ -34,7 +39,7 @@ const NEEDS_TOKEN: readonly Security[] = [{ token: [] }];
 
 const RESPONSES = {
   Refusal: {
-    description: 'What was wrong',
+    description: 'Error response',
     content: {
       'application/json': { schema: { type: 'object', properties: { errors: { type: 'array', items: STRING } } } },
       // SCIM, ACME, OCSP and pages for browsers have forms of their own.
@@ -85,11 +90,12 @@ function displayOf({ display, secret }: Field<unknown>): Schema {
 export function openApiDocument(version: string, sources: readonly OpenApiSource[]): OpenApiDocument {
   const maker = new DocumentMaker();
   for (const source of sources) for (const path of source.paths) maker.add(source, path);
+  for (const { prefix, plugin } of sources) if (plugin) maker.addPlugin(prefix, plugin);
   return {
     openapi: '3.0.2',
     info: {
       title: 'Coffer API',
-      description: 'The HTTP API. All paths are below /v1/.',
+      description: 'The HTTP API. All paths are prefixed with /v1/.',
       version,
     },
     security: NEEDS_TOKEN,
@@ -119,6 +125,33 @@ class DocumentMaker {
       const item = this.#paths.get(key) ?? pathItem(path, template);
       this.#paths.set(key, item);
       this.#addOperations(item, source, path, template);
+    }
+  }
+
+  /** Operations and schemas get the mount's name before their own, as those of other mounts have. */
+  addPlugin(prefix: string, { paths, schemas }: PluginApi): void {
+    const names = new Map<string, string>();
+    const refer = (own: string): string => {
+      let name = names.get(own);
+      if (name === undefined) {
+        names.set(own, (name = this.#schemaNameFor([prefix, own])));
+        // Taken before the schemas that it refers to get their names.
+        this.#schemas.set(name, {});
+        this.#schemas.set(name, renamed(schemas[own] ?? {}));
+      }
+      return SCHEMA_REFERENCE + name;
+    };
+    const renamed = (part: JsonObject): Record<string, unknown> =>
+      JSON.parse(JSON.stringify(part), (member, value: unknown) => {
+        if (typeof value !== 'string') return value;
+        if (member === 'operationId') return this.#nameFor([prefix, value]);
+        return member === '$ref' ? refer(value.replace(SCHEMA_REFERENCE, '')) : value;
+      }) as Record<string, unknown>;
+    for (const [path, described] of Object.entries(paths)) {
+      const item = renamed(described);
+      if (item['x-vault-unauthenticated'] === true)
+        for (const method of METHODS) item[method] &&= { ...(item[method] as object), security: [] };
+      this.#paths.set(`/${prefix}${path.replace(/^\//, '')}`, item);
     }
   }
 
@@ -158,9 +191,7 @@ class DocumentMaker {
       ([name, field]) => !template.parameters.includes(name) && field.inQuery !== true,
     );
     if (fields.length === 0) return {};
-    const base = pascal([...source.prefix.split('/'), verb, ...template.words, 'request']);
-    let name = base;
-    for (let count = 2; this.#schemas.has(name); count++) name = base + String(count);
+    const name = this.#schemaNameFor([...source.prefix.split('/'), verb, ...template.words, 'request']);
     const required = fields.filter(([, field]) => field.required).map(([fieldName]) => fieldName);
     this.#schemas.set(name, {
       type: 'object',
@@ -168,8 +199,15 @@ class DocumentMaker {
       ...(required.length > 0 ? { required } : {}),
     });
     return {
-      requestBody: { content: { 'application/json': { schema: { $ref: `#/components/schemas/${name}` } } } },
+      requestBody: { content: { 'application/json': { schema: { $ref: SCHEMA_REFERENCE + name } } } },
     };
+  }
+
+  #schemaNameFor(words: readonly string[]): string {
+    const base = pascal(words);
+    let name = base;
+    for (let count = 2; this.#schemas.has(name); count++) name = base + String(count);
+    return name;
   }
 
   #nameFor(words: readonly string[]): string {
@@ -220,7 +258,7 @@ function queryOf(path: PathDeclaration<unknown>): object {
   if (list) parameters.push(read ? flag('list', 'Return a list if `true`') : neededFlag('list'));
   if (scan) {
     const isAlone = !read && !list;
-    parameters.push(isAlone ? neededFlag('scan') : flag('scan', 'Return a list of all that is below if `true`'));
+    parameters.push(isAlone ? neededFlag('scan') : flag('scan', 'Return a recursive list if `true`'));
   }
   return parameters.length > 0 ? { parameters } : {};
 }

@@ -5,16 +5,18 @@ import type { NodeOperations } from '../node-operations.ts';
 import { sealStatusData } from '../seal/seal.path.ts';
 
 const codes = {
-  standbyok: field.string('Answer as if active while on standby.'),
-  perfstandbyok: field.string('Answer as if active while a performance standby.'),
-  activecode: field.string('Status of an active node.'),
-  standbycode: field.string('Status of a standby.'),
-  sealedcode: field.string('Status of a sealed node.'),
-  uninitcode: field.string('Status of a node that is not initialised.'),
-  drsecondarycode: field.string('Status of a disaster recovery secondary.'),
-  performancestandbycode: field.string('Status of a performance standby.'),
-  removedcode: field.string('Status of a node that was removed from its cluster.'),
-  haunhealthycode: field.string('Status of a node whose disk fails, that is cut off, or that knows no active node.'),
+  standbyok: field.string('Return the active status code on a standby.'),
+  perfstandbyok: field.string('Return the active status code on a performance standby.'),
+  activecode: field.string('Status code for an active node.'),
+  standbycode: field.string('Status code for a standby.'),
+  sealedcode: field.string('Status code for a sealed node.'),
+  uninitcode: field.string('Status code for an uninitialized node.'),
+  drsecondarycode: field.string('Status code for a disaster recovery secondary.'),
+  performancestandbycode: field.string('Status code for a performance standby.'),
+  removedcode: field.string('Status code for a node that was removed from its cluster.'),
+  haunhealthycode: field.string(
+    'Status code for a node that has a failing disk, is partitioned, or knows no active node.',
+  ),
 };
 
 /** @throws RequestError for what is no number, whether it is used or not */
@@ -35,7 +37,7 @@ const isSaid = (text: string | undefined): boolean => text !== undefined && text
 /** The answer is in the status, for balancers that ask by HEAD. */
 function healthOf(node: NodeOperations): OperationDeclaration<unknown, typeof codes> {
   return {
-    summary: 'The health of this node',
+    summary: 'Read the health of this node',
     runs: 'local',
     handler: async (_, fields, { nowMs }): Promise<Response> => {
       const expected = {
@@ -72,7 +74,7 @@ export function healthPaths(node: NodeOperations): readonly PathDeclaration<unkn
   return [
     definePath('health', {
       fields: codes,
-      help: { synopsis: 'Whether this node is initialised, unsealed and active, as a status code.' },
+      help: { synopsis: 'Reports through the status code whether this node is initialized, unsealed and active.' },
       unauthenticated: true,
       whileSealed: true,
       neverWrapped: true,
@@ -81,12 +83,12 @@ export function healthPaths(node: NodeOperations): readonly PathDeclaration<unkn
     }),
     definePath('seal-status', {
       fields: {},
-      help: { synopsis: 'Whether this node is sealed, and how far an attempt to unseal it is.' },
+      help: { synopsis: 'Returns the seal status and unseal progress of this node.' },
       unauthenticated: true,
       whileSealed: true,
       neverWrapped: true,
       read: {
-        summary: 'The seal of this node',
+        summary: 'Read the seal status',
         runs: 'local',
         handler: async () => {
           const status = await node.sealStatus();
@@ -96,12 +98,12 @@ export function healthPaths(node: NodeOperations): readonly PathDeclaration<unkn
     }),
     definePath('leader', {
       fields: {},
-      help: { synopsis: 'Which node is active.' },
+      help: { synopsis: 'Returns the active node and high availability status.' },
       unauthenticated: true,
       whileSealed: true,
       neverWrapped: true,
       read: {
-        summary: 'The active node',
+        summary: 'Read the leader status',
         runs: 'local',
         // A sealed node is told of none.
         handler: async () => {
@@ -113,9 +115,9 @@ export function healthPaths(node: NodeOperations): readonly PathDeclaration<unkn
     }),
     definePath('ha-status', {
       fields: {},
-      help: { synopsis: 'The nodes of this cluster.' },
+      help: { synopsis: 'Lists the nodes of this cluster.' },
       read: {
-        summary: 'The nodes',
+        summary: 'Read the HA status',
         runs: 'active',
         handler: () => ({ alsoAtTopLevel: true, data: { nodes: node.haNodes().map(haNodeData) } }),
       },
@@ -129,7 +131,7 @@ function isUnwell(node: NodeOperations): boolean {
 }
 
 /** For everybody, so without names; the log says more. */
-const KEYS_AWAY = 'no key service opens the key of this node: once sealed, it stays so until one does';
+const KEYS_AWAY = "no auto-unseal KMS can decrypt this node's key: if sealed, it cannot unseal until one recovers";
 
 function healthData(
   node: NodeOperations,

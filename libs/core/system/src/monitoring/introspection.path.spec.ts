@@ -1,10 +1,7 @@
-import type { Mounts, PluginSource } from '@coffer/core-api';
 import type { LogLevel } from '@coffer/kernel';
 import { counterPaths, introspectionPaths } from './introspection.path.ts';
 import { loggerPaths } from './loggers.path.ts';
 import type { LogLevelControl } from './loggers.path.ts';
-import { pluginCatalogPaths } from '../mounts/plugin-catalog.path.ts';
-import { pluginReloadPaths } from '../mounts/plugin-reload.path.ts';
 import { rawPaths } from '../raw.path.ts';
 import { MemoryView, caller, outcome } from '../test-world.fixture.ts';
 import { activationFlagPaths } from '../activation-flags.path.ts';
@@ -136,43 +133,6 @@ describe('sys/version-history', () => {
   });
 });
 
-describe('sys/plugins/catalog', () => {
-  const plugins = {
-    list: (kind: string) =>
-      kind === 'secret'
-        ? [{ kind, names: ['kv', 'kv-v2'], databases: ['b-plugin', 'a-plugin'] }]
-        : kind === 'auth'
-          ? [{ kind, names: ['userpass'] }]
-          : [],
-  } as unknown as PluginSource;
-  const { call } = caller(pluginCatalogPaths({ plugins, version: '1.0.0' }));
-
-  it('lists what can be mounted', async () => {
-    expect(await outcome(call('read', 'plugins/catalog'))).toMatchObject({ auth: ['userpass'], secret: ['kv'] });
-    expect(await outcome(call('list', 'plugins/catalog/secret'))).toEqual({ keys: ['kv'] });
-    expect(await outcome(call('list', 'plugins/catalog/database'))).toEqual({ keys: ['a-plugin', 'b-plugin'] });
-    expect(await outcome(call('read', 'plugins/catalog/database/a-plugin'))).toMatchObject({ name: 'a-plugin' });
-    expect(await call('delete', 'plugins/catalog/mine')).toBeUndefined();
-    expect(await outcome(call('list', 'plugins/catalog/nonsense'))).toEqual([405, 'unsupported operation']);
-    expect(await outcome(call('read', 'plugins/catalog/secret/kv'))).toMatchObject({ name: 'kv', builtin: true });
-    expect(await outcome(call('read', 'plugins/catalog/secret'))).toEqual([405, 'unsupported operation']);
-    expect(await call('read', 'plugins/catalog/kv')).toMatchObject({ status: 200, warnings: [expect.any(String)] });
-    expect(await call('read', 'plugins/catalog/secret/none')).toBeUndefined();
-    expect(await call('read', 'plugins/catalog/constructor/kv')).toBeUndefined();
-  });
-
-  it.each<[Record<string, unknown>, number, string]>([
-    [{ command: 'x' }, 400, 'missing SHA-256 value'],
-    [{ sha256: 'd17c' }, 400, 'missing command value'],
-    [{ sha256: 'zz', command: 'x' }, 400, 'Could not decode SHA-256 value from Hex'],
-    [{ sha256: 'd17c', command: 'x', version: 'no' }, 400, 'version "no" is not a valid semantic version'],
-    [{ sha256: 'd17c', command: 'x' }, 500, 'external plugins are not supported'],
-  ])('registers nothing: %j', async (sent, status, text) => {
-    const said = await outcome(call('update', 'plugins/catalog/secret/mine', sent));
-    expect(said).toEqual([status, expect.stringContaining(text)]);
-  });
-});
-
 describe('sys/raw', () => {
   const store = new MemoryView();
   const { call } = caller(rawPaths);
@@ -203,65 +163,8 @@ describe('sys/raw', () => {
     ['raw/a', {}, 'missing value'],
     ['raw', { value: 'x' }, 'missing path'],
     ['raw/a', { value: '!', encoding: 'base64' }, 'value is not base64'],
-    ['raw/a', { value: 'x', encoding: 'hex' }, 'invalid encoding "hex": expected "base64" or nothing'],
+    ['raw/a', { value: 'x', encoding: 'hex' }, 'invalid encoding "hex": must be "base64" or empty'],
   ])('refuses to write %s %j', async (path, sent, text) => {
     expect(await raw('update', path, sent)).toEqual([400, text]);
-  });
-});
-
-describe('sys/plugins/reload/backend', () => {
-  const entries = [
-    { table: 'secret', path: 'a/', type: 'kv' },
-    { table: 'secret', path: 'b/', type: 'kv' },
-    { table: 'secret', path: 'sys/', type: 'system' },
-    { table: 'secret', path: 'db/', type: 'database' },
-    { table: 'auth', path: 'a/', type: 'userpass' },
-  ];
-  const reloaded: string[] = [];
-  const mounts = () =>
-    ({
-      list: (table: string) => entries.filter((entry) => entry.table === table),
-      traitsOf: ({ type }: { readonly type: string }) => ({ isBuiltIn: type === 'system' }),
-      reload: ({ table, path }: (typeof entries)[number]) => Promise.resolve(reloaded.push(`${table} ${path}`)),
-    }) as unknown as Mounts;
-  const plugins = {
-    list: () => [],
-    info: (kind: string, name: string) =>
-      kind === 'secret' ? { 'kv-v2': { names: ['kv'] }, database: { names: [], databases: ['pg'] } }[name] : undefined,
-  } as unknown as PluginSource;
-  const { call } = caller(pluginReloadPaths({ mounts, plugins }));
-  const reload = (sent: Record<string, unknown>) =>
-    outcome(call('update', 'plugins/reload/backend', { plugin: '', mounts: [], ...sent }));
-
-  beforeEach(() => {
-    reloaded.length = 0;
-  });
-
-  it.each([
-    ['secret/kv-v2', ['secret a/', 'secret b/']],
-    ['auth/kv-v2', []],
-    ['database/pg', ['secret db/']],
-    ['unknown/pg', ['secret db/']],
-    ['secret/pg', []],
-  ])('reloads by type and name: %s', async (plugin, expected) => {
-    await call('update', `plugins/reload/${plugin}`);
-    expect(reloaded).toEqual(expected);
-  });
-
-  it('begins the mounts of a plugin anew, or those that are named', async () => {
-    expect(Object.keys((await reload({ plugin: 'kv-v2' })) ?? {})).toEqual(['reload_id']);
-    expect(reloaded).toEqual(['secret a/', 'secret b/']);
-    await reload({ mounts: ['/b', 'auth/a'] });
-    expect(reloaded.slice(2)).toEqual(['secret b/', 'auth a/']);
-  });
-
-  it.each<[Record<string, unknown>, string]>([
-    [{}, 'plugin or mounts must be provided'],
-    [{ plugin: 'kv', mounts: ['a'] }, 'plugin and mounts cannot be set at the same time'],
-    [{ mounts: ['a', 'none'] }, 'mounts: there is none at "none/" that can be reloaded'],
-    [{ mounts: ['sys'] }, 'mounts: there is none at "sys/" that can be reloaded'],
-  ])('refuses %j, and reloads nothing', async (sent, text) => {
-    expect(await reload(sent)).toEqual([400, text]);
-    expect(reloaded).toEqual([]);
   });
 });

@@ -75,38 +75,38 @@ export function introspectionPaths(node: Introspection): readonly PathDeclaratio
   return [
     definePath('host-info', {
       fields: {},
-      help: { synopsis: 'The machine that this node runs on.' },
+      help: { synopsis: "Returns information about this node's host." },
       read: {
-        summary: 'The machine',
+        summary: 'Read host information',
         runs: 'local',
         handler: async (_: unknown, _fields, { nowMs }): Promise<Response> => ({ data: await hostInfo(nowMs) }),
       },
     }),
     definePath('in-flight-req', {
       fields: {},
-      help: { synopsis: 'The requests that this node is answering.' },
+      help: { synopsis: 'Lists the requests in flight on this node.' },
       openedToAllBy: 'unauthenticated-in-flight-requests',
       neverWrapped: true,
       read: {
-        summary: 'Requests in flight',
+        summary: 'List in-flight requests',
         runs: 'local',
         handler: (): Response => ({ bare: true, data: node.requestsInFlight() }),
       },
     }),
     definePath('config/state/sanitized', {
       fields: {},
-      help: { synopsis: 'How this node is configured, without secrets.' },
+      help: { synopsis: "Returns this node's configuration, without sensitive values." },
       read: {
-        summary: 'The configuration',
+        summary: 'Read the sanitized configuration',
         runs: 'local',
         handler: (): Response => ({ data: node.sanitizedConfig() }),
       },
     }),
     definePath('config/reload/:subsystem', {
-      fields: { subsystem: field.name('What to read again: "license".') },
+      fields: { subsystem: field.name('Subsystem to reload: "license".') },
       help: {
-        synopsis: 'Reads the license again, for tools that do so: there is none, and nothing changes.',
-        description: 'Certificates, the level of the log and audit files are read again on SIGHUP.',
+        synopsis: 'Accepted for compatibility: Coffer has no license to reload.',
+        description: 'To reload TLS certificates and the log level, and to reopen audit files, send SIGHUP.',
       },
       sudo: true,
       rootNamespaceOnly: true,
@@ -119,13 +119,13 @@ export function introspectionPaths(node: Introspection): readonly PathDeclaratio
       },
     }),
     definePath('metrics', {
-      fields: { format: field.string('"prometheus" for its text format; JSON otherwise.', { default: '' }) },
-      help: { synopsis: 'What this node measures about itself.' },
+      fields: { format: field.string('Output format: "prometheus". Default: JSON.', { default: '' }) },
+      help: { synopsis: "Returns this node's telemetry metrics." },
       openedToAllBy: 'unauthenticated-metrics',
       neverWrapped: true,
       serveDespiteAuditFailure: true,
       read: {
-        summary: 'The metrics',
+        summary: 'Read metrics',
         runs: 'local',
         handler: (_: unknown, { format }): Response => metrics(node, format),
       },
@@ -155,7 +155,7 @@ export function counterPaths(counters: () => Counters): readonly PathDeclaration
   return [
     definePath('internal/counters/requests', {
       fields: {},
-      help: { synopsis: 'Was the number of requests by month; gone, as in Vault.' },
+      help: { synopsis: 'Removed, as in Vault. Formerly returned monthly request counts.' },
       hidden: true,
       read: { summary: 'Gone', handler: removed },
     }),
@@ -163,7 +163,7 @@ export function counterPaths(counters: () => Counters): readonly PathDeclaration
       fields: {},
       help: { synopsis: 'The number of service tokens.' },
       read: {
-        summary: 'The number of tokens',
+        summary: 'Count service tokens',
         handler: async (_: unknown, _fields, { request }): Promise<Response> => ({
           data: { counters: { service_tokens: { total: await counters().tokens(request.namespace) } } },
         }),
@@ -173,7 +173,7 @@ export function counterPaths(counters: () => Counters): readonly PathDeclaration
       fields: {},
       help: { synopsis: 'The number of entities.' },
       read: {
-        summary: 'The number of entities',
+        summary: 'Count entities',
         handler: async (_: unknown, _fields, { request }): Promise<Response> => ({
           data: { counters: { entities: { total: await counters().entities(request.namespace) } } },
         }),

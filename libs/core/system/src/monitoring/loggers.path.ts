@@ -40,7 +40,7 @@ export function loggerPaths(levels: LogLevelControl): readonly PathDeclaration<u
       fields: { level },
       help: { synopsis: 'The log levels of this node.' },
       read: {
-        summary: 'All loggers',
+        summary: 'Read the levels of all loggers',
         runs: 'local',
         handler: (): Response => ({ data: Object.fromEntries(levels.all()) }),
       },
@@ -53,7 +53,7 @@ export function loggerPaths(levels: LogLevelControl): readonly PathDeclaration<u
         },
       },
       delete: {
-        summary: 'Reset all loggers to what is configured',
+        summary: 'Reset all loggers to the configured level',
         runs: 'local',
         handler: (): undefined => {
           levels.reset(undefined);
@@ -65,7 +65,7 @@ export function loggerPaths(levels: LogLevelControl): readonly PathDeclaration<u
       fields: { name: field.name('The name of the logger.'), level },
       help: { synopsis: 'The level of one logger of this node.' },
       read: {
-        summary: 'One logger',
+        summary: 'Read the level of a logger',
         runs: 'local',
         handler: (_: unknown, { name }): Response => {
           const found = levels.all().get(name);
@@ -81,7 +81,7 @@ export function loggerPaths(levels: LogLevelControl): readonly PathDeclaration<u
         },
       },
       delete: {
-        summary: 'Reset the level to what is configured',
+        summary: 'Reset the logger to the configured level',
         runs: 'local',
         handler: (_: unknown, { name }): undefined => {
           if (!levels.reset(name)) throw unknown(name);

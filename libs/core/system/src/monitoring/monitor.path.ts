@@ -15,16 +15,16 @@ export function monitorPaths(streams: LogStreams): readonly PathDeclaration<unkn
   return [
     definePath('monitor', {
       fields: {
-        log_level: field.string('Lines of this level and above: "trace", "debug", "info", "warn" or "error".', {
+        log_level: field.string('Minimum log level: "trace", "debug", "info", "warn" or "error".', {
           default: 'info',
         }),
         log_format: field.string('"standard" or "json".', { default: 'standard' }),
       },
-      help: { synopsis: 'The log of this node, line by line, until the client goes away.' },
+      help: { synopsis: "Streams this node's log until the client disconnects." },
       neverWrapped: true,
       rootNamespaceOnly: true,
       read: {
-        summary: 'The log',
+        summary: 'Stream the log',
         runs: 'local',
         handler: (_: unknown, { log_level: asked, log_format: format }): Response => {
           const level = LEVELS.find((known) => known === asked.toLowerCase());

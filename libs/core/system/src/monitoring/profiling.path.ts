@@ -41,7 +41,7 @@ function timedPath(
 ): PathDeclaration<unknown> {
   const range = `1 to ${String(SECONDS_MAX)}`;
   return definePath(`pprof/${name}`, {
-    fields: { seconds: field.int(`How long to sample, ${range} seconds; ${String(defaultSeconds)} if left out.`) },
+    fields: { seconds: field.int(`Sampling duration, ${range} seconds. Default: ${String(defaultSeconds)}.`) },
     help: { synopsis },
     ...traits,
     read: {
@@ -59,7 +59,7 @@ function timedPath(
 function figuresPath(name: string, synopsis: string, take: () => MaybePromise<Figures>): PathDeclaration<unknown> {
   return definePath(`pprof/${name}`, {
     // `vault debug` sends it.
-    fields: { debug: field.int('Go chooses a text format by it; the response is JSON either way.') },
+    fields: { debug: field.int("Accepted for compatibility with Go's pprof. The response is always JSON.") },
     help: { synopsis },
     rootNamespaceOnly: true,
     read: { summary: synopsis, runs: 'local', handler: async (): Promise<Response> => ({ data: await take() }) },
@@ -82,16 +82,20 @@ function textPath(name: string, synopsis: string, take: () => string): PathDecla
 /** `sys/pprof/…`: Vault's names, each with the closest thing that Node measures. */
 export function profilingPaths(profiles: Profiles): readonly PathDeclaration<unknown>[] {
   const paths = [
-    timedPath('profile', 'Where the time of the processor goes.', 30, (seconds) => profiles.cpu(seconds)),
-    timedPath('allocs', 'What allocates memory.', BRIEF_SECONDS, (seconds) => profiles.allocations(seconds)),
-    timedPath('trace', 'The delays of the event loop.', 1, (seconds) => profiles.loopDelays(seconds)),
-    figuresPath('heap', 'The sizes of the heap.', () => profiles.heap()),
-    figuresPath('goroutine', 'What the event loop waits for.', () => profiles.resources()),
-    figuresPath('block', 'How long the event loop has been busy.', () => profiles.loopUtilization()),
+    timedPath('profile', 'CPU profile.', 30, (seconds) => profiles.cpu(seconds)),
+    timedPath('allocs', 'Memory allocation profile.', BRIEF_SECONDS, (seconds) => profiles.allocations(seconds)),
+    timedPath('trace', 'Event loop delays.', 1, (seconds) => profiles.loopDelays(seconds)),
+    figuresPath('heap', 'Heap statistics.', () => profiles.heap()),
+    figuresPath('goroutine', 'Active resources of the event loop.', () => profiles.resources()),
+    figuresPath('block', 'Event loop utilization.', () => profiles.loopUtilization()),
     figuresPath('mutex', 'The context switches of the process.', () => profiles.contextSwitches()),
     figuresPath('threadcreate', 'The threads of the process.', () => profiles.threads()),
-    textPath('cmdline', 'The command line, with NUL between its words.', () => profiles.commandLine().join('\0')),
-    textPath('symbol', 'Says that there is no symbol table: profiles name their functions.', () => 'num_symbols: 0\n'),
+    textPath('cmdline', 'The command line, with NUL-separated arguments.', () => profiles.commandLine().join('\0')),
+    textPath(
+      'symbol',
+      'Reports that there is no symbol table: profiles include function names.',
+      () => 'num_symbols: 0\n',
+    ),
   ];
   const index = Object.fromEntries(paths.map(({ pattern, help }) => [pattern.slice('pprof/'.length), help.synopsis]));
   return [
@@ -102,7 +106,7 @@ export function profilingPaths(profiles: Profiles): readonly PathDeclaration<unk
       help: { synopsis: 'Lists the profiles.' },
       rootNamespaceOnly: true,
       read: {
-        summary: 'The profiles',
+        summary: 'List profiles',
         runs: 'local',
         handler: (_: unknown, { name }): Response => {
           if (name !== '') throw new RequestError('unsupported-path');

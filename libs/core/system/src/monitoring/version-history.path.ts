@@ -8,7 +8,7 @@ export const versionHistoryPaths: readonly PathDeclaration<unknown>[] = [
     fields: {},
     help: { synopsis: 'The versions that this cluster has run, oldest first.' },
     list: {
-      summary: 'The versions',
+      summary: 'List the version history',
       handler: async (_: unknown, _fields, { view }): Promise<Response | undefined> => {
         const versions = await versionsOf(view);
         const info = Object.fromEntries(

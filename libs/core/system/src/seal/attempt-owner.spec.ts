@@ -31,7 +31,7 @@ describe.each(KINDS)('a $kind', ({ at, give, begin }) => {
     for (const who of [STRANGER, COLLEAGUE]) expect(await ask(who, 'read')).toMatchObject({ started: true, nonce: '' });
     expect(await share(STRANGER, 'guessed', 0)).toEqual([400, expect.not.stringContaining(String(nonce))]);
     for (const sent of [{}, { nonce: '' }, { nonce: 'guessed' }])
-      expect(await ask(STRANGER, 'delete', sent)).toEqual([400, expect.stringContaining('nonce: expected')]);
+      expect(await ask(STRANGER, 'delete', sent)).toEqual([400, expect.stringContaining('nonce: canceling requires')]);
     expect(await share(STRANGER, nonce, 0)).toMatchObject({ nonce, progress: 1 });
     await ask(STRANGER, 'delete', { nonce });
     expect(await ask(STRANGER, 'read')).toMatchObject({ started: false });
@@ -80,7 +80,10 @@ it('lets strangers neither read nor change the nonce of a verification', async (
     ['verify', { nonce: 'x', key: seal.share(0) }],
   ] as const)
     expect(await ask('update', path, sent)).toEqual([400, expect.not.stringContaining(String(proof))]);
-  expect(await ask('delete', 'verify', { nonce: 'x' })).toEqual([400, expect.stringContaining('nonce: expected')]);
+  expect(await ask('delete', 'verify', { nonce: 'x' })).toEqual([
+    400,
+    expect.stringContaining('nonce: canceling requires'),
+  ]);
   const again = await ask('delete', 'verify', { nonce: proof });
   expect(again.nonce).not.toBe(proof);
   expect(await ask('read', 'verify', {}, {})).toMatchObject({ nonce: again.nonce });

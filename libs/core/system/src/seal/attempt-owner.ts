@@ -89,7 +89,7 @@ export class AttemptOwner {
   /** @throws RequestError for a stranger who does not know the nonce */
   checkMayEnd(nonce: string, by: Participant): void {
     if (by.token || equalInConstantTime(nonce, this.nonce)) return;
-    throw badRequest('nonce: expected that of the attempt, which only its beginner was told, or a token');
+    throw badRequest('nonce: canceling requires a token, or the nonce returned when the operation was started');
   }
 
   /** An attempt that a stranger began is in nobody's way who has a token. */

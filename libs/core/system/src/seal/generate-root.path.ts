@@ -58,14 +58,16 @@ function attemptPath(
 ): PathDeclaration<unknown> {
   return definePath(pattern, {
     fields: {
-      otp: field.string('A one-time password as long as a root token, that hides the token.', { secret: true }),
-      pgp_key: field.string('A PGP public key that the token is encrypted for.'),
-      nonce: field.string('The nonce of the attempt, to cancel it without a token.', { default: '' }),
+      otp: field.string('One-time password (OTP) that encodes the new root token. Must be as long as the token.', {
+        secret: true,
+      }),
+      pgp_key: field.string('PGP public key to encrypt the new root token with.'),
+      nonce: field.string('Nonce of the attempt. Required to cancel it without a token.', { default: '' }),
     },
-    help: { synopsis: 'Begins, tells of, or cancels making a root token from unseal key shares.' },
+    help: { synopsis: 'Starts, reads or cancels a root token generation.' },
     ...traits,
     read: {
-      summary: 'How far it is',
+      summary: 'Read the root generation progress',
       runs: 'active',
       handler: async (_: unknown, _fields, context): Promise<Response> =>
         answer(shape, await deps.generateRoot().status(participantOf(context))),
@@ -101,10 +103,10 @@ function updatePath(
       key: field.string('One share of the unseal key, in hex or base64.', { secret: true }),
       nonce: field.string('The nonce of the attempt.', { default: '' }),
     },
-    help: { synopsis: 'Gives a share of the unseal key, to make a root token.' },
+    help: { synopsis: 'Submits a key share for root token generation.' },
     ...traits,
     update: {
-      summary: 'Give a share',
+      summary: 'Submit a key share',
       handler: (_: unknown, fields, context): MaybePromise<Response> => {
         const key = given(fields.key);
         if (key === undefined) throw badRequest('key is required');
@@ -147,10 +149,10 @@ export function generateRootPaths(deps: GenerateRootPathDeps): readonly PathDecl
     updatePath('generate-root/update', deps, old, OLDER),
     definePath('decode-token', {
       fields: {
-        encoded_token: field.string('The hidden token.', { secret: true }),
-        otp: field.string('The one-time password that hides it.', { secret: true }),
+        encoded_token: field.string('The encoded token.', { secret: true }),
+        otp: field.string('The one-time password (OTP) that it was encoded with.', { secret: true }),
       },
-      help: { synopsis: 'Shows a token that a one-time password hides.' },
+      help: { synopsis: 'Decodes a generated root token with its OTP.' },
       unauthenticated: true,
       update: {
         summary: 'Decode a token',

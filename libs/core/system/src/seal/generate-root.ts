@@ -149,7 +149,7 @@ export class GenerateRoot {
       const attempt = this.#attempt;
       if (!attempt) throw badRequest('no root generation in progress');
       attempt.owner.check(nonce, by, 'this root generation operation');
-      const unfit = (): Error => badRequest('root generation aborted: the key shares do not fit');
+      const unfit = (): Error => badRequest('root generation aborted: the key shares are incorrect');
       if (await this.#deps.isWrong?.(share)) throw unfit();
       const isAgreed = await givePresentShare(this.#deps.seal, attempt.collector, share, 'generation operation', unfit);
       // A caller that knows the nonce may read it.

@@ -24,9 +24,9 @@ export function keyStatusPaths(barrier: () => Barrier): readonly PathDeclaration
   return [
     definePath('key-status', {
       fields: {},
-      help: { synopsis: 'The term and age of the key that new data is encrypted with.' },
+      help: { synopsis: 'Returns the term and installation time of the active encryption key.' },
       read: {
-        summary: 'The newest key',
+        summary: 'Read the encryption key status',
         runs: 'active',
         handler: (): Response => {
           const { term, installTimeMs, encryptions } = barrier().keyStatus();
@@ -46,9 +46,9 @@ function rotatePath(pattern: string, barrier: () => Barrier, turns: JudgedTurns)
   return definePath(pattern, {
     fields: {},
     help: {
-      synopsis: 'Adds a new encryption key.',
+      synopsis: 'Rotates the barrier encryption key.',
       description:
-        'New data is encrypted with the new key; what is stored is still read with the key that it was written with.',
+        'New data is encrypted with the new key. Previous keys stay in the keyring to decrypt existing data.',
     },
     sudo: true,
     update: {
@@ -68,11 +68,11 @@ function rotateConfigPath(pattern: string): PathDeclaration<unknown> {
       interval: field.duration(
         'How long a key is used before it is rotated; 0 for no limit, otherwise at least 24 hours.',
       ),
-      enabled: field.bool('Whether keys are rotated without being asked to.'),
+      enabled: field.bool('Whether automatic rotation is enabled.'),
     },
-    help: { synopsis: 'When the encryption key is rotated by itself.' },
+    help: { synopsis: 'Configures automatic rotation of the encryption key.' },
     read: {
-      summary: 'The settings',
+      summary: 'Read the configuration',
       handler: async (_: unknown, _fields, context): Promise<Response> => {
         const { maxOperations, intervalSeconds, enabled } = await configOf(context);
         return {
@@ -85,7 +85,7 @@ function rotateConfigPath(pattern: string): PathDeclaration<unknown> {
       },
     },
     update: {
-      summary: 'Change the settings',
+      summary: 'Update the configuration',
       handler: async (_: unknown, fields, context): Promise<undefined> => {
         const before = await configOf(context);
         const after: RotationConfig = {

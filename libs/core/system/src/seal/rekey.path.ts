@@ -29,18 +29,18 @@ interface Backup {
 }
 
 const shareFields = {
-  key: field.string('One share, in hex or base64.', { secret: true }),
+  key: field.string('A key share, in hex or base64.', { secret: true }),
   nonce: field.string('The nonce of the attempt.'),
 };
 
 const initFields = {
   secret_shares: field.int('Number of shares to split the key into.', { default: 0 }),
-  secret_threshold: field.int('Number of shares that unseal.', { default: 0 }),
+  secret_threshold: field.int('Number of shares required to reconstruct the key.', { default: 0 }),
   stored_shares: storedSharesField,
-  nonce: field.string('The nonce of the change, to cancel it without a token.', { default: '' }),
+  nonce: field.string('Nonce of the rekey. Required to cancel it without a token.', { default: '' }),
   pgp_keys: field.commaStrings('A PGP public key for each share.'),
-  backup: field.bool('Whether to keep a copy of the shares, as encrypted for the PGP keys.', { default: false }),
-  require_verification: field.bool('Whether the new shares count only after enough of them were given back.', {
+  backup: field.bool('Store a backup of the PGP-encrypted shares.', { default: false }),
+  require_verification: field.bool('Require a threshold of the new shares to be submitted before they take effect.', {
     default: false,
   }),
 };
@@ -131,7 +131,7 @@ function storeBackup(view: StorageView, key: string, result: RekeyResult): void 
 }
 
 const UNKNOWN_OUTCOME =
-  'The active node was lost while it changed the shares: keep these and the old ones until you know which of them unseal.';
+  'Leadership was lost during the rekey: keep both the new and the old shares until you know which set unseals.';
 
 /** The shares are in force and must be handed out, even if the copy could not be kept. */
 async function backedUp(store: () => Promise<void>): Promise<readonly string[]> {
@@ -139,7 +139,7 @@ async function backedUp(store: () => Promise<void>): Promise<readonly string[]> 
     await store();
     return [];
   } catch {
-    return ['The copy of the encrypted shares could not be stored.'];
+    return ['Failed to store the backup of the encrypted shares.'];
   }
 }
 
@@ -163,18 +163,18 @@ function required(name: string, value: string | undefined): string {
 function initPath(pattern: string, deps: Target, traits: PathTraits, shape: Shape): PathDeclaration<unknown> {
   return definePath(pattern, {
     fields: initFields,
-    help: { synopsis: 'Begins, tells of, or cancels a change of the unseal key shares.' },
+    help: { synopsis: 'Starts, reads or cancels a rekey, which replaces the key shares.' },
     ...traits,
     ...deps.initTraits,
     auditPublicFields: ['secret_shares', 'secret_threshold', 'require_verification'],
     read: {
-      summary: 'How far the change is',
+      summary: 'Read the rekey progress',
       runs: 'active',
       handler: async (_: unknown, _fields, context): Promise<Response> =>
         answer(shape, shape.status(await (await deps.rekey()).status(participantOf(context)))),
     },
     update: {
-      summary: 'Begin a change',
+      summary: 'Start a rekey',
       handler: (_: unknown, fields, context): Response => {
         const request = {
           shares: fields.secret_shares,
@@ -196,7 +196,7 @@ function initPath(pattern: string, deps: Target, traits: PathTraits, shape: Shap
       },
     },
     delete: {
-      summary: 'Cancel the change',
+      summary: 'Cancel the rekey',
       handler: async (_: unknown, { nonce }, context): Promise<undefined> => {
         await (await deps.rekey()).cancel(nonce, participantOf(context));
         return undefined;
@@ -208,11 +208,11 @@ function initPath(pattern: string, deps: Target, traits: PathTraits, shape: Shap
 function updatePath(pattern: string, deps: Target, traits: object, shape: Shape): PathDeclaration<unknown> {
   return definePath(pattern, {
     fields: shareFields,
-    help: { synopsis: 'Gives a present share, to authorise the change.' },
+    help: { synopsis: 'Submits a current key share to authorize the rekey.' },
     ...traits,
     ...HANDS_OUT,
     update: {
-      summary: 'Give a share',
+      summary: 'Submit a key share',
       handler: (_: unknown, fields, context): Response => {
         const key = required('key', fields.key);
         const nonce = required('nonce', fields.nonce);
@@ -242,16 +242,16 @@ function verifyPath(pattern: string, deps: Target, traits: object, shape: Shape)
   });
   return definePath(pattern, {
     fields: shareFields,
-    help: { synopsis: 'Gives a new share back, to prove that it arrived.' },
+    help: { synopsis: 'Submits a new key share to verify the rekey.' },
     ...traits,
     read: {
-      summary: 'How far the verification is',
+      summary: 'Read the verification progress',
       runs: 'active',
       handler: async (_: unknown, _fields, context) =>
         answer(shape, data((await deps.rekey()).verifyStatus(participantOf(context)))),
     },
     update: {
-      summary: 'Give a new share',
+      summary: 'Submit a new key share',
       handler: (_: unknown, fields, context): Response => {
         const by = participantOf(context);
         const key = required('key', fields.key);
@@ -268,7 +268,7 @@ function verifyPath(pattern: string, deps: Target, traits: object, shape: Shape)
       },
     },
     delete: {
-      summary: 'Begin the verification anew',
+      summary: 'Restart the verification',
       handler: async (_: unknown, fields, context): Promise<Response> =>
         answer(shape, data(await (await deps.rekey()).restartVerification(fields.nonce ?? '', participantOf(context)))),
     },
@@ -278,10 +278,10 @@ function verifyPath(pattern: string, deps: Target, traits: object, shape: Shape)
 function backupPath(pattern: string, { rekey, backupKey }: Target, traits: object): PathDeclaration<unknown> {
   return definePath(pattern, {
     fields: {},
-    help: { synopsis: 'The copy of the PGP-encrypted shares of the last change.' },
+    help: { synopsis: 'Reads or deletes the backup of the PGP-encrypted shares from the last rekey.' },
     ...traits,
     read: {
-      summary: 'The copy',
+      summary: 'Read the backup',
       runs: 'active',
       handler: async (_: unknown, _fields, { view }): Promise<Response> => {
         await rekey();
@@ -294,7 +294,7 @@ function backupPath(pattern: string, { rekey, backupKey }: Target, traits: objec
       },
     },
     delete: {
-      summary: 'Delete the copy',
+      summary: 'Delete the backup',
       handler: async (_: unknown, _fields, { view }): Promise<undefined> => {
         await rekey();
         view.delete(backupKey);

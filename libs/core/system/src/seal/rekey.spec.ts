@@ -77,7 +77,7 @@ describe('sys/rotate/root', () => {
       400,
       `incorrect nonce supplied; nonce for rotation is "${String(nonce)}"`,
     ]);
-    expect(await give({ nonce, key: 'abcd' })).toEqual([400, 'a key share has 33 bytes, got 2']);
+    expect(await give({ nonce, key: 'abcd' })).toEqual([400, 'invalid key share: expected 33 bytes, got 2']);
     await give({ nonce, key: seal.share(0) });
     expect(await give({ nonce, key: seal.share(0) })).toEqual([
       400,
@@ -86,7 +86,7 @@ describe('sys/rotate/root', () => {
     const foreign = Buffer.from(split(systemRandom.bytes(32), 3, 2, systemRandom)[1] ?? []).toString('hex');
     expect(await give({ nonce, key: foreign })).toEqual([
       400,
-      'root key verification failed: the key shares do not fit',
+      'root key verification failed: the key shares are incorrect',
     ]);
     expect(await outcome(call('read', 'rotate/root/init'))).toMatchObject({ started: true, progress: 0 });
     await call('delete', 'rotate/root/init');
@@ -144,7 +144,7 @@ describe('sys/rotate/root', () => {
     const answer = await call('update', 'rotate/root/update', { nonce, key: seal.share(1) });
     expect(answer?.data).toMatchObject({ complete: true, outcome_unknown: true });
     expect(answer?.data?.keys).toHaveLength(3);
-    expect(answer?.warnings?.join()).toContain('keep these and the old ones');
+    expect(answer?.warnings?.join()).toContain('keep both the new and the old shares');
   });
 
   it('keeps the old shares where the change failed for certain', async () => {
@@ -170,7 +170,7 @@ describe('the first recovery keys of a cluster', () => {
     Object.assign(seal, { recoverySeal: true, unheld: true });
     expect(await outcome(call('update', 'rekey-recovery-key/init', INIT, { token: undefined }))).toEqual([
       400,
-      'there are no recovery keys yet: expected a token with sudo',
+      'there are no recovery keys yet: creating them requires a token with sudo',
     ]);
     const withoutSudo = { acl: { decide: () => ({ root: false, sudo: false }) } };
     expect(await outcome(call('update', 'rekey-recovery-key/init', INIT, withoutSudo))).toContain(400);

@@ -104,9 +104,10 @@ export class Rekey {
     return this.#turns.take(async () => {
       const request = requestFor(this.#seal.kind, await this.#seal.status(), asked);
       const isFirst = await this.#seal.isUnheld();
-      if (isFirst && !by.token?.hasSudo) throw badRequest('there are no recovery keys yet: expected a token with sudo');
+      if (isFirst && !by.token?.hasSudo)
+        throw badRequest('there are no recovery keys yet: creating them requires a token with sudo');
       if (isFirst && wouldLeak)
-        throw badRequest('this path cannot wrap the first recovery keys: expected sys/rotate/recovery/init');
+        throw badRequest('this path cannot wrap the first recovery keys: use sys/rotate/recovery/init');
       if (this.#attempt && !this.#attempt.owner.givesWayTo(by)) throw badRequest('rotation already in progress');
       const { shares, threshold, pgpKeys } = request;
       const config = asBadRequest(() => checkSealConfig(shares, threshold, pgpKeys.length > 0 ? pgpKeys : undefined));
@@ -153,7 +154,7 @@ export class Rekey {
         throw badRequest(`rotation already finished; verification must be performed${told}`);
       }
       attempt.owner.check(nonce, by, 'rotation');
-      const unfit = (): Error => badRequest('root key verification failed: the key shares do not fit');
+      const unfit = (): Error => badRequest('root key verification failed: the key shares are incorrect');
       if (!(await givePresentShare(this.#seal, attempt.collector, share, 'rotation', unfit))) return undefined;
       return this.#makeShares(attempt);
     });

@@ -26,12 +26,12 @@ export function sealBackendPaths(node: Pick<NodeOperations, 'sealServices'>): re
   return [
     definePath('seal-backend-status', {
       fields: {},
-      help: { synopsis: 'The key services that guard the key of this node, and whether they answer it.' },
+      help: { synopsis: 'Returns the health of each auto-unseal backend, as seen by this node.' },
       unauthenticated: true,
       whileSealed: true,
       neverWrapped: true,
       read: {
-        summary: 'The key services',
+        summary: 'Read the seal backend status',
         runs: 'local',
         handler: async () => {
           const backends = await node.sealServices.backends();

@@ -18,8 +18,8 @@ function explain(node: NodeOperations, error: unknown): never {
 
 /** Told by the status and the log of a cluster that initialised itself. */
 export const WITHOUT_RECOVERY_KEYS =
-  'this cluster has no recovery keys, which recovery mode, a new root token and a change of the seal need: ' +
-  'make them with "coffer operator rotate-keys -init -verify -target=recovery"';
+  'this cluster has no recovery keys, which recovery mode, root token generation and seal migration require: ' +
+  'create them with "coffer operator rotate-keys -init -verify -target=recovery"';
 
 /** As `sys/seal-status` and `sys/unseal` show it. */
 export function sealStatusData(node: NodeOperations, status: SealStatus): Record<string, unknown> {
@@ -69,7 +69,7 @@ export function checkShareSize(share: Secret<Uint8Array>): void {
 /** Vault's own value is 1 for every seal, and clients send that or 0. */
 export const storedSharesField = field.int('Number of shares that the seal stores.', {
   default: 1,
-  noEffect: 'the seal stores the root key whole',
+  noEffect: 'the seal stores the root key without splitting it',
 });
 
 /** Does something with the share of a request, and wipes both. */
@@ -118,21 +118,21 @@ function initPath(node: NodeOperations): PathDeclaration<unknown> {
   return definePath('init', {
     fields: {
       secret_shares: field.int('Number of shares to split the unseal key into.', { default: 0 }),
-      secret_threshold: field.int('Number of shares that unseal.', { default: 0 }),
+      secret_threshold: field.int('Number of shares required to unseal.', { default: 0 }),
       pgp_keys: field.commaStrings('A PGP public key for each share.'),
       root_token_pgp_key: field.string('A PGP public key for the root token.'),
       stored_shares: storedSharesField,
-      recovery_shares: field.int('Number of recovery shares; for seals that unseal by themselves.'),
-      recovery_threshold: field.int('Number of recovery shares that are needed.'),
+      recovery_shares: field.int('Number of recovery key shares. Auto-unseal only.'),
+      recovery_threshold: field.int('Number of recovery key shares required to authorize an operation.'),
       recovery_pgp_keys: field.commaStrings('A PGP public key for each recovery share.'),
     },
-    help: { synopsis: 'Initialises a new cluster, or tells whether it is initialised.' },
+    help: { synopsis: 'Initializes a new cluster, or returns its initialization status.' },
     unauthenticated: true,
     whileSealed: true,
     neverWrapped: true,
     auditPublicFields: ['secret_shares', 'secret_threshold'],
     read: {
-      summary: 'Whether the cluster is initialised',
+      summary: 'Read the initialization status',
       runs: 'local',
       handler: async () => ({ bare: true, data: { initialized: (await node.sealStatus()).initialized } }),
     },
@@ -164,18 +164,18 @@ function initPath(node: NodeOperations): PathDeclaration<unknown> {
 function unsealPath(node: NodeOperations): PathDeclaration<unknown> {
   return definePath('unseal', {
     fields: {
-      key: field.string('One share of the unseal key, in hex or base64.', { secret: true }),
-      reset: field.bool('Discard the shares that were given so far.', { default: false }),
-      migrate: field.bool('Whether the key of the seal is to be guarded as the configuration says from then on.', {
+      key: field.string('An unseal key share, in hex or base64.', { secret: true }),
+      reset: field.bool('Discard the shares submitted so far.', { default: false }),
+      migrate: field.bool("Use the share to migrate to the seal in the node's configuration.", {
         default: false,
       }),
     },
-    help: { synopsis: 'Gives a share of the unseal key to this node.' },
+    help: { synopsis: 'Submits an unseal key share to this node.' },
     unauthenticated: true,
     whileSealed: true,
     neverWrapped: true,
     update: {
-      summary: 'Give a share',
+      summary: 'Submit an unseal key share',
       runs: 'local',
       handler: async (_: unknown, fields, { request }): Promise<Response> => {
         const before = await node.sealStatus();
@@ -201,7 +201,7 @@ function unsealPath(node: NodeOperations): PathDeclaration<unknown> {
 function sealPath(node: NodeOperations): PathDeclaration<unknown> {
   return definePath('seal', {
     fields: {},
-    help: { synopsis: 'Seals this node: it forgets its keys.' },
+    help: { synopsis: 'Seals this node, discarding its keys from memory.' },
     sudo: true,
     noopWhileSealed: true,
     update: {
@@ -218,7 +218,7 @@ function sealPath(node: NodeOperations): PathDeclaration<unknown> {
 function stepDownPath(node: NodeOperations): PathDeclaration<unknown> {
   return definePath('step-down', {
     fields: {},
-    help: { synopsis: 'Makes the active node hand over to a standby.' },
+    help: { synopsis: 'Makes the active node give up leadership to a standby.' },
     sudo: true,
     noopWhileSealed: true,
     serveDespiteAuditFailure: true,

@@ -7,15 +7,17 @@ import type { CorsConfig } from './cors-settings.ts';
 export const corsPaths: readonly PathDeclaration<unknown>[] = [
   definePath('config/cors', {
     fields: {
-      enable: field.bool('Whether other origins may use the API at all.'),
+      enable: field.bool('Whether cross-origin requests are allowed.'),
       allowed_origins: field.commaStrings('Origins that may use the API, or "*".'),
-      allowed_headers: field.commaStrings('Headers that they may send besides the usual ones.'),
-      allow_credentials: field.bool('Whether browsers may send what they know of the user.', { default: false }),
+      allowed_headers: field.commaStrings('Request headers to allow in addition to the standard ones.'),
+      allow_credentials: field.bool('Whether browsers may send credentials with cross-origin requests.', {
+        default: false,
+      }),
     },
-    help: { synopsis: 'Which web pages of other origins may use the API.' },
+    help: { synopsis: 'Configures cross-origin resource sharing (CORS).' },
     sudo: true,
     read: {
-      summary: 'The CORS settings',
+      summary: 'Read the CORS configuration',
       handler: async (_: unknown, _fields, { view }): Promise<Response> => {
         const config = await view.getJson<CorsConfig>(CORS_KEY);
         const data = config
@@ -30,7 +32,7 @@ export const corsPaths: readonly PathDeclaration<unknown>[] = [
       },
     },
     update: {
-      summary: 'Turn CORS on',
+      summary: 'Enable CORS',
       handler: (_: unknown, fields, { view }): undefined => {
         const origins = fields.allowed_origins ?? [];
         if (origins.length === 0) throw badRequest('at least one origin or the wildcard must be provided');
@@ -38,7 +40,7 @@ export const corsPaths: readonly PathDeclaration<unknown>[] = [
           throw badRequest("to allow all origins the '*' must be the only value for allowed_origins");
         }
         if (fields.allow_credentials && origins.includes('*'))
-          throw badRequest('allow_credentials needs origins by their names, not "*"');
+          throw badRequest('allow_credentials requires explicit origins, not "*"');
         const headers = fields.allowed_headers ?? [];
         headers.forEach(checkHeaderName);
         view.putJson(CORS_KEY, {
@@ -50,7 +52,7 @@ export const corsPaths: readonly PathDeclaration<unknown>[] = [
       },
     },
     delete: {
-      summary: 'Turn CORS off',
+      summary: 'Disable CORS',
       handler: (_: unknown, _fields, { view }): undefined => {
         view.delete(CORS_KEY);
         return undefined;

@@ -19,9 +19,9 @@ const forAnybody = { unauthenticated: true, optionalToken: true, keepsUseCount: 
 
 const resultantAclPath = definePath('internal/ui/resultant-acl', {
   fields: {},
-  help: { synopsis: "The caller's rules, all policies added up." },
+  help: { synopsis: "Returns the caller's effective ACL, merged from all its policies." },
   read: {
-    summary: 'The rules',
+    summary: 'Read the resultant ACL',
     handler: (_: unknown, _fields, context): Response => {
       const { acl } = coreContext(context);
       if (!acl) throw new RequestError('permission-denied');
@@ -40,7 +40,7 @@ export function internalUiPaths(deps: InternalUiDeps): readonly PathDeclaration<
       help: { synopsis: 'The mounts that the caller may see.' },
       ...forAnybody,
       read: {
-        summary: 'The visible mounts',
+        summary: 'List visible mounts',
         handler: (_: unknown, _fields, context): Response => {
           const core = coreContext(context);
           return { data: { secret: visible(deps, core, 'secret'), auth: visible(deps, core, 'auth') } };
@@ -49,10 +49,10 @@ export function internalUiPaths(deps: InternalUiDeps): readonly PathDeclaration<
     }),
     definePath('internal/ui/mounts/:path+', {
       fields: { path: field.name('A path in the mount.') },
-      help: { synopsis: 'The mount that a path lies in, for who may go there.' },
+      help: { synopsis: 'Returns the mount that contains a path, if the caller has access to it.' },
       ...forAnybody,
       read: {
-        summary: 'The mount of a path',
+        summary: 'Read the mount of a path',
         handler: async (_: unknown, { path }, context): Promise<Response> => {
           const { acl, leadToReason } = coreContext(context);
           const refusal = new RequestError(
@@ -79,10 +79,10 @@ export function internalUiPaths(deps: InternalUiDeps): readonly PathDeclaration<
     resultantAclPath,
     definePath('internal/ui/namespaces', {
       fields: {},
-      help: { synopsis: 'The namespaces below this one that the caller may see.' },
+      help: { synopsis: 'Lists the child namespaces that the caller may see.' },
       ...forAnybody,
       read: {
-        summary: 'The visible namespaces',
+        summary: 'List visible namespaces',
         handler: async (_: unknown, _fields, context): Promise<Response> => {
           const { acl, request } = coreContext(context);
           if (!acl) throw new RequestError('missing-token');

@@ -6,10 +6,10 @@ import { UI_HEADERS, canonicalName, putUiHeader } from './ui-headers.ts';
 export const uiHeaderPaths: readonly PathDeclaration<unknown>[] = [
   definePath('config/ui/headers', {
     fields: {},
-    help: { synopsis: 'The headers that the web interface is served with.' },
+    help: { synopsis: 'Lists the custom response headers of the web UI.' },
     sudo: true,
     list: {
-      summary: 'The names',
+      summary: 'List headers',
       handler: async (_: unknown, _fields, { view }): Promise<Response | undefined> =>
         listResponse(await view.list(UI_HEADERS)),
     },
@@ -17,13 +17,13 @@ export const uiHeaderPaths: readonly PathDeclaration<unknown>[] = [
   definePath('config/ui/headers/:header', {
     fields: {
       header: field.name('The name of the header.', { spelling: 'folded', asWritten: true }),
-      values: field.strings('Its values.'),
-      multivalue: field.bool('Answer with all values instead of the first.', { default: false }),
+      values: field.strings('Values of the header.'),
+      multivalue: field.bool('Return all values instead of only the first.', { default: false }),
     },
-    help: { synopsis: 'A header that the web interface is served with.' },
+    help: { synopsis: 'Configures a custom response header of the web UI.' },
     sudo: true,
     read: {
-      summary: 'The values',
+      summary: 'Read a header',
       handler: async (_: unknown, { header, multivalue }, { view }): Promise<Response | undefined> => {
         const values = await view.getJson<readonly string[]>(UI_HEADERS + canonicalName(header));
         if (!values) return undefined;
@@ -36,11 +36,14 @@ export const uiHeaderPaths: readonly PathDeclaration<unknown>[] = [
         putUiHeader(view, header, values ?? []);
         // 200 with no data, as clients know it.
         if (canonicalName(header) !== 'Content-Security-Policy') return { status: 200 };
-        return { status: 200, warnings: ['the default Content-Security-Policy is safe; this one may not be'] };
+        return {
+          status: 200,
+          warnings: ['overriding the default Content-Security-Policy may weaken the security of the web UI'],
+        };
       },
     },
     delete: {
-      summary: 'Remove a header',
+      summary: 'Delete a header',
       handler: (_: unknown, { header }, { view }): undefined => {
         view.delete(UI_HEADERS + canonicalName(header));
         return undefined;

@@ -16,11 +16,11 @@ export function putUiHeader(view: StorageView, name: string, values: readonly st
   if (values.length === 0) throw badRequest('header and values must be specified');
   if (name.toLowerCase().startsWith('x-vault-')) throw badRequest('X-Vault headers cannot be set');
   checkHeaderName(name);
-  if (values.some((value) => /[\r\n\0]/.test(value))) throw badRequest('a header value holds no line breaks');
+  if (values.some((value) => /[\r\n\0]/.test(value))) throw badRequest('header values cannot contain line breaks');
   // Node refuses to send anything else, and each page would fail.
   if (values.some((value) => /[^\t -~\x80-\xff]/.test(value)))
-    throw badRequest('a header value holds printable characters of Latin-1 only');
-  if (FRAMING.has(name.toLowerCase())) throw badRequest(`${name} cannot be set: the server says where an answer ends`);
+    throw badRequest('header values can only contain printable Latin-1 characters');
+  if (FRAMING.has(name.toLowerCase())) throw badRequest(`${name} cannot be set: the server controls response framing`);
   view.putJson(UI_HEADERS + canonicalName(name), values);
 }
 

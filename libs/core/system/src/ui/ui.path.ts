@@ -6,13 +6,13 @@ import { UI_HEADERS, putUiHeader } from './ui-headers.ts';
 export const uiPaths: readonly PathDeclaration<unknown>[] = [
   definePath('config/ui', {
     fields: {
-      default_headers: field.map('The headers that web pages are served with, each with its value or values.'),
-      enabled: field.bool('Only true is taken: nothing turns pages off.', { default: true }),
+      default_headers: field.map('Response headers of the web UI, each with one value or a list of values.'),
+      enabled: field.bool('Must be true: the web UI cannot be disabled here.', { default: true }),
     },
-    help: { synopsis: 'The headers that web pages are served with.' },
+    help: { synopsis: 'Configures the response headers of the web UI.' },
     sudo: true,
     read: {
-      summary: 'The headers',
+      summary: 'Read the headers',
       handler: async (_: unknown, _fields, { view }): Promise<Response> => {
         const names = await view.list(UI_HEADERS);
         const headers = names.map(async (name) => [name, await view.getJson<readonly string[]>(UI_HEADERS + name)]);
@@ -22,7 +22,7 @@ export const uiPaths: readonly PathDeclaration<unknown>[] = [
     update: {
       summary: 'Replace the headers',
       handler: async (_: unknown, { default_headers: headers, enabled }, { view }): Promise<undefined> => {
-        if (!enabled) throw badRequest('enabled: expected true: nothing turns pages off');
+        if (!enabled) throw badRequest('enabled must be true: the web UI cannot be disabled here');
         if (headers) await replaceHeaders(view, headers);
       },
     },
@@ -34,7 +34,7 @@ async function replaceHeaders(view: StorageView, headers: Readonly<Record<string
   for (const [name, value] of Object.entries(headers)) {
     const values: readonly unknown[] = Array.isArray(value) ? value : [value];
     if (!values.every((one) => typeof one === 'string'))
-      throw badRequest(`default_headers: expected a text or a list of texts for "${name}"`);
+      throw badRequest(`default_headers: expected a string or a list of strings for "${name}"`);
     putUiHeader(view, name, values);
   }
 }

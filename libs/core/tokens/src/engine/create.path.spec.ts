@@ -15,6 +15,7 @@ interface Answer {
 function engineWorld() {
   const w = world();
   const engine = createTokenEngine({
+    wrapping: () => ({ adopt: () => undefined }),
     tokens: () => w.tokens,
     activity: () => ({ lastUseMs: () => undefined }),
     policies: () => ({ get: (namespace, name) => (name === 'missing' ? undefined : ({ namespace, name } as never)) }),

@@ -26,24 +26,30 @@ import { policiesForToken } from './token-policies.ts';
 const durationText = { spelling: 'duration', asWritten: true } as const;
 
 const createFields = {
-  id: field.string('The token itself; only root and sudo may choose it.', { default: '', secret: true }),
-  policies: field.strings('Policies of the token; those of the caller if left out.', {
+  id: field.string('Custom token ID. Requires a root token or sudo.', { default: '', secret: true }),
+  policies: field.strings('Policies to attach to the token. Default: the policies of the calling token.', {
     default: [],
     spelling: 'policy-name',
     asWritten: true,
   }),
   meta: field.keyValues('Metadata, shown in the audit log.'),
-  no_parent: field.bool('Makes a token without a parent.', { default: false }),
-  no_default_policy: field.bool("Leaves the 'default' policy out.", { default: false }),
-  display_name: field.string('Shown in the audit log.', { default: '' }),
-  num_uses: field.int('How often it may be used; 0 is without limit.', { default: 0 }),
-  ttl: field.string('How long it lives at first.', { default: '', ...durationText }),
-  lease: field.string('Older name of ttl.', { default: '', deprecated: true, newerName: 'ttl', ...durationText }),
-  explicit_max_ttl: field.string('A hard limit on how long it lives.', { default: '', ...durationText }),
-  period: field.string('Makes it periodic: each renewal sets it to this TTL.', { default: '', ...durationText }),
-  renewable: field.bool('Whether it may be renewed.', { default: true }),
-  type: field.string("'service' or 'batch'.", { default: '', sameValues: sameTokenTypes }),
-  entity_alias: field.string('Name of an alias whose entity the token belongs to; with a role only.', {
+  no_parent: field.bool('Create an orphan token, which has no parent.', { default: false }),
+  no_default_policy: field.bool("Do not attach the 'default' policy.", { default: false }),
+  display_name: field.string('Display name of the token, shown in the audit log.', { default: '' }),
+  num_uses: field.int('Maximum number of uses. 0 means unlimited.', { default: 0 }),
+  ttl: field.string('Initial TTL of the token.', { default: '', ...durationText }),
+  lease: field.string('Deprecated alias of ttl.', { default: '', deprecated: true, newerName: 'ttl', ...durationText }),
+  explicit_max_ttl: field.string('Hard limit on the lifetime of the token, including renewals.', {
+    default: '',
+    ...durationText,
+  }),
+  period: field.string('Create a periodic token: each renewal resets its TTL to this period.', {
+    default: '',
+    ...durationText,
+  }),
+  renewable: field.bool('Whether the token can be renewed.', { default: true }),
+  type: field.string("Token type: 'service' or 'batch'.", { default: '', sameValues: sameTokenTypes }),
+  entity_alias: field.string('Name of the entity alias to associate with the token. Requires a token role.', {
     default: '',
     spelling: 'folded',
     asWritten: true,
@@ -149,7 +155,8 @@ function termsOf({ sent, role, sudo, context }: TokenRequest, batch: boolean, ro
     nowMs: context.nowMs,
   });
   for (const warning of decided.warnings) warn(warning);
-  if (decided.ttlSeconds === undefined) throw badRequest('the token would end at once');
+  if (decided.ttlSeconds === undefined)
+    throw badRequest('the token would expire immediately: check its TTL and max TTL');
   return { ...own, ttlSeconds: decided.ttlSeconds };
 }
 
@@ -219,7 +226,8 @@ async function newToken(deps: TokenEngineDeps, asked: TokenRequest): Promise<New
   const endless = terms.ttlSeconds === 0;
   // A token is never good at an address where the token that made it is not.
   const boundCidrs = commonCidrs(role?.parameters.boundCidrs ?? [], parent.boundCidrs);
-  if (!boundCidrs) throw badRequest("the role's token_bound_cidrs hold no address that the caller's token is bound to");
+  if (!boundCidrs)
+    throw badRequest("the role's token_bound_cidrs do not overlap the CIDRs that the calling token is bound to");
   const suffix = role && role.pathSuffix !== '' ? `/${role.pathSuffix}` : '';
   return {
     namespace,
@@ -295,9 +303,9 @@ export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
   return [
     definePath('create', {
       fields: createFields,
-      help: { synopsis: 'Makes a token, a child of the caller.' },
+      help: { synopsis: 'Creates a child of the calling token.' },
       update: {
-        summary: 'Make a token',
+        summary: 'Create a token',
         onlyStores: true,
         handler: (_: null, sent, context) =>
           create(deps, { sent, context, role: undefined, roleName: '', orphanPath: false }),
@@ -306,11 +314,11 @@ export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
     definePath('create-orphan', {
       fields: createFields,
       help: {
-        synopsis: 'Makes a token without a parent.',
-        description: 'Whose policy grants this path needs no sudo for it.',
+        synopsis: 'Creates an orphan token, which has no parent.',
+        description: 'Access to this path is sufficient: sudo is not required.',
       },
       update: {
-        summary: 'Make an orphan token',
+        summary: 'Create an orphan token',
         onlyStores: true,
         handler: (_: null, sent, context) =>
           create(deps, { sent, context, role: undefined, roleName: '', orphanPath: true }),
@@ -318,9 +326,9 @@ export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
     }),
     definePath('create/:role_name', {
       fields: { ...createFields, role_name: field.name('Name of the role.') },
-      help: { synopsis: 'Makes a token as a role allows.' },
+      help: { synopsis: 'Creates a token with the settings of a token role.' },
       update: {
-        summary: 'Make a token by a role',
+        summary: 'Create a token from a role',
         onlyStores: true,
         handler: async (_: null, sent, context): Promise<Response> => {
           const role = await roles.get(context.view, sent.role_name);

@@ -1,5 +1,5 @@
 import type { Log } from '@coffer/kernel';
-import type { Activity, Identity, PolicyStore, Router } from '@coffer/core-api';
+import type { Activity, Identity, PolicyStore, Router, WrappingImport } from '@coffer/core-api';
 import type { TokenService } from '../token-service.ts';
 
 /** What the paths below `auth/token/` ask of the core; functions, since the engine is declared before they are made. */
@@ -9,5 +9,6 @@ export interface TokenEngineDeps {
   readonly policies: () => Pick<PolicyStore, 'get'>;
   readonly identity: () => Pick<Identity, 'entityForLogin' | 'followLogin' | 'policiesOf'>;
   readonly router: () => Router;
+  readonly wrapping: () => WrappingImport;
   readonly log: Log;
 }

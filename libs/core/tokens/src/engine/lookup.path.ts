@@ -64,33 +64,33 @@ export function lookupPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
     return describe(deps, entry, wanted, context);
   };
   const lookup = {
-    summary: 'A token',
+    summary: 'Look up a token',
     runs: 'any' as const,
     handler: (_: null, { token }: { readonly token: string }, context: RequestContext) => byText(token, context),
   };
   const lookupSelf = {
-    summary: 'The own token',
+    summary: 'Look up the calling token',
     runs: 'any' as const,
     handler: (_: null, _fields: object, context: RequestContext): Promise<Response> => byText('', context),
   };
   return [
     definePath('lookup', {
-      fields: { token: field.string('The token.', { default: '', secret: true }) },
-      help: { synopsis: 'Shows what a token is.' },
+      fields: { token: field.string('The token to look up.', { default: '', secret: true }) },
+      help: { synopsis: 'Returns the properties of a token.' },
       read: lookup,
       update: lookup,
     }),
     definePath('lookup-self', {
-      fields: { token: field.string('Not used: it is the own token that is shown.', { secret: true }) },
-      help: { synopsis: 'Shows what the own token is.' },
+      fields: { token: field.string('Ignored: the calling token is looked up.', { secret: true }) },
+      help: { synopsis: 'Returns the properties of the calling token.' },
       read: lookupSelf,
       update: lookupSelf,
     }),
     definePath('lookup-accessor', {
       fields: { accessor: field.string('Accessor of the token.', { default: '' }) },
-      help: { synopsis: 'Shows what a token is, by its accessor.' },
+      help: { synopsis: 'Returns the properties of a token, given its accessor.' },
       update: {
-        summary: 'A token, and when it was last used',
+        summary: 'Look up a token and its last use by accessor',
         // That is known there alone.
         runs: 'active',
         handler: async (_: null, { accessor }, context): Promise<Response> => {

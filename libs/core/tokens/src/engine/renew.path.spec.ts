@@ -16,6 +16,7 @@ interface Holder {
 function renewalWorld() {
   const w = world();
   const engine = createTokenEngine({
+    wrapping: () => ({ adopt: () => undefined }),
     tokens: () => w.tokens,
     activity: () => ({ lastUseMs: () => undefined }),
     policies: () => ({ get: () => undefined }),

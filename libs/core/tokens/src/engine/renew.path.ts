@@ -13,6 +13,7 @@ interface RenewalTerms {
   readonly wantedMaxTtlSeconds: number;
   readonly periodSeconds: number;
   readonly explicitMaxTtlSeconds: number;
+  readonly internal?: TokenEntry['internal'];
 }
 
 /**
@@ -51,7 +52,7 @@ async function termsOf(
   const { asked, renewal } = await askAgain(mount, auth, context);
   if (!asked) return own;
   if (!renewal) return undefined;
-  const { parameters, policies, groupAliases } = renewal;
+  const { parameters, policies, groupAliases, internal } = renewal;
   if (policies !== undefined) {
     const now = policyNames(policies).filter((name) => name !== 'default');
     const then = entry.policies.filter((name) => name !== 'default');
@@ -66,6 +67,7 @@ async function termsOf(
     wantedMaxTtlSeconds: parameters.maxTtlSeconds,
     periodSeconds: parameters.periodSeconds,
     explicitMaxTtlSeconds: entry.explicitMaxTtlSeconds,
+    internal,
   };
 }
 
@@ -97,13 +99,14 @@ async function renew(
   if (decided.ttlSeconds === undefined) throw badRequest('past the max TTL, cannot renew');
   for (const warning of decided.warnings) context.warn(warning);
   const { transaction } = coreContext(context);
-  const renewed = deps.tokens().extend(transaction, entry, decided.ttlSeconds);
+  const { internal } = terms;
+  const renewed = deps.tokens().extend(transaction, internal ? { ...entry, internal } : entry, decided.ttlSeconds);
   const identityPolicies =
     entry.entityId === '' ? [] : await deps.identity().policiesOf(entry.entityId, entry.namespace, transaction);
   return { auth: { ...authOf(renewed, text, decided.ttlSeconds, identityPolicies), issuedMs: entry.createdMs } };
 }
 
-const increment = field.duration('For how long from now.', { default: 0 });
+const increment = field.duration('Requested TTL, counted from now.', { default: 0 });
 
 export function renewPaths(deps: TokenEngineDeps): readonly PathDeclaration<null>[] {
   const byText = async (text: string, seconds: number, context: RequestContext): Promise<Response | undefined> => {
@@ -114,7 +117,7 @@ export function renewPaths(deps: TokenEngineDeps): readonly PathDeclaration<null
   };
   return [
     definePath('renew', {
-      fields: { token: field.string('The token.', { default: '', secret: true }), increment },
+      fields: { token: field.string('The token to renew.', { default: '', secret: true }), increment },
       help: { synopsis: 'Renews a token.' },
       update: {
         summary: 'Renew a token',
@@ -122,10 +125,10 @@ export function renewPaths(deps: TokenEngineDeps): readonly PathDeclaration<null
       },
     }),
     definePath('renew-self', {
-      fields: { token: field.string('Not used: it is the own token that is renewed.', { secret: true }), increment },
-      help: { synopsis: 'Renews the own token.' },
+      fields: { token: field.string('Ignored: the calling token is renewed.', { secret: true }), increment },
+      help: { synopsis: 'Renews the calling token.' },
       update: {
-        summary: 'Renew the own token',
+        summary: 'Renew the calling token',
         handler: (_: null, { increment: seconds }, context) => byText(ownToken(context), seconds, context),
       },
     }),

@@ -16,6 +16,7 @@ function revoking() {
     policies: () => ({ get: () => undefined }),
     identity: () => identity,
     router: () => router,
+    wrapping: () => ({ adopt: () => undefined }),
     log: silentLog,
   });
   const { ask } = askPaths(

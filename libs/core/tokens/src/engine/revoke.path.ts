@@ -41,23 +41,23 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
   };
   return [
     definePath('revoke', {
-      fields: { token: field.string('The token.', { default: '', secret: true }) },
-      help: { synopsis: 'Revokes a token and all below it.' },
+      fields: { token: field.string('The token to revoke.', { default: '', secret: true }) },
+      help: { synopsis: 'Revokes a token, its child tokens and their leases.' },
       update: { summary: 'Revoke a token', handler: (_: null, { token }, context) => revoke(token, context) },
     }),
     definePath('revoke-self', {
-      fields: { token: field.string('Not used: it is the own token that is revoked.', { secret: true }) },
-      help: { synopsis: 'Revokes the own token and all below it.' },
+      fields: { token: field.string('Ignored: the calling token is revoked.', { secret: true }) },
+      help: { synopsis: 'Revokes the calling token, its child tokens and their leases.' },
       update: {
-        summary: 'Revoke the own token',
+        summary: 'Revoke the calling token',
         handler: (_: null, _fields, context) => revokeSelf(context),
       },
     }),
     definePath('revoke-orphan', {
-      fields: { token: field.string('The token.', { default: '', secret: true }) },
+      fields: { token: field.string('The token to revoke.', { default: '', secret: true }) },
       help: { synopsis: 'Revokes a token; its children become orphans.' },
       update: {
-        summary: 'Revoke a token alone',
+        summary: 'Revoke a token and orphan its children',
         handler: async (_: null, { token }, context): Promise<undefined> => {
           if (!hasSudo(context)) throw badRequest('root or sudo privileges required to revoke and orphan');
           if (token === '') throw badRequest('missing token ID');
@@ -70,7 +70,7 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
     }),
     definePath('revoke-accessor', {
       fields: { accessor: field.string('Accessor of the token.', { default: '' }) },
-      help: { synopsis: 'Revokes a token and all below it, by its accessor.' },
+      help: { synopsis: 'Revokes a token, its child tokens and their leases, given its accessor.' },
       update: {
         summary: 'Revoke a token',
         handler: async (_: null, { accessor }, context): Promise<Response | undefined> => {

@@ -20,30 +20,30 @@ const GLOBS_MAX = 2000;
 
 const roleFields = {
   role_name: field.name('Name of the role.', { word: true }),
-  allowed_policies: field.commaStrings('Policies that tokens may have; without, any that the caller has.', {
+  allowed_policies: field.commaStrings('Policies that tokens may have. If empty, any policy of the calling token.', {
     spelling: 'policy-name',
   }),
   disallowed_policies: field.commaStrings('Policies that tokens may not have.', { spelling: 'policy-name' }),
-  allowed_policies_glob: field.commaStrings('As allowed_policies; * stands for any text.', {
+  allowed_policies_glob: field.commaStrings('Like allowed_policies, with * as a wildcard.', {
     spelling: 'policy-name',
     newerName: 'allowed_policies',
     opaque: true,
     itemsMax: GLOBS_MAX,
   }),
-  disallowed_policies_glob: field.commaStrings('As disallowed_policies; * stands for any text.', {
+  disallowed_policies_glob: field.commaStrings('Like disallowed_policies, with * as a wildcard.', {
     spelling: 'policy-name',
     itemsMax: GLOBS_MAX,
   }),
   allowed_entity_aliases: field.commaStrings('Aliases that a caller may name as entity_alias.', { spelling: 'folded' }),
-  orphan: field.bool('Makes tokens without a parent.'),
+  orphan: field.bool('Create orphan tokens, which have no parent.'),
   renewable: field.bool('Whether tokens may be renewed.'),
-  path_suffix: field.string('Appended to the path of tokens, to revoke them by.'),
-  period: field.duration('Older name of token_period.', { deprecated: true, newerName: 'token_period' }),
-  explicit_max_ttl: field.duration('Older name of token_explicit_max_ttl.', {
+  path_suffix: field.string('Suffix for the path of the tokens, so that they can be revoked by prefix.'),
+  period: field.duration('Deprecated alias of token_period.', { deprecated: true, newerName: 'token_period' }),
+  explicit_max_ttl: field.duration('Deprecated alias of token_explicit_max_ttl.', {
     deprecated: true,
     newerName: 'token_explicit_max_ttl',
   }),
-  bound_cidrs: field.commaStrings('Older name of token_bound_cidrs.', {
+  bound_cidrs: field.commaStrings('Deprecated alias of token_bound_cidrs.', {
     spelling: 'cidr',
     asWritten: true,
     deprecated: true,
@@ -53,7 +53,7 @@ const roleFields = {
   token_ttl: field.duration('Has no effect.', { noEffect: 'pass ttl when creating the token' }),
   token_max_ttl: field.duration('Has no effect.', { noEffect: 'a token role has an explicit max TTL only' }),
   token_policies: field.commaStrings('Has no effect.', { noEffect: 'use allowed_policies' }),
-  alias_metadata: field.keyValues('Has no effect.', { noEffect: 'a token role does not log anybody in' }),
+  alias_metadata: field.keyValues('Has no effect.', { noEffect: 'token roles are not used for logins' }),
   token_bound_cidrs: tokenFields.token_bound_cidrs,
   token_explicit_max_ttl: tokenFields.token_explicit_max_ttl,
   token_no_default_policy: tokenFields.token_no_default_policy,
@@ -137,7 +137,7 @@ function warnOf(sent: RoleFields, role: TokenRole, context: RequestContext): voi
   if (asked > most)
     context.warn(
       `Given explicit max TTL of ${String(asked)} is greater than system/mount allowed value of ${String(most)} seconds; ` +
-        'tokens made by this role will live no longer than that',
+        'tokens created from this role are capped at that value',
     );
 }
 
@@ -196,24 +196,24 @@ export const rolesPath: PathDeclaration<null> = definePath('roles', {
   fields: {},
   help: { synopsis: 'Lists the roles.' },
   list: {
-    summary: 'Names of the roles',
+    summary: 'List roles',
     handler: async (_: null, _fields, { view }) => listResponse(await roles.list(view)),
   },
 });
 
 export const rolePath: PathDeclaration<null> = definePath('roles/:role_name', {
   fields: roleFields,
-  help: { synopsis: 'Makes, shows and removes a role: what tokens made by it may be.' },
+  help: { synopsis: 'Reads, writes or deletes a token role, which defines the properties of tokens created from it.' },
   exists: (_: null, { role_name: name }, { view }) => roles.has(view, name),
   read: {
-    summary: 'A role',
+    summary: 'Read a role',
     handler: async (_: null, { role_name: name }, { view }): Promise<Response | undefined> => {
       const role = await roles.get(view, name);
       return role ? { data: describe(name, role) } : undefined;
     },
   },
   update: {
-    summary: 'Make or change a role',
+    summary: 'Create or update a role',
     handler: async (_: null, sent, context): Promise<undefined> => {
       const { view } = context;
       const before = await roles.get(view, sent.role_name);
@@ -223,7 +223,7 @@ export const rolePath: PathDeclaration<null> = definePath('roles/:role_name', {
     },
   },
   delete: {
-    summary: 'Remove a role',
+    summary: 'Delete a role',
     handler: (_: null, { role_name: name }, { view }): undefined => {
       roles.delete(view, name);
     },

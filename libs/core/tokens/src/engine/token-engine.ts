@@ -2,7 +2,7 @@ import { definePath, foldName } from '@coffer/sdk';
 import type { EngineType, NamespaceRef, PathDeclaration, Response } from '@coffer/sdk';
 import { createPaths } from './create.path.ts';
 import type { TokenEngineDeps } from './deps.ts';
-import { importPath } from './import.path.ts';
+import { importPaths } from './import.path.ts';
 import { lookupPaths } from './lookup.path.ts';
 import { renewPaths } from './renew.path.ts';
 import { revokePaths } from './revoke.path.ts';
@@ -13,16 +13,16 @@ function tidyPath(deps: TokenEngineDeps): PathDeclaration<null> {
   const run = async (namespace: NamespaceRef): Promise<void> => {
     try {
       const result = await deps.tokens().tidy(namespace);
-      deps.log.info('tokens were tidied', { ...result });
+      deps.log.info('token tidy finished', { ...result });
     } catch (error) {
-      deps.log.warn('tokens could not be tidied', { error });
+      deps.log.warn('token tidy failed', { error });
     } finally {
       underWay.delete(namespace.id);
     }
   };
   return definePath('tidy', {
     fields: {},
-    help: { synopsis: 'Removes what tokens left behind.' },
+    help: { synopsis: 'Cleans up storage entries left by expired and revoked tokens.' },
     update: {
       summary: 'Tidy',
       handler: (_: null, _fields, { request: { namespace } }): Response => {
@@ -31,7 +31,10 @@ function tidyPath(deps: TokenEngineDeps): PathDeclaration<null> {
         void run(namespace);
         return {
           status: 202,
-          warnings: ['Tidy operation successfully started. What it finds is told in the log of the server.'],
+          warnings: [
+            'Tidy operation successfully started. Any information from the operation will be printed to the ' +
+              'server logs.',
+          ],
         };
       },
     },
@@ -42,12 +45,12 @@ function tidyPath(deps: TokenEngineDeps): PathDeclaration<null> {
 export function createTokenEngine(deps: TokenEngineDeps): EngineType<null> {
   return {
     help: {
-      synopsis: 'Tokens: what every request is made with.',
-      description: 'Makes, shows, renews and revokes tokens. Always mounted at auth/token/.',
+      synopsis: 'The token auth method.',
+      description: 'Creates, looks up, renews and revokes tokens. Always mounted at auth/token/.',
     },
     paths: [
       ...createPaths(deps),
-      importPath(deps),
+      ...importPaths(deps),
       ...lookupPaths(deps),
       ...renewPaths(deps),
       ...revokePaths(deps),

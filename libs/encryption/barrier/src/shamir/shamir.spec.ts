@@ -93,7 +93,7 @@ describe('what cannot be split or combined', () => {
   });
 
   it('is refused: nothing to split', () => {
-    expect(() => split(new Uint8Array(0), 3, 2, systemRandom)).toThrow('split');
+    expect(() => split(new Uint8Array(0), 3, 2, systemRandom)).toThrow('expected 2 to 255 shares');
   });
 
   it.each([

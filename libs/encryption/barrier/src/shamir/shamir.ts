@@ -12,7 +12,7 @@ export const SHARES_MAX = 255;
  */
 export function split(secret: Uint8Array, shares: number, threshold: number, random: Random): Uint8Array[] {
   if (!(threshold >= 2 && shares >= threshold && shares <= SHARES_MAX) || secret.length === 0) {
-    throw new BarrierError('invalid-config', 'a secret is split into 2 to 255 shares of which at least 2 are needed');
+    throw new BarrierError('invalid-config', 'expected 2 to 255 shares, and a threshold of at least 2');
   }
   const xs = coordinates(shares, random);
   const made = xs.map((x) => {
@@ -57,7 +57,7 @@ function evaluate(coefficients: Uint8Array, x: number): number {
 export function combine(shares: readonly Uint8Array[]): Uint8Array {
   const length = shares[0]?.length ?? 0;
   if (shares.length < 2 || length < 2 || shares.some((share) => share.length !== length)) {
-    throw new BarrierError('invalid-share', 'shares have the same length and are at least two');
+    throw new BarrierError('invalid-share', 'expected at least two shares of equal length');
   }
   const xs = shares.map((share) => share[length - 1] as number);
   if (new Set(xs).size !== xs.length || xs.includes(0))

@@ -272,6 +272,6 @@ describe('what the generators encode again', () => {
   it('takes as many names as fit, and no more', async () => {
     const many = (count: number): Buffer => names({ dnsNames: Array<string>(count).fill('a') });
     expect(hex(await written(EC, { extensions: [many(15_000)] }))).toContain(hex(many(15_000)));
-    await expect(written(EC, { extensions: [many(25_000)] })).rejects.toThrow('expected fewer names');
+    await expect(written(EC, { extensions: [many(25_000)] })).rejects.toThrow('use fewer names');
   });
 });

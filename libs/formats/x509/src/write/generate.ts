@@ -122,7 +122,8 @@ function checkSize(what: string, { subject, extensions }: RequestParts): void {
   const bytes = extensions.reduce((sum, { length }) => sum + length, subject.length);
   if (bytes > DOCUMENT_BYTES_MAX)
     throw badRequest(
-      `the ${what} would have ${String(bytes)} bytes or more, and no client takes more than ${String(DOCUMENT_BYTES_MAX)}: expected fewer names`,
+      `the ${what} would have at least ${String(bytes)} bytes, and the limit is ` +
+        `${String(DOCUMENT_BYTES_MAX)}: use fewer names`,
     );
 }
 

@@ -38,14 +38,14 @@ function world() {
   return { requests, work, abandon, refused };
 }
 
-describe('requests whose clients have hung up', () => {
+describe('requests after their clients disconnected', () => {
   it('stop those of their token or address, and then all', async () => {
     const { abandon, refused } = world();
     await abandon(write('a'), write('a', { socket: from('10.0.0.2') }), write(undefined), write(undefined));
     const others = [write('b'), write(undefined, { socket: from('10.0.0.2') })];
     expect(others.map(refused)).toEqual([undefined, undefined]);
-    expect(refused(write('a', { socket: from('10.0.0.3') }))).toBe('writes of this caller');
-    expect(refused(write(undefined, { socket: from('::ffff:10.0.0.1') }))).toBe('writes of this caller');
+    expect(refused(write('a', { socket: from('10.0.0.3') }))).toBe('writes from this caller');
+    expect(refused(write(undefined, { socket: from('::ffff:10.0.0.1') }))).toBe('writes from this caller');
     await abandon(write('c'));
     expect([...others, read('a')].map(refused)).toEqual(['writes on this node', 'writes on this node', undefined]);
   });
@@ -53,13 +53,13 @@ describe('requests whose clients have hung up', () => {
   it('stop no other caller, however many of one end at once', async () => {
     const { abandon, refused } = world();
     await abandon(...Array.from({ length: 20 }, () => write('a')));
-    expect([write('a'), write('b')].map(refused)).toEqual(['writes of this caller', undefined]);
+    expect([write('a'), write('b')].map(refused)).toEqual(['writes from this caller', undefined]);
   });
 
   it('count for one caller, however its token is spelled or made up', async () => {
     const { abandon, refused } = world();
     await abandon(...['a', 'A', 'made', 'up', 'and', 'more'].map((token) => write(token)));
-    const own = 'writes of this caller';
+    const own = 'writes from this caller';
     expect(['a', 'invented', 'b'].map((token) => refused(write(token)))).toEqual([own, own, undefined]);
   });
 
@@ -86,7 +86,7 @@ describe('requests whose clients have hung up', () => {
     async (more) => {
       const { abandon, refused } = world();
       await abandon(write('a', more));
-      expect(refused(write('a'))).toBe('writes of this caller');
+      expect(refused(write('a'))).toBe('writes from this caller');
     },
   );
 
@@ -97,7 +97,7 @@ describe('requests whose clients have hung up', () => {
     await once(socket, 'close');
     expect(refused(write('a'))).toBeUndefined();
     requests.follow(write('a', { socket }), work.promise, TOKENS);
-    expect(refused(write('a'))).toBe('writes of this caller');
+    expect(refused(write('a'))).toBe('writes from this caller');
     await abandon(write('b'), write('c'), write('d'));
     work[end](undefined);
     await new Promise(setImmediate);
@@ -138,7 +138,7 @@ describe('a front', () => {
     expect(await again()).toMatchObject({
       status: 503,
       headers: { 'retry-after': '1' },
-      body: expect.stringContaining('whose clients have hung up') as string,
+      body: expect.stringContaining('after their clients disconnected') as string,
     });
     answer.resolve({ status: 204, headers: {}, body: undefined });
     expect((await again()).status).toBe(204);

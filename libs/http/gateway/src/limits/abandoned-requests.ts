@@ -1,6 +1,6 @@
 import { Secret, clientNetwork } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
-import type { Answerer } from '../request-handler.ts';
+import type { Responder } from '../request-handler.ts';
 import type { Exchange } from '../exchange.ts';
 import { tokenOf } from '../request/request-headers.ts';
 
@@ -24,7 +24,7 @@ const WRITING: ReadonlySet<string> = new Set(['POST', 'PUT', 'PATCH', 'DELETE'])
 const PROBED = /^\/v1\/sys\/(?:health|seal-status)(?:\?(?:[a-z]{1,20}(?:ok|code)=\w{0,5}(?:&|$)){0,12})?$/;
 
 type Asked = Pick<Exchange, 'method' | 'target' | 'headers' | 'socket' | 'bodyBytes'>;
-type Tokens = Pick<Answerer, 'saltedIdAtOnce'>;
+type Tokens = Pick<Responder, 'saltedIdAtOnce'>;
 
 /** In bytes. */
 interface Account {
@@ -55,8 +55,8 @@ export class AbandonedRequests {
     if (all < callerBytes || isProbe(asked)) return undefined;
     const isOwn = (byCaller.get(callerOf(asked, asked.socket.remoteAddress, tokens)) ?? 0) >= callerBytes;
     if (!isOwn && all < allBytes) return undefined;
-    const whose = isOwn ? 'of this caller' : 'on this node';
-    const text = `too many ${kind} ${whose} are still worked on, whose clients have hung up; try again`;
+    const whose = isOwn ? 'from this caller' : 'on this node';
+    const text = `too many ${kind} ${whose} are still running after their clients disconnected; try again`;
     return new RequestError('standby', text, { retryAfterSeconds: 1 });
   }
 

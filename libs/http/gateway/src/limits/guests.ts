@@ -25,5 +25,5 @@ export function bodyTooLargeForGuest(bytesMax: number): RequestError {
 }
 
 export function tooManyMembersForGuest(): RequestError {
-  return badRequest(`the request body has more than ${String(GUEST_MEMBERS_MAX)} members: that needs a valid token`);
+  return badRequest(`a request body with more than ${String(GUEST_MEMBERS_MAX)} members requires a valid token`);
 }

@@ -9,7 +9,7 @@ import { connect as connectTls } from 'node:tls';
 import type { TLSSocket } from 'node:tls';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { ResponseHeaders } from '../response/response-headers.ts';
-import type { Serve } from '../limits/turnstile.ts';
+import type { Serve } from '../limits/connection-gate.ts';
 import { GET, tell, open, opened, talk } from './open-listener.fixture.ts';
 
 describe('a listener', () => {

@@ -21,8 +21,8 @@ import type { RequestHandler } from '../request-handler.ts';
 import { isApiTarget } from '../request/request-path.ts';
 import { STRICT_TRANSPORT } from '../response/response-headers.ts';
 import { askingFor, withOneHandshake, withTicketKeys } from '../tls/tls-options.ts';
-import { Turnstile } from '../limits/turnstile.ts';
-import type { Serve, ServeClient } from '../limits/turnstile.ts';
+import { ConnectionGate } from '../limits/connection-gate.ts';
+import type { Serve, ServeClient } from '../limits/connection-gate.ts';
 
 /** How often connections are looked at for timeouts, in milliseconds. */
 const CHECK_MS = 1000;
@@ -112,7 +112,7 @@ export class Listener {
       // The body has a time limit of its own (HandlerOptions): an upload that is streamed may take longer.
       requestTimeout: 0,
       connectionsCheckingInterval: CHECK_MS,
-      // What Node answers by itself would pass the turnstile by.
+      // What Node answers by itself would pass the gate by.
       requireHostHeader: false,
       // A stream that nobody reads takes a part of the time that a request needs.
       optimizeEmptyRequests: true,
@@ -129,16 +129,16 @@ export class Listener {
       // While an answer is worked on, the client is silent with good reason.
       if (!this.#connections.of(socket)?.answer || socket.writableLength > 0) socket.destroy();
     });
-    const upgrade = this.#connections.upgraded((message, response, turnstile) => {
+    const upgrade = this.#connections.upgraded((message, response, gate) => {
       const { means } = this.#handler;
       // With the first request for a WebSocket: a node without subscribers starts sooner.
       import('../web-socket/upgrade-exchange.ts').then(
         ({ UpgradeExchange }) => {
           if (response.destroyed) return;
-          this.#handler.serve(new UpgradeExchange(message, response, turnstile, means), turnstile);
+          this.#handler.serve(new UpgradeExchange(message, response, gate, means), gate);
         },
         (error: unknown) => {
-          means.log.error('a request for a WebSocket could not be served', { error });
+          means.log.error('failed to serve a WebSocket request', { error });
           response.writeHead(500).end();
         },
       );
@@ -153,11 +153,11 @@ export class Listener {
   }
 
   /** Requests of authenticated connections begin in batches. The work of others is timed in the turn that it got. */
-  #serveApi(message: IncomingMessage, response: ServerResponse, turnstile: Turnstile): void {
+  #serveApi(message: IncomingMessage, response: ServerResponse, gate: ConnectionGate): void {
     const serve = (): void => {
-      if (!turnstile.socket.destroyed) this.#handler.handle(message, response, turnstile);
+      if (!gate.socket.destroyed) this.#handler.handle(message, response, gate);
     };
-    if (turnstile.trusted) this.#limits.batches.join(turnstile.household, serve);
+    if (gate.trusted) this.#limits.batches.join(gate.household, serve);
     else serve();
   }
 
@@ -206,7 +206,7 @@ export class Listener {
     socket.once('close', () => backlog.leave());
     if (this.#options.tls) writePiecewise(socket, bodies.backlog(socket));
     const { place } = arrival;
-    this.#connections.add(new Turnstile(socket, { turns, intake, place, backlog, refuse }));
+    this.#connections.add(new ConnectionGate(socket, { turns, intake, place, backlog, refuse }));
     // A client that half-closes counts as gone: only what is served in this tick still gets a response.
     socket.once('end', () => setImmediate(() => socket.end()));
     socket.setNoDelay(true);

@@ -1,16 +1,16 @@
 import { ServerResponse } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
-import type { Serve, Turnstile } from '../limits/turnstile.ts';
+import type { Serve, ConnectionGate } from '../limits/connection-gate.ts';
 
-type ServeAdmitted = (message: IncomingMessage, response: ServerResponse, turnstile: Turnstile) => void;
+type ServeAdmitted = (message: IncomingMessage, response: ServerResponse, gate: ConnectionGate) => void;
 
 /**
  * The HTTP connections of a listener. When it is about to close, each client is told with its next answer to go
  * elsewhere.
  */
 export class OpenConnections {
-  readonly #bySocket = new Map<Socket, Turnstile>();
+  readonly #bySocket = new Map<Socket, ConnectionGate>();
   #leaving = false;
   #whenEmpty: (() => void) | undefined;
 
@@ -18,9 +18,9 @@ export class OpenConnections {
     return this.#bySocket.size;
   }
 
-  add(turnstile: Turnstile): void {
-    const { socket } = turnstile;
-    this.#bySocket.set(socket, turnstile);
+  add(gate: ConnectionGate): void {
+    const { socket } = gate;
+    this.#bySocket.set(socket, gate);
     socket.once('close', () => {
       this.#bySocket.delete(socket);
       if (this.#bySocket.size === 0) this.#whenEmpty?.();
@@ -28,19 +28,19 @@ export class OpenConnections {
   }
 
   /** Undefined once it is closed. */
-  of(socket: Socket): Turnstile | undefined {
+  of(socket: Socket): ConnectionGate | undefined {
     return this.#bySocket.get(socket);
   }
 
-  /** Has messages of `node:http` served that come through their connection's turnstile. */
+  /** Has messages of `node:http` served that come through their connection's gate. */
   admitted(serve: ServeAdmitted): Serve {
     return (message, response) => {
-      const turnstile = this.#bySocket.get(message.socket);
-      if (!turnstile?.admit(response)) return;
+      const gate = this.#bySocket.get(message.socket);
+      if (!gate?.admit(response)) return;
       if (this.#leaving) response.shouldKeepAlive = false;
-      response.on('prefinish', () => turnstile.sending());
-      response.on('close', () => turnstile.over());
-      serve(message, response, turnstile);
+      response.on('prefinish', () => gate.sending());
+      response.on('close', () => gate.over());
+      serve(message, response, gate);
     };
   }
 
@@ -52,9 +52,9 @@ export class OpenConnections {
     return (message: IncomingMessage, socket: Socket): void => {
       // An error closes it, too. Node has taken its own listener off.
       socket.on('error', () => undefined);
-      const turnstile = this.#bySocket.get(socket);
+      const gate = this.#bySocket.get(socket);
       const response = new ServerResponse(message);
-      if (!turnstile || !turnstile.admit(response)) {
+      if (!gate || !gate.admit(response)) {
         socket.destroy();
         return;
       }
@@ -64,7 +64,7 @@ export class OpenConnections {
         response.detachSocket(socket);
         socket.end(() => socket.destroy());
       });
-      serve(message, response, turnstile);
+      serve(message, response, gate);
     };
   }
 
@@ -82,10 +82,10 @@ export class OpenConnections {
    */
   sendAway(waitMs: number): Promise<void> {
     this.#leaving = true;
-    for (const turnstile of this.#bySocket.values()) {
-      const { answer } = turnstile;
+    for (const gate of this.#bySocket.values()) {
+      const { answer } = gate;
       if (answer && !answer.headersSent) answer.shouldKeepAlive = false;
-      turnstile.sendAway();
+      gate.sendAway();
     }
     if (this.#bySocket.size === 0) return Promise.resolve();
     return new Promise((resolve) => {

@@ -4,7 +4,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Listener } from './listener.ts';
 import type { ListenerOptions } from './listener-options.ts';
 import type { RequestHandler } from '../request-handler.ts';
-import type { Serve } from '../limits/turnstile.ts';
+import type { Serve } from '../limits/connection-gate.ts';
 
 export const BASE = { host: '127.0.0.1', port: 0, headerTimeoutMs: 10_000, writeTimeoutMs: 0, idleTimeoutMs: 10_000 };
 

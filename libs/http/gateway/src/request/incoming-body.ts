@@ -43,14 +43,20 @@ export class IncomingBody implements BodyStream {
   }
 
   #whileSilent(): CancelTimer {
-    return this.#clock.after(SILENCE_MS_MAX, () => this.#message.destroy(new Error('the client fell silent')));
+    return this.#clock.after(SILENCE_MS_MAX, () =>
+      this.#message.destroy(new Error('timed out waiting for the request body')),
+    );
   }
 }
 
 function alreadyRead(): RequestError {
-  return new RequestError('standby', 'the active node changed while the body came in: send the request again', {
-    retryAfterSeconds: 1,
-  });
+  return new RequestError(
+    'standby',
+    'the active node changed while the request body was being received: send the request again',
+    {
+      retryAfterSeconds: 1,
+    },
+  );
 }
 
 /** How long, and how much, a client may go on to send what nobody wants any more: milliseconds and bytes. */

@@ -124,7 +124,7 @@ function endedEarly(cause?: unknown): RequestError {
 }
 
 function noRoom(): RequestError {
-  return new RequestError('standby', 'this node holds too much of requests that are not answered yet; try again', {
+  return new RequestError('standby', 'too much request data is in flight on this node; try again', {
     retryAfterSeconds: 1,
   });
 }

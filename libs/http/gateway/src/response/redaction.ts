@@ -1,7 +1,7 @@
 import { jsonObjectIn } from '@coffer/kernel';
 import type { Request } from '@coffer/sdk';
 import type { Rendered } from '@coffer/core-pipeline';
-import type { Answerer } from '../request-handler.ts';
+import type { Responder } from '../request-handler.ts';
 
 /** A listener's `redact_…`. */
 export type Redaction = 'addresses' | 'cluster_name' | 'version';
@@ -25,7 +25,7 @@ const fieldsIn = (value: unknown): Fields => (typeof value === 'object' && value
 
 /** Serves such a path; the whole response is for callers with a valid token. It is never kept for the next caller. */
 export async function answerRedacted(
-  pipeline: Answerer,
+  pipeline: Responder,
   request: Request,
   redactions: readonly Redaction[],
 ): Promise<Rendered> {

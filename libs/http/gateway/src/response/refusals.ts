@@ -11,7 +11,7 @@ export const MISSING_HOST: Refusal = { status: 400, reason: 'Bad Request', text:
 export const UNKNOWN_EXPECTATION: Refusal = {
   status: 417,
   reason: 'Expectation Failed',
-  text: 'Expect: only 100-continue is known',
+  text: 'Expect: only 100-continue is supported',
 };
 const MALFORMED: Refusal = { status: 400, reason: 'Bad Request', text: 'malformed HTTP request' };
 const REFUSALS: ReadonlyMap<string | undefined, Refusal> = new Map([
@@ -21,7 +21,7 @@ const REFUSALS: ReadonlyMap<string | undefined, Refusal> = new Map([
   ],
   [
     'in-crumbs',
-    { status: 400, reason: 'Bad Request', text: 'the request arrives in too many small pieces: expected larger ones' },
+    { status: 400, reason: 'Bad Request', text: 'the request arrived in too many small chunks: send larger ones' },
   ],
   ['ERR_HTTP_REQUEST_TIMEOUT', { status: 408, reason: 'Request Timeout', text: 'the request took too long to arrive' }],
 ]);

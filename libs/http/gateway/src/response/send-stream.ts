@@ -17,16 +17,16 @@ export function sendStream(response: ServerResponse, body: AsyncIterable<Uint8Ar
   // What it holds (a view of the whole state, say) is not held for a client that takes nothing more.
   response.setTimeout(SILENCE_MS_MAX, () => {
     // A stream with nothing to send, such as a quiet log, stays open.
-    if (response.writableLength > 0) response.destroy(new Error('the client takes nothing more'));
+    if (response.writableLength > 0) response.destroy(new Error('the client stopped reading the response'));
   });
   pipeline(Readable.from(body, { objectMode: false }), response).catch((error: unknown) => {
     response.destroy();
-    log.warn('a streamed answer broke off', { error });
+    log.warn('a streamed response was interrupted', { error });
   });
 }
 
 /** Lets go of what a body holds, when there is no client any more to send it to. */
 export function dropStream(body: AsyncIterable<Uint8Array>, log: Log): void {
   const iterator = body[Symbol.asyncIterator]();
-  iterator.return?.().catch((error: unknown) => log.warn('a streamed answer could not be closed', { error }));
+  iterator.return?.().catch((error: unknown) => log.warn('failed to close a streamed response', { error }));
 }

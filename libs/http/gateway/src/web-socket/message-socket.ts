@@ -49,7 +49,7 @@ export function sendMessages(
   // Where it is refused, as for a missing key, it is closed, too.
   socket.once('close', end);
   sockets.handleUpgrade(message, socket, NOTHING, (client) => {
-    accepted(() => client.close(GOING_AWAY, 'this node is about to stop'));
+    accepted(() => client.close(GOING_AWAY, 'this node is shutting down'));
     // It was not read while the request was answered.
     socket.resume();
     keepAlive(client);
@@ -57,7 +57,7 @@ export function sendMessages(
     send(client, iterator, form, waitsForClient).then(
       () => client.close(),
       (error: unknown) => {
-        log.debug('a WebSocket broke off', { error });
+        log.debug('a WebSocket was interrupted', { error });
         client.terminate();
       },
     );

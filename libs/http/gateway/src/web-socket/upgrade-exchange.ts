@@ -3,7 +3,7 @@ import { isStreamed } from '@coffer/sdk';
 import { sendMessages } from './message-socket.ts';
 import { Exchange } from '../exchange.ts';
 import type { Answer, ExchangeMeans } from '../exchange.ts';
-import type { Turnstile } from '../limits/turnstile.ts';
+import type { ConnectionGate } from '../limits/connection-gate.ts';
 
 const SWITCHING = 101;
 
@@ -11,15 +11,15 @@ const SWITCHING = 101;
 export class UpgradeExchange extends Exchange {
   readonly #message: IncomingMessage;
   readonly #response: ServerResponse;
-  readonly #turnstile: Turnstile;
+  readonly #gate: ConnectionGate;
   readonly #means: ExchangeMeans;
   #whenAnswered: ((status: number) => void) | undefined;
 
-  constructor(message: IncomingMessage, response: ServerResponse, turnstile: Turnstile, means: ExchangeMeans) {
+  constructor(message: IncomingMessage, response: ServerResponse, gate: ConnectionGate, means: ExchangeMeans) {
     super(message, response, means);
     this.#message = message;
     this.#response = response;
-    this.#turnstile = turnstile;
+    this.#gate = gate;
     this.#means = means;
   }
 
@@ -47,10 +47,10 @@ export class UpgradeExchange extends Exchange {
     const form = type === 'application/json' ? 'text' : 'binary';
     sendMessages(this.#message, socket, body, form, this.#means.log, {
       accepted: (leave) => {
-        this.#turnstile.surrender(leave);
+        this.#gate.surrender(leave);
         this.#whenAnswered?.(status);
       },
-      waitsForClient: (waits) => (waits ? this.#turnstile.sending() : this.#turnstile.working()),
+      waitsForClient: (waits) => (waits ? this.#gate.sending() : this.#gate.working()),
     });
   }
 }

@@ -258,9 +258,9 @@ it('warns once of a member that is lost, with how many more may be, and says whe
   world.peers = [{ peer: 1 }, { peer: 2 }, { peer: 3, silentMs: 10_020 }];
   for (let look = 0; look < 3; look++) world.autopilot.next();
   expect(world.logged).toEqual([
-    expect.stringMatching(/^warn a member is unhealthy \{"nodeId":"n3","silentMs":10020,.*"failureTolerance":0\}$/),
+    expect.stringMatching(/^warn a node is unhealthy \{"nodeId":"n3","silentMs":10020,.*"failureTolerance":0\}$/),
   ]);
   world.peers = [{ peer: 1 }, { peer: 2 }, { peer: 3 }];
   for (let look = 0; look < 3; look++) world.autopilot.next();
-  expect(world.logged.slice(1)).toEqual(['info a member is healthy again {"nodeId":"n3","failureTolerance":1}']);
+  expect(world.logged.slice(1)).toEqual(['info a node is healthy again {"nodeId":"n3","failureTolerance":1}']);
 });

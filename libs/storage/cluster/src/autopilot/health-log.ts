@@ -21,10 +21,10 @@ export class HealthLog {
       const { peer, nodeId } = member;
       const failureTolerance = (): number => failureToleranceOf(servers);
       if (healthy && this.#unwell.delete(peer))
-        this.#log.info('a member is healthy again', { nodeId, failureTolerance: failureTolerance() });
+        this.#log.info('a node is healthy again', { nodeId, failureTolerance: failureTolerance() });
       if (healthy || unheard || this.#unwell.has(peer)) continue;
       this.#unwell.add(peer);
-      this.#log.warn('a member is unhealthy', { nodeId, silentMs, lastIndex, failureTolerance: failureTolerance() });
+      this.#log.warn('a node is unhealthy', { nodeId, silentMs, lastIndex, failureTolerance: failureTolerance() });
     }
   }
 }

@@ -6,15 +6,15 @@ import { inspectWal } from './wal-file.ts';
 
 /** How a node whose disk is damaged comes back: part of every message about it. */
 const WAY_BACK =
-  'move the storage folder away and start this node with an empty one: it joins again and gets the state from the ' +
-  'others; a cluster of one node is restored from a snapshot';
+  'move the storage directory aside and start this node with an empty one, so that it rejoins and copies the ' +
+  'data; restore a single-node cluster from a snapshot';
 
 /** Errors that say the way back. */
 const withWay = new WeakSet<StorageError>();
 
 /** @param what which file or record is damaged, and how; no data */
 export function damagedDisk(what: string, cause?: unknown): StorageError {
-  const error = new StorageError('corrupt', `the database is damaged (${what}); ${WAY_BACK}`, { cause });
+  const error = new StorageError('corrupt', `the database is corrupt (${what}); ${WAY_BACK}`, { cause });
   withWay.add(error);
   return error;
 }

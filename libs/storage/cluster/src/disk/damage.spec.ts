@@ -138,7 +138,7 @@ describe('a folder that lacks files', () => {
     await fill(1, 30);
     const name = (await readdir(folder)).find((each) => each.startsWith('MANIFEST')) ?? '';
     await flip(join(folder, name), (size) => size >> 1);
-    await expect(opening()).rejects.toMatchObject({ code: 'corrupt', message: /joins again/ });
+    await expect(opening()).rejects.toMatchObject({ code: 'corrupt', message: /rejoins/ });
   });
 
   it('is not begun anew by a node that had a state', async () => {

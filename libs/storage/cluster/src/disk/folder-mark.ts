@@ -40,12 +40,12 @@ export class FolderMark {
     if (folder?.dev !== this.#device) {
       throw new StorageError(
         'disk',
-        'the storage folder is gone while the node runs: put it back, or restart the node to let it join again',
+        'the storage directory disappeared while the node was running: put it back, or restart the node to rejoin',
       );
     }
     const file = await stat(join(this.#path, LASTING)).catch(unlessMissing);
     if (file?.ino === this.#file) return;
-    throw damagedDisk('its files were deleted or replaced while the node ran');
+    throw damagedDisk('its files were deleted or replaced while the node was running');
   }
 }
 

@@ -40,12 +40,12 @@ export function decodeIdentity(bytes: Uint8Array): DiskIdentity {
   try {
     raw = JSON.parse(Buffer.from(bytes).toString('utf8')) as typeof raw;
   } catch (cause) {
-    throw new StorageError('corrupt', 'the identity on the disk is damaged', { cause });
+    throw new StorageError('corrupt', 'the node identity on disk is corrupt', { cause });
   }
   const { format, nodeId, clusterId, peer, removed, outdated, diverged, recovery } = raw;
-  if (format !== FORMAT) throw new StorageError('disk', 'the folder was written by another version of the server');
+  if (format !== FORMAT) throw new StorageError('disk', 'the storage directory was written by an incompatible version');
   if (typeof nodeId !== 'string' || typeof clusterId !== 'string' || !Number.isSafeInteger(peer)) {
-    throw new StorageError('corrupt', 'the identity on the disk is damaged');
+    throw new StorageError('corrupt', 'the node identity on disk is corrupt');
   }
   return {
     nodeId,

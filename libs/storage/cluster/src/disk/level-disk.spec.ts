@@ -196,7 +196,7 @@ describe('the folder', () => {
   it('belongs to one process at a time', async () => {
     await expect(LevelDisk.open(folder, 'n1')).rejects.toMatchObject({
       code: 'disk',
-      message: 'the storage folder is in use by another process',
+      message: 'the storage directory is in use by another process',
     });
   });
 

@@ -66,7 +66,7 @@ export class LevelDisk {
       db,
       space: this.#space,
       exclusively: (run) => this.#oneWrite.run(run),
-      failed: (error) => this.#onFault(levelError('old data could not be deleted', error)),
+      failed: (error) => this.#onFault(levelError('failed to delete old data', error)),
     });
     const generation = (): number => 1 - this.#meta.generation;
     this.staged = new StagedState({ db, clearing: this.#clearing, oneWrite: this.#oneWrite, generation });

@@ -29,7 +29,7 @@ export async function loadDisk(db: Level, nodeId: string): Promise<Found> {
   const log = new LogStore((key) => db.getSync(key), meta.cut, meta.cutTerm);
   for await (const value of db.values(CHUNK_KEYS)) log.load(value);
   if (meta.applied > log.lastIndex() || meta.applied < meta.cut) {
-    throw new StorageError('corrupt', 'the log does not reach to the applied index');
+    throw new StorageError('corrupt', 'the Raft log ends before the applied index');
   }
   return { identity, meta, members, log };
 }
@@ -38,5 +38,8 @@ export async function loadDisk(db: Level, nodeId: string): Promise<Found> {
 export function identityOf(bytes: Uint8Array, nodeId: string): DiskIdentity {
   const identity = decodeIdentity(bytes);
   if (identity.nodeId === nodeId) return identity;
-  throw new StorageError('disk', `the storage folder belongs to node ${identity.nodeId}, this is ${nodeId}`);
+  throw new StorageError(
+    'disk',
+    `the storage directory belongs to node ${identity.nodeId}, but this node is ${nodeId}`,
+  );
 }

@@ -64,7 +64,7 @@ export class LogStore implements LogReader {
     const { first, last, term } = decodeChunkHeader(value);
     const previousTerm = this.term(this.lastIndex()) ?? 0;
     if (first !== this.lastIndex() + 1 || term < previousTerm) {
-      throw new StorageError('corrupt', 'the log on disk has a gap or is out of order');
+      throw new StorageError('corrupt', 'the Raft log on disk has a gap or is out of order');
     }
     this.#chunks.push({ first, last, term, bytes: value.length, entries: undefined });
     this.#recentFrom = this.#chunks.length;
@@ -225,7 +225,7 @@ export class LogStore implements LogReader {
   #decoded(chunk: Chunk): readonly Entry[] {
     if (chunk.entries !== undefined) return chunk.entries;
     const value = this.#read(chunkKey(chunk.first));
-    if (value === undefined) throw new StorageError('corrupt', 'a chunk of the log is missing');
+    if (value === undefined) throw new StorageError('corrupt', 'a chunk of the Raft log is missing');
     return decodeChunk(value);
   }
 

@@ -47,7 +47,7 @@ export async function openLevel(
   create: boolean,
 ): Promise<{ readonly db: Level; readonly tables: readonly string[] }> {
   const tables = await prepare(path, create).catch((error: unknown) => {
-    throw error instanceof StorageError ? error : diskError('the storage folder cannot be used', error);
+    throw error instanceof StorageError ? error : diskError('the storage directory cannot be used', error);
   });
   const db = new LevelDatabase<string, Uint8Array>(path, { ...LEVEL_OPTIONS, createIfMissing: create }) as Level;
   await db.open().catch((error: unknown) => {
@@ -65,9 +65,9 @@ async function prepare(path: string, create: boolean): Promise<readonly string[]
 function openingFailed(error: unknown): StorageError {
   const cause = (error as { cause?: unknown }).cause ?? error;
   if ((cause as { code?: unknown }).code === 'LEVEL_LOCKED') {
-    return new StorageError('disk', 'the storage folder is in use by another process');
+    return new StorageError('disk', 'the storage directory is in use by another process');
   }
-  return levelError('the storage folder cannot be opened', cause);
+  return levelError('the storage directory cannot be opened', cause);
 }
 
 /** Whether the database, and not who called it, is at fault. */

@@ -104,7 +104,7 @@ async function* decodeParts(input: StreamReader): AsyncGenerator<SnapshotPart> {
   const named = Buffer.from(magic).toString('latin1');
   if (named !== MAGIC) {
     const another = named.startsWith('coffer-snapshot/');
-    throw damaged(another ? 'this snapshot has a form that this version does not know' : 'this is no snapshot');
+    throw damaged(another ? 'this version does not support the format of the snapshot' : 'the data is not a snapshot');
   }
   hash.update(magic);
   let count = 0;
@@ -114,12 +114,12 @@ async function* decodeParts(input: StreamReader): AsyncGenerator<SnapshotPart> {
     const head = await input.take(FRAME_HEAD_BYTES);
     const reader = new ByteReader(head, corrupt('snapshot'));
     const length = reader.uint32();
-    if (length > FRAME_BYTES_MAX) throw damaged('the snapshot is damaged');
+    if (length > FRAME_BYTES_MAX) throw damaged('the snapshot is corrupt');
     const kind = reader.byte();
     const body = await input.take(length);
     if (kind === END) {
       checkEnd(body, count, hash.digest());
-      if (!begun || !(await input.atEnd())) throw damaged('the snapshot is damaged');
+      if (!begun || !(await input.atEnd())) throw damaged('the snapshot is corrupt');
       return;
     }
     hash.update(head).update(body);
@@ -134,7 +134,7 @@ async function* decodeParts(input: StreamReader): AsyncGenerator<SnapshotPart> {
       restoring = true;
       yield { kind: 'restore', restore: readRestore(body) };
     } else {
-      throw damaged('the snapshot is damaged');
+      throw damaged('the snapshot is corrupt');
     }
   }
 }
@@ -189,7 +189,7 @@ function readRecords(body: Uint8Array): SnapshotRecord[] {
   const records: SnapshotRecord[] = [];
   while (reader.remaining > 0) {
     // Each costs more memory than its two bytes of nothing.
-    if (records.length === PAGE_RECORDS) throw damaged('the snapshot is damaged');
+    if (records.length === PAGE_RECORDS) throw damaged('the snapshot is corrupt');
     records.push([reader.text(), reader.bytes()]);
   }
   return records;
@@ -240,7 +240,7 @@ class StreamReader {
     let held = this.#held.length;
     while (held < length) {
       const piece = await this.#pieces.next();
-      if (piece.done === true) throw damaged('the snapshot is cut short');
+      if (piece.done === true) throw damaged('the snapshot is truncated');
       pieces.push(piece.value);
       held += piece.value.length;
     }

@@ -37,7 +37,7 @@ export class StateView {
 
   /** What a restore that is under way has brought so far. */
   stagedPages(): AsyncGenerator<StateRecord[]> {
-    assert(this.meta.restore !== undefined, 'a restore is under way');
+    assert(this.meta.restore !== undefined, 'a restore is in progress');
     return this.#pages(this.meta.restore.attempt);
   }
 

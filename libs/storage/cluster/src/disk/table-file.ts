@@ -72,7 +72,7 @@ export async function findInTable(file: FileHandle, key: string): Promise<Versio
 }
 
 function userKeyOf(key: Buffer): Buffer {
-  if (key.length < KEY_TRAILER_BYTES) throw new TableDamage('a key in it is cut short');
+  if (key.length < KEY_TRAILER_BYTES) throw new TableDamage('a key in it is truncated');
   return key.subarray(0, key.length - KEY_TRAILER_BYTES);
 }
 
@@ -85,10 +85,10 @@ interface Frame {
 
 async function frameOf(file: FileHandle): Promise<Frame> {
   const { size } = await file.stat();
-  if (size < FOOTER_BYTES) throw new TableDamage('it is cut short');
+  if (size < FOOTER_BYTES) throw new TableDamage('it is truncated');
   const footer = await read(file, size - FOOTER_BYTES, FOOTER_BYTES);
   if (footer.readUInt32LE(40) !== MAGIC_LOW || footer.readUInt32LE(44) !== MAGIC_HIGH) {
-    throw new TableDamage('it does not end as a table does');
+    throw new TableDamage('its footer is invalid');
   }
   const reader = new Varints(footer.subarray(0, 40));
   return { metaIndex: reader.place(), index: reader.place(), limit: size - FOOTER_BYTES };
@@ -96,7 +96,7 @@ async function frameOf(file: FileHandle): Promise<Frame> {
 
 async function verifyBlock(file: FileHandle, { offset, size }: BlockPlace, limit: number): Promise<Buffer> {
   if (size > BLOCK_BYTES_MAX || offset + size + TRAILER_BYTES > limit) {
-    throw new TableDamage('its index points outside of it');
+    throw new TableDamage('its index is out of bounds');
   }
   const bytes = await read(file, offset, size + TRAILER_BYTES);
   if (bytes.readUInt32LE(size + 1) !== maskedCrc32c(bytes.subarray(0, size + 1))) {
@@ -112,10 +112,10 @@ interface BlockEntry {
 
 /** What a block lists: entries of shared, unshared and value length, then the key's rest, the value. */
 function* entriesOf(block: Buffer): Generator<BlockEntry> {
-  if (block.length < 4) throw new TableDamage('a block is cut short');
+  if (block.length < 4) throw new TableDamage('a block is truncated');
   const restarts = block.readUInt32LE(block.length - 4);
   const end = block.length - 4 * (restarts + 1);
-  if (end < 0) throw new TableDamage('a block is cut short');
+  if (end < 0) throw new TableDamage('a block is truncated');
   const reader = new Varints(block.subarray(0, end));
   let key: Buffer = Buffer.alloc(0);
   while (!reader.atEnd) {
@@ -130,7 +130,7 @@ function* entriesOf(block: Buffer): Generator<BlockEntry> {
 async function read(file: FileHandle, position: number, length: number): Promise<Buffer> {
   const buffer = Buffer.allocUnsafe(length);
   const { bytesRead } = await file.read(buffer, 0, length, position);
-  if (bytesRead !== length) throw new TableDamage('it is cut short');
+  if (bytesRead !== length) throw new TableDamage('it is truncated');
   return buffer;
 }
 
@@ -155,7 +155,7 @@ export class Varints {
       value += (byte & 0x7f) * scale;
       if (byte < 0x80) return value;
     }
-    throw new TableDamage('a length in it is damaged');
+    throw new TableDamage('a length in it is corrupt');
   }
 
   place(): BlockPlace {
@@ -164,7 +164,7 @@ export class Varints {
 
   take(length: number): Buffer {
     const taken = this.#bytes.subarray(this.#at, this.#at + length);
-    if (taken.length !== length) throw new TableDamage('a block is damaged');
+    if (taken.length !== length) throw new TableDamage('a block is corrupt');
     this.#at += length;
     return taken;
   }

@@ -63,13 +63,13 @@ export function nodeStatus(parts: {
 
 /** For the operator of a node whose disk went back. */
 const OUTDATED =
-  'the storage folder is older than what this node had acknowledged, as after a snapshot of the machine or a copy of the folder was restored; ' +
-  'the node takes part again by itself, under a new number, as soon as most voters besides it are there';
+  'the storage directory was rolled back, as by restoring a VM snapshot or a copy of the directory; ' +
+  'the node rejoins automatically with a new Raft peer ID once the other voters have a quorum';
 
 /** For the operator of a node that most others have left behind. */
 const DIVERGED =
-  'most other nodes were put back to an earlier state and went on from there: writes that this node acknowledged with them are on its disk alone; ' +
-  'it takes no part until somebody chooses between the two: keep its storage folder';
+  'most other nodes were rolled back and continued from there, so some acknowledged writes exist only on this node; ' +
+  'it stays out of the cluster until an operator decides which data to use: keep its storage directory';
 
 /** Why a disk is no part of the cluster's any more, for the operator. */
 export const LEFT_OUT = { outdated: OUTDATED, diverged: DIVERGED } as const;

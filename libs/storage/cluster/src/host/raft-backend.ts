@@ -230,7 +230,7 @@ export class RaftBackend implements RaftNode {
       !disk.blank && identity !== undefined && members.list.length === 1 && isOnly(members, identity.peer);
     if (isBegun && this.#session === undefined) return this.#lead();
     if (!disk.blank || this.#session !== undefined)
-      throw new StorageError('conflict', 'this node belongs to a cluster already');
+      throw new StorageError('conflict', 'this node already belongs to a cluster');
     const member = { ...this.self, peer: 1, promote: false };
     const membership = { voters: [1], votersOutgoing: [], learners: [], learnersNext: [] };
     await disk.adopt({ nodeId: this.self.nodeId, clusterId, peer: 1 }, { membership, list: [member], nextPeer: 2 });
@@ -245,7 +245,7 @@ export class RaftBackend implements RaftNode {
   async connect(tls: ClusterTls, signal?: AbortSignal): Promise<void> {
     if (this.#keeper.failure !== undefined) throw this.#keeper.failure;
     const { identity, members } = this.#opened();
-    if (identity === undefined) throw new StorageError('conflict', 'this node belongs to no cluster yet');
+    if (identity === undefined) throw new StorageError('conflict', 'this node does not belong to a cluster yet');
     if (identity.removed === true) throw removedError();
     await this.#links.open(identity, members, tls);
     this.#run();
@@ -375,7 +375,7 @@ export class RaftBackend implements RaftNode {
     if (session === undefined || this.#session !== session) return;
     this.#session = undefined;
     this.#run();
-    this.#log.warn('this node has a new number and takes in what its disk had lost', { peer });
+    this.#log.warn('this node has a new Raft peer ID and is catching up after the rollback', { peer });
     this.#conditions.notice();
   }
 
@@ -399,7 +399,7 @@ async function stateSnapshot(disk: LevelDisk, peers: readonly PeerInfo[]): Promi
   const { applied, appliedTerm, term } = view.meta;
   if (applied === 0) {
     await view.close();
-    throw new StorageError('not-active', 'there is no state yet');
+    throw new StorageError('not-active', 'this node has no data yet');
   }
   const clusterId = disk.identity?.clusterId ?? '';
   const header = { clusterId, index: applied, term: appliedTerm, leaderTerm: term, members: view.members };

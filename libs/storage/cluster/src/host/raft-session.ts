@@ -194,7 +194,8 @@ export class RaftSession {
         .sort((left, right) => right.match - left.match);
       if (best === undefined) return;
       tried.add(best.peer);
-      this.#log.info('handing over the lead', { to: best.peer });
+      const target = this.#host.disk.members.list.find(({ peer }) => peer === best.peer);
+      this.#log.info('transferring leadership', { to: target?.nodeId });
       this.#givesUpTerm = this.driver.standing.term;
       this.act((raft) => raft.transferLeadership(best.peer));
       // Raft may have lost the lead already, which counts here once it has told so.
@@ -282,7 +283,9 @@ export class RaftSession {
     } else if (outcome.reason === 'not-leader') {
       writes.leadLost(this.#clock.monotonicMs());
     } else if (outcome.reason === 'too-large') {
-      writes.refuseQueued(() => new StorageError('too-large', 'the write is larger than the log takes'));
+      writes.refuseQueued(
+        () => new StorageError('too-large', 'the write exceeds the maximum size of a Raft log entry'),
+      );
     }
     // While busy or transferring they stay queued.
   }
@@ -389,7 +392,7 @@ export class RaftSession {
     role.setCutOff(isCutOff);
     if (!isCutOff) return;
     writes.abandon(notActive);
-    reads.abandon(() => new StorageError('no-leader', 'this node is cut off from the leader'));
+    reads.abandon(() => new StorageError('no-leader', 'this node cannot reach the leader'));
   }
 
   /** A leader whose disk hangs sends no heartbeats, so the others elect someone else: it should not claim otherwise. */
@@ -398,11 +401,11 @@ export class RaftSession {
     if (stuck === this.#stuck) return;
     this.#stuck = stuck;
     if (stuck) {
-      this.#log.error('the disk is stuck: a write does not come to an end');
+      this.#log.error('the disk is stalled: a write has not completed');
       // A standby keeps the leader that it knows: nobody tells it again where that stays the same.
       if (this.leads && !this.#alone) this.#becomeStandby(undefined, 'disk');
     } else {
-      this.#log.warn('the disk works again');
+      this.#log.warn('the disk has recovered');
     }
   }
 }
@@ -419,8 +422,7 @@ function watchPauses(clock: Clock, log: Log, { stuckMs }: Timing, tick: () => vo
     const nowMs = clock.monotonicMs();
     const pauseMs = Math.round(nowMs - tickedMs);
     tickedMs = nowMs;
-    if (pauseMs > stuckMs)
-      log.warn('this process stood still: it was paused, had no processor, or was busy', { pauseMs });
+    if (pauseMs > stuckMs) log.warn('the process stalled: it was paused, starved of CPU or busy', { pauseMs });
     tick();
   };
 }

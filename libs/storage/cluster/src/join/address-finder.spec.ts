@@ -147,11 +147,19 @@ describe('a member that is told of another node', () => {
     [
       'of another cluster',
       { node_id: 'b', cluster_addr: 'https://b:1', cluster_id: 'theirs' },
-      'the node asked to another one',
+      'the target node belongs to a different one',
     ],
-    ['of no cluster', { node_id: 'b', cluster_addr: 'https://b:1', cluster_id: '' }, 'the node asked to none'],
-    ['that is itself', { node_id: 'a', cluster_addr: 'https://a:1', cluster_id: 'ours' }, 'that is this node itself'],
-    ['that makes no sense', { node_id: 7 }, '"node_id" must be a text'],
+    [
+      'of no cluster',
+      { node_id: 'b', cluster_addr: 'https://b:1', cluster_id: '' },
+      'the target node is not initialized',
+    ],
+    [
+      'that is itself',
+      { node_id: 'a', cluster_addr: 'https://a:1', cluster_id: 'ours' },
+      'the address is this node’s own',
+    ],
+    ['that makes no sense', { node_id: 7 }, '"node_id" must be a string'],
   ])('refuses one %s, and does not ask it again', async (_, answer, why) => {
     const { finder: told, hints, targets } = finder([], lost);
     await expect(told.follow(targets(await node(answer)), false)).rejects.toThrow(why);
@@ -164,7 +172,7 @@ describe('a member that is told of another node', () => {
     const { finder: told, targets } = finder([], known);
     const url = await node({ node_id: 'b', cluster_addr: 'https://b:1', cluster_id: 'ours' });
     const first = told.follow(targets(url), false);
-    await expect(told.follow(targets(url), false)).rejects.toThrow('another node is being asked');
+    await expect(told.follow(targets(url), false)).rejects.toThrow('another node is being contacted');
     await first;
     await told.follow(targets(url), false);
     told.stop();

@@ -54,13 +54,13 @@ export class AddressFinder {
    * @throws JoinError `mismatch` (none of them is another node of this cluster), `busy`, and as `askNode`
    */
   async follow(targets: JoinTargets, retry: boolean): Promise<void> {
-    if (this.#naming) throw new JoinError('busy', 'another node is being asked; try again');
+    if (this.#naming) throw new JoinError('busy', 'another node is being contacted; try again');
     this.#naming = true;
     try {
       const outcomes = await Promise.allSettled((await targets.now()).map((target) => this.#meet(target)));
       const failed = outcomes.find((outcome) => outcome.status === 'rejected');
       if (!retry && !outcomes.some(({ status }) => status === 'fulfilled')) {
-        throw failed?.reason ?? new JoinError('unreachable', 'there is no node to ask');
+        throw failed?.reason ?? new JoinError('unreachable', 'there is no node to contact');
       }
     } finally {
       this.#naming = false;
@@ -74,11 +74,11 @@ export class AddressFinder {
     const found = await askWhereabouts(target, this.#clock);
     const { nodeId, clusterId } = found;
     if (clusterId !== this.#raft.clusterId()) {
-      const where = clusterId === '' ? 'to none' : 'to another one';
-      throw new JoinError('mismatch', `this node belongs to a cluster already, and the node asked ${where}`);
+      const where = clusterId === '' ? 'is not initialized' : 'belongs to a different one';
+      throw new JoinError('mismatch', `this node already belongs to a cluster, and the target node ${where}`);
     }
     if (nodeId === this.#raft.self.nodeId)
-      throw new JoinError('mismatch', 'that is this node itself: name another one');
+      throw new JoinError('mismatch', 'the address is this node’s own: use that of another node');
     this.#hint(found);
   }
 
@@ -93,7 +93,7 @@ export class AddressFinder {
     if (!running || leaderlessMs < PATIENCE_MS || this.#asking) return;
     this.#asking = true;
     this.#askAll()
-      .catch((error: unknown) => this.#log.warn('looking for the members failed', { error }))
+      .catch((error: unknown) => this.#log.warn('failed to discover the cluster members', { error }))
       .finally(() => {
         this.#asking = false;
       });
@@ -110,7 +110,7 @@ export class AddressFinder {
       const { clusterId } = found;
       if (clusterId !== '' && clusterId !== this.#raft.clusterId()) {
         if (!this.#toldOfOther) {
-          this.#log.warn('a node of retry_join belongs to another cluster', { leader: target.leaderApiAddress });
+          this.#log.warn('a node in retry_join belongs to another cluster', { leader: target.leaderApiAddress });
         }
         this.#toldOfOther = true;
         return;
@@ -118,7 +118,10 @@ export class AddressFinder {
       this.#hint(found);
     } catch (error) {
       if (!(error instanceof JoinError)) throw error;
-      this.#log.debug('a node of retry_join does not say where it is', { leader: target.leaderApiAddress, error });
+      this.#log.debug('failed to get the cluster address of a node in retry_join', {
+        leader: target.leaderApiAddress,
+        error,
+      });
     }
   }
 

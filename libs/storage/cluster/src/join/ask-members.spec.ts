@@ -52,7 +52,7 @@ describe('a recovery by raft/peers.json', () => {
   });
 
   it('is opposed by a leader that it leaves out, also by one that only others reach', async () => {
-    const lives = ['"c" is the active node of a cluster that lives'];
+    const lives = ['"c" is the active node of a running cluster'];
     expect(await objections({ c: await node('c', { active: true }) })).toEqual(lives);
     const b = await node('b', { leader_node_id: 'c', leader_cluster_addr: 'x' });
     expect(await objections({ b }, { named: ['b'] })).toEqual(lives);
@@ -71,7 +71,7 @@ describe('a recovery by raft/peers.json', () => {
   it('does not count on the log of a non-voter, which no election looks at', async () => {
     const [b, c] = [await node('b', { log_last_index: 51 }), await node('c', { log_last_index: 51 })];
     expect(await objections({ b, c }, { nonVoters: ['b'] })).toEqual([
-      expect.stringMatching(/^"b" has a newer log .*, and would be no voter$/),
+      expect.stringMatching(/^"b" has a newer log .*, and would not be a voter$/),
       expect.stringContaining('"c" has a newer log'),
     ]);
     const follows = await node('b', { log_last_index: 51, leader_node_id: 'd', leader_cluster_addr: 'x' });
@@ -82,8 +82,8 @@ describe('a recovery by raft/peers.json', () => {
     const b = await node('b');
     const wrongTls = b.replace('http:', 'https:');
     expect(await objections({ b: wrongTls, c: await node('c', {}, 404) })).toEqual([
-      expect.stringMatching(/address of "b", and cannot be asked/),
-      expect.stringMatching(/address of "c", and cannot be asked .*404/),
+      expect.stringMatching(/address of "b", but querying it failed/),
+      expect.stringMatching(/address of "c", but querying it failed .*404/),
     ]);
     expect(await objections({ b: wrongTls }, { retryJoin: [b] })).toEqual([]);
   });

@@ -66,7 +66,7 @@ export class JoinClient {
     try {
       const granted = decodeGrant(plain);
       if (!equalInConstantTime(granted.challenge, challenge) || granted.grant.clusterId !== clusterId) {
-        throw new JoinError('malformed', 'the grant is for another request');
+        throw new JoinError('malformed', 'the join response is for another request');
       }
       return granted.grant;
     } finally {

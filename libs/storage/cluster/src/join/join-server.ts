@@ -69,10 +69,10 @@ export class JoinServer {
     ) => Promise<JoinGrant>,
   ): Promise<Uint8Array> {
     checkNodeId(asked.serverId);
-    if (asked.answer.length > ANSWER_BYTES_MAX) throw new JoinError('malformed', 'the answer is too long');
+    if (asked.answer.length > ANSWER_BYTES_MAX) throw new JoinError('malformed', 'the challenge answer is too long');
     const [purpose, opened] = openForOne(['answer', 'return'], sealer, asked.answer);
     const { challenge, joiner, nonVoter, format } = decodeAnswer(opened);
-    if (joiner.nodeId !== asked.serverId) throw new JoinError('malformed', 'the answer is of another node');
+    if (joiner.nodeId !== asked.serverId) throw new JoinError('malformed', 'the challenge answer is from another node');
     checkAddress(joiner.clusterAddress);
     this.#spend(challenge, asked.serverId);
     const plain = encodeGrant(await admit(joiner, { nonVoter, returns: purpose === 'return', format }), challenge);
@@ -90,13 +90,14 @@ export class JoinServer {
       this.#solved.delete(nonce);
     }
     const bytes = Buffer.from(challenge);
-    const stale = new JoinError('stale', 'the challenge is unknown, used or too old');
+    const stale = new JoinError('stale', 'the challenge is unknown, used or expired');
     if (bytes.length !== CHALLENGE_BYTES) throw stale;
     if (!equalInConstantTime(bytes.subarray(NONCE_BYTES + TIME_BYTES), this.#mac(bytes, serverId))) throw stale;
     if (nowMs - bytes.readDoubleBE(NONCE_BYTES) > CHALLENGE_LIFE_MS) throw stale;
     const nonce = bytes.toString('hex', 0, NONCE_BYTES);
     if (this.#solved.has(nonce)) throw stale;
-    if (this.#solved.size >= SOLVED_MAX) throw new JoinError('busy', 'too many nodes join at once; try again later');
+    if (this.#solved.size >= SOLVED_MAX)
+      throw new JoinError('busy', 'too many nodes are joining at once; try again later');
     this.#solved.set(nonce, nowMs + CHALLENGE_LIFE_MS);
   }
 

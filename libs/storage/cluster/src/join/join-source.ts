@@ -181,7 +181,7 @@ function take(fields: Map<string, string>, name: string): string | undefined {
 
 function refuseRest(fields: ReadonlyMap<string, string>, provider: string, expected: string): void {
   const [first] = fields.keys();
-  if (first !== undefined) throw malformed(`provider=${provider}: "${first}" is not known: expected ${expected}`);
+  if (first !== undefined) throw malformed(`provider=${provider}: unknown key "${first}": expected ${expected}`);
 }
 
 /** `key=value` pairs; a value with spaces stands in double quotes, in which `\` protects the next character. */

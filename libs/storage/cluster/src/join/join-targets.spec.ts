@@ -58,14 +58,14 @@ describe('auto_join', () => {
     ['provider=aws tag_key=a tag_value=b service=ecs', 'expected service=ec2'],
     ['provider=aws tag_key=a tag_value=b access_key_id=x', 'expected access_key_id and secret_access_key together'],
     ['provider=aws tag_key=a tag_value=b session_token=x', 'expected access_key_id and secret_access_key together'],
-    ['provider=aws tag_key=a tag_value=b ecs_cluster=x', '"ecs_cluster" is not known'],
+    ['provider=aws tag_key=a tag_value=b ecs_cluster=x', 'unknown key "ecs_cluster"'],
     ['provider=acme', 'the provider "acme" is not known'],
     ['provider=dns', 'expected name=…'],
     ['provider=dns name=', 'expected name=…'],
     ['provider=dns name=x type=mx', 'expected type=a or type=srv'],
-    ['provider=dns name=x colour=red', '"colour" is not known'],
+    ['provider=dns name=x colour=red', 'unknown key "colour"'],
     ['provider=k8s host_network=perhaps', 'expected host_network=true or host_network=false'],
-    ['provider=k8s pod=x', '"pod" is not known'],
+    ['provider=k8s pod=x', 'unknown key "pod"'],
     ['provider=dns name=x name=y', '"name" is given twice'],
     ['provider=dns name="x', 'expected pairs'],
     ['provider', 'expected pairs'],
@@ -177,9 +177,9 @@ describe('the nodes to join', () => {
     answer = () => Promise.resolve([]);
     expect(await found()).toBe(0);
     expect(lines.map(({ message }) => message)).toEqual([
-      'cannot find out where the nodes to join are',
-      'the directory names no node to join',
-      'the directory names no node to join',
+      'failed to discover nodes to join',
+      'auto_join found no node to join',
+      'auto_join found no node to join',
     ]);
     expect(lines[0]?.fields).toMatchObject({ what: 'provider=dns' });
   });

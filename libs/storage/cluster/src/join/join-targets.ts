@@ -54,11 +54,11 @@ export class JoinTargets {
   async #targetsOf(source: JoinSource): Promise<readonly JoinTarget[]> {
     try {
       const found = source.kind === 'address' ? await this.#each(source.target) : await this.#discovered(source);
-      if (found.length === 0) this.#complain(source, 'the directory names no node to join', {});
+      if (found.length === 0) this.#complain(source, 'auto_join found no node to join', {});
       else this.#complaints.delete(source);
       return found;
     } catch (error) {
-      this.#complain(source, 'cannot find out where the nodes to join are', { error });
+      this.#complain(source, 'failed to discover nodes to join', { error });
       return source.kind === 'address' ? [source.target] : [];
     }
   }

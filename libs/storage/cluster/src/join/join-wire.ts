@@ -63,7 +63,7 @@ export function openForOne(
     const label = labelOf(purpose);
     if (opened.subarray(0, label.length).equals(label)) return [purpose, opened.subarray(label.length)];
   }
-  throw new JoinError('wrong-key', `what should be the ${purposes[0]} is something else`);
+  throw new JoinError('wrong-key', `expected a join ${purposes[0]}, got another message`);
 }
 
 export function challengeToJson(challenge: JoinChallenge): Record<string, string> {
@@ -164,7 +164,7 @@ export function fieldsOf(value: unknown, what: string): ReadonlyMap<string, unkn
 /** @throws JoinError `malformed`, naming the field */
 export function text(fields: ReadonlyMap<string, unknown>, name: string): string {
   const value = fields.get(name);
-  if (typeof value !== 'string' || value === '') throw new JoinError('malformed', `"${name}" must be a text`);
+  if (typeof value !== 'string' || value === '') throw new JoinError('malformed', `"${name}" must be a string`);
   return value;
 }
 

@@ -49,7 +49,7 @@ async function ask(
 ): Promise<unknown> {
   const { status, text } = await send(target, urlOf(target.leaderApiAddress, path), body, means);
   if (status >= 300 && status < 400)
-    throw new JoinError('unreachable', 'the node redirects: name the other one itself');
+    throw new JoinError('unreachable', 'the node responded with a redirect: use the address that it redirects to');
   return dataOf(status, text);
 }
 
@@ -61,7 +61,7 @@ interface Answer {
 function urlOf(apiAddress: string, path: string): URL {
   const base = parseUrl(apiAddress);
   if (base === undefined || !/^https?:$/.test(base.protocol)) {
-    throw new JoinError('unreachable', 'a leader’s API address is like https://10.0.0.1:8200');
+    throw new JoinError('unreachable', 'expected a leader API address such as https://10.0.0.1:8200');
   }
   return new URL(`/v1/${path}`, base);
 }
@@ -86,7 +86,7 @@ function send(
       },
       ...(target.address === undefined ? {} : { lookup: always(target.address) }),
     });
-    const cancelTimeout = clock.after(TIMEOUT_MS, () => request.destroy(new Error('no answer in time')));
+    const cancelTimeout = clock.after(TIMEOUT_MS, () => request.destroy(new Error('timed out')));
     const fail = (error: Error): void => {
       cancelTimeout();
       if (signal.aborted) reject(signal.reason as Error);
@@ -125,7 +125,7 @@ async function read(response: IncomingMessage): Promise<Answer> {
   let length = 0;
   for await (const piece of response as AsyncIterable<Buffer>) {
     length += piece.length;
-    if (length > RESPONSE_BYTES_MAX) throw new JoinError('malformed', 'the answer of the node is too long');
+    if (length > RESPONSE_BYTES_MAX) throw new JoinError('malformed', "the node's response is too large");
     pieces.push(piece);
   }
   return { status: response.statusCode ?? 0, text: Buffer.concat(pieces).toString('utf8') };
@@ -149,7 +149,7 @@ function dataOf(status: number, text: string): unknown {
   if (status === 200) return fieldsOf(parsed, 'answer').get('data');
   const errors = fieldsOf(parsed, 'answer').get('errors');
   const reason = Array.isArray(errors) ? errors.filter((error) => typeof error === 'string').join('; ') : '';
-  const message = `the node answered ${String(status)}${reason === '' ? '' : `: ${reason.slice(0, ERROR_TEXT_MAX)}`}`;
+  const message = `the node returned status ${String(status)}${reason === '' ? '' : `: ${reason.slice(0, ERROR_TEXT_MAX)}`}`;
   if (status === 429) throw new JoinError('busy', message);
   if (status === 403) throw new JoinError('stale', message);
   if (status === 502 || status === 503 || status === 504) throw new JoinError('unreachable', message);

@@ -25,7 +25,7 @@ export interface Found {
 
 /** Asks a node, for five seconds at most. @throws JoinError */
 export async function askWhereabouts(target: JoinTarget, clock: Clock): Promise<Found> {
-  const said = await within(clock, ASK_MS_MAX, new JoinError('unreachable', 'no answer'), (signal) =>
+  const said = await within(clock, ASK_MS_MAX, new JoinError('unreachable', 'no response'), (signal) =>
     askNode(target, WHEREABOUTS_PATH, { clock, signal }),
   );
   const answer = fieldsOf(said, 'answer');

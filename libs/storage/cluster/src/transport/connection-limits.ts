@@ -38,6 +38,6 @@ export class ConnectionLimits {
     const [oldest] = group;
     if (group.size <= max || oldest === undefined) return;
     group.delete(oldest);
-    oldest.destroy(new Error('a newer connection took its place'));
+    oldest.destroy(new Error('replaced by a newer connection'));
   }
 }

@@ -175,9 +175,9 @@ export class Connection {
     this.#silentPings = this.#paused ? 0 : this.#silentPings + 1;
     this.#stuckPings = this.#queue.busy ? this.#stuckPings + 1 : 0;
     if (this.#silentPings > this.#silentPingsMax) {
-      this.destroy(new ProtocolError('the peer fell silent'));
+      this.destroy(new ProtocolError('timed out waiting for the peer'));
     } else if (this.#stuckPings > STUCK_PINGS_MAX) {
-      this.destroy(new ProtocolError('the peer takes nothing'));
+      this.destroy(new ProtocolError('the peer stopped reading'));
     } else if (!this.#queue.busy) {
       // What waits says as much; and for a peer that does not read, pings would only pile up.
       this.send(FrameType.ping, NO_BYTES);

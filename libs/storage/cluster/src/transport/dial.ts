@@ -71,7 +71,7 @@ export function dial(target: NodeAddress, protocol: Protocol, means: DialMeans, 
   let connection: Connection | undefined;
   const cancelTimeout = means.clock.after(means.limits.connectTimeoutMs, () => {
     const isNameAsked = means.names.isAsked(endpointOf(target.clusterAddress).host);
-    fail(new DialError('timeout', isNameAsked ? 'no answer in time, and none for its name' : 'no answer in time'));
+    fail(new DialError('timeout', isNameAsked ? 'timed out resolving the host name' : 'timed out'));
   });
   try {
     connection = open(target, protocol, means, {
@@ -106,17 +106,19 @@ function open(target: NodeAddress, protocol: Protocol, means: DialMeans, outcome
     rejectUnauthorized: true,
     checkServerIdentity: (_host, certificate) => {
       const nodeId = nodeIdOf({ subjectAltName: certificate.subjectaltname });
-      return nodeId === target.nodeId ? undefined : new DialError('identity', 'its certificate is of another node');
+      return nodeId === target.nodeId
+        ? undefined
+        : new DialError('identity', 'its certificate belongs to another node');
     },
   });
   const connection = new Connection(socket, means.clock, means.limits, {
     onFrame(type, payload) {
       if (type === FrameType.refusal) {
         const refusal = decodeRefusal(payload);
-        outcome.onFailed(new DialError('identity', `it refuses this node: ${REFUSAL_TEXTS[refusal]}`, { refusal }));
+        outcome.onFailed(new DialError('identity', `it rejected this node: ${REFUSAL_TEXTS[refusal]}`, { refusal }));
         return;
       }
-      if (type !== FrameType.hello) throw new ProtocolError('a frame before the hello');
+      if (type !== FrameType.hello) throw new ProtocolError('received a frame before the handshake');
       const hello = decodeHello(payload);
       if (hello === undefined) {
         outcome.onFailed(new DialError('identity', REFUSAL_TEXTS.version));
@@ -171,11 +173,11 @@ export function ownHello({
 
 function dialError(reason: Error | undefined): DialError {
   if (reason instanceof DialError) return reason;
-  if (reason === undefined) return new DialError('reset', 'it broke off');
+  if (reason === undefined) return new DialError('reset', 'the connection was reset');
   const code = 'code' in reason && typeof reason.code === 'string' ? reason.code : '';
   const options = { cause: reason };
-  if (code === 'ECONNREFUSED') return new DialError('refused', 'nobody listens there', options);
-  if (code === 'ECONNRESET' || code === 'EPIPE') return new DialError('reset', 'it broke off', options);
+  if (code === 'ECONNREFUSED') return new DialError('refused', 'connection refused', options);
+  if (code === 'ECONNRESET' || code === 'EPIPE') return new DialError('reset', 'the connection was reset', options);
   if (code === 'CERT_HAS_EXPIRED' || code === 'CERT_NOT_YET_VALID')
     return new DialError(
       'clock',
@@ -183,6 +185,8 @@ function dialError(reason: Error | undefined): DialError {
       options,
     );
   if (reason instanceof ProtocolError) return new DialError('identity', reason.message, options);
+  if (code === 'ERR_SSL_TLSV1_ALERT_NO_APPLICATION_PROTOCOL' || code === 'ERR_SSL_WRONG_VERSION_NUMBER')
+    return new DialError('identity', `TLS: ${code}: its cluster address may name the API port, not the cluster port`);
   if (/^(?:ERR_TLS|ERR_SSL|CERT_|UNABLE_TO|SELF_SIGNED|DEPTH_ZERO|INVALID_)/.test(code)) {
     return new DialError('identity', `TLS: ${code}`, options);
   }

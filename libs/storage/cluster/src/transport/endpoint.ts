@@ -10,7 +10,8 @@ export interface Endpoint {
 export function endpointOf(clusterAddress: string): Endpoint {
   const text = clusterAddress.includes('://') ? clusterAddress : `https://${clusterAddress}`;
   const url = parseUrl(text);
-  if (url === undefined || url.hostname === '') throw new RangeError('a cluster address is like https://10.0.0.1:8201');
+  if (url === undefined || url.hostname === '')
+    throw new RangeError('expected a cluster address such as https://10.0.0.1:8201');
   return { host: url.hostname.replace(/^\[|\]$/g, ''), port: url.port === '' ? 443 : Number(url.port) };
 }
 
@@ -18,6 +19,7 @@ export function endpointOf(clusterAddress: string): Endpoint {
 export function listenEndpoint(listenAddress: string): Endpoint {
   const match = /^(?:\[([^\]]*)\]|([^:]*)):(\d{1,5})$/.exec(listenAddress);
   const port = Number(match?.[3]);
-  if (match === null || port > 65_535) throw new RangeError('a listen address is like 0.0.0.0:8201 or [::]:8201');
+  if (match === null || port > 65_535)
+    throw new RangeError('expected a listen address such as 0.0.0.0:8201 or [::]:8201');
   return { host: match[1] ?? (match[2] === undefined || match[2] === '' ? '::' : match[2]), port };
 }

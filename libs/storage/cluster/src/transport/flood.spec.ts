@@ -93,7 +93,7 @@ describe('a flooded cluster port', () => {
       for await (const piece of socket) heard.push(piece as Buffer);
     }
     expect(heard.map((alert) => alert.toString('hex'))).toEqual(Array(3).fill('15030300020270'));
-    expect(a.lines.filter(({ message }) => message.includes('does not know'))).toHaveLength(1);
+    expect(a.lines.filter(({ message }) => message.includes('does not trust'))).toHaveLength(1);
   });
 
   it('has no certificates checked that take long, also of who has learned its name', async () => {
@@ -131,13 +131,19 @@ describe('a flooded cluster port', () => {
     expect(answered).toBeGreaterThan(8);
   });
 
-  it('has two connections of a node for a protocol, the newest', async () => {
-    const [a, b] = [await cluster.node('a'), await cluster.node('b')];
+  it.each([
+    ['coffer-raft/1', 2],
+    ['coffer-forward/1', 3],
+  ] as const)('keeps the newest connections of a node: for %s, %i', async (protocol, max) => {
+    // Only the limit may close a connection here, not its silence. And the real node opens none of its own.
+    const a = await cluster.node('a', { limits: { pingMs: 60_000 } });
+    const b = await cluster.node('b');
     cluster.introduce(a, b);
+    await b.transport.close();
     const clients: RawClient[] = [];
-    for (let count = 0; count < 3; count++) clients.push(await entered(a, 'b', 'coffer-forward/1'));
+    for (let count = 0; count <= max; count++) clients.push(await entered(a, 'b', protocol));
     await until(() => clients[0]?.closed === true);
-    expect(clients.map(({ closed }) => closed)).toEqual([true, false, false]);
+    expect(clients.map(({ closed }) => closed)).toEqual([true, ...Array<boolean>(max).fill(false)]);
   });
 
   it('has few connections of nodes that it does not know', async () => {
@@ -234,6 +240,6 @@ describe('a snapshot that arrives', () => {
     for (let count = 0; count < 12; count++) look();
     expect(ended).toEqual([]);
     look();
-    expect(ended).toEqual(['a snapshot that does not go on']);
+    expect(ended).toEqual(['the snapshot transfer stalled']);
   });
 });

@@ -53,7 +53,7 @@ export type ForwardFrame =
 
 /** @throws ProtocolError */
 export function readForwardFrame(type: number, bytes: Uint8Array): ForwardFrame {
-  if (bytes.length < ID_BYTES) throw new ProtocolError('a frame without its id');
+  if (bytes.length < ID_BYTES) throw new ProtocolError('malformed frame: no ID');
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const id = buffer.readUInt32BE(0);
   switch (type) {
@@ -63,20 +63,21 @@ export function readForwardFrame(type: number, bytes: Uint8Array): ForwardFrame 
       return { kind: 'response', id, payload: buffer.subarray(ID_BYTES) };
     case FrameType.failure: {
       const code = FAILURE_CODES[buffer[ID_BYTES] ?? FAILURE_CODES.length];
-      if (code === undefined || buffer.length !== ID_BYTES + 1) throw new ProtocolError('a malformed failure');
+      if (code === undefined || buffer.length !== ID_BYTES + 1) throw new ProtocolError('malformed failure frame');
       return { kind: 'failure', id, code };
     }
     case FrameType.cancel:
-      if (buffer.length !== ID_BYTES) throw new ProtocolError('a malformed cancel');
+      if (buffer.length !== ID_BYTES) throw new ProtocolError('malformed cancel frame');
       return { kind: 'cancel', id };
     default:
-      throw new ProtocolError('a frame of another protocol');
+      throw new ProtocolError('unexpected frame type');
   }
 }
 
 function readRequest(buffer: Buffer): { readonly name: string; readonly payload: Uint8Array } {
   const length = buffer[ID_BYTES] ?? 0;
   const end = ID_BYTES + 1 + length;
-  if (length === 0 || length > KIND_BYTES_MAX || end > buffer.length) throw new ProtocolError('a malformed request');
+  if (length === 0 || length > KIND_BYTES_MAX || end > buffer.length)
+    throw new ProtocolError('malformed request frame');
   return { name: buffer.toString('utf8', ID_BYTES + 1, end), payload: buffer.subarray(end) };
 }

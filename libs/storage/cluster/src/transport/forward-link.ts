@@ -127,9 +127,9 @@ export class ForwardLink {
   giveUp(kind: string): void {
     const ofKind = (calls: Iterable<Call>): readonly Call[] => [...calls].filter((call) => call.kind === kind);
     for (const call of ofKind(this.#waiting.values()))
-      this.#abort(call, new ForwardError('unreachable', 'not sent: another node is asked'));
+      this.#abort(call, new ForwardError('unreachable', 'not sent: the request is redirected to another node'));
     for (const call of ofKind(this.#sent.values()))
-      this.#abort(call, new ForwardError('unanswered', 'no answer, and another node is asked'));
+      this.#abort(call, new ForwardError('unanswered', 'no response: the request is redirected to another node'));
   }
 
   /** Fails everything: what was sent may have taken effect. */
@@ -147,9 +147,9 @@ export class ForwardLink {
     const long = this.#waiting.size > 0 && this.#waitingBytes + payload.length > limits.waitingBytesMax;
     if (this.#closed) return closed();
     if (payload.length + HEAD_BYTES_MAX > limits.requestBytesMax)
-      return new ForwardError('too-long', 'the request is too long');
+      return new ForwardError('too-long', 'the request is too large');
     if (this.#waiting.size >= limits.waitingMax || long)
-      return new ForwardError('busy', 'too many requests wait for the node');
+      return new ForwardError('busy', 'too many requests are queued for the node');
     const failure = clock.monotonicMs() < this.#notBeforeMs ? this.#lastFailure : undefined;
     return this.#connection === undefined && failure !== undefined ? unreached(failure) : undefined;
   }
@@ -182,7 +182,7 @@ export class ForwardLink {
       if (this.#sent.size > 0 && this.#sentBytes + call.payload.length > inFlightBytesMax) return;
       this.#unwait(call);
       if (call.payload.length + HEAD_BYTES_MAX > this.#payloadBytesMax) {
-        this.#settle(call)?.reject(new ForwardError('too-long', 'the request is too long for the other node'));
+        this.#settle(call)?.reject(new ForwardError('too-long', 'the request is too large for the other node'));
         continue;
       }
       this.#sent.set(call.id, call);
@@ -223,9 +223,10 @@ export class ForwardLink {
 
   #onFrame(type: number, bytes: Uint8Array): void {
     const frame = readForwardFrame(type, bytes);
-    if (frame.kind === 'request' || frame.kind === 'cancel') throw new ProtocolError('requests go the other way');
+    if (frame.kind === 'request' || frame.kind === 'cancel')
+      throw new ProtocolError('unexpected request on an outgoing connection');
     const call = this.#sent.get(frame.id);
-    if (call === undefined) throw new ProtocolError('an answer that nobody waits for');
+    if (call === undefined) throw new ProtocolError('received a response to an unknown request');
     this.#sent.delete(frame.id);
     this.#sentBytes -= call.payload.length;
     if (this.#settle(call) !== undefined) {
@@ -252,7 +253,7 @@ export class ForwardLink {
     this.#sentBytes = 0;
     for (const call of [...again, ...this.#takeWaiting()]) this.#wait(call);
     for (const call of sent) {
-      this.#settle(call)?.reject(new ForwardError('unanswered', 'the connection was lost before the answer'));
+      this.#settle(call)?.reject(new ForwardError('unanswered', 'the connection was lost before the response'));
     }
     if (this.#closed) this.#failWaiting(closed);
     else this.#pump();
@@ -271,9 +272,11 @@ export class ForwardLink {
     if (this.#sent.size === 0 && this.#waiting.size === 0) return;
     const nowMs = this.#means.clock.monotonicMs();
     for (const call of this.#waiting.values())
-      if (call.deadlineMs <= nowMs) this.#abort(call, new ForwardError('unreachable', 'not sent within its deadline'));
+      if (call.deadlineMs <= nowMs)
+        this.#abort(call, new ForwardError('unreachable', 'timed out before the request was sent'));
     for (const call of this.#sent.values())
-      if (call.deadlineMs <= nowMs) this.#abort(call, new ForwardError('interrupted', 'no answer within its deadline'));
+      if (call.deadlineMs <= nowMs)
+        this.#abort(call, new ForwardError('interrupted', 'timed out waiting for the response'));
   }
 
   #takeMeetings(): readonly Meeting[] {
@@ -311,12 +314,12 @@ const unreached = (cause: DialError): ForwardError =>
 function failure(code: FailureCode): ForwardError {
   switch (code) {
     case 'unknown-kind':
-      return new ForwardError('unserved', 'the other node does not serve such requests');
+      return new ForwardError('unserved', 'the other node does not support this kind of request');
     case 'failed':
       return new ForwardError('interrupted', 'the request failed on the other node');
     case 'cancelled':
       return new ForwardError('interrupted', 'the request was cancelled on the other node');
     case 'too-long':
-      return new ForwardError('interrupted', 'the answer of the other node is too long');
+      return new ForwardError('interrupted', 'the response of the other node is too large');
   }
 }

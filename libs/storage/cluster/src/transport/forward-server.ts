@@ -76,7 +76,7 @@ class ServedConnection {
     const frame = readForwardFrame(type, bytes);
     if (frame.kind === 'request') this.#onRequest(frame.id, frame.name, frame.payload);
     else if (frame.kind === 'cancel') this.#underWay.get(frame.id)?.controller.abort();
-    else throw new ProtocolError('answers go the other way');
+    else throw new ProtocolError('unexpected response on an incoming connection');
   }
 
   cancelAll(): void {
@@ -106,8 +106,8 @@ class ServedConnection {
 
   #onRequest(id: number, kind: string, payload: Uint8Array): void {
     const { handlers, requestsMax } = this.#service;
-    if (this.#underWay.has(id)) throw new ProtocolError('an id that is in use');
-    if (this.#underWay.size >= requestsMax) throw new ProtocolError('more requests than allowed');
+    if (this.#underWay.has(id)) throw new ProtocolError('duplicate request ID');
+    if (this.#underWay.size >= requestsMax) throw new ProtocolError('too many concurrent requests');
     const handler = handlers.get(kind);
     if (handler === undefined) {
       this.#fail(id, 'unknown-kind');
@@ -135,7 +135,8 @@ class ServedConnection {
     const { gate, log } = this.#service;
     const { nodeId } = this.#from;
     this.#fail(id, 'failed');
-    if (gate.opens(`${nodeId} dropped`)) log.warn('long answers are dropped: too many wait for a node', { to: nodeId });
+    if (gate.opens(`${nodeId} dropped`))
+      log.warn('dropping large responses: too many are queued for a node', { to: nodeId });
   }
 
   #handlerFailed(id: number, kind: string, isCancelled: boolean, error: unknown): void {

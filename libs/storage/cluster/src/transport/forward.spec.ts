@@ -277,7 +277,7 @@ describe('forwarded requests', () => {
   });
 
   it.each([
-    ['an id that is in use', [FrameType.request, requestHead(1, 'hang')], [FrameType.request, requestHead(1, 'hang')]],
+    ['duplicate request ID', [FrameType.request, requestHead(1, 'hang')], [FrameType.request, requestHead(1, 'hang')]],
     ['an answer', [FrameType.response, idHead(1)]],
     ['a failure', [FrameType.failure, failureHead(1, 'failed')]],
     ['a request without a kind', [FrameType.request, Buffer.from([0, 0, 0, 1, 0])]],

@@ -116,8 +116,8 @@ export class FrameReader {
 
   #lengthAt(buffer: Buffer, offset: number): number {
     const length = buffer.readUInt32BE(offset);
-    if (length === 0) throw new ProtocolError('an empty frame');
-    if (length - 1 > this.payloadBytesMax) throw new ProtocolError('a frame that is too long');
+    if (length === 0) throw new ProtocolError('received an empty frame');
+    if (length - 1 > this.payloadBytesMax) throw new ProtocolError('received an oversized frame');
     return length;
   }
 }

@@ -28,7 +28,7 @@ describe('a hello', () => {
   it('of another protocol is told from one that is malformed', () => {
     expect(decodeHello(changed({ v: 2 }))).toBeUndefined();
     for (const members of [{ cluster: 1 }, { window: 0 }, { bytes: 1.5 }, { node: 'x'.repeat(513) }])
-      expect(() => decodeHello(changed(members))).toThrow('a malformed hello');
+      expect(() => decodeHello(changed(members))).toThrow('malformed handshake');
     for (const text of ['', '[]', 'null', '{']) expect(() => decodeHello(Buffer.from(text))).toThrow('malformed');
   });
 

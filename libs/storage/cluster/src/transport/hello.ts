@@ -33,12 +33,12 @@ export type Refusal = (typeof REFUSALS)[number];
 
 /** What an operator reads about a refusal. */
 export const REFUSAL_TEXTS: Readonly<Record<Refusal, string>> = {
-  version: 'it speaks another version of the cluster protocol',
+  version: 'it uses an incompatible version of the cluster protocol',
   cluster: 'it belongs to another cluster',
-  node: 'its certificate is of another node than it says',
+  node: 'its certificate does not match its node ID',
   removed: 'it is not a member of the cluster',
   closing: 'the node is shutting down',
-  lineage: 'raft/peers.json has divided the cluster, and it belongs to the other part',
+  lineage: 'it is on the other side of a raft/peers.json recovery, which split the cluster',
 };
 
 export function encodeHello(hello: Hello): Uint8Array {
@@ -82,7 +82,7 @@ export function encodeRefusal(refusal: Refusal): Uint8Array {
 /** @throws ProtocolError if it is no refusal */
 export function decodeRefusal(payload: Uint8Array): Refusal {
   const refusal = payload.length === 1 ? REFUSALS[payload[0] as number] : undefined;
-  if (refusal === undefined) throw new ProtocolError('a malformed refusal');
+  if (refusal === undefined) throw new ProtocolError('malformed handshake rejection');
   return refusal;
 }
 
@@ -96,20 +96,21 @@ function parseObject(payload: Uint8Array): ReadonlyMap<string, unknown> {
   try {
     value = JSON.parse(Buffer.from(payload.buffer, payload.byteOffset, payload.byteLength).toString('utf8'));
   } catch (cause) {
-    throw new ProtocolError('a malformed hello', { cause });
+    throw new ProtocolError('malformed handshake', { cause });
   }
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) throw new ProtocolError('a malformed hello');
+  if (typeof value !== 'object' || value === null || Array.isArray(value))
+    throw new ProtocolError('malformed handshake');
   return new Map(Object.entries(value));
 }
 
 function text(fields: ReadonlyMap<string, unknown>, name: string): string {
   const value = fields.get(name);
-  if (typeof value !== 'string' || value.length > TEXT_LENGTH_MAX) throw new ProtocolError('a malformed hello');
+  if (typeof value !== 'string' || value.length > TEXT_LENGTH_MAX) throw new ProtocolError('malformed handshake');
   return value;
 }
 
 function count(fields: ReadonlyMap<string, unknown>, name: string): number {
   const value = fields.get(name);
-  if (!Number.isSafeInteger(value) || (value as number) < 1) throw new ProtocolError('a malformed hello');
+  if (!Number.isSafeInteger(value) || (value as number) < 1) throw new ProtocolError('malformed handshake');
   return value as number;
 }

@@ -138,10 +138,9 @@ export class ClusterListener {
   #admits(name: string | undefined, remote: string): boolean {
     if (this.#means.identity.opensTo(name)) return true;
     if (this.#gate.opens(remote)) {
-      this.#log.warn(
-        'refused a connection to the cluster port: it does not know this cluster’s authority (another cluster’s node?)',
-        { remote },
-      );
+      this.#log.warn('a peer on the cluster port does not trust this cluster’s CA: it may belong to another cluster', {
+        remote,
+      });
     }
     return false;
   }
@@ -151,8 +150,8 @@ export class ClusterListener {
     const code = 'code' in error ? String(error.code) : error.name;
     socket.destroy();
     if (!this.#gate.opens(remote)) return;
-    if (BROKEN_OFF.has(code)) this.#log.info('a connection to the cluster port broke off', { remote, code });
-    else this.#log.warn('refused a certificate at the cluster port', { remote, code });
+    if (BROKEN_OFF.has(code)) this.#log.info('a connection to the cluster port was reset', { remote, code });
+    else this.#log.warn('rejected a certificate on the cluster port', { remote, code });
   }
 
   #onSecure(socket: TLSSocket): void {
@@ -165,19 +164,23 @@ export class ClusterListener {
     const connection = new Connection(socket, this.#means.clock, this.#means.limits, {
       onFrame: (type, payload) => {
         cancelTimeout();
-        if (type !== FrameType.hello || protocol === undefined) throw new ProtocolError('a frame before the hello');
+        if (type !== FrameType.hello || protocol === undefined)
+          throw new ProtocolError('received a frame before the handshake');
         this.#pending.leave(remote, remotePort);
         this.#onHello(connection, protocol, nodeId, decodeHello(payload));
       },
       onClose: (reason) => {
         cancelTimeout();
         if (reason !== undefined && this.#gate.opens(remote)) {
-          this.#log.warn('a connection to the cluster port ended before the hello', { remote, reason: reason.message });
+          this.#log.warn('a connection to the cluster port closed before the handshake', {
+            remote,
+            reason: reason.message,
+          });
         }
       },
     });
     const cancelTimeout = this.#means.clock.after(this.#means.limits.connectTimeoutMs, () => {
-      connection.destroy(new ProtocolError('no hello in time'));
+      connection.destroy(new ProtocolError('the handshake timed out'));
     });
     this.#connections.add(connection);
     socket.on('close', () => {
@@ -185,7 +188,7 @@ export class ClusterListener {
       this.#limits.leave(connection);
     });
     if (socket.authorized && protocol !== undefined && nodeId !== undefined) return;
-    connection.destroy(new ProtocolError('a certificate without a node’s name, or no protocol'));
+    connection.destroy(new ProtocolError('the certificate has no node ID, or no protocol was negotiated'));
   }
 
   #onHello(connection: Connection, protocol: Protocol, nodeId: string | undefined, hello: Hello | undefined): void {
@@ -209,7 +212,7 @@ export class ClusterListener {
     const remote = connection.remoteAddress;
     if (this.#gate.opens(`${remote} ${nodeId ?? ''}`)) {
       const text = REFUSAL_TEXTS[refusal ?? 'version'];
-      this.#log.warn(`refused a node at the cluster port: ${text}`, { remote, nodeId, clusterId: hello?.clusterId });
+      this.#log.warn(`rejected a node on the cluster port: ${text}`, { remote, nodeId, clusterId: hello?.clusterId });
     }
     connection.send(FrameType.refusal, encodeRefusal(refusal ?? 'version'));
     connection.handOver({ onFrame: () => undefined, onClose: () => undefined }, HELLO_BYTES_MAX);

@@ -57,7 +57,7 @@ describe('nodes that moved', () => {
     a.transport.setPeers(list);
     c.transport.setPeers(list);
     a.transport.hint('b', c.address.clusterAddress);
-    await until(() => a.lines.some(({ fields }) => String(fields?.['reason']).includes('of another node')));
+    await until(() => a.lines.some(({ fields }) => String(fields?.['reason']).includes('belongs to another node')));
     a.transport.hint('b', 'https://127.0.0.1:1');
     a.transport.hint('b', 'not an address');
     a.transport.hint('b', b.address.clusterAddress);
@@ -184,7 +184,7 @@ describe('a succession of authorities', () => {
     const stranger = await cluster.node('s', { tls: old });
     stranger.transport.setPeers(new Map([[1, a.address], [9, stranger.address]])); // prettier-ignore
     await until(() => stranger.unreachable.length > 2);
-    expect(a.lines.some(({ message }) => message.includes('does not know this cluster’s authority'))).toBe(true);
+    expect(a.lines.some(({ message }) => message.includes('does not trust this cluster’s CA'))).toBe(true);
   });
 
   it.each([

@@ -84,6 +84,6 @@ describe('a name that has no answer', () => {
 
   it('is said to be why a node that was never met is out of reach', async () => {
     const { meet } = await dialler({ does: isSilent });
-    expect(await meet()).toBe('no answer in time, and none for its name');
+    expect(await meet()).toBe('timed out resolving the host name');
   });
 });

@@ -95,10 +95,10 @@ export class NodeNames {
   /** @param address where the node is looked for instead; undefined where its name has an answer */
   #tell(host: string, address: string | undefined): void {
     if (address === undefined) {
-      if (this.#silent.delete(host)) this.#log.info('the name of a node is answered again', { host });
+      if (this.#silent.delete(host)) this.#log.info("a node's host name resolves again", { host });
     } else if (!this.#silent.has(host)) {
       this.#silent.add(host);
-      this.#log.warn('the name of a node has no answer: the node is looked for where it was', { host, address });
+      this.#log.warn("failed to resolve a node's host name; using its last known address", { host, address });
     }
   }
 }

@@ -79,7 +79,7 @@ export class RaftLink {
     if (this.#overflowing) return;
     this.#overflowing = true;
     if (this.#gate.opens('slow')) {
-      this.#log.warn('a peer reads too slowly: raft messages to it are dropped', { nodeId: this.target.nodeId });
+      this.#log.warn('a peer is reading too slowly; dropping Raft messages to it', { nodeId: this.target.nodeId });
     }
     this.#events.onUnreachable('silent');
   }
@@ -124,7 +124,7 @@ export class RaftLink {
     connection.handOver(
       {
         onFrame: () => {
-          throw new ProtocolError('raft messages go the other way');
+          throw new ProtocolError('unexpected Raft message on an outgoing connection');
         },
         onClose: (reason) => this.#onLost(reason),
         onDrained: () => {
@@ -141,7 +141,7 @@ export class RaftLink {
     this.#connection = undefined;
     this.#lostAtMs = this.#means.clock.monotonicMs();
     if (this.#closed) return;
-    const why = reason?.message ?? 'closed over there';
+    const why = reason?.message ?? 'closed by the peer';
     this.#log.debug('lost the connection to a peer', { nodeId: this.target.nodeId, reason: why });
     if (reason instanceof ProtocolError) this.#events.onUnreachable('silent');
     if (!this.#closed) this.#dial();
@@ -153,9 +153,9 @@ export class RaftLink {
     if (this.#complaint !== error.message) {
       this.#complaint = error.message;
       const fields = { nodeId: this.target.nodeId, address, reason: error.message };
-      if (error.failure === 'identity') this.#log.warn('a peer is not who it should be, or refuses this node', fields);
+      if (error.failure === 'identity') this.#log.warn('a peer failed authentication, or rejected this node', fields);
       else if (error.failure === 'clock')
-        this.#log.warn('the clocks of a peer and this node are far apart: one of them is wrong', fields);
+        this.#log.warn('large clock skew between this node and a peer: check both clocks', fields);
       else this.#log.info('cannot reach a peer', fields);
     }
     const dying = error.failure === 'reset' && this.#means.clock.monotonicMs() - this.#lostAtMs < DYING_MS;

@@ -28,7 +28,7 @@ export function encodeSnapshotEnd(length: number, digest: Uint8Array): Buffer {
 
 /** @throws ProtocolError */
 export function decodeSnapshotEnd(payload: Uint8Array): { readonly length: bigint; readonly digest: Uint8Array } {
-  if (payload.length !== LENGTH_BYTES + DIGEST_BYTES) throw new ProtocolError('a malformed end of a snapshot');
+  if (payload.length !== LENGTH_BYTES + DIGEST_BYTES) throw new ProtocolError('malformed snapshot trailer');
   const buffer = Buffer.from(payload.buffer, payload.byteOffset, payload.byteLength);
   return { length: buffer.readBigUInt64BE(), digest: buffer.subarray(LENGTH_BYTES) };
 }

@@ -40,7 +40,7 @@ export function receiveSnapshot(connection: Connection, nodeId: string, means: S
   let idleLooks = 0;
   const stopLooking = means.clock.every(LOOK_EVERY_MS, () => {
     idleLooks = contents?.awaitsMore === false ? 0 : idleLooks + 1;
-    if (idleLooks > STALLED_LOOKS) connection.destroy(new ProtocolError('a snapshot that does not go on'));
+    if (idleLooks > STALLED_LOOKS) connection.destroy(new ProtocolError('the snapshot transfer stalled'));
   });
   const finish = (type: number): void => {
     connection.send(type, NO_BYTES);
@@ -48,7 +48,7 @@ export function receiveSnapshot(connection: Connection, nodeId: string, means: S
   };
   const begin = (payload: Uint8Array): void => {
     const message = means.decode(payload);
-    if (message.kind !== 'snapshot') throw new ProtocolError('a snapshot that begins with another message');
+    if (message.kind !== 'snapshot') throw new ProtocolError('the snapshot transfer began with an unexpected message');
     const incoming = new IncomingContents(connection);
     contents = incoming;
     means.listener(message.from, message.snapshot, incoming).then(
@@ -74,7 +74,7 @@ export function receiveSnapshot(connection: Connection, nodeId: string, means: S
         if (contents === undefined && type === FrameType.snapshotBegin) begin(payload);
         else if (contents !== undefined && type === FrameType.snapshotChunk) contents.add(payload);
         else if (contents !== undefined && type === FrameType.snapshotEnd) contents.finish(payload);
-        else throw new ProtocolError('a snapshot out of order');
+        else throw new ProtocolError('snapshot frames are out of order');
       },
       onClose() {
         stopLooking();
@@ -117,7 +117,7 @@ class IncomingContents implements AsyncIterable<Uint8Array> {
   }
 
   add(piece: Uint8Array): void {
-    if (this.#ended) throw new ProtocolError('a snapshot goes on after its end');
+    if (this.#ended) throw new ProtocolError('unexpected data after the end of the snapshot');
     this.#hash.update(piece);
     this.#length += piece.length;
     if (this.#abandoned) return;
@@ -131,11 +131,11 @@ class IncomingContents implements AsyncIterable<Uint8Array> {
   }
 
   finish(payload: Uint8Array): void {
-    if (this.#ended) throw new ProtocolError('a snapshot that ends twice');
+    if (this.#ended) throw new ProtocolError('duplicate snapshot trailer');
     const { length, digest } = decodeSnapshotEnd(payload);
     this.#ended = true;
     if (length !== BigInt(this.#length) || !equalInConstantTime(digest, this.#hash.digest())) {
-      this.#fail('the snapshot is damaged');
+      this.#fail('the snapshot is corrupt');
     }
     this.#notify();
   }

@@ -97,7 +97,7 @@ export class SnapshotSender {
         onFrame: (type) => {
           if (type === FrameType.snapshotInstalled) this.#installed = true;
           else if (type === FrameType.snapshotFailed) this.#fail('the peer could not install the snapshot');
-          else throw new ProtocolError('a frame of another protocol');
+          else throw new ProtocolError('unexpected frame type');
           this.#notify();
         },
         onClose: () => {
@@ -115,7 +115,7 @@ export class SnapshotSender {
     while (connection.queuedBytes > BUFFERED_BYTES_MAX / 2 && this.#failure === undefined) {
       const cancel = this.#means.clock.after(STALLED_MS, () => {
         if (connection.queuedBytes < stalledAt) return;
-        this.#fail('the peer takes nothing');
+        this.#fail('the peer stopped reading');
         connection.destroy();
       });
       await this.#something();

@@ -248,7 +248,7 @@ describe('a snapshot', () => {
 
     it.each([
       [
-        'goes on after its end',
+        'has trailing bytes',
         [FrameType.snapshotEnd, encodeSnapshotEnd(0, createHash('sha256').digest())],
         [FrameType.snapshotChunk, Buffer.from('x')],
       ],

@@ -76,7 +76,9 @@ describe('TlsTransport', () => {
     cluster.introduce(a, b);
     a.transport.send([heartbeat(1, 2, 1)]);
     await until(() => a.unreachable.length > 0 && b.unreachable.length > 0);
-    await until(() => b.lines.some(({ level, message }) => level === 'warn' && message.includes('authority')));
+    await until(() =>
+      b.lines.some(({ level, message }) => level === 'warn' && message.includes('does not trust this cluster’s CA')),
+    );
     expect(a.lines.filter(({ level }) => level === 'warn')).not.toEqual([]);
     expect(a.unreachable.every(({ how }) => how === 'silent')).toBe(true);
     expect([...a.got, ...b.got]).toEqual([]);
@@ -103,7 +105,7 @@ describe('TlsTransport', () => {
 
   it.each([
     ['another cluster', { clusterId: 'another', nodeId: 'b' }, 'another cluster'],
-    ['another node', { clusterId: CLUSTER_ID, nodeId: 'c' }, 'another node than it says'],
+    ['another node', { clusterId: CLUSTER_ID, nodeId: 'c' }, 'does not match its node ID'],
   ])('sends nothing to a node that lets it in but says that it is of %s', async (_name, said, reason) => {
     const a = await cluster.node('a');
     const leaf = await issueNodeCertificate(cluster.tls, 'b', systemClock, systemRandom);
@@ -256,7 +258,7 @@ describe('TlsTransport, against what is not TLS or not the protocol', () => {
     await client.hello('a');
     client.frame(type, payload);
     await until(() => client.closed);
-    expect(b.lines.some(({ level, message }) => level === 'warn' && message.includes('ended the connection'))).toBe(
+    expect(b.lines.some(({ level, message }) => level === 'warn' && message.includes('closed the connection'))).toBe(
       true,
     );
   });

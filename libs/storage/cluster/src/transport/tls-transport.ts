@@ -267,9 +267,9 @@ export class TlsTransport implements Transport {
     connection.handOver(
       {
         onFrame: (type, payload) => {
-          if (type !== FrameType.message) throw new ProtocolError('a frame of another protocol');
+          if (type !== FrameType.message) throw new ProtocolError('unexpected frame type');
           const message = this.#decode(payload, node);
-          if (message.kind === 'snapshot') throw new ProtocolError('a snapshot without its contents');
+          if (message.kind === 'snapshot') throw new ProtocolError('received a snapshot message without data');
           const own = this.#peers.numberOf(this.#options.self.nodeId);
           // Meant for this node under a number that it no longer has.
           if (own !== undefined && message.to !== own) return;
@@ -279,8 +279,8 @@ export class TlsTransport implements Transport {
           if (reason === undefined) return;
           const fields = { nodeId: node.nodeId, reason: reason.message };
           if (reason instanceof ProtocolError && this.#gate.opens(`ended ${node.nodeId}`))
-            this.#log.warn('ended the connection of a peer', fields);
-          else this.#log.debug('lost the connection of a peer', fields);
+            this.#log.warn('closed the connection from a peer', fields);
+          else this.#log.debug('lost the connection from a peer', fields);
         },
       },
       this.#limits.messageBytesMax,
@@ -314,10 +314,11 @@ export class TlsTransport implements Transport {
     try {
       message = this.#options.codec.decode(payload);
     } catch (cause) {
-      throw new ProtocolError('a malformed message', { cause });
+      throw new ProtocolError('malformed Raft message', { cause });
     }
     const before = this.#peers.addressOf(message.from);
-    if (!this.#peers.speaksFor(node, message.from)) throw new ProtocolError('a message in another peer’s name');
+    if (!this.#peers.speaksFor(node, message.from))
+      throw new ProtocolError('the sender of a Raft message does not match the connection');
     if (before === undefined && this.#open !== undefined) this.#linkPeers(this.#open);
     return message;
   }

@@ -110,7 +110,8 @@ export class ConsulClient {
       const { headers } = await this.#ask(path, { method: 'GET' }, WATCH_MS_MAX);
       const index = Number(headers['x-consul-index'] ?? 0);
       // Consul answers at once where it is asked without one.
-      if (!(index > 0)) throw new Unreachable('Consul told no index: a proxy may drop X-Consul-Index');
+      if (!(index > 0))
+        throw new Unreachable("Consul's response has no X-Consul-Index header: check whether a proxy drops it");
       if (index !== since) listener();
       // It goes back where Consul was restored: then it begins anew.
       since = index < since ? 0 : index;
@@ -128,7 +129,7 @@ export class ConsulClient {
     // No leader, too many requests: both pass.
     if (status >= 500 || status === TOO_MANY) throw new Unreachable(`Consul: ${text || `status ${String(status)}`}`);
     if (status === TOO_LARGE)
-      throw new StorageError('too-large', `Consul refused a request (${text}): see its txn_max_req_len`);
+      throw new StorageError('too-large', `Consul rejected a request (${text}): see its txn_max_req_len`);
     throw refused(text || `status ${String(status)}`);
   }
 
@@ -148,5 +149,5 @@ const pathOf = (key: string): string => key.split('/').map(encodeURIComponent).j
 const refused = (why: string): StorageError =>
   new StorageError(
     'disk',
-    `Consul refused a request: ${why.trim()}${/denied|ACL/i.test(why) ? ' (the token must be allowed to write all keys below path)' : ''}`,
+    `Consul rejected a request: ${why.trim()}${/denied|ACL/i.test(why) ? ' (the token must be allowed to write all keys below path)' : ''}`,
   );

@@ -122,7 +122,7 @@ export class DynamodbTable {
       const status = await this.#status();
       if (status === 'ACTIVE' || status === 'UPDATING') return;
       if (this.#clock.monotonicMs() > untilMs)
-        throw new StorageError('disk', `the table ${table} of DynamoDB cannot be used yet: it is ${String(status)}`);
+        throw new StorageError('disk', `the DynamoDB table ${table} is not ready: it is ${String(status)}`);
       if (status === undefined) await this.#create(table, capacity);
       else await sleep(this.#clock, LOOK_AGAIN_MS);
     }
@@ -302,7 +302,7 @@ function conditionOf(over: Buffer | undefined) {
 
 function failureOf(error: unknown): Error {
   if (!(error instanceof DynamoDBServiceException))
-    return new Unreachable(`DynamoDB cannot be asked: ${error instanceof Error ? error.message : 'unknown error'}`, {
+    return new Unreachable(`the DynamoDB request failed: ${error instanceof Error ? error.message : 'unknown error'}`, {
       cause: error,
     });
   const reasons = error instanceof TransactionCanceledException ? (error.CancellationReasons ?? []) : [];
@@ -313,7 +313,7 @@ function failureOf(error: unknown): Error {
   const tooLarge = /size/i.test(error.message) || codes.includes('ItemCollectionSizeLimitExceeded');
   return new StorageError(
     tooLarge ? 'too-large' : 'disk',
-    `DynamoDB refused a request: ${error.name}: ${error.message}`,
+    `DynamoDB rejected a request: ${error.name}: ${error.message}`,
     {
       cause: error,
     },

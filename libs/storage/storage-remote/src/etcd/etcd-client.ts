@@ -93,7 +93,7 @@ export class EtcdClient {
   async #authenticate(name: string): Promise<string> {
     const answer = await this.#anywhere('/v3/auth/authenticate', { name, password: this.#settings.password ?? '' });
     const { token } = answer as { readonly token?: string };
-    if (token === undefined) throw new StorageError('disk', 'etcd gave no token for the username of the configuration');
+    if (token === undefined) throw new StorageError('disk', 'etcd returned no token for the configured username');
     return token;
   }
 
@@ -169,7 +169,7 @@ function answerOf(status: number, text: string): unknown {
     answer = JSON.parse(text);
   } catch (cause) {
     const hint = status === 404 ? `: ${GATEWAY_HINT}` : '';
-    throw new Unreachable(`etcd answered with status ${String(status)} and no JSON${hint}`, { cause });
+    throw new Unreachable(`etcd returned status ${String(status)} without JSON${hint}`, { cause });
   }
   if (status === 200) return answer;
   const { code = -1, message, error } = answer as Failure;
@@ -178,7 +178,10 @@ function answerOf(status: number, text: string): unknown {
   if (PASSING.has(code)) throw new Unreachable(`etcd: ${said}`);
   // etcd has no codes of its own for these two.
   if (code === INVALID_ARGUMENT && /too large|too many operations/.test(said))
-    throw new StorageError('too-large', `etcd refused a request (${said}): see its --max-request-bytes, --max-txn-ops`);
+    throw new StorageError(
+      'too-large',
+      `etcd rejected a request (${said}): see its --max-request-bytes, --max-txn-ops`,
+    );
   if (code === RESOURCE_EXHAUSTED && /too many requests/.test(said)) throw new Unreachable(`etcd: ${said}`);
-  throw new StorageError('disk', `etcd refused a request (status ${String(code)}): ${said}`);
+  throw new StorageError('disk', `etcd rejected a request (status ${String(code)}): ${said}`);
 }

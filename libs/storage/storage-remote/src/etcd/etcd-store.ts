@@ -66,9 +66,9 @@ interface FedEntry {
 }
 
 /**
- * A store in keys of an etcd cluster; see docs/design/shared-database.md for what they hold. A group that fits one
- * transaction is one. A larger one is staged first, takes effect by one transaction that names it, and is then put
- * where it belongs; until it is there, nobody reads.
+ * A store in keys of an etcd cluster; see docs/internals/design/shared-database.md for what they hold. A group that
+ * fits one transaction is one. A larger one is staged first, takes effect by one transaction that names it, and is then
+ * put where it belongs; until it is there, nobody reads.
  */
 export class EtcdStore implements RemoteStore {
   readonly kind = 'etcd';
@@ -80,7 +80,7 @@ export class EtcdStore implements RemoteStore {
     bytesAtOnce: TXN_BYTES_MAX,
     valueBytesMax: VALUE_BYTES_MAX,
     fedBytesMax: FED_BYTES_MAX,
-    advice: 'it has to be written in smaller parts',
+    advice: 'split the write into smaller requests',
   };
   readonly #client: EtcdClient;
   readonly #clock: Clock;
@@ -117,7 +117,7 @@ export class EtcdStore implements RemoteStore {
     const found = textIn(responses?.[0]);
     if (!succeeded && found === undefined) throw dataOfVaultError(this.kind);
     if (found !== undefined && found !== FORMAT)
-      throw new StorageError('corrupt', `the keys below ${this.#prefix} are of format ${found}: expected ${FORMAT}`);
+      throw new StorageError('corrupt', `the keys under ${this.#prefix} have format ${found}: expected ${FORMAT}`);
     this.#client.watch(base64(index), () => {
       for (const hint of this.#hints) hint();
     });
@@ -237,7 +237,7 @@ export class EtcdStore implements RemoteStore {
     try {
       await this.#finish(staged);
     } catch (cause) {
-      throw new Unreachable('a large write took effect, and is not yet where it belongs', { cause });
+      throw new Unreachable('a large write is committed, but moving its staged chunks into place failed', { cause });
     }
   }
 
@@ -266,7 +266,7 @@ export class EtcdStore implements RemoteStore {
       if (!succeeded) return;
       const changes = changesOf(responses?.[0]?.response_range?.kvs?.[0]?.value);
       if (changes === undefined) {
-        this.#log.error('a part of a large write is gone or cannot be read: the rest of it is given up', { id, at });
+        this.#log.error('a staged chunk of a large write is missing or unreadable; discarding the rest', { id, at });
         break;
       }
       const done = await this.#client.txn({ compare: [stillThere], success: this.#opsOf(changes) });

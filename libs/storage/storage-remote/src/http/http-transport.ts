@@ -77,7 +77,7 @@ export class HttpTransport {
     try {
       this.#tls = this.#readTls();
     } catch (error) {
-      this.#log.warn(`the TLS files of ${this.#database} cannot be read: what was read before still counts`, { error });
+      this.#log.warn(`failed to reload the TLS files for ${this.#database}; the previous ones stay in use`, { error });
     }
     return this.#tls;
   }
@@ -97,11 +97,11 @@ export class HttpTransport {
           resolve({ status: statusCode, headers, text: Buffer.concat(parts).toString() });
         });
         response.on('error', (cause) =>
-          reject(new Unreachable(`the answer of ${this.#database} was cut off`, { cause })),
+          reject(new Unreachable(`the response of ${this.#database} was truncated`, { cause })),
         );
       });
       const cancel = this.#clock.after(patienceMs, () => {
-        request.destroy(new Error(`${this.#database} did not answer in time`));
+        request.destroy(new Error(`the request to ${this.#database} timed out`));
       });
       request.on('error', (cause: NodeJS.ErrnoException) => {
         cancel();

@@ -164,7 +164,7 @@ export class KubernetesClient {
     if (status < 300) return;
     const { message: said = 'no reason', reason } = readStatus(text);
     if (isAnswer(status, method, reason)) return;
-    const answered = `Kubernetes answered ${String(status)} to ${method}: ${said}`;
+    const answered = `Kubernetes returned status ${String(status)} for ${method}: ${said}`;
     // A quota is no matter of roles: writes fail until somebody raises it.
     if (/exceeded quota|space exceeded/.test(said)) throw new StorageError('disk', answered);
     if (NOT_ALLOWED.has(status)) throw new Unreachable(`${answered}. ${missingRole(said, this.namespace, kind)}`);

@@ -22,10 +22,10 @@ const READ_AT_ONCE = 16;
 const ATTEMPTS_MAX = 20;
 
 /**
- * A store in Secrets of a Kubernetes cluster; see docs/design/shared-database.md for what they hold. Kubernetes changes
- * one object at a time. So one object, the head, holds the newest group whole: a group takes effect when it replaces
- * the one before it there, which has got an object of its own by then. Each node has all values in memory, and follows
- * the head.
+ * A store in Secrets of a Kubernetes cluster; see docs/internals/design/shared-database.md for what they hold.
+ * Kubernetes changes one object at a time. So one object, the head, holds the newest group whole: a group takes effect
+ * when it replaces the one before it there, which has got an object of its own by then. Each node has all values in
+ * memory, and follows the head.
  */
 export class KubernetesStore implements RemoteStore {
   readonly kind = 'kubernetes';
@@ -37,7 +37,7 @@ export class KubernetesStore implements RemoteStore {
     fedBytesMax: 32 * 1024 * 1024,
     keysAtOnce: 2000,
     bytesAtOnce: INLINE_BYTES_MAX / 2,
-    advice: 'it has to be written in smaller parts',
+    advice: 'split the write into smaller requests',
   };
   readonly #client: KubernetesClient;
   readonly #names: ObjectNames;
@@ -66,10 +66,7 @@ export class KubernetesStore implements RemoteStore {
     const found = await this.#client.read<SecretObject>('secrets', head);
     if (!found) {
       if ((await this.#client.list('secrets', `${STORAGE}=${base}`)).length > 0)
-        throw new StorageError(
-          'corrupt',
-          `the Secret ${head} is gone, and others of the storage are there: restore it`,
-        );
+        throw new StorageError('corrupt', `the Secret ${head} is missing, but other storage Secrets exist: restore it`);
       const first = { epoch: 0, index: 0, sequence: 0, parted: undefined, snapshot: undefined };
       await this.#client.create('secrets', this.#headObject(first, Buffer.alloc(0), undefined));
     } else {
@@ -77,7 +74,7 @@ export class KubernetesStore implements RemoteStore {
       if (format !== FORMAT || !isSound)
         throw new StorageError(
           'corrupt',
-          `the Secret ${head} is of format ${JSON.stringify(format)}, or damaged: expected ${String(FORMAT)}`,
+          `the Secret ${head} has format ${JSON.stringify(format)}, or is corrupt: expected ${String(FORMAT)}`,
         );
     }
     await this.#syncs.pass();
@@ -117,7 +114,7 @@ export class KubernetesStore implements RemoteStore {
         return;
       }
     }
-    throw new Unreachable(`objects of the storage are gone that the Secret ${this.#names.head} names: restore them`);
+    throw new Unreachable(`storage objects listed in the Secret ${this.#names.head} are missing: restore them`);
   }
 
   /** @returns all values as the head says; undefined: what is missing was replaced by a newer snapshot */
@@ -162,7 +159,7 @@ export class KubernetesStore implements RemoteStore {
     const bytes = parted ? await readParts(this.#client, this.#names, parted) : group;
     if (!bytes) return undefined;
     const stored = decodeGroup(bytes);
-    if (!stored) this.#log.error('a Secret of the storage holds what no node writes', { sequence });
+    if (!stored) this.#log.error('a storage Secret has invalid contents', { sequence });
     return stored;
   }
 
@@ -260,7 +257,7 @@ export class KubernetesStore implements RemoteStore {
         return;
       }
     }
-    throw new Unreachable(`the Secret ${name} is changed by others all the time`);
+    throw new Unreachable(`too many conflicting updates to the Secret ${name}`);
   }
 
   /** @returns false where the object was changed or removed meanwhile */

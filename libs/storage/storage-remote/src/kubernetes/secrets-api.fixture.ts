@@ -28,6 +28,8 @@ export class SecretsApi {
         response.end(JSON.stringify(answer));
       });
     });
+    // In a process that stalls, the server would close an idle connection just as the client reuses it.
+    this.#server.keepAliveTimeout = 0;
   }
 
   async open(): Promise<string> {

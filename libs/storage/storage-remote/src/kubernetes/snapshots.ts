@@ -69,7 +69,7 @@ export class Snapshots {
     this.#isBusy = true;
     work()
       .catch((error: unknown) => {
-        this.#log.warn('objects of the storage could not be tidied up: it is tried again later', { error });
+        this.#log.warn('failed to clean up storage objects; retrying later', { error });
       })
       .finally(() => {
         this.#isBusy = false;

@@ -65,7 +65,7 @@ export class AppliedFeed {
   follow(since: number, { head, groups }: Feed): void {
     if (head.index < since) {
       this.#wentBack = true;
-      this.#log.error('the storage went back in time: was it restored from a backup? Everything is read anew', {
+      this.#log.error('storage was rolled back, as by restoring a backup; reloading all data', {
         from: since,
         to: head.index,
       });
@@ -75,7 +75,7 @@ export class AppliedFeed {
     let next = since + 1;
     for (const { first, batches } of groups) {
       if (batches === undefined) {
-        this.#log.error('an entry of the feed of changes cannot be read: everything is read anew', { index: first });
+        this.#log.error('an entry of the change feed cannot be read; reloading all data', { index: first });
         this.#replace(head.index);
         return;
       }
@@ -85,7 +85,7 @@ export class AppliedFeed {
       next = last + 1;
     }
     if (next > since + 1 || head.index <= this.#index) return;
-    this.#log.warn('the feed does not say what changed, or no more: everything is read anew', { index: head.index });
+    this.#log.warn('the change feed has a gap; reloading all data', { index: head.index });
     this.#replace(head.index);
   }
 
@@ -117,7 +117,7 @@ export class AppliedFeed {
       };
       const cancel = this.#clock.after(withinMs, () => {
         this.#waiters = this.#waiters.filter((other) => other !== waiter);
-        reject(new StorageError('deadline', 'the storage did not tell in time what was written'));
+        reject(new StorageError('deadline', 'timed out waiting for the storage change feed'));
       });
       this.#waiters.push(waiter);
     });

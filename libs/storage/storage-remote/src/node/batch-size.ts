@@ -31,12 +31,15 @@ export function refuseBatch(
   const refusal = refuseKeys(ops, keyBytesMax);
   if (refusal) return refusal;
   if (keys > keysMax)
-    return tooLarge(`a batch changes ${String(keys)} keys; the storage takes ${String(keysMax)}: ${advice}`);
-  if (bytes > bytesMax) return tooLarge(`a batch has more than the ${String(bytesMax)} bytes it may have: ${advice}`);
+    return tooLarge(
+      `the transaction changes ${String(keys)} keys, but the storage limit is ${String(keysMax)}: ${advice}`,
+    );
+  if (bytes > bytesMax)
+    return tooLarge(`the transaction exceeds the storage limit of ${String(bytesMax)} bytes: ${advice}`);
   if (fedBytes > fedBytesMax)
-    return tooLarge(`the keys of a batch have more than the ${String(fedBytesMax)} bytes they may have: ${advice}`);
+    return tooLarge(`the keys of the transaction exceed the storage limit of ${String(fedBytesMax)} bytes: ${advice}`);
   if (ops.some((op) => op.kind === 'put' && op.value.length > valueBytesMax))
-    return tooLarge(`a value has more than the ${String(valueBytesMax)} bytes it may have`);
+    return tooLarge(`a value exceeds the storage limit of ${String(valueBytesMax)} bytes`);
   return undefined;
 }
 

@@ -55,7 +55,7 @@ export class DataWatch {
       this.#failing.delete(kind);
       if (this.#told && this.#failing.size === 0) {
         this.#told = false;
-        this.#log.info('the database serves data again');
+        this.#log.info('database reads have recovered');
       }
       return answer;
     } catch (error) {
@@ -70,6 +70,6 @@ export class DataWatch {
     this.#failing.set(kind, { sinceMs, lastMs: this.#clock.monotonicMs() });
     if (this.#told || this.failingMs() < TOLD_MS) return;
     this.#told = true;
-    this.#log.error('the database serves no data: every request for it fails', { kind, error });
+    this.#log.error('database reads are failing, and so are all requests that need them', { kind, error });
   }
 }

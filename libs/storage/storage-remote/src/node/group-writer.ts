@@ -179,7 +179,7 @@ export class GroupWriter {
       } catch (error) {
         // Refused now, it may have been taken before.
         if (error instanceof StorageError && !sentBefore) return this.#refused(error, group);
-        log.warn('the storage cannot be reached, or its answer was lost: asking again', { error });
+        log.warn('the storage cannot be reached, or its response was lost; retrying', { error });
         if (clock.monotonicMs() > untilMs || (error instanceof StorageError && error.code === 'closed')) {
           this.#lose(group.epoch, 'the storage cannot be reached');
           return inDoubt({ cause: error });
@@ -193,7 +193,7 @@ export class GroupWriter {
    * The head is not where this node left it: another one writes now, and nothing of this group can be written any more.
    */
   #fenced({ epoch }: Group): StorageError {
-    this.#lose(epoch, 'another node writes to the storage now');
+    this.#lose(epoch, 'another node has taken over writing to the storage');
     return epochLost();
   }
 
@@ -207,7 +207,7 @@ export class GroupWriter {
     const { epoch, changes } = group;
     // Once known, it would be said with each write.
     if (!this.#trial.underWay && !mayBeOne(error, group))
-      this.#parts.log.error('the storage refused a write', { error });
+      this.#parts.log.error('the storage rejected a write', { error });
     if (error.code === 'disk') {
       const bytes = [...changes.values()].reduce((sum, value) => sum + (value?.length ?? 0), 0);
       this.#trial.begin(epoch, Math.min(bytes, this.#parts.store.limits.valueBytesMax));
@@ -218,7 +218,7 @@ export class GroupWriter {
   #trimSometimes(index: number): void {
     if (++this.#groups % TRIM_EVERY_GROUPS !== 0 || index <= FEED_KEPT) return;
     this.#parts.store.trim(index - FEED_KEPT).catch((error: unknown) => {
-      this.#parts.log.warn('the feed of changes could not be cut; it is tried again later', { error });
+      this.#parts.log.warn('failed to trim the change feed; retrying later', { error });
     });
   }
 }
@@ -227,7 +227,7 @@ export class GroupWriter {
 const mayBeOne = ({ code }: StorageError, { batches }: Group): boolean => code === 'too-large' && batches.length > 1;
 
 const inDoubt = (options?: ErrorOptions): StorageError =>
-  new StorageError('in-doubt', 'the storage did not say whether a batch was written', options);
-const notActive = (): StorageError => new StorageError('not-active', 'this node is not the active one');
+  new StorageError('in-doubt', 'the storage did not confirm the write: its outcome is unknown', options);
+const notActive = (): StorageError => new StorageError('not-active', 'this node is not the active node');
 const epochLost = (): StorageError =>
-  new StorageError('epoch-lost', 'this was judged under an epoch that is over; nothing was written');
+  new StorageError('epoch-lost', 'leadership changed during the request; nothing was written');

@@ -256,7 +256,7 @@ describe('a lock that somebody else writes to', () => {
     await clock.advance(12_000);
     expect(epochOf(a)).toBeGreaterThan(0);
     await put(a, 'k', 'v');
-    expect(said).toEqual([expect.stringContaining('holds what no node writes')]);
+    expect(said).toEqual([expect.stringContaining('HA lock record with invalid contents')]);
   });
 
   it('sends nobody to a node that does not prove who it is, and tells where one is as it says itself', async () => {

@@ -83,9 +83,9 @@ export class LockElection implements HaCoordinator {
    */
   state(): HaState {
     if (this.#state.role !== 'active') return this.#state;
-    if (!this.#leaseHolds()) this.lost(this.#state.epoch, 'its lease ran out');
+    if (!this.#leaseHolds()) this.lost(this.#state.epoch, 'its HA lock expired');
     else if (!this.knowsTime()) {
-      this.#parts.log.warn('this node does not know the time, and gives the lead back');
+      this.#parts.log.warn("releasing the HA lock because this node's clock is not verified");
       void this.#giveBack();
     }
     return this.#state;
@@ -203,7 +203,7 @@ export class LockElection implements HaCoordinator {
 
   async #stepDown(): Promise<void> {
     const { clock, log } = this.#parts;
-    log.info('giving the lead back');
+    log.info('releasing the HA lock');
     this.#notBeforeMs = clock.monotonicMs() + HAND_OVER_MS;
     await this.#giveBack();
     const patience = new AbortController();
@@ -242,7 +242,7 @@ export class LockElection implements HaCoordinator {
       const given = { epoch: now.epoch, beat: now.beat + 1, holder: undefined, ...(release ? { release } : {}) };
       await this.#parts.lock.write(given, now.mark);
     } catch (error) {
-      this.#parts.log.warn('the lead could not be given back; it runs out by itself', { error });
+      this.#parts.log.warn('failed to release the HA lock; it will expire', { error });
     }
   }
 
@@ -265,7 +265,7 @@ export class LockElection implements HaCoordinator {
   #giveAwayIfUnfit(): void {
     const reason = this.#fitness.reasonToGive();
     if (reason === undefined) return;
-    this.#parts.log.warn('this node refuses all requests, so another one is to lead', { reason });
+    this.#parts.log.warn('giving up leadership because this node cannot serve requests', { reason });
     void this.stepDown();
   }
 
@@ -274,15 +274,15 @@ export class LockElection implements HaCoordinator {
     if (this.#complained) return;
     this.#complained = true;
     const { log } = this.#parts;
-    if (error instanceof Unreachable) log.warn('the database that elects the active node cannot be reached', { error });
-    else log.error('the election failed; it goes on', { error });
+    if (error instanceof Unreachable) log.warn('the HA storage cannot be reached', { error });
+    else log.error('leader election failed; retrying', { error });
   }
 
   async #act(): Promise<void> {
     const holding = this.#holding;
     if (!holding) return this.#look();
     const nowMs = this.#parts.clock.monotonicMs();
-    if (nowMs >= holding.leaseEndMs) this.lost(holding.epoch, 'its lease ran out');
+    if (nowMs >= holding.leaseEndMs) this.lost(holding.epoch, 'its HA lock expired');
     else if (this.#parts.lock && nowMs - holding.renewedMs >= BEAT_MS) await this.#renew(this.#parts.lock, holding);
   }
 
@@ -304,7 +304,7 @@ export class LockElection implements HaCoordinator {
     if (found?.record.holder?.session === this.#session && found.record.epoch === holding.epoch) {
       holding.beat = found.record.beat;
       holding.mark = found.mark;
-    } else this.lost(holding.epoch, 'another node has taken the lead');
+    } else this.lost(holding.epoch, 'another node has acquired the HA lock');
   }
 
   async #look(): Promise<void> {
@@ -339,7 +339,7 @@ export class LockElection implements HaCoordinator {
     if (!this.#contending) return;
     if (!this.#sole.mayClaim(claimed, epoch)) {
       this.#contending = false;
-      log.error('another process has taken over the storage, or restored it: it is for one node alone (no ha_enabled)');
+      log.error('another process has taken over or restored the storage; without ha_enabled only one node may use it');
       return;
     }
     this.#taken = epoch;
@@ -354,10 +354,10 @@ export class LockElection implements HaCoordinator {
     };
     this.#holding = holding;
     this.#fitness.taken();
-    log.debug('this node has the lock and takes over the storage', { epoch });
+    log.debug('acquired the HA lock; taking over the storage', { epoch });
     // Beside the renewals: catching up may take longer than a lease.
     this.#takeOver(holding).catch((error: unknown) => {
-      log.warn('taking over the storage failed; it is tried again', { error });
+      log.warn('failed to take over the storage; retrying', { error });
       if (this.#holding !== holding) return;
       this.#holding = undefined;
       void this.#parts.end();
@@ -373,7 +373,7 @@ export class LockElection implements HaCoordinator {
       return;
     }
     if (clock.monotonicMs() >= holding.leaseEndMs) {
-      this.lost(holding.epoch, 'its lease ran out while it took over');
+      this.lost(holding.epoch, 'its HA lock expired during the takeover');
       return;
     }
     await begin(holding.epoch);

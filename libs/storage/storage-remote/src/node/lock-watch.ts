@@ -31,7 +31,7 @@ export class LockWatch {
     const found = await lock.read();
     const faults = found?.faults.join(', ') ?? '';
     if (faults !== '' && faults !== this.#faults)
-      this.#log.error('the record of the election holds what no node writes: it is passed over', { faults });
+      this.#log.error('ignoring an HA lock record with invalid contents', { faults });
     this.#faults = faults;
     return found;
   }

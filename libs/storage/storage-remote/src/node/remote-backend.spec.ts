@@ -163,12 +163,12 @@ describe('a database that refuses writes', () => {
     database.readOnly = true;
     for (let write = 0; write < 20; write++) expect(await outcome(put('k'), 1000)).toMatchObject({ code: 'disk' });
     expect(active.refusesWrites).toBe(true);
-    expect(log).toEqual(['the storage refused a write', expect.stringContaining('refuses every write')]);
+    expect(log).toEqual(['the storage rejected a write', expect.stringContaining('rejects all writes')]);
     expect(active.ha.state().role).toBe('active');
     database.readOnly = false;
     await clock.advance(3000);
     expect(active.refusesWrites).toBe(false);
-    expect(log.slice(2)).toEqual(['the database takes writes again']);
+    expect(log.slice(2)).toEqual(['the database accepts writes again']);
     expect(database.values.size).toBe(0);
   });
 
@@ -176,7 +176,7 @@ describe('a database that refuses writes', () => {
     database.refusals = 1;
     expect(await outcome(put('k'), 1000)).toMatchObject({ code: 'disk' });
     await clock.advance(100);
-    expect([active.refusesWrites, log]).toEqual([false, ['the storage refused a write']]);
+    expect([active.refusesWrites, log]).toEqual([false, ['the storage rejected a write']]);
   });
 });
 

@@ -214,7 +214,8 @@ export class RemoteBackend implements Backend {
           return result;
         } catch (error) {
           if (!(error instanceof Unreachable)) throw error;
-          if (signal?.aborted) throw new StorageError('deadline', 'the request ended before the storage answered');
+          if (signal?.aborted)
+            throw new StorageError('deadline', 'the request was canceled before the storage responded');
           if (clock.monotonicMs() >= untilMs)
             throw new StorageError('no-leader', 'the storage cannot be reached', { cause: error });
         }
@@ -291,10 +292,12 @@ export class RemoteBackend implements Backend {
   #look(): void {
     if (this.#closed) return;
     this.#pulls.pass().catch((error: unknown) => {
-      if (!this.#closed) this.#parts.log.debug('the storage told no news', { error });
+      if (!this.#closed) this.#parts.log.debug('failed to poll the storage for changes', { error });
     });
     if (this.#data.readsFail())
-      this.#probes.pass().catch((error: unknown) => this.#parts.log.debug('the storage gave no data', { error }));
+      this.#probes
+        .pass()
+        .catch((error: unknown) => this.#parts.log.debug('a storage health check read failed', { error }));
   }
 
   async #takeOver(epoch: Epoch): Promise<boolean> {
@@ -310,7 +313,7 @@ export class RemoteBackend implements Backend {
     if (this.#closed) return Promise.reject(closedError());
     const state = this.ha.state();
     if (state.role !== 'active')
-      return Promise.reject(new StorageError('not-active', 'this node is not the active one'));
+      return Promise.reject(new StorageError('not-active', 'this node is not the active node'));
     return this.#writer.write(batch);
   }
 
@@ -333,4 +336,4 @@ export class RemoteBackend implements Backend {
   }
 }
 
-const meetNobody: MeetNode = () => Promise.reject(new Unreachable('this node meets no others'));
+const meetNobody: MeetNode = () => Promise.reject(new Unreachable('this node has no cluster port'));

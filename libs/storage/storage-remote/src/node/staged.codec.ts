@@ -25,7 +25,7 @@ export function decodeChanges(bytes: Buffer): Change[] {
   const changes: Change[] = [];
   let at = 0;
   const take = (length: number): Buffer => {
-    if (at + length > bytes.length) throw new RangeError('staged changes are cut off');
+    if (at + length > bytes.length) throw new RangeError('staged changes are truncated');
     at += length;
     return bytes.subarray(at - length, at);
   };

@@ -55,13 +55,12 @@ export class WriteTrial {
       try {
         await write({ epoch, ops: [{ kind: 'put', key: TRIAL_KEY, value }] });
         await write({ epoch, ops: [{ kind: 'delete', key: TRIAL_KEY }] });
-        if (this.#refused) log.info('the database takes writes again');
+        if (this.#refused) log.info('the database accepts writes again');
         return;
       } catch (error) {
         // This node is no longer the active one: the next one finds out for itself.
         if (!(error instanceof StorageError) || error.code !== 'disk') return;
-        if (!this.#refused)
-          log.error('the database refuses every write; it is tried again until it takes one', { error });
+        if (!this.#refused) log.error('the database rejects all writes; retrying until it recovers', { error });
         this.#refused = true;
       }
       await sleep(clock, TRY_AGAIN_MS);

@@ -39,7 +39,7 @@ function read(url: string): ConnectionUrl {
   const [, address = '', query = ''] = /^([^?]*)\??(.*)$/s.exec(url) ?? [];
   const parameters = new Map(new URLSearchParams(query));
   if (/^\w+:\/\/(?:[^/]*@)?[^/@]*,[^/@]*(\/|$)/.test(address) || parameters.get('host')?.includes(','))
-    throw new ParameterError('host', 'expected one, which leads to the primary');
+    throw new ParameterError('host', 'expected a single host, the primary');
   if (parameters.get('sslcrldir')) throw new ParameterError('sslcrldir', 'not supported: use sslcrl');
   const client = takeClientParameters(parameters);
   if (client.sessions === 'standby' || client.sessions === 'read-only')

@@ -57,20 +57,19 @@ export class Connections {
       onConnect: (client) => this.#meet(client),
     });
     // A connection that ends while it is idle; the next query takes another one.
-    pool.on('error', (error) => this.#log.debug('a connection to the database ended', { error }));
+    pool.on('error', (error) => this.#log.debug('a database connection was closed', { error }));
     this.#pool = pool;
     for (let attempt = 0; ; attempt++) {
       try {
         const { rows } = await this.query({ text: 'SELECT pg_is_in_recovery() AS replica' });
         if ((rows[0] as { readonly replica: boolean }).replica)
-          throw new StorageError('disk', 'the database is a replica that cannot be written to: name the primary');
+          throw new StorageError('disk', 'the database is a read-only replica: connect to the primary');
         return;
       } catch (error) {
         if (!(error instanceof Unreachable)) throw error;
         if (attempt >= connectRetries)
           throw new StorageError('disk', `the database cannot be reached: ${error.message}`, { cause: error });
-        if (attempt === 0)
-          this.#log.warn('the database cannot be reached yet: trying again', { error, connectRetries });
+        if (attempt === 0) this.#log.warn('the database cannot be reached yet; retrying', { error, connectRetries });
         await new Promise<void>((resolve) => void this.#clock.after(CONNECT_AGAIN_MS, resolve));
       }
     }
@@ -91,7 +90,7 @@ export class Connections {
     const { processID } = client as ClientBase & { readonly processID?: number | null };
     if (rows[0]?.pid === processID) return;
     this.#pooled = true;
-    this.#log.info('a pooler stands before the database: statements are not prepared, and news are asked for');
+    this.#log.info('detected a connection pooler: prepared statements are off, and changes are polled');
   }
 
   /**
@@ -105,13 +104,13 @@ export class Connections {
     readonly query_timeout?: number;
   }): Promise<QueryResult> {
     const pool = this.#pool;
-    if (!pool || this.#closed) throw new StorageError('closed', 'the store is closed');
+    if (!pool || this.#closed) throw new StorageError('closed', 'storage is closed');
     const { name, ...nameless } = config;
     const asked = name === undefined || this.#pooled ? nameless : config;
     try {
       return await pool.query(asked as Parameters<Pool['query']>[0] & { text: string });
     } catch (error) {
-      throw this.#closed ? new StorageError('closed', 'the store is closed') : failureOf(error);
+      throw this.#closed ? new StorageError('closed', 'storage is closed') : failureOf(error);
     }
   }
 
@@ -121,7 +120,7 @@ export class Connections {
   listen(channel: string, listener: () => void): void {
     if (this.#closed || this.#pooled) return;
     this.#listenOnce(channel, listener).catch((error: unknown) => {
-      this.#log.debug('cannot listen to the database', { error });
+      this.#log.debug('cannot LISTEN for database notifications', { error });
       this.#listenAgain(channel, listener);
     });
   }
@@ -129,7 +128,7 @@ export class Connections {
   async #listenOnce(channel: string, listener: () => void): Promise<void> {
     const { Client: ClientClass, connectionTimeoutMillis } = await this.#clientOptions();
     const client = new ClientClass({ application_name: 'coffer listener', connectionTimeoutMillis });
-    client.on('error', (error) => this.#log.debug('the connection that listens ended', { error }));
+    client.on('error', (error) => this.#log.debug('the LISTEN connection was closed', { error }));
     client.on('notification', listener);
     try {
       await client.connect();

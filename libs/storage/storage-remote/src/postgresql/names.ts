@@ -29,7 +29,7 @@ export function tableNames(table: string): TableNames {
 /** @throws RangeError for what is no name */
 export function quoted(table: string): string {
   const match = /^(?:(\w{1,60})\.)?(\w{1,60})$/.exec(table);
-  if (!match) throw new RangeError('a table is named by letters, digits and "_", perhaps behind a schema and a dot');
+  if (!match) throw new RangeError('expected TABLE or SCHEMA.TABLE, of letters, digits and "_"');
   return match[1] === undefined ? `"${match[2] ?? ''}"` : `"${match[1]}"."${match[2] ?? ''}"`;
 }
 

@@ -31,7 +31,7 @@ interface FeedRow extends HeadRow {
 
 const headOf = ({ epoch, idx }: HeadRow): Head => ({ epoch: storedCount(epoch) ?? 0, index: storedCount(idx) ?? 0 });
 
-/** A store in tables of a PostgreSQL database; see docs/design/shared-database.md for what they hold. */
+/** A store in tables of a PostgreSQL database; see docs/internals/design/shared-database.md for what they hold. */
 export class PostgresqlStore implements RemoteStore {
   readonly kind = 'postgresql';
   readonly limits: GroupLimits = {
@@ -42,7 +42,7 @@ export class PostgresqlStore implements RemoteStore {
     fedBytesMax: 64 * 1024 * 1024,
     keysAtOnce: 4096,
     bytesAtOnce: 4 * 1024 * 1024,
-    advice: 'it has to be written in smaller parts',
+    advice: 'split the write into smaller requests',
   };
   readonly #connections: Connections;
   /** Writes, and what asks for news, do not queue behind the reads of clients. */
@@ -74,7 +74,7 @@ export class PostgresqlStore implements RemoteStore {
       if (!this.#createsTables)
         throw new StorageError(
           'corrupt',
-          `the table ${this.#table} does not exist, and skip_create_table is set: see docs/configuration.md for what to create`,
+          `the table ${this.#table} does not exist, and skip_create_table is set: see docs/reference/configuration.md for what to create`,
         );
       await this.#create();
     }
@@ -111,7 +111,7 @@ export class PostgresqlStore implements RemoteStore {
         if (!(error instanceof StorageError) || error.code !== 'disk') throw error;
         throw new StorageError(
           'corrupt',
-          `the table ${this.#table} is not one of this program, or its companions cannot be read (${error.message})`,
+          `the table ${this.#table} is not a Coffer table, or its _head and _feed tables cannot be read (${error.message})`,
           { cause: error },
         );
       });

@@ -26,5 +26,8 @@ it.each([
 ])('takes %s for a refusal', (_, code) => {
   const failure = failureOf(said(code));
   expect(failure).toBeInstanceOf(StorageError);
-  expect(failure).toMatchObject({ code: 'disk', message: `the database refused (SQLSTATE ${code}): what it says` });
+  expect(failure).toMatchObject({
+    code: 'disk',
+    message: `the database returned an error (SQLSTATE ${code}): what it says`,
+  });
 });

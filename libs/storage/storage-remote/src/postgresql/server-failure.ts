@@ -21,9 +21,9 @@ interface Failure {
  */
 export function failureOf(error: unknown): Unreachable | StorageError {
   const { code, message, severity } = error as Failure;
-  const text = typeof message === 'string' && message !== '' ? message : String(code ?? 'no answer');
+  const text = typeof message === 'string' && message !== '' ? message : String(code ?? 'no response');
   if (typeof code !== 'string' || typeof severity !== 'string' || PASSING.test(code))
     return new Unreachable(text, { cause: error });
   // Messages of the server name tables and rights, and no values: those are parameters.
-  return new StorageError('disk', `the database refused (SQLSTATE ${code}): ${text}`, { cause: error });
+  return new StorageError('disk', `the database returned an error (SQLSTATE ${code}): ${text}`, { cause: error });
 }

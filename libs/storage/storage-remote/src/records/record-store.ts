@@ -41,9 +41,9 @@ interface MarkedHead extends ReadHead {
 }
 
 /**
- * A store in records of a database; see docs/design/shared-database.md for what they hold. A group that fits one
- * transaction is one. A larger one is staged first, takes effect by the one transaction that names it in the head, and
- * is then put where it belongs; until it is there, nobody reads.
+ * A store in records of a database; see docs/internals/design/shared-database.md for what they hold. A group that fits
+ * one transaction is one. A larger one is staged first, takes effect by the one transaction that names it in the head,
+ * and is then put where it belongs; until it is there, nobody reads.
  */
 export class RecordStore implements RemoteStore {
   readonly kind: string;
@@ -70,7 +70,7 @@ export class RecordStore implements RemoteStore {
       // The entry of the feed goes with them.
       keysAtOnce: changesMax - 1,
       bytesAtOnce: weightMax / 2,
-      advice: 'it has to be written in smaller parts',
+      advice: 'split the write into smaller requests',
     };
   }
 
@@ -84,7 +84,7 @@ export class RecordStore implements RemoteStore {
     } else if (format !== undefined && format !== FORMAT)
       throw new StorageError(
         'corrupt',
-        `the records in ${this.kind} are of format ${JSON.stringify(format)}: expected ${String(FORMAT)}`,
+        `the records in ${this.kind} have format ${JSON.stringify(format)}: expected ${String(FORMAT)}`,
       );
     this.#records.watch(HEAD, () => {
       for (const hint of this.#hints) hint();
@@ -222,7 +222,7 @@ export class RecordStore implements RemoteStore {
     try {
       await this.#finish(head);
     } catch (cause) {
-      throw new Unreachable('a large write took effect, and is not yet where it belongs', { cause });
+      throw new Unreachable('a large write is committed, but moving its staged chunks into place failed', { cause });
     }
   }
 
@@ -236,7 +236,7 @@ export class RecordStore implements RemoteStore {
       if (now?.mark !== mark) return;
       const changes = readChanges(part?.value, this.#records.limits.changesMax);
       if (!changes?.every(([name]) => name.startsWith(DATA))) {
-        this.#log.error('a part of a large write is gone or cannot be read: the rest of it is given up', {
+        this.#log.error('a staged chunk of a large write is missing or unreadable; discarding the rest', {
           id: staged.id,
           at,
         });

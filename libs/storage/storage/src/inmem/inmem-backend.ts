@@ -103,7 +103,7 @@ export class InmemBackend implements Backend {
   }
 }
 
-const closed = (): StorageError => new StorageError('closed', 'the store is closed');
+const closed = (): StorageError => new StorageError('closed', 'storage is closed');
 
 /** The coordinator of a store that no other node shares: this one is active from the start. */
 export function alwaysActive(self: NodeAddress, sinceMs: number): HaCoordinator {

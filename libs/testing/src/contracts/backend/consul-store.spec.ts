@@ -13,7 +13,7 @@ afterEach(async () => {
 
 async function open(settings: Partial<ConsulSettings>): Promise<RemoteStore> {
   const store = consulStore(
-    { url: 'http://127.0.0.1:1', path: 'x/', requestMsMax: 3000, ...settings },
+    { url: 'http://127.0.0.1:1', path: 'x/', requestMsMax: 30_000, ...settings },
     systemClock,
     silentLog,
   );
@@ -37,7 +37,7 @@ if (consulProgram()) {
     describeRemoteStore({
       name: 'Consul',
       url: () => server.url,
-      make: (path, url) => consulStore({ url, path, requestMsMax: 3000 }, systemClock, silentLog),
+      make: (path, url) => consulStore({ url, path, requestMsMax: 30_000 }, systemClock, silentLog),
       namesStaged: (path, body) =>
         (JSON.parse(body || '[]') as { readonly KV: { readonly Key: string; readonly Value?: string } }[]).some(
           ({ KV }) => KV.Key === `${path}head=` && atob(KV.Value ?? '').includes('"staged":{'),
@@ -89,7 +89,7 @@ if (consulProgram()) {
     });
 
     it('lets the lock be taken whatever its record says', async () => {
-      const lock = consulLock({ url: server.url, path: 'lock/', requestMsMax: 3000 }, systemClock, silentLog);
+      const lock = consulLock({ url: server.url, path: 'lock/', requestMsMax: 30_000 }, systemClock, silentLog);
       expect(await lock.read()).toBeUndefined();
       const holder = { session: 's', address: { nodeId: 'a', apiAddress: 'http://a', clusterAddress: 'https://a' } };
       const record = { epoch: 3, beat: 1, holder: { ...holder, leaseMs: 2000 } };

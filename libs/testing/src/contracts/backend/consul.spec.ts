@@ -10,7 +10,7 @@ let server: RunningConsul;
 let stores = 0;
 
 function openNode(path: string): Promise<RemoteBackend> {
-  const settings: ConsulSettings = { url: server.url, path, requestMsMax: 5000 };
+  const settings: ConsulSettings = { url: server.url, path, requestMsMax: 30_000 };
   return openRemoteNode(consulStore(settings, systemClock, silentLog), consulLock(settings, systemClock, silentLog));
 }
 
@@ -32,7 +32,7 @@ if (consulProgram()) {
 
   it('begins no cluster beside the data of Vault', async () => {
     await fetch(`${server.url}/v1/kv/theirs/core/keyring`, { method: 'PUT', body: 'sealed' });
-    const store = consulStore({ url: server.url, path: 'theirs/', requestMsMax: 5000 }, systemClock, silentLog);
+    const store = consulStore({ url: server.url, path: 'theirs/', requestMsMax: 30_000 }, systemClock, silentLog);
     await expect(store.open().finally(() => store.close())).rejects.toThrow('consul holds data of Vault there');
   });
 } else

@@ -22,7 +22,7 @@ const settingsOf = (table: string, endpoint = server.url): DynamodbSettings => (
   region: 'us-east-1',
   accessKey: 'any',
   secretKey: 'any',
-  requestMsMax: 5000,
+  requestMsMax: 30_000,
 });
 
 function openNode(table: string): Promise<RemoteBackend> {

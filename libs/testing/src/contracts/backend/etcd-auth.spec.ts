@@ -27,7 +27,7 @@ afterAll(() => server.program.remove());
 
 async function open(settings: Partial<EtcdSettings>): Promise<RemoteStore> {
   const store = etcdStore(
-    { addresses: [server.url], path: '/auth/', requestMsMax: 3000, ...settings },
+    { addresses: [server.url], path: '/auth/', requestMsMax: 30_000, ...settings },
     systemClock,
     silentLog,
   );

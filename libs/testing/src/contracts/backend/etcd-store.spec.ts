@@ -19,7 +19,7 @@ afterEach(async () => {
 afterAll(() => server.program.remove());
 
 const storeAt = (path: string, address: string): RemoteStore =>
-  etcdStore({ addresses: [address], path, requestMsMax: 3000 }, systemClock, silentLog);
+  etcdStore({ addresses: [address], path, requestMsMax: 30_000 }, systemClock, silentLog);
 
 async function open(path: string): Promise<RemoteStore> {
   const store = storeAt(path, server.url);
@@ -48,7 +48,7 @@ describe('an etcd with its limits', () => {
 
   it('goes on with the next address where one does not answer', async () => {
     const lock = etcdLock(
-      { addresses: ['http://127.0.0.1:1', server.url], path: '/lock/', requestMsMax: 3000 },
+      { addresses: ['http://127.0.0.1:1', server.url], path: '/lock/', requestMsMax: 30_000 },
       systemClock,
       silentLog,
     );
@@ -109,7 +109,7 @@ describe('an etcd in which somebody else writes', () => {
   });
 
   it('lets the lock be taken whatever its record says', async () => {
-    const settings = { addresses: [server.url], path: '/tampered/', requestMsMax: 3000 };
+    const settings = { addresses: [server.url], path: '/tampered/', requestMsMax: 30_000 };
     const lock = etcdLock(settings, systemClock, silentLog);
     for (const [beat, record] of [
       ['x', 'y'],

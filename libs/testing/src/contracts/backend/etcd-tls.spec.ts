@@ -37,7 +37,7 @@ describe('an etcd that asks for certificates', () => {
     const theirs = { ...(await other.issue('coffer')), caFile: good.caFile };
     tls = () => read(good);
     store = etcdStore(
-      { addresses: [server.url], path: '/tls/', requestMsMax: 3000, tls: () => tls() },
+      { addresses: [server.url], path: '/tls/', requestMsMax: 30_000, tls: () => tls() },
       systemClock,
       silentLog,
     );

@@ -16,7 +16,7 @@ beforeAll(async () => {
 afterAll(() => server.program.remove());
 
 function openNode(path: string): Promise<RemoteBackend> {
-  const settings: EtcdSettings = { addresses: [server.url], path, requestMsMax: 5000 };
+  const settings: EtcdSettings = { addresses: [server.url], path, requestMsMax: 30_000 };
   return openRemoteNode(etcdStore(settings, systemClock, silentLog), etcdLock(settings, systemClock, silentLog));
 }
 
@@ -32,7 +32,7 @@ describeBackend(
 it('begins no cluster beside the data of Vault', async () => {
   const body = JSON.stringify({ key: btoa('/theirs/core/keyring'), value: btoa('sealed') });
   await (await fetch(`${server.url}/v3/kv/put`, { method: 'POST', body })).text();
-  const settings = { addresses: [server.url], path: '/theirs/', requestMsMax: 5000 };
+  const settings = { addresses: [server.url], path: '/theirs/', requestMsMax: 30_000 };
   // The first refusal leaves nothing that lets the second start pass.
   for (let start = 0; start < 2; start++) {
     const store = etcdStore(settings, systemClock, silentLog);

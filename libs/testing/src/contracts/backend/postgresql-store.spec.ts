@@ -149,7 +149,10 @@ describe('a store in PostgreSQL', () => {
   });
 
   it('works on tables that were made by hand as the documentation shows, by a user with no more rights than it says', async () => {
-    const documentation = readFileSync(join(import.meta.dirname, '../../../../../docs/configuration.md'), 'utf8');
+    const documentation = readFileSync(
+      join(import.meta.dirname, '../../../../../docs/reference/configuration.md'),
+      'utf8',
+    );
     const [, made = ''] = /```sql\n([^`]*)```/.exec(documentation) ?? [];
     expect(made).toContain('CREATE TABLE coffer_ha_locks');
     server.run(made);

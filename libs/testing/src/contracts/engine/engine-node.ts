@@ -215,7 +215,7 @@ export class EngineNode {
 
   /** Another node leads from now on. What this one is doing goes on, and comes to nothing in the store. */
   resign(): void {
-    this.lead.abort(new Error('this node no longer leads'));
+    this.lead.abort(new Error('this node is no longer the active node'));
     this.duties.follow(undefined);
   }
 

@@ -160,7 +160,12 @@ export class OpenEngine {
     if (!declared) throw new RequestError('unsupported-operation');
     const usual = this.#node.home.options.quickKeys ? quickKey(match.path) : {};
     const sent: Data = Object.assign(Object.create(null) as Record<string, unknown>, usual, data);
-    const typed = coerceFields(match.path.fields, match.captures, sent, match.path.arbitraryFields ?? false);
+    const typed = coerceFields(
+      match.path.fields,
+      match.captures,
+      sent,
+      match.path.arbitraryFields ?? match.path.moreFields ?? false,
+    );
     if (asker.rawBody && !match.path.rawBody) throw new Error(`${match.path.pattern} does not declare rawBody`);
     const asked = this.#request(operation, path, sent, asker);
     const request = { ...asked, headers: headersFor(asked, this.#live, match.path) };
@@ -309,7 +314,7 @@ export class OpenEngine {
   }
 
   async close(): Promise<void> {
-    this.#node.end.abort(new Error('the mount has ended'));
+    this.#node.end.abort(new Error('the mount has been stopped'));
     this.#node.resign();
     await this.type.stop?.(this.#engine);
     this.#node.close();

@@ -5,7 +5,7 @@ import { READ_BUGS } from './read-bugs.ts';
 import { REPLICATION_BUGS } from './replication-bugs.ts';
 import { STORAGE_BUGS } from './storage-bugs.ts';
 
-/** Each must be found; see the spec, and `docs/raft-history.md` for what they were. */
+/** Each must be found; see the spec, and `docs/internals/raft-history.md` for what they were. */
 export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...ELECTION_BUGS,
   ...REPLICATION_BUGS,

@@ -23,7 +23,7 @@ describe('an altered core', () => {
   });
 
   it('says where each mistake was made, and so does the documentation', async () => {
-    const page = await readFile(new URL('../../../../../docs/raft-history.md', import.meta.url), 'utf8');
+    const page = await readFile(new URL('../../../../../docs/internals/raft-history.md', import.meta.url), 'utf8');
     for (const { name } of PLANTED_BUGS) expect(page).toContain(`| ${name} `);
     for (const { name, sources } of PLANTED_BUGS) {
       expect([name, sources.length > 0 && sources.every((source) => source.length > 0)]).toEqual([name, true]);

@@ -85,7 +85,7 @@ function loop(...bounds: readonly Value[]): Value {
     return untyped(NUMBER_FUNCTIONS.parseInt?.run(text)) as bigint;
   });
   const [start, end] = numbers.length === 1 ? [0n, numbers[0] ?? 0n] : [numbers[0] ?? 0n, numbers[1] ?? 0n];
-  if (end - start > LOOP_MAX) throw new TemplateError(`loop: expected at most ${String(LOOP_MAX)} turns`);
+  if (end - start > LOOP_MAX) throw new TemplateError(`loop: expected at most ${String(LOOP_MAX)} iterations`);
   return Array.from({ length: Math.max(Number(end - start), 0) }, (_, at) => start + BigInt(at));
 }
 

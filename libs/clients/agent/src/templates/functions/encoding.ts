@@ -23,7 +23,7 @@ function parsed(name: string, text: string, parse: (text: string) => unknown) {
     return parsedValue(parse(fromBytesText(text)));
   } catch (error) {
     // The message of the parser may hold a piece of a secret, and the log shows causes.
-    throw new TemplateError(`${name}: the text cannot be parsed (${(error as Error).name})`);
+    throw new TemplateError(`${name}: the input cannot be parsed (${(error as Error).name})`);
   }
 }
 

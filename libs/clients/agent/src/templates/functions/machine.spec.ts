@@ -46,7 +46,7 @@ describe('files that a template reads and writes', () => {
     expect(readFileSync(at('real/a'), 'utf8')).toBe('new');
     symlinkSync(at('real'), at('link'));
     symlinkSync(at('real/b'), at('b'));
-    for (const name of ['link/b', 'b']) expect(() => write(name)).toThrow('is a link');
+    for (const name of ['link/b', 'b']) expect(() => write(name)).toThrow('is a symbolic link');
     expect(existsSync(at('real/b'))).toBe(false);
   });
 });

@@ -97,7 +97,8 @@ function writeToFile(given: readonly string[]): Value {
   const text = Buffer.from(`${more.at(-1) ?? ''}${flags.includes('newline') ? '\n' : ''}`, 'latin1');
   try {
     for (const place of [dirname(path), path])
-      if (lstatSync(place, { throwIfNoEntry: false })?.isSymbolicLink()) throw new TemplateError(`${place} is a link`);
+      if (lstatSync(place, { throwIfNoEntry: false })?.isSymbolicLink())
+        throw new TemplateError(`${place} is a symbolic link`);
     const [owner, ownGroup] = [idOf('user', user) ?? -1, idOf('group', group) ?? -1];
     makeFoldersSync(dirname(path));
     const draft = flags.includes('append') ? undefined : draftOf(path);

@@ -9,7 +9,7 @@ const INT_BITS = 64;
 
 function numeral(name: string, value: Value): Numeral {
   if (typeof value === 'bigint' || typeof value === 'number') return value;
-  const shown = typeof value === 'string' || value instanceof NamedText ? ', which parseInt makes a number' : '';
+  const shown = typeof value === 'string' || value instanceof NamedText ? '; convert it with parseInt' : '';
   throw new TemplateError(`${name}: unknown type ${typeOf(value)}${shown}`);
 }
 

@@ -16,7 +16,7 @@ export const pluginFunction = (env: AgentWorld['env']): TemplateFunction => ({
     const [program = '', ...texts] = given.map((text) => fromBytesText(String(text)));
     if (program === '') return '';
     if ([program, ...texts].some((text) => text.includes('\0')))
-      throw new TemplateError('expected arguments without zero bytes');
+      throw new TemplateError('expected arguments without NUL bytes');
     const { error, status, signal, stdout } = spawnSync(
       program,
       texts.map(trimSpace).filter((text) => text !== ''),
@@ -29,7 +29,7 @@ export const pluginFunction = (env: AgentWorld['env']): TemplateFunction => ({
       },
     );
     if (error) throw new TemplateError(`${program} cannot be run: ${String((error as NodeJS.ErrnoException).code)}`);
-    if (status !== 0) throw new TemplateError(`${program} ended with ${signal ?? `exit code ${String(status)}`}`);
+    if (status !== 0) throw new TemplateError(`${program} exited with ${signal ?? `exit code ${String(status)}`}`);
     return toBytesText(trimSpace(stdout.toString('utf8')));
   },
 });

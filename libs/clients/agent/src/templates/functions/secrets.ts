@@ -23,7 +23,7 @@ function pairsOf(texts: readonly string[]): Readonly<Record<string, string>> {
     .filter((text) => text !== '')
     .map((text) => {
       const at = text.indexOf('=');
-      if (at === -1) throw new TemplateError('not k=v pair: expected "=" in each argument behind the path');
+      if (at === -1) throw new TemplateError('not k=v pair: expected "=" in each argument after the path');
       return [text.slice(0, at).trim(), text.slice(at + 1).trim()] as const;
     });
   return Object.fromEntries(pairs);

@@ -59,7 +59,8 @@ function splitToMap(outer: string, inner: string, text: string): Value {
 
 function join(separator: string, list: GoList): Value {
   const stranger = list.find((item) => typeof item !== 'string');
-  if (stranger !== undefined) throw new TemplateError(`expected a list of texts, which has a ${typeOf(stranger)}`);
+  if (stranger !== undefined)
+    throw new TemplateError(`expected a list of strings, but found a ${typeOf(stranger)} in it`);
   return list.join(separator);
 }
 

@@ -9,8 +9,8 @@ import type { OidcClient, Provider } from './records.ts';
 
 const fields = {
   name: field.name('Name of the provider.', { word: true }),
-  client_id: field.string('Id of the client.', { default: '' }),
-  redirect_uri: field.string('Where the user is sent back to.', { default: '' }),
+  client_id: field.string('ID of the client.', { default: '' }),
+  redirect_uri: field.string('Redirect URI of the client.', { default: '' }),
 };
 type Sent = FieldValues<typeof fields>;
 
@@ -63,8 +63,8 @@ export function applicationPath(deps: IdentityPathDeps): PathDeclaration<null> {
     });
   return definePath('oidc/provider/:name/application', {
     fields,
-    help: { synopsis: 'Says whether an application may send its users here.' },
+    help: { synopsis: 'Checks that a client and redirect URI are allowed for a provider.' },
     unauthenticated: true,
-    read: { summary: 'Where the application gets its users back', handler },
+    read: { summary: "Validate a client's redirect URI", handler },
   });
 }

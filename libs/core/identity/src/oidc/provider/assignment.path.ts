@@ -29,9 +29,9 @@ const unique = (ids: readonly string[]): readonly string[] => [...new Set(ids)].
 export const assignmentPaths: readonly PathDeclaration<null>[] = [
   definePath('oidc/assignment', {
     fields: pageFields,
-    help: { synopsis: 'Lists who may log in by clients.' },
+    help: { synopsis: 'Lists assignments, which define who may authenticate with a client.' },
     list: {
-      summary: 'Names of assignments',
+      summary: 'List assignments',
       handler: async (_: null, page, context) =>
         listResponse(
           await withAlways(assignments, transactionOf(context), context.request.namespace.id, ALLOW_ALL, page),
@@ -41,20 +41,22 @@ export const assignmentPaths: readonly PathDeclaration<null>[] = [
   definePath('oidc/assignment/:name', {
     fields: {
       name: field.name('Name of the assignment.', { word: true }),
-      entity_ids: field.commaStrings('Ids of entities that may log in.', { itemsMax: IDS_MAX }),
-      group_ids: field.commaStrings('Ids of groups whose members may log in.'),
+      entity_ids: field.commaStrings('IDs of entities that may log in.', { itemsMax: IDS_MAX }),
+      group_ids: field.commaStrings('IDs of groups whose members may log in.'),
     },
-    help: { synopsis: 'Shows or says who may log in by clients.' },
+    help: {
+      synopsis: 'Reads, creates, updates or deletes an assignment, which defines who may authenticate with a client.',
+    },
     exists: async (_: null, { name }, context) => (await find(name, context)) !== undefined,
     read: {
-      summary: 'An assignment',
+      summary: 'Read an assignment',
       handler: async (_: null, { name }, context): Promise<Response | undefined> => {
         const found = await find(name, context);
         return found && { data: { entity_ids: found.entityIds, group_ids: found.groupIds } };
       },
     },
     update: {
-      summary: 'Make or change an assignment',
+      summary: 'Create or update an assignment',
       handler: async (_: null, sent, context): Promise<undefined> => {
         if (sent.name === ALLOW_ALL) throw badRequest(`modification of assignment "${sent.name}" not allowed`);
         const before = await find(sent.name, context);
@@ -64,6 +66,6 @@ export const assignmentPaths: readonly PathDeclaration<null>[] = [
         });
       },
     },
-    delete: { summary: 'Remove an assignment', handler: (_: null, { name }, context) => remove(name, context) },
+    delete: { summary: 'Delete an assignment', handler: (_: null, { name }, context) => remove(name, context) },
   }),
 ];

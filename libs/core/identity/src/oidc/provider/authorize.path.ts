@@ -19,15 +19,15 @@ const CODE_MS = 5 * 60_000;
 
 const fields = {
   name: field.name('Name of the provider.', { word: true }),
-  client_id: field.string('Id of the client.', { default: '' }),
-  scope: field.string('What the client wants to know, apart by spaces; openid among it.', { default: '' }),
-  redirect_uri: field.string('Where the user is sent back to.', { default: '' }),
-  response_type: field.string('code, and nothing else.', { default: '' }),
-  state: field.string('Comes back as it is.', { default: '' }),
-  nonce: field.string('Stands in the id token, as it is.', { default: '' }),
-  max_age: field.int('Since when the user may have logged in at the earliest, in seconds ago.'),
-  code_challenge: field.string('Of the secret that the client shows later (PKCE, RFC 7636).'),
-  code_challenge_method: field.string('How it is made of the secret.', {
+  client_id: field.string('ID of the client.', { default: '' }),
+  scope: field.string('Space-separated scopes. Must include openid.', { default: '' }),
+  redirect_uri: field.string('Redirect URI of the client.', { default: '' }),
+  response_type: field.string('Response type. Only code is supported.', { default: '' }),
+  state: field.string('Opaque value that is returned to the client unchanged.', { default: '' }),
+  nonce: field.string('Value for the nonce claim of the ID token.', { default: '' }),
+  max_age: field.int('Maximum time in seconds since the user last authenticated.'),
+  code_challenge: field.string('PKCE code challenge (RFC 7636).'),
+  code_challenge_method: field.string('Method used to derive the PKCE code challenge.', {
     default: 'plain',
     allowedValues: ['plain', 'S256'],
   }),
@@ -102,7 +102,7 @@ async function authorize(
   const scopes = scopesOf(sent, provider);
   const { entityId = '', loginAlias, limits = [] } = coreContext(context).token ?? {};
   // Applications know the user alone: there the agent could do whatever the person may.
-  if (limits.length > 0) throw new ProtocolRefusal('access_denied', 'an agent cannot log in as somebody');
+  if (limits.length > 0) throw new ProtocolRefusal('access_denied', 'an agent cannot log in on behalf of a user');
   const user = { entityId, ...(loginAlias ? { loginAlias } : {}) };
   const entity = await activeEntity(context, user);
   if (!entity) throw new ProtocolRefusal('access_denied', 'identity entity must be associated with the request');
@@ -132,9 +132,9 @@ export function authorizePath(deps: IdentityPathDeps): PathDeclaration<null> {
     answerProtocol(() => authorize(deps, sent, context), { state: sent.state });
   return definePath('oidc/provider/:name/authorize', {
     fields,
-    help: { synopsis: 'Lets the caller log in to an application.' },
+    help: { synopsis: 'OIDC authorization endpoint: issues an authorization code for the caller.' },
     secretAnswer: true,
-    read: { summary: 'A code for the application', runs: 'active', handler },
-    update: { summary: 'A code for the application', handler },
+    read: { summary: 'Request an authorization code', runs: 'active', handler },
+    update: { summary: 'Request an authorization code', handler },
   });
 }

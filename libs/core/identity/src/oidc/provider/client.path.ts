@@ -12,12 +12,12 @@ const TYPES = ['confidential', 'public'];
 /** What operators say of a client. */
 export const clientFields = {
   name: field.name('Name of the client.', { word: true }),
-  redirect_uris: field.commaStrings('Where users may be sent back to.'),
-  assignments: field.commaStrings(`Who may log in; ${ALLOW_ALL} for everybody.`),
-  key: field.string('Name of the key that signs its tokens; default if left out. It stays.'),
-  id_token_ttl: field.duration('How long its id tokens are good; 24 h at first.'),
-  access_token_ttl: field.duration('How long its access tokens are good; 24 h at first.'),
-  client_type: field.string('Whether it can keep a secret (confidential), or not (public). It stays.', {
+  redirect_uris: field.commaStrings('Allowed redirect URIs.'),
+  assignments: field.commaStrings(`Assignments that define who may authenticate, or ${ALLOW_ALL} for everyone.`),
+  key: field.string("Name of the key that signs the client's tokens. Cannot be changed later. Default: default."),
+  id_token_ttl: field.duration('TTL of ID tokens. Default: 24h.'),
+  access_token_ttl: field.duration('TTL of access tokens. Default: 24h.'),
+  client_type: field.string('Client type: confidential (has a client secret) or public. Cannot be changed later.', {
     allowedValues: TYPES,
   }),
 };
@@ -79,9 +79,9 @@ export function clientPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
   return [
     definePath('oidc/client', {
       fields: pageFields,
-      help: { synopsis: 'Lists the applications whose users log in here.' },
+      help: { synopsis: 'Lists OIDC clients.' },
       list: {
-        summary: 'Names of clients',
+        summary: 'List clients',
         handler: async (_: null, page, context): Promise<Response | undefined> => {
           const found = await oidcClients.all(transactionOf(context), context.request.namespace.id, pageOf(page));
           const info = found.map(([name, client]) => [name, describe(client)] as const);
@@ -94,11 +94,11 @@ export function clientPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
     }),
     definePath('oidc/client/:name', {
       fields: clientFields,
-      help: { synopsis: 'Shows, makes, changes or removes an application whose users log in here.' },
+      help: { synopsis: 'Reads, creates, updates or deletes an OIDC client.' },
       exists: async (_: null, { name }, context) =>
         (await oidcClients.get(transactionOf(context), context.request.namespace.id, name)) !== undefined,
       read: {
-        summary: 'A client, with its secret',
+        summary: 'Read a client and its secret',
         handler: async (_: null, { name }, context): Promise<Response | undefined> => {
           const client = await oidcClients.get(transactionOf(context), context.request.namespace.id, name);
           if (!client) return undefined;
@@ -109,11 +109,11 @@ export function clientPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
         },
       },
       update: {
-        summary: 'Make or change a client',
+        summary: 'Create or update a client',
         handler: (_: null, sent, context) => saveClient(deps, sent, context),
       },
       delete: {
-        summary: 'Remove a client',
+        summary: 'Delete a client',
         handler: (_: null, { name }, context): undefined => {
           oidcClients.delete(transactionOf(context), context.request.namespace.id, name);
         },

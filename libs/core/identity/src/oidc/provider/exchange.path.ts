@@ -21,12 +21,12 @@ export const ACCESS_TOKEN = 'at+jwt';
 
 const fields = {
   name: field.name('Name of the provider.', { word: true }),
-  grant_type: field.string('authorization_code, and nothing else.', { default: '' }),
-  code: field.string('What the user brought from here.', { default: '', secret: true }),
-  redirect_uri: field.string('Where the user was sent back to.', { default: '' }),
-  code_verifier: field.string('The secret of the code challenge.', { default: '', secret: true }),
-  client_id: field.string('Id of the client, unless a header says it.', { default: '' }),
-  client_secret: field.string('Secret of the client, unless a header says it.', { default: '', secret: true }),
+  grant_type: field.string('Grant type. Only authorization_code is supported.', { default: '' }),
+  code: field.string('Authorization code from the authorization endpoint.', { default: '', secret: true }),
+  redirect_uri: field.string('Redirect URI of the authorization request.', { default: '' }),
+  code_verifier: field.string('PKCE code verifier.', { default: '', secret: true }),
+  client_id: field.string('Client ID, unless sent in the Authorization header.', { default: '' }),
+  client_secret: field.string('Client secret, unless sent in the Authorization header.', { default: '', secret: true }),
 };
 type Sent = FieldValues<typeof fields>;
 
@@ -178,12 +178,12 @@ async function exchange(
 export function exchangePath(deps: IdentityPathDeps): PathDeclaration<null> {
   return definePath('oidc/provider/:name/token', {
     fields,
-    help: { synopsis: 'Gives an application tokens for the code that its user brought.' },
+    help: { synopsis: 'OIDC token endpoint: exchanges an authorization code for tokens.' },
     unauthenticated: true,
     headers: ['authorization'],
     secretAnswer: true,
     update: {
-      summary: 'Tokens of a user',
+      summary: 'Exchange an authorization code for tokens',
       handler: (_: null, sent, context) => answerProtocol(() => exchange(deps, sent, context)),
     },
   });

@@ -16,9 +16,9 @@ const name = field.name('Name of the provider.', { word: true });
 
 const fields = {
   name,
-  issuer: field.string('Address of the server that tokens name; that of the node if empty.'),
-  allowed_client_ids: field.commaStrings('Ids of the clients that may use it; * for all.'),
-  scopes_supported: field.commaStrings('Scopes that its clients may ask for.'),
+  issuer: field.string("Scheme, host and port for the iss claim. Default: the node's API address."),
+  allowed_client_ids: field.commaStrings('IDs of the clients that may use it; * for all.'),
+  scopes_supported: field.commaStrings('Scopes that clients may request.'),
 };
 
 /** What its tokens name as `iss`; its own paths lie below. */
@@ -53,7 +53,8 @@ async function save(sent: FieldValues<typeof fields>, context: RequestContext): 
     scopesSupported: [...new Set(sent.scopes_supported ?? before?.scopesSupported ?? [])].sort(),
   };
   checkIssuer(provider.issuer);
-  if (provider.issuer !== '') context.warn('Tokens are good only for who asks this very address for the keys.');
+  if (provider.issuer !== '')
+    context.warn('Tokens must be validated against this issuer address: clients must fetch the keys from it.');
   await checkScopes(provider.scopesSupported, context);
   providers.put(transactionOf(context), context.request.namespace.id, sent.name, provider);
 }
@@ -68,7 +69,8 @@ async function checkScopes(names: readonly string[], context: RequestContext): P
       const other = seen.get(claim);
       if (other !== undefined)
         context.warn(
-          `The scopes "${other}" and "${scopeName}" both have the claim "${claim}": nobody can ask for both.`,
+          `The scopes "${other}" and "${scopeName}" both define the claim "${claim}" and cannot be requested ` +
+            'together.',
         );
       seen.set(claim, scopeName);
     }
@@ -138,29 +140,32 @@ async function list(
 export function providerPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
   return [
     definePath('oidc/provider', {
-      fields: { ...pageFields, allowed_client_id: field.string('Only providers for this client.', { default: '' }) },
-      help: { synopsis: 'Lists the providers by which applications log users in.' },
+      fields: {
+        ...pageFields,
+        allowed_client_id: field.string('List only providers that allow this client ID.', { default: '' }),
+      },
+      help: { synopsis: 'Lists OIDC providers.' },
       list: {
-        summary: 'Names of providers',
+        summary: 'List providers',
         ...ONE_ISSUER,
         handler: (_: null, { allowed_client_id: clientId, ...page }, context) => list(deps, page, clientId, context),
       },
     }),
     definePath('oidc/provider/:name', {
       fields,
-      help: { synopsis: 'Shows, makes, changes or removes a provider by which applications log users in.' },
+      help: { synopsis: 'Reads, creates, updates or deletes an OIDC provider.' },
       exists: async (_: null, sent, context) => (await find(sent.name, context)) !== undefined,
       read: {
-        summary: 'A provider',
+        summary: 'Read a provider',
         ...ONE_ISSUER,
         handler: async (_: null, sent, context): Promise<Response | undefined> => {
           const provider = await find(sent.name, context);
           return provider && { data: describe(deps, sent.name, provider, context) };
         },
       },
-      update: { summary: 'Make or change a provider', handler: (_: null, sent, context) => save(sent, context) },
+      update: { summary: 'Create or update a provider', handler: (_: null, sent, context) => save(sent, context) },
       delete: {
-        summary: 'Remove a provider',
+        summary: 'Delete a provider',
         handler: (_: null, sent, context): undefined => {
           if (sent.name === DEFAULT_PROVIDER) throw badRequest(`deletion of OIDC provider "${sent.name}" not allowed`);
           providers.delete(transactionOf(context), context.request.namespace.id, sent.name);
@@ -169,19 +174,19 @@ export function providerPaths(deps: IdentityPathDeps): readonly PathDeclaration<
     }),
     definePath('oidc/provider/:name/.well-known/openid-configuration', {
       fields: { name },
-      help: { synopsis: 'Tells anybody where a provider logs users in.' },
+      help: { synopsis: 'Returns the OIDC discovery document of a provider. Unauthenticated.' },
       unauthenticated: true,
       read: {
-        summary: 'Its addresses',
+        summary: 'Read the discovery document',
         ...ONE_ISSUER,
         handler: (_: null, sent, context) => discovery(deps, sent.name, context),
       },
     }),
     definePath('oidc/provider/:name/.well-known/keys', {
       fields: { name },
-      help: { synopsis: 'Shows anybody the public keys of a provider.' },
+      help: { synopsis: 'Returns the public keys (JWKS) of a provider. Unauthenticated.' },
       unauthenticated: true,
-      read: { summary: 'The public keys', handler: (_: null, sent, context) => keys(deps, sent.name, context) },
+      read: { summary: 'Read the public keys', handler: (_: null, sent, context) => keys(deps, sent.name, context) },
     }),
   ];
 }

@@ -19,9 +19,9 @@ async function remove(name: string, context: RequestContext): Promise<undefined>
 export const scopePaths: readonly PathDeclaration<null>[] = [
   definePath('oidc/scope', {
     fields: pageFields,
-    help: { synopsis: 'Lists the scopes that clients may ask for.' },
+    help: { synopsis: 'Lists the scopes that clients may request.' },
     list: {
-      summary: 'Names of scopes',
+      summary: 'List scopes',
       handler: async (_: null, page, context) =>
         listResponse(await scopes.names(transactionOf(context), context.request.namespace.id, pageOf(page))),
     },
@@ -29,21 +29,21 @@ export const scopePaths: readonly PathDeclaration<null>[] = [
   definePath('oidc/scope/:name', {
     fields: {
       name: field.name('Name of the scope.', { word: true }),
-      template: field.string('Its claims: JSON with placeholders, as it is or in base64.'),
-      description: field.string('What it is for.'),
+      template: field.string('JSON template for the claims of the scope, optionally base64-encoded.'),
+      description: field.string('Description of the scope.'),
     },
-    help: { synopsis: 'Shows or says which claims a scope has.' },
+    help: { synopsis: 'Reads, creates, updates or deletes a scope.' },
     exists: async (_: null, { name }, context) =>
       (await scopes.get(transactionOf(context), context.request.namespace.id, name)) !== undefined,
     read: {
-      summary: 'A scope',
+      summary: 'Read a scope',
       handler: async (_: null, { name }, context): Promise<Response | undefined> => {
         const scope = await scopes.get(transactionOf(context), context.request.namespace.id, name);
         return scope && { data: { ...scope } };
       },
     },
     update: {
-      summary: 'Make or change a scope',
+      summary: 'Create or update a scope',
       handler: async (_: null, { name, ...sent }, context): Promise<undefined> => {
         if (name === OPENID) throw badRequest(`the "${name}" scope name is reserved`);
         const tx = transactionOf(context);
@@ -54,6 +54,6 @@ export const scopePaths: readonly PathDeclaration<null>[] = [
         scopes.put(tx, context.request.namespace.id, name, { template, description });
       },
     },
-    delete: { summary: 'Remove a scope', handler: (_: null, { name }, context) => remove(name, context) },
+    delete: { summary: 'Delete a scope', handler: (_: null, { name }, context) => remove(name, context) },
   }),
 ];

@@ -52,7 +52,7 @@ async function userInfo(
   const entity = await activeEntity(context, user);
   // As at the exchange: whoever may not log in any more has no claims either.
   if (!client || !allows(provider, client.clientId) || !entity || !(await isAssigned(tx, namespace.id, client, entity)))
-    throw new ProtocolRefusal('access_denied', 'the user may not use the client any more', 403);
+    throw new ProtocolRefusal('access_denied', 'the user is no longer authorized to use the client', 403);
   const asked = String(payload.scope ?? '').split(' ');
   const names = asked.filter((scope) => provider.scopesSupported.includes(scope));
   return { ...(await scopeClaims(tx, namespace.id, names, entity, context.nowMs)), sub: entity.id };
@@ -64,10 +64,10 @@ export function userInfoPath(deps: IdentityPathDeps): PathDeclaration<null> {
     answerProtocol(() => userInfo(deps, name, context));
   return definePath('oidc/provider/:name/userinfo', {
     fields: { name: field.name('Name of the provider.', { word: true }) },
-    help: { synopsis: 'Tells an application who the holder of an access token is.' },
+    help: { synopsis: 'OIDC UserInfo endpoint: returns claims about the subject of an access token.' },
     // The access token is none of ours, but says who made it.
     unauthenticated: true,
-    read: { summary: 'Claims about the user', ...ONE_ISSUER, handler },
-    update: { summary: 'Claims about the user', ...ONE_ISSUER, handler },
+    read: { summary: 'Read claims about the user', ...ONE_ISSUER, handler },
+    update: { summary: 'Read claims about the user', ...ONE_ISSUER, handler },
   });
 }

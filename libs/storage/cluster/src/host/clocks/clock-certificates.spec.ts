@@ -29,6 +29,6 @@ it('a clock by which the certificate of the active node has expired is wrong, th
   await until(() => watch.wrong);
   expect(watch.knowsTime).toBe(false);
   expect(lines.filter(({ level }) => level === 'error').map(({ message }) => message)).toEqual([
-    expect.stringContaining('the certificate of the active node has expired'),
+    expect.stringContaining('the certificate of the active node appears expired'),
   ]);
 });

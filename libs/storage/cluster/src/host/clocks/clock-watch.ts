@@ -120,7 +120,7 @@ export class ClockWatch {
     const nowMs = this.#clock.monotonicMs();
     this.#farFrom.set(member, nowMs);
     for (const [known, atMs] of this.#farFrom) if (nowMs - atMs > FRESH_MS) this.#farFrom.delete(known);
-    if (this.#farFrom.size * 2 > others) this.#accuse('the certificates of the others have');
+    if (this.#farFrom.size * 2 > others) this.#accuse('the certificates of the other nodes appear');
   }
 
   /** Called often, while this node takes part. */
@@ -173,18 +173,18 @@ export class ClockWatch {
     const failures = (await Promise.allSettled(asked)).flatMap((answer): readonly unknown[] =>
       answer.status === 'rejected' ? [answer.reason] : [],
     );
-    for (const error of failures) this.#log.debug('another clock did not tell its time', { error });
+    for (const error of failures) this.#log.debug('failed to read the time of another node', { error });
     this.#asking = false;
     this.#judge();
     // The active node speaks for the others here, too: it would not lead if its clock had agreed with none.
-    if (failures.some(isOfCertificate)) this.#accuse('the certificate of the active node has');
+    if (failures.some(isOfCertificate)) this.#accuse('the certificate of the active node appears');
   }
 
   async #askLeader(leader: NodeAddress): Promise<void> {
     const { nodeId } = leader;
     const offsetMs = this.#offset?.of === nodeId ? this.#offset.ms : undefined;
     const question = Buffer.from(JSON.stringify({ offsetMs, nowMs: this.#clock.nowMs() }));
-    const { answer, aheadMs } = await within(this.#clock, ANSWER_MS_MAX, new Error('no answer in time'), (signal) =>
+    const { answer, aheadMs } = await within(this.#clock, ANSWER_MS_MAX, new Error('timed out'), (signal) =>
       this.#timed(
         async () => readNumbers(await this.#forward?.call(leader, CLOCK, question, signal)),
         ({ nowMs }) => nowMs,
@@ -261,11 +261,13 @@ export class ClockWatch {
     this.#agreed = !isFar;
     this.#jumped &&= isFar;
     if (isFar && !this.#wrong)
-      this.#log.error("this node's clock is wrong: it differs from the others. It does not lead until that is mended", {
-        aheadMs: this.#skewMs,
-      });
-    else if (!isFar && this.#wrong)
-      this.#log.info("this node's clock agrees with the others again", { aheadMs: this.#skewMs });
+      this.#log.error(
+        "this node's clock is out of sync with the cluster; it cannot be the leader until that is fixed",
+        {
+          aheadMs: this.#skewMs,
+        },
+      );
+    else if (!isFar && this.#wrong) this.#log.info("this node's clock is in sync again", { aheadMs: this.#skewMs });
     this.#wrong = isFar;
   }
 
@@ -288,21 +290,21 @@ export class ClockWatch {
   #accuse(whose: string): void {
     if (this.#agreed || this.#wrong) return;
     this.#wrong = true;
-    this.#log.error(`this node's clock is wrong: by it, ${whose} expired, or not become valid yet`);
+    this.#log.error(`this node's clock is out of sync: ${whose} expired or not yet valid`);
   }
 
   #tellDoubt(nowMs: number): void {
     const isAsked = this.#host.leads() || this.#host.databaseMs !== undefined;
     if (!isAsked || this.#agreed || this.#wrong || nowMs - this.#doubtSinceMs < DOUBT_MS_MAX) return;
     this.#doubtSinceMs = Infinity;
-    this.#log.warn('no other clock answers: this node does not lead before it has compared its own with one');
+    this.#log.warn('no other node reports its time; this node cannot be the leader until its clock is verified');
   }
 
   #stepAside(nowMs: number): void {
     if (!(this.#wrong || (this.#jumped && !this.#agreed)) || nowMs - this.#handedOverAtMs < HAND_OVER_EVERY_MS) return;
     this.#handedOverAtMs = nowMs;
     this.#jumped = false;
-    this.#host.handOver().catch((error: unknown) => this.#log.warn('the lead could not be handed over', { error }));
+    this.#host.handOver().catch((error: unknown) => this.#log.warn('failed to transfer leadership', { error }));
   }
 }
 

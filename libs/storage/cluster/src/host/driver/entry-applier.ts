@@ -53,7 +53,7 @@ export class EntryApplier {
     }
     if (payload.kind === 'restore') {
       if (this.#disk.applyRestore(entry.index, entry.term, payload.step)) {
-        this.#log.warn('a restore replaced the state', { index: entry.index });
+        this.#log.warn('applied a snapshot restore', { index: entry.index });
         this.#hooks.restored(entry.index);
       }
       return NO_OPS;

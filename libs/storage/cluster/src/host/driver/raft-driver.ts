@@ -272,7 +272,7 @@ export class RaftDriver {
       this.#hooks.standing(ready.status);
     }
     if (ready.rival !== undefined) {
-      this.#log.error('a second peer claims to lead this term; it is ignored', { peer: ready.rival });
+      this.#log.error('ignoring a second peer that claims leadership of this term', { peer: ready.rival });
     }
     if (ready.outdated === true) this.#hooks.outdated();
     if (ready.diverged === true) this.#hooks.diverged();
@@ -372,7 +372,7 @@ export class RaftDriver {
       // In the turn in which reads see the new state: no cache may outlive the old one.
       this.#raft.snapshotInstalled(meta);
       this.#figures.snapshotsInstalled++;
-      this.#log.info('a snapshot from the leader replaced the state', { index: meta.index });
+      this.#log.info('installed a snapshot from the leader', { index: meta.index });
       this.#hooks.members(staged.members);
       this.#hooks.replaced(meta.index);
     };

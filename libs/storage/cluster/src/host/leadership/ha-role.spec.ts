@@ -25,7 +25,7 @@ it('a leader that was met and is out of reach now serves nobody, until it is met
   const asked: string[] = [];
   const meet = ({ clusterAddress }: NodeAddress): Promise<NodeAddress> => {
     asked.push(clusterAddress);
-    return isThere ? Promise.resolve(leader) : Promise.reject(new Error('nobody listens there'));
+    return isThere ? Promise.resolve(leader) : Promise.reject(new Error('connection refused'));
   };
   const role = new HaRole(meet, clock, log);
   role.becomeStandby({ ...leader, clusterAddress: 'https://claimed:8201' });
@@ -36,7 +36,7 @@ it('a leader that was met and is out of reach now serves nobody, until it is met
   isThere = false;
   await clock.advance(10_000);
   expect([role.isServed, role.state]).toEqual([false, { role: 'standby', leader }]);
-  expect(lines.map(({ message }) => message)).toEqual([expect.stringContaining('out of reach')]);
+  expect(lines.map(({ message }) => message)).toEqual([expect.stringContaining('is unreachable')]);
   isThere = true;
   await clock.advance(2000);
   expect(role.isServed).toBe(true);

@@ -5,12 +5,12 @@ import type { Term } from 'raft-ts';
 
 /** Why a node is no longer active, as the log says it. */
 const ENDS = {
-  stopped: ['info', 'it is sealed, or ends'],
-  'handed-over': ['info', 'it handed the lead over'],
-  unheard: ['warn', 'most voters did not answer in time'],
-  outvoted: ['warn', 'others did not hear it in time, and began an election'],
-  disk: ['warn', 'its disk failed or is stuck'],
-  time: ['warn', 'its clock has to be compared with others first'],
+  stopped: ['info', 'it is sealed or shutting down'],
+  'handed-over': ['info', 'it transferred leadership'],
+  unheard: ['warn', 'a quorum of voters did not respond in time'],
+  outvoted: ['warn', 'other nodes missed its heartbeats and started an election'],
+  disk: ['warn', 'its disk failed or is stalled'],
+  time: ['warn', 'its clock must be verified against other nodes'],
 } as const;
 
 export type LeadEnd = keyof typeof ENDS;

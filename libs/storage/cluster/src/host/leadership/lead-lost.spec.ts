@@ -31,7 +31,9 @@ it('the log names a pause of the process', async () => {
   await cluster.of('a');
   pausedMs = 3_600_000;
   const told = (): boolean =>
-    lines.some(({ message, fields }) => message.includes('stood still') && Number(fields?.['pauseMs']) >= pausedMs);
+    lines.some(
+      ({ message, fields }) => message.includes('the process stalled') && Number(fields?.['pauseMs']) >= pausedMs,
+    );
   await until(told);
   expect(told()).toBe(true);
 });
@@ -42,12 +44,12 @@ describe('the log says why a node is no longer active', () => {
     const leader = cluster.leader();
     cluster.network.isolate(leader.self.nodeId);
     await until(() => leader.state().role !== 'active');
-    expect(last()).toEqual(['warn', 'most voters did not answer in time']);
+    expect(last()).toEqual(['warn', 'a quorum of voters did not respond in time']);
   });
 
   it('and does not where it handed the lead over', async () => {
     const last = await watched();
     await cluster.leader().stepDown();
-    expect(last()).toEqual(['info', 'it handed the lead over']);
+    expect(last()).toEqual(['info', 'it transferred leadership']);
   });
 });

@@ -36,9 +36,9 @@ describe('the log of a cluster', () => {
     expect(pass(60_000)).toEqual([]);
     state.unwell = ['c'];
     expect(pass(2000)).toEqual([]);
-    expect(pass(60_000)).toEqual([expect.stringMatching(/^warn .*cannot lose another voter.*\["c"\]/)]);
+    expect(pass(60_000)).toEqual([expect.stringMatching(/^warn .*failure tolerance is 0.*\["c"\]/)]);
     state.unwell = [];
-    expect(pass(60_000)).toEqual([expect.stringMatching(/^info .*can lose a voter again/)]);
+    expect(pass(60_000)).toEqual([expect.stringMatching(/^info .*can tolerate a voter failure again/)]);
   });
 
   it('does not say so while the lost voter is replaced', () => {
@@ -49,7 +49,7 @@ describe('the log of a cluster', () => {
     state.unwell = [];
     expect(pass(60_000)).toEqual([]);
     state.voters = ['a', 'b', 'd'];
-    expect(pass(60_000)).toEqual([expect.stringMatching(/^info .*can lose a voter again/)]);
+    expect(pass(60_000)).toEqual([expect.stringMatching(/^info .*can tolerate a voter failure again/)]);
   });
 
   it('says nothing of clusters that never bear a loss, nor on nodes that do not lead', () => {
@@ -70,8 +70,8 @@ describe('the log of a cluster', () => {
     state.leaderlessMs = 0;
     expect(pass(1000)).toEqual([]);
     state.leaderlessMs = 1;
-    expect(pass(60_000)).toEqual([expect.stringMatching(/^error no node leads/)]);
+    expect(pass(60_000)).toEqual([expect.stringMatching(/^error no leader: too few voters/)]);
     state.leaderlessMs = 0;
-    expect(pass(60_000)).toEqual([expect.stringMatching(/^info a node leads again/)]);
+    expect(pass(60_000)).toEqual([expect.stringMatching(/^info the cluster has a leader again/)]);
   });
 });

@@ -43,12 +43,12 @@ export class QuorumWatch {
     const leaderlessMs = this.#host.leaderlessMs();
     if (leaderlessMs >= LEADERLESS_MS && !this.#leaderless) {
       this.#leaderless = true;
-      this.#log.error('no node leads: too few voters are up and unsealed, or they do not reach each other', {
-        leaderlessMs,
+      this.#log.error('no leader: too few voters are up and unsealed, or they cannot reach each other', {
+        leaderlessMs: Math.round(leaderlessMs),
       });
     } else if (leaderlessMs === 0 && this.#leaderless) {
       this.#leaderless = false;
-      this.#log.info('a node leads again');
+      this.#log.info('the cluster has a leader again');
     }
   }
 
@@ -57,7 +57,7 @@ export class QuorumWatch {
     // The next leader says it anew.
     if (state === undefined) this.#weak = false;
     if (state === undefined || state.failureTolerance > 0) {
-      if (this.#weak) this.#log.info('the cluster can lose a voter again');
+      if (this.#weak) this.#log.info('the cluster can tolerate a voter failure again');
       this.#weak = false;
       this.#weakSinceMs = undefined;
       return;
@@ -71,6 +71,6 @@ export class QuorumWatch {
     if (this.#weak || nowMs - this.#weakSinceMs < WEAK_MS) return;
     this.#weak = true;
     const unwell = state.servers.flatMap(({ nodeId, healthy, voter }) => (voter && !healthy ? [nodeId] : []));
-    this.#log.warn('the cluster cannot lose another voter: the next one that fails stops all writes', { unwell });
+    this.#log.warn('failure tolerance is 0: if another voter fails, the cluster loses quorum', { unwell });
   }
 }

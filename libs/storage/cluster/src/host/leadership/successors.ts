@@ -58,7 +58,7 @@ export class Successors {
     const isSuccessor = ({ nodeId }: Member): boolean => echoes.has(nodeId) && echoes.get(nodeId)?.unfit !== true;
     if (!this.#host.otherVoters().some(isSuccessor)) return undefined;
     this.#restUntilMs = this.#clock.monotonicMs() + REST_MS;
-    this.#log.warn('this node refuses all requests, so another one is to lead', { reason });
+    this.#log.warn('giving up leadership because this node cannot serve requests', { reason });
     return this.#host.stepDown();
   }
 }

@@ -46,18 +46,19 @@ export class Announcer {
     const leader = this.#host.leaderAddress();
     if (leader === undefined) return undefined;
     const payload = Buffer.from(JSON.stringify(self));
-    return within(this.#clock, ANSWER_MS_MAX, new StorageError('deadline', 'no answer'), async (signal) => {
+    return within(this.#clock, ANSWER_MS_MAX, new StorageError('deadline', 'no response'), async (signal) => {
       await this.#forward.call(leader, ANNOUNCE, payload, signal);
     });
   }
 
   async #announced(payload: Uint8Array, from: string): Promise<Uint8Array> {
-    if (!this.#host.active()) throw new StorageError('not-active', 'only the active node changes the members');
+    if (!this.#host.active())
+      throw new StorageError('not-active', 'only the active node can change cluster membership');
     const address = readAddress(payload);
     // The sender is known by its certificate: nobody announces for another.
     if (address.nodeId !== from) throw new StorageError('conflict', 'a node can announce only itself');
     const known = this.#host.members().list.find((member) => member.nodeId === from);
-    if (known === undefined) throw new StorageError('conflict', 'the node is no member');
+    if (known === undefined) throw new StorageError('conflict', 'the node is not a cluster member');
     await this.#host.announce(known.peer, address);
     return new Uint8Array(0);
   }
@@ -71,7 +72,7 @@ function readAddress(payload: Uint8Array): NodeAddress {
   const raw = JSON.parse(Buffer.from(payload).toString('utf8')) as Partial<NodeAddress>;
   const { nodeId, apiAddress, clusterAddress } = raw;
   if (typeof nodeId !== 'string' || typeof apiAddress !== 'string' || typeof clusterAddress !== 'string') {
-    throw new StorageError('conflict', 'not an address of a node');
+    throw new StorageError('conflict', 'invalid node address');
   }
   return { nodeId, apiAddress, clusterAddress };
 }

@@ -56,7 +56,7 @@ export class Belonging {
 
   /** See `RaftNode.join`. @throws StorageError `conflict`, or the signal's reason */
   async join(grant: JoinGrant, signal: AbortSignal): Promise<void> {
-    if (this.#joining) throw new StorageError('conflict', 'this node is joining already');
+    if (this.#joining) throw new StorageError('conflict', 'this node is already joining');
     this.#joining = true;
     try {
       await this.#join(grant, signal);
@@ -75,7 +75,7 @@ export class Belonging {
     if (disk === undefined) throw new StorageError('closed', 'the storage is not open');
     const known = disk.identity;
     if (known?.clusterId !== clusterId || known.peer !== peerId) {
-      if (!disk.blank) throw new StorageError('conflict', 'this node holds the state of a cluster already');
+      if (!disk.blank) throw new StorageError('conflict', 'this node already has the data of a cluster');
       await this.#host.disconnect();
       await disk.adopt({ nodeId: self.nodeId, clusterId, peer: peerId });
     }
@@ -101,7 +101,7 @@ export class Belonging {
         return await this.#host.readBarrier(signal);
       } catch (error) {
         if (!(error instanceof StorageError) || !this.#host.running()) throw error;
-        this.#host.log.debug('waiting for the state of the cluster', { error });
+        this.#host.log.debug("waiting for the cluster's data", { error });
       }
     }
   }
@@ -124,8 +124,8 @@ export class Belonging {
     }
     if (this.#excludedBy.size === 0) {
       log.error(
-        'a member says that this node is none, and it hears no leader: if that is right, keep a copy of its storage folder, then wipe it to let it join again',
-        { member: by, why: why === 'lineage' ? 'a raft/peers.json does not name it' : 'it was removed' },
+        'a peer reports that this node is not a member: if so, back up and empty its storage directory to rejoin',
+        { member: by, why: why === 'lineage' ? 'a raft/peers.json does not list it' : 'it was removed' },
       );
     }
     this.#excludedBy.add(by);
@@ -143,7 +143,7 @@ export class Belonging {
     this.#host
       .disk()
       ?.mark(why)
-      .catch((error: unknown) => log.warn('the disk cannot remember why this node takes no part', { error }));
+      .catch((error: unknown) => log.warn('failed to persist the removal of this node', { error }));
   }
 
   /** Takes no further part, for good: what a removed node says would only disturb the others. */
@@ -152,9 +152,7 @@ export class Belonging {
     const disk = this.#host.disk();
     if (this.#leaving || disk?.identity === undefined || disk.identity.removed === true) return;
     this.#leaving = true;
-    log.error(
-      'this node was removed from the cluster: keep a copy of its storage folder, then wipe it to let it join again',
-    );
+    log.error('this node was removed from the cluster: to rejoin, back up and empty its storage directory');
     disk
       .mark('removed')
       .then(() => this.#host.disconnect())
@@ -162,7 +160,7 @@ export class Belonging {
         () => {
           for (const listener of this.#listeners) listener();
         },
-        (error: unknown) => log.error('cannot leave the cluster in good order', { error }),
+        (error: unknown) => log.error('failed to leave the cluster cleanly', { error }),
       )
       .finally(() => {
         this.#leaving = false;

@@ -110,13 +110,13 @@ export class Echoes {
       ...(unfit ? { unfit } : {}),
     };
     const payload = Buffer.from(JSON.stringify(told));
-    within(this.#clock, ECHO_MS_MAX, new Error('no answer in time'), (signal) =>
+    within(this.#clock, ECHO_MS_MAX, new Error('timed out'), (signal) =>
       this.#forward.call(leader, ECHO, payload, signal),
     )
       .then((answer) => {
         if (answer.length > 0) this.#nextAtMs = nowMs + UNHEARD_MS;
       })
-      .catch((error: unknown) => this.#log.debug('the active node did not hear of this one', { error }))
+      .catch((error: unknown) => this.#log.debug('failed to send a heartbeat to the active node', { error }))
       .finally(() => {
         this.#sending = false;
       });

@@ -168,10 +168,12 @@ describe('a roster', () => {
   it('takes no vote that the cluster needs while others are down, and always those of the others', async () => {
     const world = new World([1, 2, 3].map((peer) => ({ peer })));
     world.dead.add(3);
-    const refusal = /n2: of the 2 voters left, no answer comes from n3, .* remove it first/;
+    const refusal = /n2: .* of the 2 remaining voters, no response from n3; .* remove the failed nodes first/;
     await expect(world.meanwhile(world.manager.remove('n2'))).rejects.toThrow(refusal);
     await expect(world.meanwhile(world.manager.demote('n2'))).rejects.toThrow(refusal);
-    await expect(world.meanwhile(world.manager.remove('n1'))).rejects.toThrow('cannot remove n1: of the 2');
+    await expect(world.meanwhile(world.manager.remove('n1'))).rejects.toThrow(
+      'cannot remove n1: the cluster would lose quorum: of the 2',
+    );
     expect(world.proposed).toEqual([]);
     await world.meanwhile(world.manager.demote('n3'));
     await world.meanwhile(world.manager.remove('n3'));
@@ -188,7 +190,7 @@ describe('a roster', () => {
     world.dead.add(5);
     await world.meanwhile(world.manager.remove('n4'));
     world.dead.add(2);
-    await expect(world.meanwhile(world.manager.remove('n3'))).rejects.toThrow('no answer comes from n2, n5');
+    await expect(world.meanwhile(world.manager.remove('n3'))).rejects.toThrow('no response from n2, n5');
     await world.meanwhile(world.manager.remove('n6'));
     expect(world.proposed).toHaveLength(2);
   });

@@ -136,7 +136,7 @@ export class MembershipManager implements ClusterMembership {
       this.#mustBeActive();
       const known = this.#known(address.nodeId);
       if (known.peer > former) return known.peer;
-      if (known.peer !== former) throw new StorageError('conflict', 'the node has another number');
+      if (known.peer !== former) throw new StorageError('conflict', 'the node has a different Raft peer ID');
       const { list, nextPeer: peer } = this.#host.members();
       const member = { ...known, ...address, peer, promote: known.promote || this.#votes(former) };
       const steps: MembershipStep[] = [{ kind: 'add-learner', peer }];
@@ -146,7 +146,7 @@ export class MembershipManager implements ClusterMembership {
       }
       await this.#change(steps, member);
       this.#log.warn(
-        'the disk of a member went back, as after restoring a snapshot of its machine: it begins under a new number',
+        "a node's disk was rolled back, as by restoring a VM snapshot; it rejoins with a new Raft peer ID",
         {
           nodeId: address.nodeId,
           peer,
@@ -175,7 +175,7 @@ export class MembershipManager implements ClusterMembership {
     }
     // Autopilot gives it its vote when it is fit for that.
     await this.#change([{ kind: 'add-learner', peer: known.peer }], { ...known, promote: true });
-    this.#log.info('a node is to become a voter', { nodeId });
+    this.#log.info('a node will be promoted to voter', { nodeId });
   }
 
   async demote(nodeId: string): Promise<void> {
@@ -187,7 +187,7 @@ export class MembershipManager implements ClusterMembership {
     await this.#silence.mustKeepMajority(known.peer, 'demote');
     if (known.peer === this.#host.selfPeer()) return this.#leaveToNext('demote');
     await this.#change([{ kind: 'add-learner', peer: known.peer }], { ...known, promote: false });
-    this.#log.info('a node lost its vote', { nodeId });
+    this.#log.info('a node was demoted to non-voter', { nodeId });
   }
 
   peers(): readonly PeerInfo[] {
@@ -245,7 +245,9 @@ export class MembershipManager implements ClusterMembership {
     void work
       .catch((error: unknown) => {
         this.#restUntilMs = this.#clock.monotonicMs() + REST_MS;
-        this.#log.warn('a change of the members has to wait', { error });
+        this.#log.warn('autopilot failed to change the Raft peers or to transfer leadership, and will retry', {
+          error,
+        });
       })
       .finally(() => {
         this.#tending = false;
@@ -268,11 +270,11 @@ export class MembershipManager implements ClusterMembership {
     switch (kind) {
       case 'promote':
         return this.#changeIfFree([{ kind: 'add-voter', peer }], { ...member, promote: false }, () =>
-          this.#log.info('autopilot gave a node a vote', { nodeId, zone }),
+          this.#log.info('autopilot promoted a node to voter', { nodeId, zone }),
         );
       case 'demote':
         return this.#changeIfFree([{ kind: 'add-learner', peer }], { ...member, promote: true }, () =>
-          this.#log.info('autopilot took the vote of a node', { nodeId, zone }),
+          this.#log.info('autopilot demoted a node to non-voter', { nodeId, zone }),
         );
       case 'transfer':
         return this.#clock.monotonicMs() < this.#transferRestUntilMs ? undefined : this.#transfer(nodeId, peer);
@@ -299,7 +301,7 @@ export class MembershipManager implements ClusterMembership {
 
   async #transfer(nodeId: string, to: PeerId): Promise<void> {
     this.#transferRestUntilMs = this.#clock.monotonicMs() + TRANSFER_REST_MS;
-    this.#log.info('autopilot hands the lead to a node of the newest version', { nodeId });
+    this.#log.info('autopilot is transferring leadership to a node of the newest version', { nodeId });
     await this.#host.handOver(to);
   }
 
@@ -311,7 +313,7 @@ export class MembershipManager implements ClusterMembership {
     const { peer } = known;
     const step = { kind: this.#votes(peer) ? 'add-voter' : 'add-learner', peer } as const;
     return this.#changeIfFree([step], this.#withTraits(known), () =>
-      this.#log.debug('a node told of itself', { nodeId: known.nodeId }),
+      this.#log.debug('updated the version and zone of a node', { nodeId: known.nodeId }),
     );
   }
 
@@ -340,8 +342,9 @@ export class MembershipManager implements ClusterMembership {
   async #leaveToNext(what: 'remove' | 'demote'): Promise<never> {
     await this.#silence.mustKeepMajority(this.#host.selfPeer(), what);
     await this.#host.stepDown();
-    if (this.#host.active()) throw new MembershipError(`cannot ${what} the active node: no other can take over now`);
-    throw new StorageError('not-active', 'the node hands over before it is changed');
+    if (this.#host.active())
+      throw new MembershipError(`cannot ${what} the active node: no other node can take over now`);
+    throw new StorageError('not-active', 'the node is transferring leadership before the membership change');
   }
 
   async #change(steps: readonly MembershipStep[], member: Member | undefined): Promise<void> {
@@ -349,7 +352,7 @@ export class MembershipManager implements ClusterMembership {
     const untilMs = this.#clock.monotonicMs() + CHANGE_MS_MAX;
     while (!(await this.#host.change(steps, context))) {
       if (this.#clock.monotonicMs() > untilMs) {
-        throw new StorageError('deadline', 'another change of the members does not come to an end');
+        throw new StorageError('deadline', 'timed out waiting for another membership change');
       }
       await this.#rest();
     }
@@ -388,7 +391,8 @@ export class MembershipManager implements ClusterMembership {
   }
 
   #mustBeActive(): void {
-    if (!this.#host.active()) throw new StorageError('not-active', 'only the active node changes the members');
+    if (!this.#host.active())
+      throw new StorageError('not-active', 'only the active node can change cluster membership');
   }
 }
 

@@ -360,7 +360,7 @@ describe('raft/peers.json', () => {
   });
 
   it.each([
-    ['{', 'not JSON'],
+    ['{', 'invalid JSON'],
     ['{}', 'expected a list'],
     ['[]', 'expected a list'],
     [[{ id: 'a' }], 'entry 1: expected "address"'],
@@ -375,14 +375,14 @@ describe('raft/peers.json', () => {
         { id: 'a', address: 'a:1' },
         { id: 'a', address: 'b:1' },
       ],
-      'twice',
+      'duplicate id',
     ],
     [
       [
         { id: 'a', address: 'a:1' },
         { id: 'z', address: 'z:1' },
       ],
-      '"z" is no member (those are a, b)',
+      '"z" is not a cluster member (members: a, b)',
     ],
   ])('that is wrong (%j) is refused and changes nothing', async (contents, complaint) => {
     await cluster.of('a', 'b');

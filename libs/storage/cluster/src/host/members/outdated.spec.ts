@@ -44,7 +44,7 @@ describe('a voter whose disk went back', () => {
     const c = await cluster.restart('c');
     expect(numberOf(c)).toBe(3);
     await until(() => c.health().disk === 'outdated');
-    expect(c.health().diskError).toContain('older than what this node had acknowledged');
+    expect(c.health().diskError).toContain('the storage directory was rolled back');
     await until(() => c.health().disk === 'ok' && c.health().leaderKnown);
     expect(numberOf(c)).toBe(4);
     await c.readBarrier();
@@ -156,7 +156,7 @@ describe('a voter that all others were put back behind', () => {
     for (let at = 0; at < 60; at++) await put(leader, `n/${at}`, 'later');
     const c = await cluster.restart('c');
     await until(() => c.health().disk === 'diverged');
-    expect(c.health().diskError).toContain('on its disk alone');
+    expect(c.health().diskError).toContain('exist only on this node');
     // With one of the others away nothing is acknowledged.
     await cluster.close(leader === a ? 'b' : 'a');
     await until(() => leader.state().role === 'standby');

@@ -49,7 +49,7 @@ export class Renumbering {
     this.#askedAtMs = nowMs;
     this.#asking = true;
     this.#ask(disk)
-      .catch((error: unknown) => this.#log.debug('this node got no other number yet', { error }))
+      .catch((error: unknown) => this.#log.debug('this node has not received a new Raft peer ID yet', { error }))
       .finally(() => {
         this.#asking = false;
       });
@@ -63,10 +63,11 @@ export class Renumbering {
     const ask = async (member: NodeAddress, signal: AbortSignal): Promise<PeerId> => {
       const answer = await this.#forward.call(member, RENUMBER, payload, signal);
       const peer = Number(Buffer.from(answer).toString());
-      if (!Number.isSafeInteger(peer) || peer <= 0) throw new StorageError('not-active', 'it gives no numbers');
+      if (!Number.isSafeInteger(peer) || peer <= 0)
+        throw new StorageError('not-active', 'the node cannot assign Raft peer IDs');
       return peer;
     };
-    const late = new StorageError('deadline', 'no answer');
+    const late = new StorageError('deadline', 'no response');
     const peer = await within(this.#clock, ANSWER_MS_MAX, late, (signal) =>
       Promise.any(others.map((member) => ask(member, signal))),
     );
@@ -80,7 +81,7 @@ export class Renumbering {
     const { nodeId, apiAddress, clusterAddress } = address;
     // The sender is known by its certificate: nobody asks for another.
     if (nodeId !== from || typeof apiAddress !== 'string' || typeof clusterAddress !== 'string') {
-      throw new StorageError('conflict', 'a node can ask only for itself');
+      throw new StorageError('conflict', 'a node can request a Raft peer ID only for itself');
     }
     return Buffer.from(String(await this.#host.give({ nodeId: from, apiAddress, clusterAddress }, Number(peer))));
   }

@@ -72,7 +72,7 @@ export class Silence {
 
   /** Resolves once the member was silent for long enough. @throws StorageError `conflict` as soon as it is heard */
   async mustBeGone({ peer, nodeId }: Member): Promise<void> {
-    const living = new StorageError('conflict', `a living member is named ${nodeId} already`);
+    const living = new StorageError('conflict', `a running node already has the ID ${nodeId}`);
     if (peer === this.#host.selfPeer()) throw living;
     // Silence is counted in ticks, which come late on a busy machine: so is the time that it is compared with.
     const start = this.#ticks;
@@ -105,7 +105,7 @@ function whyVoteIsNeeded(
   if (silent.length * 2 < left.length) return undefined;
   const names = list.flatMap((member) => (silent.includes(member.peer) ? [member.nodeId] : [])).join(', ');
   return (
-    `of the ${String(left.length)} voters left, no answer comes from ${names}, and there would be no majority: ` +
-    'start what is down, or remove it first'
+    `the cluster would lose quorum: of the ${String(left.length)} remaining voters, no response from ${names}; ` +
+    'start or remove the failed nodes first'
   );
 }

@@ -60,7 +60,7 @@ describe.each([
   it('is that of its node, and is left as it is', async () => {
     const before = await picture();
     await inspect();
-    await expect(inspect('z')).rejects.toThrow('the storage folder belongs to node a, this is z');
+    await expect(inspect('z')).rejects.toThrow('the storage directory belongs to node a, but this node is z');
     expect(await picture()).toEqual(before);
   });
 
@@ -68,7 +68,7 @@ describe.each([
     await place('a', 'b');
     await inspect();
     await place('a', 'z');
-    await expect(inspect()).rejects.toThrow('"z" is no member (those are a, b)');
+    await expect(inspect()).rejects.toThrow('"z" is not a cluster member (members: a, b)');
     await place('b');
     await expect(inspect()).rejects.toThrow('the id of this node, "a"');
   });

@@ -58,7 +58,7 @@ async function checkManifest(path: string): Promise<void> {
   const current = join(path, 'CURRENT');
   if (await isMissing(current)) return;
   const name = (await readFile(current, 'utf8')).trim();
-  if (!/^MANIFEST-\d+$/.test(name)) throw damagedDisk('the file CURRENT names no manifest');
+  if (!/^MANIFEST-\d+$/.test(name)) throw damagedDisk('the file CURRENT does not name a manifest');
   if (await isMissing(join(path, name))) throw damagedDisk(`the file ${name} is missing`);
 }
 

@@ -51,17 +51,19 @@ export function objectionsTo({ clusterId, logEnd, named, voters }: PlannedRecove
   const leaders = new Set(witnesses.flatMap(({ leaderId }) => (leaderId === undefined ? [] : [leaderId])));
   const leftOut = ({ nodeId }: { readonly nodeId: string }): boolean => !named.has(nodeId);
   return [
-    ...[...leaders].filter((id) => !named.has(id)).map((id) => `"${id}" is the active node of a cluster that lives`),
+    ...[...leaders].filter((id) => !named.has(id)).map((id) => `"${id}" is the active node of a running cluster`),
     ...witnesses
       // A non-voter of the file that follows a leader has its log from there.
       .filter((witness) => leftOut(witness) || witness.leaderId === undefined)
       .flatMap(({ nodeId, logEnd: end }) => {
         if (!end || !isNewer(end, kept)) return [];
-        const role = named.has(nodeId) ? ', and would be no voter' : '';
+        const role = named.has(nodeId) ? ', and would not be a voter' : '';
         return [`"${nodeId}" has a newer log (${shown(end)}; here ${shown(kept)})${role}`];
       }),
     ...survey.unclear
       .filter(leftOut)
-      .map(({ nodeId, reason }) => `a server runs at the address of "${nodeId}", and cannot be asked (${reason})`),
+      .map(
+        ({ nodeId, reason }) => `a server is running at the address of "${nodeId}", but querying it failed (${reason})`,
+      ),
   ];
 }

@@ -60,7 +60,7 @@ export async function recoverFromPeersFile(disk: LevelDisk, parts: RecoveryParts
   await disk.recover(members, recovery);
   await rm(path);
   log.warn(
-    'the members were replaced by those of raft/peers.json, which is removed now; the first leader needs all voters',
+    'recovered the cluster membership from raft/peers.json and deleted the file; the first election needs all voters',
     {
       members: members.list.map(({ nodeId, clusterAddress }) => `${nodeId} ${clusterAddress}`),
     },
@@ -81,17 +81,17 @@ async function hearOthers(
   const objections = objectionsTo({ clusterId, logEnd, named, voters }, survey).join('; ');
   if (objections !== '' && !peers.some(({ force }) => force)) {
     throw wrong(
-      `it is not followed, since acknowledged writes may be lost: ${objections}. Nothing was changed. Remove the file ` +
-        'to go on as a member, or name those nodes in it as voters. To insist, add "force": true to an entry ' +
-        '(docs/runbooks.md, "The quorum is lost")',
+      `not applied, because acknowledged writes could be lost: ${objections}. Nothing was changed. Remove the file ` +
+        'to stay in the cluster, or list those nodes in it as voters. To override, add "force": true to an entry ' +
+        '(docs/operations/runbooks.md, "Lost quorum")',
     );
   }
-  if (objections !== '') log.warn('raft/peers.json is followed by force', { objections });
+  if (objections !== '') log.warn('applying raft/peers.json because "force" is set', { objections });
   const heard = new Set(survey.witnesses.map(({ nodeId }) => nodeId));
   const leftOut = others.map(({ nodeId }) => nodeId).filter((id) => !named.has(id));
   const silent = leftOut.filter((id) => !heard.has(id));
   if (silent.length === 0) return;
-  log.warn('members that raft/peers.json leaves out do not answer: writes that only they have are lost', {
+  log.warn('nodes omitted from raft/peers.json are unreachable: any writes that only they have are lost', {
     members: silent,
     ...logEnd,
   });
@@ -126,7 +126,7 @@ export async function checkPeersFile(
 async function readIfThere(path: string): Promise<string | undefined> {
   try {
     const bytes = await readFile(path);
-    if (bytes.length > FILE_BYTES_MAX) throw wrong('it is too long');
+    if (bytes.length > FILE_BYTES_MAX) throw wrong('the file is too large');
     return decodeText(bytes);
   } catch (error) {
     if (error instanceof StorageError) throw error;
@@ -144,7 +144,7 @@ async function checkRemovable(file: string): Promise<void> {
     await access(folder, constants.W_OK | constants.X_OK);
   } catch (cause) {
     const owner = String(process.getuid?.() ?? 'USER');
-    const text = `the server removes it when it has followed it, and may not write to its folder: chown ${owner} ${folder}`;
+    const text = `the server must delete the file after use, but cannot write to its directory: chown ${owner} ${folder}`;
     throw new StorageError('disk', `raft/peers.json: ${text}`, { cause });
   }
 }
@@ -156,14 +156,14 @@ function membersAfter(
   config: NodeAddress,
 ): Members {
   const self = config.nodeId;
-  if (identity === undefined || blank) throw wrong('this node belongs to no cluster yet');
+  if (identity === undefined || blank) throw wrong('this node does not belong to a cluster yet');
   if (!peers.some(({ id }) => id === self)) throw wrong(`expected an entry with the id of this node, "${self}"`);
   const list = peers.map(({ id, address }): Member => {
     const known =
       members.list.find((member) => member.nodeId === id) ?? (id === self ? removedSelf(identity, config) : undefined);
     if (known === undefined) {
       const names = members.list.map(({ nodeId }) => nodeId).join(', ');
-      throw wrong(`"${id}" is no member (those are ${names}): let it join after the recovery`);
+      throw wrong(`"${id}" is not a cluster member (members: ${names}): join it after the recovery`);
     }
     return { ...known, clusterAddress: `https://${address.replace(/^[a-z]+:\/\//, '')}`, promote: false };
   });
@@ -190,12 +190,12 @@ function readPeers(text: string): readonly ListedPeer[] {
   try {
     parsed = JSON.parse(withoutTrailingCommas(text));
   } catch {
-    throw wrong('it is not JSON');
+    throw wrong('invalid JSON');
   }
   if (!Array.isArray(parsed) || parsed.length === 0) throw wrong('expected a list of peers');
   const peers = parsed.map(readPeer);
   const ids = new Set(peers.map(({ id }) => id));
-  if (ids.size < peers.length) throw wrong('an id is in it twice');
+  if (ids.size < peers.length) throw wrong('duplicate id');
   return peers;
 }
 
@@ -206,7 +206,7 @@ function readPeer(raw: unknown, at: number): ListedPeer {
   const nonVoter = fields.get('non_voter') ?? false;
   const force = fields.get('force') ?? false;
   const where = `entry ${at + 1}`;
-  if (typeof id !== 'string' || id === '') throw wrong(`${where}: expected "id", the name of a node`);
+  if (typeof id !== 'string' || id === '') throw wrong(`${where}: expected "id", a node ID`);
   if (typeof nonVoter !== 'boolean') throw wrong(`${where}: expected true or false as "non_voter"`);
   if (typeof force !== 'boolean') throw wrong(`${where}: expected true or false as "force"`);
   if (typeof address !== 'string' || !isAddress(address)) {

@@ -135,7 +135,9 @@ export class PendingWrites {
   #giveUp(index: LogIndex, first: Waiting): void {
     this.#waiting.delete(index);
     for (let each: Waiting | undefined = first; each !== undefined; each = each.older) {
-      each.reject(new StorageError('in-doubt', 'this node was cut off: whether the write took effect is not known'));
+      each.reject(
+        new StorageError('in-doubt', 'this node lost contact with the cluster: the outcome of the write is unknown'),
+      );
     }
   }
 }

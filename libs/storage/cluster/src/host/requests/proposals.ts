@@ -45,7 +45,7 @@ export class Proposals {
     return oversize ? Promise.reject(oversize) : this.#queue(data, batch.epoch);
   }
 
-  /** See `Backend.epochForWrite`; docs/design/standbys.md has the argument. */
+  /** See `Backend.epochForWrite`; docs/internals/design/standbys.md has the argument. */
   epochForWrite(): Epoch | undefined {
     const session = this.#node.session();
     // The barrier of a node that is alone costs nothing.
@@ -89,8 +89,8 @@ export class Proposals {
     if (failure !== undefined) return new StorageError('disk', 'the disk of this node failed', { cause: failure });
     if (!this.#node.isActive()) return notActive();
     if (batch.epoch !== this.#node.activeTerm())
-      return new StorageError('epoch-lost', 'this was judged under an earlier epoch; nothing was written');
-    if (this.#isHeld) return new StorageError('epoch-lost', 'the state is being replaced; nothing was written');
+      return new StorageError('epoch-lost', 'leadership changed during the request; nothing was written');
+    if (this.#isHeld) return new StorageError('epoch-lost', 'a snapshot restore is in progress; nothing was written');
     return refuseKeys(batch.ops);
   }
 }

@@ -56,7 +56,7 @@ export class ReadRounds {
     return new Promise((resolve, reject) => {
       const onAbort = (): void => {
         this.#drop(waiter);
-        reject(new StorageError('deadline', 'the request ended before a leader confirmed the read'));
+        reject(new StorageError('deadline', 'the request was canceled before the leader confirmed the read'));
       };
       const [request, sinceMs, reign] = [this.#request + 1, this.#awakeMs, this.#host.reign()];
       const waiter: Waiter = { request, sinceMs, reign, resolve, reject, signal, onAbort };

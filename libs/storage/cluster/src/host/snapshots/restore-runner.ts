@@ -49,12 +49,12 @@ export class RestoreRunner {
     requiredKeys: readonly string[],
     kept: readonly StateRecord[],
   ): Promise<WriteResult> {
-    if (this.#running) throw new StorageError('conflict', 'another restore is under way');
+    if (this.#running) throw new StorageError('conflict', 'another restore is in progress');
     this.#running = true;
     try {
       await this.#check(contents(), requiredKeys);
       const epoch = this.#host.activeTerm();
-      if (epoch === 0) throw new StorageError('not-active', 'this node is not the active one');
+      if (epoch === 0) throw new StorageError('not-active', 'this node is not the active node');
       return await this.#restore(contents(), kept, epoch);
     } finally {
       this.#running = false;
@@ -78,20 +78,20 @@ export class RestoreRunner {
     let last = Buffer.alloc(0);
     for await (const part of decodeSnapshot(contents)) {
       if (part.kind === 'header') continue;
-      if (part.kind !== 'records') throw new StorageError('corrupt', 'the snapshot is one of those between nodes');
+      if (part.kind !== 'records') throw new StorageError('corrupt', 'this is an internal Raft snapshot, not a backup');
       for (const [key, value] of part.records) {
         const bytes = Buffer.from(key);
         if (bytes.length === 0 || bytes.length > KEY_BYTES_MAX || Buffer.compare(last, bytes) >= 0) {
-          throw new StorageError('corrupt', 'the keys in the snapshot are out of order, repeated or too long');
+          throw new StorageError('corrupt', 'the keys in the snapshot are out of order, duplicated or too long');
         }
         if (bytes.length + value.length > this.#host.entryBytesMax) {
-          throw new StorageError('too-large', 'the snapshot holds a value that is larger than max_entry_size allows');
+          throw new StorageError('too-large', 'the snapshot has a value larger than max_entry_size');
         }
         last = bytes;
         missing.delete(key);
       }
     }
-    if (missing.size > 0) throw new StorageError('corrupt', 'the snapshot is not that of an initialised cluster');
+    if (missing.size > 0) throw new StorageError('corrupt', 'the snapshot is not from an initialized cluster');
   }
 
   async #restore(
@@ -100,7 +100,7 @@ export class RestoreRunner {
     epoch: Epoch,
   ): Promise<WriteResult> {
     const { index: attempt } = await this.#host.propose(encodeRestore({ kind: 'begin' }), epoch);
-    this.#host.log.info('a restore begins', { index: attempt });
+    this.#host.log.info('starting a restore', { index: attempt });
     try {
       const steps = await this.#bring(recordsWith(kept, contents), attempt, epoch);
       return await this.#switch(attempt, steps, epoch);
@@ -144,7 +144,7 @@ export class RestoreRunner {
     this.#host.hold(true);
     try {
       const result = await this.#host.propose(encodeRestore({ kind: 'switch', attempt, sequence }), epoch);
-      if (this.#host.disk().root !== attempt) throw new StorageError('conflict', 'the restore was given up');
+      if (this.#host.disk().root !== attempt) throw new StorageError('conflict', 'the restore was aborted');
       return result;
     } finally {
       this.#host.hold(false);
@@ -156,7 +156,7 @@ export class RestoreRunner {
       await this.#host.propose(encodeRestore({ kind: 'abandon', attempt }), epoch);
     } catch (error) {
       // The next active node does it.
-      this.#host.log.warn('what a restore brought could not be given up yet', { error });
+      this.#host.log.warn('failed to discard the data of an aborted restore', { error });
     }
   }
 }

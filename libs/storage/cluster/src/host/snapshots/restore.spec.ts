@@ -206,15 +206,15 @@ describe('a restore', () => {
 describe('what is no good', () => {
   const whole = Buffer.concat([]);
   const cases: readonly [string, () => Promise<readonly Uint8Array[]>, string, string][] = [
-    ['nothing at all', () => Promise.resolve([whole]), 'corrupt', 'cut short'],
-    ['another program’s bytes', () => Promise.resolve([Buffer.alloc(4096, 7)]), 'corrupt', 'no snapshot'],
+    ['nothing at all', () => Promise.resolve([whole]), 'corrupt', 'truncated'],
+    ['another program’s bytes', () => Promise.resolve([Buffer.alloc(4096, 7)]), 'corrupt', 'not a snapshot'],
     [
       'a later form',
       async () => [Buffer.from('coffer-snapshot/2\n'), ...(await made([record('k', 'v')])).slice(1)],
       'corrupt',
-      'does not know',
+      'does not support',
     ],
-    ['one that is cut short', async () => (await made([record('k', 'v')])).slice(0, -1), 'corrupt', 'cut short'],
+    ['one that is cut short', async () => (await made([record('k', 'v')])).slice(0, -1), 'corrupt', 'truncated'],
     [
       'one with a bit turned over',
       async () => {
@@ -225,11 +225,11 @@ describe('what is no good', () => {
       'corrupt',
       'checksum',
     ],
-    ['a key twice', () => made([record('k', 'v'), record('k', 'w')]), 'corrupt', 'repeated'],
+    ['a key twice', () => made([record('k', 'v'), record('k', 'w')]), 'corrupt', 'duplicated'],
     ['keys out of order', () => made([record('l', 'v')], [record('k', 'w')]), 'corrupt', 'out of order'],
     ['a key that is too long', () => made([record('k'.repeat(9000), 'v')]), 'corrupt', 'too long'],
     ['a value that is too large', () => made([record('k', 'v'.repeat(2 << 20))]), 'too-large', 'max_entry_size'],
-    ['one without what makes a cluster', () => made([record('j', 'v')]), 'corrupt', 'initialised'],
+    ['one without what makes a cluster', () => made([record('j', 'v')]), 'corrupt', 'initialized'],
   ];
   it.each(cases)('%s is refused, and nothing changes', async (_, contents, code, text) => {
     const node = await cluster.bootstrap('a');

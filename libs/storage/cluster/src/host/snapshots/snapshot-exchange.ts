@@ -26,7 +26,7 @@ export async function openSnapshot(
   const header = { clusterId, index: applied, term: appliedTerm, leaderTerm, members: view.members };
   if (applied > 0) return { view, header };
   await view.close();
-  throw new StorageError('not-active', 'there is no state yet');
+  throw new StorageError('not-active', 'this node has no data yet');
 }
 
 /** Streams a view, with the restore that is under way in it. */
@@ -87,7 +87,7 @@ export class SnapshotExchange {
           this.#driver.act(() => this.#driver.raft.reportSnapshot(to, 'sent'));
         },
         (error: unknown) => {
-          this.#log.warn('a snapshot did not arrive', { peer: to, error });
+          this.#log.warn('failed to receive a snapshot', { peer: to, error });
           this.#driver.act(() => this.#driver.raft.reportSnapshot(to, 'failed'));
         },
       )
@@ -140,11 +140,10 @@ export class SnapshotExchange {
 
   async #receive(from: PeerId, meta: SnapshotMeta, contents: AsyncIterable<Uint8Array>): Promise<void> {
     const { leader } = this.#driver.standing;
-    if (leader !== NOBODY && leader !== from)
-      throw new StorageError('conflict', 'a snapshot that is not of the leader');
+    if (leader !== NOBODY && leader !== from) throw new StorageError('conflict', 'the snapshot is not from the leader');
     if (this.#receiving !== undefined) {
       if (leader === from && this.#receiving.from !== from)
-        this.#receiving.giveUp.abort(new StorageError('conflict', 'the leader sends another snapshot'));
+        this.#receiving.giveUp.abort(new StorageError('conflict', 'the leader is sending a different snapshot'));
       throw new StorageError('conflict', 'another snapshot is being received');
     }
     const giveUp = new AbortController();
@@ -157,7 +156,7 @@ export class SnapshotExchange {
         const staged = { meta, members: header.members, done, ...(restore === undefined ? {} : { restore }) };
         this.#driver.offer(staged, this.#message(from, header));
       });
-      if (outcome === 'unwanted') throw new StorageError('conflict', 'the snapshot is not newer than what is here');
+      if (outcome === 'unwanted') throw new StorageError('conflict', 'the snapshot is not newer than the local data');
     } finally {
       this.#receiving = undefined;
     }
@@ -195,7 +194,8 @@ export class SnapshotExchange {
   }
 
   #check(header: SnapshotHeader, meta: SnapshotMeta): void {
-    if (header.clusterId !== this.#clusterId) throw new StorageError('conflict', 'a snapshot of another cluster');
+    if (header.clusterId !== this.#clusterId)
+      throw new StorageError('conflict', 'the snapshot is from another cluster');
     if (header.index !== meta.index || header.term !== meta.term) {
       throw new StorageError('corrupt', 'the snapshot is not the one that was announced');
     }

@@ -58,7 +58,7 @@ describe('a follower that is sent snapshots', () => {
       const whole = { clusterId: 'c', index: 12, term: 3, leaderTerm: 3, members, ...header };
       return follower.receive(1, meta, encodeSnapshot(whole, noPages()));
     };
-    await expect(sent({ clusterId: 'd' })).rejects.toThrow('a snapshot of another cluster');
+    await expect(sent({ clusterId: 'd' })).rejects.toThrow('the snapshot is from another cluster');
     await expect(sent({ index: 13 })).rejects.toThrow('not the one that was announced');
     await expect(sent({ term: 2 })).rejects.toThrow('not the one that was announced');
     await expect(sent({})).rejects.toThrow('offered');
@@ -68,7 +68,7 @@ describe('a follower that is sent snapshots', () => {
     const { exchange: follower, leads, begun } = exchange();
     leads(1);
     await expect(follower.receive(3, meta, never())).rejects.toEqual(
-      new StorageError('conflict', 'a snapshot that is not of the leader'),
+      new StorageError('conflict', 'the snapshot is not from the leader'),
     );
     expect(begun()).toBe(0);
   });
@@ -76,7 +76,7 @@ describe('a follower that is sent snapshots', () => {
   it('takes one at a time, and gives up one that never ends when the leader sends another', async () => {
     const { exchange: follower, leads, begun } = exchange();
     const endless = follower.receive(3, meta, never());
-    const gaveUp = expect(endless).rejects.toThrow('the leader sends another snapshot');
+    const gaveUp = expect(endless).rejects.toThrow('the leader is sending a different snapshot');
     await expect(follower.receive(1, meta, never())).rejects.toThrow('another snapshot is being received');
     leads(1);
     await expect(follower.receive(1, meta, never())).rejects.toThrow('another snapshot is being received');

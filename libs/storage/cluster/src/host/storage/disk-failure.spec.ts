@@ -40,7 +40,7 @@ async function writeUntilFailed(writer: RaftNode, failing: RaftNode): Promise<st
   // Either may come first: a file that cannot be made, or the look at the folder.
   expect(failing.health()).toMatchObject({
     disk: 'failed',
-    diskError: expect.stringMatching(/IO error|the storage folder is gone/),
+    diskError: expect.stringMatching(/IO error|the storage directory disappeared/),
   });
   return acknowledged;
 }
@@ -149,7 +149,9 @@ describe('a folder whose files are deleted under a running node', () => {
     for (const name of await readdir(cluster.path('b'))) await rm(join(cluster.path('b'), name), { recursive: true });
     // Without a write nothing fails by itself.
     await until(() => b.health().disk === 'damaged');
-    expect(b.health().diskError).toMatch(/deleted or replaced while the node ran.*empty one: it joins again/);
+    expect(b.health().diskError).toMatch(
+      /deleted or replaced while the node was running.*empty one, so that it rejoins/,
+    );
     await until(() => a.status().raft?.progress[1]?.recentlyActive === false);
     await put(a, 'k', 'v');
     await cluster.close('b');
@@ -186,7 +188,7 @@ describe('damage', () => {
     }
     const damaged = await cluster.open('b');
     await until(() => damaged.health().disk === 'damaged');
-    expect(damaged.health().diskError).toMatch(/table .*checksum.*empty one: it joins again/);
+    expect(damaged.health().diskError).toMatch(/table .*checksum.*empty one, so that it rejoins/);
     await expect(damaged.connect(tls)).rejects.toMatchObject({ code: 'corrupt' });
     await put(a, 'k', 'v');
     expect(a.state().role).toBe('active');
@@ -202,7 +204,7 @@ describe('damage', () => {
     await rename(path, `${path}-true`);
     await writeUntilFailed(node, node);
     await rename(`${path}-away`, path);
-    await until(() => node.health().diskError?.includes('lost what had been written') === true);
+    await until(() => node.health().diskError?.includes('lost writes that had been synced') === true);
     await expect(node.write({ epoch: 1, ops: [] })).rejects.toMatchObject({ code: 'disk' });
   });
 });

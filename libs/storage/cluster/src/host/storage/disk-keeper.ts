@@ -116,10 +116,10 @@ export class DiskKeeper {
     this.#failure = error;
     this.#host.failed(error);
     if (error.code === 'corrupt') {
-      this.#log.error('the disk is damaged; this node takes no further part', { error });
+      this.#log.error('the data on disk is corrupt; this node has stopped participating in the cluster', { error });
       return;
     }
-    this.#log.error('the disk failed; it is opened anew as soon as that is possible', { error });
+    this.#log.error('the disk failed; storage will be reopened when it recovers', { error });
     this.#recovering = this.#recover();
   }
 
@@ -181,12 +181,12 @@ export class DiskKeeper {
         const disk = await this.#openNow(before?.identity === undefined);
         await this.#mustBeTheSame(disk, before);
         this.#use(disk);
-        this.#log.info('the disk works again and was opened anew', { applied: disk.applied });
+        this.#log.info('the disk has recovered and storage was reopened', { applied: disk.applied });
         this.#host.reopened(disk);
         return;
       } catch (error) {
         if (!(error instanceof StorageError)) throw error;
-        if (error.message !== this.#failure?.message) this.#log.error('the disk cannot be opened anew', { error });
+        if (error.message !== this.#failure?.message) this.#log.error('failed to reopen storage', { error });
         this.#failure = error;
         if (error.code === 'corrupt') return;
       }
@@ -198,7 +198,7 @@ export class DiskKeeper {
     if (before === undefined) return;
     if (isKept(before.durable, disk.durable) && disk.identity?.clusterId === before.identity?.clusterId) return;
     await this.#drop(disk);
-    throw damagedDisk('it lost what had been written and synced');
+    throw damagedDisk('the disk lost writes that had been synced');
   }
 
   /** Whether the disk is not full; where that cannot be told, opening it shows what is wrong. */
@@ -207,7 +207,7 @@ export class DiskKeeper {
       const { freeBytes, totalBytes } = await freeRoom(this.#path);
       return freeBytes >= Math.min(FREE_BYTES_MIN, totalBytes * FREE_SHARE);
     } catch (error) {
-      this.#log.debug('the free space cannot be told', { error });
+      this.#log.debug('failed to read the free disk space', { error });
       return true;
     }
   }
@@ -219,7 +219,7 @@ export class DiskKeeper {
     try {
       await this.#mark?.check();
     } catch (error) {
-      if (!(error instanceof StorageError)) this.#log.debug('the storage folder cannot be looked at', { error });
+      if (!(error instanceof StorageError)) this.#log.debug('failed to check the storage directory', { error });
       else if (this.#disk === disk) this.fail(error);
     }
   }
@@ -235,13 +235,15 @@ export class DiskKeeper {
       if (scarce && !this.#scarce) this.#log.warn('the disk is nearly full', { freeBytes, totalBytes });
       this.#scarce = scarce;
     } catch (error) {
-      this.#log.debug('the disk cannot be measured', { error });
+      this.#log.debug('failed to measure disk usage', { error });
     }
   }
 
   /** Closes a disk that failed: that this fails, too, says nothing new. */
   async #drop(disk: LevelDisk): Promise<void> {
-    await disk.close().catch((error: unknown) => this.#log.debug('closing the failed disk failed', { error }));
+    await disk
+      .close()
+      .catch((error: unknown) => this.#log.debug('failed to close storage after a disk failure', { error }));
   }
 
   /** Looks through the tables that were there for damage that reading would not show. */
@@ -254,7 +256,7 @@ export class DiskKeeper {
       });
     } catch (error) {
       if (error === ENDED || !current()) return;
-      this.fail(error instanceof StorageError ? error : damagedDisk('a table cannot be read', error));
+      this.fail(error instanceof StorageError ? error : damagedDisk('a LevelDB table cannot be read', error));
     }
   }
 

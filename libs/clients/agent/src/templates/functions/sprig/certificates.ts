@@ -35,7 +35,7 @@ function hostOf(host: Value): string {
 }
 
 function issuerOf(issuer: Value): { readonly name: Buffer; readonly secret: KeyObject } {
-  if (!(issuer instanceof GoStruct) || issuer.type !== TYPE) throw new TemplateError('expected what genCA made');
+  if (!(issuer instanceof GoStruct) || issuer.type !== TYPE) throw new TemplateError('expected a CA from genCA');
   const { subjectName } = namesIn(new X509Certificate(String(issuer.fields.get('Cert'))).raw);
   return { name: Buffer.from(subjectName, 'hex'), secret: createPrivateKey(String(issuer.fields.get('Key'))) };
 }

@@ -37,7 +37,7 @@ function decrypted(password: string, text: string): string {
     const cipher = createDecipheriv('aes-256-cbc', keyOf(password), bytes.subarray(0, BLOCK_BYTES));
     return Buffer.concat([cipher.update(bytes.subarray(BLOCK_BYTES)), cipher.final()]).toString('latin1');
   } catch (error) {
-    throw new TemplateError('expected what encryptAES made with this password', '', undefined, { cause: error });
+    throw new TemplateError('expected ciphertext from encryptAES with this password', '', undefined, { cause: error });
   }
 }
 

@@ -61,7 +61,7 @@ describe("sprig's keys", () => {
     ['{{ sprig_genPrivateKey "dsa" }}', 'expected the type rsa, ecdsa or ed25519'],
     ['{{ sprig_genSelfSignedCert "a" (sprig_list "a.test") nil 1 }}', 'expected IP addresses'],
     ['{{ sprig_genSelfSignedCert "a" nil (sprig_list "ä") 1 }}', 'expected names in ASCII'],
-    ['{{ sprig_genSignedCert "a" nil nil 1 "b" }}', 'expected what genCA made'],
+    ['{{ sprig_genSignedCert "a" nil nil 1 "b" }}', 'expected a CA from genCA'],
     ['{{ sprig_genCA "a" 9999999 }}', 'expected 0 to 100000 days'],
   ])('refuse %s', (contents, reason) => expect(rendered(contents)).rejects.toThrow(reason));
 });

@@ -26,7 +26,7 @@ function parsed(text: string): SemVer {
 }
 
 function versionOf(value: Value): SemVer {
-  if (!(value instanceof GoStruct) || value.type !== TYPE) throw new TemplateError('expected what semver made');
+  if (!(value instanceof GoStruct) || value.type !== TYPE) throw new TemplateError('expected a version from semver');
   return parsed(String(value.methods.get('String')?.run()));
 }
 

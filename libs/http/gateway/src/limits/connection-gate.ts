@@ -23,7 +23,7 @@ export interface Client {
 export type ServeClient = (message: IncomingMessage, response: ServerResponse, client: Client) => void;
 
 /** What a connection needs of its listener. */
-export interface TurnstileMeans {
+export interface ConnectionGateMeans {
   readonly turns: LoopTurns;
   readonly intake: Intake;
   /** The connection's place among all of the node. */
@@ -49,9 +49,9 @@ const SMALL_BYTES = 4096;
  * wait. So pipelined requests run one after the other (RFC 9112, 9.3.2: a read must see the write sent before it), and
  * a client that sends without end has no more here than what its socket buffers.
  */
-export class Turnstile implements Client {
+export class ConnectionGate implements Client {
   readonly socket: Socket;
-  readonly #means: TurnstileMeans;
+  readonly #means: ConnectionGateMeans;
   readonly #hear = (chunk: Buffer): void => this.#arrived(chunk);
   /** The `data` listeners of Node's HTTP server. */
   readonly #parsers: readonly ((chunk: Buffer) => void)[];
@@ -78,7 +78,7 @@ export class Turnstile implements Client {
   #heldWhileMute = false;
 
   /** @param socket one that an HTTP server has just begun to listen to */
-  constructor(socket: Socket, means: TurnstileMeans) {
+  constructor(socket: Socket, means: ConnectionGateMeans) {
     this.socket = socket;
     this.#means = means;
     this.#parsers = socket.listeners('data') as ((chunk: Buffer) => void)[];

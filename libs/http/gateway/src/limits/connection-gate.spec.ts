@@ -7,8 +7,8 @@ import { jest } from '@jest/globals';
 import { FrontLimits } from './front-limits.ts';
 import { Listener } from '../listener/listener.ts';
 import type { RequestHandler } from '../request-handler.ts';
-import { Turnstile } from './turnstile.ts';
-import type { Client, Serve, TurnstileMeans } from './turnstile.ts';
+import { ConnectionGate } from './connection-gate.ts';
+import type { Client, Serve, ConnectionGateMeans } from './connection-gate.ts';
 
 const listeners: Listener[] = [];
 afterEach(async () => {
@@ -165,8 +165,8 @@ describe('messages on one connection', () => {
     const place = { household: 'a', wait: () => undefined, work: () => undefined };
     const backlog = { bytes: 0, change: () => undefined, trust: () => undefined };
     const intake = { took: () => undefined, open: true };
-    const means = { turns, intake, place, backlog, refuse: () => undefined } as unknown as TurnstileMeans;
-    new Turnstile(socket as unknown as Socket, means);
+    const means = { turns, intake, place, backlog, refuse: () => undefined } as unknown as ConnectionGateMeans;
+    new ConnectionGate(socket as unknown as Socket, means);
     const last = Buffer.from('key-share');
     socket.emit(
       'data',
@@ -360,11 +360,11 @@ describe('strangers with large bodies', () => {
     const place = { household: 'a', trust: () => undefined };
     const turns = { begin: () => true, time: (_: boolean, work: () => void) => work() };
     const backlog = { bytes: 0, change: () => undefined, trust: () => undefined };
-    const means = { turns, intake, place, backlog } as unknown as TurnstileMeans;
-    const turnstile = new Turnstile(socket as unknown as Socket, means);
+    const means = { turns, intake, place, backlog } as unknown as ConnectionGateMeans;
+    const gate = new ConnectionGate(socket as unknown as Socket, means);
     socket.emit('data', Buffer.from('POST /v1/a HTTP/1.1\r\nHost: x\r\nContent-Length: 200000\r\n\r\n'));
     expect(socket.isPaused()).toBe(true);
-    turnstile.trust();
+    gate.trust();
     expect(socket.isPaused()).toBe(false);
   });
 

@@ -1,0 +1,50 @@
+import type { MountEntry, OffLoop } from '@coffer/core-api';
+import type { Clock, Random } from '@coffer/kernel';
+import { badRequest } from '@coffer/sdk';
+import { signClaims } from '@coffer/signed-claims';
+import type { Transactor } from '@coffer/storage';
+import { NamedRecords } from '../named-records.ts';
+import { issuerOf } from './issuer.ts';
+import { DEFAULT_KEY, newNamedKey, usableKey } from './named-key-store.ts';
+
+/** The child issuer of plugin identity tokens: a cloud that trusts it trusts no token of an entity. */
+export const PLUGIN_ISSUER = 'plugins';
+
+/** Names of the keys that have signed plugin identity tokens. The child issuer publishes these. */
+export const pluginKeys = new NamedRecords<object>('oidc/plugin-key');
+
+interface Deps {
+  readonly transactor: Transactor;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly offLoop: OffLoop;
+}
+
+/** See `Identity.pluginToken`. */
+export async function pluginToken(
+  { transactor, clock, random, offLoop }: Deps,
+  { namespace, table, accessor, tuning }: MountEntry,
+  { audience, ttlSeconds, apiAddress }: { audience: string; ttlSeconds: number; apiAddress: string },
+): Promise<string> {
+  const name = tuning.identityTokenKey || DEFAULT_KEY;
+  const nowMs = clock.nowMs();
+  const { key, issuer } = await transactor.run(async (tx) => {
+    const found = await usableKey(tx, namespace.id, name, (settings) =>
+      newNamedKey(settings, { nowMs, offLoop: (work, ...args) => offLoop.run(work, args) }, () => random.uuid()),
+    );
+    if (!found) throw badRequest(`identity_token_key: key "${name}" not found`);
+    if (!found.allowedClientIds.includes('*') && !found.allowedClientIds.includes(audience))
+      throw badRequest(`identity_token_audience is not among the allowed_client_ids of the key "${name}"`);
+    if (!(await pluginKeys.get(tx, namespace.id, name))) pluginKeys.put(tx, namespace.id, name, {});
+    return { key: found, issuer: await issuerOf(tx, namespace, apiAddress) };
+  });
+  const nowSeconds = Math.floor(nowMs / 1000);
+  return signClaims(key, {
+    iss: `${issuer}/${PLUGIN_ISSUER}`,
+    sub: `plugin-identity:${namespace.id}:${table}:${accessor}`,
+    aud: [audience],
+    iat: nowSeconds,
+    nbf: nowSeconds,
+    exp: nowSeconds + Math.min(ttlSeconds, key.verificationTtlSeconds),
+  });
+}

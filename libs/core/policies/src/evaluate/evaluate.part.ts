@@ -1,0 +1,11 @@
+import { definePart } from '@coffer/core-api';
+import { evaluatePaths } from './evaluate.path.ts';
+import { Evaluator } from './evaluator.ts';
+
+/** Evaluates the requests of an audit log, for `operator import verify`. */
+export const evaluations = definePart({
+  name: 'evaluations',
+  needs: ['policies', 'router', 'namespaces', 'mounts', 'identity'],
+  create: (deps) => new Evaluator(deps),
+  paths: evaluatePaths,
+});
