@@ -1,6 +1,6 @@
-# Three nodes with TLS that unseal themselves:
+# Three nodes with TLS and auto-unseal:
 #
-#   deploy/compose/prepare.sh                                             # once: certificates, and the key that unseals
+#   deploy/compose/prepare.sh                                             # once: certificates and the seal key
 #   docker compose -f deploy/compose.yaml up -d
 #   docker compose -f deploy/compose.yaml exec node-1 vault operator init # once: recovery keys and a root token
 name: coffer
@@ -14,7 +14,7 @@ x-node: &node
   security_opt: ['no-new-privileges:true']
   secrets: [ca.pem, node.pem, node.key, unseal.key]
   healthcheck:
-    # 0: it serves
+    # exit code 0: the node is unsealed
     test: ['CMD', 'vault', 'status']
     interval: 10s
 

@@ -1,6 +1,6 @@
 apiVersion: v2
 name: coffer
-description: Coffer, a clustered secrets service that speaks Vault's API. Takes the values files of Vault's chart.
+description: Coffer, a clustered secrets service compatible with Vault's API. Accepts the values files of Vault's chart.
 type: application
 version: 0.3.0
 appVersion: 0.3.0

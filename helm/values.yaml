@@ -1,25 +1,25 @@
-# The paths are those of Vault's chart: a values file for that works here. What is only here is marked "Coffer".
-# Values that are maps or lists of Kubernetes may also be texts: templates of YAML.
+# Values have the same paths as in Vault's chart, so its values files work here. Additions are marked "Coffer".
+# A value that is a Kubernetes map or list may also be a string, which is rendered as a YAML template.
 
-nameOverride: vault # in labels and names of objects
+nameOverride: vault # used in labels and object names
 
 global:
-  enabled: true # what parts with enabled "-" follow
-  namespace: '' # another one than the release's
-  # Coffer: its image, for all parts. A part has another one where it names a `repository`; its `tag` alone does nothing. Images of
-  # Vault (hashicorp/vault, hashicorp/vault-k8s …) stand for this one, at any tag and in any registry.
+  enabled: true # default for components whose `enabled` is "-"
+  namespace: '' # defaults to the release namespace
+  # Coffer: the image of all components. A component overrides it by setting `repository`; `tag` alone has no effect.
+  # Vault images (hashicorp/vault, hashicorp/vault-k8s …) are replaced by this one, whatever their tag and registry.
   image:
     repository: coffer
     tag: 0.3.0
   imagePullSecrets: [] # names, or `name: …`
   tlsDisable: true
-  externalVaultAddr: '' # of a server elsewhere: then there is none here
+  externalVaultAddr: '' # address of an external server; if set, no server is deployed
   openshift: false
-  psp: # PodSecurityPolicies left Kubernetes with 1.25: nothing is made
+  psp: # no effect: PodSecurityPolicies were removed in Kubernetes 1.25
     enable: false
     annotations: ''
   serverTelemetry:
-    prometheusOperator: false # makes the ServiceMonitor, and rules if there are any
+    prometheusOperator: false # creates the ServiceMonitor, and a PrometheusRule if there are rules
 
 server:
   enabled: '-'
@@ -28,18 +28,18 @@ server:
     tag: ''
     pullPolicy: IfNotPresent
 
-  # Coffer: nodes that initialise and unseal themselves. It takes effect by the lines `vault.setUp` in the configuration
-  # below; with another seal there, take them out.
+  # Coffer: self-initialization and auto-unseal. This takes effect through the `vault.setUp` includes in the
+  # configurations below. Remove them if you configure another seal.
   setUp:
     enabled: true
-    existingSecret: '' # with seal-key (32 bytes in base64) and admin-password; left out, one is made and stays for ever
-    config: '' # more `initialize` blocks: docs/initialize.md
+    existingSecret: '' # Secret with seal-key (32 bytes, base64) and admin-password; if empty, one is generated and kept
+    config: '' # additional `initialize` blocks: see docs/operations/self-initialization.md
 
-  # Coffer: with tlsDisable false, the Secret with tls.crt, tls.key and ca.crt for the configuration below.
+  # Coffer: the Secret with tls.crt, tls.key and ca.crt that the configurations below use when tlsDisable is false.
   tls:
     secretName: ''
 
-  # What runs. `HOST_IP`, `POD_IP` and `HOSTNAME` become those of the pod.
+  # Server configuration for each mode. `HOST_IP`, `POD_IP` and `HOSTNAME` are replaced with the pod's values.
   standalone:
     enabled: '-'
     config: |-
@@ -56,10 +56,10 @@ server:
     replicas: 3
     apiAddr: null
     clusterAddr: null
-    raft: # nodes keep the data themselves
+    raft: # integrated storage
       enabled: false
       setNodeId: false
-      redundancyZones: # Kubernetes 1.35; wants autopilot_redundancy_zone = "VAULT_REDUNDANCY_ZONE" in the configuration
+      redundancyZones: # needs Kubernetes 1.35 and autopilot_redundancy_zone = "VAULT_REDUNDANCY_ZONE" in the config
         enabled: false
       config: |
         ui = true
@@ -70,10 +70,10 @@ server:
           {{- include "vault.retryJoin" . | nindent 2 }}
         }
         service_registration "kubernetes" {
-          replaces_pods = true # after an upgrade, the active node's last
+          replaces_pods = true # rolling upgrades: the active node's pod is replaced last
         }
         {{ include "vault.setUp" . }}
-    # Without `raft`: nodes keep the data in Secrets of the namespace, encrypted. For small data.
+    # Without `raft`, data is stored encrypted in Secrets of the namespace. Suitable for small data sets only.
     config: |
       ui = true
       {{ include "vault.listener" . }}
@@ -86,9 +86,9 @@ server:
       {{ include "vault.setUp" . }}
     disruptionBudget:
       enabled: true
-      maxUnavailable: null # as many as leave a majority
+      maxUnavailable: null # by default, as many as keep quorum
 
-  dev: # keeps nothing
+  dev: # development mode: data is not persisted
     enabled: false
     devRootToken: root
 
@@ -110,7 +110,7 @@ server:
     labels: {}
   persistentVolumeClaimRetentionPolicy: {}
 
-  # Ready is a node that serves requests, itself or through the active one. Dead is one that does not answer at all.
+  # A node is ready if it serves requests, directly or by forwarding. Liveness fails only if it does not respond.
   readinessProbe:
     enabled: true
     path: /v1/sys/health?standbyok=true&perfstandbyok=true
@@ -131,10 +131,10 @@ server:
     successThreshold: 1
     timeoutSeconds: 3
 
-  updateStrategyType: OnDelete # the nodes replace their pods (replaces_pods above), or you do; or RollingUpdate
+  updateStrategyType: OnDelete # the active node replaces pods (replaces_pods above), or you do; or RollingUpdate
   terminationGracePeriodSeconds: 30
   preStopSleepSeconds: 5
-  preStop: [] # a command in the place of that pause
+  preStop: [] # a command to run instead of that sleep
   postStart: []
 
   service:
@@ -146,7 +146,7 @@ server:
     nodePort: null
     activeNodePort: null
     standbyNodePort: null
-    publishNotReadyAddresses: false # true: clients also get to nodes that start, end or are sealed
+    publishNotReadyAddresses: false # if true, clients also reach nodes that are starting, stopping or sealed
     externalTrafficPolicy: Cluster
     ipFamilyPolicy: ''
     ipFamilies: []
@@ -161,7 +161,7 @@ server:
       annotations: {}
   ingress:
     enabled: false
-    activeService: true # to the active node's service
+    activeService: true # route to the active node's service
     ingressClassName: ''
     pathType: Prefix
     hosts:
@@ -171,7 +171,7 @@ server:
     tls: []
     labels: {}
     annotations: {}
-  httproute: # of a Gateway
+  httproute: # Gateway API
     enabled: false
     activeService: true
     hostnames: []
@@ -184,7 +184,7 @@ server:
     additionalRules: []
     labels: {}
     annotations: {}
-  route: # of OpenShift
+  route: # OpenShift only
     enabled: false
     activeService: true
     host: chart-example.local
@@ -192,7 +192,7 @@ server:
       termination: passthrough
     labels: {}
     annotations: {}
-  serviceCA: # of OpenShift
+  serviceCA: # OpenShift only
     enabled: false
     secretName: vault-tls
     configMapName: service-ca-bundle
@@ -211,12 +211,12 @@ server:
   serviceAccount:
     create: true
     name: ''
-    createSecret: false # with a token that never ends
+    createSecret: false # create a Secret with a non-expiring token
     annotations: {}
     extraLabels: {}
     serviceDiscovery: # the Role for service_registration and storage "kubernetes"
       enabled: true
-  authDelegator: # lets pods log in by their tokens
+  authDelegator: # binds system:auth-delegator, which Kubernetes auth needs to review tokens
     enabled: true
 
   resources: {}
@@ -243,25 +243,25 @@ server:
       container: {}
   annotations: {}
   extraLabels: {}
-  includeConfigAnnotation: false # true: a new configuration makes new pods, as it does where `replaces_pods` is set
+  includeConfigAnnotation: false # if true, a configuration change creates a new pod revision, as with `replaces_pods`
 
   logLevel: ''
   logFormat: ''
   extraArgs: ''
   extraEnvironmentVars: {}
   extraSecretEnvironmentVars: [] # envName, secretName, secretKey
-  extraVolumes: [] # older than `volumes`: type, name, path, defaultMode
+  extraVolumes: [] # legacy form of `volumes`: type, name, path, defaultMode
   volumes: null
   volumeMounts: null
   extraInitContainers: null
   extraContainers: null
   extraPorts: null
-  enterpriseLicense: # read by nothing here
+  enterpriseLicense: # accepted for compatibility; not used
     secretName: ''
     secretKey: license
 
 ui:
-  enabled: false # a service of its own
+  enabled: false # create a separate Service for the UI
   serviceType: ClusterIP
   serviceNodePort: null
   externalPort: 8200
@@ -275,9 +275,9 @@ ui:
   loadBalancerSourceRanges: []
   annotations: {}
 
-# For the Prometheus Operator and Grafana. Without `authorization` the listener above gives metrics to who asks.
+# Prometheus Operator and Grafana. Without `authorization`, the listener serves metrics without authentication.
 serverTelemetry:
-  alerts: # Coffer: those of deploy/monitoring. All nodes are looked at then
+  alerts: # Coffer: the alerts in deploy/monitoring. When enabled, all nodes are scraped
     enabled: false
   dashboard: # Coffer
     enabled: false
@@ -291,13 +291,13 @@ serverTelemetry:
     tlsConfig: {}
     authorization: {}
     metricRelabelings: []
-    matchLabels: {} # those of the active node's service, or of the headless one
+    matchLabels: {} # defaults to the labels of the active service or of the headless service
   prometheusRules:
     enabled: false
     selectors: {}
     rules: []
 
-# Puts secrets into pods with the annotations vault.hashicorp.com/…
+# The agent injector renders secrets into pods that have vault.hashicorp.com/… annotations.
 injector:
   enabled: '-'
   replicas: 1
@@ -320,12 +320,12 @@ injector:
     templateConfig:
       exitOnRetryFailure: true
       staticSecretRenderInterval: ''
-  externalVaultAddr: '' # older than global.externalVaultAddr
+  externalVaultAddr: '' # legacy form of global.externalVaultAddr
   authPath: auth/kubernetes
   logLevel: info
   logFormat: standard
   revokeOnShutdown: false
-  metrics: # heeded by HashiCorp's image only
+  metrics: # has an effect only with HashiCorp's image
     enabled: false
   leaderElector:
     enabled: true
@@ -353,11 +353,11 @@ injector:
           operator: NotIn
           values: [{{ include "vault.name" . }}-agent-injector]
     annotations: {}
-  failurePolicy: Ignore # these four are older than those of `webhook`
+  failurePolicy: Ignore # these four are legacy forms of the `webhook` values
   namespaceSelector: {}
   objectSelector: {}
   webhookAnnotations: {}
-  certs: # left out, the injector makes its own
+  certs: # if not set, the injector generates its own certificate
     secretName: null
     caBundle: ''
     certName: tls.crt
@@ -390,7 +390,7 @@ injector:
   podDisruptionBudget: {}
   strategy: {}
 
-# The provider for the Secrets Store CSI driver, which is installed by itself.
+# The provider for the Secrets Store CSI driver. Install the driver separately.
 csi:
   enabled: false
   image:

@@ -1,4 +1,4 @@
-# The same on all three nodes: compose.yaml says in the environment which one each is.
+# Shared by all three nodes. compose.yaml sets the identity of each node in its environment.
 storage "raft" {
   path = "/vault/data"
 
@@ -23,7 +23,7 @@ listener "tcp" {
   tls_key_file    = "/run/secrets/node.key"
 }
 
-# A key service is better: who has this file and a volume has everything. See docs/seals.md.
+# Prefer a KMS: anyone with this key file and a volume can decrypt the data. See docs/operations/auto-unseal.md.
 seal "static" {
   current_key_id = "first"
   current_key    = "file:///run/secrets/unseal.key"

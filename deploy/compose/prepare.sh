@@ -1,5 +1,5 @@
 #!/bin/sh
-# Makes an authority, a certificate for the three nodes, and the key that unseals them, unless they are there.
+# Creates a CA, a certificate for the three nodes and the seal key, unless they already exist.
 set -e
 cd "$(dirname "$0")"
 umask 077
@@ -14,5 +14,5 @@ if [ ! -e node.pem ]; then
   openssl x509 -req -in node.csr -CA ca.pem -CAkey ca.key -CAcreateserial -days 825 -extfile node.ext -out node.pem
   rm node.csr node.ext
 fi
-# The nodes run as another user. This folder keeps others out.
+# The nodes run as another user. The permissions of this directory keep other users out.
 chmod 644 ca.pem node.pem node.key unseal.key

@@ -1,9 +1,9 @@
-# The CSI provider on each machine, beside the Secrets Store CSI driver. The chart starts the same program with csi.enabled=true.
+# Runs the CSI provider on each node, next to the Secrets Store CSI driver. The chart does the same with csi.enabled=true.
 apiVersion: v1
 kind: ServiceAccount
 metadata: { name: coffer-csi-provider, namespace: kube-system }
 ---
-# Makes tokens for the pods whose volumes are mounted. Not needed where the driver sends them (tokenRequests of its CSIDriver).
+# Creates tokens for the pods whose volumes are mounted. Not needed if the driver sends them (tokenRequests in its CSIDriver).
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: { name: coffer-csi-provider }
@@ -16,7 +16,7 @@ metadata: { name: coffer-csi-provider }
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: coffer-csi-provider }
 subjects: [{ kind: ServiceAccount, name: coffer-csi-provider, namespace: kube-system }]
 ---
-# The key by which versions of secrets are made.
+# The HMAC key for secret versions.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: { name: coffer-csi-provider, namespace: kube-system }
@@ -43,10 +43,10 @@ spec:
         - name: provider
           image: coffer:0.3.0
           command: [coffer-csi-provider, -endpoint=/provider/vault.sock]
-          # The socket belongs to root, as does the driver that calls there.
+          # The socket is owned by root, and the driver connects as root.
           securityContext: { runAsUser: 0, allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           ports: [{ name: health, containerPort: 8080 }]
-          # A busy machine takes longer to start it than the liveness probe waits.
+          # On a busy node, startup can take longer than the liveness probe allows.
           startupProbe: { httpGet: { path: /health/ready, port: health }, periodSeconds: 5, failureThreshold: 60 }
           readinessProbe: { httpGet: { path: /health/ready, port: health } }
           livenessProbe: { httpGet: { path: /health/ready, port: health } }

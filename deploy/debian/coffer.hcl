@@ -1,4 +1,4 @@
-# One node that only this machine reaches. docs/operating.md has one for three nodes with TLS.
+# A single node that listens on loopback only. For three nodes with TLS, see docs/operations/operating.md.
 storage "raft" {
   path = "/var/lib/coffer"
 }

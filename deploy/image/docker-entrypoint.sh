@@ -1,10 +1,10 @@
 #!/bin/sh
-# Begins as the image hashicorp/vault does: with the same variables, folders and words.
+# Starts like the hashicorp/vault image, with the same variables, directories and arguments.
 set -e
 config=/vault/config
 keys=/vault/data/init-keys.txt
 
-# The address of an interface, in the place of the host of a URL.
+# Replaces the host of a URL with the address of a network interface.
 address_of() {
   found=$(ip -o -4 addr show dev "$1" | sed -n 's/.* inet \([0-9.]*\).*/\1/p' | head -n 1)
   [ -n "$found" ] || { echo "docker-entrypoint.sh: the interface $1 has no IPv4 address" >&2; exit 1; }
@@ -20,12 +20,12 @@ if [ -n "$VAULT_CLUSTER_INTERFACE" ]; then
 fi
 
 if [ -n "$VAULT_LOCAL_CONFIG" ] && ! printf '%s\n' "$VAULT_LOCAL_CONFIG" >"$config/local.json"; then
-  echo "docker-entrypoint.sh: VAULT_LOCAL_CONFIG wants a $config that can be written to (with a read-only root, a tmpfs)" >&2
+  echo "docker-entrypoint.sh: VAULT_LOCAL_CONFIG requires a writable $config (with a read-only root file system, mount a tmpfs)" >&2
   exit 1
 fi
 
 case ${1:-} in
-  # What charts give to the images of vault-k8s and of Vault's CSI provider, as they do. The first says "2>&1" as a word.
+  # The arguments that charts pass to vault-k8s and Vault's CSI provider. The former includes a literal "2>&1".
   agent-inject)
     shift
     if [ "${1:-}" = '2>&1' ]; then shift; fi
@@ -35,7 +35,7 @@ case ${1:-} in
   -*) set -- vault "$@" ;;
   server)
     shift
-    # a development server keeps its root token in the home folder, which may be read-only
+    # a development server stores its root token in the home directory, which may be read-only
     touch "$HOME/.vault-token" 2>/dev/null || set -- -dev-no-store-token "$@"
     set -- vault server -config="$config" -dev-root-token-id="$VAULT_DEV_ROOT_TOKEN_ID" \
       -dev-listen-address="${VAULT_DEV_LISTEN_ADDRESS:-0.0.0.0:8200}" "$@"
@@ -49,14 +49,14 @@ esac
 # server is sealed: at the second start that would empty the file. So the node is unsealed with what is in it. That may come too late
 # on a busy machine: the file is made read-only, and a copy is kept against scripts that run as root.
 say() { echo "docker-entrypoint.sh: $1" >&2; }
-# `state` is 0 where the node serves, 2 where it is sealed, 1 where it does not answer; `why` says more.
+# `state` is 0 if the node is unsealed, 2 if it is sealed, 1 if it does not respond; `why` has the details.
 ask_state() {
   state=0
   why=$(vault status 2>&1) || state=$?
 }
 unseal_by_file() {
   if [ -z "$VAULT_ADDR$COFFER_ADDR" ]; then
-    # The configuration says whether the listener speaks TLS, and for which names: the node in this container is asked both ways.
+    # TLS and its server names depend on the configuration, so try the local node with both schemes.
     export VAULT_ADDR=http://127.0.0.1:8200 VAULT_SKIP_VERIFY=true
     other=https://127.0.0.1:8200
   fi
@@ -64,7 +64,7 @@ unseal_by_file() {
   while ask_state; [ "$state" = 1 ]; do
     tries=$((tries + 1))
     if [ "$tries" = 60 ]; then
-      say "the node was not unsealed with $keys: it did not answer at ${VAULT_ADDR:-$COFFER_ADDR}. Set VAULT_ADDR, and VAULT_CACERT for TLS. $why"
+      say "the node was not unsealed with $keys: it did not respond at ${VAULT_ADDR:-$COFFER_ADDR}. Set VAULT_ADDR, and VAULT_CACERT for TLS. $why"
       return
     fi
     if [ -n "${other:-}" ]; then
@@ -91,12 +91,12 @@ if [ "${1:-}" = vault ] && [ "${2:-}" = server ] && [ -z "$SKIP_UNSEAL" ]; then
   if [ -s "$keys.kept" ]; then
     [ -s "$keys" ] || cp "$keys.kept" "$keys"
     chmod 400 "$keys" || say "$keys stays open to be written: a script may empty it"
-    echo "WARNING: $keys lies beside the data: who has the one has the other. The node is unsealed with it." >&2
+    echo "WARNING: $keys is stored next to the data, so anyone with the volume can decrypt it. The node is unsealed with it." >&2
     unseal_by_file &
   fi
 fi
 
-# The server wants no rights: none are given to it, and none are needed for SKIP_SETCAP to take away.
+# The server needs no capabilities, so none are set and SKIP_SETCAP has no effect.
 if [ "${1:-}" = vault ] && [ "$(id -u)" = 0 ]; then
   if [ -z "$SKIP_CHOWN" ]; then chown -R 100:1000 /vault/config /vault/data /vault/file /vault/logs || true; fi
   shift

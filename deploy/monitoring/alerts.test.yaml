@@ -60,82 +60,83 @@ tests:
         alertname: CofferWithoutRecoveryKeys
         exp_alerts:
           - exp_labels: { severity: warning, job: vault }
-            exp_annotations: { summary: The cluster vault has no recovery keys, runbook: docs/initialize.md }
+            exp_annotations:
+              { summary: The cluster vault has no recovery keys, runbook: docs/operations/self-initialization.md }
       - eval_time: 10m
         alertname: CofferKeyServiceAway
         exp_alerts:
           - exp_labels: { severity: critical, instance: b, seal_wrapper_name: awskms }
             exp_annotations:
-              summary: b cannot use its seal awskms. Restart no node
-              runbook: docs/seals.md#a-key-service-is-away
+              summary: b cannot use its seal awskms. Do not restart any node
+              runbook: docs/operations/auto-unseal.md#the-provider-is-unavailable
       - eval_time: 10m
         alertname: CofferSealed
         exp_alerts:
           - exp_labels: { severity: critical, job: vault, instance: a }
-            exp_annotations: { summary: a is sealed, runbook: docs/runbooks.md#a-node-is-sealed }
+            exp_annotations: { summary: a is sealed, runbook: docs/operations/runbooks.md#a-node-is-sealed }
       - eval_time: 10m
         alertname: CofferWithoutActiveNode
         exp_alerts:
           - exp_labels: { severity: critical, job: vault }
             exp_annotations:
-              summary: No node of vault is active, so nothing can be written
-              runbook: docs/runbooks.md#the-quorum-is-lost
+              summary: The cluster vault has no active node, so writes fail
+              runbook: docs/operations/runbooks.md#lost-quorum
       - eval_time: 10m
         alertname: CofferCannotLoseANode
         exp_alerts:
           - exp_labels: { severity: warning, job: vault, instance: b }
             exp_annotations:
-              summary: The cluster stops if one more node is lost
-              runbook: docs/runbooks.md#a-node-is-lost
+              summary: The cluster loses quorum if one more node fails
+              runbook: docs/operations/runbooks.md#a-node-is-down
       - eval_time: 10m
         alertname: CofferFails
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
-              summary: 50% of the answers of a are failures
-              runbook: docs/runbooks.md#first-look
+              summary: 50% of the responses of a are server errors
+              runbook: docs/operations/runbooks.md#triage
       - eval_time: 10m
         alertname: CofferSlow
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
-              summary: One request of a hundred takes 4.975s on a
-              runbook: docs/runbooks.md#the-lead-changes-often
+              summary: The 99th percentile of request latency is 4.975s on a
+              runbook: docs/operations/runbooks.md#frequent-leader-elections
       - eval_time: 10m
         alertname: CofferCertificateExpires
         exp_alerts:
           - exp_labels: { severity: warning, listener: a }
             exp_annotations:
-              summary: The certificate of a ends in 1d 0h 0m 0s
-              runbook: docs/runbooks.md#a-certificate-has-expired
+              summary: The certificate of a expires in 1d 0h 0m 0s
+              runbook: docs/operations/runbooks.md#a-certificate-has-expired
       - eval_time: 10m
         alertname: CofferScimTokenExpires
         exp_alerts:
           - exp_labels: { severity: warning, client: okta }
             exp_annotations:
-              summary: 'Who leaves is soon not barred any more: renew the token of the directory okta'
-              runbook: docs/scim.md
+              summary: 'Deprovisioning will soon stop: renew the token of the SCIM client okta'
+              runbook: docs/concepts/scim.md
       - eval_time: 10m
         alertname: CofferWebhookFails
         exp_alerts:
           - exp_labels: { severity: warning, instance: b }
             exp_annotations:
-              summary: 2 webhooks take no events. The log of b names them
-              runbook: docs/events.md#webhooks
+              summary: 2 webhooks are failing. The log of b names them
+              runbook: docs/concepts/events.md#webhooks
       - eval_time: 10m
         alertname: CofferRotationFails
         exp_alerts:
           - exp_labels: { severity: warning, instance: b }
             exp_annotations:
-              summary: 2 passwords or other tasks of mounts are overdue. The log of b names them
-              runbook: docs/runbooks.md#a-service-of-an-engine-is-away
+              summary: 2 rotations or other mount tasks are failing. The log of b names them
+              runbook: docs/operations/runbooks.md#an-external-service-is-unavailable
       - eval_time: 10m
         alertname: CofferLeadershipLost
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
-              summary: a has lost the lead 3 times within an hour
-              runbook: docs/runbooks.md#the-lead-changes-often
+              summary: a lost leadership 3 times within an hour
+              runbook: docs/operations/runbooks.md#frequent-leader-elections
 
   - name: one node is in trouble, and the other is well
     interval: 1m
@@ -164,64 +165,64 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: vault, instance: a }
             exp_annotations:
-              summary: a does not answer
-              runbook: docs/runbooks.md#a-node-is-lost
+              summary: a is not responding
+              runbook: docs/operations/runbooks.md#a-node-is-down
       - eval_time: 10m
         alertname: CofferMemberUnhealthy
         exp_alerts:
           - exp_labels: { severity: warning, node_id: a }
             exp_annotations:
-              summary: The member a is not healthy
-              runbook: docs/runbooks.md#a-node-is-lost
+              summary: The Raft peer a is not healthy
+              runbook: docs/operations/runbooks.md#a-node-is-down
       - eval_time: 10m
         alertname: CofferAuditDeviceFails
         exp_alerts:
           - exp_labels: { severity: critical, instance: a }
             exp_annotations:
-              summary: 2 audit devices of a do not work. Without any, requests are refused
-              runbook: docs/runbooks.md#all-requests-get-500
+              summary: 2 audit devices of a are failing. If all fail, requests are rejected
+              runbook: docs/operations/runbooks.md#audit-devices-are-failing
       - eval_time: 10m
         alertname: CofferAuditDiskNearlyFull
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
-              summary: An audit device of a has room for 1MiB
-              runbook: docs/runbooks.md#all-requests-get-500
+              summary: An audit device of a has only 1MiB free
+              runbook: docs/operations/runbooks.md#audit-devices-are-failing
       - eval_time: 10m
         alertname: CofferDiskFails
         exp_alerts:
           - exp_labels: { severity: critical, instance: a }
             exp_annotations:
-              summary: 'The disk of a does not work, or is full'
-              runbook: docs/runbooks.md#health-says-474
+              summary: 'The disk of a is failing or full'
+              runbook: docs/operations/runbooks.md#health-check-returns-474
       - eval_time: 10m
         alertname: CofferDiskNearlyFull
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
-              summary: The disk of a has room for 1MiB
-              runbook: docs/runbooks.md#the-disk-is-full
+              summary: The disk of a has only 1MiB free
+              runbook: docs/operations/runbooks.md#the-disk-is-full
       - eval_time: 10m
         alertname: CofferDatabaseRefusesWrites
         exp_alerts:
           - exp_labels: { severity: critical, instance: a }
             exp_annotations:
-              summary: The database of a takes no writes
-              runbook: docs/runbooks.md#the-database-is-away
+              summary: The database of a rejects all writes
+              runbook: docs/operations/runbooks.md#the-storage-database-is-unavailable
       - eval_time: 10m
         alertname: CofferSnapshotFails
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
               summary: The last snapshot of 2 schedules failed
-              runbook: docs/backups.md#on-a-schedule
+              runbook: docs/operations/backups.md#automated-snapshots
       - eval_time: 10m
         alertname: CofferLeaseCannotBeRevoked
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
-              summary: 2 secrets could not be revoked and may still be good. See `sys/leases?type=irrevocable`
-              runbook: docs/runbooks.md#a-service-of-an-engine-is-away
+              summary: 2 leases could not be revoked and may still be valid. See `sys/leases?type=irrevocable`
+              runbook: docs/operations/runbooks.md#an-external-service-is-unavailable
 
   - name: one of three nodes is down, and has no series; a lone node is no alarm
     interval: 1m
@@ -238,8 +239,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: vault, instance: a }
             exp_annotations:
-              summary: The cluster stops if one more node is lost
-              runbook: docs/runbooks.md#a-node-is-lost
+              summary: The cluster loses quorum if one more node fails
+              runbook: docs/operations/runbooks.md#a-node-is-down
 
   - name: trouble that fails no request
     interval: 1m
@@ -256,19 +257,19 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, instance: a }
             exp_annotations:
-              summary: The clock of a is wrong, so it cannot lead
-              runbook: docs/runbooks.md#health-says-474
+              summary: The clock of a is out of sync, so it cannot be the leader
+              runbook: docs/operations/runbooks.md#health-check-returns-474
       - eval_time: 10m
         alertname: CofferAuditEntriesMissed
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
-              summary: An audit device of a lacks entries. The log names it
-              runbook: docs/operating.md#audit
+              summary: An audit device of a missed entries. The server log names it
+              runbook: docs/operations/audit.md
       - eval_time: 10m
         alertname: CofferSnapshotsRest
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
-              summary: 2 schedules take no snapshots since a restore
-              runbook: docs/runbooks.md#the-cluster-is-lost
+              summary: 2 snapshot schedules are paused after a restore
+              runbook: docs/operations/runbooks.md#restore-a-lost-cluster

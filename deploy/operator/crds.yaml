@@ -35,23 +35,23 @@ spec:
               type: object
               properties:
                 nodes:
-                  description: How many nodes; an odd number is best.
+                  description: Number of nodes. Use an odd number.
                   type: integer
                   minimum: 1
                   maximum: 15
                   default: 1
                 baseImage:
-                  description: An image of Vault stands for Coffer's own.
+                  description: Image repository. A Vault image is replaced by Coffer's.
                   type: string
                   default: vault
                 version:
-                  description: Of the image. Of one of Vault's, the version whose API is wanted.
+                  description: Image tag. With a Vault image, the Vault API version to serve.
                   type: string
                 pod:
                   type: object
                   properties:
                     resources:
-                      description: Requests and limits of a node; they may stand below the container's name, vault.
+                      description: Resource requests and limits of a node. They may be nested under the container name, vault.
                       type: object
                       properties:
                         requests: &quantities
@@ -62,7 +62,7 @@ spec:
                           type: object
                           properties: { requests: *quantities, limits: *quantities }
                     securityContext:
-                      description: That of a pod.
+                      description: Pod security context.
                       type: object
                       properties:
                         runAsNonRoot: { type: boolean }
@@ -97,10 +97,10 @@ spec:
                           description: A Secret with tls.crt and tls.key, or server.crt and server.key.
                           type: string
                         clientSecret:
-                          description: A Secret with the authority of the certificate, in ca.crt or vault-client-ca.crt.
+                          description: A Secret with the CA certificate, in ca.crt or vault-client-ca.crt.
                           type: string
                 backend:
-                  description: Where the data is, if not on volumes of the nodes.
+                  description: External storage backend, used instead of Raft volumes.
                   type: object
                   properties:
                     consul:
@@ -110,7 +110,7 @@ spec:
                         path: { type: string }
                         scheme: { type: string, enum: [http, https] }
                 configMapName:
-                  description: A ConfigMap with more configuration, in vault.hcl.
+                  description: A ConfigMap with additional server configuration in vault.hcl.
                   type: string
                 storage:
                   description: The volume of each node. It cannot be changed.
@@ -119,7 +119,7 @@ spec:
                     size: { type: string, pattern: '^[0-9.]+[KMGTPE]?i?$', default: 10Gi }
                     storageClassName: { type: string }
                 backup:
-                  description: Snapshots on a schedule, as sys/storage/raft/snapshot-auto/config has it.
+                  description: Automatic snapshots, with the parameters of sys/storage/raft/snapshot-auto/config.
                   type: object
                   required: [interval, path_prefix, storage_type]
                   properties:
@@ -205,34 +205,34 @@ spec:
               required: [path, role]
               properties:
                 path:
-                  description: Of the secret, below /v1/, such as secret/data/app.
+                  description: API path of the secret without /v1/, such as secret/data/app.
                   type: string
                   minLength: 1
                 role:
-                  description: Role of the auth method by which the service account logs in.
+                  description: Auth method role that the service account logs in with.
                   type: string
                   minLength: 1
                 serviceAccountName: { type: string, default: default }
                 mountPath:
-                  description: Where the auth method is enabled.
+                  description: Mount path of the auth method.
                   type: string
                   default: kubernetes
                 audience:
-                  description: Whom the token of the service account is for, as the role wants it. Needed with address.
+                  description: Audience of the service account token. It must match the role. Required with address.
                   type: string
                 address:
-                  description: Of the server, if not the operator's own.
+                  description: Server address. The default is the address configured on the operator.
                   type: string
                   pattern: '^https?://.+'
                 caCert:
-                  description: Authorities of that server, in PEM.
+                  description: CA certificates of the server, in PEM.
                   type: string
                 namespace:
-                  description: Of Coffer.
+                  description: Coffer namespace.
                   type: string
                 refreshInterval: { type: string, pattern: '^([0-9]+(s|m|h))+$', default: 1m }
                 instantUpdates:
-                  description: The server tells of each change at once. The role needs the right to subscribe.
+                  description: Sync immediately on change events. The role's policy must allow subscribing.
                   type: boolean
                 target:
                   type: object
@@ -240,7 +240,7 @@ spec:
                     name: { type: string }
                     type: { type: string, default: Opaque }
                     keys:
-                      description: Keys of the Secret, each with the key of the secret whose value it has. All, if left out.
+                      description: Maps keys of the Kubernetes Secret to keys of the source secret. By default all keys are copied.
                       type: object
                       additionalProperties: { type: string }
             status:

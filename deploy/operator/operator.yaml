@@ -1,4 +1,4 @@
-# The operator, with no more rights than it uses. Without SyncedSecrets, leave the last ClusterRole and its binding out.
+# The operator, with least-privilege RBAC. If you use no SyncedSecrets, omit the last ClusterRole and its binding.
 apiVersion: v1
 kind: Namespace
 metadata: { name: coffer-operator }
@@ -49,7 +49,7 @@ spec:
     metadata: { labels: { app: coffer-operator } }
     spec:
       serviceAccountName: coffer-operator
-      # The user is that of the image, or the one that OpenShift assigns.
+      # Runs as the image's user, or the one that OpenShift assigns.
       securityContext: { runAsNonRoot: true, seccompProfile: { type: RuntimeDefault } }
       containers:
         - name: operator
@@ -58,7 +58,7 @@ spec:
           env:
             - { name: POD_NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
           ports: [{ name: health, containerPort: 8080 }]
-          # A busy machine takes longer to start it than the liveness probe waits.
+          # On a busy node, startup can take longer than the liveness probe allows.
           startupProbe: { httpGet: { path: /health/ready, port: health }, periodSeconds: 5, failureThreshold: 60 }
           readinessProbe: { httpGet: { path: /health/ready, port: health } }
           livenessProbe: { httpGet: { path: /health/ready, port: health } }
@@ -66,7 +66,7 @@ spec:
           securityContext:
             { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
 ---
-# For SyncedSecrets: whoever may make tokens for any service account can act as any of them.
+# For SyncedSecrets. Creating tokens for any service account allows acting as any of them.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: { name: coffer-operator-secrets }

@@ -1,4 +1,4 @@
-{{/* The Secret with the key of object versions. */}}
+{{/* The Secret with the HMAC key for object versions. */}}
 {{- define "vault.csiKey" -}}
 {{- .Values.csi.hmacSecretName | default (printf "%s-csi-provider-hmac-key" (include "vault.name" .)) -}}
 {{- end -}}

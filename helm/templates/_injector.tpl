@@ -1,4 +1,4 @@
-{{/* Variables of the injector. */}}
+{{/* Environment variables of the injector. */}}
 {{- define "vault.injectorSettings" -}}
 {{- $injector := .Values.injector -}}
 {{- $defaults := $injector.agentDefaults -}}
@@ -36,7 +36,7 @@ AGENT_INJECT_{{ $name }}: {{ $value | quote }}
 AGENT_INJECT_TEMPLATE_CONFIG_EXIT_ON_RETRY_FAILURE: {{ $defaults.templateConfig.exitOnRetryFailure }}
 {{- end -}}
 
-{{/* "true" where the values name an image of their own, which may be a copy of vault-k8s: that needs more rights. */}}
+{{/* "true" if the values specify a custom image. It may be a copy of vault-k8s, which needs more permissions. */}}
 {{- define "vault.injectorIsOther" -}}
 {{- with .Values.injector.image.repository }}{{ if not (include "vault.isVaults" .) }}true{{ end }}{{ end -}}
 {{- end -}}

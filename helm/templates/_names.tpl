@@ -1,11 +1,11 @@
 {{/* Names that values files may use, too, in their templates. */}}
 
-{{/* What labels call the application: vault, so that selectors of others find it. */}}
+{{/* The application name in labels: vault, so that existing selectors match. */}}
 {{- define "vault.name" -}}
 {{- .Values.nameOverride | default .Chart.Name | trunc 63 | trimSuffix "-" -}}
 {{- end -}}
 
-{{/* What names of objects begin with: the release's name, and the application's unless that is in it. */}}
+{{/* The prefix of object names: the release name, plus the application name unless it contains that. */}}
 {{- define "vault.fullname" -}}
 {{- $name := include "vault.name" . -}}
 {{- $release := ternary .Release.Name (printf "%s-%s" .Release.Name $name) (contains $name .Release.Name) -}}

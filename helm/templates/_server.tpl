@@ -1,6 +1,6 @@
-{{/* What the pods of the server are made of. */}}
+{{/* Building blocks of the server pods. */}}
 
-{{/* The configuration file: the text of the values for this mode, which is a template. */}}
+{{/* The configuration file: the template in the values for this mode, rendered. */}}
 {{- define "vault.config" -}}
 {{- $server := .Values.server -}}
 {{- $text := (get $server (include "vault.mode" .)).config -}}
@@ -10,7 +10,7 @@
 {{- end -}}
 {{- $config := tpl $text . -}}
 {{- $json := fromJson $config -}}
-{{- /* No JSON: then there is a member "Error", or none. */ -}}
+{{- /* For input that is not JSON, the result is empty or has an "Error" key. */ -}}
 {{- if or (not $json) (and (hasKey $json "Error") (eq (len $json) 1)) -}}
 {{- $config | trimSuffix "\n" -}}
 {{- if not (regexMatch "(?m)^\\s*disable_mlock\\s*=" $config) }}
@@ -27,19 +27,19 @@ disable_mlock = true
 {{- regexReplaceAll "(?m)^\\s*(#|//).*$" . "" -}}
 {{- end -}}
 
-{{/* "true" where the configuration, in HCL or JSON, keeps data or the lead in objects of Kubernetes. */}}
+{{/* "true" if the configuration, in HCL or JSON, stores data or the leader lock in Kubernetes objects. */}}
 {{- define "vault.inKubernetes" -}}
 {{- $config := include "vault.withoutComments" (include "vault.config" .) -}}
 {{- if regexMatch "\\b(ha_)?(storage|backend)\"?[\\s:={]*\"kubernetes\"" $config -}}true{{- end -}}
 {{- end -}}
 
-{{/* "true" where a changed configuration is to make new pods: also where nodes replace them themselves. */}}
+{{/* "true" if a configuration change should create a new pod revision, including with `replaces_pods`. */}}
 {{- define "vault.configMakesPods" -}}
 {{- $config := include "vault.withoutComments" (include "vault.config" .) -}}
 {{- if or .Values.server.includeConfigAnnotation (regexMatch "\\breplaces_pods\"?\\s*[:=]\\s*\"?true" $config) -}}true{{- end -}}
 {{- end -}}
 
-{{/* The script that begins a pod. Names of variables in the configuration become their values. */}}
+{{/* The start script of a pod. It substitutes variables in the configuration. */}}
 {{- define "vault.script" -}}
 {{- $start := "exec /usr/local/bin/docker-entrypoint.sh vault server" -}}
 {{- if eq (include "vault.mode" .) "dev" -}}
@@ -50,7 +50,7 @@ cp /vault/config/extraconfig-from-values.hcl /tmp/storageconfig.hcl
 if [ -n "${VAULT_REDUNDANCY_ZONE}" ]; then
   sed -Ei "s|VAULT_REDUNDANCY_ZONE|${VAULT_REDUNDANCY_ZONE}|g" /tmp/storageconfig.hcl
 else
-  echo "ERROR: this pod has no label topology.kubernetes.io/zone. Kubernetes 1.35 gives it that of its machine: kubectl get nodes -L topology.kubernetes.io/zone" >&2
+  echo "ERROR: this pod has no label topology.kubernetes.io/zone. Kubernetes 1.35 copies it from the pod's node: kubectl get nodes -L topology.kubernetes.io/zone" >&2
   exit 1
 fi
 {{- end }}
@@ -62,7 +62,7 @@ done
 {{- end -}}
 {{- end -}}
 
-{{/* "true" where nodes are told their zone. @fails where the rest of the values does not fit */}}
+{{/* "true" if redundancy zones are enabled. Fails if other values conflict with them. */}}
 {{- define "vault.inZones" -}}
 {{- $key := "server.ha.raft.redundancyZones.enabled=true" -}}
 {{- if eq (.Values.server.ha.raft.redundancyZones.enabled | toString) "true" -}}
@@ -79,7 +79,7 @@ true
 {{- end -}}
 {{- end -}}
 
-{{/* Variables that are fields of the pod. Takes a map of them. */}}
+{{/* Environment variables from pod fields. Takes a map of them. */}}
 {{- define "vault.podFields" -}}
 {{- range $name, $path := . }}
 - name: {{ $name }}
@@ -143,7 +143,7 @@ true
 {{- end }}
 {{- end -}}
 
-{{/* The key in the Secret with a licence, which files for Vault may name. Nothing reads it here. */}}
+{{/* The key of the license Secret that Vault values files may specify. Coffer does not read it. */}}
 {{- define "vault.license" -}}
 {{- with .Values.server.enterpriseLicense }}{{ if .secretName }}{{ .secretKey }}{{ end }}{{ end -}}
 {{- end -}}
@@ -241,7 +241,7 @@ true
 {{- end -}}
 {{- end -}}
 
-{{/* What a probe asks. Takes a list: the context, the probe's values. */}}
+{{/* The action of a probe. Takes a list: the context, the probe's values. */}}
 {{- define "vault.probeQuestion" -}}
 {{- $probe := index . 1 -}}
 {{- if $probe.execCommand -}}

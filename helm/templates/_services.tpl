@@ -42,7 +42,7 @@ selector:
   targetPort: 8201
 {{- end -}}
 
-{{/* For two families of addresses, which Kubernetes has since 1.23. Takes a list: the context, the policy, the families. */}}
+{{/* Dual-stack settings (Kubernetes 1.23). Takes a list: the context, the policy, the families. */}}
 {{- define "vault.ipFamilies" -}}
 {{- if semverCompare ">= 1.23-0" (index . 0).Capabilities.KubeVersion.Version -}}
 {{- with index . 1 }}
@@ -55,7 +55,7 @@ ipFamilies:
 {{- end -}}
 {{- end -}}
 
-{{/* Only services that are reached from outside have one. Takes a list: the type, the policy. */}}
+{{/* The traffic policy, for externally reachable services only. Takes a list: the type, the policy. */}}
 {{- define "vault.trafficPolicy" -}}
 {{- if and (has (index . 0) (list "LoadBalancer" "NodePort")) (index . 1) }}
 externalTrafficPolicy: {{ index . 1 }}
@@ -70,7 +70,7 @@ externalTrafficPolicy: {{ index . 1 }}
 {{- include "vault.field" (list $ "annotations" (printf "%s\n%s" $all $own | trim)) -}}
 {{- end -}}
 
-{{/* Where requests from outside go: the active node's service, if there is one. Takes a list: the context, `activeService`. */}}
+{{/* The backend for external traffic: the active service, if any. Takes a list: the context, `activeService`. */}}
 {{- define "vault.frontService" -}}
 {{- $isActive := and (eq (include "vault.mode" (index . 0)) "ha") (eq (index . 1 | toString) "true") -}}
 {{- include "vault.fullname" (index . 0) }}{{ ternary "-active" "" $isActive }}

@@ -1,6 +1,6 @@
-{{/* A cluster that initialises and unseals itself. */}}
+{{/* Self-initialization and auto-unseal. */}}
 
-{{/* "true" where the chart brings a key and an administrator. */}}
+{{/* "true" if the chart provides a seal key and an admin user. */}}
 {{- define "vault.setsItselfUp" -}}
 {{- if and .Values.server.setUp.enabled (has (include "vault.mode" .) (list "standalone" "ha")) -}}true{{- end -}}
 {{- end -}}
@@ -20,7 +20,7 @@
 {{- end }}
 {{- end -}}
 
-{{/* Lines for the configuration: the seal, and what a new cluster does first. */}}
+{{/* Configuration lines: the seal, and the requests that initialize a new cluster. */}}
 {{- define "vault.setUp" -}}
 {{- if include "vault.setsItselfUp" . -}}
 seal "static" {
@@ -33,7 +33,7 @@ initialize "chart" {
     operation = "update"
     path      = "sys/auth/userpass"
     data      = { type = "userpass" }
-    allow_failure = true # it may be there already, when another node took over in between
+    allow_failure = true # it may already exist if leadership changed during initialization
   }
   request "administrators" {
     operation = "update"
@@ -52,7 +52,7 @@ initialize "chart" {
     operation = "update"
     path      = "sys/auth/kubernetes"
     data      = { type = "kubernetes" }
-    allow_failure = true # it may be there already, when another node took over in between
+    allow_failure = true # it may already exist if leadership changed during initialization
   }
   request "cluster" {
     operation = "update"
@@ -63,7 +63,7 @@ initialize "chart" {
     operation = "update"
     path      = "sys/mounts/secret"
     data      = { type = "kv", options = { version = "2" } }
-    allow_failure = true # it may be there already, when another node took over in between
+    allow_failure = true # it may already exist if leadership changed during initialization
   }
 }
 {{- with .Values.server.setUp.config }}
@@ -93,7 +93,7 @@ listener "tcp" {
 }
 {{- end -}}
 
-{{/* For `storage "raft"`: each node looks for all others. */}}
+{{/* For `storage "raft"`: each node tries to join all the others. */}}
 {{- define "vault.retryJoin" -}}
 {{- $service := printf "%s-internal" (include "vault.fullname" .) -}}
 {{- range $number := until (int (include "vault.replicas" .)) }}

@@ -1,6 +1,6 @@
 {{/*
-The paths of values that the chart does not know, one on each line. A map whose schema lists `properties` knows those
-alone; with `x-reserved`, only other names that match this pattern are unknown. Templates cannot read
+The paths of unknown values, one per line. A map whose schema lists `properties` accepts only those
+keys; with `x-reserved`, only other names that match this pattern are unknown. Templates cannot read
 values.schema.json, but they can read known-values.json, a link to it.
 */}}
 {{- define "vault.unknownValues" -}}

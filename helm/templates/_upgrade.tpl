@@ -1,31 +1,31 @@
-{{/* What would cost data, or the service. Helm says it before anything is changed; without a cluster nothing is known. */}}
+{{/* Checks for changes that would lose data or availability. They run before any change and need cluster access. */}}
 
 {{/*
-Kubernetes refuses to take volumes away, but has changed the configuration by then: the next pod that restarts would
-begin a cluster of its own, empty, and clients would get to it.
+Kubernetes rejects the removal of volumes, but only after the configuration has changed. The next pod to restart
+would initialize a new, empty cluster, and clients would reach it.
 */}}
 {{- define "vault.checkUpgrade" -}}
 {{- $name := include "vault.fullname" . -}}
 {{- $namespace := include "vault.namespace" . -}}
 {{- with (lookup "apps/v1" "StatefulSet" $namespace $name).spec -}}
-{{- $hint := printf "Is a value missing that was there before? See `helm get values %s -n %s`" $.Release.Name $.Release.Namespace -}}
+{{- $hint := printf "A value from the previous release may be missing: check `helm get values %s -n %s`" $.Release.Name $.Release.Namespace -}}
 {{- $had := false -}}
 {{- range .volumeClaimTemplates }}{{ if eq .metadata.name "data" }}{{ $had = true }}{{ end }}{{ end -}}
 {{- $has := eq (include "vault.hasData" $) "true" -}}
 {{- if ne $had $has -}}
-{{- fail (printf "the nodes of %s keep their data %s volumes, and with these values they would not. %s" $name (ternary "in" "outside of" $had) $hint) -}}
+{{- fail (printf "the nodes of %s store their data %s volumes, and these values would change that. %s" $name (ternary "in" "outside of" $had) $hint) -}}
 {{- end -}}
 {{- with include "vault.certificateMissing" $ }}{{ fail . }}{{ end -}}
 {{- $wanted := int (include "vault.replicas" $) -}}
 {{- if and $has $wanted (lt $wanted (int .replicas)) -}}
-{{- /* Nodes whose pods end stay members, and count as lost. */ -}}
-{{- $harm := le (mul 2 $wanted) (int .replicas) | ternary "no majority, so that nothing is served" "the others would count as lost, so that upgrades wait and a drain may cost the majority" -}}
-{{- fail (printf "%s has %d nodes, of which %d would stay: %s. %s. To have fewer, first take out one after the other: `operator raft demote`, `kubectl scale`, `operator raft remove-peer`" $name (int .replicas) $wanted $harm $hint) -}}
+{{- /* Nodes whose pods are removed stay Raft members and count as failed. */ -}}
+{{- $harm := le (mul 2 $wanted) (int .replicas) | ternary "the cluster would lose quorum" "the others would count as failed, which blocks upgrades and risks quorum during a drain" -}}
+{{- fail (printf "%s has %d nodes, of which %d would remain: %s. %s. To scale down, first remove nodes one at a time: `operator raft demote`, `kubectl scale`, `operator raft remove-peer`" $name (int .replicas) $wanted $harm $hint) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
 
-{{/* "true" where the nodes are to label their pods, and those that run do not: they do not replace themselves either. */}}
+{{/* "true" if the new configuration labels pods, but the running pods neither label nor replace themselves. */}}
 {{- define "vault.beginsToLabel" -}}
 {{- $before := (lookup "v1" "ConfigMap" (include "vault.namespace" .) (printf "%s-config" (include "vault.fullname" .))).data -}}
 {{- if and $before (eq (include "vault.mode" .) "ha") -}}
@@ -35,17 +35,17 @@ begin a cluster of its own, empty, and clients would get to it.
 {{- end -}}
 {{- end -}}
 
-{{/* The key that was made for a volume opens it, and no other. */}}
+{{/* Existing volumes can be decrypted only with their original seal key. */}}
 {{- define "vault.checkKey" -}}
 {{- $claim := printf "data-%s-0" (include "vault.fullname" .) -}}
 {{- $isWanted := and (include "vault.hasData" .) (contains "COFFER_SEAL_KEY" (include "vault.config" .)) -}}
 {{- if and $isWanted (lookup "v1" "PersistentVolumeClaim" (include "vault.namespace" .) $claim) -}}
 {{- $secret := include "vault.setUpSecret" . -}}
-{{- fail (printf "there is no Secret %s, whose seal-key opens the data in the volume %s. Bring it back from your copy, or from a node that runs (`printenv COFFER_SEAL_KEY`); or name another one by server.setUp.existingSecret; or delete the volumes" $secret $claim) -}}
+{{- fail (printf "there is no Secret %s, whose seal-key decrypts the data in the volume %s. Restore it from your backup or from a running node (`printenv COFFER_SEAL_KEY`), set server.setUp.existingSecret, or delete the volumes" $secret $claim) -}}
 {{- end -}}
 {{- end -}}
 
-{{/* Why no node would start, where the configuration names a certificate that no volume brings. */}}
+{{/* The error to show if the configuration reads a certificate that no volume provides. */}}
 {{- define "vault.certificateMissing" -}}
 {{- $isRead := and (has (include "vault.mode" .) (list "standalone" "ha")) (contains "/vault/tls/tls.crt" (include "vault.config" .)) -}}
 {{- if and $isRead (not (contains "/vault/tls" (include "vault.mounts" .))) -}}

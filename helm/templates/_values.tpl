@@ -1,7 +1,7 @@
 {{/* How values are read. */}}
 
 {{/*
-A value that is YAML, or a text that is a template of it. Takes a list: the context, the value.
+Renders a value that is YAML or a string with a YAML template. Takes a list: the context, the value.
 */}}
 {{- define "vault.yaml" -}}
 {{- $value := index . 1 -}}
@@ -21,7 +21,7 @@ A field with such a value, or nothing where the value is empty. Takes a list: th
 {{- end -}}
 {{- end -}}
 
-{{/* "true" where a part is on: by its own `enabled`, or with "-" by the chart's. Takes a list: the context, `enabled`. */}}
+{{/* "true" if a component is enabled; "-" follows global.enabled. Takes a list: the context, `enabled`. */}}
 {{- define "vault.isOn" -}}
 {{- $own := index . 1 | toString -}}
 {{- if or (eq $own "true") (and (eq $own "-") (eq ((index . 0).Values.global.enabled | toString) "true")) -}}true{{- end -}}
@@ -37,22 +37,22 @@ A field with such a value, or nothing where the value is empty. Takes a list: th
 {{- end -}}
 {{- end -}}
 
-{{/* "true" where the server has services. */}}
+{{/* "true" if the server has services. */}}
 {{- define "vault.hasService" -}}
 {{- if and (ne (include "vault.mode" .) "external") (eq (.Values.server.service.enabled | toString) "true") -}}true{{- end -}}
 {{- end -}}
 
-{{/* "true" where nodes keep their data themselves. */}}
+{{/* "true" if the nodes use Raft storage. */}}
 {{- define "vault.onRaft" -}}
 {{- if and (eq (include "vault.mode" .) "ha") (eq (.Values.server.ha.raft.enabled | toString) "true") -}}true{{- end -}}
 {{- end -}}
 
-{{/* "true" where nodes have a volume for data. */}}
+{{/* "true" if nodes have a volume for data. */}}
 {{- define "vault.hasData" -}}
 {{- if and (eq (.Values.server.dataStorage.enabled | toString) "true") (or (eq (include "vault.mode" .) "standalone") (include "vault.onRaft" .)) -}}true{{- end -}}
 {{- end -}}
 
-{{/* "true" where several injectors elect the one that makes certificates. */}}
+{{/* "true" if several injectors elect a leader to generate certificates. */}}
 {{- define "vault.injectorsElect" -}}
 {{- $injector := .Values.injector -}}
 {{- if and (include "vault.isOn" (list . $injector.enabled)) (eq ($injector.leaderElector.enabled | toString) "true") (gt (int $injector.replicas) 1) -}}true{{- end -}}
@@ -65,7 +65,7 @@ A field with such a value, or nothing where the value is empty. Takes a list: th
 {{- end -}}
 {{- end -}}
 
-{{/* Variables `NAME: value`. */}}
+{{/* Environment variables from a `NAME: value` map. */}}
 {{- define "vault.variables" -}}
 {{- range $name, $value := . }}
 - name: {{ $name | replace "." "_" | upper | quote }}
@@ -73,7 +73,7 @@ A field with such a value, or nothing where the value is empty. Takes a list: th
 {{- end }}
 {{- end -}}
 
-{{/* Times and counts of a probe. */}}
+{{/* Timing and threshold fields of a probe. */}}
 {{- define "vault.probeTimes" -}}
 {{- range list "failureThreshold" "initialDelaySeconds" "periodSeconds" "successThreshold" "timeoutSeconds" }}
 {{ . }}: {{ index $ . }}
@@ -102,7 +102,7 @@ imagePullSecrets:
 {{- end -}}
 {{- end -}}
 
-{{/* Security contexts: those of the values, or others where the cluster does not choose its own as OpenShift does.
+{{/* The security context from the values, else the default, except on OpenShift, which assigns its own.
 Takes a list: the context, the value, the default. */}}
 {{- define "vault.securityContext" -}}
 {{- $given := include "vault.field" (list (index . 0) "securityContext" (index . 1)) -}}
@@ -111,7 +111,7 @@ Takes a list: the context, the value, the default. */}}
 {{- end -}}
 {{- end -}}
 
-{{/* Who may do what to a pod's files. Takes `uid` and `gid`. */}}
+{{/* User and group IDs of a pod. Takes `uid` and `gid`. */}}
 {{- define "vault.podIdentity" -}}
 runAsNonRoot: true
 runAsGroup: {{ .gid | default 1000 }}

@@ -46,7 +46,7 @@ spec:
           {{- include "vault.field" (list . "resources" $csi.resources) | nindent 10 }}
           {{- $privileged := .Values.global.openshift | ternary "privileged: true" "" }}
           {{- $given := include "vault.yaml" (list . ($csi.daemonSet.securityContext.container | default $privileged)) | fromYaml }}
-          {{- /* The folder of the socket belongs to root, and the image to another user. */}}
+          {{- /* The socket directory is owned by root, and the image runs as another user by default. */}}
           {{- include "vault.field" (list . "securityContext" (merge $given (dict "runAsUser" 0))) | nindent 10 }}
           image: {{ include "vault.image" (list . $csi.image) }}
           imagePullPolicy: {{ $csi.image.pullPolicy }}

@@ -11,7 +11,7 @@ rules:
     resources: [secrets]
     verbs: [get]
     resourceNames: [{{ include "vault.csiKey" . }}]
-  # Kubernetes restricts this verb to no names.
+  # Kubernetes cannot restrict this verb by resource name.
   - apiGroups: [""]
     resources: [secrets]
     verbs: [create]

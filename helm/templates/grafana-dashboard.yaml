@@ -1,5 +1,5 @@
 {{- if .Values.serverTelemetry.dashboard.enabled }}
-# Grafana's side car finds it by the label.
+# Grafana's sidecar discovers the dashboard by its label.
 apiVersion: v1
 kind: ConfigMap
 metadata:

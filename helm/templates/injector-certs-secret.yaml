@@ -1,5 +1,5 @@
 {{- if include "vault.injectorsElect" . }}
-# The injectors fill it.
+# Populated by the injectors.
 apiVersion: v1
 kind: Secret
 metadata:

@@ -72,7 +72,7 @@ spec:
           lifecycle:
             preStop:
               exec:
-                # The API server hears late that it ends. A pod whose review fails starts without its secrets.
+                # The API server sees the shutdown late, and a pod whose review fails starts without its secrets.
                 command: [sleep, "5"]
           {{- end }}
           {{- if $injector.certs.secretName }}

@@ -1,6 +1,6 @@
 {{- if include "vault.isOn" (list . .Values.injector.enabled) }}
 {{- $injector := .Values.injector }}
-{{- /* The values beside `webhook` are those of older charts. */}}
+{{- /* The values outside `webhook` are those of older charts. */}}
 {{- $webhook := $injector.webhook | default dict }}
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
@@ -21,7 +21,7 @@ webhooks:
         name: {{ include "vault.fullname" . }}-agent-injector-svc
         namespace: {{ include "vault.namespace" . }}
         path: /mutate
-      {{- /* Left out, the injector's own stays, also where a tool compares what is there with the chart. */}}
+      {{- /* Omitted when empty, so that GitOps tools do not reset the CA bundle that the injector wrote. */}}
       {{- with $injector.certs.caBundle }}
       caBundle: {{ . | quote }}
       {{- end }}

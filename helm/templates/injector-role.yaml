@@ -7,7 +7,7 @@ metadata:
   labels:
     {{- include "vault.labels" (list . "-agent-injector") | nindent 4 }}
 {{- if not (include "vault.injectorIsOther" .) }}
-# Coffer's injectors elect nobody. A right to Secrets would be one to the key that unseals the nodes.
+# Coffer's injectors need no leader election. Access to Secrets would include the seal key.
 rules: []
 {{- else }}
 rules:

@@ -1,5 +1,5 @@
 {{- if .Values.serverTelemetry.alerts.enabled }}
-# The alarms of Coffer's own; `prometheusRules` is for others.
+# Coffer's built-in alerts. Use `prometheusRules` for your own.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:

@@ -10,7 +10,7 @@ metadata:
     {{- include "vault.labels.versioned" (list . "") | nindent 4 }}
     {{- toYaml ($telemetry.selectors | default (dict "release" "prometheus")) | nindent 4 }}
 spec:
-  # The alarms and the dashboard expect a job of this name.
+  # The alerts and the dashboard expect this job name.
   jobLabel: app.kubernetes.io/name
   namespaceSelector:
     matchNames:

@@ -2,7 +2,7 @@
 {{- $isWanted := or (eq (.Values.server.enabled | toString) "true") (eq (.Values.global.enabled | toString) "true") }}
 {{- $hasAccount := or (eq ($account.create | toString) "true") $account.name }}
 {{- if and $isWanted $hasAccount (eq (.Values.server.authDelegator.enabled | toString) "true") }}
-# Lets the server ask Kubernetes whose a token is: pods log in by it.
+# Lets the server use the TokenReview API, which Kubernetes auth needs.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:

@@ -1,7 +1,7 @@
 {{- $budget := .Values.server.ha.disruptionBudget }}
 {{- if and (eq (include "vault.mode" .) "ha") (eq ($budget.enabled | toString) "true") }}
 {{- $replicas := int (include "vault.replicas" .) }}
-{{- /* A majority stays. Of nodes in zones nobody here knows which ones vote. */}}
+{{- /* Keeps quorum. With redundancy zones, the chart cannot know which nodes are voters. */}}
 {{- $most := eq (include "vault.inZones" .) "true" | ternary 1 (div (sub $replicas 1) 2) }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -1,5 +1,5 @@
 {{- if include "vault.hasService" . }}
-# By its names nodes find each other, before they are ready as well.
+# Gives each node a DNS name for peer discovery, even before it is ready.
 apiVersion: v1
 kind: Service
 metadata:

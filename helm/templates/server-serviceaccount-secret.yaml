@@ -1,6 +1,6 @@
 {{- $account := .Values.server.serviceAccount }}
 {{- if and (eq ($account.create | toString) "true") (eq ($account.createSecret | toString) "true") }}
-# A token without an end, for what cannot renew one.
+# A non-expiring token, for clients that cannot refresh one.
 apiVersion: v1
 kind: Secret
 metadata:

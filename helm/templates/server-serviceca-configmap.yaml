@@ -1,5 +1,5 @@
 {{- if and .Values.global.openshift .Values.server.serviceCA.enabled }}
-# OpenShift fills it with the authority of its services.
+# OpenShift injects its service CA bundle here.
 apiVersion: v1
 kind: ConfigMap
 metadata:

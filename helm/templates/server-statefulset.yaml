@@ -12,7 +12,7 @@ metadata:
   {{- include "vault.field" (list . "annotations" $server.statefulSet.annotations) | nindent 2 }}
 spec:
   serviceName: {{ include "vault.fullname" . }}-internal
-  # Nodes look for each other: none waits for the one before it.
+  # Nodes discover each other, so no pod waits for the previous one.
   podManagementPolicy: Parallel
   replicas: {{ include "vault.replicas" . }}
   updateStrategy:
@@ -99,7 +99,7 @@ spec:
                   {{- if $server.preStop }}
                   {{- toYaml $server.preStop | nindent 18 }}
                   {{- else }}
-                  # Requests go elsewhere before the server is told to end.
+                  # Lets traffic drain before the server receives SIGTERM.
                   {{- list "/bin/sh" "-c" (printf "sleep %v" $server.preStopSleepSeconds) | toYaml | nindent 18 }}
                   {{- end }}
             {{- with $server.postStart }}

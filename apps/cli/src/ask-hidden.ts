@@ -23,7 +23,7 @@ export async function askHidden(
     const line = await (process.stdin.isTTY ? typed() : pipedLine());
     if (line === undefined)
       throw new CommandError(
-        'An error occurred attempting to ask for a secret: standard input is no terminal, and there is nothing to read in it.',
+        'An error occurred attempting to ask for a secret: standard input is not a terminal and is empty.',
         failureCode,
       );
     return line;

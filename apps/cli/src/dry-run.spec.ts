@@ -74,6 +74,6 @@ describe('the request as a policy', () => {
     const text = await shown('policy', { method: 'GET', path: 'a/"x" ${b}\\' });
     expect(text).toContain('path "a/\\"x\\" \\u0024{b}\\\\" {');
     for (const path of ['a/*', 'a/+/b', '+', 'a/{{identity.entity.id}}'])
-      await expect(shown('policy', { method: 'GET', path })).rejects.toThrow('stand for other paths');
+      await expect(shown('policy', { method: 'GET', path })).rejects.toThrow('would match other paths');
   });
 });

@@ -99,7 +99,7 @@ async function policyFor(request: ApiRequest): Promise<string> {
   const path = request.path.replace(/^\/+/, '').replace(/\/+$/, '');
   if (/\*$|(^|\/)\+(\/|$)|\{\{/.test(path))
     throw new CommandError(
-      `no policy is for "${path}" alone: "*" at the end, "+" between slashes and "{{" stand for other paths in it`,
+      `no policy can match only "${path}": a trailing "*", a "+" segment and "{{" would match other paths`,
       1,
     );
   const listing = request.query?.list === 'true' || request.method === 'LIST';

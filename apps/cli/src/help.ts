@@ -22,7 +22,7 @@ function outputFlags(command: Command): readonly FlagSpec[] {
     name: 'field',
     kind: 'text',
     value: 'string',
-    help: 'Print only the field with the given name, without a line end.',
+    help: 'Print only the field with the given name, without a trailing newline.',
   };
   return command.output === 'field' ? [field, format] : [format];
 }

@@ -66,12 +66,12 @@ describe('data on the command line', () => {
       none: '',
       t: 'x',
     });
-    expect(() => textsOf({ a: ['1', '2'] })).toThrow("'a': expected a text");
+    expect(() => textsOf({ a: ['1', '2'] })).toThrow("'a': expected a string");
     expect(() => textsOf({ a: {} })).toThrow(UsageError);
   });
 
   it('never repeats what was piped in', () => {
     expect(() => parse(['-'], 'hunter2 is no JSON')).toThrow(/^(?!.*hunter2)/);
-    expect(() => parse(['-'], 'hunter2 is no JSON')).toThrow('no valid JSON');
+    expect(() => parse(['-'], 'hunter2 is no JSON')).toThrow('not valid JSON');
   });
 });

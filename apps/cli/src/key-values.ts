@@ -39,7 +39,7 @@ export function textsOf(data: Readonly<Record<string, unknown>>): Record<string,
       if (value === null) return [key, ''];
       if (typeof value === 'object' && exactNumber(value) === undefined)
         throw new UsageError(
-          `Failed to parse K=V data: failed to convert values to strings: '${key}': expected a text, a number or a boolean, got ${Array.isArray(value) ? 'several values' : 'a map'}`,
+          `Failed to parse K=V data: failed to convert values to strings: '${key}': expected a string, a number or a boolean, got ${Array.isArray(value) ? 'several values' : 'a map'}`,
         );
       return [key, exactNumber(value) ?? String(value)];
     }),
@@ -85,7 +85,7 @@ function addJson(data: Map<string, unknown>, text: string): void {
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
     // The parser's own message quotes the text, which may be a secret.
-    throw new UsageError('expected a JSON object, but it is no valid JSON');
+    throw new UsageError('expected a JSON object, but it is not valid JSON');
   }
   if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed) || exactNumber(parsed) !== undefined)
     throw new UsageError('expected a JSON object');

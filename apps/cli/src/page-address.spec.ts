@@ -42,7 +42,9 @@ describe('the address of a page', () => {
     expect(await requestPath(context, `${HOST}/ui/secret/secret/a`, 'metadata')).toBe('secret/metadata/a');
     expect(said).toEqual([]);
     expect(await requestPath(context, 'https://evil.example/ui/policies/shop')).toBe('sys/policies/acl/shop');
-    expect(said).toEqual([`This asks ${HOST}/, not https://evil.example: the address says only the path`]);
+    expect(said).toEqual([
+      `Sending the request to ${HOST}/, not https://evil.example: only the path of the URL is used`,
+    ]);
   });
 
   it.each([
@@ -53,9 +55,7 @@ describe('the address of a page', () => {
   ])('of the namespace "%s" is refused by a command that asks in %s', async (named, namespace) => {
     const context = { client: { settings: { address: HOST, namespace } } } as unknown as CommandContext;
     const address = `${HOST}/ui/vault/policy/acl/shop?namespace=${named}`;
-    await expect(requestPath(context, address)).rejects.toThrow(
-      /^The address is of the namespace .* expected -namespace=/,
-    );
+    await expect(requestPath(context, address)).rejects.toThrow(/^The URL is in the namespace .* expected -namespace=/);
   });
 
   it('is of the root where it names no namespace, and of any where such pages never do', async () => {

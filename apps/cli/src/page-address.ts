@@ -40,7 +40,7 @@ const decoded = (text: string): string => {
   try {
     return decodeURIComponent(text);
   } catch {
-    throw new UsageError(`The address is cut off or changed: "${text}" is not percent-encoded`);
+    throw new UsageError(`The URL is truncated or malformed: "${text}" is not percent-encoded`);
   }
 };
 
@@ -78,7 +78,7 @@ export function shownPath(argument: string): ShownPath | undefined {
     return { path: below === '' ? path : `${path}/${below}`, isSecret: kind === 'secret', ...page };
   }
   throw new UsageError(
-    `${origin}${pathname} shows no path: expected the address of a secret, a policy or an engine, or one below /v1/`,
+    `${origin}${pathname} does not identify an API path: expected the URL of a secret, a policy or an engine, or one under /v1/`,
   );
 }
 
@@ -93,12 +93,12 @@ export function shownHere({ client, print }: CommandContext, argument: string): 
   const { address, namespace = '' } = client.settings;
   if (shown.namespace !== undefined && shown.namespace !== barely(namespace))
     throw new UsageError(
-      `The address is of the namespace "${shown.namespace || 'root'}", and this command asks in ` +
+      `The URL is in the namespace "${shown.namespace || 'root'}", and this command uses ` +
         `"${barely(namespace) || 'root'}": expected -namespace=${shown.namespace || 'root'}`,
     );
   if (!URL.canParse(address) || new URL(address).origin !== shown.origin)
     // The token goes to no server that a link names.
-    print.error(`This asks ${address}, not ${shown.origin}: the address says only the path`);
+    print.error(`Sending the request to ${address}, not ${shown.origin}: only the path of the URL is used`);
   return shown;
 }
 

@@ -19,7 +19,7 @@ export function pgpKeys(texts: readonly string[]): readonly string[] {
 
 function readKey(path: string): string {
   if (path.startsWith('keybase:'))
-    throw new CommandError(`"${path}": keys are read from files; save the key of this name to one`, 1);
+    throw new CommandError(`"${path}": PGP keys are read only from files: save this key to a file`, 1);
   const file = path.replace(/^@/, '');
   let bytes: Buffer;
   try {
@@ -36,7 +36,7 @@ export function keyInBase64(bytes: Buffer, file: string): string {
   if (text.includes('-----BEGIN PGP')) {
     const [, body] =
       /-----BEGIN PGP [A-Z ]+-----\r?\n(?:[^\r\n]+: [^\r\n]*\r?\n)*\r?\n([^-]*)-----END PGP/.exec(text) ?? [];
-    if (body === undefined) throw new CommandError(`the PGP key ${file} is no whole armoured key`, 1);
+    if (body === undefined) throw new CommandError(`the PGP key ${file} is not a complete ASCII-armored key`, 1);
     // The last line of the armour is its checksum.
     return body.replace(/^=[A-Za-z0-9+/]{4}\s*$/m, '').replaceAll(/\s/g, '');
   }

@@ -13,7 +13,7 @@ export function formatPolicy(text: string, file: string): string {
   const formatted = `${printItems(reader.items(), '')}\n`.replace(/^\n$/, '');
   const comments = (all: readonly Token[]): number => all.filter(({ kind }) => kind === 'comment').length;
   if (meaningOf(formatted, file) !== meaning || comments(scan(formatted)) !== comments(tokens))
-    throw new Error(`formatting would change what ${file} says; it was left as it is`);
+    throw new Error(`formatting would change the meaning of ${file}; the file was not modified`);
   return formatted;
 }
 

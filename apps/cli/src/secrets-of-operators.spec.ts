@@ -44,7 +44,7 @@ describe('PGP keys', () => {
 
   it('refuses armour that is cut off', () => {
     expect(() => keyInBase64(Buffer.from('-----BEGIN PGP PUBLIC KEY BLOCK-----\n\nAAAA'), 'f')).toThrow(
-      'no whole armoured key',
+      'not a complete ASCII-armored key',
     );
   });
 });

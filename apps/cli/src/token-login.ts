@@ -9,8 +9,8 @@ import type { ListedMethod } from './login-methods.ts';
 const HELP = `Usage: {program} login TOKEN [CONFIG K=V...]
 
   The token auth method allows logging in directly with a token. This
-  can be the root token, or one that was made by "token create". Without
-  an argument, the token is asked for at the terminal:
+  can be the root token, or one that was created by "token create". Without
+  an argument, the token is read from a prompt:
 
       $ {program} login
 

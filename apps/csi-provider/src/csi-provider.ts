@@ -24,38 +24,44 @@ const RETRIES_MAX = 0;
 /** Named as those of Vault's provider, whose charts set them. */
 const SETTINGS = {
   endpoint: {
-    help: 'Path of the socket on which the driver calls. Its name is that of the provider in a SecretProviderClass.',
+    help: 'Path of the socket that the driver connects to. Its base name is the provider name in a SecretProviderClass.',
     default: '/provider/vault.sock',
   },
   'health-addr': { help: 'host:port of /health/ready.', default: ':8080' },
   'hmac-secret-name': {
-    help: 'Name of the Secret with the key by which versions of secrets are made.',
+    help: 'Name of the Secret that holds the HMAC key for secret versions.',
     default: 'vault-csi-provider-hmac-key',
   },
-  'cache-size': { help: 'How many tokens are kept at most: one for each pod and class.', default: '1000' },
+  'cache-size': { help: 'Maximum number of cached tokens: one per pod and SecretProviderClass.', default: '1000' },
   'vault-addr': {
-    help: 'Server of classes that name none.',
+    help: 'Default server address.',
     default: 'https://127.0.0.1:8200',
     variables: ['COFFER_ADDR', 'VAULT_ADDR'],
   },
-  'vault-mount': { help: 'Auth method by which pods log in, of classes that name none.', default: 'kubernetes' },
+  'vault-mount': { help: 'Default mount path of the auth method that pods log in with.', default: 'kubernetes' },
   'vault-namespace': {
-    help: 'Namespace of classes that name none.',
+    help: 'Default Coffer namespace.',
     variables: ['COFFER_NAMESPACE', 'VAULT_NAMESPACE'],
   },
-  'vault-tls-ca-cert': { help: 'File with authorities of the server.', variables: ['COFFER_CACERT', 'VAULT_CACERT'] },
-  'vault-tls-ca-directory': { help: 'Folder of such files.', variables: ['COFFER_CAPATH', 'VAULT_CAPATH'] },
+  'vault-tls-ca-cert': {
+    help: 'CA certificate file to verify the server.',
+    variables: ['COFFER_CACERT', 'VAULT_CACERT'],
+  },
+  'vault-tls-ca-directory': {
+    help: 'Directory of CA certificate files to verify the server.',
+    variables: ['COFFER_CAPATH', 'VAULT_CAPATH'],
+  },
   'vault-tls-server-name': {
-    help: 'Name that the certificate of the server has.',
+    help: "Server name to verify in the server's certificate.",
     variables: ['COFFER_TLS_SERVER_NAME', 'VAULT_TLS_SERVER_NAME'],
   },
   'vault-tls-client-cert': {
-    help: 'File with a certificate of our own.',
+    help: 'Client certificate file.',
     variables: ['COFFER_CLIENT_CERT', 'VAULT_CLIENT_CERT'],
   },
-  'vault-tls-client-key': { help: 'File with its key.', variables: ['COFFER_CLIENT_KEY', 'VAULT_CLIENT_KEY'] },
+  'vault-tls-client-key': { help: 'Client key file.', variables: ['COFFER_CLIENT_KEY', 'VAULT_CLIENT_KEY'] },
   'vault-tls-skip-verify': {
-    help: 'Takes any certificate for that of the server.',
+    help: "Do not verify the server's certificate.",
     variables: ['COFFER_SKIP_VERIFY', 'VAULT_SKIP_VERIFY'],
     isSwitch: true,
   },
@@ -66,7 +72,7 @@ type Settings = Readonly<Record<keyof typeof SETTINGS, string>>;
 /** Gives the secrets of Coffer to the Secrets Store CSI driver, which mounts them into pods. */
 export const csiProvider: Program<keyof typeof SETTINGS> = {
   name: 'coffer-csi-provider',
-  purpose: 'Gives the secrets of Coffer to the Secrets Store CSI driver, which mounts them into pods.',
+  purpose: 'Provides Coffer secrets to the Secrets Store CSI driver, which mounts them into pods.',
   settings: SETTINGS,
   async start(settings, { log }) {
     // The socket gives the secrets of every pod: it is closed to other users.
@@ -90,7 +96,7 @@ export const csiProvider: Program<keyof typeof SETTINGS> = {
     };
     const socket = await serveSocket(settings.endpoint, {}, PROVIDER_SERVICE, methods);
     const stopHealth = await serveHealth(settings['health-addr'], '/health/ready', () => true);
-    log.info('the driver can call', { endpoint: settings.endpoint });
+    log.info('listening for the CSI driver', { endpoint: settings.endpoint });
     return {
       async stop() {
         await socket.close();
@@ -105,7 +111,7 @@ function clusterOf(log: ProgramContext['log']): KubeConfig | undefined {
   try {
     return clusterAccess();
   } catch (error) {
-    log.warn('there is no access to a cluster: the driver has to send the tokens of pods', { error });
+    log.warn('no access to the Kubernetes API: the CSI driver must send the service account tokens of pods', { error });
     return undefined;
   }
 }

@@ -40,12 +40,12 @@ export class MountHandler {
     try {
       const order = readOrder(request, this.#defaults);
       const names = order.unheeded.join(', ').slice(0, UNHEEDED_LENGTH_MAX);
-      if (names !== '') this.#log.warn('a class has names that are not known, and do nothing', { targetPath, names });
+      if (names !== '') this.#log.warn('ignoring unknown parameters of a SecretProviderClass', { targetPath, names });
       const response = await this.#respond(order);
       this.#log.info('mounted', { targetPath, files: response.files.length });
       answer(null, response);
     } catch (error) {
-      this.#log.error('a volume cannot be mounted', { targetPath, error });
+      this.#log.error('failed to mount a volume', { targetPath, error });
       if (error instanceof AccessFailure) answer({ code: CODES[error.kind], message: error.message });
       // A file of TLS that is not there, say. Messages of others may hold anything.
       else if (error instanceof Error && 'syscall' in error) answer({ code: status.INTERNAL, message: error.message });

@@ -42,7 +42,7 @@ export function readOrder(request: MountRequest, defaults: ProviderDefaults): Mo
   const mode = parsed(request.permission, 'permission');
   if (typeof mode !== 'number') throw new AccessFailure('mistake', 'permission: expected the mode of the files');
   const role = parameters.roleName ?? '';
-  if (role === '') throw new AccessFailure('mistake', 'roleName: expected the role by which pods log in, got none');
+  if (role === '') throw new AccessFailure('mistake', 'roleName: expected the role that pods log in with, got none');
   const { vaultAuthMountPath, vaultKubernetesMountPath, audience = '' } = parameters;
   if (vaultAuthMountPath && vaultKubernetesMountPath)
     throw new AccessFailure(

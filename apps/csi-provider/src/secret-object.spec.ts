@@ -40,7 +40,7 @@ it.each([
   ['[', 'objects: malformed YAML'],
   ['objectName: a', 'objects: expected a list'],
   ['- {objectName: a}', 'objects[0].secretPath: expected the path'],
-  ['- {objectName: a, secretpath: b}', 'not known: secretpath'],
+  ['- {objectName: a, secretpath: b}', 'unknown: secretpath'],
   ['- {secretPath: a}', 'objects[0].objectName'],
   ['- {objectName: ../a, secretPath: b}', 'a path within the volume'],
   ['- {objectName: /a, secretPath: b}', 'a path within the volume'],
@@ -48,8 +48,8 @@ it.each([
   ['- {objectName: a, secretPath: b, filePermission: 0888}', 'a mode such as 0600'],
   ['- {objectName: a, secretPath: b, encoding: rot13}', 'utf-8, base64, hex, got "rot13"'],
   ['- {objectName: a, secretPath: b, method: DELETE}', 'GET, POST, PUT, got "DELETE"'],
-  ['- {objectName: a, secretPath: b}\n- {objectName: a, secretPath: c}', 'two have the objectName "a"'],
-  ['- {objectName: a, objectName: b}', 'a key comes twice'],
+  ['- {objectName: a, secretPath: b}\n- {objectName: a, secretPath: c}', 'duplicate objectName "a"'],
+  ['- {objectName: a, objectName: b}', 'duplicate key'],
 ])('says what is wrong with %j', (text, expected) => {
   expect(() => readObjects(text)).toThrow(expected);
 });

@@ -58,7 +58,7 @@ export function readObjects(text: string): readonly SecretObject[] {
   const names = found.map(({ objectName }) => objectName);
   const twice = names.find((name, at) => names.indexOf(name) !== at);
   if (twice !== undefined)
-    throw new AccessFailure('mistake', `objects: two have the objectName "${twice}": each is a file of its own`);
+    throw new AccessFailure('mistake', `objects: duplicate objectName "${twice}": each object needs its own file name`);
   return found;
 }
 
@@ -87,8 +87,8 @@ function parsed(text: string, schema: 'failsafe' | 'core'): unknown {
       if (++aliases > ALIASES_MAX) throw new Error(`expected at most ${String(ALIASES_MAX)} aliases`);
     },
     Map(_, { items }) {
-      if (!items.every(({ key }) => isScalar(key))) throw new Error('expected texts as keys');
-      if (new Set(items.map(({ key }) => String(key))).size < items.length) throw new Error('a key comes twice');
+      if (!items.every(({ key }) => isScalar(key))) throw new Error('expected strings as keys');
+      if (new Set(items.map(({ key }) => String(key))).size < items.length) throw new Error('duplicate key');
     },
   });
   return document.toJS();
@@ -99,7 +99,7 @@ function readObject(members: Members, secretArgs: unknown, at: number): SecretOb
     new AccessFailure('mistake', `objects[${String(at)}].${member}: expected ${expected}${strangers(members)}`);
   const textOf = (member: (typeof MEMBERS)[number]): string | undefined => {
     const value = members[member] ?? '';
-    if (typeof value !== 'string') throw refuse(member, 'a text');
+    if (typeof value !== 'string') throw refuse(member, 'a string');
     return value === '' ? undefined : value;
   };
   const oneOf = <T extends string>(member: 'method' | 'encoding', known: readonly [T, ...T[]]): T => {
@@ -147,7 +147,7 @@ const unknownIn = (members: Members): readonly string[] =>
 /** A misspelt member is most often why another is missing. */
 function strangers(members: Members): string {
   const unknown = unknownIn(members);
-  return unknown.length === 0 ? '' : ` (not known: ${unknown.join(', ')}; known: ${MEMBERS.join(', ')})`;
+  return unknown.length === 0 ? '' : ` (unknown: ${unknown.join(', ')}; known: ${MEMBERS.join(', ')})`;
 }
 
 function pathAndQuery(secretPath: string): Pick<SecretObject, 'path' | 'query'> {

@@ -52,7 +52,7 @@ export class VersionKey {
     } catch (error) {
       const failure =
         refusalCode(error) === undefined && error instanceof Error ? error : explainedFailure(error, config);
-      this.#log.warn('mounted secrets have no versions', { error: failure });
+      this.#log.warn('failed to load the HMAC key: mounted secrets have no versions', { error: failure });
     }
     return this.#key;
   }

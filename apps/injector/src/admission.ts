@@ -57,12 +57,12 @@ export function judge(
     const warnings = unheeded.slice(0, WARNINGS_MAX).map((name) => `${name.slice(0, 200)} has no effect on this pod`);
     const allowed = { uid, allowed: true, ...(warnings.length > 0 && { warnings }) };
     if (!patch) return { apiVersion, kind, response: allowed };
-    log.info('a pod gets an agent', { namespace, pod });
+    log.info('injecting an agent into a pod', { namespace, pod });
     const encoded = Buffer.from(JSON.stringify(patch)).toString('base64');
     return { apiVersion, kind, response: { ...allowed, patchType: 'JSONPatch', patch: encoded } };
   } catch (error) {
     if (!(error instanceof InjectionError)) throw error;
-    log.warn('a pod is refused', { namespace, pod, error });
+    log.warn('rejected a pod', { namespace, pod, error });
     return { apiVersion, kind, response: { uid, allowed: false, status: { message: error.message } } };
   }
 }

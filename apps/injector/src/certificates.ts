@@ -31,9 +31,9 @@ export function certificateFiles(certFile: string, keyFile: string, clock: Clock
           if (next.cert === pair.cert) return;
           renew(next);
           pair = next;
-          log.info('there is a new certificate', { certFile });
+          log.info('loaded a new webhook certificate', { certFile });
         } catch (error) {
-          log.warn('the certificate cannot be read anew, and the old one stays', { certFile, error });
+          log.warn('failed to reload the webhook certificate; keeping the current one', { certFile, error });
         }
       }),
   };
@@ -60,7 +60,7 @@ export async function ownPair(
   /** @returns whether it was news */
   const tell = async ({ authority }: OwnCertificate): Promise<boolean> => {
     const isNews = await tellAuthority(config, webhookName, authority);
-    if (isNews) log.info('the API server knows our authority', { webhookName });
+    if (isNews) log.info('updated the CA bundle of the webhook configuration', { webhookName });
     return isNews;
   };
   let current = await make();
@@ -76,14 +76,14 @@ export async function ownPair(
     renew(next);
     current = next;
     next = undefined;
-    log.info('there is a new certificate', { webhookName });
+    log.info('loaded a new webhook certificate', { webhookName });
   };
   return {
     pair: current,
     keep: (renew) =>
       clock.every(LOOK_MS, () => {
         look(renew).catch((error: unknown) =>
-          log.warn('the API server was not told our authority', { webhookName, error }),
+          log.warn('failed to update the CA bundle of the webhook configuration', { webhookName, error }),
         );
       }),
   };

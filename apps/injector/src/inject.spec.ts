@@ -158,7 +158,7 @@ it.each([
     'agent-pre-populate: expected true with agent-pre-populate-only, got "false"',
   ],
   [{ 'agent-image': '' }, 'agent-image: expected the image'],
-  [{ 'auth-path': '' }, 'auth-path: expected where the auth method is enabled'],
+  [{ 'auth-path': '' }, 'auth-path: expected the mount path of the auth method'],
   [{ 'agent-inject-default-template': 'xml' }, 'expected map or json'],
   [{ 'agent-inject-default-template': 'xml', 'agent-inject-template-db.txt': 'own' }, 'expected map or json'],
   [{ 'agent-json-patch': '{' }, 'agent-json-patch: expected a JSON patch'],
@@ -191,7 +191,7 @@ it('refuses a pod without a token, and pods of the system', () => {
 it('does not share processes that the pod keeps apart', () => {
   const pod = podWith({ ...ASKS, 'agent-share-process-namespace': 'true' });
   const apart: V1Pod = { ...pod, spec: { containers: pod.spec?.containers ?? [], shareProcessNamespace: false } };
-  expect(() => injection(apart, 'shop', SETTINGS)).toThrow('agent-share-process-namespace: expected what');
+  expect(() => injection(apart, 'shop', SETTINGS)).toThrow('agent-share-process-namespace: expected false');
 });
 
 it('sets a user that the pod names, though the injector leaves users to images', () => {
@@ -211,7 +211,7 @@ it('gives no large pod the product of its containers and folders, or of its file
   const pod = podWith({ ...ASKS, ...Object.fromEntries(folders) });
   const containers = [...(pod.spec?.containers ?? []), ...numbers.map((name) => ({ name }))];
   expect(() => injection({ ...pod, spec: { containers } }, 'shop', SETTINGS)).toThrow(
-    'expected fewer folders of secrets, or fewer containers: 1001 in each of 1002 are too many',
+    'expected fewer secret directories, or fewer containers: 1001 in each of 1002 are too many',
   );
   const files = numbers.map((at) => [`agent-inject-secret-${at}`, 'kv/a']);
   const long = podWith({ ...ASKS, ...Object.fromEntries(files), 'secret-volume-path': `/${'a'.repeat(1000)}` });

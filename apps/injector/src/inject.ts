@@ -86,9 +86,9 @@ function checkLogin(annotations: Annotations): void {
   if (annotations.text('agent-configmap') !== '') return;
   const hasRole = annotations.text('role') !== '' || annotations.has('auth-config-role');
   if (annotations.text('auth-type') === 'kubernetes' && !hasRole)
-    throw new InjectionError('vault.hashicorp.com/role: expected the role by which the pod logs in, got none');
-  need(annotations, 'auth-type', 'the auth method by which the pod logs in');
-  need(annotations, 'auth-path', 'where the auth method is enabled');
+    throw new InjectionError('vault.hashicorp.com/role: expected the role that the pod logs in with, got none');
+  need(annotations, 'auth-type', 'the auth method that the pod logs in with');
+  need(annotations, 'auth-path', 'the mount path of the auth method');
   need(annotations, 'service', 'the address of the server');
 }
 
@@ -108,7 +108,7 @@ function withAgents(spec: V1PodSpec, plan: AgentPlan, { init, sideCar }: Agents,
   const count = spec.containers.length + (spec.initContainers?.length ?? 0);
   if (JSON.stringify(mounts).length * count > MOUNTS_LENGTH_MAX)
     throw new InjectionError(
-      `expected fewer folders of secrets, or fewer containers: ${String(mounts.length)} in each of ${String(count)} are too many`,
+      `expected fewer secret directories, or fewer containers: ${String(mounts.length)} in each of ${String(count)} are too many`,
     );
   const chosen = annotations.has('agent-inject-containers')
     ? new Set(annotations.list('agent-inject-containers'))
@@ -135,7 +135,7 @@ function withAgents(spec: V1PodSpec, plan: AgentPlan, { init, sideCar }: Agents,
 function isShared(spec: V1PodSpec, annotations: Annotations): boolean {
   const wanted = annotations.truth('agent-share-process-namespace');
   if (wanted && spec.shareProcessNamespace === false)
-    throw annotations.refusal('agent-share-process-namespace', 'what shareProcessNamespace of the pod says, false');
+    throw annotations.refusal('agent-share-process-namespace', 'false, to match shareProcessNamespace of the pod');
   return wanted;
 }
 

@@ -10,22 +10,32 @@ import { openWebhook } from './webhook.ts';
 /** Flags and variables of vault-k8s, whose charts set them, and the annotation that each is the default of. */
 const DEFAULTS = {
   'vault-address': ['service', 'VAULT_ADDR', '', 'Address of the server.'],
-  'vault-image': ['agent-image', 'VAULT_IMAGE', `coffer:${COFFER_VERSION}`, 'Image of the agents.'],
-  'vault-auth-type': ['auth-type', 'VAULT_AUTH_TYPE', 'kubernetes', 'Auth method by which pods log in.'],
-  'vault-auth-path': ['auth-path', 'VAULT_AUTH_PATH', 'auth/kubernetes', 'Where it is enabled.'],
-  'vault-namespace': ['namespace', 'VAULT_NAMESPACE', '', 'Namespace of the server.'],
-  'proxy-address': ['proxy-address', 'PROXY_ADDR', '', 'Proxy on the way to the server.'],
-  'default-template': ['agent-inject-default-template', 'DEFAULT_TEMPLATE', 'map', 'map or json.'],
-  'run-as-user': ['agent-run-as-user', 'RUN_AS_USER', '100', 'User of the agents.'],
-  'run-as-group': ['agent-run-as-group', 'RUN_AS_GROUP', '1000', 'Their group.'],
-  'cpu-request': ['agent-requests-cpu', 'CPU_REQUEST', '50m', 'What an agent asks for.'],
-  'cpu-limit': ['agent-limits-cpu', 'CPU_LIMIT', '500m', 'What it may have.'],
-  'memory-request': ['agent-requests-mem', 'MEM_REQUEST', '64Mi', 'What an agent asks for.'],
-  'memory-limit': ['agent-limits-mem', 'MEM_LIMIT', '128Mi', 'What it may have.'],
-  'ephemeral-storage-request': ['agent-requests-ephemeral', 'EPHEMERAL_REQUEST', '', 'What an agent asks for.'],
-  'ephemeral-storage-limit': ['agent-limits-ephemeral', 'EPHEMERAL_LIMIT', '', 'What it may have.'],
-  'auth-min-backoff': ['auth-min-backoff', 'AUTH_MIN_BACKOFF', '', 'Shortest pause between logins that fail.'],
-  'auth-max-backoff': ['auth-max-backoff', 'AUTH_MAX_BACKOFF', '', 'Longest one.'],
+  'vault-image': ['agent-image', 'VAULT_IMAGE', `coffer:${COFFER_VERSION}`, 'Agent image.'],
+  'vault-auth-type': ['auth-type', 'VAULT_AUTH_TYPE', 'kubernetes', 'Auth method that pods log in with.'],
+  'vault-auth-path': ['auth-path', 'VAULT_AUTH_PATH', 'auth/kubernetes', 'Mount path of the auth method.'],
+  'vault-namespace': ['namespace', 'VAULT_NAMESPACE', '', 'Coffer namespace.'],
+  'proxy-address': ['proxy-address', 'PROXY_ADDR', '', 'HTTP proxy for connections to the server.'],
+  'default-template': ['agent-inject-default-template', 'DEFAULT_TEMPLATE', 'map', 'Default template: map or json.'],
+  'run-as-user': ['agent-run-as-user', 'RUN_AS_USER', '100', 'User ID of the agent containers.'],
+  'run-as-group': ['agent-run-as-group', 'RUN_AS_GROUP', '1000', 'Group ID of the agent containers.'],
+  'cpu-request': ['agent-requests-cpu', 'CPU_REQUEST', '50m', 'CPU request of an agent container.'],
+  'cpu-limit': ['agent-limits-cpu', 'CPU_LIMIT', '500m', 'CPU limit of an agent container.'],
+  'memory-request': ['agent-requests-mem', 'MEM_REQUEST', '64Mi', 'Memory request of an agent container.'],
+  'memory-limit': ['agent-limits-mem', 'MEM_LIMIT', '128Mi', 'Memory limit of an agent container.'],
+  'ephemeral-storage-request': [
+    'agent-requests-ephemeral',
+    'EPHEMERAL_REQUEST',
+    '',
+    'Ephemeral storage request of an agent container.',
+  ],
+  'ephemeral-storage-limit': [
+    'agent-limits-ephemeral',
+    'EPHEMERAL_LIMIT',
+    '',
+    'Ephemeral storage limit of an agent container.',
+  ],
+  'auth-min-backoff': ['auth-min-backoff', 'AUTH_MIN_BACKOFF', '', 'Minimum backoff after a failed login.'],
+  'auth-max-backoff': ['auth-max-backoff', 'AUTH_MAX_BACKOFF', '', 'Maximum backoff after a failed login.'],
   'template-static-secret-render-interval': [
     'template-static-secret-render-interval',
     'TEMPLATE_STATIC_SECRET_RENDER_INTERVAL',
@@ -36,24 +46,49 @@ const DEFAULTS = {
     'template-lease-renewal-threshold',
     'TEMPLATE_LEASE_RENEWAL_THRESHOLD',
     '',
-    'Part of a lease after which a secret that cannot be renewed is read anew, 0.9 say.',
+    'Fraction of the lease after which a non-renewable secret is read again, such as 0.9.',
   ],
   'template-max-connections-per-host': [
     'template-max-connections-per-host',
     'TEMPLATE_MAX_CONNECTIONS_PER_HOST',
     '',
-    'Connections of an agent to the server at most.',
+    'Maximum number of connections from an agent to the server.',
   ],
-  'disable-idle-connections': ['agent-disable-idle-connections', 'DISABLE_IDLE_CONNECTIONS', '', 'For these parts.'],
-  'disable-keep-alives': ['agent-disable-keep-alives', 'DISABLE_KEEP_ALIVES', '', 'For these parts.'],
-  'revoke-on-shutdown': ['agent-revoke-on-shutdown', 'REVOKE_ON_SHUTDOWN', 'false', 'Agents revoke their tokens.'],
-  'run-as-same-user': ['agent-run-as-same-user', 'RUN_AS_SAME_USER', 'false', 'As the first container.'],
-  'set-security-context': ['agent-set-security-context', 'SET_SECURITY_CONTEXT', 'true', 'Say as whom agents run.'],
+  'disable-idle-connections': [
+    'agent-disable-idle-connections',
+    'DISABLE_IDLE_CONNECTIONS',
+    '',
+    'Agent subsystems for which to disable idle connections.',
+  ],
+  'disable-keep-alives': [
+    'agent-disable-keep-alives',
+    'DISABLE_KEEP_ALIVES',
+    '',
+    'Agent subsystems for which to disable keep-alives.',
+  ],
+  'revoke-on-shutdown': [
+    'agent-revoke-on-shutdown',
+    'REVOKE_ON_SHUTDOWN',
+    'false',
+    'Agents revoke their tokens on shutdown.',
+  ],
+  'run-as-same-user': [
+    'agent-run-as-same-user',
+    'RUN_AS_SAME_USER',
+    'false',
+    'Run agents as the same user as the first container.',
+  ],
+  'set-security-context': [
+    'agent-set-security-context',
+    'SET_SECURITY_CONTEXT',
+    'true',
+    'Set a security context on the agent containers.',
+  ],
   'template-config-exit-on-retry-failure': [
     'template-config-exit-on-retry-failure',
     'TEMPLATE_CONFIG_EXIT_ON_RETRY_FAILURE',
     'true',
-    'Agents end that cannot read a secret after all attempts.',
+    'Agents exit when a secret cannot be read after all retries.',
   ],
 } as const satisfies Readonly<Record<string, readonly [string, string, string, string]>>;
 
@@ -68,25 +103,25 @@ const OWN_SETTINGS = {
   'log-format': { help: 'standard or json.', default: 'standard', variables: ['AGENT_INJECT_LOG_FORMAT'] },
   listen: { help: 'host:port of the webhook.', default: ':8080', variables: ['AGENT_INJECT_LISTEN'] },
   'vault-cacert-bytes': {
-    help: 'Authorities of the server in PEM, or that in base64.',
+    help: 'CA certificates of the server, as PEM or base64-encoded PEM.',
     variables: ['AGENT_INJECT_VAULT_CACERT_BYTES'],
   },
-  'tls-cert-file': { help: 'Certificate of the webhook.', variables: ['AGENT_INJECT_TLS_CERT_FILE'] },
-  'tls-key-file': { help: 'Its key.', variables: ['AGENT_INJECT_TLS_KEY_FILE'] },
+  'tls-cert-file': { help: 'TLS certificate file of the webhook.', variables: ['AGENT_INJECT_TLS_CERT_FILE'] },
+  'tls-key-file': { help: 'TLS key file of the webhook.', variables: ['AGENT_INJECT_TLS_KEY_FILE'] },
   'tls-auto': {
-    help: 'Makes a certificate, and tells its authority to the MutatingWebhookConfiguration of this name.',
+    help: 'Generate a TLS certificate and write its CA to the MutatingWebhookConfiguration of this name.',
     variables: ['AGENT_INJECT_TLS_AUTO'],
   },
-  'tls-auto-hosts': { help: 'Names for that certificate.', variables: ['AGENT_INJECT_TLS_AUTO_HOSTS'] },
+  'tls-auto-hosts': { help: 'Hostnames for the generated certificate.', variables: ['AGENT_INJECT_TLS_AUTO_HOSTS'] },
   'native-side-cars': {
-    help: 'Agents that stay are native side cars; false for clusters before Kubernetes 1.29.',
+    help: 'Inject agents as native sidecars. Set to false before Kubernetes 1.29.',
     default: 'true',
     variables: ['AGENT_INJECT_NATIVE_SIDE_CARS'],
     isSwitch: true,
   },
   // One certificate for each injector: none has to lead.
   'use-leader-elector': {
-    help: 'Heeded by Vault only: injectors need no leader here.',
+    help: 'Accepted for compatibility: this injector needs no leader election.',
     variables: ['AGENT_INJECT_USE_LEADER_ELECTOR'],
   },
 } satisfies ProgramSettings<string>;
@@ -111,7 +146,7 @@ const SETTINGS: ProgramSettings<Name> = {
 /** Gives pods that ask for it an agent, which brings them their secrets as files. */
 export const injector: Program<Name> = {
   name: 'coffer-injector',
-  purpose: 'Gives pods that ask for it an agent, which brings them their secrets as files.',
+  purpose: 'Injects an agent into annotated pods. The agent renders their secrets as files.',
   settings: SETTINGS,
   async start(settings, { log }) {
     const { listen, 'tls-cert-file': certFile, 'tls-key-file': keyFile, 'tls-auto': webhookName } = settings;
@@ -132,7 +167,7 @@ export const injector: Program<Name> = {
       log,
     );
     const stopKeeping = source.keep(webhook.renew);
-    log.info('pods can be reviewed', { listen });
+    log.info('listening for admission reviews', { listen });
     return {
       async stop() {
         stopKeeping();

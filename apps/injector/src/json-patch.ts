@@ -81,10 +81,11 @@ function apply(
       add(root, path, copyOf(find(root, from), path));
       return;
     case 'test':
-      if (!isDeepStrictEqual(find(root, path), value)) throw refused(path, 'another value is there');
+      if (!isDeepStrictEqual(find(root, path), value))
+        throw refused(path, 'the test operation found a different value');
       return;
     default:
-      throw refused(path, `${JSON.stringify(op)} is no operation`);
+      throw refused(path, `${JSON.stringify(op)} is not a valid operation`);
   }
 }
 
@@ -98,7 +99,7 @@ function place(root: Record<string, unknown>, path: string): { readonly parent: 
   const name = names.pop() ?? '';
   let parent: unknown = root;
   for (const step of names) parent = own(parent, step, path);
-  if (typeof parent !== 'object' || parent === null) throw refused(path, 'there is nothing to change');
+  if (typeof parent !== 'object' || parent === null) throw refused(path, 'the target does not exist');
   return { parent: parent as Parent, name };
 }
 
@@ -117,7 +118,7 @@ function add(root: Record<string, unknown>, path: string, value: unknown): void 
   const { parent, name } = place(root, path);
   if (Array.isArray(parent)) {
     const at = name === '-' ? parent.length : Number(name);
-    if (!Number.isInteger(at) || at < 0 || at > parent.length) throw refused(path, 'the list is shorter');
+    if (!Number.isInteger(at) || at < 0 || at > parent.length) throw refused(path, 'the index is out of range');
     parent.splice(at, 0, value);
   } else {
     // As a member of its own, whatever its name.

@@ -47,7 +47,7 @@ export class ReviewBodies {
       };
       const place = this.#room.enter(request.socket.remoteAddress ?? '', () => {
         if (isWhole) response.destroy();
-        else refuse(503, 'there are too many large reviews: try again');
+        else refuse(503, 'too many large admission reviews in progress: try again');
       });
       const stopWaiting = this.#clock.after(BODY_MS_MAX, () =>
         refuse(408, `expected the whole review within ${String(BODY_MS_MAX / 1000)} seconds`),

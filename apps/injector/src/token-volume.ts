@@ -17,8 +17,7 @@ export function tokenVolume({ spec }: V1Pod, annotations: Annotations): TokenVol
   const wanted = annotations.text('agent-service-account-token-volume-name');
   if (wanted === '') {
     const usual = mounts.find(({ mountPath }) => mountPath.includes('serviceaccount'));
-    if (!usual)
-      throw new InjectionError('the pod has no token of a service account: expected automountServiceAccountToken');
+    if (!usual) throw new InjectionError('the pod has no service account token: enable automountServiceAccountToken');
     return { mount: { name: usual.name, mountPath: usual.mountPath, readOnly: true }, file: 'token' };
   }
   const volume = spec?.volumes?.find(({ name }) => name === wanted);

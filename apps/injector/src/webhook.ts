@@ -38,11 +38,11 @@ export async function openWebhook(
   const server = createServer({ ...pair, requestTimeout: REQUEST_MS_MAX }, (request, response) => {
     respond(request, response, bodies, settings, log).catch((error: unknown) => {
       if (error instanceof BodyRefusal) {
-        log.warn('a review is refused', { from: request.socket.remoteAddress, error });
+        log.warn('rejected an admission review', { from: request.socket.remoteAddress, error });
         response.writeHead(error.status, { connection: 'close' }).end(error.message);
         return;
       }
-      log.error('a review failed', { error });
+      log.error('failed to process an admission review', { error });
       if (!response.headersSent) response.writeHead(500);
       response.end();
     });

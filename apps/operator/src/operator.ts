@@ -21,30 +21,30 @@ const SESSIONS_MAX = 10_000;
 const TIMEOUT_MS = 30_000;
 
 const SETTINGS = {
-  namespace: { help: 'Sees to resources of this namespace only.', variables: ['WATCH_NAMESPACE'] },
+  namespace: { help: 'Watch only this namespace.', variables: ['WATCH_NAMESPACE'] },
   image: {
-    help: "Coffer's image, for resources that name one of Vault's.",
+    help: 'Coffer image to use for resources that specify a Vault image.',
     default: `coffer:${COFFER_VERSION}`,
     variables: ['COFFER_IMAGE'],
   },
   'lease-namespace': {
-    help: 'Where operators agree on one that leads.',
+    help: 'Namespace of the leader election lease.',
     default: 'default',
     variables: ['POD_NAMESPACE'],
   },
   'health-addr': { help: 'host:port of /health/ready.', default: ':8080' },
   'vault-addr': {
-    help: 'Server of SyncedSecrets that name none.',
+    help: 'Default server address for SyncedSecrets.',
     default: 'http://vault.vault:8200',
     variables: ['COFFER_ADDR', 'VAULT_ADDR'],
   },
-  'vault-ca-cert': { help: 'File with authorities of that server.', variables: ['COFFER_CACERT', 'VAULT_CACERT'] },
+  'vault-ca-cert': { help: 'CA certificate file to verify that server.', variables: ['COFFER_CACERT', 'VAULT_CACERT'] },
 } satisfies ProgramSettings<string>;
 
 /** Runs clusters of Coffer in Kubernetes, and keeps Secrets in step with secrets. */
 export const operator: Program<keyof typeof SETTINGS> = {
   name: 'coffer-operator',
-  purpose: 'Runs clusters of Coffer in Kubernetes, and keeps Secrets in step with secrets.',
+  purpose: 'Runs Coffer clusters in Kubernetes, and syncs secrets into Kubernetes Secrets.',
   settings: SETTINGS,
   async start(settings, { log }) {
     const clock = systemClock;

@@ -78,7 +78,7 @@ describe('an agent that acts for a person', () => {
     for (const path of ['generate', 'admin-generate']) {
       const sent = { method_id: id, entity_id: ids.ann };
       const { status, errors } = await ask('update', `identity/mfa/method/totp/${path}`, sent, tokenFor({}));
-      expect([status, errors]).toEqual([403, expect.stringContaining('an agent gets no TOTP key')]);
+      expect([status, errors]).toEqual([403, expect.stringContaining('an agent cannot generate a TOTP secret')]);
     }
   });
 });

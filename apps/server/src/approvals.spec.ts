@@ -40,7 +40,7 @@ describe('a manager approves no request of their own', () => {
   it('by a token without an entity', async () => {
     await made('blue', 'auth/token/roles/orphans', { orphan: true, allowed_policies: ['held'] });
     const answer = await ask('blue', await tokenOf('orphans', { policies: ['held'] }), 'update', 'kv/a', { a: 1 });
-    expect([answer.status, answer.text]).toEqual([400, expect.stringContaining('a token without an entity')]);
+    expect([answer.status, answer.text]).toEqual([400, expect.stringContaining('requires a token with an entity')]);
   });
 
   it('by a token that they made for another entity, or a child of it', async () => {
@@ -56,7 +56,7 @@ describe('a manager approves no request of their own', () => {
   it('as somebody else, for whom they made a token', async () => {
     const asDora = { client_token: await tokenOf('others', { policies: ['held'], entity_alias: 'dora' }) };
     const refused = await approve('blue', asDora, await held(ann.client_token));
-    expect([refused.status, refused.text]).toEqual([403, expect.stringContaining('made for another entity')]);
+    expect([refused.status, refused.text]).toEqual([403, expect.stringContaining('on behalf of another entity')]);
   });
 });
 

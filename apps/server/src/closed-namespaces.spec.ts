@@ -55,7 +55,7 @@ describe('a locked namespace', () => {
   it('is not opened without the key by its own administrator', async () => {
     const open = (data: Data) => ask('blue', owner, 'update', 'sys/namespaces/api-lock/unlock', data);
     const refused = await whileLocked(() => open({}));
-    expect([refused.status, refused.text]).toEqual([400, expect.stringContaining('unlock_key: expected')]);
+    expect([refused.status, refused.text]).toEqual([400, expect.stringContaining('unlock_key is required')]);
     const { unlock_key: key } = await made('', closing.lock);
     expect((await open({ unlock_key: key })).status).toBe(204);
   });

@@ -163,7 +163,7 @@ describe('events', () => {
 
   it.each([
     ['kv*', { filter: 'path == "x"' }, 'websocket', 'filter: expected one of event_type'],
-    ['kv*', {}, '', 'expected a WebSocket'],
+    ['kv*', {}, '', 'requires a WebSocket'],
     ['kv*', { namespaces: Array.from({ length: 101 }, () => 'a') }, 'websocket', 'expected at most 20 event types'],
   ])('refuse %j with %j', async (type, data, upgrade, text) => {
     const answer = await subscribe(type, data, node.rootToken, upgrade);
@@ -195,17 +195,17 @@ describe('events', () => {
     });
 
     it.each([
-      [{}, 'url: expected one that begins with https:// or http://'],
-      [{ url: 'ftp://example.com' }, 'url: expected one that begins with https:// or http://'],
-      [{ url: 'https://a:b@example.com' }, 'url: expected no name or password in it'],
+      [{}, 'url must start with https:// or http://'],
+      [{ url: 'ftp://example.com' }, 'url must start with https:// or http://'],
+      [{ url: 'https://a:b@example.com' }, 'url cannot contain a username or password'],
       [{ url: 'http://127.0.0.1:8200/v1/sys/seal' }, 'url: 127.0.0.1 is a private address'],
       [{ url: 'http://0x7f.1/' }, 'url: 127.0.0.1 is a private address'],
       [{ url: 'http://[::ffff:169.254.169.254]/' }, 'is a private address'],
       [{ url: 'http://LocalHost./' }, 'is a private address'],
       [{ url: 'https://example.com', secret: 'short' }, 'secret: expected'],
-      [{ url: 'https://example.com', filter: 'operation matches "a"' }, '\\"matches\\" is not served here'],
+      [{ url: 'https://example.com', filter: 'operation matches "a"' }, '\\"matches\\" is not supported'],
       [{ url: 'https://example.com', ca_pem: 'ca.pem' }, 'ca_pem: expected certificates in PEM'],
-      [{ url: 'https://example.com', event_types: [] }, 'event_types: expected one at least'],
+      [{ url: 'https://example.com', event_types: [] }, 'event_types cannot be empty'],
       [{ url: `https://example.com/${'a'.repeat(32_768)}` }, 'expected at most 32768 bytes for all fields together'],
     ])('refuse %j', async (data, text) => {
       const { status, text: told } = await ask('update', 'sys/events/webhooks/wrong', data);

@@ -1,5 +1,4 @@
 import type { INestApplicationContext } from '@nestjs/common';
-import type { SeedRequest } from '@coffer/config';
 import { systemClock, systemRandom } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import { CofferNode } from '@coffer/node';
@@ -111,6 +110,7 @@ async function reloadableSettings(flags: ServerFlags): Promise<ReloadableSetting
 async function startDev(flags: ServerFlags): Promise<INestApplicationContext> {
   const { host, port } = splitAddress(flags.devListenAddress);
   const tls = flags.devTls ? await devTls(flags) : undefined;
+  const configured = await devConfigOf(flags.configPaths);
   const options: DevOptions = {
     rootTokenId: flags.devRootTokenId ?? `hvs.${systemRandom.base62(24)}`,
     host,
@@ -120,8 +120,10 @@ async function startDev(flags: ServerFlags): Promise<INestApplicationContext> {
     kvV1: flags.devKvV1,
     logLevel: flags.logLevel ?? 'info',
     warnings: flags.warnings,
+    pluginDirectory: flags.devPluginDir ?? configured.pluginDirectory,
+    registersPlugins: flags.devPluginDir !== undefined,
     ...(flags.devData === undefined ? {} : { kept: await keptIn(flags.devData) }),
-    seeds: flags.configPaths.length > 0 ? await seedsOf(flags.configPaths) : [],
+    seeds: configured.seeds,
     ...(tls ? { tls } : {}),
   };
   const server = await startServer(devSettings(options));
@@ -136,10 +138,11 @@ async function keptIn(folder: string): Promise<NonNullable<DevOptions['kept']>> 
   return { folder, storage: devStorage(folder) };
 }
 
-/** Of configuration files a development server heeds what they say of a new cluster. @throws ConfigError */
-async function seedsOf(paths: readonly string[]): Promise<readonly SeedRequest[]> {
-  const { loadSeeds } = await import('@coffer/config');
-  return loadSeeds(paths);
+/** A development server reads only the `initialize` blocks and `plugin_directory`. @throws ConfigError */
+async function devConfigOf(paths: readonly string[]): Promise<Pick<DevOptions, 'seeds' | 'pluginDirectory'>> {
+  if (paths.length === 0) return { seeds: [] };
+  const { loadPluginDirectory, loadSeeds } = await import('@coffer/config');
+  return { seeds: loadSeeds(paths), pluginDirectory: loadPluginDirectory(paths) };
 }
 
 async function devTls(flags: ServerFlags): Promise<DevCertificate> {

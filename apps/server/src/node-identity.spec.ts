@@ -53,14 +53,14 @@ describe("a namespace's mount acts not as the node", () => {
   });
 
   it.each([
-    ['credentials of AWS', 'read', 'aws/creds/node', {}, 'aws', 'access_key and secret_key: expected'],
+    ['credentials of AWS', 'read', 'aws/creds/node', {}, 'aws', 'access_key and secret_key: required'],
     [
       'credentials of AWS for logins',
       'update',
       'auth/aws/role/ann',
       { auth_type: 'iam', bound_iam_principal_arn: PRINCIPAL },
       'aws',
-      'access_key and secret_key: expected',
+      'access_key and secret_key: required',
     ],
     [
       'a Unix socket',

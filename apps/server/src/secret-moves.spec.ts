@@ -46,7 +46,7 @@ describe('moving secrets', () => {
   it('is refused in a dry run for what the new place does not take', async () => {
     const [from, to] = [`${folder()}a`, `${folder('one')}a`];
     for (const value of [1, 2]) await write(from, value);
-    expect(await take('move', from, to, { dry_run: true })).toEqual([400, expect.stringContaining('version 1 of kv')]);
+    expect(await take('move', from, to, { dry_run: true })).toEqual([400, expect.stringContaining('KV version 1')]);
     expect(await statusOf(data(from))).toBe(200);
   });
 
@@ -60,7 +60,7 @@ describe('moving secrets', () => {
       { from: `${from}b/c`, to: `${to}b/c`, versions: 1, replaces: 2 },
     ];
     expect(await take('move', from, to, { dry_run: true })).toEqual(preview);
-    expect(await take('move', from, to)).toEqual([400, expect.stringContaining(`"${to}b/c" is there already`)]);
+    expect(await take('move', from, to)).toEqual([400, expect.stringContaining(`"${to}b/c" already exists`)]);
     expect(await statusOf(data(`${from}a`))).toBe(200);
     expect(await statusOf(data(`${to}a`))).toBe(404);
     expect(await take('move', from, to, { overwrite: true })).toEqual(preview);
@@ -80,7 +80,7 @@ describe('moving secrets', () => {
     expect((await ask('read', `${one}2`)).data).toEqual({ value: 'x' });
     await write(two, 'x');
     await write(two, 'y');
-    expect(await take('move', two, `${one}3`)).toEqual([400, expect.stringContaining('keeps neither versions nor')]);
+    expect(await take('move', two, `${one}3`)).toEqual([400, expect.stringContaining('has versions or metadata')]);
     expect(await statusOf(data(two))).toBe(200);
   });
 
@@ -97,11 +97,11 @@ describe('moving secrets', () => {
     ['two/a', 'two/x\u2028', 'or non-printable characters'],
     ['two/a', `two/${'x'.repeat(10_000)}`, 'more than 8192 characters'],
     ['two/a', 'two/a', 'the same secret'],
-    ['two/a/', 'two/a/b/', 'a folder cannot hold itself'],
-    ['two/', 'two/b', 'a folder cannot hold itself'],
-    ['keys/a', 'two/x', 'in no mount of this namespace that keeps secrets'],
-    ['two/a', 'nowhere/x', 'in no mount of this namespace that keeps secrets'],
-    ['sys/mounts', 'two/x', 'in no mount of this namespace that keeps secrets'],
+    ['two/a/', 'two/a/b/', 'cannot be inside the source'],
+    ['two/', 'two/b', 'cannot be inside the source'],
+    ['keys/a', 'two/x', 'not in a KV mount of this namespace'],
+    ['two/a', 'nowhere/x', 'not in a KV mount of this namespace'],
+    ['sys/mounts', 'two/x', 'not in a KV mount of this namespace'],
   ])('refuses to take %j to %j', async (from, to, text) => {
     await write('two/a', 1);
     for (const kind of ['copy', 'move'] as const)
@@ -109,8 +109,8 @@ describe('moving secrets', () => {
   });
 
   it('says of what is not there that it is not there', async () => {
-    expect(await take('move', 'two/none', 'two/x')).toEqual([404, 'there is no secret "two/none"']);
-    expect(await take('move', 'two/none/', 'two/x/')).toEqual([404, 'there is nothing below "two/none/"']);
+    expect(await take('move', 'two/none', 'two/x')).toEqual([404, 'secret "two/none" not found']);
+    expect(await take('move', 'two/none/', 'two/x/')).toEqual([404, 'no secrets found under "two/none/"']);
   });
 
   it('takes names as they are, blanks and all', async () => {

@@ -35,7 +35,10 @@ describe('searching secrets', () => {
     const found = async () => (await ask('read', 'team/sys/secrets/search', { text: 'db' })).data;
     expect(await found()).toEqual({ keys: ['own/app/db'] });
     const outside = await ask('update', 'team/sys/secrets/copy', { from: 'secret/app/db', to: 'own/b' });
-    expect([outside.status, outside.errors]).toEqual([400, expect.stringContaining('in no mount of this namespace')]);
+    expect([outside.status, outside.errors]).toEqual([
+      400,
+      expect.stringContaining('not in a KV mount of this namespace'),
+    ]);
     await done('team/sys/secrets/move', { from: 'own/app/db', to: 'own/moved/db' });
     expect(await found()).toEqual({ keys: ['own/moved/db'] });
   });

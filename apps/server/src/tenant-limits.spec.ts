@@ -15,7 +15,7 @@ describe('sys/internal/explain', () => {
     const foreign = await entity('blue');
     for (const id of [foreign, await entity(''), foreign.replace(/^.{8}/, 'ffffffff'), 'ann.AAAAAA']) {
       const { status, text } = await explain('red', attacker, id);
-      expect([status, text]).toEqual([400, expect.stringContaining('entity_id: expected an entity of this namespace')]);
+      expect([status, text]).toEqual([400, expect.stringContaining('entity_id: expected an entity in this namespace')]);
     }
     expect((await explain('red', attacker, await entity('red'))).body.data).toMatchObject({ allowed: true });
   });

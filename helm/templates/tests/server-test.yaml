@@ -1,6 +1,6 @@
 {{- if not (has (include "vault.mode" .) (list "external" "")) }}
 {{- $server := .Values.server }}
-# `helm test`: the server answers, sealed or not.
+# `helm test`: the server responds, whether sealed or not.
 apiVersion: v1
 kind: Pod
 metadata:

@@ -31,7 +31,7 @@ export async function generateConfig(context: CommandContext): Promise<number> {
   }
   print.line(`Successfully generated "${file}" configuration file!`);
   print.error(
-    "Warning: the generated file logs in by the method 'token_file', which is for trying things out: use another one in production.",
+    "Warning: the generated file uses the 'token_file' auth method, which is meant for testing. Use another auth method in production.",
   );
   return 0;
 }
@@ -41,7 +41,8 @@ function distinct(templates: readonly EnvTemplate[]): readonly EnvTemplate[] {
   const byName = new Map<string, EnvTemplate>();
   for (const template of templates) {
     const { name, origin } = template;
-    if (name === '') throw new CommandError(`Error: ${origin} has no letter or digit to name a variable by`);
+    if (name === '')
+      throw new CommandError(`Error: ${origin} contains no letter or digit to derive a variable name from`);
     const other = byName.get(name)?.origin ?? origin;
     if (other !== origin)
       throw new CommandError(
@@ -59,7 +60,11 @@ async function templatesFor(context: CommandContext, path: string): Promise<read
   if (plain.includes('*'))
     throw new CommandError(`Error: the path "${path}" cannot contain '*' except as its last element`);
   const place = locateKv(context, plain);
-  const { mount, version, path: whole } = await withErrorPrefix(`Error: cannot tell which engine has ${plain}`, place);
+  const {
+    mount,
+    version,
+    path: whole,
+  } = await withErrorPrefix(`Error: could not determine the secrets engine of ${plain}`, place);
   // Also as the HTTP interface names it: secret/data/app.
   const key = version === 1 ? whole : mount + `${whole}/`.slice(mount.length).replace(/^(data|metadata)\//, '');
   const at = (part: string): string => cleanPath(kvApiPath({ mount, version, path: cleanPath(key) }, part));

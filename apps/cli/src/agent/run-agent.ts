@@ -33,7 +33,7 @@ export async function runAgent(kind: AgentKind, context: CommandContext): Promis
   for (const warning of config.warnings) log.warn(warning);
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGQUIT'] as const)
     process.on(signal, () => {
-      log.info('told to end', { signal });
+      log.info('shutdown requested', { signal });
       agent.stop(0);
     });
   process.on('SIGHUP', () => reload(agent, load, agentLog));
@@ -111,11 +111,14 @@ function worldOf(context: CommandContext, config: AgentConfig, watchers: Watcher
 
 function tellNotes(notes: readonly ConfigNote[], log: Log): void {
   for (const { key, file, position, kind, reason } of notes)
-    log.warn(`the configuration has a member that ${kind === 'unknown' ? 'is not known' : 'does nothing yet'}`, {
-      member: key,
-      ...optional('reason', reason),
-      at: `${file}:${String(position.line)}:${String(position.column)}`,
-    });
+    log.warn(
+      `the configuration has a key that ${kind === 'unknown' ? 'is unknown' : 'is not supported and has no effect'}`,
+      {
+        member: key,
+        ...optional('reason', reason),
+        at: `${file}:${String(position.line)}:${String(position.column)}`,
+      },
+    );
 }
 
 /** The configuration in use stays where the new configuration has a mistake. */
@@ -129,7 +132,7 @@ function reload(agent: Agent, load: () => AgentConfig, agentLog: AgentLog): void
     log.info('reloaded');
   } catch (error) {
     if (!isMistake(error)) throw error;
-    log.error('reloading failed, and what was in use stays', { error });
+    log.error('reload failed; keeping the current configuration', { error });
   }
 }
 

@@ -20,29 +20,25 @@ const PAGE = 1000;
 
 /** Flags that the server takes as they are, with its names for them. */
 const FILTERS: readonly (readonly [flag: string, field: string, help: string])[] = [
-  ['path', 'path', 'The path of the request; with "*" at its end, all that begins so.'],
-  ['operation', 'operation', 'What was done: read, create, update, patch, delete, list or scan.'],
-  ['mount', 'mount', 'Path of the engine or login, such as auth/userpass.'],
-  ['name', 'display_name', 'Name of who asked, such as userpass-ann.'],
-  ['entity-id', 'entity_id', 'Entity of who asked.'],
-  ['address', 'remote_address', 'Address of the client.'],
-  ['outcome', 'outcome', 'fine, refused (sign-ins that failed, too) or failed.'],
-  ['request-id', 'request_id', 'Id of one request.'],
-  ['type', 'type', 'response (if left out), or request for those that may have got no answer.'],
-  ['device', 'device', 'The audit device; otherwise one that keeps files.'],
+  ['path', 'path', 'Request path. A trailing "*" matches a prefix.'],
+  ['operation', 'operation', 'Operation: read, create, update, patch, delete, list or scan.'],
+  ['mount', 'mount', 'Mount path of the secrets engine or auth method, such as auth/userpass.'],
+  ['name', 'display_name', 'Display name of the caller, such as userpass-ann.'],
+  ['entity-id', 'entity_id', 'Entity ID of the caller.'],
+  ['address', 'remote_address', 'Client address.'],
+  ['outcome', 'outcome', 'Outcome: "fine" (succeeded), "refused" (denied, including failed logins) or "failed".'],
+  ['request-id', 'request_id', 'Request ID.'],
+  ['type', 'type', 'Entry type: "response" (the default), or "request" to include requests that got no response.'],
+  ['device', 'device', 'Audit device to search. The default is a file audit device.'],
 ];
 /** Their values are no matter of the shell's history, nor of who lists processes. */
 const SECRETS: readonly (readonly [flag: string, field: string, help: string])[] = [
-  ['accessor', 'accessor', 'Accessor of the token that asked; "-" reads it from standard input.'],
-  [
-    'value',
-    'value',
-    'A text in the entry, such as a token that was found somewhere; "-" reads it from standard input.',
-  ],
+  ['accessor', 'accessor', 'Accessor of the caller\'s token; "-" reads it from standard input.'],
+  ['value', 'value', 'A value to find in entries, such as a leaked token; "-" reads it from standard input.'],
 ];
 const TIMES: readonly (readonly [flag: string, field: string, help: string])[] = [
-  ['since', 'start_time', 'Not before: a time (RFC 3339), or for how long ("24h").'],
-  ['until', 'end_time', 'Not after: the same.'],
+  ['since', 'start_time', 'Start of the time range: an RFC 3339 time, or a duration before now ("24h").'],
+  ['until', 'end_time', 'End of the time range, in the same format as -since.'],
 ];
 
 const textFlags = (flags: typeof FILTERS, value: string): readonly FlagSpec[] =>
@@ -50,16 +46,16 @@ const textFlags = (flags: typeof FILTERS, value: string): readonly FlagSpec[] =>
 
 export const auditSearch: Command = {
   name: 'audit search',
-  synopsis: 'Finds out who did what, when and with what result',
+  synopsis: 'Searches the audit log',
   usage: '[options]',
-  help: 'Searches the files of an audit device on all nodes, the newest entries first. All that is asked for must hold.\n\n    $ vault audit search -outcome=refused -since=24h\n    $ vault audit search -path="secret/data/billing/*" -operation=read\n    $ pbpaste | vault audit search -value=-',
+  help: 'Searches the files of an audit device on all nodes, newest entries first. An entry must match all filters.\n\n    $ vault audit search -outcome=refused -since=24h\n    $ vault audit search -path="secret/data/billing/*" -operation=read\n    $ pbpaste | vault audit search -value=-',
   http: true,
   output: 'format',
   flags: [
     ...textFlags(TIMES, 'time'),
     ...textFlags(FILTERS, 'string'),
     ...textFlags(SECRETS, 'string'),
-    { name: 'limit', kind: 'int', value: 'int', help: 'At most so many entries; 100 if left out.' },
+    { name: 'limit', kind: 'int', value: 'int', help: 'Maximum number of entries. The default is 100.' },
   ],
   arguments: { min: 0, max: 0 },
   async run({ client, flags, print, readInput }) {

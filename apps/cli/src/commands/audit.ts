@@ -46,8 +46,8 @@ const auditEnable: Command = {
   help: 'Enables an audit device.\n\n    $ vault audit enable file file_path=/var/log/audit.log',
   http: true,
   flags: [
-    { name: 'description', kind: 'text', value: 'string', help: 'What it is for.' },
-    { name: 'path', kind: 'text', value: 'string', help: 'Name of the device; its type if left out.' },
+    { name: 'description', kind: 'text', value: 'string', help: 'Description of the audit device.' },
+    { name: 'path', kind: 'text', value: 'string', help: 'Path of the device. The default is its type.' },
     { name: 'local', kind: 'bool', help: 'Not replicated to other clusters.' },
   ],
   arguments: { min: 0, max: Number.POSITIVE_INFINITY },

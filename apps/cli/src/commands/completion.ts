@@ -6,7 +6,7 @@ const completion: Command = {
   name: 'completion',
   synopsis: 'Prints shell completion',
   usage: 'bash|zsh|fish',
-  help: 'Prints what a shell must read to complete the words of this program.\n\n    $ vault completion bash >> ~/.bashrc',
+  help: 'Prints the completion script for bash, zsh or fish.\n\n    $ vault completion bash >> ~/.bashrc',
   arguments: { min: 1, max: 1 },
   run({ args, print, program }) {
     const script = completionScript(args[0] ?? '', program);

@@ -80,7 +80,7 @@ class Capture {
     const log = await openRequest(settings, url, { method: 'GET', headers, body: Buffer.alloc(0) });
     if (log.statusCode !== 200) {
       log.destroy();
-      this.#fail(request.path, new Error(`the server answers ${String(log.statusCode)}`));
+      this.#fail(request.path, new Error(`the server responded with status ${String(log.statusCode)}`));
       return undefined;
     }
     const file = createWriteStream(path, { mode: 0o600 });
@@ -93,7 +93,7 @@ class Capture {
     log.on('data', (piece: Buffer) => void file.write(piece.toString('latin1').replace(/^\n+/, ''), 'latin1'));
     log.on('error', (error) => this.#fail(request.path, error));
     return async () => {
-      if (log.readableEnded) this.#fail(request.path, new Error('the server has ended its log'));
+      if (log.readableEnded) this.#fail(request.path, new Error('the server closed the log stream'));
       log
         .removeAllListeners()
         .on('error', () => undefined)
@@ -117,25 +117,30 @@ const debug: Command = {
   name: 'debug',
   synopsis: 'Runs the debug command',
   usage: '[options]',
-  help: 'Looks at a server for a while, and packs what it tells of itself: configuration without secrets, machine, metrics, profiles, status.\n\n    $ vault debug -duration=1m -interval=10s',
+  help: 'Collects diagnostics from a server for a period and writes them to an archive: sanitized configuration, host information, metrics, profiles and status.\n\n    $ vault debug -duration=1m -interval=10s',
   http: true,
   flags: [
-    { name: 'duration', kind: 'duration', value: 'duration', help: 'How long to look; 2m if left out.' },
-    { name: 'interval', kind: 'duration', value: 'duration', help: 'How often; each 30s if left out.' },
+    { name: 'duration', kind: 'duration', value: 'duration', help: 'How long to collect data. The default is 2m.' },
+    {
+      name: 'interval',
+      kind: 'duration',
+      value: 'duration',
+      help: 'Interval between collections. The default is 30s.',
+    },
     {
       name: 'metrics-interval',
       kind: 'duration',
       value: 'duration',
-      help: 'How often to ask for metrics; each 10s if left out.',
+      help: 'Interval between metrics collections. The default is 10s.',
     },
-    { name: 'log-format', kind: 'text', value: 'string', help: 'Of the log: standard or json.' },
-    { name: 'compress', kind: 'bool', help: 'Pack the files into one; true if left out.' },
-    { name: 'output', kind: 'text', value: 'string', help: 'Where to put it.' },
+    { name: 'log-format', kind: 'text', value: 'string', help: 'Format of the captured log: "standard" or "json".' },
+    { name: 'compress', kind: 'bool', help: 'Compress the output into one archive. The default is true.' },
+    { name: 'output', kind: 'text', value: 'string', help: 'Output path.' },
     {
       name: 'target',
       kind: 'texts',
       value: 'string',
-      help: `What to look at, all if left out; may be given several times: ${Object.keys(TARGETS).join(', ')}.`,
+      help: `Target to capture; may be given several times. The default is all of: ${Object.keys(TARGETS).join(', ')}.`,
     },
   ],
   arguments: { min: 0, max: 0 },
@@ -158,7 +163,7 @@ const debug: Command = {
     // Before anything is written: a server that nobody can ask has nothing to tell.
     await withErrorPrefix('Error reaching the server', client.send({ method: 'GET', path: 'sys/seal-status' }), 1);
     mkdirSync(folder, { mode: 0o700 });
-    print.line(`==> Looking at ${client.settings.address} for ${String(seconds)} s: ${wanted.join(', ')}`);
+    print.line(`==> Collecting from ${client.settings.address} for ${String(seconds)} s: ${wanted.join(', ')}`);
     const capture = new Capture(client);
     const look = async (some: readonly Target[], everySeconds: number): Promise<void> => {
       for (let at = 0; at <= seconds; at += everySeconds) {
@@ -196,7 +201,7 @@ const debug: Command = {
 function pack(folder: string): string {
   const archive = `${folder}.tar.gz`;
   const { status, stderr, error } = spawnSync('tar', ['-czf', archive, '-C', dirname(folder), basename(folder)]);
-  if (status !== 0) throw new CommandError(`Error packing ${folder}: ${error?.message ?? String(stderr)}`, 1);
+  if (status !== 0) throw new CommandError(`Error archiving ${folder}: ${error?.message ?? String(stderr)}`, 1);
   rmSync(folder, { recursive: true });
   return archive;
 }

@@ -100,16 +100,16 @@ const read: Command = {
 };
 
 const pageFlags: readonly FlagSpec[] = [
-  { name: 'after', kind: 'text', value: 'string', help: 'The last name that was seen: go on with the one after it.' },
-  { name: 'limit', kind: 'int', value: 'int', help: 'How many names at most; all if left out.' },
-  { name: 'detailed', kind: 'bool', help: 'Print what the server tells of each name.' },
+  { name: 'after', kind: 'text', value: 'string', help: 'List only the keys after this one, for pagination.' },
+  { name: 'limit', kind: 'int', value: 'int', help: 'Maximum number of keys. The default is no limit.' },
+  { name: 'detailed', kind: 'bool', help: 'Print detailed information about each key.' },
 ];
 
 const list: Command = {
   name: 'list',
   synopsis: 'List data or secrets',
   usage: '[options] PATH',
-  help: 'Lists data from the server at the given path.\n\n    $ vault list secret/metadata/\n\nSome paths list page by page:\n\n    $ vault list -after=last -limit=50 pki/certs',
+  help: 'Lists data from the server at the given path.\n\n    $ vault list secret/metadata/\n\nSome paths support pagination:\n\n    $ vault list -after=last -limit=50 pki/certs',
   http: true,
   output: 'format',
   flags: pageFlags,
@@ -202,7 +202,7 @@ const patch: Command = {
   ...write,
   name: 'patch',
   synopsis: 'Patch data, configuration, and secrets',
-  help: 'Merges data into what is at the given path.\n\n    $ vault patch pki/roles/example allow_localhost=false',
+  help: 'Merges data into the existing data at the given path.\n\n    $ vault patch pki/roles/example allow_localhost=false',
   run: (context) => writeAt(context, 'PATCH'),
 };
 

@@ -23,6 +23,8 @@ import { pathHelpCommands } from './path-help.ts';
 import { namespaceCommands } from './namespace.ts';
 import { completionCommands } from './completion.ts';
 import { serverCommands } from './server.ts';
+import { importHoldCommands } from './operator/import-hold.ts';
+import { importVerifyCommand } from './operator/import-verify.ts';
 import { operatorImportCommands } from './operator/operator-import.ts';
 import { operatorMigrateCommands } from './operator/operator-migrate.ts';
 import { operatorSnapshotCommands } from './operator/operator-snapshot.ts';
@@ -41,6 +43,7 @@ import { sshCommands } from './ssh.ts';
 import { statusCommands } from './status.ts';
 import { tokenCommands } from './token.ts';
 import { transitImportCommands } from './transit-import.ts';
+import { trialClusterCommand } from './trial-cluster.ts';
 
 /** Every command. */
 export const COMMANDS: readonly Command[] = [
@@ -67,6 +70,8 @@ export const COMMANDS: readonly Command[] = [
   ...agentCommands,
   ...mcpCommands,
   ...operatorImportCommands,
+  ...importHoldCommands,
+  importVerifyCommand,
   ...operatorMigrateCommands,
   ...operatorSnapshotCommands,
   ...operatorAutopilotCommands,
@@ -86,6 +91,7 @@ export const COMMANDS: readonly Command[] = [
   ...tokenCommands,
   ...tokenListCommands,
   ...transitImportCommands,
+  trialClusterCommand,
 ];
 
 const group = (name: string, synopsis: string): CommandGroup => ({

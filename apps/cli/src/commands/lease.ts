@@ -33,7 +33,7 @@ const leaseRenew: Command = {
       name: 'increment',
       kind: 'duration',
       value: 'duration',
-      help: 'How long it is to live from now on.',
+      help: 'Requested TTL, counted from now.',
       aliases: ['i'],
     },
   ],
@@ -60,11 +60,11 @@ const leaseRevoke: Command = {
     {
       name: 'force',
       kind: 'bool',
-      help: 'Drop the leases even if they cannot be revoked; with -prefix.',
+      help: 'Remove the leases even if revocation fails. Requires -prefix.',
       aliases: ['f'],
     },
-    { name: 'prefix', kind: 'bool', help: 'Take the argument for a path.' },
-    { name: 'sync', kind: 'bool', help: 'Wait until it is done.' },
+    { name: 'prefix', kind: 'bool', help: 'Treat the argument as a path prefix.' },
+    { name: 'sync', kind: 'bool', help: 'Wait for the revocation to complete.' },
   ],
   arguments: { min: 1, max: 1 },
   async run({ client, flags, args, print }) {

@@ -3,9 +3,9 @@ import { OWN_VERSION } from './version.ts';
 
 const mcp: Command = {
   name: 'mcp',
-  synopsis: 'Lets an AI assistant find secrets, and hand them on unseen',
+  synopsis: 'Start an MCP server for AI assistants',
   usage: '[options]',
-  help: 'Speaks the Model Context Protocol on standard input and output: assistants start it. They can find secrets, ask why something is denied, and have secrets read. What was read they get wrapped: a token, with which a person or a program opens it once.\n\n    {"mcpServers": {"coffer": {"command": "coffer", "args": ["mcp"], "env": {"VAULT_ADDR": "…", "VAULT_TOKEN": "…"}}}}',
+  help: 'Serves the Model Context Protocol on standard input and output. An assistant can find secrets, explain denied requests, and read secrets with response wrapping: it receives only a single-use wrapping token, which a user or an application unwraps.\n\n    {"mcpServers": {"coffer": {"command": "coffer", "args": ["mcp"], "env": {"VAULT_ADDR": "…", "VAULT_TOKEN": "…"}}}}',
   http: true,
   arguments: { min: 0, max: 0 },
   async run({ client }) {

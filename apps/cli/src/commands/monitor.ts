@@ -17,11 +17,11 @@ const monitor: Command = {
   name: 'monitor',
   synopsis: 'Stream log messages from a server',
   usage: '[options]',
-  help: 'Prints the log of a server as it is written, until Ctrl-C. It may have more lines than the server itself writes.\n\n    $ vault monitor -log-level=debug',
+  help: "Streams the log of a server until Ctrl-C. The level can be more verbose than the server's own log level.\n\n    $ vault monitor -log-level=debug",
   http: true,
   flags: [
-    { name: 'log-level', kind: 'text', value: 'string', help: `Lines of this level and above: ${LEVELS.join(', ')}.` },
-    { name: 'log-format', kind: 'text', value: 'string', help: 'standard or json.' },
+    { name: 'log-level', kind: 'text', value: 'string', help: `Minimum log level: ${LEVELS.join(', ')}.` },
+    { name: 'log-format', kind: 'text', value: 'string', help: 'Log format: "standard" or "json".' },
   ],
   arguments: { min: 0, max: 0 },
   async run({ client, flags, print }) {

@@ -14,27 +14,27 @@ const sharedFlags: readonly FlagSpec[] = [
     name: 'allowed-response-headers',
     kind: 'texts',
     value: 'string',
-    help: 'A header that the engine may set; may be given several times.',
+    help: 'A response header that the engine may set; may be given several times.',
   },
   {
     name: 'audit-non-hmac-request-keys',
     kind: 'texts',
     value: 'string',
-    help: 'A request field that the audit log shows in clear; may be given several times.',
+    help: 'A request field that the audit log records without HMAC; may be given several times.',
   },
   {
     name: 'audit-non-hmac-response-keys',
     kind: 'texts',
     value: 'string',
-    help: 'A response field that the audit log shows in clear; may be given several times.',
+    help: 'A response field that the audit log records without HMAC; may be given several times.',
   },
   {
     name: 'default-lease-ttl',
     kind: 'duration',
     value: 'duration',
-    help: 'TTL of leases; the default of the system if left out.',
+    help: 'Default lease TTL. If omitted, the system default applies.',
   },
-  { name: 'description', kind: 'text', value: 'string', help: 'What the mount is for.' },
+  { name: 'description', kind: 'text', value: 'string', help: 'Description of the mount.' },
   {
     name: 'listing-visibility',
     kind: 'text',
@@ -45,25 +45,30 @@ const sharedFlags: readonly FlagSpec[] = [
     name: 'max-lease-ttl',
     kind: 'duration',
     value: 'duration',
-    help: 'Longest TTL of leases; the limit of the system if left out.',
+    help: 'Maximum lease TTL. If omitted, the system maximum applies.',
   },
-  { name: 'options', kind: 'map', value: 'key=value', help: 'An option of the engine; may be given several times.' },
+  {
+    name: 'options',
+    kind: 'map',
+    value: 'key=value',
+    help: 'A mount option as key=value; may be given several times.',
+  },
   {
     name: 'passthrough-request-headers',
     kind: 'texts',
     value: 'string',
-    help: 'A header that the engine gets to see; may be given several times.',
+    help: 'A request header to pass through to the engine; may be given several times.',
   },
   {
     name: 'delegated-auth-accessors',
     kind: 'texts',
     value: 'string',
-    help: 'An auth method at which the engine may have its clients logged in; may be given several times.',
+    help: 'Accessor of an auth method that the engine may delegate authentication to; may be given several times.',
   },
   {
     name: 'trim-request-trailing-slashes',
     kind: 'bool',
-    help: 'Serve a write to a path that ends with a slash as if it had none.',
+    help: 'Ignore a trailing slash in the path of a write request.',
   },
   { name: 'identity-token-key', kind: 'text', value: 'string', help: 'The key that signs plugin identity tokens.' },
   {
@@ -72,16 +77,16 @@ const sharedFlags: readonly FlagSpec[] = [
     value: 'string',
     help: 'A managed key that the mount may use; may be given several times.',
   },
-  { name: 'override-pinned-version', kind: 'bool', help: 'Use -plugin-version although another version is pinned.' },
+  { name: 'override-pinned-version', kind: 'bool', help: 'Use -plugin-version even if another version is pinned.' },
   { name: 'plugin-version', kind: 'text', value: 'string', help: 'Version of the plugin.' },
-  { name: 'version', kind: 'int', value: 'int', help: 'Version of the engine; for KV.' },
+  { name: 'version', kind: 'int', value: 'int', help: 'Version of the KV engine.' },
 ];
 
 const tokenTypeFlag: FlagSpec = {
   name: 'token-type',
   kind: 'text',
   value: 'string',
-  help: 'Type of the tokens of logins.',
+  help: 'Type of the tokens that logins issue.',
 };
 
 const lockoutFlags: readonly FlagSpec[] = [
@@ -89,22 +94,22 @@ const lockoutFlags: readonly FlagSpec[] = [
     name: 'user-lockout-threshold',
     kind: 'uint',
     value: 'uint',
-    help: 'Failed logins after which a user is locked out.',
+    help: 'Number of failed logins after which a user is locked out.',
   },
   { name: 'user-lockout-duration', kind: 'duration', value: 'duration', help: 'How long a user is locked out.' },
   {
     name: 'user-lockout-counter-reset-duration',
     kind: 'duration',
     value: 'duration',
-    help: 'After how long failed logins are forgotten.',
+    help: 'Duration after which the failed login counter is reset.',
   },
-  { name: 'user-lockout-disable', kind: 'bool', help: 'Lock nobody out.' },
+  { name: 'user-lockout-disable', kind: 'bool', help: 'Disable user lockout.' },
 ];
 
 const newMountFlags: readonly FlagSpec[] = [
-  { name: 'path', kind: 'text', value: 'string', help: 'Where to mount it; the name of the type if left out.' },
+  { name: 'path', kind: 'text', value: 'string', help: 'Mount path. The default is the type.' },
   { name: 'local', kind: 'bool', help: 'Not replicated to other clusters.' },
-  { name: 'seal-wrap', kind: 'bool', help: 'Wrap stored values by the seal, too.' },
+  { name: 'seal-wrap', kind: 'bool', help: 'Enable seal wrapping of stored values.' },
   { name: 'external-entropy-access', kind: 'bool', help: "Let the engine use the seal's entropy." },
   { name: 'plugin-name', kind: 'text', value: 'string', help: 'Name of the plugin.' },
 ];

@@ -34,7 +34,7 @@ function enable(kind: MountKind): Command {
     name: `${kind.word} enable`,
     synopsis: `Enable ${kind.word === 'auth' ? 'a new auth method' : 'a secrets engine'}`,
     usage: '[options] TYPE',
-    help: `Enables a ${kind.noun}; by default at the path of its type.\n\n    $ vault ${kind.word} enable ${kind.word === 'auth' ? 'userpass' : 'kv-v2'}`,
+    help: `Enables the ${kind.noun} of the given type. The default path is the type.\n\n    $ vault ${kind.word} enable ${kind.word === 'auth' ? 'userpass' : 'kv-v2'}`,
     http: true,
     flags: enableFlags(kind),
     arguments: { min: 1, max: 1 },
@@ -72,7 +72,7 @@ function disable(kind: MountKind): Command {
     name: `${kind.word} disable`,
     synopsis: `Disable ${kind.word === 'auth' ? 'an auth method' : 'a secrets engine'}`,
     usage: '[options] PATH',
-    help: `Disables a ${kind.noun} at the given path, with all that it keeps.\n\n    $ vault ${kind.word} disable my-path`,
+    help: `Disables the ${kind.noun} at the given path and deletes its data.\n\n    $ vault ${kind.word} disable my-path`,
     http: true,
     arguments: { min: 1, max: 1 },
     async run({ client, args, print }) {
@@ -227,7 +227,7 @@ function move(kind: MountKind): Command {
     name: `${kind.word} move`,
     synopsis: `Move ${kind.word === 'auth' ? 'an auth method' : 'a secrets engine'} to a new path`,
     usage: '[options] SOURCE DESTINATION',
-    help: `Moves the ${kind.noun} with all that it keeps; its leases are revoked.\n\n    $ vault ${kind.word} move old/ new/`,
+    help: `Moves the ${kind.noun} with its data. Its leases are revoked.\n\n    $ vault ${kind.word} move old/ new/`,
     http: true,
     arguments: { min: 2, max: 2 },
     async run(context) {
@@ -267,7 +267,7 @@ const authHelp: Command = {
   name: 'auth help',
   synopsis: 'Prints usage for an auth method',
   usage: '[options] TYPE | PATH',
-  help: 'Prints how to log in by an auth method.\n\n    $ vault auth help userpass',
+  help: 'Prints how to log in with an auth method.\n\n    $ vault auth help userpass',
   http: true,
   arguments: { min: 1, max: 1 },
   async run(context) {

@@ -13,7 +13,7 @@ interface Kind {
 }
 
 const KINDS: readonly Kind[] = [
-  { what: 'Namespaces below, which must go first', path: 'sys/namespaces' },
+  { what: 'Child namespaces, which must be deleted first', path: 'sys/namespaces' },
   { what: 'Secrets engines', path: 'sys/mounts', always: ['cubbyhole/', 'identity/', 'sys/'], isTable: true },
   { what: 'Auth methods', path: 'sys/auth', always: ['token/'], isTable: true },
   { what: 'Policies', path: 'sys/policies/acl', always: ['default'] },

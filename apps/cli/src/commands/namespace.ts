@@ -11,7 +11,7 @@ const namespaceFlags = [
     name: 'custom-metadata',
     kind: 'map',
     value: 'key=value',
-    help: 'A text to keep with the namespace; may be given several times.',
+    help: 'Custom metadata as key=value; may be given several times.',
   },
 ] as const;
 
@@ -26,10 +26,10 @@ const namespaceList: Command = {
   name: 'namespace list',
   synopsis: 'List child namespaces',
   usage: '[options]',
-  help: 'Lists the namespaces right below this one.\n\n    $ vault namespace list',
+  help: 'Lists the direct children of the current namespace.\n\n    $ vault namespace list',
   http: true,
   output: 'format',
-  flags: [{ name: 'detailed', kind: 'bool', help: 'Print what is known of each namespace.' }],
+  flags: [{ name: 'detailed', kind: 'bool', help: 'Print detailed information about each namespace.' }],
   arguments: { min: 0, max: 0 },
   run: (context) => namesBelow(context, 'list'),
 };
@@ -37,7 +37,7 @@ const namespaceList: Command = {
 const namespaceScan: Command = {
   ...namespaceList,
   name: 'namespace scan',
-  synopsis: 'List child namespaces, and those below them',
+  synopsis: 'List child namespaces recursively',
   help: 'Lists all namespaces below this one.\n\n    $ vault namespace scan',
   run: (context) => namesBelow(context, 'scan'),
 };
@@ -78,7 +78,7 @@ const namespaceCreate: Command = {
   name: 'namespace create',
   synopsis: 'Create a new namespace',
   usage: '[options] PATH',
-  help: 'Makes a namespace.\n\n    $ vault namespace create ns1',
+  help: 'Creates a namespace.\n\n    $ vault namespace create ns1',
   http: true,
   output: 'field',
   flags: namespaceFlags,
@@ -97,7 +97,7 @@ const namespacePatch: Command = {
   name: 'namespace patch',
   synopsis: 'Patch an existing namespace',
   usage: '[options] PATH',
-  help: 'Changes what is kept with a namespace, and leaves the rest.\n\n    $ vault namespace patch -custom-metadata=team=payments ns1',
+  help: 'Updates the given custom metadata keys of a namespace.\n\n    $ vault namespace patch -custom-metadata=team=payments ns1',
   http: true,
   output: 'field',
   flags: [
@@ -106,7 +106,7 @@ const namespacePatch: Command = {
       name: 'remove-custom-metadata',
       kind: 'texts',
       value: 'string',
-      help: 'Name of a text to remove; may be given several times.',
+      help: 'Custom metadata key to remove; may be given several times.',
     },
   ],
   arguments: { min: 1, max: 1 },
@@ -129,9 +129,9 @@ const namespaceDelete: Command = {
   name: 'namespace delete',
   synopsis: 'Delete an existing namespace',
   usage: '[options] PATH',
-  help: 'Removes a namespace with all that it keeps. See first what that is:\n\n    $ vault namespace delete -preview ns1\n    $ vault namespace delete ns1',
+  help: 'Deletes a namespace and all its data. Use -preview to see what would be deleted:\n\n    $ vault namespace delete -preview ns1\n    $ vault namespace delete ns1',
   http: true,
-  flags: [{ name: 'preview', kind: 'bool', help: 'Tell what would go, and delete nothing.' }],
+  flags: [{ name: 'preview', kind: 'bool', help: 'Show what would be deleted, without deleting anything.' }],
   arguments: { min: 1, max: 1 },
   async run({ client, flags, args, print }) {
     const path = `${(args[0] ?? '').trim().replace(/\/+$/, '')}/`;
@@ -139,7 +139,7 @@ const namespaceDelete: Command = {
       const known = { method: 'GET', path: pathOf(path) } as const;
       if (!(await withErrorPrefix('Error looking up namespace', orMissing(client.send(known)))))
         throw new CommandError('Namespace not found');
-      await withErrorPrefix('Error looking into the namespace', previewDeletion(client, path, print));
+      await withErrorPrefix('Error previewing the namespace deletion', previewDeletion(client, path, print));
       return 0;
     }
     const answer = await withErrorPrefix(
@@ -160,7 +160,7 @@ const namespaceLock: Command = {
   name: 'namespace lock',
   synopsis: 'Lock the API for a namespace',
   usage: 'PATH',
-  help: 'Closes this namespace, or one below, with all that lie below it.\n\n    $ vault namespace lock ns1/ns2',
+  help: 'Locks the API of the current namespace or a child namespace, including all its descendants.\n\n    $ vault namespace lock ns1/ns2',
   http: true,
   output: 'format',
   arguments: { min: 0, max: 1 },
@@ -180,7 +180,7 @@ const namespaceUnlock: Command = {
   name: 'namespace unlock',
   synopsis: 'Unlock the API for a namespace',
   usage: '[options] PATH',
-  help: 'Opens a namespace that was locked.\n\n    $ vault namespace unlock -unlock-key=KEY ns1/ns2',
+  help: 'Unlocks the API of a locked namespace.\n\n    $ vault namespace unlock -unlock-key=KEY ns1/ns2',
   http: true,
   output: 'format',
   arguments: { min: 0, max: 1 },

@@ -18,7 +18,7 @@ const pathHelp: Command = {
       client.send({ method: 'GET', path, query: { help: '1' } }).catch((error: unknown) => {
         if (error instanceof ApiError && error.errors.includes('Vault is sealed'))
           throw new CommandError(
-            'Error: Vault is sealed.\n\nThe "path-help" command asks the engines that are mounted, which a sealed server\ndoes not know. Unseal it first; see "operator unseal".',
+            'Error: Vault is sealed.\n\nThe "path-help" command needs the mount table, which a sealed server\ncannot read. Unseal it first; see "operator unseal".',
           );
         throw error;
       }),

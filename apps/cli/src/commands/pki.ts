@@ -9,7 +9,7 @@ const many = Number.POSITIVE_INFINITY;
 const yesByDefault = (name: string, help: string): FlagSpec => ({
   name,
   kind: 'bool',
-  help: `${help} True if left out.`,
+  help: `${help} The default is true.`,
 });
 
 const newIssuerFlags: readonly FlagSpec[] = [
@@ -17,16 +17,16 @@ const newIssuerFlags: readonly FlagSpec[] = [
     name: 'type',
     kind: 'text',
     value: 'string',
-    help: 'Whose key it gets: "internal" for a new one, which stays in the mount, "existing" or "kms"; "internal" if left out.',
+    help: 'Key type: "internal" (the default) generates a key that stays in the mount; also "existing" or "kms".',
   },
   { name: 'issuer_name', kind: 'text', value: 'string', help: 'Name of the new issuer.' },
 ];
 
 const issue: Command = {
   name: 'pki issue',
-  synopsis: 'Create an intermediate that a parent certificate has signed',
+  synopsis: 'Create an intermediate CA signed by a parent issuer',
   usage: 'PARENT CHILD_MOUNT options',
-  help: 'Makes a key in CHILD_MOUNT, has its certificate signed by PARENT, and imports that. The data is what intermediate/generate and sign-intermediate take.\n\n    $ vault pki issue -issuer_name=web pki_root/issuer/default pki_web common_name="Web CA" ttl=43800h',
+  help: 'Generates a key and a CSR in CHILD_MOUNT, signs the CSR with PARENT, and imports the certificate. The options are the parameters of intermediate/generate and sign-intermediate.\n\n    $ vault pki issue -issuer_name=web pki_root/issuer/default pki_web common_name="Web CA" ttl=43800h',
   http: true,
   output: 'format',
   flags: newIssuerFlags,
@@ -36,9 +36,9 @@ const issue: Command = {
 
 const reissue: Command = {
   name: 'pki reissue',
-  synopsis: 'Create an intermediate like another one',
+  synopsis: 'Create an intermediate CA from an existing one as a template',
   usage: 'PARENT TEMPLATE CHILD_MOUNT options',
-  help: 'As "pki issue", with the names, the time and the kind of key of the certificate TEMPLATE. Data changes them.\n\n    $ vault pki reissue pki_root/issuer/default pki_web/issuer/web pki_web ttl=43800h',
+  help: 'Like "pki issue", but takes the names, TTL and key type from the certificate TEMPLATE. Options override them.\n\n    $ vault pki reissue pki_root/issuer/default pki_web/issuer/web pki_web ttl=43800h',
   http: true,
   output: 'format',
   flags: newIssuerFlags,
@@ -50,7 +50,7 @@ const verifySign: Command = {
   name: 'pki verify-sign',
   synopsis: 'Check whether one certificate has signed another',
   usage: 'POSSIBLE-ISSUER POSSIBLE-ISSUED',
-  help: 'Compares two certificates of PKI mounts:\n\n  - signature_match: the key of the first has signed the second\n  - subject_match: the second names the first as its issuer\n  - key_id_match: it names the key of the first\n  - path_match: the first is in the chain that the mount keeps for the second\n  - trust_match: who trusts the first trusts the second\n\n    $ vault pki verify-sign pki_root/issuer/default pki_web/issuer/web',
+  help: 'Compares two certificates of PKI mounts:\n\n  - signature_match: the key of the first has signed the second\n  - subject_match: the second names the first as its issuer\n  - key_id_match: the authority key ID of the second matches the first\n  - path_match: the first is in the chain that the mount keeps for the second\n  - trust_match: the second verifies with the first as a trust anchor\n\n    $ vault pki verify-sign pki_root/issuer/default pki_web/issuer/web',
   http: true,
   output: 'format',
   arguments: { min: 2, max: 2 },
@@ -59,18 +59,18 @@ const verifySign: Command = {
 
 const listIntermediates: Command = {
   name: 'pki list-intermediates',
-  synopsis: 'Tell which certificates a parent certificate has issued',
+  synopsis: 'List the issuers that a parent issuer has signed',
   usage: 'PARENT [CHILD] [CHILD] [CHILD] ...',
   help: 'Compares PARENT with each CHILD, which is an issuer or a PKI mount; with all PKI mounts if there is none.\n\n    $ vault pki list-intermediates pki_root/issuer/default',
   http: true,
   output: 'format',
   flags: [
     yesByDefault('subject_match', 'The child must name the parent as its issuer.'),
-    yesByDefault('key_id_match', "The child must name the parent's key."),
+    yesByDefault('key_id_match', "The child's authority key ID must match the parent's key."),
     { name: 'path_match', kind: 'bool', help: 'The parent must be in the chain that the mount keeps for the child.' },
     yesByDefault('direct_sign', "The parent's key must have signed the child."),
-    yesByDefault('indirect_sign', 'Who trusts the parent must trust the child.'),
-    { name: 'use_names', kind: 'bool', help: 'Print the names of issuers in place of their ids.' },
+    yesByDefault('indirect_sign', 'The child must verify with the parent as a trust anchor.'),
+    { name: 'use_names', kind: 'bool', help: 'Print issuer names instead of IDs.' },
   ],
   arguments: { min: 1, max: many, text: 'a parent' },
   run: async (context) => (await import('../pki/compare-issuers.ts')).listIntermediates(context),
@@ -78,12 +78,12 @@ const listIntermediates: Command = {
 
 const expiring: Command = {
   name: 'pki expiring',
-  synopsis: 'Show which certificates end next',
+  synopsis: 'Show which certificates expire next',
   usage: '[options] [MOUNT...]',
-  help: 'Prints the coming months with a * at each day on which a certificate ends, and a list of them. Of several certificates for the same names only the last one counts. Without a MOUNT it asks all PKI mounts that the token may see.\n\n    $ vault pki expiring -within=30d',
+  help: 'Prints a calendar with a * on each day when a certificate expires, and lists those certificates. Of several certificates for the same names, only the latest counts. Without a MOUNT it checks all PKI mounts that the token may see.\n\n    $ vault pki expiring -within=30d',
   http: true,
   output: 'format',
-  flags: [{ name: 'within', kind: 'text', value: 'duration', help: 'How far to look ahead; 90d if left out.' }],
+  flags: [{ name: 'within', kind: 'text', value: 'duration', help: 'How far to look ahead. The default is 90d.' }],
   arguments: { min: 0, max: many },
   run: async (context) => (await import('../pki/expiring.ts')).expiring(context),
 };
@@ -92,7 +92,7 @@ const healthCheck: Command = {
   name: 'pki health-check',
   synopsis: 'Check the health of a PKI mount',
   usage: '[options] MOUNT',
-  help: 'Looks for what will fail soon, and for what is better done otherwise.\n\n    $ vault pki health-check pki_root\n\nThe exit code is that of the worst finding: 0 all is well, 2 informational, 3 warning, 4 critical, 5 the server is too old for a check, 6 the token may not read what a check needs; 1 for a command that cannot be run.',
+  help: 'Checks a PKI mount for upcoming failures and risky configuration.\n\n    $ vault pki health-check pki_root\n\nThe exit code is that of the worst finding: 0 healthy, 2 informational, 3 warning, 4 critical, 5 the server is too old for a check, 6 the token may not read what a check needs; 1 for a command that cannot be run.',
   http: true,
   output: 'format',
   flags: [
@@ -106,7 +106,7 @@ const healthCheck: Command = {
       name: 'return-indicator',
       kind: 'text',
       value: 'string',
-      help: 'From which finding on the exit code is not 0: "informational", "warning", "critical" or "permission"; "default" is the first.',
+      help: 'Lowest severity that causes a non-zero exit code: "informational", "warning", "critical" or "permission". "default" means "informational".',
     },
     { name: 'default-disabled', kind: 'bool', help: 'Run only the checks that -health-config enables.' },
     { name: 'list', kind: 'bool', help: 'Print all checks with their settings, and run none.' },

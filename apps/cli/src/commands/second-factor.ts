@@ -33,7 +33,9 @@ export async function withSecondFactor(
       return await validate(context, requirement, methods);
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
-      if (error.status !== 403 || tries === TRIES) throw new CommandError(error.message);
+      // Without a prompt between the tries, a user who denies a push notification would get the next one at once.
+      const isPrompted = methods.some((method) => method.uses_passcode);
+      if (error.status !== 403 || tries === TRIES || !isPrompted) throw new CommandError(error.message);
       context.print.error(`${reasonOf(error)}\n`);
     }
   }
@@ -60,6 +62,10 @@ async function validate(
     const question = `Enter the passphrase for methodID "${method.id}" of type "${method.type}":`;
     payload[method.id] = [method.uses_passcode ? (await askHidden(context, question)).trim() : ''];
   }
+  if (methods.some(({ id, type }) => type !== 'totp' && payload[id]?.[0] === ''))
+    context.print.error(
+      'Asking Coffer to perform MFA validation with upstream service. You should\nreceive a push notification in your authenticator app shortly',
+    );
   return context.client.send({
     method: 'PUT',
     path: 'sys/mfa/validate',
@@ -90,7 +96,7 @@ async function enrol(
     }),
   );
   const url = String(made?.data?.url);
-  print.error('You have no second factor yet. Scan this with an authenticator app, or give it the URL below:\n');
+  print.error('You are not enrolled in MFA yet. Scan this with an authenticator app, or give it the URL below:\n');
   // Not by the printer, which shows colours as what they are: text from a server could be anything.
   process.stderr.write(await picture(url));
   print.error(`\n${url}\n`);
@@ -105,7 +111,9 @@ async function picture(text: string): Promise<string> {
 }
 
 function sayHow({ print, program }: CommandContext, { mfa_request_id: id, mfa_constraints }: ApiMfaRequirement): void {
-  const chosen = Object.values(mfa_constraints).map(({ any }) => [any[0]?.id ?? 'METHOD', ['CODE']] as const);
+  const chosen = Object.values(mfa_constraints).map(
+    ({ any }) => [any[0]?.id ?? 'METHOD', any[0] && !any[0].uses_passcode ? [] : ['CODE']] as const,
+  );
   const body = JSON.stringify({ mfa_request_id: id, mfa_payload: Object.fromEntries(chosen) });
   print.error(
     `A login request was issued that is subject to MFA validation. Please make sure to\nvalidate the login by sending another request to sys/mfa/validate endpoint:\n\n    echo '${body}' | ${program} write sys/mfa/validate -\n`,

@@ -83,7 +83,7 @@ const status: Command = {
   name: 'status',
   synopsis: 'Print seal and HA status',
   usage: '[options]',
-  help: 'Prints whether the server is sealed, and its part in the cluster. Exit code: 0 if unsealed, 2 if sealed, 1 for an error.\n\n    $ vault status',
+  help: 'Prints whether the server is sealed, and its HA status. Exit code: 0 if unsealed, 2 if sealed, 1 for an error.\n\n    $ vault status',
   http: true,
   output: 'format',
   // 2 stands for a sealed server
@@ -95,7 +95,7 @@ const status: Command = {
       context.client.send({ method: 'GET', path: 'sys/seal-status', wrapTtl: '' }),
       1,
     );
-    if (!seal) throw new CommandError('Error checking seal status: no answer', 1);
+    if (!seal) throw new CommandError('Error checking seal status: empty response', 1);
     printSeal(context, seal, await leaderOf(context));
     return seal.sealed === true ? 2 : 0;
   },

@@ -6,7 +6,7 @@ const unwrap: Command = {
   name: 'unwrap',
   synopsis: 'Unwrap a wrapped secret',
   usage: '[options] [TOKEN]',
-  help: 'Unwraps what a wrapping token keeps; the own token if none is given.\n\n    $ vault unwrap 848f9ccf-7176-098c-5e2b-75a0689d41cd',
+  help: 'Unwraps the response held by a wrapping token. The default is your own token.\n\n    $ vault unwrap 848f9ccf-7176-098c-5e2b-75a0689d41cd',
   http: true,
   output: 'field',
   arguments: { min: 0, max: 1 },

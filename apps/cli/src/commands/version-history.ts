@@ -12,7 +12,7 @@ const versionHistory: Command = {
   name: 'version-history',
   synopsis: 'Prints the version history of the target Vault server',
   usage: '',
-  help: 'Prints the versions that a cluster has run, the oldest first.\n\n    $ vault version-history',
+  help: 'Prints the versions that a cluster has run, oldest first.\n\n    $ vault version-history',
   http: true,
   output: 'format',
   arguments: { min: 0, max: 0 },

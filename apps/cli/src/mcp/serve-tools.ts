@@ -42,10 +42,10 @@ async function answerOf(
   const tool = Object.hasOwn(TOOLS, name) ? TOOLS[name] : undefined;
   if (!tool) return { isError: true, text: `There is no tool "${name}".` };
   const missing = tool.required.find((parameter) => typeof sent[parameter] !== 'string');
-  if (missing !== undefined) return { isError: true, text: `${missing}: expected a text` };
+  if (missing !== undefined) return { isError: true, text: `${missing}: expected a string` };
   // The client takes them out: the question where a secret lies would become a plain read of it.
   if (/(^|\/)\.{1,2}(\/|$)/.test(typeof sent.path === 'string' ? sent.path : ''))
-    return { isError: true, text: 'path: it cannot have the parts "." and ".."' };
+    return { isError: true, text: 'path: must not contain "." or ".." segments' };
   const texts = Object.entries(sent).filter((entry): entry is [string, string] => typeof entry[1] === 'string');
   const [broken] = texts.find(([, text]) => !text.isWellFormed()) ?? [];
   if (broken !== undefined) return { isError: true, text: `${broken}: expected Unicode, not half of a surrogate pair` };

@@ -18,8 +18,8 @@ const clean = (path = ''): string => path.replace(/^\/+|\/+$/g, '');
 
 export const TOOLS: Readonly<Record<string, Tool>> = {
   list_secrets: {
-    description: 'Lists what lies in a folder of a key-value store. Names that end with a slash are folders.',
-    parameters: { path: 'The folder, which begins with the mount: secret/team' },
+    description: 'Lists the keys under a path of a KV mount. Keys that end with a slash are path prefixes.',
+    parameters: { path: 'Path prefix, starting with the mount path: secret/team' },
     required: ['path'],
     async run(client, { path }) {
       const folder = clean(path);
@@ -31,8 +31,8 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
     },
   },
   search_secrets: {
-    description: 'Finds secrets in all key-value stores whose path holds a text.',
-    parameters: { text: 'The text, in any case' },
+    description: 'Finds secrets in all KV mounts whose path contains a string.',
+    parameters: { text: 'The string to find, ignoring case' },
     required: ['text'],
     async run(client, { text = '' }) {
       const query = { text, limit: String(FOUND_MAX) };
@@ -42,9 +42,9 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
   },
   read_secret: {
     description:
-      'Has the server read a secret, or make a credential, and keep the answer. You get a token with which a person or a program opens it once, within five minutes, by the command in the answer. You never see the values: give the token on.',
+      'Reads a secret or generates a credential with response wrapping. You get a single-use wrapping token, valid for five minutes, and the command that unwraps it. You never see the values: pass the token to the user or application.',
     parameters: {
-      path: 'As a search tells it, without the data/ of the HTTP interface: secret/team/app, database/creds/app, …',
+      path: 'The path as search returns it, without the data/ segment of the HTTP API: secret/team/app, database/creds/app, …',
     },
     required: ['path'],
     async run(client, { path }) {
@@ -53,14 +53,14 @@ export const TOOLS: Readonly<Record<string, Tool>> = {
       const wrapping = new ApiClient({ ...client.settings, wrapTtl: WRAP_TTL });
       const answer = await wrapping.send({ method: 'GET', path: place });
       const token = answer?.wrap_info?.token;
-      if (!token) return { error: 'There is nothing at this path that can be handed on.' };
+      if (!token) return { error: 'There is nothing at this path that can be wrapped.' };
       return { wrapping_token: token, good_for: WRAP_TTL, open_with: `coffer unwrap ${token}` };
     },
   },
   explain_access: {
     description: 'Says whether the token may do something at a path, which rule decides, and what would grant it.',
     parameters: {
-      path: 'The path, as in the HTTP interface: secret/data/team/app',
+      path: 'The path, as in the HTTP API: secret/data/team/app',
       operation: 'read, list, update, …',
     },
     required: ['path'],

@@ -61,7 +61,7 @@ export class Printer {
   }
 
   #inYaml(value: unknown): string {
-    if (!this.#yaml) throw new Error('a printer of YAML without a writer of YAML');
+    if (!this.#yaml) throw new Error('YAML output was requested, but no YAML writer is loaded');
     return this.#yaml(value);
   }
 

@@ -71,12 +71,12 @@ describe('pki expiring', () => {
     const { out } = await run('table', ['a/']);
     expect(out).toMatch(/^ +\w+ \d{4}/);
     expect(out).toMatch(/2099-01-03 00:00 +\d+ +0b +a\n2099-01-10 00:00 +\d+ +late +a\n$/);
-    expect((await run('table', ['c'])).out).toContain('No certificate ends.');
+    expect((await run('table', ['c'])).out).toContain('No certificate expires in this period.');
   });
 
   it('fails for a mount that was named and does not answer', async () => {
-    await expect(run('json', ['b'])).rejects.toThrow('Cannot ask b');
-    await expect(run('json', ['d'])).rejects.toThrow('Cannot ask d');
+    await expect(run('json', ['b'])).rejects.toThrow('Cannot list the certificates of b');
+    await expect(run('json', ['d'])).rejects.toThrow('Cannot list the certificates of d');
     await expect(run('json', [], ['-within=500d'])).rejects.toThrow('400d at most');
   });
 });

@@ -39,7 +39,11 @@ export async function expiring({ client, probe, args, flags, print }: CommandCon
     name || serial,
     mount,
   ]);
-  print.line(rows.length > 0 ? titledTable(['Ends (UTC)', 'Days', 'Name', 'Mount'], rows) : 'No certificate ends.');
+  print.line(
+    rows.length > 0
+      ? titledTable(['Expires (UTC)', 'Days', 'Name', 'Mount'], rows)
+      : 'No certificate expires in this period.',
+  );
   return 0;
 }
 
@@ -79,7 +83,8 @@ async function endingsOf(
       if (error.body) print.warnings(error.body);
       return [];
     }
-    if (isNamed || !(error instanceof ApiError) || error.status !== 403) throw failure(`Cannot ask ${mount}`, error);
+    if (isNamed || !(error instanceof ApiError) || error.status !== 403)
+      throw failure(`Cannot list the certificates of ${mount}`, error);
     print.error(`${mount}: the token may not list certs/expiring`);
     return [];
   }

@@ -30,20 +30,20 @@ async function issueIntermediate(context: CommandContext, parent: string, mount:
   const { client, flags, print } = context;
   const [, parentMount, parentName = ''] = /^(.+)\/issuer\/([^/]+)$/.exec(parent) ?? [];
   if (parentMount === undefined)
-    throw new CommandError(`${parent} is no issuer: expected a path such as pki/issuer/default`, 1);
+    throw new CommandError(`${parent} is not an issuer: expected a path such as pki/issuer/default`, 1);
   await readIssuer(client, parent);
   const done: string[] = [];
   const step = async (what: string, path: string, body: Data): Promise<Data> =>
     (await explained(done, what, client.send({ method: 'PUT', path, body })))?.data ?? {};
   const request = await step(
-    `Failed to make a key and a request in ${mount}`,
+    `Failed to generate a key and a CSR in ${mount}`,
     `${mount}/intermediate/generate/${kindOfKey(context)}`,
     data,
   );
   done.push(
-    `${mount} has made a key${typeof request['key_id'] === 'string' ? `, ${mount}/key/${request['key_id']}` : ''}`,
+    `${mount} generated a key${typeof request['key_id'] === 'string' ? `, ${mount}/key/${request['key_id']}` : ''}`,
   );
-  const signed = await step(`Failed to sign the request by ${parent}`, `${parent}/sign-intermediate`, {
+  const signed = await step(`Failed to sign the CSR with ${parent}`, `${parent}/sign-intermediate`, {
     ...data,
     csr: request['csr'],
   });
@@ -90,7 +90,7 @@ async function explained<T>(done: readonly string[], what: string, work: Promise
     if (!(error instanceof CommandError) || done.length === 0) throw error;
     const soFar = done.map((item) => `  * ${item}`).join('\n');
     throw new CommandError(
-      `${error.message}\n\nWhat was done before that stays:\n\n${soFar}`,
+      `${error.message}\n\nThese steps completed and were not rolled back:\n\n${soFar}`,
       error.code,
       error.denied,
     );

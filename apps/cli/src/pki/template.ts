@@ -26,7 +26,7 @@ function limitsOf(kind: 'permitted' | 'excluded', { nameConstraints }: Certifica
     [names.dnsNames, names.emails, names.uris].flat().includes('')
   )
     throw new CommandError(
-      `The template has ${kind} names that cannot be copied: use "pki issue", and name the limits`,
+      `The template has ${kind} names that cannot be copied: use "pki issue", and specify the name constraints`,
       1,
     );
   const lists = {

@@ -188,6 +188,8 @@ async function revoke({ client, print }: CommandContext, lease: string): Promise
     await client.send({ method: 'PUT', path: 'sys/leases/revoke', body: { lease_id: lease } });
   } catch (error) {
     if (!(error instanceof ApiError || error instanceof ConnectionError)) throw error;
-    print.error(`The password cannot be revoked, and is good for one login until its lease ends: ${error.message}`);
+    print.error(
+      `The password cannot be revoked, and stays valid for one login until its lease expires: ${error.message}`,
+    );
   }
 }

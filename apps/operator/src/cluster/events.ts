@@ -29,7 +29,7 @@ export class Events {
         await api.createNamespacedEvent({ namespace, body: this.#eventOf(object, condition) });
       } catch (error) {
         const failure = error instanceof ApiException ? explainedFailure(error, this.#cluster.config) : error;
-        this.#log.warn('an event is lost', { reason: condition.reason, error: failure });
+        this.#log.warn('failed to record a Kubernetes event', { reason: condition.reason, error: failure });
       }
     }
   }

@@ -37,7 +37,7 @@ export class Leadership {
   /** Waits until this process leads. Rejects where it was released meanwhile. */
   async win(): Promise<void> {
     while (!(await this.#holds())) await sleep(this.#clock, PAUSE_MS, this.#end.signal);
-    this.#log.info('this operator leads', { ...this.#place, identity: this.#identity });
+    this.#log.info('acquired leadership', { ...this.#place, identity: this.#identity });
   }
 
   /** Renews it. Rejects when it cannot be held any longer: then this process has to end. */
@@ -47,19 +47,19 @@ export class Leadership {
       if (this.#end.signal.aborted) return;
       const isHeld = await this.#holds();
       if (!isHeld && this.#clock.monotonicMs() - this.#renewedMs > RENEWED_WITHIN_MS)
-        throw new Error('another operator may lead');
+        throw new Error('lost leadership');
     }
   }
 
   /** Lets another one lead at once. */
   async release(): Promise<void> {
-    this.#end.abort(new Error('the operator ends'));
+    this.#end.abort(new Error('the operator is shutting down'));
     try {
       const lease = await this.#read();
       if (lease?.spec?.holderIdentity !== this.#identity) return;
       await this.#write({ ...lease, spec: { ...lease.spec, holderIdentity: '' } });
     } catch (error) {
-      this.#log.warn('the lease was not given back', { error: this.#explained(error) });
+      this.#log.warn('failed to release the leader election lease', { error: this.#explained(error) });
     }
   }
 
@@ -75,7 +75,8 @@ export class Leadership {
       return true;
     } catch (error) {
       // Another one was faster.
-      if (refusalCode(error) !== 409) this.#log.warn('the lease cannot be held', { error: this.#explained(error) });
+      if (refusalCode(error) !== 409)
+        this.#log.warn('failed to acquire or renew the leader election lease', { error: this.#explained(error) });
       return false;
     }
   }

@@ -44,7 +44,7 @@ export class ResourceWatch {
       if (this.#isEnding) return;
       const isUnknown = refusalCode(error) === 404;
       const failure = isUnknown ? new Error('apply deploy/operator/crds.yaml') : explainedFailure(error, config);
-      log.warn('resources cannot be watched, and are tried again', { kind, error: failure });
+      log.warn('failed to watch resources; retrying', { kind, error: failure });
       this.#again();
     });
   }

@@ -71,7 +71,7 @@ export class WorkLoop {
       task.failures = 0;
     } catch (error) {
       againMs = Math.min(RETRY_MS_MIN * 2 ** task.failures++, RETRY_MS_MAX);
-      this.#log.error('an object could not be seen to, and is tried again', { ...task.place, againMs, error });
+      this.#log.error('failed to reconcile an object; retrying', { ...task.place, againMs, error });
     }
     task.isRunning = false;
     if (task.isChanged) this.#later(key, task, 0);

@@ -15,8 +15,8 @@ const login = (more: Partial<SyncedSecret['spec']>) =>
 
 it('gives no server that a resource names a token for the API server', () => {
   const address = 'https://elsewhere:8200';
-  expect(() => login({ address })).toThrow('spec.audience: expected');
-  expect(() => login({ address, audience: '' })).toThrow('spec.audience: expected');
+  expect(() => login({ address })).toThrow('spec.audience is required');
+  expect(() => login({ address, audience: '' })).toThrow('spec.audience is required');
   expect(login({ address, audience: 'vault' })).toMatchObject({ audience: 'vault', server: { address } });
   expect(login({})).toMatchObject({ audience: '', server: OWN });
 });

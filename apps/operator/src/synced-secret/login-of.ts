@@ -15,7 +15,7 @@ export function loginOf({ spec, metadata }: Stored<SyncedSecret>, server: Client
   if (address !== undefined && audience === '')
     throw new AccessFailure(
       'mistake',
-      'spec.audience: expected whom the token is for, since spec.address is given; without it the token is one for the API server',
+      'spec.audience is required when spec.address is set: without it, the token would be valid for the Kubernetes API server',
     );
   return {
     workload: { namespace: metadata.namespace, serviceAccount: spec.serviceAccountName ?? 'default' },

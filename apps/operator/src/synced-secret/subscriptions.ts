@@ -45,7 +45,10 @@ export class Subscriptions {
     if (this.#all.get(keyOf(place))?.subject === subject) return;
     this.end(place);
     if (this.#all.size >= SUBSCRIPTIONS_MAX)
-      throw new AccessFailure('unavailable', `the operator has ${String(SUBSCRIPTIONS_MAX)} subscriptions already`);
+      throw new AccessFailure(
+        'unavailable',
+        `the operator has reached its limit of ${String(SUBSCRIPTIONS_MAX)} event subscriptions`,
+      );
     const subscription = { subject, ending: new AbortController() };
     this.#all.set(keyOf(place), subscription);
     const opened = Promise.withResolvers<void>();
@@ -57,7 +60,7 @@ export class Subscriptions {
       throw error;
     }
     void listening
-      .catch((error: unknown) => this.#log.info('a subscription broke off', { ...place, error }))
+      .catch((error: unknown) => this.#log.info('an event subscription was interrupted', { ...place, error }))
       .then(() => {
         if (this.#all.get(keyOf(place)) !== subscription) return;
         this.end(place);

@@ -69,7 +69,7 @@ export class SyncedSecrets {
       type: 'Subscribed',
       status: 'True',
       reason: 'Listening',
-      message: `the server tells when ${path} changes`,
+      message: `subscribed to change events for ${path}`,
     };
   }
 
@@ -81,19 +81,19 @@ export class SyncedSecrets {
     if (there && !there.metadata.ownerReferences?.some(({ uid }) => uid === resource.metadata.uid))
       throw new AccessFailure(
         'mistake',
-        `Secret ${name} belongs to somebody else: name another one by spec.target.name`,
+        `Secret ${name} is not owned by this SyncedSecret: choose another name in spec.target.name`,
       );
     const login = loginOf(resource, this.#world.server);
     const headers = this.#world.subscriptions.takeHeaders(resource.metadata);
     const answer = await this.#world.sessions.ask(login, { method: 'GET', path: pathOf(resource), headers });
     if (answer.lease_id) {
-      const message = `${path} has a lease, which ends: mount it by the CSI provider, or use the agent`;
+      const message = `${path} is a leased secret, which cannot be synced: mount it with the CSI provider, or use the agent`;
       return { type: 'Synced', status: 'False', reason: LEASED, message };
     }
     const data = encoded(secretMembers(answer), target.keys, path);
     const type = target.type ?? 'Opaque';
     await this.#world.cluster.apply<V1Secret>({ ...SECRET, metadata: ownedBy(resource, name), type, data });
-    return { type: 'Synced', status: 'True', reason: 'InStep', message: `Secret ${name} holds what ${path} does` };
+    return { type: 'Synced', status: 'True', reason: 'InStep', message: `Secret ${name} is in sync with ${path}` };
   }
 
   async #tell(resource: Stored<SyncedSecret>, findings: readonly Finding[]): Promise<void> {

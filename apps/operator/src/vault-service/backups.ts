@@ -89,7 +89,7 @@ export async function scheduleBackups(
   return { mark, finding: WAITING };
 }
 
-const WAITING: Finding = { type, status: 'Unknown', reason: 'Waiting', message: 'no backup is finished yet' };
+const WAITING: Finding = { type, status: 'Unknown', reason: 'Waiting', message: 'no backup has completed yet' };
 
 /** @returns undefined where the cluster has no schedule: a restore, or somebody, has taken it away */
 async function lastBackup(active: ApiClient, token: string): Promise<Finding | undefined> {

@@ -21,11 +21,11 @@ export async function initialise(place: Place, node: ApiClient, keys: ClusterKey
   for (let attempt = 1; ; attempt++) {
     try {
       await keys.keep(place, initialKeys, texts);
-      log.info('a cluster was initialised', { ...place, secret: initialKeys });
+      log.info('initialized a cluster', { ...place, secret: initialKeys });
       return;
     } catch (error) {
       if (attempt === ATTEMPTS) throw error;
-      log.warn('recovery keys and root token are not kept yet: trying again', { ...place, error });
+      log.warn('failed to store the recovery keys and root token; retrying', { ...place, error });
       await pause(PAUSE_MS);
     }
   }

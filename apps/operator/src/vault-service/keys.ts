@@ -32,7 +32,7 @@ export class ClusterKeys {
     if (mayExist)
       throw new PlanError(
         'SealKeyMissing',
-        `there is no Secret ${name}, without which no node starts again: restore it, and restart no pod until then`,
+        `Secret ${name} is missing, and no node can unseal without it: restore it before any pod restarts`,
       );
     await this.#make(place, name, { key: Buffer.from(this.#random.bytes(KEY_BYTES)) });
   }

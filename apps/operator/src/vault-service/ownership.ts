@@ -21,7 +21,7 @@ export async function checkNamesFree(
     if (there && labels.some(([key, value]) => there.metadata.labels?.[key] !== value))
       throw new PlanError(
         'NameTaken',
-        `metadata.name: ${kind} ${name} belongs to somebody else: give the VaultService another name`,
+        `metadata.name: ${kind} ${name} is not owned by this resource: give the VaultService another name`,
       );
   }
 }

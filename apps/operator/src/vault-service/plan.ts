@@ -58,7 +58,7 @@ export function readPlan(spec: VaultServiceSpec, own: OwnImage, assignsIds = fal
     throw new PlanError('TLSIncomplete', 'spec.TLS.static.serverSecret: expected the name of a Secret');
   const storage = storageOf(spec);
   if (backup && storage.kind !== 'raft')
-    throw new PlanError('BackupUnavailable', 'spec.backup: expected none, since Consul keeps the data: back up Consul');
+    throw new PlanError('BackupUnavailable', 'spec.backup: not supported with Consul storage: back up Consul instead');
   return {
     nodes,
     image: imageOf(spec, own),
@@ -94,7 +94,7 @@ function imageOf({ baseImage = 'vault', version = '' }: VaultServiceSpec, own: O
   if (compareVersions(version || '0', VAULT_VERSION_MAX) > 0)
     throw new PlanError(
       'VersionUnknown',
-      `spec.version: Coffer ${own.tag} serves the API of Vault up to 1.21, got "${version}"; name Coffer's own image by spec.baseImage for another`,
+      `spec.version: Coffer ${own.tag} serves the API of Vault up to 1.21, got "${version}"; for other versions, set spec.baseImage to a Coffer image`,
     );
   return `${own.repository}:${own.tag}`;
 }
@@ -118,7 +118,7 @@ export function checkUpgrade(from: string, wanted: string): void {
   if (isVersion(from) && isVersion(to) && compareVersions(to, from) < 0)
     throw new PlanError(
       'DowngradeRefused',
-      `spec.version: ${from} has run, and ${to} is older: restore a snapshot of before into a new cluster instead`,
+      `spec.version: cannot downgrade from ${from} to ${to}: restore a pre-upgrade snapshot into a new cluster instead`,
     );
 }
 

@@ -59,10 +59,10 @@ export async function replace(
 ): Promise<void> {
   const { namespace, name, uid } = member.pod.metadata;
   if (member.state === 'active' && others > 0 && token !== undefined) {
-    log.info('the active node hands over', { namespace, name });
+    log.info('stepping down the active node', { namespace, name });
     if (await handsOver(member, token)) return;
   }
-  log.info('a pod is replaced', { namespace, name, state: member.state });
+  log.info('replacing a pod', { namespace, name, state: member.state });
   await cluster.remove(POD, { namespace, name }, uid);
 }
 

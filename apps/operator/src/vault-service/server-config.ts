@@ -65,7 +65,8 @@ export function hasOwnSeal(userText: string): boolean {
   try {
     const keys = parseHclOrJson(userText, 'vault.hcl').items.map(({ key }) => key);
     const taken = keys.find((key) => RESERVED.includes(key));
-    if (taken) throw new PlanError('ConfigRefused', `spec.configMapName: the operator writes "${taken}": leave it out`);
+    if (taken)
+      throw new PlanError('ConfigRefused', `spec.configMapName: "${taken}" is managed by the operator: remove it`);
     return keys.includes('seal');
   } catch (error) {
     if (error instanceof ConfigError) throw new PlanError('ConfigRefused', `spec.configMapName: ${error.message}`);

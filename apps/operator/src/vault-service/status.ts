@@ -31,7 +31,7 @@ export function statusOf(
 export function readiness(place: Place, members: readonly Member[], nodes: number, roll: Roll | undefined): Finding {
   const type = 'Ready';
   const ready = members.filter(({ isReady }) => isReady);
-  const counts = `${String(ready.length)} of ${String(nodes)} nodes serve`;
+  const counts = `${String(ready.length)} of ${String(nodes)} nodes are ready`;
   const others = members.filter(({ isReady }) => !isReady).map(({ name, state }) => `${name} is ${state}`);
   // Only the StatefulSet hears why Kubernetes refuses a pod: by a quota, or a standard of security.
   const where = `see \`kubectl describe statefulset ${place.name} -n ${place.namespace}\``;

@@ -130,7 +130,7 @@ it('says where to look when Kubernetes makes no pod', async () => {
   const world = new World();
   await world.look({ nodes: 3 });
   const { message } = world.status.conditions?.find(({ type }) => type === 'Ready') ?? {};
-  expect(message).toBe('0 of 3 nodes serve; 3 have no pod: see `kubectl describe statefulset app -n shop`');
+  expect(message).toBe('0 of 3 nodes are ready; 3 have no pod: see `kubectl describe statefulset app -n shop`');
 });
 
 it('goes back from a version that never ran, and from no other', async () => {

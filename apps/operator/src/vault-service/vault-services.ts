@@ -121,7 +121,7 @@ export class VaultServices {
     if (hasData && current && usesSealKey(current) === isSealedByUser)
       throw new PlanError(
         'SealChangeRefused',
-        `spec.configMapName: expected ${isSealedByUser ? 'no' : 'a'} seal in vault.hcl, as before: another one does not open the data`,
+        `spec.configMapName: expected ${isSealedByUser ? 'no' : 'a'} seal in vault.hcl, as before: a different seal cannot decrypt the existing data`,
       );
     if (!isSealedByUser) await this.#keys.ensureSealKey(place, hasData);
     // No member leaves for a resource that Kubernetes refuses.
@@ -147,7 +147,10 @@ export class VaultServices {
     if (plan.storage.kind !== 'raft') return plan.nodes;
     if (active && token) return letLeave(pods, active.client, token);
     if (current <= plan.nodes) return plan.nodes;
-    throw new PlanError('CannotShrink', 'spec.nodes: members leave one by one, for which the cluster has to serve');
+    throw new PlanError(
+      'CannotShrink',
+      'spec.nodes: members are removed one at a time, which requires an available cluster',
+    );
   }
 
   /** Initialises a cluster once all of its nodes are there: each joins the one that is first. */
@@ -156,7 +159,10 @@ export class VaultServices {
     const [first] = members;
     if (!first || !isReady) return false;
     if (service.status?.initialized)
-      throw new PlanError('DataMissing', 'the nodes have lost their data: restore the volumes, or begin a new cluster');
+      throw new PlanError(
+        'DataMissing',
+        'the nodes have lost their data: restore the volumes, or create a new cluster',
+      );
     await initialise(placeOf(service), first.client, this.#keys, this.#world.log);
     return true;
   }
@@ -198,7 +204,7 @@ const lockedOut = (place: Place): Finding => ({
   type: 'Managed',
   status: 'False',
   reason: 'TokenRefused',
-  message: `no token of the operator is good here, so that it changes no members and no backups: put a root token into Secret ${namesOf(place).initialKeys}, as root-token, until it has made its own`,
+  message: `the operator has no valid token and cannot manage members or backups: put a root token into Secret ${namesOf(place).initialKeys}, as root-token, until the operator has created its own`,
 });
 
 const runningImages = (members: readonly Member[]): readonly string[] =>

@@ -231,6 +231,7 @@ export const PROBES: Readonly<Record<string, Probe>> = {
   'sys/storage/raft/snapshot-force update': everyOther(1, upload('sys/storage/raft/snapshot-force')),
   'sys/secrets/recover update': upload('sys/secrets/recover?path=test-kv/known&to=test-kv/recovered'),
   'sys/import-job/snapshot update': withRootToken(upload('sys/import-job/snapshot')),
+  'sys/import-job/verify-audit-log update': withRootToken(upload('sys/import-job/verify-audit-log')),
   'sys/wrapping/unwrap update': unwrap,
   'sys/wrapping/rewrap update': takeWrapped('sys/wrapping/rewrap'),
   ...Object.fromEntries(Object.entries(INDIRECT).map(([name, call]) => [name, indirect(call)])),

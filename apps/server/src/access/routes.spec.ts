@@ -47,9 +47,10 @@ async function furnish(namespace: string): Promise<void> {
 beforeAll(async () => {
   server = await TestServer.start();
   // The import's own process exists in the bundled program alone. Like it, this reads the upload to its end.
-  jest.spyOn(server.application.get(WatchedImports), 'openSnapshot').mockImplementation(async (archive) => {
-    await buffer(archive);
-  });
+  for (const method of ['openSnapshot', 'verifyAuditLog'] as const)
+    jest.spyOn(server.application.get(WatchedImports), method).mockImplementation(async (archive) => {
+      await buffer(archive);
+    });
   await furnish('');
   await server.write('pki/config/est', { enabled: true, default_mount: true, default_path_policy: 'sign-verbatim' });
   await snapshotOf(setupIn(''));

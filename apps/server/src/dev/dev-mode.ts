@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { writeAnew } from '../process/private-files.ts';
 import { auditPlaces } from '../settings/audit-places.ts';
+import { pluginSettings } from '../settings/plugin-settings.ts';
 import { lockoutSettings } from '../settings/lockout-settings.ts';
 import { telemetrySettings } from '../settings/telemetry-settings.ts';
 import {
@@ -22,6 +23,10 @@ import { authorityTimes } from '@coffer/node/cluster-tls';
 
 /** What a development server is started with. */
 export interface DevOptions {
+  /** `-dev-plugin-dir`, or `plugin_directory` of a configuration file. */
+  readonly pluginDirectory?: string | undefined;
+  /** Whether all plugins in it are registered at the start. */
+  readonly registersPlugins?: boolean;
   readonly rootTokenId: string;
   readonly host: string;
   readonly port: number;
@@ -59,6 +64,7 @@ export function devSettings(options: DevOptions): ServerSettings {
       opens: ['unauthenticated-metrics'],
     },
   };
+  const { pluginDirectory } = options;
   return {
     storage: kept?.storage ?? { kind: 'inmem' },
     seals: [],
@@ -75,7 +81,8 @@ export function devSettings(options: DevOptions): ServerSettings {
     maxLeaseTtlSeconds: DEFAULT_LEASE_TTL_SECONDS,
     cacheBytesMax: DEFAULT_CACHE_BYTES,
     rawStorageEndpoint: true,
-    ...auditPlaces({ storage: kept?.storage ?? { kind: 'inmem' } }),
+    ...auditPlaces({ storage: kept?.storage ?? { kind: 'inmem' }, pluginDirectory }),
+    externalPlugins: pluginSettings(pluginDirectory === undefined ? {} : { pluginDirectory }, false),
     userLockout: lockoutSettings(undefined, process.env),
     ui: true,
     seeds: options.seeds,
@@ -103,6 +110,7 @@ export async function prepareDevServer(node: CofferNode, options: DevOptions): P
   const isOld = file !== undefined && (await node.sealStatus()).initialized;
   const keys = isOld ? await unsealAgain(node, file) : await found(node, options);
   if (file !== undefined && !isOld) writeAnew(file, JSON.stringify(keys), 0o600);
+  if (options.registersPlugins) await node.asRoot((services) => services.externalPlugins.registerAll());
   if (!options.noStoreToken) storeToken(keys.rootToken);
   return keys;
 }

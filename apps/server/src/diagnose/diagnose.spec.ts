@@ -53,7 +53,7 @@ describe('server -test', () => {
 
   it.each([
     ['good.pem', 'other.key', '[ failure ] Check Listener TLS: $F/other.key is not the key of $F/good.pem'],
-    ['good.key', 'good.key', '[ failure ] Check Listener TLS: $F/good.key holds no certificate that can be read'],
+    ['good.key', 'good.key', '[ failure ] Check Listener TLS: $F/good.key contains no valid certificate'],
     ['expired.pem', 'expired.key', '[ failure ] Check Listener TLS: $F/expired.pem (CN=localhost) expired on '],
   ])('refuses %s with %s, in the words of diagnose', async (cert, key, expected) => {
     const configPaths = [configured(cert, key)];
@@ -95,12 +95,12 @@ describe('server -test', () => {
     const configPaths = [configured('good.pem', 'good.key')];
     writeFileSync(join(data, '000005.ldb'), '');
     expect(await runTest({ configPaths })).toBe(1);
-    expect(said).toMatch(/Check Storage Contents: \$F\/data: the database is damaged \(the file CURRENT is missing\)/);
+    expect(said).toMatch(/Check Storage Contents: \$F\/data: the database is corrupt \(the file CURRENT is missing\)/);
     rmSync(join(data, '000005.ldb'));
     writeFileSync(join(data, 'version.json'), '{"version":"9.0.0","format":1000}');
     said = '';
     expect(await runTest({ configPaths })).toBe(1);
-    expect(said).toContain('a downgrade that cannot work');
+    expect(said).toContain('cannot downgrade');
     rmSync(data, { recursive: true });
   });
 
@@ -125,7 +125,7 @@ describe('server -test', () => {
     writeFileSync(file, `${base}\nseal "awskms" {\n  kms_key_id = "a"\n  endpoint = "http://kms.example"\n}`);
     said = '';
     expect(await runTest({ configPaths: [file] })).toBe(0);
-    expect(said).toContain('[ warning ] Check Seal: seal "awskms": AWS KMS is reached without TLS');
+    expect(said).toContain('[ warning ] Check Seal: seal "awskms": the connection to AWS KMS has no TLS');
   });
 
   it('names a setting that nobody knows', async () => {

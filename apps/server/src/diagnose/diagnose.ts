@@ -81,11 +81,11 @@ function logFileFindings(path: string | undefined): readonly Finding[] {
   const name = 'Check Log File';
   try {
     checkLogFile(logFileSettings(path, {}));
-    return [{ name, status: 'ok', message: `${path} can be written` }];
+    return [{ name, status: 'ok', message: `${path} is writable` }];
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === undefined) throw error;
-    const advice = 'Correct log_file, or make its folder for the user that the server runs as.';
+    const advice = 'Correct log_file, or create its directory for the server’s user.';
     return [{ name, status: 'fail', message: `${path} cannot be written: ${code}`, advice }];
   }
 }

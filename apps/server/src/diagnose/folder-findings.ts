@@ -36,7 +36,7 @@ export async function folderFindings(
     const { code } = error as NodeJS.ErrnoException;
     if (!(error instanceof StorageError) && code === undefined) throw error;
     const message = error instanceof StorageError ? error.message : `it cannot be read: ${String(code)}`;
-    const advice = 'The server does not start with this folder: correct what is named, or path and node_id.';
+    const advice = 'The server cannot start with this directory: fix the problem above, or correct path and node_id.';
     return [{ name: NAME, status: 'fail', message: `${settings.path}: ${message}`, advice }];
   }
 }

@@ -20,12 +20,12 @@ it.each([
     /^fail .*c\.hcl:2:\d+: auto_join: the provider "gce"/,
   ],
   ['"postgresql" {}', /^fail .*: expected connection_url/],
-  ['"postgresql" { connection_url = "postgres://u:canary@db/x" }', /^warn PostgreSQL is reached without TLS/],
+  ['"postgresql" { connection_url = "postgres://u:canary@db/x" }', /^warn the connection to PostgreSQL has no TLS/],
   [
     '"postgresql" { connection_url = "postgres://u:canary@db/x?sslmode=verify-full&sslrootcert=/nowhere/ca.pem" }',
     /^fail .*c\.hcl:1:1: connection_url: sslrootcert: "\/nowhere\/ca\.pem" cannot be read: ENOENT/,
   ],
-  ['"etcd" { address = "http://10.0.0.1:2379" }', /^warn etcd is reached without TLS/],
+  ['"etcd" { address = "http://10.0.0.1:2379" }', /^warn the connection to etcd has no TLS/],
 ])('finds what is wrong with storage %j', (storage, expected) => {
   const found = findings(storage);
   expect(found).toHaveLength(1);

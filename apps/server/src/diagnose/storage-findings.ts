@@ -29,7 +29,9 @@ export function storageFindings(
 }
 
 const adviceFor = (caution: string): string =>
-  caution.startsWith('connection_url:') ? 'Remove the parameter.' : 'Let the database speak TLS, and verify it.';
+  caution.startsWith('connection_url:')
+    ? 'Remove the parameter.'
+    : 'Enable TLS on the database, and verify its certificate.';
 
 /** What a step of the start refuses of the configuration. */
 export function mistakesIn(name: string, run: () => void): readonly Finding[] {

@@ -106,7 +106,7 @@ it.each([
 
 it('says that nobody answers', async () => {
   await expect(runningInstances({ ...query, endpoint: 'http://127.0.0.1:1' })).rejects.toThrow(
-    /EC2 cannot be asked: .*ECONNREFUSED/,
+    /the EC2 request failed: .*ECONNREFUSED/,
   );
 });
 
@@ -127,7 +127,7 @@ describe('without credentials of its own', () => {
     for (const name of Object.keys(process.env)) if (name.startsWith('AWS_')) delete process.env[name];
     Object.assign(process.env, { AWS_EC2_METADATA_DISABLED: 'true', HOME: '/nowhere' });
     await expect(runningInstances({ ...query, credentials: undefined })).rejects.toThrow(
-      /EC2 cannot be asked: Could not load credentials/,
+      /the EC2 request failed: Could not load credentials/,
     );
     expect(asked).toEqual([]);
   });

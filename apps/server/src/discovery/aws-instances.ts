@@ -51,7 +51,8 @@ export async function runningInstances(query: InstanceDiscovery): Promise<readon
 
 async function clientFor({ region: named, endpoint = '', credentials }: InstanceDiscovery): Promise<EC2Client> {
   const region = named ?? (await ambientRegion());
-  if (region === undefined) throw new Error('there is no region: set region=… or AWS_REGION; this is no EC2 instance');
+  if (region === undefined)
+    throw new Error('no AWS region was found, and this is not an EC2 instance: set region=… or AWS_REGION');
   const access = {
     region,
     endpoint,
@@ -91,7 +92,7 @@ function explained(error: unknown): Error {
     readonly $metadata?: { readonly httpStatusCode?: number };
   };
   const status = metadata?.httpStatusCode;
-  if (status === undefined) return new Error(`EC2 cannot be asked: ${reasonOf(error)}`);
+  if (status === undefined) return new Error(`the EC2 request failed: ${reasonOf(error)}`);
   const said = name?.includes('Signature') ? '' : `: ${reasonOf(error).slice(0, 300)}`;
   return new Error(`EC2 answered ${String(status)} ${name ?? ''}${said}`);
 }

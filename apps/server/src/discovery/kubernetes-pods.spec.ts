@@ -146,9 +146,13 @@ const forbidden = {
 };
 
 it.each([
-  [403, JSON.stringify(forbidden), 'answered 403: pods is forbidden: User "system:serviceaccount:x:default" cannot'],
-  [401, '', 'answered 401'],
-  [200, '<html>', 'cannot be asked'],
+  [
+    403,
+    JSON.stringify(forbidden),
+    'responded with 403: pods is forbidden: User "system:serviceaccount:x:default" cannot',
+  ],
+  [401, '', 'responded with 401'],
+  [200, '<html>', 'is unreachable'],
 ])('says what is wrong with the answer %s %j, without secrets', async (status, body, complaint) => {
   answers = [{ status, body }];
   const failure = await runningPods(query).catch((error: unknown) => String(error));
@@ -197,6 +201,6 @@ describe('without a kubeconfig', () => {
     answers = [{ status: 200, body: list([pod('Running', { podIP: '10.1.0.1' })]) }];
     expect(await runningPods({ ...query, kubeconfig: undefined })).toEqual([{ host: '10.1.0.1' }]);
     delete process.env['KUBECONFIG'];
-    await expect(runningPods({ ...query, kubeconfig: undefined })).rejects.toThrow('this runs in no pod');
+    await expect(runningPods({ ...query, kubeconfig: undefined })).rejects.toThrow('not running in a pod');
   });
 });

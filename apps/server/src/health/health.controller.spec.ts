@@ -74,8 +74,8 @@ describe('health pages', () => {
   it.each<[string, () => void, Record<string, unknown>]>([
     ['sealed', () => (node.status = { initialized: true, sealed: true }), { seal: 'sealed' }],
     ['not initialized', () => (node.status = { initialized: false, sealed: true }), { seal: 'not initialized' }],
-    ['about to serve', () => (node.starting = true), { seal: 'about to serve' }],
-    ['about to end', () => (node.ending = true), { leader: 'the node is about to end' }],
+    ['about to serve', () => (node.starting = true), { seal: 'starting up' }],
+    ['about to end', () => (node.ending = true), { leader: 'the node is shutting down' }],
     ['without an audit device that works', () => (node.auditFault = 'none'), { audit: 'none' }],
     ['without a leader', () => (node.role = { role: 'standby' }), { leader: 'no active node is known' }],
   ])('say that a node is not ready that is %s, and that it lives', async (_, change, reasons) => {

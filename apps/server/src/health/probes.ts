@@ -76,14 +76,14 @@ export class Probes {
       const { initialized, sealed } = await this.#node.sealStatus();
       if (!initialized) return session.down({ reason: 'not initialized' });
       if (sealed) return session.down({ reason: 'sealed' });
-      return this.#node.starting() ? session.down({ reason: 'about to serve' }) : session.up();
+      return this.#node.starting() ? session.down({ reason: 'starting up' }) : session.up();
     };
   }
 
   #leader(): HealthIndicatorFunction {
     return () => {
       const session = this.#indicators.check('leader');
-      if (this.#node.ending()) return session.down({ reason: 'the node is about to end' });
+      if (this.#node.ending()) return session.down({ reason: 'the node is shutting down' });
       const state = this.#node.ha();
       if (state.role === 'active') return session.up({ role: state.role });
       return state.leader ? session.up({ role: state.role }) : session.down({ reason: 'no active node is known' });

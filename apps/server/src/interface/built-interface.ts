@@ -19,6 +19,8 @@ const TYPES: Readonly<Record<string, string>> = {
   '.js': 'text/javascript; charset=utf-8',
   '.css': 'text/css; charset=utf-8',
   '.svg': 'image/svg+xml',
+  '.png': 'image/png',
+  '.json': 'application/json',
 };
 const COMPRESSED: ReadonlyMap<string, string> = new Map([
   ['.br', 'br'],
@@ -27,9 +29,15 @@ const COMPRESSED: ReadonlyMap<string, string> = new Map([
 
 /** The build puts the files beside the program. */
 const FOLDER = fileURLToPath(new URL('./ui', import.meta.url));
+const DOCS_FOLDER = fileURLToPath(new URL('../docs', import.meta.url));
 
 /** Reads all files of the interface, a megabyte or two. None: it was not built. */
-export async function builtInterface(folder = FOLDER): Promise<InterfaceFiles> {
+export const builtInterface = (): Promise<InterfaceFiles> => filesIn(FOLDER);
+
+/** Reads all files of the manual, by their paths below `/ui/docs/`. None: it was not built. */
+export const builtDocs = (): Promise<InterfaceFiles> => filesIn(DOCS_FOLDER);
+
+async function filesIn(folder: string): Promise<InterfaceFiles> {
   const names = await readdir(folder, { recursive: true }).catch((error: unknown): string[] => {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return [];
     throw error;

@@ -3,6 +3,7 @@ import type { Request, Response } from 'express';
 import { loadOnce } from '@coffer/kernel';
 import { PAGE_SETTINGS, setUiHeaders } from '../pages/page-settings.ts';
 import type { PageSettings } from '../pages/page-settings.ts';
+import { builtDocs } from './built-interface.ts';
 import type { InterfaceFile, InterfaceFiles } from './built-interface.ts';
 
 /** Nothing of others runs, and nobody else is asked or frames the page. An operator's policy counts beside it. */
@@ -33,14 +34,17 @@ const ENCODINGS_LENGTH_MAX = 1000;
 const NAMED_BY_CONTENT = 'assets/';
 const YEAR = 'public, max-age=31536000, immutable';
 
+const DOCS = 'docs/';
+
 /** Injection token of the function that reads the UI's files. */
 export const INTERFACE_FILES = Symbol('interface files');
 
-/** `/ui/…`: the files of the UI. Each path that is no asset is one of its screens. */
+/** `/ui/…`: the files of the UI, and the manual below `docs/`. Each other path is one of its screens. */
 @Controller('ui')
 export class InterfaceController {
   readonly #settings: PageSettings;
   readonly #files: () => Promise<InterfaceFiles>;
+  readonly #docs = loadOnce(builtDocs);
 
   constructor(
     @Inject(PAGE_SETTINGS) settings: PageSettings,
@@ -53,8 +57,15 @@ export class InterfaceController {
   @Get('{*path}')
   async file(@Req() request: Request, @Res() response: Response): Promise<void> {
     const name = request.path.slice('/ui/'.length);
+    if (`${name}/` === DOCS) {
+      // Links in the manual are relative.
+      response.redirect(DOCS);
+      return;
+    }
     const isAsset = name.startsWith(NAMED_BY_CONTENT);
-    const file = (await this.#files()).get(isAsset ? name : 'index.html');
+    const file = name.startsWith(DOCS)
+      ? (await this.#docs()).get(name.replace(/\/$/, '/index.html').slice(DOCS.length))
+      : (await this.#files()).get(isAsset ? name : 'index.html');
     if (!file) throw new NotFoundException();
     await setUiHeaders(this.#settings, response);
     const theirs = response.getHeader('content-security-policy') ?? [];

@@ -36,9 +36,10 @@ export function placeOf({ [PLACE_HEADER]: origin }: Readonly<Record<string, unkn
 export function refusalOf(headers: IncomingHttpHeaders): string | undefined {
   if (!WAYS.has(headers[SESSION_HEADER])) return `${SESSION_HEADER}: expected begin, try, active, idle or end`;
   const site = headers['sec-fetch-site'];
-  if (site !== undefined) return site === 'same-origin' ? undefined : 'only pages of this server may ask here';
+  if (site !== undefined)
+    return site === 'same-origin' ? undefined : 'cross-origin requests to this endpoint are not allowed';
   const { origin, host } = headers;
   // Browsers tell the site over TLS only, and the origin of what writes.
   const isOwn = origin === undefined || (isUrl(origin) && new URL(origin).host === host);
-  return isOwn ? undefined : 'only pages of this server may ask here';
+  return isOwn ? undefined : 'cross-origin requests to this endpoint are not allowed';
 }

@@ -1,5 +1,5 @@
 import { Secret, systemClock, systemRandom } from '@coffer/kernel';
-import type { Answerer } from '@coffer/gateway';
+import type { Responder } from '@coffer/gateway';
 import type { Request } from '@coffer/sdk';
 import { SessionAnswers } from './session-answers.ts';
 import { SessionCookies } from './session-cookies.ts';
@@ -11,7 +11,7 @@ const JSON_TYPE = { 'content-type': 'application/json' };
 /** What the page gets where the server would answer with `told`. */
 async function answered(told: object, way: string, token?: string, status = 200) {
   const body = `${JSON.stringify(told)}\n`;
-  const pipeline = { handle: () => ({ status, headers: JSON_TYPE, body: Buffer.from(body) }) } as unknown as Answerer;
+  const pipeline = { handle: () => ({ status, headers: JSON_TYPE, body: Buffer.from(body) }) } as unknown as Responder;
   // As browsers send a login that reads: without an origin.
   const headers = { 'x-coffer-session': way, 'x-coffer-place': 'https://coffer.example' };
   const request = {
@@ -52,7 +52,7 @@ describe('an answer to the interface', () => {
       asked.push({ isTrial, wrapTtlSeconds });
       return { status: 200, headers: JSON_TYPE, body: JSON.stringify({ auth }) };
     };
-    const answers = new SessionAnswers({ handle } as unknown as Answerer, cookies);
+    const answers = new SessionAnswers({ handle } as unknown as Responder, cookies);
     const headers = { 'x-coffer-session': 'try' };
     const rendered = await answers.handle({
       path: 'auth/x/login',
@@ -71,7 +71,7 @@ describe('an answer to the interface', () => {
       ttls.push(request.wrapTtlSeconds);
       return { status: 204, headers: {}, body: undefined };
     };
-    const answers = new SessionAnswers({ handle } as unknown as Answerer, cookies);
+    const answers = new SessionAnswers({ handle } as unknown as Responder, cookies);
     for (const path of ['auth/token/lookup-self', 'auth/token/lookup', 'auth/token/renew-self', 'auth/token/create'])
       await answers.handle({ path, wrapTtlSeconds: 60, headers: {} } as unknown as Request);
     expect(ttls).toEqual([undefined, undefined, undefined, 60]);

@@ -1,5 +1,5 @@
 import type { Secret } from '@coffer/kernel';
-import type { Answerer } from '@coffer/gateway';
+import type { Responder } from '@coffer/gateway';
 import type { BodyForm, Located } from '@coffer/core-api';
 import type { LargeBodySender, Rendered } from '@coffer/core-pipeline';
 import type { NamespaceRef, Request, RequestError } from '@coffer/sdk';
@@ -24,11 +24,11 @@ function withoutToken(rendered: Rendered, told: Told): Rendered {
 }
 
 /** Answers the interface as the pipeline does, and keeps the session's token from the page. */
-export class SessionAnswers implements Answerer {
-  readonly #pipeline: Answerer;
+export class SessionAnswers implements Responder {
+  readonly #pipeline: Responder;
   readonly #cookies: SessionCookies;
 
-  constructor(pipeline: Answerer, cookies: SessionCookies) {
+  constructor(pipeline: Responder, cookies: SessionCookies) {
     this.#pipeline = pipeline;
     this.#cookies = cookies;
   }

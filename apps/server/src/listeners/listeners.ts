@@ -139,7 +139,7 @@ export class Listeners implements OnModuleInit, BeforeApplicationShutdown {
     } catch (error) {
       const { message } = error as Error;
       if (message !== own.complaint)
-        this.#log.warn('new certificates are not taken yet, and what was in use stays', { error });
+        this.#log.warn('failed to reload the TLS certificates; the previous ones stay in use', { error });
       own.complaint = message;
     }
   }
@@ -157,7 +157,7 @@ export class Listeners implements OnModuleInit, BeforeApplicationShutdown {
     await Promise.all(all.map((listener) => listener.close(GRACE_MS)));
     while (this.#inFlight.size > 0 && systemClock.monotonicMs() < giveUpMs) await sleep(systemClock, LOOK_MS);
     const { size: count } = this.#inFlight;
-    if (count > 0) this.#log.warn('requests did not end in time and are given up', { count });
+    if (count > 0) this.#log.warn('aborting requests that did not finish before shutdown', { count });
   }
 
   /** Says until when certificates last, and warns of those that are used although clients refuse them. */

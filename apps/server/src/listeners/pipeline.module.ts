@@ -13,7 +13,7 @@ import { TelemetryModule } from '../telemetry/telemetry.module.ts';
 import { Telemetry } from '../telemetry/telemetry.ts';
 import { connectionsMax } from './connection-room.ts';
 
-/** The way of a request (docs/lifecycle.md). Nest makes it, and has no part in what passes through it. */
+/** The way of a request (docs/internals/lifecycle.md). Nest makes it, and has no part in what passes through it. */
 @Module({
   imports: [NodeModule, TelemetryModule],
   providers: [

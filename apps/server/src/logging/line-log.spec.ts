@@ -20,6 +20,22 @@ describe('LineLog', () => {
     expect(line).toContain('(1000000 characters)');
   });
 
+  class JoinError extends Error {
+    override name = 'JoinError';
+    code = 'unreachable';
+  }
+  const refused = Object.assign(new Error('connect ECONNREFUSED 127.0.0.1:1'), { code: 'ECONNREFUSED' });
+
+  it.each([
+    [new JoinError('no response'), 'no response'],
+    [new JoinError('cannot join', { cause: refused }), 'cannot join: connect ECONNREFUSED 127.0.0.1:1'],
+    [new JoinError(`node-2: ${refused.message}`, { cause: refused }), 'node-2: connect ECONNREFUSED 127.0.0.1:1'],
+    [Object.assign(new Error('socket hang up'), { code: 'ECONNRESET' }), 'socket hang up (ECONNRESET)'],
+    [new TypeError('x is not a function'), 'TypeError: x is not a function'],
+  ])('writes each message of an error once, and the class only for a bug: %s', (error, text) => {
+    expect(JSON.parse(logged('json', { error }))).toMatchObject({ error: text });
+  });
+
   it('does not quote what could not be parsed', () => {
     let error: unknown;
     try {

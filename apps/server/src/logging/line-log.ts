@@ -1,5 +1,4 @@
-import { inspect } from 'node:util';
-import { LOG_LEVELS, Secret, visibleText } from '@coffer/kernel';
+import { LOG_LEVELS, Secret, messageOf, visibleText } from '@coffer/kernel';
 import type { Clock, Log, LogFields, LogLevel } from '@coffer/kernel';
 import type { LogLevels } from './log-levels.ts';
 import type { LogMonitors } from './log-monitors.ts';
@@ -121,10 +120,19 @@ function shown(value: unknown): unknown {
   return JSON.parse(text) as unknown;
 }
 
-function errorText(error: Error): string {
-  const cause = error.cause instanceof Error ? ` (${errorText(error.cause)})` : '';
-  const code = 'code' in error ? ` [${inspect(error.code)}]` : '';
+/** Errors of the language and failed assertions: there the class says that it is a bug. */
+const BUG = /^(?:Type|Range|Reference|Syntax)Error$|^Assertion/;
+/** Codes of the operating system and of libraries, as opposed to our own lower-case ones. */
+const SYSTEM_CODE = /^[A-Z][A-Z\d_]+$/;
+
+/** The messages of an error and its causes, each once. */
+function errorText(error: Error, before = ''): string {
   // What cannot be parsed is quoted by the engine of JavaScript, and may be a secret.
-  const message = error instanceof SyntaxError ? error.message.replace(/"[^]*"/, '"…"') : error.message;
-  return `${error.name}${code}: ${message}${cause}`;
+  const message = error instanceof SyntaxError ? error.message.replace(/"[^]*"/, '"…"') : messageOf(error);
+  const own = BUG.test(error.name) ? `${error.name}: ${message}` : message;
+  let text = before;
+  if (!text.includes(message)) text += text === '' ? own : `: ${own}`;
+  const code = 'code' in error && typeof error.code === 'string' ? error.code : '';
+  if (SYSTEM_CODE.test(code) && !text.includes(code)) text += ` (${code})`;
+  return error.cause instanceof Error ? errorText(error.cause, text) : text;
 }

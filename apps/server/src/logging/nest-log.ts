@@ -18,7 +18,7 @@ export class NestLog implements LoggerService {
   }
 
   error(message: unknown): void {
-    if (message instanceof Error) this.#log.error('a part of the server failed', { error: message });
+    if (message instanceof Error) this.#log.error('a server component failed', { error: message });
     else this.#log.error(String(message));
   }
 }

@@ -27,10 +27,11 @@ export function openLog(levels: LogLevels, format: LogFormat, { file, ...readers
   };
   const log = new LineLog('', { levels, clock: systemClock, format, sink, ...readers });
   if (file) {
-    file.onFailure = (error) => log.error('lines of the log file are lost', { error });
-    file.onLost = (lines) => log.warn('the log file lacks lines: they could not be written', { lines });
-    file.onRotationFailure = (error) => log.warn('the log file could not be rotated; it is written on', { error });
+    file.onFailure = (error) => log.error('cannot write to the log file; lines are being dropped', { error });
+    file.onLost = (lines) => log.warn('log lines were dropped because the log file could not be written', { lines });
+    file.onRotationFailure = (error) =>
+      log.warn('failed to rotate the log file; continuing with the current file', { error });
   }
-  standard.onLost = (lines) => log.warn('lines of this log are lost: they could not be written', { lines });
+  standard.onLost = (lines) => log.warn('log lines were dropped because they could not be written', { lines });
   return log;
 }

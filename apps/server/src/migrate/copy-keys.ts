@@ -26,7 +26,7 @@ interface Entry {
 
 /** Writes to an end, as its present owner. */
 export async function writeTo({ write }: MigrationEnd, ops: readonly WriteOp[]): Promise<void> {
-  if (!write) throw new StorageError('not-active', 'this end of the migration can only be read');
+  if (!write) throw new StorageError('not-active', 'the migration source is read-only');
   try {
     await write(ops);
   } catch (error) {

@@ -67,10 +67,10 @@ describe('a migration whose lease ran out', () => {
 
   it.each([
     [{ epoch: 3, index: 6 }, {}, 'another process has written to the storage "consul"'],
-    [{ epoch: 3, index: 0 }, {}, 'has lost data during the migration'],
+    [{ epoch: 3, index: 0 }, {}, 'lost data during the migration'],
     [{ standbyLooks: 1 }, { isSteady: true }, 'another process has taken over'],
     [{ standbyLooks: 1 }, { isReplaced: true }, 'another process has taken over'],
-    [{ standbyLooks: 1000 }, {}, 'could not be held for a minute'],
+    [{ standbyLooks: 1000 }, {}, 'failed to lock the storage'],
     [{ failures: Array.from({ length: 10 }, () => 'epoch-lost') }, {}, 'failed 10 times in a row'],
     [{ failures: ['too-large'] }, {}, /^no answer$/],
   ])('ends, and says why: %j %j', async (change, seen, message) => {

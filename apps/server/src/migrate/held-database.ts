@@ -16,7 +16,7 @@ const LOOKS_MAX = 600;
 const ATTEMPTS_MAX = 10;
 /** What a stall of this process or of the database leads to. */
 const STALLS: readonly StorageErrorCode[] = ['not-active', 'epoch-lost', 'in-doubt', 'no-leader', 'deadline'];
-const AGAIN = 'Run the migration again: it goes on where it was';
+const AGAIN = 'Run the migration again to resume it';
 
 /**
  * A database that a migration holds. Its lease ends with each stall of two seconds; the migration goes on once it has
@@ -77,8 +77,8 @@ export class HeldDatabase {
       }
       await sleep(this.#clock, LOOK_MS);
     }
-    const why = 'the database is away or too slow, or refuses the lock';
-    throw new StorageError('disk', `the storage "${kind}" could not be held for a minute: ${why}. ${AGAIN}`);
+    const why = 'the database is unreachable, is too slow or rejects the lock';
+    throw new StorageError('disk', `failed to lock the storage "${kind}" for a minute: ${why}. ${AGAIN}`);
   }
 
   #goOnWith(epoch: Epoch): Epoch {
@@ -87,7 +87,7 @@ export class HeldDatabase {
     const index = this.appliedIndex();
     const name = `the storage "${this.#database.kind}"`;
     if (left && index < left.index)
-      throw new StorageError('conflict', `${name} has lost data during the migration: see to it, then begin anew`);
+      throw new StorageError('conflict', `${name} lost data during the migration: fix the database, then start over`);
     if (left && index > left.index + (left.isInDoubt ? 1 : 0))
       throw new StorageError('conflict', `another process has written to ${name}: stop all servers first`);
     this.#left = { epoch, index };

@@ -26,7 +26,7 @@ export async function readMarker(store: Reader): Promise<MigrationMarker | undef
   } catch (cause) {
     throw new StorageError('corrupt', `the entry ${MIGRATION_KEY} cannot be read`, { cause });
   }
-  throw new StorageError('corrupt', `the entry ${MIGRATION_KEY} is not of this program`);
+  throw new StorageError('corrupt', `the entry ${MIGRATION_KEY} was not written by Coffer`);
 }
 
 /** What a server does at its start. @throws StorageError `conflict` while data moves from here or to here */
@@ -34,6 +34,6 @@ export async function refuseMigrating(store: Reader): Promise<void> {
   if ((await store.get(MIGRATION_KEY)) === undefined) return;
   throw new StorageError(
     'conflict',
-    'this storage is being migrated: let "operator migrate" come to its end, or give it up by "operator migrate -reset"',
+    'a storage migration is in progress: let "operator migrate" finish, or cancel it with "operator migrate -reset"',
   );
 }

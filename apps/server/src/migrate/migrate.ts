@@ -47,7 +47,7 @@ export async function runMigrate(options: MigrateOptions): Promise<number> {
     for (const { key, position, file } of config.notes)
       log.warn(`${file}:${String(position.line)}: "${key}" is not used by a migration`);
     if (samePlace(config.source, config.destination))
-      throw new StorageError('conflict', 'storage_source and storage_destination are the same place');
+      throw new StorageError('conflict', 'storage_source and storage_destination are the same storage');
     workAsOwner([config.source, config.destination]);
     await stayAlive(() =>
       withEnds(config, log, (source, destination) =>
@@ -98,7 +98,7 @@ async function migrate(source: MigrationEnd, destination: MigrationEnd, options:
   say(ageOf(source));
   const resumed = marker.after === undefined ? undefined : `${marker.after}\u0000`;
   const start = options.start ?? resumed ?? '';
-  if (resumed !== undefined) say('Going on with a migration that was begun earlier.');
+  if (resumed !== undefined) say('Resuming an earlier migration.');
   let toldOf = 0;
   const copied = await copyKeys(source.backend, destination, marker, {
     start,
@@ -112,14 +112,14 @@ async function migrate(source: MigrationEnd, destination: MigrationEnd, options:
   say(`Copied ${String(copied)} keys; comparing both storages.`);
   const keys = await verify(source, destination, options);
   await end(source, destination);
-  say(`Compared ${String(keys)} keys: the storages are the same.`);
+  say(`Compared ${String(keys)} keys: source and destination are identical.`);
   say('Success! All of the keys have been migrated.');
 }
 
 /** @throws StorageError for a folder that is known to lack what its cluster wrote later */
 function checkPresent({ outdated }: MigrationEnd): void {
   if (outdated === undefined) return;
-  const instead = 'take the folder of the node that was active last. If none is left, see "What peers.json does"';
+  const instead = 'use the directory of the last active node. If none is left, see "How peers.json recovery works"';
   throw new StorageError('conflict', `storage_source lacks the last writes: ${outdated}. Instead, ${instead}`);
 }
 
@@ -127,22 +127,25 @@ function checkPresent({ outdated }: MigrationEnd): void {
 function ageOf({ backend, lastWrite }: MigrationEnd): string {
   const index = `The last write in storage_source has the index ${String(backend.appliedIndex())}`;
   if (!lastWrite) return `${index}.`;
-  const advice = 'If another node of the cluster has a higher one, stop this and take its folder.';
-  return `${index}; its folder was last written at ${lastWrite.toISOString()}.\n${advice}`;
+  const advice = 'If another node of the cluster has a higher index, stop and migrate from its directory.';
+  return `${index}; its directory was last written at ${lastWrite.toISOString()}.\n${advice}`;
 }
 
 /** Marks both ends, or finds them marked by an earlier run. @throws StorageError where one is in use otherwise */
 async function begin(source: MigrationEnd, destination: MigrationEnd): Promise<MigrationMarker> {
   const [atSource, atDestination] = [await readMarker(source.backend), await readMarker(destination.backend)];
   if (atSource && atSource.role !== 'source')
-    throw new StorageError('conflict', 'storage_source is the destination of a migration that has not come to its end');
+    throw new StorageError('conflict', 'storage_source is the destination of an unfinished migration');
   if (atDestination && atDestination.role !== 'destination')
     throw new StorageError('conflict', 'storage_destination is the source of another migration');
   if (atSource && atDestination && atSource.id !== atDestination.id)
-    throw new StorageError('conflict', 'the storages are marked by two different migrations: give them up by -reset');
+    throw new StorageError(
+      'conflict',
+      'source and destination are marked by different migrations: cancel them with -reset',
+    );
   if (!atDestination && !(await isEmpty(destination.backend)))
-    throw new StorageError('conflict', 'storage_destination holds data already: a migration wants an empty one');
-  if (await isEmpty(source.backend)) throw new StorageError('conflict', 'storage_source holds no data');
+    throw new StorageError('conflict', 'storage_destination already has data: it must be empty');
+  if (await isEmpty(source.backend)) throw new StorageError('conflict', 'storage_source has no data');
   const id = atDestination?.id ?? atSource?.id ?? systemRandom.uuid();
   if (source.write && !atSource) await mark(source, { id, role: 'source' });
   if (!atDestination) await mark(destination, { id, role: 'destination' });
@@ -158,7 +161,10 @@ async function verify(
     const { keys, different } = await verifyKeys(source.backend, destination, { start, parallelMax });
     if (different === 0) return keys;
     if (pass === PASSES_MAX)
-      throw new StorageError('corrupt', 'the destination does not hold what was written to it: nothing was ended');
+      throw new StorageError(
+        'corrupt',
+        'verification failed: the destination differs from the source, so the migration is not complete',
+      );
     say(`${String(different)} keys were different and were copied again; comparing once more.`);
   }
 }
@@ -172,16 +178,16 @@ async function end(source: MigrationEnd, destination: MigrationEnd): Promise<voi
 async function reset(source: MigrationEnd, destination: MigrationEnd): Promise<void> {
   const [atSource, atDestination] = [await readMarker(source.backend), await readMarker(destination.backend)];
   if (!atSource && !atDestination) {
-    say('No migration was begun here.');
+    say('No migration is in progress.');
     return;
   }
   if (atDestination?.role === 'destination') {
     await removeKeys(destination);
     await unmark(destination);
-    say('What was copied to storage_destination was removed.');
+    say('Removed the copied data from storage_destination.');
   }
   if (atSource?.role === 'source' && source.write) await unmark(source);
-  say('Success! The migration was given up.');
+  say('Success! The migration was canceled.');
 }
 
 const mark = (end: MigrationEnd, marker: MigrationMarker): Promise<void> =>

@@ -54,7 +54,7 @@ export async function openEnd(
   const settings = storageSettings({ storage }, {});
   if (settings.kind === 'remote') return openDatabase(settings, log);
   if (settings.kind === 'raft') return openFolder(settings, role, config, log, clusterId);
-  throw new StorageError('conflict', 'what is kept in memory cannot be migrated');
+  throw new StorageError('conflict', 'in-memory storage cannot be migrated');
 }
 
 async function openDatabase(settings: RemoteSettings, log: Log): Promise<MigrationEnd> {
@@ -112,7 +112,7 @@ async function openSource(raft: RaftNode, path: string): Promise<MigrationEnd> {
   const lastWrite = await lastWriteIn(path);
   await raft.open();
   if (lastWrite === undefined || raft.clusterId() === undefined)
-    throw new StorageError('conflict', `the folder ${path} holds no data to migrate`);
+    throw new StorageError('conflict', `the directory ${path} has no data to migrate`);
   await setBackTimes(path, lastWrite);
   const { removed, diskError } = raft.health();
   return {
@@ -120,7 +120,7 @@ async function openSource(raft: RaftNode, path: string): Promise<MigrationEnd> {
     write: undefined,
     lastWrite,
     clusterId: raft.clusterId(),
-    outdated: removed ? 'its node was removed from the cluster, which went on without it' : diskError,
+    outdated: removed ? 'its node was removed from the cluster, which continued without it' : diskError,
     close: async () => {
       await raft.close();
       await setBackTimes(path, lastWrite);
@@ -131,6 +131,9 @@ async function openSource(raft: RaftNode, path: string): Promise<MigrationEnd> {
 async function writeToFolder(raft: RaftNode, ops: readonly WriteOp[]): Promise<void> {
   const state = raft.state();
   if (state.role !== 'active')
-    throw new StorageError('not-active', 'the folder takes no writes: expected one of a single node, on a sound disk');
+    throw new StorageError(
+      'not-active',
+      'the directory is not writable as Raft storage: expected a single-node cluster on a healthy disk',
+    );
   await raft.write({ ops, epoch: state.epoch });
 }

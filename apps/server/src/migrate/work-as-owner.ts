@@ -16,7 +16,7 @@ export function workAsOwner(ends: readonly StorageConfig[]): void {
   const [owner] = owners;
   if (!owner) return;
   if (owners.some(({ uid }) => uid !== owner.uid))
-    throw new StorageError('conflict', 'the folders of both storages belong to different users: expected one owner');
+    throw new StorageError('conflict', 'the source and destination directories must have the same owner');
   process.setgroups?.([owner.gid]);
   process.setgid?.(owner.gid);
   process.setuid?.(owner.uid);

@@ -47,7 +47,7 @@ export class NodeLifecycle implements OnApplicationBootstrap, OnModuleDestroy, O
     try {
       this.#hasSuccessor = await inTime(this.#node.handOver(), HAND_OVER_MS_MAX, systemClock);
     } catch (error) {
-      this.#log.warn('handing over failed', { error });
+      this.#log.warn('failed to transfer leadership', { error });
       // A node that cannot hand over ends all the same: the others elect one among them.
       this.#hasSuccessor = true;
     }
@@ -60,7 +60,7 @@ export class NodeLifecycle implements OnApplicationBootstrap, OnModuleDestroy, O
     try {
       await inTime(this.#node.close(), closeMs, systemClock);
     } catch (error) {
-      this.#log.warn('the storage is left open', { error });
+      this.#log.warn('storage was not closed before shutdown', { error });
     }
   }
 }

@@ -80,6 +80,7 @@ function makeNode(
     ...(settings.entropy ? { entropy: settings.entropy } : {}),
     wrapsNothing: settings.wrapsNothing ?? false,
     plugins,
+    externalPlugins: settings.externalPlugins,
     clock: systemClock,
     random: settings.entropy?.random ?? systemRandom,
     log,

@@ -5,13 +5,13 @@ import { PAGE_SETTINGS, setUiHeaders } from './page-settings.ts';
 import type { PageSettings } from './page-settings.ts';
 
 const BODY = `<form hidden>
-<p><b>An application</b> wants to know who you are.</p>
-<p>You log in to <strong></strong>. Go on only if your account is there.</p>
-<p><label>Log in by <select name="mount"></select></label></p>
-<p><label>Name <input name="username" autocomplete="username"></label></p>
+<p><b>An application</b> is requesting your identity.</p>
+<p>You are logging in to <strong></strong>. Continue only if your account belongs there.</p>
+<p><label>Auth method <select name="mount"></select></label></p>
+<p><label>Username <input name="username" autocomplete="username"></label></p>
 <p><label>Password <input name="password" type="password" autocomplete="current-password"></label></p>
-<p hidden><label>Code of your authenticator <input name="code" autocomplete="one-time-code"></label></p>
-<p><button>Log in and agree</button></p>
+<p hidden><label>Authenticator code <input name="code" autocomplete="one-time-code"></label></p>
+<p><button>Log in and authorize</button></p>
 </form>
 <p><output></output></p>`;
 
@@ -55,6 +55,7 @@ const askForCode = (wanted) => {
   factor = wanted;
   code.value = '';
   code.closest('p').hidden = !wanted;
+  code.placeholder = wanted && wanted.type !== 'totp' ? 'leave empty for a push' : '';
   if (wanted) code.focus();
 };
 const showCode = async ({ request, id }) => {
@@ -82,7 +83,7 @@ form.addEventListener('submit', async (event) => {
     const { auth } = await logIn();
     const needed = auth.mfa_requirement;
     if (needed) {
-      askForCode({ request: needed.mfa_request_id, id: Object.values(needed.mfa_constraints)[0].any[0].id });
+      askForCode({ request: needed.mfa_request_id, ...Object.values(needed.mfa_constraints)[0].any[0] });
       return;
     }
     const granted = await ask(place + location.search, undefined, auth.client_token).finally(() =>
@@ -114,7 +115,7 @@ ask(place.replace(/authorize$/, 'application') + location.search)
     form.hidden = false;
   })
   .catch((error) => {
-    said.textContent = 'Somebody sent you here with a link that is not valid. Type no password. ' + error.message;
+    said.textContent = 'This login link is not valid. Do not enter your password. ' + error.message;
   });`;
 
 /** People whom an application sends here log in and agree, so that it hears who they are. */

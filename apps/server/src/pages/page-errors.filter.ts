@@ -27,7 +27,7 @@ export class PageErrorsFilter implements ExceptionFilter {
       await setUiHeaders(this.#settings, response);
       send(response, error.getStatus());
     } catch (failure) {
-      this.#log.error('a page could not be served', { error: failure });
+      this.#log.error('failed to serve a page', { error: failure });
       if (response.headersSent) response.destroy();
       else send(response, 500);
     }

@@ -24,7 +24,7 @@ export function pagesWhenAsked(
     application()
       .then((serve) => serve(message, response))
       .catch((error: unknown) => {
-        log.error('a page could not be served', { error });
+        log.error('failed to serve a page', { error });
         response.writeHead(500).end();
       });
   };

@@ -158,6 +158,9 @@ const authType: EngineType<null> = {
   renewLogin: () => {
     throw new RequestError('bad-request', 'the method renews nobody');
   },
+  importLogin: (_, { name }) => {
+    throw new RequestError('bad-request', `the method rejects the login of ${String(name)}`);
+  },
   loginAlias: (_, { name }) => String(name).toLowerCase(),
   aliasName: (name) => name.toLowerCase(),
 };
@@ -165,7 +168,13 @@ const authType: EngineType<null> = {
 const impliedOptions = { 'probe-newer': { form: 'newer' } };
 const node = await probedNode(
   {
-    info: { kind: 'secret', names: ['probe', 'probe-newer'], impliedOptions, databases: ['probe-database-plugin'] },
+    info: {
+      kind: 'secret',
+      names: ['probe', 'probe-newer'],
+      impliedOptions,
+      alwaysBuiltIn: true,
+      databases: ['probe-database-plugin'],
+    },
     type: secretType as unknown as EngineType,
   },
   {
@@ -300,6 +309,12 @@ const TYPE_PROBES: Readonly<Record<Exclude<keyof EngineType, 'loginRole'>, () =>
     const renewed = await node.ask('POST', 'auth/token/renew-self', {}, { token });
     expect([renewed.status, renewed.body.errors]).toEqual([400, ['the method renews nobody']]);
   },
+  async importLogin() {
+    const path = `auth/${await authMount()}/login/ann`;
+    const token = { id: 'old', accessor: 'old', path, expire_time: '2100-01-01T00:00:00Z', login: { name: 'ann' } };
+    const { status, body } = await node.ask('POST', 'auth/token/import', token);
+    expect([status, body.errors]).toEqual([400, ['the method rejects the login of ann']]);
+  },
   async loginAlias() {
     const path = await authMount();
     const tuning = { user_lockout_config: { lockout_threshold: 1 } };
@@ -342,6 +357,10 @@ const INFO_PROBES: Readonly<Record<keyof PluginInfo, () => Promise<void>>> = {
     expect((await node.ask('GET', 'sys/mounts/alone')).data).toMatchObject({ description: 'there by itself' });
     expect((await node.ask('POST', 'sys/mounts/x', { type: 'alone' })).status).toBe(400);
     expect((await node.ask('GET', 'alone/accessor')).data).toEqual({ isCallers: false });
+  },
+  async alwaysBuiltIn() {
+    const { body } = await node.ask('POST', 'sys/mounts/x', { type: 'probe', plugin_version: 'v1.0.0' });
+    expect(body.errors).toEqual([expect.stringContaining('cannot select non-builtin version')]);
   },
   async databases() {
     const { data } = await node.ask('GET', 'sys/plugins/catalog');

@@ -1,3 +1,4 @@
+import { generateKeyPairSync } from 'node:crypto';
 import { definePath, field } from '@coffer/sdk';
 import type { EngineType, FieldOptions, Response } from '@coffer/sdk';
 import { probedNode } from './probed-node.fixture.ts';
@@ -22,6 +23,7 @@ const fields = {
   kind: field.string('Has two names for one thing.', { sameValues: [['batch', 'default-batch']] }),
   folded: field.string('Has no case.', { spelling: 'folded' }),
   written: field.string('Has no case, and is shown as sent.', { spelling: 'folded', asWritten: true }),
+  file: field.string('Is a JSON object.', { jsonText: true }),
   few: field.strings('Has few items.', { itemsMax: 2 }),
   shown: field.string('Has a label.', { display: { name: 'A label', group: 'A group' } }),
 };
@@ -132,6 +134,14 @@ const PROBES: Readonly<Record<keyof FieldOptions<unknown>, () => Promise<void>>>
   async sameValues() {
     const denied = '"kind" = ["batch"], "plain" = ["batch"]';
     expect(await refusedBy(denied, { kind: 'default-batch' }, { plain: 'default-batch' })).toEqual([true, false]);
+  },
+  async jsonText() {
+    const { privateKey } = generateKeyPairSync('ed25519');
+    const file = JSON.stringify({ key: privateKey.export({ type: 'pkcs8', format: 'pem' }) });
+    expect(await write({ file })).toMatchObject({ file });
+    expect((await node.ask('POST', 'probe/fields', { plain: file })).status).toBe(400);
+    const odd = JSON.stringify({ key: '-----BEGIN PRIVATE KEY-----\n!\n-----END PRIVATE KEY-----' });
+    expect((await node.ask('POST', 'probe/fields', { file: odd })).status).toBe(400);
   },
   async itemsMax() {
     expect(await write({ few: ['a', 'b'] })).toMatchObject({ few: ['a', 'b'] });

@@ -78,6 +78,7 @@ const type: EngineType<null> = {
     pathWith('served-unrecorded', { serveDespiteAuditFailure: true }),
     pathWith('spends-no-use', { keepsUseCount: true }),
     pathWith('arbitrary-fields', { arbitraryFields: true }),
+    pathWith('more-fields', { moreFields: true }),
     pathWith('audit-public-fields', { auditPublicFields: ['note'] }),
     pathWith('secret-answer', { secretAnswer: true }),
     pathWith('hidden', { hidden: true }),
@@ -251,6 +252,10 @@ const PROBES: Readonly<Record<keyof PathTraits, () => Promise<void>>> = {
     expect(await warnings('probe/arbitrary-fields')).toBeNull();
     expect(seen?.request.data).toEqual({ any: 'thing' });
     expect(await warnings('probe/plain')).toEqual([expect.stringContaining('any')]);
+  },
+  async moreFields() {
+    expect((await node.ask('POST', 'probe/more-fields', { any: 'thing' })).body.warnings).toBeNull();
+    expect(seen?.request.data).toEqual({ any: 'thing' });
   },
   async auditPublicFields() {
     await recorded(async (own) => {

@@ -50,7 +50,7 @@ export function prepareFolder(folder: string, log: Log): void {
   try {
     chmodSync(folder, mode & ~OTHERS & 0o7777);
   } catch (error) {
-    log.warn('other users can look into the folder of the store: its owner should take that right from them', {
+    log.warn('the storage directory is accessible to other users: run chmod 700 on it', {
       folder,
       mode: (mode & 0o7777).toString(8),
       error,

@@ -15,5 +15,5 @@ it('SIGHUP reloads the rest where a part fails, and says which', async () => {
   await reloadEach(parts, log);
   expect(done).toEqual(['audit files']);
   expect(lines).toHaveLength(1);
-  expect(lines[0]).toMatch(/ERROR.*certificates: reloading failed.*no key/);
+  expect(lines[0]).toMatch(/ERROR.*certificates: reload failed.*no key/);
 });

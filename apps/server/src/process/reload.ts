@@ -50,7 +50,7 @@ export async function reloadEach(parts: readonly Reloaded[], log: Log): Promise<
     try {
       await run();
     } catch (error) {
-      log.error(`${what}: reloading failed, and what was in use stays`, { error });
+      log.error(`${what}: reload failed; the previous settings stay in use`, { error });
     }
   }
 }

@@ -30,10 +30,10 @@ export interface RunningProgram {
 }
 
 const COMMON = {
-  'log-level': { help: 'trace, debug, info, warn or error.', default: 'info' },
-  'log-format': { help: 'standard or json.', default: 'standard' },
+  'log-level': { help: 'Log level: trace, debug, info, warn or error.', default: 'info' },
+  'log-format': { help: 'Log format: standard or json.', default: 'standard' },
   version: { help: 'Prints the version.', isSwitch: true },
-  help: { help: 'Prints this.', isSwitch: true },
+  help: { help: 'Prints this help.', isSwitch: true },
 } satisfies ProgramSettings<string>;
 
 /**
@@ -79,7 +79,7 @@ export async function runProgram<Name extends string>(
     return 0;
   } catch (error) {
     if (!(error instanceof Error)) throw error;
-    log.error('this program ends', { error });
+    log.error('exiting after an error', { error });
     return 1;
   }
 }
@@ -99,7 +99,7 @@ function toldToEnd(log: Log): Promise<void> {
     const end = (signal: NodeJS.Signals): void => {
       if (isEnding) process.exit(1);
       isEnding = true;
-      log.info('told to end', { signal });
+      log.info('shutdown requested', { signal });
       resolve();
     };
     for (const signal of ENDS) process.on(signal, end);

@@ -51,7 +51,7 @@ export function describeOnSignal(log: Log, requestsInFlight: () => number): void
     const { rss, heapUsed, external } = process.memoryUsage();
     const resources = new Map<string, number>();
     for (const kind of process.getActiveResourcesInfo()) resources.set(kind, (resources.get(kind) ?? 0) + 1);
-    log.info('SIGUSR2: how this process is', {
+    log.info('SIGUSR2: process status', {
       uptimeSeconds: Math.floor(process.uptime()),
       residentBytes: rss,
       heapBytes: heapUsed,

@@ -19,13 +19,13 @@ export function watchStrayErrors(complain: (text: string) => void): (log: Log) =
   const judge = (error: unknown): void => {
     const mount = mountAtWork();
     if (mount && log && !(error instanceof AssertionFailure)) {
-      log.error('an engine left an error to nobody', { path: mount.path(), type: mount.type, error });
+      log.error('unhandled error in a plugin', { path: mount.path(), type: mount.type, error });
       leaveMount();
       return;
     }
     if (error instanceof AssertionFailure)
-      complain(`a rule of the program was broken: ${error.message}\n${error.stack ?? ''}${causeOf(error)}`);
-    else complain(`an error was not handled: ${error instanceof Error ? (error.stack ?? error.message) : 'unknown'}`);
+      complain(`internal assertion failed: ${error.message}\n${error.stack ?? ''}${causeOf(error)}`);
+    else complain(`unhandled error: ${error instanceof Error ? (error.stack ?? error.message) : 'unknown'}`);
     process.exit(EXIT_CODE);
   };
   process.on('uncaughtException', judge);

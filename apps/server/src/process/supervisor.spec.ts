@@ -26,7 +26,7 @@ it.each([join(folder, 'notify'), `@coffer-supervisor-${String(process.pid)}`])(
     expect(heard()).toBe('STOPPING=1');
     closeSync(socket);
     supervisor.tell('ready');
-    expect(complaints).toEqual([expect.stringContaining('was not told "ready"')]);
+    expect(complaints).toEqual([expect.stringContaining('failed to notify systemd of "ready"')]);
   },
 );
 

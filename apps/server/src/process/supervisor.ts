@@ -43,7 +43,7 @@ export class Supervisor {
     try {
       writeSync(this.#socket, STATES[state] + time);
     } catch (error) {
-      this.#complain(`the supervisor was not told "${state}": ${error instanceof Error ? error.message : 'unknown'}`);
+      this.#complain(`failed to notify systemd of "${state}": ${error instanceof Error ? error.message : 'unknown'}`);
     }
   }
 }

@@ -60,7 +60,7 @@ export class RecoveryServer implements OnModuleInit, OnApplicationShutdown {
   async onModuleInit(): Promise<void> {
     for (const listener of this.#listeners) await listener.open();
     this.#log.warn(
-      'recovery mode: nothing is served but sys/raw, and no audit device records it; ' +
+      'recovery mode: only sys/raw is served, and requests are not audited; ' +
         'begin with "operator generate-root -recovery-token -init"',
     );
     this.#node.logDisk();
@@ -77,7 +77,7 @@ export class RecoveryServer implements OnModuleInit, OnApplicationShutdown {
     try {
       await inTime(this.#node.close(), END_MS_MAX, systemClock);
     } catch (error) {
-      this.#log.warn('the storage is left open', { error });
+      this.#log.warn('storage was not closed before shutdown', { error });
     }
   }
 }

@@ -55,7 +55,7 @@ export class Announcement {
       this.#complained = false;
     } catch (error) {
       this.#isSure = false;
-      if (!this.#complained) this.#log.warn(`${name} cannot be told of this node; it is tried again`, { error });
+      if (!this.#complained) this.#log.warn(`failed to register this node with ${name}; retrying`, { error });
       this.#complained = true;
     }
   }
@@ -67,7 +67,7 @@ export class Announcement {
     try {
       await inTime(this.#registry.leave(), FAREWELL_MS_MAX, this.#clock);
     } catch (error) {
-      this.#log.warn(`${this.#registry.name} cannot be told that this node ends`, { error });
+      this.#log.warn(`failed to deregister this node from ${this.#registry.name}`, { error });
     }
     this.#registry.close();
   }

@@ -68,8 +68,7 @@ export class Registrar implements OnApplicationBootstrap, OnModuleDestroy {
 
   async #replace(replacer: PodReplacer | undefined): Promise<void> {
     const replaced = await replacer?.next(() => canLoseOne(this.#raft?.autopilotState()));
-    if (replaced !== undefined)
-      this.#log.info('a pod is replaced, since its StatefulSet has changed', { pod: replaced });
+    if (replaced !== undefined) this.#log.info('replacing a pod because its StatefulSet changed', { pod: replaced });
   }
 
   async onModuleDestroy(): Promise<void> {

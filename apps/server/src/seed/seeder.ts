@@ -74,8 +74,8 @@ export class Seeder implements OnApplicationBootstrap, OnModuleDestroy {
         return await this.#found();
       } catch (error) {
         if (!(error instanceof BarrierError && error.code === 'guard-away'))
-          return this.#log.error('the cluster could not be initialised', { error });
-        if (attempt === 1) this.#log.warn('the cluster is initialised as soon as all key services answer', { error });
+          return this.#log.error('self-initialization failed', { error });
+        if (attempt === 1) this.#log.warn('self-initialization is waiting for all auto-unseal providers', { error });
       }
       await sleep(systemClock, AWAY_MS);
     }
@@ -100,7 +100,7 @@ export class Seeder implements OnApplicationBootstrap, OnModuleDestroy {
       withoutRecoveryKey: true,
     });
     await this.#node.asRoot(({ tokens }) => tokens.revokeTree(tokens.saltedIdOf(new Secret(rootToken))));
-    this.#log.info('the cluster is initialised');
+    this.#log.info('the cluster is initialized');
   }
 
   onModuleDestroy(): void {
@@ -118,9 +118,9 @@ export class Seeder implements OnApplicationBootstrap, OnModuleDestroy {
       this.#stop?.();
     } catch (error) {
       if (error instanceof ConfigError) {
-        this.#log.error('the cluster is not set up yet: correct this, and start the server again', { error });
+        this.#log.error('an initialize request failed: correct it, and restart the server', { error });
         this.#stop?.();
-      } else this.#log.warn('setting the cluster up was interrupted; it goes on', { error });
+      } else this.#log.warn('self-initialization was interrupted; resuming', { error });
     }
     this.#isAtWork = false;
   }
@@ -145,7 +145,7 @@ export class Seeder implements OnApplicationBootstrap, OnModuleDestroy {
     };
     await this.#node.asRoot((services) => withTemporaryRoot(services, work));
     await note(undefined);
-    this.#log.info('the cluster is set up', { requests: this.#seeds.length });
+    this.#log.info('self-initialization complete', { requests: this.#seeds.length });
   }
 
   async #make(seed: SeedRequest, values: SeedValues, root: Secret<string>): Promise<MadeRequest> {
@@ -160,8 +160,8 @@ export class Seeder implements OnApplicationBootstrap, OnModuleDestroy {
       const text = `request "${seed.name}": ${String(answer.status)} ${values.withoutSecrets(errors.join('; '))}`;
       const error = new ConfigError(file, position, text);
       if (!seed.mayFail) throw error;
-      this.#log.warn('a request failed, as it may', { error });
-    } else this.#log.info('made a request', { name: seed.name });
+      this.#log.warn('an initialize request failed; continuing because allow_failure is set', { error });
+    } else this.#log.info('completed an initialize request', { name: seed.name });
     return { request: { path, operation: seed.operation, data }, response };
   }
 }

@@ -28,17 +28,17 @@ const dynamodb = (endpoint: string): DatabaseSettings => ({
 });
 
 it.each([
-  [consul('http://consul.example:8500'), 'Consul is reached without TLS'],
+  [consul('http://consul.example:8500'), 'Consul has no TLS'],
   [consul('https://consul.example:8500', false), "Consul's certificate is not verified"],
-  [dynamodb('http://dynamodb.example'), 'DynamoDB is reached without TLS'],
-  [postgresql('postgres://u:canary@db.example/x'), 'without TLS'],
-  [postgresql('postgres://u:canary@db.example/x?sslmode=disable'), 'without TLS'],
+  [dynamodb('http://dynamodb.example'), 'DynamoDB has no TLS'],
+  [postgresql('postgres://u:canary@db.example/x'), 'has no TLS'],
+  [postgresql('postgres://u:canary@db.example/x?sslmode=disable'), 'has no TLS'],
   [postgresql('postgres://u:canary@db.example/x?sslmode=no-verify'), 'not verified (sslmode=no-verify)'],
   [
     postgresql('postgres://u:canary@db.example/x?sslmode=require&uselibpqcompat=true'),
     'not verified (sslmode=require)',
   ],
-  [etcd('https://a:1', 'http://b:1'), 'etcd is reached without TLS'],
+  [etcd('https://a:1', 'http://b:1'), 'etcd has no TLS'],
 ])('warns of a connection that others can change: %j', (database, caution) => {
   const said = connectionCaution(database, {});
   expect(said).toContain(caution);

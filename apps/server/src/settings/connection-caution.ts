@@ -34,7 +34,7 @@ export function connectionCaution(
       return (
         cautionOfHttp('Consul', [database.settings.url]) ??
         (database.settings.tls?.().rejectUnauthorized === false
-          ? "Consul's certificate is not verified (tls_skip_verify): who is on the way can take its place"
+          ? "Consul's certificate is not verified (tls_skip_verify): an attacker can impersonate it"
           : undefined)
       );
     case 'dynamodb':
@@ -52,7 +52,7 @@ function cautionOfHttp(name: string, addresses: readonly string[]): string | und
     (address) => address.startsWith('http:') && !isLocalHost(parseUrl(address)?.hostname ?? ''),
   );
   return plain
-    ? `${name} is reached without TLS: who is on the way can read passwords, and change what is stored`
+    ? `the connection to ${name} has no TLS: an attacker can read passwords and modify stored data`
     : undefined;
 }
 
@@ -66,9 +66,9 @@ function cautionOfPostgresql(
   const mode =
     parameters.getAll('sslmode').at(-1) ?? (parameters.has('ssl') ? 'verify-full' : (env['PGSSLMODE'] ?? 'disable'));
   if (mode === 'disable')
-    return 'PostgreSQL is reached without TLS: who is on the way can change what is stored (sslmode=verify-full in connection_url)';
+    return 'the connection to PostgreSQL has no TLS: an attacker can modify stored data (use sslmode=verify-full)';
   const verified = mode !== 'no-verify' && !(parameters.get('uselibpqcompat') === 'true' && UNVERIFIED.has(mode));
   return verified
     ? undefined
-    : `PostgreSQL's certificate is not verified (sslmode=${mode}): who is on the way can take its place`;
+    : `PostgreSQL's certificate is not verified (sslmode=${mode}): an attacker can impersonate it`;
 }

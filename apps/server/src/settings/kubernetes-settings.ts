@@ -42,7 +42,7 @@ function connectionOf(
 ): KubernetesConnection {
   const url = config.address ?? ownClusterUrl(env);
   if (url === '')
-    throw lacking(config, `${what}: this runs in no pod (${missingVariables(env).join(', ')}): expected address`);
+    throw lacking(config, `${what}: not running in a pod (${missingVariables(env).join(', ')}): expected address`);
   const text = (name: string, path: string): string => textOf(config.at, `${what}: ${name}`, path).trim();
   const { tokenFile = join(POD_FILES, 'token'), caFile = join(POD_FILES, 'ca.crt') } = config;
   const namespace = config.namespace ?? (env['VAULT_K8S_NAMESPACE'] || text('namespace', join(POD_FILES, 'namespace')));

@@ -46,7 +46,7 @@ seal "awskms" {
   expect(() => loadSettings(flags, {})).toThrow(missing);
   const cautions: string[] = [];
   expect(sealsOf(flags, (caution) => void cautions.push(caution), {})).toMatchObject([{ type: 'awskms' }]);
-  expect(cautions).toEqual([expect.stringContaining('without TLS')]);
+  expect(cautions).toEqual([expect.stringContaining('has no TLS')]);
 });
 
 it('the configuration that operators are shown has no secret of it', () => {
@@ -106,7 +106,7 @@ describe('the length of the log', () => {
   it('takes the largest entry, and names what has no effect', () => {
     const { storage, notes } = settingsOf('max_entry_size = 2097152\n snapshot_interval = "5m"');
     expect(storage).toMatchObject({ entryBytesMax: 2097152 });
-    expect(notes).toEqual([expect.stringContaining('"snapshot_interval" is read but not in effect')]);
+    expect(notes).toEqual([expect.stringContaining('"snapshot_interval" is ignored')]);
   });
 });
 

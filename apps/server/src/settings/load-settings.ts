@@ -13,6 +13,7 @@ import { registrationSettings } from './consul-settings.ts';
 import { podRegistrationSettings } from './kubernetes-settings.ts';
 import { lockoutSettings } from './lockout-settings.ts';
 import { remoteSettings } from './remote-settings.ts';
+import { pluginSettings } from './plugin-settings.ts';
 import { sealEntropy, sealSettings } from './seal-settings.ts';
 import { telemetrySettings } from './telemetry-settings.ts';
 import type { ServerFlags } from './server-flags.ts';
@@ -44,7 +45,7 @@ export type LoadFlags = Pick<ServerFlags, 'configPaths'> &
 /** @throws ConfigError, FlagError */
 export function loadSettings(flags: LoadFlags, env: Environment = process.env): ServerSettings {
   if (flags.configPaths.length === 0)
-    throw new ConfigError('server', undefined, 'expected -config=FILE-OR-FOLDER, or -dev');
+    throw new ConfigError('server', undefined, 'expected -config=FILE-OR-DIRECTORY, or -dev');
   if (switchOf(env, 'ENABLE_FILE_PERMISSIONS_CHECK')) checkFilePermissions(flags.configPaths);
   const config = loadServerConfig(flags.configPaths);
   const addresses = advertisedAddresses(config, env);
@@ -75,6 +76,7 @@ export function loadSettings(flags: LoadFlags, env: Environment = process.env): 
     rawStorageEndpoint: config.rawStorageEndpoint,
     ...auditPlaces({ ...config, storage, configPaths: flags.configPaths }),
     namespacesUseNodeIdentity: config.namespacesUseNodeIdentity ?? false,
+    externalPlugins: pluginSettings(config, switchOf(env, 'ENABLE_FILE_PERMISSIONS_CHECK') ?? false),
     irrevocableLeaseSecondsMax: config.irrevocableLeaseSecondsMax,
     userLockout: lockoutSettings(config.userLockout, env),
     ...telemetrySettings(config.telemetry, env, (caution) => cautions.push(caution)),
@@ -122,7 +124,9 @@ const whereIs = ({ file, position }: ConfigNote): string =>
 function notesOf({ notes }: ServerConfig): readonly string[] {
   return notes
     .filter((note) => cautionOf(note) === undefined)
-    .map((note) => `${whereIs(note)}: "${note.key}" is read but not in effect${note.reason ? `: ${note.reason}` : ''}`);
+    .map(
+      (note) => `${whereIs(note)}: "${note.key}" is ignored and not in effect${note.reason ? `: ${note.reason}` : ''}`,
+    );
 }
 
 /** What an operator must not overlook: a misspelt setting. */

@@ -129,7 +129,7 @@ class Variables {
   count(name: string, fallback: number): number {
     const value = Number(this.text(name) ?? fallback);
     const isValid = Number.isInteger(value) && value > 0 && value < 2 ** 31;
-    return isValid ? value : this.#ignore(name, 'a positive whole number', fallback);
+    return isValid ? value : this.#ignore(name, 'a positive integer', fallback);
   }
 
   ratio(name: string): number {

@@ -96,9 +96,7 @@ describe('seal stanzas', () => {
     const cautions: string[] = [];
     read('seal "awskms" {\n kms_key_id = "a"\n endpoint = "http://kms.example"\n}', {}, cautions);
     read('seal "awskms" {\n kms_key_id = "a"\n endpoint = "http://127.0.0.1:5000"\n}', {}, cautions);
-    expect(cautions).toEqual([
-      'seal "awskms": AWS KMS is reached without TLS: who is on the way reads the key of the seal',
-    ]);
+    expect(cautions).toEqual(['seal "awskms": the connection to AWS KMS has no TLS: the seal key can be intercepted']);
   });
 
   it("may be OpenBao's variables alone", () => {
@@ -133,14 +131,10 @@ describe('entropy "seal"', () => {
   });
 
   it.each([
-    ['', '', 'expected a seal that gives random bytes: "awskms", "gcpckms", "pkcs11", "transit"'],
-    [
-      `seal "static" {\n current_key_id = "1"\n current_key = "${KEY}"\n}`,
-      '',
-      'expected a seal that gives random bytes',
-    ],
-    [kms, 'other', 'expected a seal with the name "other" that gives random bytes'],
-    ['seal "awskms" {\n kms_key_id = "a"\n disabled = true\n}', '', 'expected a seal that gives random bytes'],
+    ['', '', 'expected a seal that provides entropy: "awskms", "gcpckms", "pkcs11", "transit"'],
+    [`seal "static" {\n current_key_id = "1"\n current_key = "${KEY}"\n}`, '', 'expected a seal that provides entropy'],
+    [kms, 'other', 'expected a seal with the name "other" that provides entropy'],
+    ['seal "awskms" {\n kms_key_id = "a"\n disabled = true\n}', '', 'expected a seal that provides entropy'],
   ])('refuses %j with the name "%s"', (seal, name, expected) => {
     expect(() => chance(seal, name)).toThrow(`f.hcl:1:1: entropy "seal": ${expected}`);
   });

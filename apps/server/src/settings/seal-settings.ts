@@ -34,7 +34,10 @@ export function sealSettings(
 }
 
 /** @throws ConfigError where no seal of the configuration can give random bytes */
-export function sealEntropy({ sealName, at }: EntropyStanza, seals: readonly ConfiguredSeal[]): SealEntropy {
+export function sealEntropy(
+  { sealName, at }: EntropyStanza,
+  seals: readonly Omit<ConfiguredSeal, 'open'>[],
+): SealEntropy {
   const givers = SEAL_TYPES.filter(({ givesRandom }) => givesRandom).map(({ type }) => type);
   const gives = seals.some(
     ({ name, type, disabled }) => !disabled && givers.includes(type) && (sealName ?? name) === name,
@@ -42,7 +45,7 @@ export function sealEntropy({ sealName, at }: EntropyStanza, seals: readonly Con
   if (gives) return { random: new MixedRandom(), seedLibrary: seedOpenSsl, sealName };
   const wanted = sealName === undefined ? 'a seal' : `a seal with the name "${sealName}"`;
   const types = givers.map((type) => `"${type}"`).join(', ');
-  throw new ConfigError(at.file, at.position, `entropy "seal": expected ${wanted} that gives random bytes: ${types}`);
+  throw new ConfigError(at.file, at.position, `entropy "seal": expected ${wanted} that provides entropy: ${types}`);
 }
 
 /** A stanza, or what stands for one. */

@@ -30,7 +30,7 @@ describe('flags of a server', () => {
   });
 
   it.each(['COFFER_LEAN_FRONT', 'COFFER_READER_THREADS'])('accept the retired %s, with a warning', (name) => {
-    expect(parseServerFlags([], { [name]: '0' }).warnings).toEqual([expect.stringContaining(`${name} is retired`)]);
+    expect(parseServerFlags([], { [name]: '0' }).warnings).toEqual([expect.stringContaining(`${name} is deprecated`)]);
     expect(parseServerFlags([], { [name]: '' }).warnings).toEqual([]);
   });
 });

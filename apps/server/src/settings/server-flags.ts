@@ -18,6 +18,7 @@ export interface ServerFlags {
   readonly devKvV1: boolean;
   /** A folder for the data of a development server. */
   readonly devData: string | undefined;
+  readonly devPluginDir?: string | undefined;
   readonly logLevel: LogLevel | undefined;
   readonly logFormat: 'standard' | 'json' | undefined;
   readonly logFile: string | undefined;
@@ -46,6 +47,7 @@ const TEXTS = new Set([
   'dev-tls-cert-dir',
   'dev-tls-san',
   'dev-data',
+  'dev-plugin-dir',
   'log-level',
   'log-format',
   'log-file',
@@ -55,13 +57,13 @@ const TEXTS = new Set([
 ]);
 /** Flags of Vault's servers that this one does not have, and what to do without them. Who sets them relies on them. */
 const MISSING = new Map([
-  ['combine-logs', 'redirect standard error to where standard output goes'],
-  ['exit-on-core-shutdown', 'a server that cannot serve stays, and its health says why'],
+  ['combine-logs', 'redirect standard error to standard output instead'],
+  ['exit-on-core-shutdown', 'a server that cannot serve keeps running, and sys/health reports why'],
   ['experiment', 'there are no experimental features, and events are always on'],
   ['pprof-dump-dir', 'read profiles from sys/pprof'],
-  ['dev-cluster-json', 'a development server is one node; "npm start" starts three'],
-  ['dev-ha', 'a development server is one node; "npm start" starts three'],
-  ['dev-three-node', 'a development server is one node; "npm start" starts three'],
+  ['dev-cluster-json', 'a development server is one node; "coffer trial-cluster" starts three'],
+  ['dev-ha', 'a development server is one node; "coffer trial-cluster" starts three'],
+  ['dev-three-node', 'a development server is one node; "coffer trial-cluster" starts three'],
 ]);
 
 /** Reads flags as Go's package does: `-x`, `--x`, `-x=y`, `-x y`. @throws FlagError */
@@ -89,7 +91,8 @@ export function parseServerFlags(
   const text = (name: string): string | undefined => texts.get(name)?.at(-1);
   const is = (name: string): boolean => booleans.get(name) ?? false;
   const dev = is('dev') || is('dev-tls');
-  if (dev && is('recovery')) throw new FlagError('-recovery cannot be used with -dev: expected -config=FILE-OR-FOLDER');
+  if (dev && is('recovery'))
+    throw new FlagError('-recovery cannot be used with -dev: expected -config=FILE-OR-DIRECTORY');
   return {
     configPaths: texts.get('config') ?? [],
     dev,
@@ -103,6 +106,7 @@ export function parseServerFlags(
     devNoKv: is('dev-no-kv'),
     devKvV1: is('dev-kv-v1'),
     devData: text('dev-data'),
+    devPluginDir: text('dev-plugin-dir'),
     logLevel: levelOf(text('log-level') ?? env.COFFER_LOG_LEVEL ?? env.VAULT_LOG_LEVEL),
     logFormat: formatOf(text('log-format') ?? env.COFFER_LOG_FORMAT ?? env.VAULT_LOG_FORMAT),
     logFile: text('log-file') || env.COFFER_LOG_FILE || env.VAULT_LOG_FILE || undefined,
@@ -110,7 +114,7 @@ export function parseServerFlags(
     test: is('test'),
     recovery: is('recovery'),
     warnings: RETIRED_VARIABLES.filter((name) => env[name]).map(
-      (name) => `environment variable ${name} is retired and has no effect: remove it`,
+      (name) => `environment variable ${name} is deprecated and has no effect: remove it`,
     ),
   };
 }

@@ -1,5 +1,6 @@
 import type { Finding, ListenerOpening, SeedRequest } from '@coffer/config';
 import type { JoinSource } from '@coffer/cluster';
+import type { PluginSettings } from '@coffer/core-api';
 import type { ListenerOptions, HandlerOptions } from '@coffer/gateway';
 import type { LogLevel } from '@coffer/kernel';
 import type { MetricsOptions } from '@coffer/metrics';
@@ -85,6 +86,7 @@ export interface ServerSettings {
   readonly reservedFolders?: readonly ReservedFolder[] | undefined;
   /** Mounts of namespaces may act as this node, at the places that its environment names; left out: no. */
   readonly namespacesUseNodeIdentity?: boolean;
+  readonly externalPlugins?: PluginSettings;
   /** The time from the expiry of an irrevocable lease until it is removed; undefined: never. */
   readonly irrevocableLeaseSecondsMax?: number | undefined;
   readonly userLockout?: NonNullable<NodeParts['userLockout']>;

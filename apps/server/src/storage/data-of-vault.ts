@@ -17,7 +17,7 @@ export function refuseDataOfVault(folder: string): void {
   if (sign === undefined || existsSync(join(folder, VERSION_FILE))) return;
   throw new StorageError(
     'disk',
-    `${folder} holds data of Vault or OpenBao (${sign}), which has another form. ` +
-      'Start with an empty folder, and take the data over with "operator import"',
+    `${folder} holds data of Vault or OpenBao (${sign}), which has a different format. ` +
+      'Start with an empty directory, and migrate the data with "operator import"',
   );
 }

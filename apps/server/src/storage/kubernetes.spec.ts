@@ -35,7 +35,12 @@ afterAll(() => cluster.remove());
 
 function settingsOf(path: string, token = cluster.adminToken): KubernetesSettings {
   const access = { url: cluster.url, token: () => token, caPem: () => cluster.caPem };
-  return { namespace: 'default', path, requestMsMax: 5000, connect: (...rest) => new NodeConnection(access, ...rest) };
+  return {
+    namespace: 'default',
+    path,
+    requestMsMax: 30_000,
+    connect: (...rest) => new NodeConnection(access, ...rest),
+  };
 }
 
 describeBackend(

@@ -51,7 +51,7 @@ it('goes up together with the format, and not down again', async () => {
   await expect(lead('0.1.0', 1)).rejects.toMatchObject({
     code: 'disk',
     message: expect.stringMatching(
-      /last written by Coffer 0\.2\.0 \(format 2\), and this is Coffer 0\.1\.0, .*a downgrade that cannot work\. Start Coffer 0\.2\.0 or later/,
+      /last written by Coffer 0\.2\.0 \(format 2\), and this is Coffer 0\.1\.0, .*cannot downgrade\. Start Coffer 0\.2\.0 or later/,
     ) as unknown,
   });
   expect(await recorded()).toMatchObject({ version: '0.2.0', format: 2 });
@@ -65,7 +65,7 @@ it.each(['', '{', '[]', 'null', '{"version":1,"format":1}', '{"version":"1.0"}']
     await put(text);
     await expect(lead('0.1.0', 1, sealed)).rejects.toMatchObject({
       code: 'corrupt',
-      message: expect.stringContaining(`the entry ${NEWEST_PROGRAM_KEY} is damaged`) as unknown,
+      message: expect.stringContaining(`the entry ${NEWEST_PROGRAM_KEY} is corrupt`) as unknown,
     });
     expect(Buffer.from((await store.get(NEWEST_PROGRAM_KEY)) ?? []).toString()).toBe(text);
   },

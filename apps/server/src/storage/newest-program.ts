@@ -37,7 +37,7 @@ export function programGuard(program: ProgramVersion, { proofOf, log }: ProgramG
     } catch (error) {
       if (!(error instanceof StorageError) || proofOfProgram(program) === undefined) throw error;
     }
-    log.error('an entry of the database is of no program that had the keys of this cluster: it is passed over', {
+    log.error('ignoring a version record in the database that no node of this cluster signed', {
       key: NEWEST_PROGRAM_KEY,
     });
     return undefined;

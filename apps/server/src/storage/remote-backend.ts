@@ -53,7 +53,7 @@ export async function openRemoteBackend(
       // Wrong certificates do not become right ones.
       if (attempt === retries || !(error instanceof NotSent))
         throw new StorageError('disk', `the database cannot be reached: ${error.message}`, { cause: error });
-      if (attempt === 0) log.warn('the database cannot be reached yet: trying again', { error, retries });
+      if (attempt === 0) log.warn('the database cannot be reached yet; retrying', { error, retries });
       await sleep(clock, RETRY_MS);
     }
   }

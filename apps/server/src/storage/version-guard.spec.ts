@@ -29,7 +29,7 @@ describe('the version of what uses a folder', () => {
     await expect(guardVersion(folder, { version: '0.1.0', format: 1 })).rejects.toMatchObject({
       code: 'disk',
       message: expect.stringMatching(
-        /last used by Coffer 0\.2\.0 \(format 2\), and this is Coffer 0\.1\.0, .*a downgrade that cannot work\. Start Coffer 0\.2\.0 or later/,
+        /last used by Coffer 0\.2\.0 \(format 2\), and this is Coffer 0\.1\.0, .*cannot downgrade\. Start Coffer 0\.2\.0 or later/,
       ) as unknown,
     });
     expect(recorded()).toEqual({ version: '0.2.0', format: 2 });

@@ -52,7 +52,7 @@ export function refuseDowngrade(
   throw new StorageError(
     'disk',
     `the data ${which} by Coffer ${newest.version} (format ${String(newest.format)}), and this is ` +
-      `Coffer ${program.version}, which reads formats up to ${String(program.format)}: a downgrade that cannot work. ` +
+      `Coffer ${program.version}, which reads formats up to ${String(program.format)}: cannot downgrade. ` +
       `Start Coffer ${newest.version} or later, or restore a ${copy} of the older version`,
   );
 }
@@ -79,7 +79,7 @@ export function parseProgramVersion(text: string, where: string): ProgramVersion
   }
   throw new StorageError(
     'corrupt',
-    `${where} is damaged: expected {"version": "…", "format": …} of the newest program that wrote here`,
+    `${where} is corrupt: expected {"version": "…", "format": …} of the newest release that used this data`,
   );
 }
 

@@ -112,7 +112,7 @@ describe('StatsD', () => {
     while (texts.length === 0) await new Promise((resolve) => setTimeout(resolve, 5));
     for (let again = 0; again < 20; again++) round();
     await new Promise((resolve) => setTimeout(resolve, 50));
-    expect(texts).toEqual(['metrics cannot be sent']);
+    expect(texts).toEqual(['failed to send metrics']);
   });
 });
 

@@ -82,7 +82,8 @@ export class StatsdSender {
   /** Said once, until something is sent again. */
   #failed(error: unknown): void {
     const { dialect, host } = this.#to;
-    if (!this.#isFailing) this.#log.warn('metrics cannot be sent', { to: dialect, host, error });
+    if (!this.#isFailing)
+      this.#log.warn('failed to send metrics', { to: this.#to.isTcp ? 'statsite' : dialect, host, error });
     this.#isFailing = true;
   }
 }

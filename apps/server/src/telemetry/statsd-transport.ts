@@ -35,7 +35,7 @@ export function tcpTransport(failed: (error: Error) => void): StatsdTransport {
   return {
     send(text, port, host, done) {
       if (!socket?.writable) socket = connect({ host, port }).unref().on('error', failed).resume();
-      if (socket.writableLength > BACKLOG_BYTES_MAX) done(new Error('the receiver does not keep up'));
+      if (socket.writableLength > BACKLOG_BYTES_MAX) done(new Error('the receiver is too slow'));
       else socket.write(text, done);
     },
     close: () => void socket?.destroy(),

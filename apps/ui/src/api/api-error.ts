@@ -21,9 +21,9 @@ export class ApiError extends Error {
 
 /** A sentence for a person, without any value. */
 export function sentenceOf(error: unknown): string {
-  if (!(error instanceof ApiError)) return 'The page made a mistake. Load it again.';
-  if (error.status === 0) return 'This node does not answer.';
-  if (error.status === 403) return 'Your policies refuse it.';
+  if (!(error instanceof ApiError)) return 'An unexpected error occurred. Reload the page.';
+  if (error.status === 0) return 'This node is not responding.';
+  if (error.status === 403) return 'Your policies deny this request.';
   const text = error.message.trim();
   return /[.!?]$/.test(text) ? text : `${text}.`;
 }

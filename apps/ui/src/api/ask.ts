@@ -81,7 +81,7 @@ export async function askData<Q extends QuestionOfData, F extends Requests[Q]>(
   ...asked: Asked<Q, F>
 ): Promise<Answers[Q]['data']> {
   const { data } = (await ask(question, ...asked)) as { readonly data: Answers[Q]['data'] | null };
-  if (data === null) throw new ApiError(202, 'Others have to approve it first');
+  if (data === null) throw new ApiError(202, 'The request requires approval first');
   return data;
 }
 

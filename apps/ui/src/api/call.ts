@@ -64,7 +64,7 @@ export async function callText(method: Method, path: string, options: CallOption
     answered = await answer.text();
   } catch (error) {
     if (signal?.aborted) throw error;
-    throw new ApiError(0, 'no answer');
+    throw new ApiError(0, 'no response');
   }
   if (answer.ok) return answered;
   throw failureOf(answer.status, answered, answer.statusText);

@@ -22,6 +22,7 @@ export interface Requests {
   };
   'GET identity/entity/id/{id}': { id: string };
   'GET identity/group/id/{id}': { id: string };
+  'GET sys/import-hold': Record<string, never>;
   'GET sys/import-job': Record<string, never>;
   'GET sys/internal/specs/openapi': Record<string, never>;
   'GET sys/internal/ui/mounts': Record<string, never>;
@@ -110,6 +111,9 @@ export interface Requests {
     options?: Readonly<Record<string, string>>;
     plugin_version?: string;
     accessor?: string;
+    uuid?: string;
+    backend_uuid?: string;
+    import_hold?: string;
     type?: string;
     plugin_name?: string;
   };
@@ -119,10 +123,13 @@ export interface Requests {
     token?: string;
     namespace?: string;
   };
+  'POST sys/import-cut-over': { source?: string; force?: boolean };
   'POST sys/import-job/keys': { keys?: readonly string[] };
-  'POST sys/import-job/run': Record<string, never>;
+  'POST sys/import-job/run': { hold?: boolean; dry_run?: boolean };
   'POST sys/import-job/server': { address: string; token: string; ca_cert?: string };
   'POST sys/import-job/snapshot': Record<string, never>;
+  'POST sys/import-job/verify': { address: string; token: string; ca_cert?: string };
+  'POST sys/import-job/verify-audit-log': Record<string, never>;
   'POST sys/init': {
     secret_shares?: number;
     secret_threshold?: number;
@@ -174,6 +181,9 @@ export interface Requests {
     options?: Readonly<Record<string, string>>;
     plugin_version?: string;
     accessor?: string;
+    uuid?: string;
+    backend_uuid?: string;
+    import_hold?: string;
     type?: string;
     plugin_name?: string;
   };

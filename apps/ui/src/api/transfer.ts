@@ -23,7 +23,7 @@ export async function receive(path: string, { signal, progress }: TransferOption
     return await new Response(answer.body.pipeThrough(counting)).blob();
   } catch (error) {
     if (signal.aborted || error instanceof ApiError) throw error;
-    throw new ApiError(0, 'no answer');
+    throw new ApiError(0, 'no response');
   }
 }
 
@@ -43,7 +43,7 @@ export function send(path: string, file: Blob, { signal, progress }: TransferOpt
       if (request.status < 300) resolve();
       else reject(failureOf(request.status, request.responseText, request.statusText));
     };
-    request.onerror = () => reject(new ApiError(0, 'no answer'));
+    request.onerror = () => reject(new ApiError(0, 'no response'));
     request.onabort = () => reject(signal.reason as Error);
     signal.addEventListener('abort', () => request.abort(), { once: true });
     request.send(file);

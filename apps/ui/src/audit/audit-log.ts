@@ -8,6 +8,9 @@ export const AUDIT_SEARCH = 'sys/internal/audit/search';
 
 export const OUTCOMES = ['fine', 'refused', 'failed'] as const;
 
+/** The outcomes as the UI names them. */
+export const OUTCOME_LABELS = { fine: 'Succeeded', refused: 'Denied', failed: 'Failed' } as const;
+
 /** What may stand in the address of the page: nothing secret. Times are in RFC 3339. */
 export interface AuditQuestion {
   readonly path?: string | undefined;

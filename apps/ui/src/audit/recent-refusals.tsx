@@ -24,9 +24,10 @@ export function RecentRefusals(): ReactElement | null {
   return (
     <>
       <h2>
-        Refused last
+        Recently denied{' '}
         <Link to="/audit" search={{ outcome: 'refused' }}>
-          Show all
+          {' '}
+          Show all{' '}
         </Link>
       </h2>
       <table>
@@ -34,8 +35,8 @@ export function RecentRefusals(): ReactElement | null {
           <tr>
             <th>Path</th>
             <th>Operation</th>
-            <th>Who</th>
-            <th className="n">When</th>
+            <th>User</th>
+            <th className="n">Time</th>
           </tr>
         </thead>
         <tbody>

@@ -20,7 +20,7 @@ function valueAt(bytes: Uint8Array, at: number): Value {
   let length = 0;
   for (let index = 0; index < (first & 0x7f); index++) length = length * 256 + (bytes[at + 2 + index] ?? 0);
   const from = at + 2 + (first & 0x7f);
-  if (from + length > bytes.length) throw new RangeError('a value ends behind the certificate');
+  if (from + length > bytes.length) throw new RangeError('the certificate is truncated');
   return { tag, from, to: from + length };
 }
 

@@ -52,7 +52,12 @@ const SET_FIRST: Readonly<Record<MountKind, readonly string[]>> = {
 /** Engines of type `kv` keep versions only if they are told to. */
 const VERSION: FormField = {
   name: 'version',
-  schema: { type: 'string', enum: ['1', '2'], default: '2', description: '2 keeps older versions of each secret.' },
+  schema: {
+    type: 'string',
+    enum: ['1', '2'],
+    default: '2',
+    description: 'Version 2 keeps earlier versions of each secret.',
+  },
   isRequired: false,
 };
 

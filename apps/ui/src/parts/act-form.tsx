@@ -20,7 +20,7 @@ export function ActForm({ children, action, isReady = true, act }: ActFormProps)
     try {
       await act();
     } catch (error) {
-      setFailure(notDone('Not done.', error));
+      setFailure(notDone('The request failed.', error));
     } finally {
       setBusy(false);
     }

@@ -38,7 +38,7 @@ function Forms({ forms, title }: CopyAsProps & { readonly title?: ReactElement }
           type="button"
           className="button small"
           aria-label={`Copy as ${chosen}`}
-          onClick={() => void copy(text, `it for ${chosen}`)}
+          onClick={() => void copy(text, `the ${chosen} example`)}
         >
           <Icon name="copy" />
           Copy

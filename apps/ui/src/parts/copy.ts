@@ -14,7 +14,7 @@ export async function copy(text: string, what: string): Promise<boolean> {
     say(`Copied ${what}.`);
     return true;
   } catch {
-    say('Not copied: the browser gives this page no clipboard. It does over HTTPS.');
+    say('Not copied: the browser allows clipboard access only over HTTPS.');
     return false;
   }
 }

@@ -18,7 +18,7 @@ export function Failure({ error, path, operation = 'read', retry }: FailureProps
       <p className="title">
         {isRefused ? (
           <>
-            You may not {operation} <code>{path}</code>
+            You do not have permission to {operation} <code>{path}</code>
           </>
         ) : (
           <>

@@ -30,12 +30,12 @@ export function LeaseLife({ lease, ended }: LeaseLifeProps): ReactElement {
   const { may } = useCapabilities([REVOKE]);
   const revoke = async (): Promise<void> => {
     await ask('POST sys/leases/revoke', { lease_id: lease.lease_id, sync: true });
-    say('Revoked it.');
+    say('Lease revoked.');
     ended();
   };
   return (
     <p className="read">
-      {left > 0 ? `It lives for ${lasts(left)} more, until ${moment(endMs)}.` : 'It has ended.'} Its lease is{' '}
+      {left > 0 ? `Expires in ${lasts(left)}, on ${moment(endMs)}.` : 'The lease has expired.'} Lease ID:{' '}
       <code>{lease.lease_id}</code>.{' '}
       {left > 0 && may(REVOKE, 'update') && (
         <button
@@ -43,7 +43,7 @@ export function LeaseLife({ lease, ended }: LeaseLifeProps): ReactElement {
           className="link"
           onClick={() => void revoke().catch((error: unknown) => say(notDone('Not revoked.', error)))}
         >
-          Revoke it now
+          Revoke now
         </button>
       )}
     </p>

@@ -6,5 +6,5 @@ export const isInDoubt = (error: unknown): boolean => error instanceof ApiError 
 /** Says why a write failed, and whether it changed anything, as far as is known. @param what such as `Not saved.` */
 export const notDone = (what: string, error: unknown): string =>
   isInDoubt(error)
-    ? `${sentenceOf(error)} It may be done or not: look before you try again.`
+    ? `${sentenceOf(error)} The change may have been applied: check before you try again.`
     : `${what} ${sentenceOf(error)}`;

@@ -39,7 +39,7 @@ export function Well({ label, read, edition }: WellProps): ReactElement {
       const text = await read();
       if (turn === asked.current) await take(text);
     } catch (error) {
-      say(`Not read. ${sentenceOf(error)}`);
+      say(`Read failed. ${sentenceOf(error)}`);
     } finally {
       if (turn === asked.current) setAsking(false);
     }

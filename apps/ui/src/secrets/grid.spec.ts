@@ -36,10 +36,9 @@ it('has one row for a secret of several environments, ordered by folder', () => 
     ['shop', 'stripe', 'dev,prod'],
   ]);
   expect(rows.at(-1)?.owner).toBe('Payments');
-  expect(rows.filter((row) => FILTERS['Missing somewhere'](row, environments)).map(({ name }) => name)).toEqual([
-    'a',
-    'adyen',
-  ]);
+  expect(rows.filter((row) => FILTERS['Missing in an environment'](row, environments)).map(({ name }) => name)).toEqual(
+    ['a', 'adyen'],
+  );
   const nowMs = Date.parse('2026-03-05T00:00:00Z');
   expect(rows.filter((row) => FILTERS['Changed this week'](row, environments, nowMs)).map(({ name }) => name)).toEqual([
     'stripe',

@@ -56,7 +56,7 @@ const WEEK_MS = 7 * 86_400_000;
 /** What can be chosen above the grid. */
 export const FILTERS = {
   All: () => true,
-  'Missing somewhere': (row: GridRow, environments: readonly Environment[]) =>
+  'Missing in an environment': (row: GridRow, environments: readonly Environment[]) =>
     environments.length > 0 && !row.cells.has('') && row.cells.size < environments.length,
   'Changed this week': (row: GridRow, _: readonly Environment[], nowMs: number) =>
     [...row.cells.values()].some(({ updated }) => updated !== '' && nowMs - new Date(updated).getTime() < WEEK_MS),

@@ -163,7 +163,7 @@ export const overwriteSecret = (place: Place, data: string): Promise<void> =>
 
 /** Makes a secret where there is none yet. @param data JSON @throws ApiError */
 export async function makeSecret(place: Place, data: string): Promise<void> {
-  const taken = `There is a secret at ${place.path} already`;
+  const taken = `A secret already exists at ${place.path}`;
   if (!keepsVersions(place.mount)) {
     if (await isThere(place)) throw new ApiError(400, taken);
     return overwriteSecret(place, data);
@@ -173,7 +173,7 @@ export async function makeSecret(place: Place, data: string): Promise<void> {
   } catch (error) {
     // With `cas` 0 the server refuses to write over what is there.
     if (error instanceof ApiError && error.status === 400)
-      throw new ApiError(400, `${taken}, or the server wants something else: ${error.message}`);
+      throw new ApiError(400, `${taken}, or the server rejected the write: ${error.message}`);
     throw error;
   }
 }
@@ -187,12 +187,12 @@ async function isThere(place: Place): Promise<boolean> {
     if (!(error instanceof ApiError)) throw error;
     if (error.status === 404) return false;
     if (error.status !== 403) throw error;
-    throw new ApiError(400, 'You may not read there, so that nobody knows whether a secret would be lost');
+    throw new ApiError(400, 'You cannot read this path, so the write could overwrite an existing secret');
   }
 }
 
 function written({ data }: { readonly data: Written['data'] | null }): number {
-  if (!data) throw new ApiError(202, 'The server has written nothing yet: others have to approve it');
+  if (!data) throw new ApiError(202, 'Nothing was written yet: the request requires approval');
   return data.version;
 }
 

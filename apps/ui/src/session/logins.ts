@@ -2,14 +2,18 @@ import { ask, askData } from '../api/ask.ts';
 import { encodePath } from '../api/call.ts';
 import { finishEnding } from './ending.ts';
 
+export interface MfaMethod {
+  readonly id: string;
+  readonly type: string;
+  readonly name?: string;
+}
+
 /** What a login answers with, without the token: the server keeps that in the browser's cookie. */
 interface LoginAnswer {
   readonly auth?: {
     readonly mfa_requirement?: {
       readonly mfa_request_id: string;
-      readonly mfa_constraints: Readonly<
-        Record<string, { readonly any: readonly { readonly id: string; readonly type: string }[] }>
-      >;
+      readonly mfa_constraints: Readonly<Record<string, { readonly any: readonly MfaMethod[] }>>;
     } | null;
   } | null;
 }
@@ -31,7 +35,8 @@ declare module '../api/ask.ts' {
 /** What a login has yet to show. */
 export interface SecondFactor {
   readonly request: string;
-  readonly methods: readonly string[];
+  /** For each enforcement, the methods of which one is needed. */
+  readonly choices: readonly (readonly MfaMethod[])[];
 }
 
 /** Undefined: signed in. */
@@ -43,8 +48,11 @@ export type RunLogin = (login: () => Promise<LoginEnd>, isInWindow?: boolean) =>
 const endOf = (answer: LoginAnswer): LoginEnd => {
   const needed = answer.auth?.mfa_requirement;
   if (!needed) return undefined;
-  const methods = Object.values(needed.mfa_constraints).flatMap(({ any }) => any.slice(0, 1).map(({ id }) => id));
-  return { request: needed.mfa_request_id, methods };
+  // Enforcements with the same methods are satisfied together.
+  const choices = new Map(
+    Object.values(needed.mfa_constraints).map(({ any }) => [any.map(({ id }) => id).join(), any]),
+  );
+  return { request: needed.mfa_request_id, choices: [...choices.values()] };
 };
 
 /** The answer to such a question begins a session. */
@@ -90,10 +98,10 @@ export const loginByCertificate = (mount: string): Promise<LoginEnd> =>
 export const loginByGithub = (mount: string, token: string): Promise<LoginEnd> =>
   begin(() => ask('POST auth/{github}/login', { github: mount, token }, BEGIN));
 
-/** @throws ApiError 403 for a wrong code: the login waits on */
-export const showCode = ({ request, methods }: SecondFactor, code: string): Promise<LoginEnd> =>
+/** @param codes by method ID; '' for a push notification @throws ApiError 403 for a wrong code: the login waits on */
+export const showCodes = ({ request }: SecondFactor, codes: ReadonlyMap<string, string>): Promise<LoginEnd> =>
   begin(() => {
-    const mfa_payload = Object.fromEntries(methods.map((id) => [id, [code]]));
+    const mfa_payload = Object.fromEntries([...codes].map(([id, code]) => [id, [code]]));
     return ask('POST sys/mfa/validate', { mfa_request_id: request, mfa_payload }, BEGIN);
   });
 
@@ -124,16 +132,16 @@ export async function loginInWindow(mount: string, role: string): Promise<LoginE
     const redirect_uri = `${location.origin}/ui/vault/auth/${encodePath(mount)}/oidc/callback`;
     const asked = { oidc: mount, role, redirect_uri, client_nonce: nonce };
     const { auth_url: address } = await askData('POST auth/{oidc}/oidc/auth_url', asked);
-    if (!address) throw new Error('The server names no address: does the role allow this page?');
-    if (address.startsWith('?')) throw new Error('The issuer names no authorization endpoint.');
+    if (!address) throw new Error('The server returned no authorization URL. Check allowed_redirect_uris of the role.');
+    if (address.startsWith('?')) throw new Error('The OIDC provider has no authorization endpoint.');
     const { protocol, searchParams } = new URL(address);
-    if (!/^https?:$/.test(protocol)) throw new Error('The issuer names an address that is no website.');
+    if (!/^https?:$/.test(protocol)) throw new Error('The OIDC provider returned a URL that is not HTTP or HTTPS.');
     const state = searchParams.get('state');
-    if (!issuer) throw new Error('The browser opened no window. Allow windows for this page.');
+    if (!issuer) throw new Error('The browser blocked the sign-in window. Allow pop-ups for this page.');
     const back = callbackOf(state);
     issuer.location.href = address;
     const { refusal, state: own, code } = await back;
-    if (refusal !== '') throw new Error(`The issuer says: ${refusal.slice(0, REFUSAL_MAX)}`);
+    if (refusal !== '') throw new Error(`The OIDC provider returned an error: ${refusal.slice(0, REFUSAL_MAX)}`);
     const shown = { oidc: mount, state: own, code, client_nonce: nonce };
     return await begin(() => ask('GET auth/{oidc}/oidc/callback', shown, BEGIN));
   } finally {
@@ -146,7 +154,7 @@ function callbackOf(state: string | null): Promise<Callback> {
     const channel = new BroadcastChannel(CALLBACKS);
     const timer = setTimeout(() => {
       channel.close();
-      reject(new Error('The window did not come back in time.'));
+      reject(new Error('The sign-in window timed out.'));
     }, WINDOW_MS_MAX);
     channel.onmessage = ({ data }: MessageEvent<Callback>) => {
       if (data.state !== state) return;

@@ -28,7 +28,7 @@ declare module '../api/ask.ts' {
 /** A session whose policies do not even let it see itself. */
 const UNKNOWN: Session = {
   accessor: '',
-  display_name: 'somebody',
+  display_name: 'unknown',
   entity_id: '',
   expire_time: null,
   policies: [],

@@ -108,9 +108,9 @@ function gateOf(
 }
 
 const Away = (): ReactElement => (
-  <Gate title="This node does not answer">
+  <Gate title="This node is not responding">
     <p>
-      Nothing was changed. <code>{location.host}</code> is asked again every few seconds.
+      Nothing was changed. Retrying <code>{location.host}</code> every few seconds.
     </p>
   </Gate>
 );

@@ -34,10 +34,10 @@ export function useChoices(lock: () => void, query: string): readonly Choice[] {
     const secrets = [...here, ...found.filter((path) => !known.has(path))];
     return [
       ...screens.map(({ to, name }) => ({ group: 'Go to', name, run: () => navigate({ to }) })),
-      { group: 'Do', name: 'Lock', note: 'ends this session', run: lock },
-      { group: 'Do', name: 'Use dark colours', run: () => chooseScheme('dark') },
-      { group: 'Do', name: 'Use light colours', run: () => chooseScheme('light') },
-      { group: 'Do', name: 'Copy the address of this page', run: () => copy(location.href, 'the address') },
+      { group: 'Actions', name: 'Lock', note: 'ends this session', run: lock },
+      { group: 'Actions', name: 'Use dark theme', run: () => chooseScheme('dark') },
+      { group: 'Actions', name: 'Use light theme', run: () => chooseScheme('light') },
+      { group: 'Actions', name: 'Copy the URL of this page', run: () => copy(location.href, 'the URL') },
       ...secrets.map((path) => ({
         group: 'Secrets',
         name: path,
@@ -49,7 +49,7 @@ export function useChoices(lock: () => void, query: string): readonly Choice[] {
         run: () => navigate({ to: '/policies/$', params: { _splat: name } }),
       })),
       ...engines.map(({ path }) => ({
-        group: 'Engines and logins',
+        group: 'Engines and auth methods',
         name: path,
         run: () => navigate({ to: '/engine/$', params: { _splat: path } }),
       })),

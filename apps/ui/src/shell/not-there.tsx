@@ -4,9 +4,9 @@ import { PageHead } from '../parts/page-head.tsx';
 
 export const NotThere = (): ReactElement => (
   <>
-    <PageHead title="There is no such screen" />
+    <PageHead title="Page not found" />
     <p className="read">
-      The address leads nowhere. <Link to="/">Go to the overview</Link>.
+      There is no page at this URL. <Link to="/">Go to the overview</Link>.
     </p>
   </>
 );

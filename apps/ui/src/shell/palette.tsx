@@ -57,7 +57,7 @@ export function Palette({ lock, close }: PaletteProps): ReactElement {
           aria-controls="hits"
           aria-autocomplete="list"
           aria-activedescendant={hits.length > 0 ? `hit-${String(at)}` : undefined}
-          placeholder="A secret, a policy, an engine, a screen, an action"
+          placeholder="Secret, policy, engine, page or action"
           autoComplete="off"
           spellCheck={false}
           value={query}
@@ -68,7 +68,7 @@ export function Palette({ lock, close }: PaletteProps): ReactElement {
           }}
         />
       </label>
-      <div id="hits" className="hits" role="listbox" aria-label="Found">
+      <div id="hits" className="hits" role="listbox" aria-label="Results">
         {hits.map((hit, index) => (
           <div
             key={`${hit.group} ${hit.name}`}
@@ -84,16 +84,15 @@ export function Palette({ lock, close }: PaletteProps): ReactElement {
       </div>
       {hits.length === 0 && (
         <p className="palette-keys" role="status">
-          Nothing by that name that you may see.
+          No matches that you have access to.
         </p>
       )}
       <p className="palette-keys" aria-hidden="true">
         <span>
-          <kbd>↑</kbd>
-          <kbd>↓</kbd> choose
+          <kbd>↑</kbd> <kbd>↓</kbd> select
         </span>
         <span>
-          <kbd>Enter</kbd> go
+          <kbd>Enter</kbd> open
         </span>
         <span>
           <kbd>Esc</kbd> close

@@ -5,7 +5,7 @@ import type { Scheme } from '../look/scheme.ts';
 import { Icon } from '../parts/icon.tsx';
 
 const SCHEMES = [
-  { scheme: '', icon: 'system', label: 'As the system' },
+  { scheme: '', icon: 'system', label: 'System' },
   { scheme: 'light', icon: 'light', label: 'Light' },
   { scheme: 'dark', icon: 'dark', label: 'Dark' },
 ] as const satisfies readonly { scheme: Scheme; icon: string; label: string }[];
@@ -14,7 +14,7 @@ export function SchemeSwitch(): ReactElement {
   const [now, setNow] = useState(chosenScheme());
   return (
     <fieldset className="scheme">
-      <legend className="hide">Colours</legend>
+      <legend className="hide">Theme</legend>
       {SCHEMES.map(({ scheme, icon, label }) => (
         <label key={scheme} title={label}>
           <input

@@ -41,13 +41,13 @@ export function Shell({ session, lock, isAway }: ShellProps): ReactElement {
   return (
     <div className="shell">
       <a className="skip" href="#main">
-        Skip to the page
+        Skip to content
       </a>
       <Side session={session} lock={lock} find={() => setFinding(true)} />
       <main id="main" ref={main} className="page" tabIndex={-1}>
         {isAway && (
           <p className="trouble" role="alert">
-            <b>This node does not answer.</b> What you see is from before. It is asked again every few seconds.
+            <b>This node is not responding.</b> The data shown may be out of date. Retrying every few seconds.
           </p>
         )}
         <Suspense fallback={<Wait />}>

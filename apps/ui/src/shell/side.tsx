@@ -86,17 +86,25 @@ function Where({ session }: { readonly session: Session | undefined }): ReactEle
         <div>
           <dt>Nodes</dt>
           <dd className={serving < servers.length ? 'warn' : ''}>
-            {serving} of {servers.length} serving
+            {serving} of {servers.length} healthy
           </dd>
         </div>
       )}
       <div>
-        <dt>You</dt>
+        <dt>User</dt>
         <dd>{session?.display_name ?? '–'}</dd>
       </div>
       <div>
         <dt>Session</dt>
         <dd>{endOf(session)}</dd>
+      </div>
+      <div>
+        <dt>Help</dt>
+        <dd>
+          <a href="/ui/docs/" target="_blank" rel="noreferrer">
+            Manual
+          </a>
+        </dd>
       </div>
     </dl>
   );
@@ -105,5 +113,5 @@ function Where({ session }: { readonly session: Session | undefined }): ReactEle
 /** A token may outlast the session by far. */
 function endOf(session: Session | undefined): string {
   const leftMs = session?.expire_time ? new Date(session.expire_time).getTime() - nowMs() : Infinity;
-  return leftMs < SESSION_MS_MAX ? `${lasts(leftMs / 1000)} left` : `ends after ${lasts(IDLE_MS_MAX / 1000)} idle`;
+  return leftMs < SESSION_MS_MAX ? `${lasts(leftMs / 1000)} left` : `expires after ${lasts(IDLE_MS_MAX / 1000)} idle`;
 }

@@ -13,10 +13,10 @@ const twoHoursAgo = new Date(nowMs() - 2 * 3_600_000).toISOString();
 
 it.each([
   [{}, 'none yet'],
-  [{ last_snapshot_error: 'it rests' }, 'it rests'],
-  [{ last_snapshot_end: twoHoursAgo }, 'taken and read back 2 hours ago'],
+  [{ last_snapshot_error: 'paused' }, 'paused'],
+  [{ last_snapshot_end: twoHoursAgo }, 'taken and verified 2 hours ago'],
   [{ last_snapshot_end: twoHoursAgo, last_snapshot_error: 'disk full' }, 'failed 2 hours ago: disk full'],
-  [{ last_snapshot_end: twoHoursAgo, snapshot_start: twoHoursAgo }, 'one is being taken, begun 2 hours ago'],
+  [{ last_snapshot_end: twoHoursAgo, snapshot_start: twoHoursAgo }, 'in progress, started 2 hours ago'],
 ])('says how the last snapshot went: %j', (status, text) => {
   expect(resultOf({ ...NOTHING, ...status })).toBe(text);
 });

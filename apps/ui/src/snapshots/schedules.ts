@@ -75,7 +75,7 @@ export const removeSchedule = (name: string): Promise<void> =>
 /** How the last snapshot of a schedule went, or how the present one goes. */
 export function resultOf(status: Status): string {
   const { snapshot_start: start, last_snapshot_end: end, last_snapshot_error: error } = status;
-  if (start !== null) return `one is being taken, begun ${ago(start)}`;
+  if (start !== null) return `in progress, started ${ago(start)}`;
   if (end === null) return error === '' ? 'none yet' : error;
-  return error === '' ? `taken and read back ${ago(end)}` : `failed ${ago(end)}: ${error}`;
+  return error === '' ? `taken and verified ${ago(end)}` : `failed ${ago(end)}: ${error}`;
 }

@@ -32,6 +32,6 @@ describe('the head of a snapshot', () => {
       packed('state.bin', 'meta.json'),
     ];
     for (const other of others)
-      await expect(readSnapshotHead(new Blob([other]))).rejects.toThrow('This file is no snapshot.');
+      await expect(readSnapshotHead(new Blob([other]))).rejects.toThrow('This file is not a snapshot.');
   });
 });

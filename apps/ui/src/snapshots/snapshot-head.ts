@@ -16,7 +16,7 @@ const META = 'meta.json';
 /** It is some hundred bytes long. */
 const META_BYTES_MAX = 1 << 20;
 
-const NONE = 'This file is no snapshot.';
+const NONE = 'This file is not a snapshot.';
 
 /** The first bytes of what was compressed; no more is read. */
 async function* unpacked(file: Blob): AsyncGenerator<Uint8Array> {

@@ -54,7 +54,7 @@ class Wire {
   /** @throws RangeError behind the end */
   value(): Uint8Array {
     const length = this.uint32();
-    if (this.#at + length > this.#bytes.length) throw new RangeError('a value ends behind the certificate');
+    if (this.#at + length > this.#bytes.length) throw new RangeError('the certificate is truncated');
     this.#at += length;
     return this.#bytes.subarray(this.#at - length, this.#at);
   }

@@ -9,6 +9,6 @@ export function trustIn(line: string): Copies {
   const key = line.split(/\s+/, 2).join(' ');
   return {
     'For hosts': `echo ${quoted(key)} > ${FILE}\necho 'TrustedUserCAKeys ${FILE}' >> /etc/ssh/sshd_config\nsystemctl reload ssh`,
-    'For known_hosts of users': `@cert-authority * ${key}`,
+    "For users' known_hosts": `@cert-authority * ${key}`,
   };
 }

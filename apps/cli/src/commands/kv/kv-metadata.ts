@@ -10,22 +10,27 @@ import { kvApiPath, locateKv } from './kv-mount.ts';
 
 const settingFlags: readonly FlagSpec[] = [
   mountFlag,
-  { name: 'cas-required', kind: 'bool', help: 'Every write must name the current version.' },
+  { name: 'cas-required', kind: 'bool', help: 'Require check-and-set (-cas) on every write.' },
   {
     name: 'custom-metadata',
     kind: 'map',
     value: 'key=value',
-    help: 'A text to keep beside the key; may be given several times.',
+    help: 'Custom metadata as key=value; may be given several times.',
   },
-  { name: 'delete-version-after', kind: 'duration', value: 'duration', help: 'How long new versions live.' },
-  { name: 'max-versions', kind: 'int', value: 'int', help: 'How many versions the key keeps.' },
+  {
+    name: 'delete-version-after',
+    kind: 'duration',
+    value: 'duration',
+    help: 'Duration after which new versions are deleted.',
+  },
+  { name: 'max-versions', kind: 'int', value: 'int', help: 'Number of versions to keep.' },
   {
     name: 'metadata-cas',
     kind: 'int',
     value: 'int',
-    help: 'The version of the metadata that must be the current one.',
+    help: 'Check-and-set: the expected current metadata version.',
   },
-  { name: 'metadata-cas-required', kind: 'bool', help: 'Every write of the metadata must name its current version.' },
+  { name: 'metadata-cas-required', kind: 'bool', help: 'Require check-and-set on every metadata write.' },
 ];
 
 /** Only what was given; numbers and durations below 0 stand for nothing. */
@@ -85,7 +90,7 @@ const get: Command = {
   output: 'format',
   flags: [
     mountFlag,
-    { name: 'attribution', kind: 'bool', help: 'Not needed: the authors of versions are always shown.' },
+    { name: 'attribution', kind: 'bool', help: 'Has no effect: the author of each version is always shown.' },
   ],
   arguments: { min: 1, max: 1 },
   async run(context) {
@@ -153,7 +158,7 @@ export const kvMetadataCommands: readonly Command[] = [
       name: 'remove-custom-metadata',
       kind: 'texts',
       value: 'string',
-      help: 'A name of custom metadata to remove; may be given several times.',
+      help: 'Custom metadata key to remove; may be given several times.',
     },
   ]),
   get,

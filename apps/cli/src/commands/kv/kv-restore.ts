@@ -6,9 +6,9 @@ import { SILENCE_MS_MAX } from '../operator/operator-snapshot.ts';
 
 const restore: Command = {
   name: 'kv restore',
-  synopsis: 'Takes secrets out of a snapshot, and leaves all else as it is',
+  synopsis: 'Restores individual secrets from a snapshot',
   usage: '[options] SNAPSHOT PATH [TO]',
-  help: 'Brings a secret back as it was in a snapshot of this cluster, with its versions and metadata; or all below a folder that ends with "/".\n\n    $ vault kv restore -dry-run raft.snap secret/app/db\n    $ vault kv restore raft.snap secret/app/db secret/app/db-before',
+  help: 'Restores a secret, with its versions and metadata, from a snapshot of this cluster. A path that ends with "/" restores all secrets under it. Other data is not changed.\n\n    $ vault kv restore -dry-run raft.snap secret/app/db\n    $ vault kv restore raft.snap secret/app/db secret/app/db-before',
   http: true,
   output: 'format',
   flags: transferFlags,

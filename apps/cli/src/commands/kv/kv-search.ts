@@ -10,18 +10,23 @@ const search: Command = {
   name: 'kv search',
   synopsis: 'Finds secrets by path and custom metadata',
   usage: '[options] [TEXT]',
-  help: 'Finds the secrets, in all key-value stores, whose paths hold the text, in any case; without one, all. It tells of those that the token may list or read, and never looks at what is in them.\n\n    $ vault kv search billing\n    $ vault kv search -path=secret/team -custom-metadata=owner=ann',
+  help: 'Searches all KV mounts for secrets whose path contains TEXT, ignoring case. Without TEXT, all secrets match. Only secrets that the token may list or read are returned. Secret values are never searched.\n\n    $ vault kv search billing\n    $ vault kv search -path=secret/team -custom-metadata=owner=ann',
   http: true,
   output: 'format',
   flags: [
-    { name: 'path', kind: 'text', value: 'string', help: 'Only below this folder, which begins with a mount.' },
+    {
+      name: 'path',
+      kind: 'text',
+      value: 'string',
+      help: 'Search only under this path prefix, which starts with the mount path.',
+    },
     {
       name: 'custom-metadata',
       kind: 'map',
       value: 'key=value',
-      help: 'A text that was kept beside the key; without a value, any. May be given several times.',
+      help: 'Custom metadata to match, as key=value; an empty value matches any. May be given several times.',
     },
-    { name: 'limit', kind: 'int', value: 'int', help: 'At most so many; all if left out.' },
+    { name: 'limit', kind: 'int', value: 'int', help: 'Maximum number of results. The default is no limit.' },
   ],
   arguments: { min: 0, max: 1 },
   async run({ args, client, flags, print }) {

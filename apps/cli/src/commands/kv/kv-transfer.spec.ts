@@ -28,7 +28,7 @@ describe('kv copy', () => {
   const preview = { from: 'a', to: 'b', dry_run: true };
 
   it.each<[readonly string[], unknown, readonly unknown[]]>([
-    [[], expect.stringContaining('-force replaces them'), [{ from: 'a', to: 'b', overwrite: false }, preview]],
+    [[], expect.stringContaining('Use -force to replace them'), [{ from: 'a', to: 'b', overwrite: false }, preview]],
     [['-force'], 0, [{ from: 'a', to: 'b', overwrite: true }]],
     [['-dry-run'], 0, [preview]],
     [['-force', '-dry-run'], 0, [preview]],

@@ -17,8 +17,8 @@ export interface Transferred {
 }
 
 export const transferFlags: readonly FlagSpec[] = [
-  { name: 'dry-run', kind: 'bool', help: 'Show what would be done, and do nothing.' },
-  { name: 'force', kind: 'bool', help: 'Replace secrets that are there, with all their versions.' },
+  { name: 'dry-run', kind: 'bool', help: 'Show what would change, without changing anything.' },
+  { name: 'force', kind: 'bool', help: 'Replace existing secrets, including all their versions.' },
 ];
 
 type Kind = 'copy' | 'move';
@@ -40,7 +40,7 @@ async function transfer(context: CommandContext, kind: Kind, overwrite: boolean)
     const taken = preview.filter(({ replaces }) => replaces !== undefined);
     if (taken.length === 0) throw error;
     if (!context.print.value(preview)) showTransferred(context.print, taken);
-    throw new CommandError('Nothing was done: these are there already, and -force replaces them', 2);
+    throw new CommandError('Nothing was changed: these secrets already exist. Use -force to replace them', 2);
   }
 }
 
@@ -63,7 +63,7 @@ function transferCommand(kind: Kind, verb: string, done: string): Command {
     name: `kv ${kind}`,
     synopsis: `${verb} secrets with all their versions`,
     usage: '[options] FROM TO',
-    help: `${verb} a secret, or all below a folder that ends with "/", with versions and metadata: all of them at once, or none. It takes no right to read them. What would be replaced is shown, and replaced with -force only.\n\n    $ vault kv ${kind} secret/app/db secret/billing/db\n    $ vault kv ${kind} secret/app/ archive/app/`,
+    help: `${verb} a secret, or all secrets under a path that ends with "/", with versions and metadata. The operation is atomic and does not need read permission. Existing secrets at the destination are listed, and replaced only with -force.\n\n    $ vault kv ${kind} secret/app/db secret/billing/db\n    $ vault kv ${kind} secret/app/ archive/app/`,
     http: true,
     output: 'format',
     flags: transferFlags,

@@ -15,20 +15,20 @@ export const mountFlag: FlagSpec = {
   name: 'mount',
   kind: 'text',
   value: 'string',
-  help: 'Path of the mount; otherwise the first part of the path.',
+  help: 'Mount path of the KV engine. If omitted, it is taken from the start of the path.',
 };
-const versionFlag: FlagSpec = { name: 'version', kind: 'int', value: 'int', help: 'The version.' };
+const versionFlag: FlagSpec = { name: 'version', kind: 'int', value: 'int', help: 'Version number.' };
 const versionsFlag: FlagSpec = {
   name: 'versions',
   kind: 'texts',
   value: 'string',
-  help: 'The versions, separated by commas.',
+  help: 'Comma-separated version numbers.',
 };
 const casFlag: FlagSpec = {
   name: 'cas',
   kind: 'int',
   value: 'int',
-  help: 'The version that must be the current one; 0: there must be none.',
+  help: 'Check-and-set: the expected current version. With 0, the secret must not exist.',
 };
 
 type Data = Readonly<Record<string, unknown>>;
@@ -154,7 +154,7 @@ const patch: Command = {
   flags: [
     mountFlag,
     casFlag,
-    { name: 'method', kind: 'text', value: 'string', help: 'How: "patch", or "rw" (read, then write).' },
+    { name: 'method', kind: 'text', value: 'string', help: 'Patch method: "patch", or "rw" (read, then write).' },
     { name: 'remove-data', kind: 'texts', value: 'string', help: 'A key to remove; may be given several times.' },
   ],
   arguments: { min: 1, max: many, text: '>1' },
@@ -307,7 +307,7 @@ const rollback: Command = {
   name: 'kv rollback',
   synopsis: 'Rolls back to a previous version of data',
   usage: '[options] KEY',
-  help: 'Writes a previous version as the newest one.\n\n    $ vault kv rollback -mount=secret -version=2 foo',
+  help: 'Writes a previous version as the latest one.\n\n    $ vault kv rollback -mount=secret -version=2 foo',
   http: true,
   output: 'format',
   flags: [mountFlag, versionFlag],
@@ -366,7 +366,7 @@ const enableVersioning: Command = {
   name: 'kv enable-versioning',
   synopsis: 'Turns on versioning for a KV store',
   usage: '[options] KEY',
-  help: 'Turns a key-value store of version 1 into one of version 2.\n\n    $ vault kv enable-versioning secret',
+  help: 'Upgrades a KV mount from version 1 to version 2.\n\n    $ vault kv enable-versioning secret',
   http: true,
   output: 'format',
   arguments: { min: 1, max: 1 },

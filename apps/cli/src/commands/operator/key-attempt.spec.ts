@@ -9,8 +9,8 @@ describe('the attempt that a holder gives a share to', () => {
   });
 
   it.each([
-    ['somebody else began', { ...own, started_by_caller: false }, 'somebody else began'],
-    ['the server does not tell whose it is', { ...own, nonce: '' }, 'somebody else began'],
+    ['somebody else began', { ...own, started_by_caller: false }, 'someone else started'],
+    ['the server does not tell whose it is', { ...own, nonce: '' }, 'someone else started'],
     ['encrypts new shares for PGP keys', { ...own, pgp_fingerprints: ['ab'] }, 'PGP keys'],
     ['encrypts a root token for a PGP key', { ...own, pgp_fingerprint: 'ab' }, 'PGP keys'],
   ])('must be named by its nonce where %s', (_, attempt, reason) => {
@@ -19,6 +19,6 @@ describe('the attempt that a holder gives a share to', () => {
   });
 
   it('is no other one than the holder was told of', () => {
-    expect(() => chooseNonce(own, 'n0')).toThrow('another nonce');
+    expect(() => chooseNonce(own, 'n0')).toThrow('a different nonce');
   });
 });

@@ -16,13 +16,13 @@ export const fieldsOf = (answer: ApiResponse | undefined): Fields => answer?.dat
 /** What every such attempt has. */
 export const attemptFlags: readonly FlagSpec[] = [
   { name: 'init', kind: 'bool', help: 'Start an attempt.' },
-  { name: 'cancel', kind: 'bool', help: 'Cancel the attempt; without a token, with its -nonce.' },
-  { name: 'status', kind: 'bool', help: 'Print how far the attempt is.' },
+  { name: 'cancel', kind: 'bool', help: 'Cancel the attempt. Without a token, -nonce is required.' },
+  { name: 'status', kind: 'bool', help: 'Print the progress of the attempt.' },
 ];
 export const nonceFlag: FlagSpec = {
   name: 'nonce',
   kind: 'text',
-  help: 'Names the attempt; its beginner was told it, and tells you.',
+  help: 'Nonce of the attempt. Get it from the operator who started the attempt.',
 };
 
 /** What is sent to cancel an attempt. Vault reads the nonce from the body, and earlier releases from the query. */
@@ -45,7 +45,7 @@ export async function asHolder<T>(what: string, work: Promise<T>): Promise<T> {
     const told = failure(what, error);
     if (!(error instanceof ApiError) || !NOT_HOLDER.has(error.status) || !(told instanceof CommandError)) throw told;
     throw new CommandError(
-      `${told.message}\n\nThis server requires a token whose policies allow this: log in first, or use a listener that is open to key holders\n(docs/runbooks.md, "Nobody has a token").`,
+      `${told.message}\n\nThis server requires a token whose policies allow this: log in first, or use a listener that is open to key holders\n(docs/operations/runbooks.md, "Generate a root token").`,
       told.code,
     );
   }
@@ -94,9 +94,9 @@ function fingerprintsOf({ pgp_fingerprints: several, pgp_fingerprint: one }: Fie
 
 /** Why a holder must name the attempt; undefined for his own that hands its keys out in the clear. */
 function whyNamed(attempt: Fields): string | undefined {
-  if (fingerprintsOf(attempt) !== undefined) return 'its result is encrypted for PGP keys';
+  if (fingerprintsOf(attempt) !== undefined) return 'its result is encrypted with PGP keys';
   const isOther = attempt.started_by_caller === false || attempt.nonce === '';
-  return isOther ? 'somebody else began this attempt' : undefined;
+  return isOther ? 'someone else started this attempt' : undefined;
 }
 
 /**
@@ -108,12 +108,12 @@ export function chooseNonce(attempt: Fields, given: string): string {
   const told = typeof attempt.nonce === 'string' ? attempt.nonce : '';
   if (given !== '') {
     if (told !== '' && told !== given)
-      throw new CommandError('The attempt under way has another nonce: yours was cancelled, or has ended', 1);
+      throw new CommandError('The attempt in progress has a different nonce: yours was canceled or has completed', 1);
     return given;
   }
   const reason = whyNamed(attempt);
   if (reason === undefined) return told;
   throw new UsageError(
-    `Missing nonce value: ${reason}. Ask who began it for the nonce, and specify it via the -nonce flag`,
+    `Missing nonce value: ${reason}. Ask the operator who started it for the nonce, and specify it via the -nonce flag`,
   );
 }

@@ -5,17 +5,22 @@ const migrate: Command = {
   name: 'operator migrate',
   synopsis: 'Migrates data between storage backends',
   usage: '[options]',
-  help: 'Moves all data from one storage to another while no server runs, and compares both at the end. It can be stopped and run again: it goes on where it was. The data stays encrypted, and the keys that unseal it stay the same.\n\n    $ vault operator migrate -config=migrate.hcl\n\nThe file names both storages as a server\'s configuration does:\n\n    storage_source "postgresql" {\n      connection_url = "postgres://…"\n    }\n    storage_destination "raft" {\n      path    = "/var/lib/coffer"\n      node_id = "node-1"\n    }\n    cluster_addr = "https://node-1.example.com:8201"',
+  help: 'Copies all data from one storage backend to another while no server is running, then compares both. An interrupted migration resumes when it is run again. The data stays encrypted, and the unseal keys stay the same.\n\n    $ vault operator migrate -config=migrate.hcl\n\nThe file declares both backends in the syntax of the server configuration:\n\n    storage_source "postgresql" {\n      connection_url = "postgres://…"\n    }\n    storage_destination "raft" {\n      path    = "/var/lib/coffer"\n      node_id = "node-1"\n    }\n    cluster_addr = "https://node-1.example.com:8201"',
   flags: [
     { name: 'config', kind: 'text', value: 'string', help: 'File with storage_source and storage_destination.' },
-    { name: 'start', kind: 'text', value: 'string', help: 'Copy only keys from this one on.' },
+    { name: 'start', kind: 'text', value: 'string', help: 'Start copying at this key.' },
     {
       name: 'reset',
       kind: 'bool',
-      help: 'Give up a migration that was begun: remove what it copied. Nothing is migrated.',
+      help: 'Abandon an unfinished migration and remove what it copied. Nothing is migrated.',
     },
-    { name: 'max-parallel', kind: 'int', value: 'int', help: 'Values that are read at a time; 10 if left out.' },
-    { name: 'log-level', kind: 'text', value: 'string', help: 'Level of the log: trace, debug, info, warn, error.' },
+    {
+      name: 'max-parallel',
+      kind: 'int',
+      value: 'int',
+      help: 'Number of values to read in parallel. The default is 10.',
+    },
+    { name: 'log-level', kind: 'text', value: 'string', help: 'Log level: trace, debug, info, warn, error.' },
   ],
   arguments: { min: 0, max: 0 },
   async run({ flags }) {

@@ -8,7 +8,7 @@ const ROWS: readonly (readonly [string, string])[] = [
   ['Node', 'node_id'],
   ['Disk', 'disk'],
   ['Disk Error', 'disk_error'],
-  ['Storage Folder', 'disk_bytes'],
+  ['Storage Directory', 'disk_bytes'],
   ['Free Space', 'disk_free_bytes'],
   ['Free Space for Audit', 'audit_disk_free_bytes'],
   ['State', 'state_bytes'],
@@ -43,9 +43,9 @@ function cell(field: string, data: Readonly<Record<string, unknown>>): string {
 /** Vault has no such command: there, these figures are in the metrics alone. */
 export const raftStatusCommand: Command = {
   name: 'operator raft status',
-  synopsis: "Shows the condition and the sizes of a node's Raft storage",
+  synopsis: "Shows the health and size of a node's Raft storage",
   usage: '[options]',
-  help: 'Shows how the disk of the node is that is asked, and how large its log and state are.\n\n    $ vault operator raft status',
+  help: 'Shows the disk health of the node, and the size of its Raft log and state.\n\n    $ vault operator raft status',
   http: true,
   output: 'format',
   arguments: { min: 0, max: 0 },

@@ -45,7 +45,7 @@ const generateRoot: Command = {
   name: 'operator generate-root',
   synopsis: 'Generates a new root token',
   usage: '[options] [KEY]',
-  help: 'Makes a new root token by the key shares of several people.\n\n    $ vault operator generate-root -init\n\n    $ vault operator generate-root -nonce=<nonce> <share>\n\n    $ vault operator generate-root -decode=<encoded token> -otp=<otp>',
+  help: 'Generates a new root token from a quorum of key shares.\n\n    $ vault operator generate-root -init\n\n    $ vault operator generate-root -nonce=<nonce> <share>\n\n    $ vault operator generate-root -decode=<encoded token> -otp=<otp>',
   http: true,
   output: 'format',
   flags: [
@@ -54,7 +54,7 @@ const generateRoot: Command = {
     { name: 'generate-otp', kind: 'bool', help: 'Print a one-time password.' },
     { name: 'otp', kind: 'text', help: 'One-time password.' },
     { name: 'pgp-key', kind: 'text', help: 'File of a PGP public key for the token.' },
-    { name: 'recovery-token', kind: 'bool', help: 'Make the token of a server in recovery mode.' },
+    { name: 'recovery-token', kind: 'bool', help: 'Generate a recovery token for a server in recovery mode.' },
     nonceFlag,
   ],
   arguments: { min: 0, max: 1, text: '0-1' },
@@ -161,15 +161,29 @@ const oneTimePassword = (length: number): string =>
 
 const shareFlags: readonly FlagSpec[] = [
   ...attemptFlags,
-  { name: 'key-shares', kind: 'int', help: 'Number of shares to split the key into; 5 if left out.', aliases: ['n'] },
-  { name: 'key-threshold', kind: 'int', help: 'Number of shares that are needed; 3 if left out.', aliases: ['t'] },
+  {
+    name: 'key-shares',
+    kind: 'int',
+    help: 'Number of shares to split the key into. The default is 5.',
+    aliases: ['n'],
+  },
+  {
+    name: 'key-threshold',
+    kind: 'int',
+    help: 'Number of shares required to reconstruct the key. The default is 3.',
+    aliases: ['t'],
+  },
   nonceFlag,
-  { name: 'target', kind: 'text', help: 'What to change: "barrier" (the default) or "recovery".' },
-  { name: 'verify', kind: 'bool', help: 'With -init, the new shares must be given back once; else, speak of that.' },
-  { name: 'pgp-keys', kind: 'texts', help: 'Files of PGP public keys, separated by commas, one a share.' },
+  { name: 'target', kind: 'text', help: 'Keys to replace: "barrier" (the default) or "recovery".' },
+  {
+    name: 'verify',
+    kind: 'bool',
+    help: 'With -init, require verification of the new shares. Otherwise, act on the verification step.',
+  },
+  { name: 'pgp-keys', kind: 'texts', help: 'Comma-separated PGP public key files, one per share.' },
   { name: 'backup', kind: 'bool', help: 'Keep a copy of the PGP-encrypted shares in storage.' },
-  { name: 'backup-retrieve', kind: 'bool', help: 'Print that copy.' },
-  { name: 'backup-delete', kind: 'bool', help: 'Delete that copy.' },
+  { name: 'backup-retrieve', kind: 'bool', help: 'Print the backup of the PGP-encrypted shares.' },
+  { name: 'backup-delete', kind: 'bool', help: 'Delete the backup of the PGP-encrypted shares.' },
 ];
 
 /** Where the endpoints of a change of shares are. */
@@ -295,7 +309,7 @@ async function printNewShares(context: CommandContext, base: string, status: Fie
   const fingerprints = (answer.pgp_fingerprints ?? []) as readonly string[];
   print.line('');
   if (keys.length === 0) {
-    print.line('Success! The seal has a new key, which its key service guards: there are no shares of it.');
+    print.line('Success! The seal has a new key, protected by its KMS. There are no key shares.');
     return 0;
   }
   keys.forEach((key, index) => {
@@ -318,7 +332,7 @@ async function printNewShares(context: CommandContext, base: string, status: Fie
     return 0;
   }
   print.line(
-    `\nVault has created a new ${kind} key, split into ${shares} key shares and a key\nthreshold of ${threshold}. These will not be active until after verification is complete.\nKeep the present key shares until then: if the operation is cancelled, or Vault\nis sealed, the new shares are discarded.\n`,
+    `\nVault has created a new ${kind} key, split into ${shares} key shares and a key\nthreshold of ${threshold}. These will not be active until after verification is complete.\nKeep the current key shares until then: if the operation is cancelled, or Vault\nis sealed, the new shares are discarded.\n`,
   );
   const read = { method: 'GET', path: `${base}/verify` } as const;
   return printShares(context, fieldsOf(await withErrorPrefix('Error reading rekey status', client.send(read))), true);
@@ -366,14 +380,14 @@ function statusRows(status: Fields): readonly (readonly string[])[] {
 const rekey = changeOfShares(
   'operator rekey',
   'Generates new unseal keys',
-  'Makes new key shares by the present shares of several people. The token needs access to sys/rekey, unless the listener is\nopen to key holders.\n\n    $ vault operator rekey -init -key-shares=5 -key-threshold=3',
+  'Generates new key shares from a quorum of the current ones. The token needs access to sys/rekey, unless the listener is\nopen to key holders.\n\n    $ vault operator rekey -init -key-shares=5 -key-threshold=3',
   REKEY,
 );
 
 const rotateKeys = changeOfShares(
   'operator rotate-keys',
   'Generates new unseal keys, with a token',
-  'Makes new key shares by the present shares of several people; the token needs sudo on sys/rotate/root.\n\n    $ vault operator rotate-keys -init -key-shares=5 -key-threshold=3',
+  'Generates new key shares from a quorum of the current ones. The token needs sudo on sys/rotate/root.\n\n    $ vault operator rotate-keys -init -key-shares=5 -key-threshold=3',
   ROTATE,
 );
 

@@ -57,7 +57,7 @@ const save: Command = {
   name: 'operator raft snapshot save',
   synopsis: 'Saves a snapshot of the current state of the Raft cluster into a file',
   usage: '<snapshot_file>',
-  help: 'Saves a snapshot into a file, which appears only once it is whole and every sum in it was checked.\n\n    $ vault operator raft snapshot save raft.snap',
+  help: 'Saves a snapshot to a file. The file is created only after the snapshot is complete and its checksums are verified.\n\n    $ vault operator raft snapshot save raft.snap',
   http: true,
   output: 'format',
   arguments: { min: 1, max: 1 },
@@ -117,20 +117,22 @@ async function withSealState(client: ApiClient, error: unknown): Promise<never> 
   // Where this fails, too, the first failure has told all.
   const seal = await client.send({ method: 'GET', path: 'sys/seal-status', wrapTtl: '' }).catch(() => undefined);
   if (seal?.sealed !== true) throw error;
-  const state = seal.initialized === true ? 'is sealed' : 'is not initialised';
-  throw new ConnectionError(`${error.message}\n\nThe node ${state} now. Only an unsealed node takes a snapshot.`);
+  const state = seal.initialized === true ? 'is sealed' : 'is not initialized';
+  throw new ConnectionError(
+    `${error.message}\n\nThe node ${state} now. A snapshot can be restored only to an unsealed node.`,
+  );
 }
 
 const inspect: Command = {
   name: 'operator raft snapshot inspect',
   synopsis: 'Inspects raft snapshot',
   usage: '[options] <snapshot_file>',
-  help: 'Checks every sum in the file of a snapshot and shows what it is made of. Nothing in it is decrypted, and no server is asked.\n\n    $ vault operator raft snapshot inspect raft.snap',
+  help: 'Verifies the checksums of a snapshot file and summarizes its contents. Nothing is decrypted, and no server is contacted.\n\n    $ vault operator raft snapshot inspect raft.snap',
   output: 'format',
   flags: [
-    { name: 'details', kind: 'bool', help: 'Show what lies below which keys. The default is true.' },
-    { name: 'depth', kind: 'int', value: 'int', help: 'Segments of a key that are shown. The default is 2.' },
-    { name: 'filter', kind: 'text', value: 'string', help: 'Count only keys that begin with it.' },
+    { name: 'details', kind: 'bool', help: 'Show counts and sizes by key prefix. The default is true.' },
+    { name: 'depth', kind: 'int', value: 'int', help: 'Number of key segments to group by. The default is 2.' },
+    { name: 'filter', kind: 'text', value: 'string', help: 'Count only keys with this prefix.' },
   ],
   arguments: { min: 1, max: 1 },
   async run({ flags, args, print }) {

@@ -31,7 +31,7 @@ function timeOf({ flags }: CommandContext, name: string): Readonly<Record<string
   const isDay = DAY.test(text);
   if (isDay ? Number.isNaN(Date.parse(text)) : !TIME.test(text))
     throw new UsageError(
-      `invalid value ${JSON.stringify(text)} for flag -${name}: expected a month (2026-12), a day, a time by RFC 3339, or seconds since 1970`,
+      `invalid value ${JSON.stringify(text)} for flag -${name}: expected a month (2026-12), a day, an RFC 3339 time, or a Unix timestamp`,
     );
   return { [name.replace('-', '_')]: isDay ? new Date(text).toISOString() : text };
 }
@@ -76,9 +76,9 @@ const usage: Command = {
       name: 'start-time',
       kind: 'text',
       value: 'time',
-      help: 'Start of the period; as the server is configured otherwise, usually a year before its end.',
+      help: "Start of the period. The default is the server's reporting period, usually one year before the end.",
     },
-    { name: 'end-time', kind: 'text', value: 'time', help: 'End of the period; now otherwise.' },
+    { name: 'end-time', kind: 'text', value: 'time', help: 'End of the period. The default is now.' },
   ],
   arguments: { min: 0, max: 0 },
   async run(context) {

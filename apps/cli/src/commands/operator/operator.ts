@@ -11,12 +11,18 @@ import { textsIn } from '../../texts-in.ts';
 
 const keyFlags: readonly FlagSpec[] = [
   { name: 'key-shares', kind: 'int', value: 'int', help: 'Number of shares to split the key into.', aliases: ['n'] },
-  { name: 'key-threshold', kind: 'int', value: 'int', help: 'Number of shares that are needed.', aliases: ['t'] },
+  {
+    name: 'key-threshold',
+    kind: 'int',
+    value: 'int',
+    help: 'Number of shares required to reconstruct the key.',
+    aliases: ['t'],
+  },
   {
     name: 'pgp-keys',
     kind: 'texts',
     value: 'string',
-    help: 'Files of PGP public keys, separated by commas, one a share.',
+    help: 'Comma-separated PGP public key files, one per share.',
   },
 ];
 
@@ -24,7 +30,7 @@ const init: Command = {
   name: 'operator init',
   synopsis: 'Initializes a server',
   usage: '[options]',
-  help: 'Initializes a server: makes its keys, and splits the key that unseals it.\n\n    $ vault operator init -key-shares=3 -key-threshold=2',
+  help: 'Initializes a server: generates its encryption keys and splits the unseal key into shares.\n\n    $ vault operator init -key-shares=3 -key-threshold=2',
   http: true,
   output: 'format',
   flags: [
@@ -35,10 +41,25 @@ const init: Command = {
       kind: 'bool',
       help: 'Print whether it is initialized. Exit code: 0 if so, 2 if not, 1 for an error.',
     },
-    { name: 'recovery-shares', kind: 'int', value: 'int', help: 'For seals that unseal by themselves.' },
-    { name: 'recovery-threshold', kind: 'int', value: 'int', help: 'For seals that unseal by themselves.' },
-    { name: 'recovery-pgp-keys', kind: 'texts', value: 'string', help: 'For seals that unseal by themselves.' },
-    { name: 'stored-shares', kind: 'int', value: 'int', help: 'For seals that keep shares.' },
+    { name: 'recovery-shares', kind: 'int', value: 'int', help: 'Number of recovery key shares. Auto-unseal only.' },
+    {
+      name: 'recovery-threshold',
+      kind: 'int',
+      value: 'int',
+      help: 'Number of shares required to reconstruct the recovery key. Auto-unseal only.',
+    },
+    {
+      name: 'recovery-pgp-keys',
+      kind: 'texts',
+      value: 'string',
+      help: 'Comma-separated PGP public key files, one per recovery key share. Auto-unseal only.',
+    },
+    {
+      name: 'stored-shares',
+      kind: 'int',
+      value: 'int',
+      help: 'Number of shares that the seal stores. Auto-unseal only.',
+    },
   ],
   arguments: { min: 0, max: 0 },
   async run(context) {
@@ -61,7 +82,7 @@ const init: Command = {
       'Error initializing',
       client.send({ method: 'PUT', path: 'sys/init', body: plan.body }),
     );
-    if (!answer) throw new CommandError('Error initializing: no answer');
+    if (!answer) throw new CommandError('Error initializing: empty response');
     return printInit(context, answer, plan);
   },
 };
@@ -88,7 +109,7 @@ async function initPlan({ flags, probe }: CommandContext): Promise<InitPlan> {
   const wrong = others.find((name) => flags.has(name));
   if (wrong !== undefined)
     throw new UsageError(
-      `-${wrong} does not fit a seal of type ${String(seal?.type ?? 'unknown')}: use -${ours[others.findIndex((name) => name === wrong)] ?? ''}`,
+      `-${wrong} does not apply to a seal of type ${String(seal?.type ?? 'unknown')}: use -${ours[others.findIndex((name) => name === wrong)] ?? ''}`,
     );
   // 0 is what a flag has that was not given
   const shares = flags.int(sharesFlag) || DEFAULT_SHARES;
@@ -144,12 +165,16 @@ const unseal: Command = {
   name: 'operator unseal',
   synopsis: 'Unseals a server',
   usage: '[options] [KEY]',
-  help: 'Gives a key share to a server; it is asked for if left out.\n\n    $ vault operator unseal',
+  help: 'Submits an unseal key share to a server. If KEY is omitted, the command prompts for it.\n\n    $ vault operator unseal',
   http: true,
   output: 'format',
   flags: [
-    { name: 'reset', kind: 'bool', help: 'Begin anew; right shares still count for an hour.' },
-    { name: 'migrate', kind: 'bool', help: 'Part of a seal migration.' },
+    {
+      name: 'reset',
+      kind: 'bool',
+      help: 'Reset the unseal progress. Valid shares that were already submitted still count for an hour.',
+    },
+    { name: 'migrate', kind: 'bool', help: 'Submit the share as part of a seal migration.' },
   ],
   arguments: { min: 0, max: 1, text: '1' },
   async run(context) {
@@ -178,7 +203,7 @@ const seal: Command = {
   name: 'operator seal',
   synopsis: 'Seals a server',
   usage: '[options]',
-  help: 'Seals a server: it forgets its keys and answers no requests until it is unsealed.\n\n    $ vault operator seal',
+  help: 'Seals a server: it discards its keys from memory and serves no requests until it is unsealed.\n\n    $ vault operator seal',
   http: true,
   arguments: { min: 0, max: 0 },
   async run({ client, print }) {
@@ -192,7 +217,7 @@ const stepDown: Command = {
   name: 'operator step-down',
   synopsis: 'Forces the active node to step down',
   usage: '[options]',
-  help: 'Makes the active node hand over to a standby.\n\n    $ vault operator step-down',
+  help: 'Makes the active node transfer leadership to a standby.\n\n    $ vault operator step-down',
   http: true,
   arguments: { min: 0, max: 0 },
   async run({ client, print }) {
@@ -229,7 +254,7 @@ const keyStatus: Command = {
   name: 'operator key-status',
   synopsis: 'Provides information about the active encryption key',
   usage: '[options]',
-  help: 'Shows the term, age and use of the newest encryption key.\n\n    $ vault operator key-status',
+  help: 'Shows the term, install time and encryption count of the active encryption key.\n\n    $ vault operator key-status',
   http: true,
   output: 'format',
   arguments: { min: 0, max: 0 },
@@ -246,7 +271,7 @@ const rotate: Command = {
   name: 'operator rotate',
   synopsis: 'Rotates the underlying encryption key',
   usage: '[options]',
-  help: 'Adds a new encryption key; what is written from now on is encrypted with it.\n\n    $ vault operator rotate',
+  help: 'Adds a new encryption key to the keyring. New writes are encrypted with it.\n\n    $ vault operator rotate',
   http: true,
   output: 'format',
   arguments: { min: 0, max: 0 },
@@ -305,10 +330,10 @@ const diagnose: Command = {
       name: 'config',
       kind: 'texts',
       value: 'string',
-      help: 'File or folder of configuration; may be given several times.',
+      help: 'Configuration file or directory; may be given several times.',
     },
-    { name: 'skip', kind: 'texts', value: 'string', help: 'Checks to leave out: listener, storage, autounseal.' },
-    { name: 'debug', kind: 'bool', help: 'Taken for scripts: all that is found is printed anyway.' },
+    { name: 'skip', kind: 'texts', value: 'string', help: 'Checks to skip: listener, storage, autounseal.' },
+    { name: 'debug', kind: 'bool', help: 'Accepted for compatibility: all results are always printed.' },
   ],
   output: 'format',
   arguments: { min: 0, max: Number.POSITIVE_INFINITY },

@@ -30,9 +30,9 @@ const quoted = (word: string): string => (/^[\w@%+=:,./-]+$/.test(word) ? word :
 /** Answers "why was I denied?". */
 export const policyExplain: Command = {
   name: 'policy explain',
-  synopsis: 'Says which rule allows or refuses a request, and what would grant it',
+  synopsis: 'Explains which rule allows or denies a request',
   usage: '[options] PATH [PARAMETER K=V...]',
-  help: 'Says which rule of which policy decides of a request, why no other one does, and the smallest policy that would grant it. Nothing is done at the path.\n\n    $ vault policy explain -operation=write secret/data/app',
+  help: 'Shows which policy rule decides a request, why other rules do not apply, and the minimal policy that would allow it. The request is not executed.\n\n    $ vault policy explain -operation=write secret/data/app',
   http: true,
   output: 'format',
   flags: [
@@ -40,21 +40,21 @@ export const policyExplain: Command = {
       name: 'operation',
       kind: 'text',
       value: 'string',
-      help: 'read, list, write, create, update, patch, delete or scan; read if left out.',
+      help: 'read, list, write, create, update, patch, delete or scan. The default is read.',
     },
     {
       name: 'accessor',
       kind: 'text',
       value: 'string',
-      help: 'Accessor of another token; otherwise it is the own one.',
+      help: 'Accessor of the token to check. The default is your own token.',
     },
     {
       name: 'client-address',
       kind: 'text',
       value: 'string',
-      help: 'Where the request comes from; otherwise from here.',
+      help: 'Client address to assume. The default is your own.',
     },
-    { name: 'wrap', kind: 'text', value: 'duration', help: 'For how long the answer is wrapped.' },
+    { name: 'wrap', kind: 'text', value: 'duration', help: 'Response wrapping TTL to assume.' },
   ],
   arguments: { min: 1, max: Number.POSITIVE_INFINITY, text: '1' },
   async run(context) {

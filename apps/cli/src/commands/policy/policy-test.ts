@@ -14,9 +14,9 @@ const TOKEN_TTL = '1m';
  */
 export const policyTest: Command = {
   name: 'policy test',
-  synopsis: 'Says what a policy allows, and whom a change of it concerns',
+  synopsis: 'Shows what a policy allows, and whom a change would affect',
   usage: '[options] NAME|FILE [PATH...]',
-  help: 'Prints what a token with this policy alone may do on some paths. Without a path they are read from standard input, one a line.\n\n    $ vault policy test dev-policy secret/data/dev/myapp\n\nOf a file (.hcl, .json, or "-" for standard input) it says who would gain and who would lose if it were the policy of that name, and which rules have no effect. Nothing is written.\n\n    $ vault policy test dev-policy.hcl',
+  help: 'Prints what a token with this policy alone may do on some paths. Without a path they are read from standard input, one per line.\n\n    $ vault policy test dev-policy secret/data/dev/myapp\n\nGiven a file (.hcl, .json, or "-" for standard input), it shows who would gain or lose access if the file replaced the policy of that name, and which rules have no effect. Nothing is written.\n\n    $ vault policy test dev-policy.hcl',
   http: true,
   output: 'format',
   flags: [
@@ -24,7 +24,7 @@ export const policyTest: Command = {
       name: 'name',
       kind: 'text',
       value: 'string',
-      help: 'The policy that a file is for; otherwise as the file is called.',
+      help: 'Name of the policy that the file would replace. The default is the file name.',
     },
   ],
   arguments: { min: 1, max: Number.POSITIVE_INFINITY },
@@ -34,7 +34,7 @@ export const policyTest: Command = {
     const name = foldName((args[0] ?? '').trim());
     const given = args.length > 1 ? args.slice(1) : readInput().split('\n');
     const paths = [...new Set(given.map((path) => path.trim()).filter((path) => path !== ''))];
-    if (paths.length === 0) throw new CommandError('No path given: name some, or write them to standard input', 1);
+    if (paths.length === 0) throw new CommandError('No path given: pass paths as arguments or on standard input', 1);
     const failure = `Error testing policy named ${name}`;
     const policy = client.send({ method: 'GET', path: `sys/policies/acl/${name}` });
     if (!(await withErrorPrefix(failure, orMissing(policy)))) throw new CommandError(`No policy named: ${name}`);
@@ -54,7 +54,7 @@ export const policyTest: Command = {
     const found = paths.map((path) => [path, answer?.data?.[path]] as const);
     if (print.value(Object.fromEntries(found))) return 0;
     for (const [path, capabilities] of found) {
-      if (!Array.isArray(capabilities)) throw new CommandError(`${failure}: the answer lacks ${path}`);
+      if (!Array.isArray(capabilities)) throw new CommandError(`${failure}: the response lacks ${path}`);
       const text = capabilities.map(String).join(', ');
       print.line(paths.length === 1 ? text : `${path}: ${text}`);
     }

@@ -25,7 +25,8 @@ interface Trial {
 /** Says what would change if a file were the policy of its name. @returns the exit code */
 export async function tryPolicyFile({ client, args, flags, print, readInput }: CommandContext): Promise<number> {
   const [file = '', ...paths] = args;
-  if (file === '-' && !flags.text('name')) throw new UsageError('Say which policy it is for: -name=NAME -');
+  if (file === '-' && !flags.text('name'))
+    throw new UsageError('A policy on standard input needs a name: use -name=NAME -');
   const name = foldName(flags.text('name') ?? basename(file).replace(/\.(hcl|json)$/, ''));
   const policy = await readPolicy(file, readInput);
   const answer = await withErrorPrefix(
@@ -37,7 +38,7 @@ export async function tryPolicyFile({ client, args, flags, print, readInput }: C
   for (const { line, text } of trial.warnings) print.line(`Warning: line ${String(line)}: ${text}`);
   const tokens = trial.complete
     ? `Tokens with the policy "${name}"`
-    : `Tokens with the policy "${name}", as far as looked at`;
+    : `Tokens with the policy "${name}" (partial count)`;
   print.line(`${tokens}: ${String(trial.tokens)}`);
   const rows = [
     ...rowsOf('(this policy alone)', trial.changes),

@@ -47,7 +47,7 @@ export class CheckSettings {
   texts(name: string): readonly string[] {
     const value = this.#values[name];
     if (!Array.isArray(value) || !value.every((item) => typeof item === 'string'))
-      throw this.#refuse(name, 'expected a list of texts');
+      throw this.#refuse(name, 'expected a list of strings');
     return value;
   }
 

@@ -42,10 +42,10 @@ export const rootIssuedLeaves: HealthCheck = {
       left--;
       const [id] = roots.find(([, root]) => leaf.issuerName === root.subjectName && hasSigned(root, leaf)) ?? [];
       if (id === undefined) continue;
-      const message = `The root has signed the certificate ${serial}, which is no authority: let an intermediate do that, so that the root can be replaced.`;
+      const message = `The root CA signed the leaf certificate ${serial}. Issue leaf certificates from an intermediate CA, so that the root can be replaced.`;
       findings.set(id, { status: 'warning', endpoint: mount.endpoint(`issuer/${id}`), message });
     }
     if (findings.size > 0 || roots.length === 0) return [...findings.values()];
-    return [{ status: 'ok', endpoint: mount.endpoint('certs'), message: 'Roots have signed authorities alone.' }];
+    return [{ status: 'ok', endpoint: mount.endpoint('certs'), message: 'Root CAs have signed only CA certificates.' }];
   },
 };

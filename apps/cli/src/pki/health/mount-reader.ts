@@ -87,7 +87,7 @@ export class MountReader {
         throw new Unreadable({ status: 'insufficient_permissions', endpoint, message });
       }
       if (error.errors.some((text) => /unsupported (path|operation)/.test(text))) {
-        const message = 'The check needs this, which the server does not have: it is of an older version.';
+        const message = 'This check needs an endpoint that the server does not have. The server version is too old.';
         throw new Unreadable({ status: 'invalid_version', endpoint, message });
       }
       if (error.status === 404) return undefined;

@@ -40,11 +40,11 @@ export const roleAllowsGlobWildcards: HealthCheck = {
   name: 'role_allows_glob_wildcards',
   settings: {},
   run: (mount) =>
-    eachRole(mount, 'No role allows wildcard certificates for names with a "*" of its own.', (role) => {
+    eachRole(mount, 'No role combines wildcard certificates with glob domains.', (role) => {
       const globs = textsIn(role['allowed_domains']).filter((domain) => domain.includes('*'));
       const isOpen = role['allow_wildcard_certificates'] === true && role['allow_glob_domains'] === true;
       if (!isOpen || globs.length === 0) return undefined;
-      const message = `The role allows wildcard certificates, and any name like ${globs.join(', ')}, so wildcards of all kinds: use a role for each.`;
+      const message = `The role allows wildcard certificates and the glob domains ${globs.join(', ')}, which permits arbitrary wildcards: use separate roles.`;
       return { status: 'warning', message };
     }),
 };
@@ -55,9 +55,8 @@ export const roleNoStoreFalse: HealthCheck = {
   async run(mount, settings) {
     const allowed = settings.texts('allowed_roles');
     const status = (await mount.read('config/crl'))['auto_rebuild'] === true ? 'informational' : 'warning';
-    const message =
-      'The role stores each certificate, which may become many: keep their time short, or set no_store=true.';
-    return eachRole(mount, 'Roles store no certificates, or may do so.', (role, name) =>
+    const message = 'The role stores every certificate, which can grow large: use short TTLs, or set no_store=true.';
+    return eachRole(mount, 'Roles store no certificates, or are allowed to store them.', (role, name) =>
       role['no_store'] === true || allowed.includes(name) ? undefined : { status, message },
     );
   },

@@ -145,6 +145,6 @@ async function checkType(client: ApiClient, mount: string): Promise<void> {
   const { type } = (await ask(`sys/internal/ui/mounts/${mount}`)) ?? {};
   if (type === 'pki' && !mount.startsWith('auth/')) return;
   if (type === undefined && (await ask(`${mount}/cert/ca`))?.['certificate'] !== undefined) return;
-  const found = typeof type === 'string' ? `its type is ${type}` : 'no PKI mount answers there';
+  const found = typeof type === 'string' ? `its type is ${type}` : 'no PKI engine is mounted there';
   throw new CommandError(`refusing to run PKI health-check on ${mount}: ${found}`, 1);
 }

@@ -30,18 +30,18 @@ export const auditVisibility: HealthCheck = {
         ...open
           .filter((name) => !shown.includes(name) && !ignored.includes(name))
           .map((name): Finding => {
-            const message = `The audit log hides ${name}, which is no secret: add it to ${setting}.`;
+            const message = `The audit log HMACs ${name}, which is not sensitive: add it to ${setting}.`;
             return { status: 'informational', endpoint, message };
           }),
         ...SECRET.filter((name) => shown.includes(name)).map((name): Finding => {
-          const message = `The audit log shows ${name}, which is a secret: take it out of ${setting}.`;
+          const message = `The audit log shows ${name}, which is sensitive: remove it from ${setting}.`;
           return { status: 'warning', endpoint, message };
         }),
       ];
     });
     return findings.length > 0
       ? findings
-      : [{ status: 'ok', endpoint, message: 'The audit log shows what it should, and no more.' }];
+      : [{ status: 'ok', endpoint, message: 'The audit log HMAC settings are as recommended.' }];
   },
 };
 
@@ -54,8 +54,8 @@ export const allowIfModifiedSince: HealthCheck = {
       hasAll(textsIn(tuning['passthrough_request_headers']), ['If-Modified-Since']) &&
       hasAll(textsIn(tuning['allowed_response_headers']), ['Last-Modified']);
     const message = isOn
-      ? 'Clients can ask for lists and authorities only where these have changed.'
-      : 'Clients fetch lists and authorities whole each time: pass If-Modified-Since through, and allow Last-Modified.';
+      ? 'Clients can use If-Modified-Since to fetch CRLs and CA certificates only when they have changed.'
+      : 'Clients download CRLs and CA certificates in full every time: pass If-Modified-Since through, and allow Last-Modified.';
     return [{ status: isOn ? 'ok' : 'informational', endpoint: mount.tuneEndpoint, message }];
   },
 };

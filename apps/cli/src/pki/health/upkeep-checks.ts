@@ -16,7 +16,7 @@ export const enableAutoTidy: HealthCheck = {
     const config = await mount.read('config/auto-tidy');
     const endpoint = mount.endpoint('config/auto-tidy');
     if (config['enabled'] !== true) {
-      const message = 'The mount does not tidy by itself: enable auto-tidy, or it grows for ever.';
+      const message = 'Auto-tidy is disabled: enable it, or storage grows without limit.';
       return [{ status: 'informational', endpoint, message }];
     }
     const findings = ['interval_duration', 'pause_duration'].flatMap((name): Finding[] => {
@@ -25,7 +25,7 @@ export const enableAutoTidy: HealthCheck = {
       const status = (['critical', 'warning'] as const).find((one) => ms >= settings.milliseconds(`${name}_${one}`));
       return status ? [{ status, endpoint, message: `${name} is long (${value}): tidying may not keep up.` }] : [];
     });
-    return findings.length > 0 ? findings : [{ status: 'ok', endpoint, message: 'The mount tidies by itself.' }];
+    return findings.length > 0 ? findings : [{ status: 'ok', endpoint, message: 'Auto-tidy is enabled.' }];
   },
 };
 
@@ -64,14 +64,26 @@ export const enableAcmeIssuance: HealthCheck = {
     if ((await mount.read('config/acme'))['enabled'] !== true) {
       const issuers = [...(await mount.issuers()).values()];
       return issuers.every(isRoot)
-        ? [{ status: 'not_applicable', endpoint, message: 'The mount has no intermediate that could issue by ACME.' }]
-        : [{ status: 'informational', endpoint, message: 'Enable ACME, so that servers renew by themselves.' }];
+        ? [
+            {
+              status: 'not_applicable',
+              endpoint,
+              message: 'The mount has no intermediate CA that could issue certificates through ACME.',
+            },
+          ]
+        : [
+            {
+              status: 'informational',
+              endpoint,
+              message: 'Enable ACME, so that servers can renew their certificates automatically.',
+            },
+          ];
     }
     const { path } = await mount.read('config/cluster');
     const isSet = typeof path === 'string' && path.startsWith('https://');
     const message = isSet
-      ? `Clients get certificates by ACME at ${path}/acme/directory.`
-      : 'ACME is enabled and cannot work: path needs an address that begins with https://.';
+      ? `Clients get certificates through ACME at ${path}/acme/directory.`
+      : 'ACME is enabled but cannot work: path in config/cluster must be an https:// URL.';
     return [{ status: isSet ? 'ok' : 'warning', endpoint: mount.endpoint('config/cluster'), message }];
   },
 };

@@ -26,8 +26,12 @@ export const caValidityPeriod: HealthCheck = {
       const end = dayOf(certificate.notAfterMs);
       for (const status of ['critical', 'warning', 'informational'] as const)
         if (leftMs(certificate.notAfterMs) < settings.milliseconds(`${kind}_expiry_${status}`))
-          return { status, endpoint, message: `The issuer ends on ${end}: begin to replace it by one with a new key.` };
-      return { status: 'ok', endpoint, message: `The issuer is good until ${end}.` };
+          return {
+            status,
+            endpoint,
+            message: `The issuer expires on ${end}: start rotating to an issuer with a new key.`,
+          };
+      return { status: 'ok', endpoint, message: `The issuer is valid until ${end}.` };
     });
   },
 };
@@ -61,7 +65,7 @@ async function judgeList(
   const { thisUpdateMs, nextUpdateMs = Infinity } = readRevocationList(Buffer.from(crl));
   const endpoint = mount.endpoint(path);
   const limitMs = thisUpdateMs + ((nextUpdateMs - thisUpdateMs) * percent) / 100;
-  if (systemClock.nowMs() < limitMs) return [{ status: 'ok', endpoint, message: 'The list is new enough.' }];
-  const message = `Over ${String(percent)} % of the list's time is over, which ends on ${dayOf(nextUpdateMs)}: rotate it.`;
+  if (systemClock.nowMs() < limitMs) return [{ status: 'ok', endpoint, message: 'The CRL is up to date.' }];
+  const message = `Over ${String(percent)} % of the CRL's validity period has passed. It expires on ${dayOf(nextUpdateMs)}: rotate it.`;
   return [{ status: isDisabled ? 'informational' : 'critical', endpoint, message }];
 }

@@ -70,8 +70,8 @@ function logged<Data>(exporter: Exporter<Data>, signal: string, log: Log): Expor
     export: (data, done) =>
       exporter.export(data, (result) => {
         const hasFailed = result.code === ExportResultCode.FAILED;
-        if (hasFailed && !isFailing) log.warn('telemetry cannot be sent', { signal, error: result.error });
-        if (!hasFailed && isFailing) log.info('telemetry is sent again', { signal });
+        if (hasFailed && !isFailing) log.warn('failed to export telemetry', { signal, error: result.error });
+        if (!hasFailed && isFailing) log.info('telemetry export has recovered', { signal });
         isFailing = hasFailed;
         done(result);
       }),

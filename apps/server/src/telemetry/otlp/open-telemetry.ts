@@ -53,7 +53,7 @@ export async function startOpenTelemetry(
     recordRequest: (finished) => tracer && recordRequestSpan(tracer, finished, systemClock.nowMs()),
     async shutdown() {
       for (const result of await Promise.allSettled([tracing?.shutdown(), metering?.shutdown()]))
-        if (result.status === 'rejected') log.warn('the last telemetry was not sent', { error: result.reason });
+        if (result.status === 'rejected') log.warn('failed to flush telemetry at shutdown', { error: result.reason });
     },
   };
 }

@@ -1,6 +1,6 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { OUTCOMES } from '../../audit/audit-log.ts';
+import { OUTCOME_LABELS, OUTCOMES } from '../../audit/audit-log.ts';
 import type { AuditQuestion } from '../../audit/audit-log.ts';
 import { fromLocal, toLocal } from '../../words/local-time.ts';
 
@@ -37,13 +37,20 @@ export function AuditForm({ question, found, ask }: AuditFormProps): ReactElemen
       />
     </label>
   );
-  const choice = (name: 'operation' | 'outcome', label: string, choices: readonly string[]): ReactElement => (
+  const choice = <T extends string>(
+    name: 'operation' | 'outcome',
+    label: string,
+    choices: readonly T[],
+    labels?: Record<T, string>,
+  ): ReactElement => (
     <label className="field">
       {label}
       <select value={typed[name] ?? ''} onChange={(event) => set({ [name]: event.target.value })}>
         <option value="">any</option>
         {choices.map((each) => (
-          <option key={each}>{each}</option>
+          <option key={each} value={each}>
+            {labels?.[each].toLowerCase() ?? each}
+          </option>
         ))}
       </select>
     </label>
@@ -68,18 +75,18 @@ export function AuditForm({ question, found, ask }: AuditFormProps): ReactElemen
       }}
     >
       {input('path', 'Path', 'secret/data/shop/*')}
-      {input('name', 'Who', 'userpass-ann')}
+      {input('name', 'User', 'userpass-ann')}
       {choice('operation', 'Operation', OPERATIONS)}
-      {choice('outcome', 'Outcome', OUTCOMES)}
-      {input('address', 'From address', '10.0.0.7')}
+      {choice('outcome', 'Outcome', OUTCOMES, OUTCOME_LABELS)}
+      {input('address', 'Client address', '10.0.0.7')}
       {time('since', 'Since')}
       {time('until', 'Until')}
       <label className="field grow">
-        With this token or value
+        Token or value
         <input
           type="password"
           value={text}
-          placeholder="something that was found"
+          placeholder="for example, a leaked token"
           autoComplete="off"
           onChange={(event) => setText(event.target.value)}
         />

@@ -41,18 +41,19 @@ export function Audit(): ReactElement {
   });
   return (
     <>
-      <PageHead title="Who did what?" copies={copiesOfSearch(question, found.text !== '')}>
+      <PageHead title="Audit log" copies={copiesOfSearch(question, found.text !== '')}>
         <p role="status">
           {log.isPending
             ? 'Searching the logs of all nodes.'
-            : log.data && `${summaryOf(entries, pages.at(-1), silent)}${isLooking ? ' Searching on.' : ''}`}
+            : log.data && `${summaryOf(entries, pages.at(-1), silent)}${isLooking ? ' Still searching.' : ''}`}
         </p>
       </PageHead>
       <AuditForm question={question} found={found.text} ask={ask} />
       {log.error && <Failure error={log.error} path="the audit log" operation="search" />}
       {silent.length > 0 && (
         <p className="warn" role="alert">
-          {listed(silent)} did not answer: what {silent.length === 1 ? 'this node' : 'these nodes'} recorded is missing.{' '}
+          {listed(silent)} did not respond: entries that {silent.length === 1 ? 'this node' : 'these nodes'} recorded is
+          missing.{' '}
           <button type="button" className="link" onClick={() => ask(question, found.text)}>
             Search again
           </button>
@@ -86,5 +87,5 @@ export function Audit(): ReactElement {
 function summaryOf(entries: readonly AuditEntry[], last: AuditPage | undefined, silent: readonly string[]): string {
   const number = entries.length === 0 ? 'Nothing found' : `${count(entries.length, 'request')} found`;
   if (last?.searched_back_to) return `${number} back to ${moment(last.searched_back_to)}.`;
-  return `${number} ${silent.length === 0 ? 'in the whole log' : 'on the nodes that answered'}.`;
+  return `${number} ${silent.length === 0 ? 'in the whole log' : 'on the nodes that responded'}.`;
 }

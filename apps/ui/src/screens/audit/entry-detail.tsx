@@ -1,6 +1,7 @@
 import { useEffect, useRef } from 'react';
 import type { ReactElement, ReactNode } from 'react';
 import { Link } from '@tanstack/react-router';
+import { OUTCOME_LABELS } from '../../audit/audit-log.ts';
 import type { AuditEntry } from '../../audit/audit-log.ts';
 import { WhyLink } from '../../audit/why-link.tsx';
 import { copy } from '../../parts/copy.ts';
@@ -29,45 +30,45 @@ export function EntryDetail({ found, close }: EntryDetailProps): ReactElement {
   }, []);
   const text = JSON.stringify(entry, null, 2);
   return (
-    <aside className="entry" aria-label="One request">
+    <aside className="entry" aria-label="Request details">
       <h2>
-        {outcome === 'fine' ? 'Done' : outcome === 'refused' ? 'Refused' : 'Failed'}
+        {OUTCOME_LABELS[outcome]}
         <button type="button" className="link" onClick={close}>
           Close
         </button>
       </h2>
       <dl>
-        <Fact name="When">{momentExactly(time)}</Fact>
-        <Fact name="Who">
+        <Fact name="Time">{momentExactly(time)}</Fact>
+        <Fact name="User">
           {auth?.display_name === undefined ? (
-            'nobody that was signed in'
+            'unauthenticated'
           ) : (
             <Link to="/audit" search={{ name: auth.display_name }}>
               {auth.display_name}
             </Link>
           )}
         </Fact>
-        <Fact name="What">
+        <Fact name="Request">
           {operation}{' '}
           <Link to="/audit" search={{ path }}>
             <code>{path}</code>
           </Link>
         </Fact>
         {request.namespace?.path !== undefined && <Fact name="Namespace">{request.namespace.path}</Fact>}
-        <Fact name="From">
+        <Fact name="Client address">
           <Link to="/audit" search={{ address }}>
             {address}
           </Link>
         </Fact>
         <Fact name="Node">{node}</Fact>
-        {error !== undefined && <Fact name="Why">{auth?.policy_results?.reason ?? error.trim()}</Fact>}
+        {error !== undefined && <Fact name="Reason">{auth?.policy_results?.reason ?? error.trim()}</Fact>}
       </dl>
       <p className="row">
         <WhyLink found={found} className="button">
-          Why refused?
+          Explain denial
         </WhyLink>
         <Link className="button" to="/audit" search={{ request: id }}>
-          Only this one
+          Show only this request
         </Link>
         <button type="button" className="button" onClick={() => void copy(text, 'the entry')}>
           Copy

@@ -1,6 +1,7 @@
 import { useEffect, useRef } from 'react';
 import type { KeyboardEvent, ReactElement } from 'react';
 import { useWindowVirtualizer } from '@tanstack/react-virtual';
+import { OUTCOME_LABELS } from '../../audit/audit-log.ts';
 import type { AuditEntry } from '../../audit/audit-log.ts';
 import { momentExactly } from '../../words/time.ts';
 
@@ -45,7 +46,7 @@ export function EntryList({ entries, open, choose, nearEnd }: EntryListProps): R
     <ol
       ref={list}
       className="log"
-      aria-label="Requests, the newest first"
+      aria-label="Requests, newest first"
       style={{ height: virtual.getTotalSize() }}
       onKeyDown={go}
     >
@@ -81,11 +82,13 @@ function EntryRow({ found, at, isOpen, choose }: EntryRowProps): ReactElement {
   return (
     <button type="button" data-at={at} aria-pressed={isOpen} onClick={() => choose(found)}>
       <span className="n">{momentExactly(time)}</span>
-      <span className="strong">{auth?.display_name ?? 'somebody'}</span>
+      <span className="strong">{auth?.display_name ?? 'unauthenticated'}</span>
       <span>{request.operation}</span>
       <code title={request.path}>{request.path}</code>
       <span className="wide">{request.remote_address}</span>
-      <span className={outcome === 'fine' ? '' : 'warn'}>{outcome === 'fine' ? '' : outcome}</span>
+      <span className={outcome === 'fine' ? '' : 'warn'}>
+        {outcome === 'fine' ? '' : OUTCOME_LABELS[outcome].toLowerCase()}
+      </span>
     </button>
   );
 }

@@ -42,7 +42,7 @@ export function Calendar({ certificates, day, choose }: CalendarProps): ReactEle
             className={own === dayOf(today) ? 'today' : ''}
             disabled={here.length === 0}
             aria-pressed={day === own}
-            aria-label={`${name}, ${here.length === 0 ? 'nothing ends' : `${listed(names)} ${here.length === 1 ? 'ends' : 'end'}`}`}
+            aria-label={`${name}, ${here.length === 0 ? 'nothing expires' : `${listed(names)} ${here.length === 1 ? 'expires' : 'expire'}`}`}
             onClick={() => choose(day === own ? undefined : own)}
           >
             <span>{at === 0 || date.getDate() === 1 ? name : date.getDate()}</span>

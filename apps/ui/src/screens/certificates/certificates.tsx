@@ -35,10 +35,10 @@ export function Certificates(): ReactElement {
         {!isPending && !error && (
           <p>
             {mount === undefined
-              ? 'There are none that you may list.'
+              ? 'There are no certificates that you have permission to list.'
               : living.length === 0
-                ? 'None that was given out here is valid.'
-                : `${isPartial ? 'At least ' : ''}${count(living.length, 'certificate')} given out here ${living.length === 1 ? 'is' : 'are'} valid.`}
+                ? 'There are no valid issued certificates.'
+                : `${isPartial ? 'At least ' : ''}${count(living.length, 'certificate')} issued here ${living.length === 1 ? 'is' : 'are'} valid.`}
           </p>
         )}
       </PageHead>
@@ -51,7 +51,7 @@ export function Certificates(): ReactElement {
             <Calendar certificates={living} day={day} choose={setDay} />
           </div>
           <h2>
-            {day === undefined ? 'What ends first' : `On ${dayName(day)}`}
+            {day === undefined ? 'Expiring first' : `On ${dayName(day)}`}
             {day !== undefined && (
               <button type="button" className="link" onClick={() => setDay(undefined)}>
                 Show all
@@ -83,8 +83,8 @@ const CertificateTable = ({
         <th>Name</th>
         <th className="wide">Issuer</th>
         <th className="wide lifetime">Lifetime, from a month ago to three months from now</th>
-        <th className="n">Lives</th>
-        <th className="n">Ends in</th>
+        <th className="n">Validity</th>
+        <th className="n">Expires in</th>
       </tr>
     </thead>
     <tbody>

@@ -30,10 +30,10 @@ export function AllPaths({ mount, at, name }: AllPathsProps): ReactElement {
     <>
       {error && <Failure error={error} path="sys/internal/specs/openapi" retry={refetch} />}
       {isPending && <Wait />}
-      {data && !chosen && <p className="read">Nothing is here that you may use.</p>}
+      {data && !chosen && <p className="read">You do not have access to any path of this mount.</p>}
       {chosen && (
         <div className="resources">
-          <nav aria-label="What is in it">
+          <nav aria-label="API paths">
             {resources.map(({ template }) => (
               <Link
                 key={template}

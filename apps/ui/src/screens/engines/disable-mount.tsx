@@ -26,11 +26,11 @@ export function DisableMount({ mount: { path, type }, close }: DisableMountProps
       {type === 'kv' ? (
         <Stored path={path} />
       ) : path.startsWith('auth/') ? (
-        <p>Its users, roles and settings are destroyed. Everybody who signed in by it is signed out.</p>
+        <p>Its users, roles and configuration are destroyed. All tokens that it issued are revoked.</p>
       ) : (
-        <p>Its keys, roles and settings are destroyed. The credentials that it gave out are revoked.</p>
+        <p>Its keys, roles and configuration are destroyed. All credentials that it issued are revoked.</p>
       )}
-      <p>This happens at once, and nothing brings it back but a snapshot of the cluster.</p>
+      <p>This takes effect immediately. Only restoring a snapshot can undo it.</p>
     </Question>
   );
 }

@@ -32,7 +32,7 @@ export function EnableMount({ kind, types, close }: EnableMountProps): ReactElem
   };
   return (
     <Question
-      title={kind === 'auth' ? 'Enable a login' : 'Enable an engine'}
+      title={kind === 'auth' ? 'Enable an auth method' : 'Enable a secrets engine'}
       action="Enable"
       isReady={type !== '' && path !== ''}
       act={enable}
@@ -45,7 +45,11 @@ export function EnableMount({ kind, types, close }: EnableMountProps): ReactElem
           type={setType}
         />
         <FieldInput
-          field={{ name: 'Path', schema: { description: 'Requests to it begin with this.' }, isRequired: true }}
+          field={{
+            name: 'Path',
+            schema: { description: 'The mount path: the prefix of its API paths.' },
+            isRequired: true,
+          }}
           value={typedPath ?? type}
           type={setTypedPath}
         />

@@ -26,8 +26,8 @@ export function Engine(): ReactElement {
   const isOwn = Own !== undefined && at === undefined;
   return (
     <>
-      <nav className="crumbs" aria-label="Where this is">
-        <Link to="/engines">Engines and logins</Link>
+      <nav className="crumbs" aria-label="Breadcrumb">
+        <Link to="/engines">Engines and auth methods</Link>
         <Icon name="right" />
       </nav>
       <PageHead
@@ -36,12 +36,12 @@ export function Engine(): ReactElement {
           <div className="row">
             {type === 'kv' && (
               <Link className="button" to="/secrets" onClick={() => rememberStore(mount)}>
-                Its secrets
+                View secrets
               </Link>
             )}
             {canTryLogin(mount, type) && at !== TRY && (
               <Link className="button" to="/engine/$" params={{ _splat: mount }} search={{ at: TRY }}>
-                Try it
+                Test
               </Link>
             )}
             {(isOwn || at === TRY) && (

@@ -24,13 +24,13 @@ export function Engines(): ReactElement {
   const isLogin = ({ path }: AnyMount): boolean => path.startsWith('auth/');
   return (
     <>
-      <PageHead title="Engines and logins" copies={copiesOf({ path: 'sys/mounts', does: 'read' })} />
+      <PageHead title="Engines and auth methods" copies={copiesOf({ path: 'sys/mounts', does: 'read' })} />
       {error && <Failure error={error} path="sys/mounts" operation="list" retry={refetch} />}
       {isPending && <Wait />}
       {!isPending && !error && (
         <>
           <Mounts title="Secrets engines" kind="secret" mounts={mounts.filter((mount) => !isLogin(mount))} />
-          <Mounts title="Logins" kind="auth" mounts={mounts.filter(isLogin)} />
+          <Mounts title="Auth methods" kind="auth" mounts={mounts.filter(isLogin)} />
         </>
       )}
     </>
@@ -61,14 +61,14 @@ function Mounts({ title, kind, mounts }: MountsProps): ReactElement {
     <>
       <h2>{title}</h2>
       {mounts.length === 0 ? (
-        <p className="read">There are none that you may use.</p>
+        <p className="read">There are none that you have access to.</p>
       ) : (
         <table>
           <thead>
             <tr>
               <th>Path</th>
               <th>Type</th>
-              <th className="wide">What it is for</th>
+              <th className="wide">Description</th>
               <th>
                 <span className="hide">Action</span>
               </th>
@@ -90,7 +90,7 @@ function Mounts({ title, kind, mounts }: MountsProps): ReactElement {
         <p className="row">
           <button type="button" className="button" onClick={() => setEnabling(true)}>
             <Icon name="plus" />
-            {kind === 'auth' ? 'Enable a login' : 'Enable an engine'}
+            {kind === 'auth' ? 'Enable an auth method' : 'Enable a secrets engine'}
           </button>
         </p>
       )}
@@ -124,8 +124,8 @@ function MountRow({ mount: { path, type, description }, may, disable }: MountRow
         <td>
           <span className="row">
             {canTryLogin(path, type) && (
-              <Link to="/engine/$" params={{ _splat: path }} search={{ at: 'try' }} aria-label={`Try it, ${path}`}>
-                Try it
+              <Link to="/engine/$" params={{ _splat: path }} search={{ at: 'try' }} aria-label={`Test, ${path}`}>
+                Test
               </Link>
             )}
             {SERVICES.has(type) && !path.startsWith('auth/') && may(`${path}check`, 'update') && (

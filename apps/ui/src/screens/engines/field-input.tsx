@@ -16,7 +16,7 @@ export function FieldInput({ field: { name, schema, isRequired }, value, type }:
   const usual =
     schema.default === undefined || schema.default === ''
       ? ''
-      : `usually ${typeof schema.default === 'string' ? schema.default : JSON.stringify(schema.default)}`;
+      : `default: ${typeof schema.default === 'string' ? schema.default : JSON.stringify(schema.default)}`;
   const shared = {
     value,
     required: isRequired,
@@ -43,7 +43,7 @@ export function FieldInput({ field: { name, schema, isRequired }, value, type }:
           ))}
         </select>
       ) : isLong ? (
-        <textarea {...shared} rows={3} spellCheck={false} placeholder={isOnePerLine(schema) ? 'one a line' : usual} />
+        <textarea {...shared} rows={3} spellCheck={false} placeholder={isOnePerLine(schema) ? 'one per line' : usual} />
       ) : schema.type === 'integer' ? (
         <input {...shared} inputMode="numeric" autoComplete="off" placeholder={usual} />
       ) : (

@@ -19,9 +19,10 @@ export function Leaves({ answer, close }: LeavesProps): ReactElement {
   }, [answer, close]);
   return (
     <p className="foot">
-      This answer leaves the page after {STAYS_MIN} minutes.{' '}
+      This response is cleared after {STAYS_MIN} minutes.{' '}
       <button type="button" className="link" onClick={close}>
-        Close it now
+        {' '}
+        Clear it now{' '}
       </button>
     </p>
   );

@@ -40,16 +40,16 @@ export function MakeForm({ mount, template, kind, ask, also, done }: MakeFormPro
   const make = async (): Promise<void> => {
     const path = mount + template.replace(/\{\w+\}/, name.trim());
     const told = await askDeclared<{ data?: Data | null }>('POST', path, { ...bodyOf(fields, typed), ...also });
-    say(`Made the ${kind} ${name.trim()}.`);
+    say(`Created the ${kind} ${name.trim()}.`);
     await queries.invalidateQueries({ queryKey: ['names-in'] });
     done(name.trim(), told?.data ?? undefined);
   };
   return (
     <>
       <h2>New {kind}</h2>
-      <ActForm action={`Make the ${kind}`} isReady={name.trim() !== '' && !isTaken} act={make}>
+      <ActForm action={`Create ${kind}`} isReady={name.trim() !== '' && !isTaken} act={make}>
         <FieldInput field={{ name: 'Name', schema: {}, isRequired: true }} value={name} type={setName} />
-        {isTaken && <p className="refused">There is a {kind} of this name already.</p>}
+        {isTaken && <p className="refused">A {kind} with this name already exists.</p>}
         {fields.map((field) => (
           <FieldInput
             key={field.name}

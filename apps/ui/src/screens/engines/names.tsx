@@ -20,7 +20,7 @@ export function Names({ names, row }: NamesProps): ReactElement {
     <>
       {names.length > SEARCHED_FROM && <Search label="Search names" text={query} type={setQuery} />}
       <LongList names={found} row={row} />
-      {word !== '' && found.length === 0 && <p className="hint">None has “{query}” in its name.</p>}
+      {word !== '' && found.length === 0 && <p className="hint">No name contains “{query}”.</p>}
     </>
   );
 }

@@ -51,10 +51,10 @@ export function ResourceActions({ path, resource, may, typed, setTyped }: Resour
   const tell = (error: unknown): void =>
     setFailure(
       error instanceof SyntaxError
-        ? 'Not written. An object has to be JSON: { "key": "value" }.'
+        ? 'Not written. An object must be JSON: { "key": "value" }.'
         : error instanceof ApiError && error.status === 404
-          ? 'Not done. Nothing is there.'
-          : notDone('Not done.', error),
+          ? 'Nothing was found at this path.'
+          : notDone('The request failed.', error),
     );
   const write = async (): Promise<void> => ask('POST', 'Written.', bodyOf(resource.fields, typed));
   const mayWrite = resource.canWrite && may('update', 'create');
@@ -94,7 +94,7 @@ export function ResourceActions({ path, resource, may, typed, setTyped }: Resour
           }}
         >
           <h2>Write</h2>
-          <p className="hint">What you leave empty is not sent.</p>
+          <p className="hint">Empty fields are not sent.</p>
           {resource.fields.map((field) => (
             <FieldInput
               key={field.name}
@@ -122,7 +122,7 @@ export function ResourceActions({ path, resource, may, typed, setTyped }: Resour
           act={() => ask('DELETE', 'Deleted.')}
           close={() => setLeaving(false)}
         >
-          <p>It is gone at once, and does not come back.</p>
+          <p>This takes effect immediately and cannot be undone.</p>
         </Question>
       )}
     </>

@@ -95,7 +95,7 @@ function There({ folder, choose }: ThereProps): ReactElement | null {
   if (names.length === 0) return null;
   return (
     <>
-      <h2>There are</h2>
+      <h2>Existing entries</h2>
       <Names
         names={names}
         row={(name) => (

@@ -41,7 +41,7 @@ export function Section({ mount, folder, title, kind, head, row }: SectionProps)
       {!isPending && !mayList && (
         <Named label={`Name of the ${kind}`} open={(name) => setNamed([...new Set([...named, name])])} />
       )}
-      {!isPending && mayList && !error && names.length === 0 && <p className="read">There is none yet.</p>}
+      {!isPending && mayList && !error && names.length === 0 && <p className="read">None yet.</p>}
       {shown.length > 0 && <LongTable names={shown} head={head} row={row} />}
     </section>
   );

@@ -69,7 +69,7 @@ export function Things({ mount, folder, kind, name, make, children }: ThingsProp
       {isMaking ? (
         <section>{make((next) => void go(next))}</section>
       ) : chosen === undefined ? (
-        <p className="read">{isEmpty ? `There is no ${kind} yet.` : `Name the ${kind} that you want to use.`}</p>
+        <p className="read">{isEmpty ? `There is no ${kind} yet.` : `Enter the name of the ${kind} to use.`}</p>
       ) : (
         <section key={chosen}>
           {children(chosen)}

@@ -18,11 +18,11 @@ export function TryLogin({ mount }: { readonly mount: string }): ReactElement {
   const [login] = loginsOf(document, mount);
   return (
     <section>
-      <h2>Try it</h2>
+      <h2>Test</h2>
       {login ? (
         <LoginForm mount={mount} login={login} />
       ) : (
-        <p className="read">This login wants more than a form can send: sign in by it in a private window.</p>
+        <p className="read">This auth method cannot be tested from a form. Sign in with it in a private window.</p>
       )}
     </section>
   );
@@ -51,8 +51,10 @@ function LoginForm({ mount, login }: LoginFormProps): ReactElement {
   };
   return (
     <>
-      <p className="read">The server logs in as this person, tells what came of it, and ends the session at once.</p>
-      <ActForm action="Try it" isReady={path !== undefined} act={act}>
+      <p className="read">
+        The server logs in with these credentials, reports the result, and revokes the token immediately.
+      </p>
+      <ActForm action="Test" isReady={path !== undefined} act={act}>
         {fields.map((field) => (
           <FieldInput
             key={field.name}
@@ -73,14 +75,14 @@ function Outcome({ trial }: { readonly trial: Trial }): ReactElement {
   if (wantsFactor)
     return (
       <p className="read" role="status">
-        The login is right. It wants a second factor before it tells more.
+        The credentials are valid. The login requires MFA to continue.
       </p>
     );
   return (
     <p className="read" role="status">
-      <b>It lets this person in</b>, with the policies {listed(policies)}
-      {groups && (groups.length === 0 ? ', in no group' : `, in the groups ${listed(groups)}`)}. A session{' '}
-      {seconds === 0 ? 'does not end' : `lasts ${lasts(seconds)}`}.
+      <b>Login succeeded</b>, with the policies {listed(policies)}{' '}
+      {groups && (groups.length === 0 ? ', in no group' : `, in the groups ${listed(groups)}`)}. The token{' '}
+      {seconds === 0 ? 'does not expire' : `lasts ${lasts(seconds)}`}.
     </p>
   );
 }

@@ -25,7 +25,7 @@ export function TryService({ path, name, found }: TryServiceProps): ReactElement
     setAsking(true);
     try {
       await askDeclared('POST', path);
-      found({ isWell: true, text: 'It answers, and lets the engine in.' });
+      found({ isWell: true, text: 'The connection and the credentials work.' });
     } catch (error) {
       found({ isWell: false, text: sentenceOf(error) });
     } finally {
@@ -33,14 +33,8 @@ export function TryService({ path, name, found }: TryServiceProps): ReactElement
     }
   };
   return (
-    <button
-      type="button"
-      className="link"
-      disabled={isAsking}
-      aria-label={`Try it, ${name}`}
-      onClick={() => void ask()}
-    >
-      Try it
+    <button type="button" className="link" disabled={isAsking} aria-label={`Test, ${name}`} onClick={() => void ask()}>
+      Test
     </button>
   );
 }

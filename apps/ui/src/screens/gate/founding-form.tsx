@@ -31,7 +31,7 @@ export function FoundingForm({ isRecovery, isBusy, begin }: FoundingFormProps): 
     >
       <NumberField label={`Number of ${kind}`} min={1} value={shares} choose={setShares} />
       <NumberField
-        label={isRecovery ? 'How many of them make a new root token' : 'How many of them unseal a node'}
+        label={isRecovery ? 'Recovery key threshold' : 'Key threshold'}
         min={shares > 1 ? 2 : 1}
         max={shares}
         value={threshold}
@@ -39,12 +39,12 @@ export function FoundingForm({ isRecovery, isBusy, begin }: FoundingFormProps): 
       />
       <p className="hint">
         {isRecovery
-          ? 'This node unseals itself. Recovery keys are for emergencies: give each to another person.'
-          : 'Give each share to another person. After a restart, a node waits for them.'}
+          ? 'This node uses auto-unseal. Recovery keys are for emergencies, such as generating a root token: give each to a different person.'
+          : 'Give each share to a different person. After a restart, a node stays sealed until it receives the threshold number of shares.'}
       </p>
       <label className="check">
         <input type="checkbox" checked={isEncrypted} onChange={(event) => setEncrypted(event.target.checked)} />
-        Encrypt them by PGP keys
+        Encrypt them with PGP keys
       </label>
       {isEncrypted &&
         places.map((at) => (
@@ -58,13 +58,13 @@ export function FoundingForm({ isRecovery, isBusy, begin }: FoundingFormProps): 
         ))}
       {isEncrypted && (
         <PgpField
-          label="PGP public key for the root token, if you want"
+          label="PGP public key for the root token (optional)"
           value={rootTokenPgpKey}
           type={setRootTokenPgpKey}
         />
       )}
       <button className="button primary big" disabled={isBusy}>
-        Begin a cluster
+        Initialize
       </button>
     </form>
   );

@@ -29,8 +29,8 @@ export function KeptCheck({ shares, rootToken, goOn, goBack }: KeptCheckProps): 
     }
   };
   return (
-    <Gate title="Show that you have them">
-      <p>Take them from where you keep them. This page forgets all keys when it goes on.</p>
+    <Gate title="Confirm that you saved the keys">
+      <p>Enter them from where you stored them. This page discards all keys when you continue.</p>
       <form
         onSubmit={(event) => {
           event.preventDefault();
@@ -54,12 +54,12 @@ export function KeptCheck({ shares, rootToken, goOn, goBack }: KeptCheckProps): 
         ))}
         {wrong !== '' && (
           <p className="refused" role="alert">
-            {wrong}: this is another text than the one you were given. Look at the keys again.
+            {wrong} does not match the one that was generated. Check the keys again.
           </p>
         )}
-        <button className="button primary big">Go on</button>
+        <button className="button primary big">Continue</button>
         <button type="button" className="link" onClick={goBack}>
-          Look at the keys again
+          Show the keys again
         </button>
       </form>
     </Gate>

@@ -55,7 +55,7 @@ export function LoginForm({ offered, isAlone, isBusy, run, place, enter }: Login
   // It stays in its place whatever else is offered: somebody may be typing here.
   return (
     <details open={isAlone || isOpen} onToggle={(event) => setOpen(event.currentTarget.open)}>
-      <summary hidden={isAlone}>Another way</summary>
+      <summary hidden={isAlone}>Other methods</summary>
       <form
         onSubmit={(event) => {
           event.preventDefault();
@@ -66,7 +66,7 @@ export function LoginForm({ offered, isAlone, isBusy, run, place, enter }: Login
         }}
       >
         <label className="field">
-          Sign in by
+          Method
           <select
             value={way.mount}
             onChange={(event) => {
@@ -86,7 +86,7 @@ export function LoginForm({ offered, isAlone, isBusy, run, place, enter }: Login
           Sign in
         </button>
         <details>
-          <summary>Somewhere else</summary>
+          <summary>More options</summary>
           <fieldset>
             {way.kind !== 'token' && (
               <label className="field">
@@ -99,7 +99,7 @@ export function LoginForm({ offered, isAlone, isBusy, run, place, enter }: Login
               <input
                 value={namespace}
                 spellCheck={false}
-                placeholder="the root"
+                placeholder="root"
                 onChange={(event) => setNamespace(event.target.value)}
                 onBlur={() => enter(namespace)}
               />
@@ -119,7 +119,7 @@ interface InputsProps {
 
 function Inputs({ way, typed, type }: InputsProps): ReactElement {
   if (way.kind === 'passkey') return <p className="hint">The browser asks for your passkey.</p>;
-  if (way.kind === 'certificate') return <p className="hint">The browser asks which certificate to show.</p>;
+  if (way.kind === 'certificate') return <p className="hint">The browser asks which client certificate to use.</p>;
   if (way.kind === 'window')
     return (
       <label className="field">
@@ -127,7 +127,7 @@ function Inputs({ way, typed, type }: InputsProps): ReactElement {
         <input
           value={typed.role}
           spellCheck={false}
-          placeholder="the default one"
+          placeholder="default role"
           onChange={(event) => type('role', event.target.value)}
         />
       </label>
@@ -137,7 +137,7 @@ function Inputs({ way, typed, type }: InputsProps): ReactElement {
     <>
       {!isToken && (
         <label className="field">
-          User name
+          Username
           <input
             autoComplete="username"
             spellCheck={false}
@@ -159,18 +159,18 @@ function Inputs({ way, typed, type }: InputsProps): ReactElement {
       </label>
       {way.kind === 'okta' && (
         <label className="field">
-          Code of your authenticator
+          MFA code
           <input
             autoComplete="one-time-code"
             inputMode="numeric"
-            placeholder="none: Okta asks on your phone"
+            placeholder="leave empty for an Okta push"
             value={typed.code}
             onChange={(event) => type('code', event.target.value)}
           />
         </label>
       )}
       {way.kind === 'token' && (
-        <p className="hint">It is traded for a session of this browser and not kept in the page.</p>
+        <p className="hint">The token is exchanged for a browser session and is not kept in the page.</p>
       )}
     </>
   );

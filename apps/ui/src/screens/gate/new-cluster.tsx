@@ -44,12 +44,15 @@ export function NewCluster({ seal, goOn }: NewClusterProps): ReactElement {
   if (seal.initialized && !isBusy)
     return <BegunElsewhere isUnheard={failure instanceof ApiError && failure.status === 0} goOn={goOn} />;
   return (
-    <Gate title="This node is new" foot={`Version ${seal.version}`}>
-      <p>Begin a cluster here. If this node is to join another one, leave it: it joins by itself.</p>
+    <Gate title="This node is not initialized" foot={`Version ${seal.version}`}>
+      <p>
+        Initialize a new cluster here. If this node is configured to join an existing cluster, do nothing: it joins
+        automatically.
+      </p>
       <FoundingForm isRecovery={isRecovery} isBusy={isBusy} begin={begin} />
       {failure !== undefined && (
         <p className="refused" role="alert">
-          No cluster was begun. {sentenceOf(failure)}
+          Initialization failed. {sentenceOf(failure)}
         </p>
       )}
     </Gate>
@@ -64,16 +67,16 @@ const BegunElsewhere = ({
   readonly isUnheard: boolean;
   readonly goOn: () => void;
 }): ReactElement => (
-  <Gate title="This cluster has begun">
-    <p>Somebody else began it. The key shares and the root token were shown there, once.</p>
+  <Gate title="This cluster is already initialized">
+    <p>Someone else initialized it. The key shares and the root token were shown to them, once.</p>
     {isUnheard && (
       <p className="refused" role="alert">
-        Your own request got no answer. If nobody else began the cluster, its keys are lost: stop the node, remove its
-        data, and begin anew.
+        Your request got no response. If nobody else initialized the cluster, its keys are lost: stop the node, remove
+        its data, and initialize it again.
       </p>
     )}
     <button type="button" className="button primary big" onClick={goOn}>
-      Go on
+      Continue
     </button>
   </Gate>
 );

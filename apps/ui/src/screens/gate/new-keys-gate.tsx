@@ -33,10 +33,10 @@ export function NewKeysGate({ keys, isRecovery, goOn }: NewKeysGateProps): React
   const rootToken = { name: 'Root token', text: keys.rootToken };
   if (isAsked) return <KeptCheck shares={shares} rootToken={rootToken} goOn={goOn} goBack={() => setAsked(false)} />;
   return (
-    <Gate title="Keep these keys">
+    <Gate title="Save these keys">
       <p>
-        The cluster has begun. Its keys are shown on this page alone, this once. Whoever has the root token may do
-        everything.
+        The cluster is initialized. Its keys are shown only on this page, and only once. The root token grants unlimited
+        access.
       </p>
       <ul className="new-keys">
         {[...shares, rootToken].map((given) => (
@@ -44,7 +44,7 @@ export function NewKeysGate({ keys, isRecovery, goOn }: NewKeysGateProps): React
         ))}
       </ul>
       <button type="button" className="button primary big" onClick={() => setAsked(true)}>
-        I have kept them all
+        I have saved them all
       </button>
     </Gate>
   );

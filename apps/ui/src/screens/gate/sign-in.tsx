@@ -17,10 +17,10 @@ const WRONG = /failed to bind as user|access denied by the authentication server
 
 const failureOf = (error: unknown): string => {
   if (error instanceof ApiError && WRONG.test(error.message))
-    return 'Not signed in. The user name or the password is wrong.';
+    return 'Sign-in failed. The username or password is incorrect.';
   if (error instanceof ApiError)
-    return `Not signed in. ${error.status === 403 ? 'The server refuses it: what you typed is wrong, or this is not your way to sign in.' : sentenceOf(error)}`;
-  return `Not signed in. ${error instanceof Error ? error.message : ''}`;
+    return `Sign-in failed. ${error.status === 403 ? 'Permission denied: check your credentials and the auth method.' : sentenceOf(error)}`;
+  return `Sign-in failed. ${error instanceof Error ? error.message : ''}`;
 };
 
 /** @param signedIn goes on to where the person wanted to be */
@@ -92,7 +92,7 @@ function StillWaiting(): ReactElement {
   }, []);
   return (
     <p className="hint" role="status">
-      {isLong && 'Still waiting for an answer. If this login asks you on your phone, confirm it there.'}
+      {isLong && 'Still waiting for a response. If you received a push notification, approve it on your phone.'}
     </p>
   );
 }

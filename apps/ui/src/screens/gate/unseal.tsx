@@ -21,7 +21,7 @@ export function Unseal({ status }: { readonly status: SealStatus }): ReactElemen
       queries.setQueryData(['seal'], await ask('POST sys/unseal', { key }));
       await queries.invalidateQueries();
     } catch (error) {
-      setFailure(`This share was not taken. ${sentenceOf(error)}`);
+      setFailure(`The key share was rejected. ${sentenceOf(error)}`);
       await queries.invalidateQueries({ queryKey: ['seal'] });
     }
   };
@@ -33,8 +33,8 @@ export function Unseal({ status }: { readonly status: SealStatus }): ReactElemen
       foot={`Version ${status.version}`}
     >
       <p>
-        {count(left, 'more share')} of {status.n} {left === 1 ? 'opens' : 'open'} this node. Until then it can read
-        nothing.
+        {count(left, 'more share')} of {status.n} {left === 1 ? 'is' : 'are'} needed to unseal this node. Until then it
+        cannot read its data.
       </p>
       <form
         onSubmit={(event) => {
@@ -43,7 +43,7 @@ export function Unseal({ status }: { readonly status: SealStatus }): ReactElemen
         }}
       >
         <label className="field">
-          Your share
+          Unseal key share
           <input
             type="password"
             autoComplete="off"
@@ -54,22 +54,22 @@ export function Unseal({ status }: { readonly status: SealStatus }): ReactElemen
           />
         </label>
         <p className="hint">
-          It goes to this node only and is never stored. If the node restarts, the count begins anew.
+          The share is sent only to this node and is never stored. If the node restarts, unseal progress is reset.
         </p>
         {failure !== '' && (
           <p className="refused" role="alert">
             {failure}
           </p>
         )}
-        <button className="button primary big">Give share</button>
+        <button className="button primary big">Unseal</button>
       </form>
       <table className="shares">
-        <caption>Shares given</caption>
+        <caption>Unseal progress</caption>
         <tbody>
           {Array.from({ length: status.t }, (_, at) => (
             <tr key={at}>
               <td className="n">{at + 1}</td>
-              <td>{at < status.progress ? 'given' : 'waits'}</td>
+              <td>{at < status.progress ? 'submitted' : 'pending'}</td>
             </tr>
           ))}
         </tbody>

@@ -32,8 +32,8 @@ it('says that all is well', () => {
   const needs = needsOf(whole, [snapshot]);
   expect(needs).toEqual([]);
   expect(verdictOf(whole, needs)).toEqual({
-    title: 'Serving. Nothing needs you.',
-    evidence: 'All three nodes agree. One may fail without anyone noticing.',
+    title: 'Serving. Nothing needs attention.',
+    evidence: 'All three nodes are healthy. One can fail without losing quorum.',
   });
 });
 
@@ -46,13 +46,13 @@ it('names a node that is away, snapshots that fail, and that there are none', ()
   const hurt = raft(0, server('a'), server('b', false), server('c'));
   const needs = needsOf(hurt, [{ ...snapshot, consecutive_errors: 3 }]);
   expect(needs.map(({ subject, text }) => `${subject} ${text}`)).toEqual([
-    'b does not serve. It is down, sealed or far behind.',
+    'b is unhealthy: it is down, sealed or far behind the leader.',
     'Snapshots daily failed 3 times in a row.',
   ]);
   expect(verdictOf(hurt, needs)).toEqual({
-    title: 'Serving. Two things need you.',
-    evidence: '2 of 3 nodes agree. If one more fails, nobody is served.',
+    title: 'Serving. Two issues need attention.',
+    evidence: '2 of 3 nodes are healthy. It cannot tolerate a node failure.',
   });
-  expect(needsOf(null, []).map(({ subject }) => subject)).toEqual(['No snapshots']);
+  expect(needsOf(null, []).map(({ subject }) => subject)).toEqual(['No automatic snapshots']);
   expect(needsOf(null, null)).toEqual([]);
 });

@@ -20,7 +20,7 @@ export function needsOf(
     .filter(({ healthy }) => !healthy)
     .map(({ name }) => ({
       subject: name,
-      text: 'does not serve. It is down, sealed or far behind.',
+      text: 'is unhealthy: it is down, sealed or far behind the leader.',
       command: 'coffer operator raft autopilot state',
     }));
   const failed = (snapshots ?? [])
@@ -34,8 +34,8 @@ export function needsOf(
     snapshots?.length === 0
       ? [
           {
-            subject: 'No snapshots',
-            text: 'are taken by themselves. Without one a lost cluster is lost for ever.',
+            subject: 'No automatic snapshots',
+            text: 'are configured. Without a snapshot, a lost cluster cannot be recovered.',
             command:
               'coffer write sys/storage/raft/snapshot-auto/config/daily interval=24h retain=7 storage_type=local path_prefix=/var/backups/coffer',
           },
@@ -50,13 +50,13 @@ export function needsOfSeal(seal: Pick<SealStatus, 'recovery_seal' | 'n'> | unde
   return [
     {
       subject: 'No recovery keys',
-      text: 'were made. Without them nobody gets in again once the logins fail.',
+      text: 'exist. Without them you cannot generate a root token if all logins fail.',
       command: 'coffer operator rotate-keys -init -verify -target=recovery',
     },
   ];
 }
 
-const HIDDEN = 'This node answers. Your policies do not let you see the others.';
+const HIDDEN = 'This node is responding. Your policies do not allow viewing the other nodes.';
 
 /** The answer to "is it well?". */
 export function verdictOf(
@@ -64,20 +64,24 @@ export function verdictOf(
   needs: readonly Need[],
   storage = 'raft',
 ): { readonly title: string; readonly evidence: string } {
-  const title = `Serving. ${needs.length === 0 ? 'Nothing needs you.' : `${words(needs.length)} ${needs.length === 1 ? 'thing needs' : 'things need'} you.`}`;
-  if (!raft) return { title, evidence: storage === 'raft' ? HIDDEN : `This node answers. Its data is in ${storage}.` };
+  const title = `Serving. ${needs.length === 0 ? 'Nothing needs attention.' : `${words(needs.length)} ${needs.length === 1 ? 'issue needs' : 'issues need'} attention.`}`;
+  if (!raft)
+    return {
+      title,
+      evidence: storage === 'raft' ? HIDDEN : `This node is responding. Its storage backend is ${storage}.`,
+    };
   const servers = Object.values(raft.servers);
   const well = servers.filter(({ healthy }) => healthy).length;
   const together =
     servers.length === 1
-      ? 'There is one node'
+      ? 'The cluster has one node'
       : well === servers.length
-        ? `All ${words(servers.length).toLowerCase()} nodes agree`
-        : `${String(well)} of ${String(servers.length)} nodes agree`;
+        ? `All ${words(servers.length).toLowerCase()} nodes are healthy`
+        : `${String(well)} of ${String(servers.length)} nodes are healthy`;
   const spare =
     raft.failure_tolerance === 0
-      ? 'If one more fails, nobody is served'
-      : `${words(raft.failure_tolerance)} may fail without anyone noticing`;
+      ? 'It cannot tolerate a node failure'
+      : `${words(raft.failure_tolerance)} can fail without losing quorum`;
   return { title, evidence: `${together}. ${spare}.` };
 }
 

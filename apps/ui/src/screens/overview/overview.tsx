@@ -80,9 +80,9 @@ function Nodes({ raft }: { readonly raft: RaftState }): ReactElement {
           <tr>
             <th>Node</th>
             <th>Role</th>
-            <th className="n">Last heard</th>
+            <th className="n">Last contact</th>
             <th className="n">Entries behind</th>
-            <th className="wide">Steady since</th>
+            <th className="wide">Stable since</th>
             <th className="wide">Version</th>
           </tr>
         </thead>
@@ -92,7 +92,7 @@ function Nodes({ raft }: { readonly raft: RaftState }): ReactElement {
               <tr key={id}>
                 <th scope="row">{name}</th>
                 <td className={healthy ? (status === 'leader' ? 'strong' : '') : 'warn'}>
-                  {healthy ? ROLES[status] : 'Does not serve'}
+                  {healthy ? ROLES[status] : 'Unhealthy'}
                 </td>
                 <td className="n">{status === 'leader' ? '–' : contact}</td>
                 <td className="n">{(newest - index).toLocaleString('en-GB')}</td>
@@ -110,7 +110,7 @@ function Nodes({ raft }: { readonly raft: RaftState }): ReactElement {
 const ROLES: Readonly<Record<string, string>> = {
   leader: 'Leader',
   voter: 'Follower',
-  'non-voter': 'Follower without a vote',
+  'non-voter': 'Non-voter',
 };
 
 const CHANGES_MAX = 6;
@@ -127,14 +127,14 @@ function ChangedLast(): ReactElement | null {
   return (
     <div>
       <h2>
-        {isDated ? 'Changed last' : 'Secrets'} <small>in {store.path}</small>
+        {isDated ? 'Recently changed' : 'Secrets'} <small>in {store.path}</small>
       </h2>
       <table>
         <thead className="hide">
           <tr>
             <th>Secret</th>
             <th>Version</th>
-            <th>When</th>
+            <th>Updated</th>
           </tr>
         </thead>
         <tbody>
@@ -153,7 +153,7 @@ function ChangedLast(): ReactElement | null {
       </table>
       {!isDated && (
         <p className="foot">
-          <Link to="/secrets">See all of them</Link>
+          <Link to="/secrets">View all</Link>
         </p>
       )}
     </div>
@@ -169,9 +169,9 @@ const Snapshots = ({ snapshots }: { readonly snapshots: readonly SnapshotStatus[
         {last === null
           ? 'None yet.'
           : error === ''
-            ? `Taken and read back ${ago(last)}.`
+            ? `Taken and verified ${ago(last)}.`
             : `The last one failed ${ago(last)}.`}{' '}
-        {next !== null && `The next one begins at ${moment(next)}.`}
+        {next !== null && `The next one starts at ${moment(next)}.`}
       </p>
     ))}
   </div>

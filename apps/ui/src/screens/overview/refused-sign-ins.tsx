@@ -29,7 +29,7 @@ export function RefusedSignIns(): ReactElement | null {
   const from = last.entry.request.remote_address;
   return (
     <div>
-      <h2>Refused sign-ins</h2>
+      <h2>Failed sign-ins</h2>
       <p className="read">
         <Link to="/audit" search={SIGN_INS}>
           {count(refused.length, 'sign-in')}

@@ -16,11 +16,9 @@ const CHANGES_MAX = 8;
 export function Impact({ name, text, isChanged }: ImpactProps): ReactElement {
   const { data, error } = useTrial(name, text, isChanged);
   return (
-    <aside className="impact" aria-live="polite" aria-label="Who gains, who loses">
+    <aside className="impact" aria-live="polite" aria-label="Impact of this change">
       {!isChanged ? (
-        <p className="hint">
-          Change the text to see who would gain and who would lose. Nothing is written before you save.
-        </p>
+        <p className="hint">Edit the policy to see who would gain or lose access. Nothing is written until you save.</p>
       ) : error ? (
         <p className="refused">{sentenceOf(error)}</p>
       ) : (
@@ -46,12 +44,12 @@ function Outcome({ trial: { warnings, holders, tokens, changes, complete } }: { 
           found.length > 0 && (
             <section key={kind}>
               <h2>
-                Who {kind === 'gained' ? 'gains' : 'loses'} <small>{found.length}</small>
+                Who {kind === 'gained' ? 'gains' : 'loses'} access <small>{found.length}</small>
               </h2>
               {found.map((holder) => (
                 <div key={holder.name} className={kind === 'lost' ? 'lose' : ''}>
                   <p>
-                    <b>{holder.name}</b> ({count(holder.tokens, 'session')})
+                    <b>{holder.name}</b> ({count(holder.tokens, 'token')})
                   </p>
                   <Places changes={holder.changes} kind={kind} />
                 </div>
@@ -64,15 +62,15 @@ function Outcome({ trial: { warnings, holders, tokens, changes, complete } }: { 
         <>
           <p>
             {tokens === 0
-              ? 'No session has this policy now.'
-              : `Nothing changes for the ${count(tokens, 'session')} with this policy.`}
+              ? 'No token currently has this policy.'
+              : `Nothing changes for the ${count(tokens, 'token')} with this policy.`}
           </p>
-          {changes.length > 0 && <p>Who gets it from now on:</p>}
+          {changes.length > 0 && <p>Assigned at login to:</p>}
           <Places changes={changes} kind="gained" />
           <Places changes={changes} kind="lost" />
         </>
       )}
-      {!complete && <p className="hint">There are more sessions than were looked at.</p>}
+      {!complete && <p className="hint">There are more tokens than were checked.</p>}
     </>
   );
 }

@@ -31,7 +31,7 @@ export function PolicyText({ name, text, saved, change }: PolicyTextProps): Reac
     });
   return (
     <CodeEditor
-      label="Text of the policy"
+      label="Policy document"
       language="hcl"
       text={text}
       change={change}

@@ -23,7 +23,9 @@ interface Found {
 export function Comparison({ place, from, to }: ComparisonProps): ReactElement {
   const [found, setFound] = useState<Found | string>();
   useEffect(() => {
-    changedNames(place, from, to).then(setFound, (error: unknown) => setFound(`Not compared. ${sentenceOf(error)}`));
+    changedNames(place, from, to).then(setFound, (error: unknown) =>
+      setFound(`Comparison failed. ${sentenceOf(error)}`),
+    );
     // The place is the same for as long as this is shown.
     // eslint-disable-next-line react-hooks/exhaustive-deps
   }, [from, to]);

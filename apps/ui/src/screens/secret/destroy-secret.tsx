@@ -37,8 +37,8 @@ export function DestroySecret({ place, metadata }: DestroySecretProps): ReactEle
         <Question title={`Destroy ${path}?`} action="Destroy" takesAway act={act} close={() => setAsked(false)}>
           <p>
             {metadata
-              ? `Its ${count(Object.keys(metadata.versions).length, 'version')} and its notes are lost. Nobody can bring them back.`
-              : 'Its values are lost. Nobody can bring them back.'}
+              ? `Its ${count(Object.keys(metadata.versions).length, 'version')} and its metadata are removed permanently. This cannot be undone.`
+              : 'Its values are removed permanently. This cannot be undone.'}
           </p>
         </Question>
       )}

@@ -50,7 +50,7 @@ export function EditForm({ place, secret, names, version, isDeleted, close }: Ed
     setJson(true);
   };
   const showForm = (): void => {
-    if (whole && draftOf(whole.json).kind === 'wrong') say('This stays JSON until it is an object.');
+    if (whole && draftOf(whole.json).kind === 'wrong') say('The form view is available only for a JSON object.');
     else setJson(false);
   };
   const draft: Draft = whole ? draftOf(whole.json) : { kind: 'changes', changes };
@@ -58,12 +58,12 @@ export function EditForm({ place, secret, names, version, isDeleted, close }: Ed
     <>
       <ChoiceBar
         label="Edit as"
-        choices={secret.mayRead && !isDeleted ? ['Form', 'JSON, with its values'] : ['Form']}
-        chosen={isJson ? 'JSON, with its values' : 'Form'}
+        choices={secret.mayRead && !isDeleted ? ['Form', 'JSON (shows values)'] : ['Form']}
+        chosen={isJson ? 'JSON (shows values)' : 'Form'}
         choose={(form) =>
           form === 'Form'
             ? showForm()
-            : void showJson().catch((error: unknown) => say(`Not read. ${sentenceOf(error)}`))
+            : void showJson().catch((error: unknown) => say(`Read failed. ${sentenceOf(error)}`))
         }
       />
       {whole && isJson ? (
@@ -114,6 +114,6 @@ function draftOf(json: string): Draft {
     if (error instanceof TypeError) return { kind: 'wrong', reason: 'Expected an object: { "key": "value" }.' };
     // The engine's message may quote what was typed: only the place is told.
     const place = error instanceof SyntaxError ? /line \d+ column \d+/.exec(error.message)?.[0] : undefined;
-    return { kind: 'wrong', reason: `This is no JSON yet${place === undefined ? '' : `: look at ${place}`}.` };
+    return { kind: 'wrong', reason: `Invalid JSON${place === undefined ? '' : `: check ${place}`}.` };
   }
 }

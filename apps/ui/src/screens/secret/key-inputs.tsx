@@ -48,7 +48,7 @@ export function KeyInputs({ names, changes, change }: KeyInputsProps): ReactElem
                 <LinesInput
                   className="well-edit"
                   aria-label={`New value of ${key}`}
-                  placeholder={value === null ? 'Will be removed' : added.includes(key) ? 'New here' : 'Unchanged'}
+                  placeholder={value === null ? 'Will be removed' : added.includes(key) ? 'New' : 'Unchanged'}
                   autoFocus={at === (added.length > 0 ? keys.length - 1 : 0)}
                   disabled={value === null}
                   value={value ?? ''}

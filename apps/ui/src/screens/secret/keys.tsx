@@ -11,7 +11,7 @@ import type { Known } from './use-secret.ts';
 /** Reads a secret, keeps the one value that was asked for, and lets the others go. @throws ApiError */
 export async function readValue(place: Place, name: string, version = 0): Promise<string> {
   const values = await readValues(place, version);
-  if (!Object.hasOwn(values, name)) throw new ApiError(404, 'This key is not there any more');
+  if (!Object.hasOwn(values, name)) throw new ApiError(404, 'This key no longer exists');
   return textOf(values[name]);
 }
 
@@ -31,14 +31,14 @@ export function Keys({ place, secret, isGone, names, learn }: KeysProps): ReactE
   if (isGone)
     return (
       <div className="frame">
-        <p className="title">The newest version was deleted</p>
-        <p>Older ones are below, as far as they are kept.</p>
+        <p className="title">The latest version was deleted</p>
+        <p>Earlier versions that are still kept are listed below.</p>
       </div>
     );
   if (!secret.mayRead)
     return (
       <div className="frame">
-        <p className="title">You may not read the values</p>
+        <p className="title">You do not have permission to read the values</p>
         {names && names.length > 0 && <p>Its keys are {names.join(', ')}.</p>}
         <Link className="button" to="/why" search={{ path: dataPath(place), operation: 'read' }}>
           See the rules
@@ -48,11 +48,11 @@ export function Keys({ place, secret, isGone, names, learn }: KeysProps): ReactE
   if (!names)
     return (
       <div className="frame">
-        <p className="title">Its keys are told to who reads it</p>
+        <p className="title">Listing the keys requires reading the secret</p>
         <button
           type="button"
           className="button"
-          onClick={() => void learn().catch((error: unknown) => say(`Not read. ${sentenceOf(error)}`))}
+          onClick={() => void learn().catch((error: unknown) => say(`Read failed. ${sentenceOf(error)}`))}
         >
           Show the keys
         </button>

@@ -13,15 +13,16 @@ interface NotesProps {
 export const Notes = ({ metadata, change }: NotesProps): ReactElement => (
   <>
     <h2>
-      Notes
+      Metadata{' '}
       {change && (
         <Link
           to="/engine/$"
           params={{ _splat: change.mount.path }}
           search={{ at: 'metadata/{path}', name: change.path }}
-          aria-label="Change the notes"
+          aria-label="Edit metadata"
         >
-          Change
+          {' '}
+          Edit{' '}
         </Link>
       )}
     </h2>
@@ -33,16 +34,16 @@ export const Notes = ({ metadata, change }: NotesProps): ReactElement => (
         </div>
       ))}
       <div>
-        <dt>Made</dt>
+        <dt>Created</dt>
         <dd>{ago(metadata.created_time)}</dd>
       </div>
       <div>
         <dt>Versions kept</dt>
-        <dd>{metadata.max_versions === 0 ? 'as the store says' : metadata.max_versions}</dd>
+        <dd>{metadata.max_versions === 0 ? 'mount default' : metadata.max_versions}</dd>
       </div>
       {metadata.delete_version_after !== '0s' && (
         <div>
-          <dt>Versions live for</dt>
+          <dt>Delete versions after</dt>
           <dd>{metadata.delete_version_after}</dd>
         </div>
       )}

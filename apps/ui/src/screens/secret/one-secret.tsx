@@ -51,7 +51,7 @@ export function OneSecret({ place }: { readonly place: Place }): ReactElement {
   const edit = useCallback((): void => {
     (outline === undefined && secret.mayRead && !isDeleted ? learn() : Promise.resolve(true)).then(
       setEditing,
-      (error: unknown) => say(`Not read. ${sentenceOf(error)}`),
+      (error: unknown) => say(`Read failed. ${sentenceOf(error)}`),
     );
   }, [outline, secret.mayRead, isDeleted, learn]);
   useEffect(() => {
@@ -107,11 +107,11 @@ export function OneSecret({ place }: { readonly place: Place }): ReactElement {
           <aside aria-label="About this secret">
             {metadata && <Notes metadata={metadata} change={secret.mayNote ? place : undefined} />}
             {!keepsVersions(place.mount) && (
-              <p className="read">This store keeps no versions: what is written takes the place of what was there.</p>
+              <p className="read">This KV mount is not versioned: each write replaces the previous value.</p>
             )}
             <p className="foot">
               <Link to="/why" search={{ path: dataPath(place), operation: 'read' }}>
-                Who may read this, and why?
+                Explain access to this secret
               </Link>
             </p>
             {(metadata ?? !keepsVersions(place.mount)) && secret.mayDestroyAll && (
@@ -136,11 +136,11 @@ function Nowhere({ place, mayMake, looked }: NowhereProps): ReactElement {
   return (
     <>
       <p className="read">
-        Nothing is at <code>{dataPath(place)}</code>.
+        No secret exists at <code>{dataPath(place)}</code>.
       </p>
       {mayMake && (
         <button type="button" className="button" onClick={() => setAdding(true)}>
-          Make a secret here
+          Create a secret here
         </button>
       )}
       {isAdding && (
@@ -158,7 +158,7 @@ function Nowhere({ place, mayMake, looked }: NowhereProps): ReactElement {
 }
 
 const Crumbs = ({ place: { mount, path } }: { readonly place: Place }): ReactElement => (
-  <nav className="crumbs" aria-label="Where this is">
+  <nav className="crumbs" aria-label="Breadcrumb">
     <Link to="/secrets">Secrets</Link>
     <Icon name="right" />
     <span>{mount.path.slice(0, -1)}</span>

@@ -51,27 +51,27 @@ export function OverwriteBar({ place, draft, before, close }: OverwriteBarProps)
   const theirs = before && found ? differing(before, found) : [];
   return (
     <SaveFoot
-      action={found ? 'Save mine' : 'Save'}
+      action={found ? 'Overwrite' : 'Save'}
       isReady={!isBusy && (draft.kind === 'whole' || names.length > 0)}
       save={save}
-      leaving={found ? 'Drop mine' : 'Cancel'}
+      leaving={found ? 'Discard my changes' : 'Cancel'}
       close={close}
     >
       {failure !== undefined ? (
         <span className="refused">{failure}</span>
       ) : found ? (
         <>
-          <b>Not saved: somebody else wrote it meanwhile.</b> That changed <code>{listed(theirs)}</code>: yours would
-          take the place of it.
+          <b>Not saved: someone else changed this secret.</b> They changed <code>{listed(theirs)}</code>: saving
+          overwrites their changes.
         </>
       ) : draft.kind === 'wrong' ? (
         draft.reason
       ) : draft.kind === 'changes' && names.length === 0 ? (
-        'Only the keys that you fill are written.'
+        'Only the keys that you fill in are written.'
       ) : (
         <>
-          Writes {draft.kind === 'whole' ? 'the whole secret' : <code>{listed(names)}</code>}: this store keeps no
-          earlier values.
+          Writes {draft.kind === 'whole' ? 'the whole secret' : <code>{listed(names)}</code>}: this mount keeps no
+          earlier versions.
         </>
       )}
     </SaveFoot>

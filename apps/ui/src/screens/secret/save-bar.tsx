@@ -75,7 +75,7 @@ export function SaveBar({ place, secret, draft, version, isDeleted, close }: Sav
       }
       isReady={!state.isBusy && isReady}
       save={() => save(conflict?.version ?? version)}
-      leaving={conflict ? 'Drop mine' : 'Cancel'}
+      leaving={conflict ? 'Discard my changes' : 'Cancel'}
       close={close}
     >
       {conflict ? (
@@ -99,11 +99,11 @@ function Intent({
   readonly version: number;
 }): ReactElement {
   if (draft.kind === 'wrong') return <>{draft.reason}</>;
-  if (draft.kind === 'changes' && names.length === 0) return <>Only the keys that you fill are written.</>;
+  if (draft.kind === 'changes' && names.length === 0) return <>Only the keys that you fill in are written.</>;
   return (
     <>
       Writes {draft.kind === 'whole' ? 'the whole secret' : <code>{listed(names)}</code>} as version {version + 1}, if{' '}
-      {version} is still the newest.
+      {version} is still the latest.
     </>
   );
 }
@@ -118,8 +118,8 @@ const ConflictText = ({ conflict: { version, theirs, both }, isPerhapsOwn }: Con
   <>
     <b>
       {isPerhapsOwn
-        ? `Version ${String(version)} was written meanwhile, perhaps by your first try.`
-        : `Not saved: somebody else wrote version ${String(version)} meanwhile.`}
+        ? `Version ${String(version)} was written in the meantime, possibly by your first attempt.`
+        : `Not saved: someone else wrote version ${String(version)} in the meantime.`}
     </b>{' '}
     {theirs !== undefined && theirs.length > 0 && (
       <>
@@ -127,13 +127,13 @@ const ConflictText = ({ conflict: { version, theirs, both }, isPerhapsOwn }: Con
       </>
     )}
     {both === undefined ? (
-      'Which keys that changed cannot be seen from here: yours may take the place of theirs.'
+      'The changed keys cannot be determined: saving may overwrite them.'
     ) : both.length > 0 ? (
       <>
-        You change <code>{listed(both)}</code>, too: yours would take the place of theirs.
+        You changed <code>{listed(both)}</code> too: saving overwrites their changes.
       </>
     ) : (
-      'Both fit together.'
+      'The changes do not conflict.'
     )}
   </>
 );

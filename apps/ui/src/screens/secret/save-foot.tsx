@@ -7,7 +7,7 @@ interface SaveFootProps {
   readonly isReady: boolean;
   readonly save: () => Promise<void>;
   /** What becomes of the draft without it. */
-  readonly leaving: 'Cancel' | 'Drop mine';
+  readonly leaving: 'Cancel' | 'Discard my changes';
   readonly close: () => void;
 }
 

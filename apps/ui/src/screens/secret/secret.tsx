@@ -21,7 +21,7 @@ export function Secret(): ReactElement {
     return (
       <>
         <PageHead title={whole} />
-        <p className="read">No store that you may see is there.</p>
+        <p className="read">There is no KV mount at this path that you have access to.</p>
       </>
     );
   return <OneSecret key={whole} place={{ mount, path: whole.slice(mount.path.length) }} />;

@@ -38,9 +38,9 @@ export function VersionQuestion({ place, newest, asked, close }: VersionQuestion
     },
   };
   const follows = {
-    Restore: `Its values are written as version ${String(newest + 1)}, if ${String(newest)} is still the newest. Nothing is lost.`,
-    Delete: 'Who reads the secret gets nothing then. The version can be brought back as long as it is kept.',
-    Destroy: `Its values are lost. Nobody can bring it back.${version === newest ? ' Who reads the secret gets nothing then.' : ''}`,
+    Restore: `Its values are written as version ${String(newest + 1)}, if ${String(newest)} is still the latest. Nothing is lost.`,
+    Delete: 'Reads of the secret then return nothing. You can undelete the version as long as it is kept.',
+    Destroy: `Its values are removed permanently. This cannot be undone.${version === newest ? ' Reads of the secret then return nothing.' : ''}`,
   };
   const act = async (): Promise<void> => {
     say(await acts[does]());

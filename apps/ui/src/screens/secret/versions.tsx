@@ -33,7 +33,7 @@ export function Versions({ place, secret, metadata }: VersionsProps): ReactEleme
     .sort((a, b) => b.version - a.version);
   const bringBack = async (version: number): Promise<void> => {
     await undelete(place, version);
-    say(`Brought back version ${String(version)}.`);
+    say(`Undeleted version ${String(version)}.`);
     await forgetSecret(queries, place);
   };
   return (
@@ -80,10 +80,10 @@ export function Versions({ place, secret, metadata }: VersionsProps): ReactEleme
                       {act('Delete', secret.mayDelete && isKept && version === newest)}
                       {secret.mayUndelete && !isKept && !info.destroyed && (
                         <Act
-                          name="Bring back"
+                          name="Undelete"
                           version={version}
                           act={() =>
-                            void bringBack(version).catch((error: unknown) => say(notDone('Not brought back.', error)))
+                            void bringBack(version).catch((error: unknown) => say(notDone('Undelete failed.', error)))
                           }
                         />
                       )}

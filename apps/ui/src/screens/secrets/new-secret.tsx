@@ -40,7 +40,7 @@ export function NewSecret({ store, path: begun, close }: NewSecretProps): ReactE
   const make = async (): Promise<void> => {
     const data = JSON.stringify(Object.fromEntries(filled.map(({ name, value }) => [name, value])));
     await makeSecret(place, data);
-    say(`Made the secret${keepsVersions(store) ? ', as version 1' : ''}.`);
+    say(`Created the secret${keepsVersions(store) ? ', as version 1' : ''}.`);
     await forgetSecret(queries, place);
     await navigate({ to: '/secret/$', params: { _splat: store.path + place.path } });
   };
@@ -51,7 +51,7 @@ export function NewSecret({ store, path: begun, close }: NewSecretProps): ReactE
   return (
     <Question
       title="New secret"
-      action="Make it"
+      action="Create"
       isReady={place.path !== '' && filled.length > 0 && !isRefused}
       act={make}
       close={close}
@@ -70,7 +70,7 @@ export function NewSecret({ store, path: begun, close }: NewSecretProps): ReactE
             onChange={(event) => setPath(event.target.value)}
           />
         </label>
-        {isRefused && <p className="refused">Your policies let you write nothing there.</p>}
+        {isRefused && <p className="refused">Your policies do not allow writing to this path.</p>}
         {entries.map(({ name, value }, at) => (
           <fieldset key={at} className="pair">
             <legend className="hide">Key {at + 1}</legend>

@@ -36,8 +36,8 @@ export function Secrets(): ReactElement {
       <>
         <PageHead title="Secrets" />
         <div className="frame">
-          <p className="title">There is no store that you may see</p>
-          <p>Somebody who may mount engines makes one from a shell:</p>
+          <p className="title">There is no KV mount that you have access to</p>
+          <p>A user who may enable secrets engines can create one with the CLI:</p>
           <pre className="snippet">{commandOf('secrets enable', ['-path=secret'], 'kv-v2')}</pre>
         </div>
       </>
@@ -63,7 +63,7 @@ function Store({ store, stores, choose }: StoreProps): ReactElement {
     environments.length === 0
       ? [ELSEWHERE]
       : rows.some(({ cells }) => cells.has(''))
-        ? [...environments, { ...ELSEWHERE, name: 'In none' }]
+        ? [...environments, { ...ELSEWHERE, name: 'No environment' }]
         : environments;
   const now = nowMs();
   const fitting = (name: FilterName): readonly GridRow[] => rows.filter((row) => FILTERS[name](row, environments, now));
@@ -92,7 +92,7 @@ function Store({ store, stores, choose }: StoreProps): ReactElement {
         <Search label="Search paths and owners" text={typed} type={setTyped} />
         {stores.length > 1 && (
           <label className="row">
-            Store
+            Mount
             <select className="button" value={store.path} onChange={(event) => choose(event.target.value)}>
               {stores.map(({ path }) => (
                 <option key={path}>{path}</option>
@@ -148,11 +148,11 @@ function GridFoot({ store, mayAdd, grid, shown, query, clear }: GridFootProps): 
         <p className="title">
           No secrets in <code>{store}</code> that you may list
         </p>
-        <p>Add the first one {mayAdd ? 'here, or ' : ''}from a shell:</p>
+        <p>Add the first one {mayAdd ? 'here, or ' : ''}with the CLI:</p>
         <pre className="snippet">{`${commandOf('kv put', [`-mount=${store.slice(0, -1)}`], 'shop/app')} api_key=-`}</pre>
       </div>
     );
-  const rest = isLarge ? 'more come as you scroll, and a search finds all' : 'more are on their way';
+  const rest = isLarge ? 'scroll to load more, or search to find all' : 'loading more';
   return (
     <p className="foot" role="status">
       {shown > 0 ? (
@@ -161,7 +161,7 @@ function GridFoot({ store, mayAdd, grid, shown, query, clear }: GridFootProps): 
         'Searching.'
       ) : (
         <>
-          {query === '' ? 'None of them.' : `No path or owner contains “${query}”.`}{' '}
+          {query === '' ? 'No matches.' : `No path or owner contains “${query}”.`}{' '}
           <button type="button" className="link" onClick={clear}>
             Show all
           </button>

@@ -42,7 +42,7 @@ export function Sessions(): ReactElement {
     const [one, ...others] = leaving;
     if (one && others.length === 0) {
       await revoke(one);
-      say('Revoked it.');
+      say('Revoked.');
     } else {
       const failures = await revokeAll(leaving);
       const ended = String(leaving.length - failures.length);
@@ -61,7 +61,7 @@ export function Sessions(): ReactElement {
         copies={copiesOf({ path: 'auth/token/accessors/', does: 'list', needsSudo: true })}
       />
       <div className="bar">
-        <Search label="Search by holder or by where it is from" text={query} type={setQuery} />
+        <Search label="Search by holder or issuing path" text={query} type={setQuery} />
         <ChoiceBar
           label="Show"
           choices={KIND_NAMES}
@@ -88,8 +88,8 @@ export function Sessions(): ReactElement {
       {data && (
         <p className="foot" role="status">
           {shown.length === 0
-            ? 'Nobody and nothing of that name holds a session or a lease.'
-            : `${Math.min(SHOWN_MAX, shown.length).toLocaleString('en-GB')} of ${data.all.toLocaleString('en-GB')}, those that end soonest first.`}
+            ? 'No session or lease matches.'
+            : `${Math.min(SHOWN_MAX, shown.length).toLocaleString('en-GB')} of ${data.all.toLocaleString('en-GB')}, sorted by expiration.`}
         </p>
       )}
       {leaving.length > 0 && (
@@ -106,8 +106,8 @@ export function Sessions(): ReactElement {
         >
           <p>
             {listed([...new Set(leaving.map(({ holder }) => holder))].slice(0, 8))}{' '}
-            {leaving.length === 1 ? 'loses' : 'lose'} access at once. {count(leaving.length, 'entry', 'entries')} and
-            what hangs on {leaving.length === 1 ? 'it' : 'them'} ends.
+            {leaving.length === 1 ? 'loses' : 'lose'} access immediately. {count(leaving.length, 'entry', 'entries')}{' '}
+            will be revoked, with any child tokens and leases.
           </p>
         </Question>
       )}
@@ -128,10 +128,10 @@ const HeldTable = ({ held, own, mayEnd, end }: HeldTableProps): ReactElement => 
     <thead>
       <tr>
         <th>Holder</th>
-        <th>Holds</th>
-        <th className="wide">Given by</th>
-        <th className="wide">Since</th>
-        <th className="n">Ends in</th>
+        <th>Type</th>
+        <th className="wide">Issued by</th>
+        <th className="wide">Issued</th>
+        <th className="n">Expires in</th>
         <th>
           <span className="hide">Action</span>
         </th>

@@ -20,8 +20,8 @@ export function Replaced({ head: { index, takenMs } }: { readonly head: Snapshot
         Taken on <b>{moment(takenMs)}</b>, {ago(takenMs)}.{' '}
         {newest > 0 &&
           (newest >= index
-            ? `The cluster has noted ${count(newest - index, 'change')} since, and loses them.`
-            : 'It holds more changes than this cluster has noted: it is of another one, or of an earlier life.')}
+            ? `The cluster has committed ${count(newest - index, 'change')} since, which will be lost.`
+            : 'The snapshot is ahead of this cluster: it comes from another cluster, or from before an earlier restore.')}
       </p>
       {mounts.filter(keepsVersions).map((mount) => (
         <ChangedSince key={mount.path} mount={mount} takenMs={takenMs} />

@@ -45,7 +45,7 @@ export function RestoreSnapshot({ path }: { readonly path: string }): ReactEleme
     setSent(0);
     try {
       await send(isForced ? `${path}-force` : path, file, { signal: control.signal, progress });
-      say('Restored, on all nodes.');
+      say('Restored on all nodes.');
       setChosen(undefined);
       // All that this page knows may be another now, the session included.
       await queries.resetQueries();
@@ -57,9 +57,9 @@ export function RestoreSnapshot({ path }: { readonly path: string }): ReactEleme
   };
   return (
     <section>
-      <h2>Put one back</h2>
+      <h2>Restore a snapshot</h2>
       <label className="field form">
-        A snapshot on this computer
+        Snapshot file
         <input type="file" disabled={sent !== undefined} onChange={(event) => void choose(event.target.files?.[0])} />
       </label>
       {chosen && <Replaced head={chosen} />}
@@ -67,7 +67,7 @@ export function RestoreSnapshot({ path }: { readonly path: string }): ReactEleme
         <>
           <label className="check">
             <input type="checkbox" checked={isForced} onChange={(event) => setForced(event.target.checked)} />
-            It is of another cluster, or the key shares have changed since
+            Force: the snapshot is from another cluster, or the key shares have changed since
           </label>
           <p className="row">
             <button type="button" className="button" onClick={() => setAsking(true)}>
@@ -84,7 +84,7 @@ export function RestoreSnapshot({ path }: { readonly path: string }): ReactEleme
       </p>
       {chosen && isAsking && (
         <Question
-          title={`Put the cluster back to ${moment(chosen.takenMs)}?`}
+          title={`Restore the cluster to ${moment(chosen.takenMs)}?`}
           action="Restore"
           takesAway
           act={() => {
@@ -94,8 +94,8 @@ export function RestoreSnapshot({ path }: { readonly path: string }): ReactEleme
           close={() => setAsking(false)}
         >
           <p>
-            All that was written since is gone, on every node. Tokens that were revoked since are good again.
-            {isForced && ' All nodes seal themselves if the snapshot has other keys, and want its key shares.'}
+            All data written since then is lost on every node. Tokens that were revoked since then become valid again.{' '}
+            {isForced && ' If the snapshot has different keys, all nodes seal and need its key shares to unseal.'}
           </p>
         </Question>
       )}
@@ -107,6 +107,6 @@ export function RestoreSnapshot({ path }: { readonly path: string }): ReactEleme
 function outcomeOf(error: unknown, isSent: boolean): string {
   const isUnknown = isSent && error instanceof ApiError && error.isPassing;
   return isUnknown
-    ? 'No answer came. It may be restored: look at the secrets before you try again.'
+    ? 'No response was received. The restore may have completed: check your secrets before you try again.'
     : `Nothing was changed. ${sentenceOf(error)}`;
 }

@@ -23,10 +23,10 @@ export function SaveSnapshot({ path }: { readonly path: string }): ReactElement 
     setBytes(0);
     try {
       saveFile(fileName(), await receive(path, { signal: control.signal, progress: setBytes }));
-      say('Took a snapshot. The browser saves it.');
+      say('Snapshot taken. The browser is downloading it.');
     } catch (error) {
       if (control.signal.aborted) say('Stopped. Nothing was saved.');
-      else setFailure(`Not taken. ${sentenceOf(error)}`);
+      else setFailure(`Snapshot failed. ${sentenceOf(error)}`);
     } finally {
       setBytes(undefined);
     }
@@ -40,7 +40,7 @@ export function SaveSnapshot({ path }: { readonly path: string }): ReactElement 
         {bytes !== undefined && (
           <>
             <span role="status" className="n">
-              {bytes === 0 ? 'The cluster gets it ready.' : `${sizeOf(bytes)} have come.`}
+              {bytes === 0 ? 'Preparing the snapshot.' : `${sizeOf(bytes)} received.`}
             </span>
             <button type="button" className="link" onClick={() => running.current?.abort()}>
               Stop

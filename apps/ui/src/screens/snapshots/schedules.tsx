@@ -31,16 +31,16 @@ export function Schedules({ schedules }: SchedulesProps): ReactElement {
   };
   return (
     <section>
-      <h2>By themselves</h2>
-      {schedules.length === 0 && <p className="read">No schedule takes snapshots yet.</p>}
+      <h2>Automatic snapshots</h2>
+      {schedules.length === 0 && <p className="read">No snapshot schedule is configured.</p>}
       {schedules.length > 0 && (
         <table>
           <thead>
             <tr>
               <th>Schedule</th>
-              <th>Last one</th>
-              <th className="wide">Next one</th>
-              <th className="wide">Kept</th>
+              <th>Last snapshot</th>
+              <th className="wide">Next snapshot</th>
+              <th className="wide">Retention</th>
               <th>
                 <span className="hide">Action</span>
               </th>
@@ -52,7 +52,7 @@ export function Schedules({ schedules }: SchedulesProps): ReactElement {
                 <th scope="row">{schedule.name}</th>
                 <td className={schedule.last_snapshot_error === '' ? '' : 'warn'}>{resultOf(schedule)}</td>
                 <td className="wide">
-                  {schedule.next_snapshot_start === null ? 'it rests' : moment(schedule.next_snapshot_start)}
+                  {schedule.next_snapshot_start === null ? 'paused' : moment(schedule.next_snapshot_start)}
                 </td>
                 <td className="wide">
                   {schedule.retain} in {schedule.path_prefix}, one every {lasts(schedule.interval)}
@@ -102,7 +102,7 @@ export function Schedules({ schedules }: SchedulesProps): ReactElement {
           act={() => remove(leaving)}
           close={() => setLeaving(undefined)}
         >
-          <p>It takes no more snapshots. Those that it took stay where they are.</p>
+          <p>No more snapshots are taken on this schedule. Existing snapshots are kept.</p>
         </Question>
       )}
     </section>

@@ -14,8 +14,8 @@ export const Sending = ({ sent, size, stop }: SendingProps): ReactElement => (
     <progress aria-label="Sent" max={size} value={sent < size ? sent : undefined} />
     <span role="status" className="n">
       {sent < size
-        ? `${sizeOf(sent)} of ${sizeOf(size)} have gone.`
-        : 'The cluster checks the snapshot, and puts it on every node.'}
+        ? `${sizeOf(sent)} of ${sizeOf(size)} uploaded.`
+        : 'The cluster is verifying the snapshot and installing it on every node.'}
     </span>
     {sent < size && (
       <button type="button" className="link" onClick={stop}>

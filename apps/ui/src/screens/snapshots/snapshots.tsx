@@ -31,8 +31,10 @@ export function Snapshots(): ReactElement {
     <>
       <PageHead title="Snapshots" copies={may(SNAPSHOT, 'read') ? copiesOfTaking() : undefined}>
         <p>
-          {last === undefined ? 'None was taken by itself yet.' : `The last one was taken ${ago(last)}, and read back.`}{' '}
-          Each is encrypted, and of use only with the key shares of its time.
+          {last === undefined
+            ? 'No automatic snapshot has been taken yet.'
+            : `The last one was taken ${ago(last)} and verified.`}{' '}
+          Snapshots are encrypted. Restoring one requires the keys that were in use when it was taken.
         </p>
       </PageHead>
       {may(SNAPSHOT, 'read') && <SaveSnapshot path={SNAPSHOT} />}

@@ -9,7 +9,7 @@ export function Verdict({ explained }: { readonly explained: Explained }): React
   return (
     <div aria-live="polite">
       <div className="verdict">
-        <h2 className="say">{allowed ? 'Allowed' : 'Refused'}</h2>
+        <h2 className="say">{allowed ? 'Allowed' : 'Denied'}</h2>
         <p>{message}</p>
         {advice !== undefined && <p>{advice}</p>}
         {elsewhere !== undefined && elsewhere !== path && (
@@ -29,14 +29,14 @@ export function Verdict({ explained }: { readonly explained: Explained }): React
               <span className="hide">Rank</span>
             </th>
             <th>Path</th>
-            <th>Gives</th>
-            <th>Written in</th>
-            <th className="wide">Why</th>
+            <th>Capabilities</th>
+            <th>Defined in</th>
+            <th className="wide">Reason</th>
           </tr>
         </thead>
         <tbody>
           <tr className="decides">
-            <td>Asked</td>
+            <td>Requested</td>
             <td>
               <code>{path}</code>
             </td>
@@ -61,7 +61,7 @@ function RuleRow({ rule }: { readonly rule: Rule }): ReactElement {
   const exact = wildcard < 0 ? path.length : wildcard;
   return (
     <tr className={decides ? 'decides' : 'outranked'}>
-      <td>{decides ? 'Decides' : 'Outranked'}</td>
+      <td>{decides ? 'Applies' : 'Lower priority'}</td>
       <td>
         <code>
           <span className="exact">{path.slice(0, exact)}</span>
@@ -82,10 +82,9 @@ function RuleRow({ rule }: { readonly rule: Rule }): ReactElement {
 const Grant = ({ policy }: { readonly policy: string }): ReactElement => (
   <div className="grant">
     <div>
-      <h2>Smallest grant</h2>
+      <h2>Minimal policy</h2>
       <p className="read">
-        A policy of its own. It has been tried: whoever has it beside what they have now may do this, and keeps the
-        rest.
+        Attach this as a separate policy. It was checked: it allows this request and removes no existing access.
       </p>
     </div>
     <div>

@@ -22,13 +22,14 @@ export function Why(): ReactElement {
   const { data, error, isLoading } = useExplained(asked);
   return (
     <>
-      <PageHead title="Why was this refused?" />
+      <PageHead title="Explain access" />
       <AskForm asked={asked} />
       {policies !== '' && (
         <p className="read">
-          As a session with the policies {listed(policies.split(','))}.{' '}
+          For a token with the policies {listed(policies.split(','))}.{' '}
           <Link to="/why" search={{ path, operation }}>
-            Ask for yours
+            {' '}
+            Use your own token{' '}
           </Link>
         </p>
       )}
@@ -38,7 +39,7 @@ export function Why(): ReactElement {
       {data && <CopyAs forms={copiesOfQuestion(asked)} />}
       {path === '' && (
         <p className="read">
-          Give the path of a request, as the API has it: the answer names the rule that decides. Nothing is done there.
+          Enter the API path of a request to see which policy rule decides it. The request is not executed.
         </p>
       )}
       <RecentRefusals />
@@ -72,10 +73,10 @@ function AskForm({ asked }: { readonly asked: Asked }): ReactElement {
     >
       {may(OTHERS, 'update') && (
         <label className="field">
-          Whose session
+          Token accessor
           <input
             value={typed.accessor}
-            placeholder="yours, or an accessor"
+            placeholder="empty for your own token"
             autoComplete="off"
             spellCheck={false}
             onChange={(event) => set({ accessor: event.target.value })}

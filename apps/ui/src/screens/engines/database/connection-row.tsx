@@ -39,7 +39,7 @@ export function ConnectionRow({ mount, name }: ConnectionRowProps): ReactElement
   const [isRotating, setRotating] = useState(false);
   const change = async (): Promise<void> => {
     await ask('POST {database}/rotate-root/{name}', { database: mount, name });
-    say(`Changed the password of ${name}.`);
+    say(`Rotated the password of ${name}.`);
   };
   return (
     <>
@@ -53,10 +53,10 @@ export function ConnectionRow({ mount, name }: ConnectionRowProps): ReactElement
               <button
                 type="button"
                 className="link"
-                aria-label={`Change its password, ${name}`}
+                aria-label={`Rotate root password, ${name}`}
                 onClick={() => setRotating(true)}
               >
-                Change its password
+                Rotate root password
               </button>
             )}
             {may(check, 'update') && <TryService path={check} name={name} found={setFinding} />}
@@ -68,13 +68,15 @@ export function ConnectionRow({ mount, name }: ConnectionRowProps): ReactElement
         <tr className="below">
           <td colSpan={4}>
             <Question
-              title={`Change the password of ${name}?`}
-              action="Change"
+              title={`Rotate the password of ${name}?`}
+              action="Rotate"
               takesAway
               act={change}
               close={() => setRotating(false)}
             >
-              <p>Nobody knows the new one but this engine. Whoever else uses this user is locked out.</p>
+              <p>
+                Only this engine will know the new password. Any other client that uses this database user loses access.
+              </p>
             </Question>
           </td>
         </tr>

@@ -27,7 +27,7 @@ export const Database = ({ mount }: OwnPageProps): ReactElement => (
         <>
           <th>Role</th>
           <th className="wide">Connection</th>
-          <th className="wide">Its users live for</th>
+          <th className="wide">Default TTL</th>
           <Actions />
         </>
       }
@@ -43,7 +43,7 @@ export const Database = ({ mount }: OwnPageProps): ReactElement => (
           <th>Role</th>
           <th>Password</th>
           <th className="wide">User</th>
-          <th className="wide">Next change</th>
+          <th className="wide">Next rotation</th>
           <Actions />
         </>
       }
@@ -57,7 +57,7 @@ export const Database = ({ mount }: OwnPageProps): ReactElement => (
       head={
         <>
           <th>Connection</th>
-          <th className="wide">Kind</th>
+          <th className="wide">Type</th>
           <th className="wide">User</th>
           <Actions />
         </>

@@ -10,6 +10,6 @@ const changed = (hoursAgo: number): { readonly last_vault_rotation: string } => 
 it('says when a password changes by itself', () => {
   expect(nextChange({ ...role, ...changed(20.5) })).toMatch(/^in 3 h \d\d min, \d+ \w+ \d{4}/);
   expect(nextChange({ ...role, ...changed(25) })).toBe('due');
-  expect(nextChange(role)).toBe('once in 24 h');
-  expect(nextChange({ username: 'billing', rotation_schedule: '0 3 * * SAT' })).toBe('by “0 3 * * SAT”, UTC');
+  expect(nextChange(role)).toBe('every 24 h');
+  expect(nextChange({ username: 'billing', rotation_schedule: '0 3 * * SAT' })).toBe('on schedule “0 3 * * SAT”, UTC');
 });

@@ -14,9 +14,9 @@ export interface StaticRole {
 
 /** When a password changes by itself. */
 export function nextChange(role: StaticRole): string {
-  if (role.rotation_schedule !== undefined) return `by “${role.rotation_schedule}”, UTC`;
+  if (role.rotation_schedule !== undefined) return `on schedule “${role.rotation_schedule}”, UTC`;
   const periodSeconds = role.rotation_period ?? 0;
-  if (role.last_vault_rotation === undefined) return `once in ${lasts(periodSeconds)}`;
+  if (role.last_vault_rotation === undefined) return `every ${lasts(periodSeconds)}`;
   const atMs = new Date(role.last_vault_rotation).getTime() + periodSeconds * 1000;
   return atMs <= nowMs() ? 'due' : `in ${lasts((atMs - nowMs()) / 1000)}, ${moment(atMs)}`;
 }

@@ -49,9 +49,9 @@ export function RoleRow({ mount, name }: RoleRowProps): ReactElement {
     setAsking(true);
     try {
       setCredential(await ask('GET {database}/creds/{name}', { database: mount, name }));
-      say(`Made a user by ${name}.`);
+      say(`Generated credentials for ${name}.`);
     } catch (error) {
-      say(notDone('Not made.', error));
+      say(notDone('No credentials were generated.', error));
     } finally {
       setAsking(false);
     }
@@ -61,17 +61,17 @@ export function RoleRow({ mount, name }: RoleRowProps): ReactElement {
       <tr>
         <th scope="row">{name}</th>
         <td className="wide">{role?.db_name}</td>
-        <td className="wide">{role && (role.default_ttl > 0 ? lasts(role.default_ttl) : 'as the mount says')}</td>
+        <td className="wide">{role && (role.default_ttl > 0 ? lasts(role.default_ttl) : 'mount default')}</td>
         <td className="n">
           {may(creds, 'read') && (
             <button
               type="button"
               className="link"
               disabled={isAsking}
-              aria-label={`Get a credential of ${name}`}
+              aria-label={`Generate credentials for ${name}`}
               onClick={() => void make()}
             >
-              Get a credential
+              Generate credentials
             </button>
           )}
         </td>

@@ -38,7 +38,7 @@ export function StaticRoleRow({ mount, name }: StaticRoleRowProps): ReactElement
     (await askData('GET {database}/static-creds/{name}', { database: mount, name })).password;
   const change = async (): Promise<void> => {
     await ask('POST {database}/rotate-role/{name}', { database: mount, name });
-    say(`Changed the password of ${name}.`);
+    say(`Rotated the password of ${name}.`);
     await queries.invalidateQueries({ queryKey: ['thing', path] });
   };
   return (
@@ -49,18 +49,18 @@ export function StaticRoleRow({ mount, name }: StaticRoleRowProps): ReactElement
       <td className="wide">{role && nextChange(role)}</td>
       <td className="n">
         {may(rotate, 'update') && (
-          <button type="button" className="link" aria-label={`Change now, ${name}`} onClick={() => setRotating(true)}>
-            Change now
+          <button type="button" className="link" aria-label={`Rotate now, ${name}`} onClick={() => setRotating(true)}>
+            Rotate now
           </button>
         )}
         {isRotating && (
           <Question
-            title={`Change the password of ${name}?`}
-            action="Change"
+            title={`Rotate the password of ${name}?`}
+            action="Rotate"
             act={change}
             close={() => setRotating(false)}
           >
-            <p>The database refuses the present one at once. Programs that keep it have to ask for the new one.</p>
+            <p>The current password stops working immediately. Applications must read the new one.</p>
           </Question>
         )}
       </td>

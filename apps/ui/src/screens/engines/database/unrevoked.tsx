@@ -31,7 +31,7 @@ export function Unrevoked({ mount }: { readonly mount: string }): ReactElement |
   const again = async (id: string): Promise<void> => {
     try {
       await ask('POST sys/leases/revoke', { lease_id: id, sync: true });
-      say('Revoked it.');
+      say('Lease revoked.');
     } catch (error) {
       say(notDone('Not revoked.', error));
     }
@@ -39,12 +39,12 @@ export function Unrevoked({ mount }: { readonly mount: string }): ReactElement |
   };
   return (
     <section>
-      <h2 className="warn">Could not be revoked</h2>
+      <h2 className="warn">Failed revocations</h2>
       <table>
         <thead>
           <tr>
             <th>Lease</th>
-            <th>What failed</th>
+            <th>Error</th>
             <th>
               <span className="hide">Action</span>
             </th>

@@ -53,14 +53,15 @@ export function Authorities({ mount }: { readonly mount: string }): ReactElement
   const { data, error, refetch } = useQuery(authoritiesQuery(mount));
   return (
     <section>
-      <h2>Authorities</h2>
+      <h2>Certificate authorities</h2>
       {error && <Failure error={error} path={`${mount}issuers`} operation="list" retry={refetch} />}
       {!data && !error && <Wait />}
       {data?.length === 0 && (
         <p className="read">
-          There is none yet.{' '}
+          There is no CA yet.{' '}
           <Link to="/engine/$" params={{ _splat: mount }} search={{ at: 'root/generate/{exported}' }}>
-            Make a root
+            {' '}
+            Generate a root CA{' '}
           </Link>
         </p>
       )}
@@ -69,8 +70,8 @@ export function Authorities({ mount }: { readonly mount: string }): ReactElement
           <thead>
             <tr>
               <th>Name</th>
-              <th className="wide">Certified by</th>
-              <th className="n">Ends in</th>
+              <th className="wide">Issued by</th>
+              <th className="n">Expires in</th>
               <th>
                 <span className="hide">Action</span>
               </th>
@@ -80,11 +81,10 @@ export function Authorities({ mount }: { readonly mount: string }): ReactElement
             {data.map(({ id, name, ownName, issuer, toMs, isDefault, certificate }) => (
               <tr key={id}>
                 <th scope="row">
-                  {name || id}{' '}
-                  <small>{[ownName, isDefault ? 'signs by default' : ''].filter(Boolean).join(', ')}</small>
+                  {name || id} <small>{[ownName, isDefault ? 'default issuer' : ''].filter(Boolean).join(', ')}</small>
                 </th>
-                <td className="wide">{issuer === name ? 'itself' : issuer}</td>
-                <td className="n">{toMs > nowMs() ? lasts((toMs - nowMs()) / 1000) : 'ended'}</td>
+                <td className="wide">{issuer === name ? 'self-signed' : issuer}</td>
+                <td className="n">{toMs > nowMs() ? lasts((toMs - nowMs()) / 1000) : 'expired'}</td>
                 <td className="n">
                   <button
                     type="button"

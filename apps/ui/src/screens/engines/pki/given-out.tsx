@@ -39,15 +39,15 @@ export function GivenOut({ mount }: { readonly mount: string }): ReactElement | 
   if (data.length === 0 && !mayRevoke) return null;
   return (
     <section>
-      <h2>Given out</h2>
+      <h2>Issued certificates</h2>
       {data.length > 0 && (
         <LongTable
           names={[...certificates.keys()]}
           head={
             <>
               <th>Name</th>
-              <th className="wide">Number</th>
-              <th className="n">Ends</th>
+              <th className="wide">Serial number</th>
+              <th className="n">Expires</th>
               <th>
                 <span className="hide">Action</span>
               </th>
@@ -79,9 +79,9 @@ export function GivenOut({ mount }: { readonly mount: string }): ReactElement | 
           }}
         />
       )}
-      {data.length === LISTED_MAX && <p className="foot">These are the first to end. There may be more.</p>}
+      {data.length === LISTED_MAX && <p className="foot">These expire first. There may be more.</p>}
       {mayRevoke && (data.length === 0 || data.length === LISTED_MAX) && (
-        <Named label="Number of a certificate to revoke" open={setLeaving} />
+        <Named label="Serial number of a certificate to revoke" open={setLeaving} />
       )}
       {leaving !== undefined && (
         <Question
@@ -92,8 +92,8 @@ export function GivenOut({ mount }: { readonly mount: string }): ReactElement | 
           close={() => setLeaving(undefined)}
         >
           <p>
-            The list of revoked certificates names it from then on, and OCSP does. Programs that ask neither go on
-            taking it until it ends. Nobody can bring it back.
+            The certificate is added to the CRL, and OCSP reports it as revoked. Clients that check neither accept it
+            until it expires. This cannot be undone.
           </p>
         </Question>
       )}

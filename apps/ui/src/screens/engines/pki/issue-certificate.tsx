@@ -27,9 +27,9 @@ declare module '../../../api/ask.ts' {
 }
 
 const FIELDS = [
-  { name: 'common_name', label: 'Name', hint: 'Such as www.example.com.' },
-  { name: 'alt_names', label: 'Further names', hint: 'With commas between them.' },
-  { name: 'ttl', label: 'Lives for', hint: 'Such as 720h. As the role says, if left empty.' },
+  { name: 'common_name', label: 'Common name', hint: 'For example, www.example.com.' },
+  { name: 'alt_names', label: 'Alternative names', hint: 'Comma-separated.' },
+  { name: 'ttl', label: 'TTL', hint: "For example, 720h. Defaults to the role's TTL." },
 ] as const;
 
 type Typed = Readonly<Partial<Record<(typeof FIELDS)[number]['name'], string>>>;
@@ -62,8 +62,8 @@ export function IssueCertificate({ mount }: { readonly mount: string }): ReactEl
       {issued ? (
         <>
           <p className="read" role="status">
-            Issued for <b>{issued.name}</b>, until {moment(issued.expiration * 1000)}. The key is told only once: save
-            it now.
+            Issued for <b>{issued.name}</b>, until {moment(issued.expiration * 1000)}. The private key is shown only
+            once: save it now.
           </p>
           <p className="row">
             <button type="button" className="button primary" onClick={() => saveWhole(issued)}>
@@ -81,7 +81,9 @@ export function IssueCertificate({ mount }: { readonly mount: string }): ReactEl
       ) : (
         <ActForm action="Issue" isReady={mayIssue && name !== ''} act={issue}>
           <RoleField mount={mount} value={role} type={setRole} />
-          {known && !mayIssue && <p className="hint">Your policies do not let you issue by this role.</p>}
+          {known && !mayIssue && (
+            <p className="hint">Your policies do not allow issuing certificates with this role.</p>
+          )}
           {FIELDS.map(({ name: field, label, hint }) => (
             <FieldInput
               key={field}

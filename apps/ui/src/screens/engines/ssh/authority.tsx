@@ -38,23 +38,23 @@ export function Authority({ mount }: { readonly mount: string }): ReactElement {
   });
   const make = async (): Promise<void> => {
     await ask('POST {ssh}/config/ca', { ssh: mount, key_type: 'ed25519' });
-    say('Made the key that signs.');
+    say('Generated the CA key.');
     await queries.invalidateQueries({ queryKey: ['ssh-authority', path] });
   };
   return (
     <section>
-      <h2>Trust the authority</h2>
+      <h2>Trust the CA</h2>
       {error && <Failure error={error} path={path} retry={refetch} />}
       {data === null && (
         <>
-          <p className="read">There is no key that signs yet.</p>
-          {may(config, 'create', 'update') && <ActForm action="Make the key" act={make} />}
+          <p className="read">There is no CA key yet.</p>
+          {may(config, 'create', 'update') && <ActForm action="Generate CA key" act={make} />}
         </>
       )}
       {data && (
         <>
           <p className="read">
-            Run these lines once on each host, as root. From then on it lets in who has a certificate from here.
+            Run these commands once on each host, as root. The host then accepts certificates signed by this CA.
           </p>
           <CopyAs forms={trustIn(data)} />
         </>

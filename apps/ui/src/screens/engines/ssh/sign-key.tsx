@@ -42,12 +42,17 @@ export function SignKey({ mount }: { readonly mount: string }): ReactElement {
       <h2>Sign a key</h2>
       <ActForm action="Sign" isReady={maySign && key.trim() !== ''} act={sign}>
         <RoleField mount={mount} value={role} type={setRole} />
-        {known && !maySign && <p className="hint">Your policies do not let you sign by this role.</p>}
-        <LongText label="Public key" value={key} type={setKey} hint="The line in ~/.ssh/id_ed25519.pub, or the like." />
+        {known && !maySign && <p className="hint">Your policies do not allow signing with this role.</p>}
+        <LongText
+          label="Public key"
+          value={key}
+          type={setKey}
+          hint="For example, the contents of ~/.ssh/id_ed25519.pub."
+        />
         <FieldInput
           field={{
-            name: 'Users',
-            schema: { description: "The role's default user, if left empty." },
+            name: 'Principals',
+            schema: { description: "Defaults to the role's default user." },
             isRequired: false,
           }}
           value={users}
@@ -55,8 +60,8 @@ export function SignKey({ mount }: { readonly mount: string }): ReactElement {
         />
         <FieldInput
           field={{
-            name: 'Lives for',
-            schema: { description: 'Such as 8h. As the role says, if left empty.' },
+            name: 'TTL',
+            schema: { description: "For example, 8h. Defaults to the role's TTL." },
             isRequired: false,
           }}
           value={ttl}
@@ -74,9 +79,8 @@ function Signed({ line }: { readonly line: string }): ReactElement {
   return (
     <>
       <p className="read" role="status">
-        Signed. It is good for <b>{who}</b> until <b>{moment(toMs)}</b>.{' '}
-        {extensions.length > 0 && <>It allows {listed(extensions)}. </>}
-        Hosts log it as <code>{keyId}</code>.
+        Signed. It is valid for <b>{who}</b> until <b>{moment(toMs)}</b>.{' '}
+        {extensions.length > 0 && <>It allows {listed(extensions)}. </>} Hosts log it as <code>{keyId}</code>.
       </p>
       <Told label="Certificate" text={line} file="id-cert.pub" />
     </>

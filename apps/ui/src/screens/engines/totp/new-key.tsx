@@ -5,7 +5,7 @@ import { Well } from '../../../parts/well.tsx';
 import { MakeForm } from '../make-form.tsx';
 import { Picture } from './picture.tsx';
 
-const WAYS = ['For a user of yours', 'From another service'] as const;
+const WAYS = ['Generate for a user', 'Import from another service'] as const;
 type Way = (typeof WAYS)[number];
 
 /** A key that was just made, as its user needs it: the server tells it once. */
@@ -29,11 +29,11 @@ export function NewKey({ mount, done }: NewKeyProps): ReactElement {
       <>
         <h2>{made.name}</h2>
         <p className="read">
-          Only this page knows the key, until you leave it. The user scans the picture, or types the key.
+          The key is shown only until you leave this page. The user scans the QR code or types the key.
         </p>
         <div className="form">
-          {made.barcode !== undefined && <Picture label="the picture to scan" png={made.barcode} />}
-          <Well label="the key as an address" read={() => Promise.resolve(made.url)} />
+          {made.barcode !== undefined && <Picture label="the QR code" png={made.barcode} />}
+          <Well label="the otpauth URL" read={() => Promise.resolve(made.url)} />
           <p className="row">
             <button type="button" className="button" onClick={() => done(made.name)}>
               Done
@@ -45,7 +45,7 @@ export function NewKey({ mount, done }: NewKeyProps): ReactElement {
   const isOurs = way === WAYS[0];
   return (
     <>
-      <ChoiceBar label="What the key is for" choices={WAYS} chosen={way} choose={setWay} />
+      <ChoiceBar label="Key source" choices={WAYS} chosen={way} choose={setWay} />
       <MakeForm
         key={way}
         mount={mount}

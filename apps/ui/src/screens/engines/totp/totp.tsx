@@ -77,7 +77,7 @@ function OneKey({ mount, name }: { readonly mount: string; readonly name: string
       {may(code, 'update') && <CheckCode mount={mount} name={name} />}
       {isLeaving && (
         <Question title={`Remove ${name}?`} action="Remove" takesAway act={remove} close={() => setLeaving(false)}>
-          <p>Its codes are gone for good. Whoever signs in with them needs another key first.</p>
+          <p>The key is deleted permanently. Anyone who signs in with its codes needs a new key first.</p>
         </Question>
       )}
     </>
@@ -127,12 +127,12 @@ function CheckCode({ mount, name }: KeyProps): ReactElement {
       <h2>Check a code</h2>
       <ActForm action="Check" isReady={code.trim() !== ''} act={check}>
         <FieldInput
-          field={{ name: 'Code', schema: { description: 'A code is good once.' }, isRequired: true }}
+          field={{ name: 'Code', schema: { description: 'Each code can be used once.' }, isRequired: true }}
           value={code}
           type={setCode}
         />
         <p role="status" className={isRight === false ? 'bad' : 'strong'}>
-          {isRight !== undefined && (isRight ? 'The code is right.' : 'The code is wrong.')}
+          {isRight !== undefined && (isRight ? 'The code is valid.' : 'The code is invalid.')}
         </p>
       </ActForm>
     </>

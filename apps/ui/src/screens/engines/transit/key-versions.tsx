@@ -53,8 +53,8 @@ export function KeyVersions({ mount, name, transitKey }: KeyVersionsProps): Reac
         head={
           <>
             <th>Version</th>
-            <th>Made</th>
-            <th>What it does</th>
+            <th>Created</th>
+            <th>Operations</th>
             <th>
               <span className="hide">Action</span>
             </th>
@@ -72,10 +72,10 @@ export function KeyVersions({ mount, name, transitKey }: KeyVersionsProps): Reac
         <Question
           title="Rotate the key?"
           action="Rotate"
-          act={() => change(ask('POST {transit}/keys/{name}/rotate', key), `Rotated: version ${next} is the newest.`)}
+          act={() => change(ask('POST {transit}/keys/{name}/rotate', key), `Rotated: version ${next} is the latest.`)}
           close={() => setRotating(false)}
         >
-          <p>Version {next} is used for all that is new. What older versions made stays good.</p>
+          <p>Version {next} is used for new operations. Ciphertexts and signatures from earlier versions stay valid.</p>
         </Question>
       )}
       {least !== undefined && (
@@ -86,15 +86,15 @@ export function KeyVersions({ mount, name, transitKey }: KeyVersionsProps): Reac
           act={() =>
             change(
               ask('POST {transit}/keys/{name}/config', { ...key, ...allowedFrom(transitKey, least) }),
-              `Allowed from version ${String(least)} on.`,
+              `Allowed version ${String(least)} and newer.`,
             )
           }
           close={() => setLeast(undefined)}
         >
           <p>
             {least > transitKey.min_decryption_version
-              ? 'What older versions encrypted or signed is refused at once. You can allow them again.'
-              : 'What these versions encrypted or signed is good again.'}
+              ? 'Ciphertexts and signatures from older versions are rejected immediately. You can allow them again later.'
+              : 'Ciphertexts and signatures from these versions are accepted again.'}
           </p>
         </Question>
       )}
@@ -118,18 +118,20 @@ function VersionRow({ version, transitKey, allowFrom }: VersionRowProps): ReactE
     <tr>
       <th scope="row">{number}</th>
       <td>{made === undefined ? '–' : moment(made)}</td>
-      <td>{state === 'refused' ? 'Refused' : state === 'newest' ? newest : older}</td>
+      <td>{state === 'refused' ? 'Disabled' : state === 'newest' ? newest : older}</td>
       <td className="n">
         {allowFrom && !isLeast && (
           <button
             type="button"
             className="link"
             aria-label={
-              state === 'refused' ? `Allow from here on, ${String(number)}` : `Refuse older ones than ${String(number)}`
+              state === 'refused'
+                ? `Allow this version and newer, ${String(number)}`
+                : `Disable older versions, before ${String(number)}`
             }
             onClick={() => allowFrom(number)}
           >
-            {state === 'refused' ? 'Allow from here on' : 'Refuse older ones'}
+            {state === 'refused' ? 'Allow this version and newer' : 'Disable older versions'}
           </button>
         )}
       </td>

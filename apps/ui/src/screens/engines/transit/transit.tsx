@@ -57,10 +57,10 @@ function OneKey({ mount, name }: { readonly mount: string; readonly name: string
 }
 
 function summaryOf(key: TransitKey): string {
-  if (key.soft_deleted) return 'It is out of use until somebody restores it.';
+  if (key.soft_deleted) return 'It is soft-deleted and cannot be used until it is restored.';
   const rotation =
     key.auto_rotate_period > 0
-      ? `It gets another version every ${lasts(key.auto_rotate_period)}.`
-      : 'It gets another version when somebody rotates it.';
-  return `${key.derived ? 'Each context has a key of its own, made from this one. ' : ''}${rotation}`;
+      ? `It is rotated automatically every ${lasts(key.auto_rotate_period)}.`
+      : 'It is rotated manually.';
+  return `${key.derived ? 'A separate key is derived for each context. ' : ''}${rotation}`;
 }

@@ -43,7 +43,7 @@ export function UseKey({ mount, name, transitKey }: UseKeyProps): ReactElement |
   const use = allowed.find((each) => each === wanted) ?? allowed[0];
   if (use === undefined) return null;
   const asked = { transit: mount, name, ...(context === '' ? {} : { context: toBase64(context) }) };
-  const [Work, label] = [WORKS[use], `What to do with ${name}`];
+  const [Work, label] = [WORKS[use], `Operation with ${name}`];
   return (
     <>
       <p className="uses">
@@ -54,7 +54,7 @@ export function UseKey({ mount, name, transitKey }: UseKeyProps): ReactElement |
           <FieldInput
             field={{
               name: 'Context',
-              schema: { description: 'The same for both ways.' },
+              schema: { description: 'Use the same context for both operations.' },
               isRequired: transitKey !== undefined,
             }}
             value={context}
@@ -86,9 +86,9 @@ function Encrypt({ asked }: WorkProps): ReactElement {
   return (
     <>
       <ActForm action="Encrypt" isReady={text !== ''} act={encrypt}>
-        <LongText label="Text" value={text} type={setText} />
+        <LongText label="Plaintext" value={text} type={setText} />
       </ActForm>
-      {ciphertext !== '' && <Told label="Encrypted text" text={ciphertext} />}
+      {ciphertext !== '' && <Told label="Ciphertext" text={ciphertext} />}
     </>
   );
 }
@@ -105,8 +105,8 @@ function Decrypt({ asked }: WorkProps): ReactElement {
   };
   return (
     <div className="form">
-      <LongText label="Encrypted text" value={ciphertext} type={setCiphertext} hint="It begins with vault:v." />
-      {ciphertext.trim() !== '' && <Well key={ciphertext} label="the decrypted text" read={decrypt} />}
+      <LongText label="Ciphertext" value={ciphertext} type={setCiphertext} hint="Starts with vault:v." />
+      {ciphertext.trim() !== '' && <Well key={ciphertext} label="the plaintext" read={decrypt} />}
     </div>
   );
 }
@@ -123,7 +123,7 @@ function Sign({ asked, signature: kind }: WorkProps): ReactElement {
     <>
       <ActForm action="Sign" act={sign}>
         <LongText
-          label="Text"
+          label="Input"
           value={text}
           type={(typed) => {
             setText(typed);
@@ -157,11 +157,11 @@ function Verify({ asked, signature: kind }: WorkProps): ReactElement {
     };
   return (
     <ActForm action="Verify" isReady={signature.trim() !== ''} act={verify}>
-      <LongText label="Text" value={text} type={typing(setText)} />
-      <LongText label="Signature" value={signature} type={typing(setSignature)} hint="It begins with vault:v." />
+      <LongText label="Input" value={text} type={typing(setText)} />
+      <LongText label="Signature" value={signature} type={typing(setSignature)} hint="Starts with vault:v." />
       <p role="status" className={isRight === false ? 'bad' : 'strong'}>
         {isRight !== undefined &&
-          (isRight ? 'The signature is right: this key signed this text.' : 'The signature is wrong for this text.')}
+          (isRight ? 'The signature is valid for this input.' : 'The signature is invalid for this input.')}
       </p>
     </ActForm>
   );
