@@ -7,7 +7,7 @@ import { tidy } from './tools/tidy/config.mjs';
 const plugins = ['scope:kernel', 'scope:outbound', 'scope:sdk', 'scope:sdk-nest'];
 const core = ['scope:kernel', 'scope:storage', 'scope:barrier', 'scope:sdk', 'scope:core-api', 'scope:config'];
 
-/** The table of docs/design/packages.md, which says what each package may import, as a lint rule. */
+/** The table of docs/internals/design/packages.md, which says what each package may import, as a lint rule. */
 const boundaries = [
   { sourceTag: 'scope:kernel', onlyDependOnLibsWithTags: [] },
   { sourceTag: 'scope:metrics', onlyDependOnLibsWithTags: ['scope:kernel'] },
@@ -41,6 +41,11 @@ const boundaries = [
   },
   { sourceTag: 'scope:pipeline', onlyDependOnLibsWithTags: [...core, 'scope:core-service', 'scope:core-router'] },
   { sourceTag: 'scope:plugin', onlyDependOnLibsWithTags: [...plugins, 'scope:handshakes', 'scope:plugin-lib'] },
+  { sourceTag: 'scope:plugin-runtime', onlyDependOnLibsWithTags: [...core, 'scope:core-service', 'scope:plugin-lib'] },
+  {
+    sourceTag: 'scope:external-plugin',
+    onlyDependOnLibsWithTags: [...plugins, 'scope:plugin-lib', 'scope:plugin-runtime'],
+  },
   {
     sourceTag: 'scope:plugin-lib',
     onlyDependOnLibsWithTags: ['scope:kernel', 'scope:sdk', 'scope:handshakes', 'scope:outbound', 'scope:plugin-lib'],

@@ -29,6 +29,10 @@ export const FLOODS = [
 /** Bytes of the value that is read by forwarded requests. */
 const ANSWER_BYTES = 256 * 1024;
 
+/** More open descriptors than before a flood, once it has drained, are a leak. */
+export const LEFT_MAX = 20;
+const DRAIN_MS = 20_000;
+
 const residentMiB = (node) => Math.round(node.process.residentMiB);
 
 /** Descriptors: connections, above all. */
@@ -145,6 +149,9 @@ export async function flood(
     over = true;
     await writing;
     await pause(restMs);
+    // A busy node is still working through connections that the flooder has closed.
+    const left = () => descriptors(active) - descriptorsBefore;
+    for (const end = Date.now() + DRAIN_MS; left() >= LEFT_MAX && Date.now() < end;) await pause(100);
     const now = await cluster.active();
     return {
       what,
@@ -152,7 +159,7 @@ export async function flood(
       peak: seen.peak,
       after: residentMiB(active),
       connectionsMax: seen.connectionsMax,
-      left: descriptors(active) - descriptorsBefore,
+      left: left(),
       opened: result.opened,
       sentMiB: Math.round(result.bytes / 1024 / 1024),
       writes,

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
  * Builds everything: type check and compile all packages (project references, so only what changed), then bundle the
- * command line. `npm run build`.
+ * command line and build the docs site. `npm run build`.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, symlinkSync } from 'node:fs';
@@ -22,6 +22,7 @@ function run(...args) {
 // Packages are checked side by side. Several checkers in one would each work out the same types of its neighbours.
 run('node_modules/tsc-native/bin/tsc', '-b', '--checkers', '1');
 run('apps/cli/build.mjs');
+run('tools/docs/site.mjs');
 
 // npm links bins of workspaces when it installs; after a build without one, do the same.
 const link = join(root, 'node_modules/.bin/coffer');

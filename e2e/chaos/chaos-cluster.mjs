@@ -261,7 +261,9 @@ export class ChaosCluster {
       const added = lines.slice(node.linesSeen ?? 0, -1);
       node.linesSeen = lines.length - 1;
       return added
-        .filter((line) => /code=internal|Assertion|uncaught|the disk|rule of the program/i.test(line))
+        .filter((line) =>
+          /code=internal|Assertion|uncaught|(the|on|'s|measure) disk|reopen storage|persist the/i.test(line),
+        )
         .map((line) => `${node.id}: ${line}`);
     });
   }

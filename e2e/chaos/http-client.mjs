@@ -14,7 +14,7 @@ function agentOf(node) {
 export function resetConnections(node) {
   const agent = agentOf(node);
   for (const list of [agent.sockets, agent.freeSockets])
-    for (const socket of Object.values(list).flat()) socket.resetAndDestroy?.();
+    for (const socket of Object.values(list).flat()) if (!socket.writableEnded) socket.resetAndDestroy?.();
 }
 
 /** Ends all connections, for the end of a run. */

@@ -139,7 +139,8 @@ export class Network {
         for (const lane of lanes) this.#lanes.delete(lane);
       },
     };
-    outer.once('error', () => inner.resetAndDestroy());
+    // Node never closes a socket that is reset while it shuts down, and then spins at exit.
+    outer.once('error', () => (inner.writableEnded ? inner.destroy() : inner.resetAndDestroy()));
     lanes.push(new Lane(inner, outer, () => this.#link(dialer, id), pair));
     lanes.push(new Lane(outer, inner, () => this.#link(id, dialer), pair));
     for (const lane of lanes) this.#lanes.add(lane);

@@ -79,7 +79,7 @@ async function switchedOver({ nodes }, isOver) {
     for (const node of nodes) {
       const { size } = statSync(node.logFile);
       if (size === seen.get(node)) continue;
-      if (/a restore replaced the state/.test(readFrom(node.logFile, seen.get(node), size))) return;
+      if (/applied a snapshot restore/.test(readFrom(node.logFile, seen.get(node), size))) return;
       seen.set(node, size);
     }
     await pause(2);
@@ -151,5 +151,6 @@ const whyOf = ({ why, status, body }) => why ?? `${status} ${JSON.stringify(body
 
 /** Two at a time, or no room for it beside a fault that fills the disk. */
 const expected = ({ status, body }) =>
-  (status === 400 && /another snapshot is being restored|another restore is under way|given up/.test(body?.errors)) ||
+  (status === 400 &&
+    /another snapshot is being restored|another restore is in progress|was aborted/.test(body?.errors)) ||
   status === 413;

@@ -100,7 +100,7 @@ describe('the agent, while things change', () => {
     await through('GET', 'secret/data/app');
     await shows('authenticated 0');
     assert.match(await text(), /^side_agent_auth_failure [1-9]/m);
-    assert.doesNotMatch(agent.log, /the configuration has a member/);
+    assert.doesNotMatch(agent.log, /the configuration has a key/);
   });
 
   it('is told of changes where its token may hear of them, and misses none while its link is cut', async () => {
@@ -110,7 +110,7 @@ describe('the agent, while things change', () => {
     const names = '{{ range secrets "secret/told" }}{{ . }},{{ end }}';
     await start('told', HEARS, template('told', `${valueOf('secret/told/app')} ${valueOf('plain/app')} ${names}`));
     await becomes('told', 'one one app,');
-    await until('it listens', () => /the server tells of changes/.test(agent.log));
+    await until('it listens', () => /subscribed to KV events/.test(agent.log));
     for (const [path, body, text] of [
       ['secret/data/told/app', { data: { key: 'two' } }, 'two one app,'],
       ['plain/app', { key: 'two' }, 'two two app,'],
@@ -144,15 +144,15 @@ describe('the agent, while things change', () => {
       await becomes('hup', key);
     }
     assert.equal(read('leased'), first);
-    assert.equal(agent.log.match(/the server does not tell of changes/g).length, 1);
-    assert.doesNotMatch(agent.log, /needs a restart/);
+    assert.equal(agent.log.match(/cannot subscribe to KV events/g).length, 1);
+    assert.doesNotMatch(agent.log, /require a restart/);
     appendFileSync(
       at('agent.hcl'),
       'listener "tcp" { tls_disable = true }\n' + template('added', valueOf('secret/hup')),
     );
     agent.signal('SIGHUP');
     await becomes('added', 'three');
-    await until('it says what stays', () => /needs a restart.*stanzas=listener$/m.test(agent.log));
+    await until('it says what stays', () => /require a restart.*stanzas=listener$/m.test(agent.log));
   });
 
   it('reads secrets in the namespace of its method', async () => {
@@ -181,7 +181,7 @@ describe('the agent, while things change', () => {
     );
     await becomes('runs', 'start one\n');
     await put('canary\0');
-    await until('it says why', () => /KEY: .*expected a text without/.test(agent.log));
+    await until('it says why', () => /KEY: .*expected a value of less than 128 KiB without NUL/.test(agent.log));
     await put('two');
     await becomes('runs', 'start one\nend one\nstart two\n');
     assert.equal(await agent.end(), 0);

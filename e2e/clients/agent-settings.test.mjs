@@ -69,7 +69,7 @@ describe("Vault's agent and proxy settings", () => {
       template { contents = "{{ sprig_fail \\"no\\" }}" destination = "${agents.at('never')}" error_fatal = false }
       template { contents = "a" destination = "${agents.at('slow')}" command = "sleep 600" command_timeout = "200ms" }`,
     );
-    await agents.until(agent, 'both failures', () => /rendering failed[^]*SIGKILL/.test(agent.log));
+    await agents.until(agent, 'both failures', () => /failed to render a template[^]*SIGKILL/.test(agent.log));
     assert.equal(await agent.end(), 0);
   });
 

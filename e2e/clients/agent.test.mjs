@@ -129,7 +129,7 @@ describe('the agent', () => {
     await becomes('made/app.conf', 'key=three\n', agent);
 
     await cluster.kill(node);
-    await eventually('the agent saw it', async () => /is asked for again/.test(agent.log));
+    await eventually('the agent saw it', async () => /failed to fetch a secret; retrying/.test(agent.log));
     assert.equal(read('made/app.conf'), 'key=three\n');
     await cluster.restart(node);
     await cluster.ready();
@@ -147,7 +147,7 @@ describe('the agent', () => {
     await becomes('made/app.conf', 'new=five\n', agent);
 
     await api('DELETE', 'secret/data/app');
-    await eventually('the agent misses it', async () => /there is no secret at secret\/data\/app/.test(agent.log));
+    await eventually('the agent misses it', async () => /no secret exists at secret\/data\/app/.test(agent.log));
     assert.equal(read('made/app.conf'), 'new=five\n');
     await api('POST', 'secret/data/app', { data: { key: 'six' } });
     await becomes('made/app.conf', 'new=six\n', agent);
@@ -364,7 +364,7 @@ describe('the agent', () => {
     );
     await eventually('it ended', async () => !agent.alive);
     assert.equal(await agent.end(), 1);
-    assert.match(agent.log, /there is no secret at secret\/data\/none/);
+    assert.match(agent.log, /no secret exists at secret\/data\/none/);
     assert.equal(read('none'), undefined);
   });
 
@@ -381,7 +381,11 @@ describe('the agent', () => {
     ],
     ['a method', 'auto_auth { method "magic" {} }', /:2:13: method "magic": expected one of approle,/],
     ['a stanza', 'auto_auth { METHOD\n sink "file" {} }', /:\d+:\d+: sink: expected config/],
-    ['a folder', 'auto_auth { METHOD\n sink "file" { config { path = "/no/t" } } }', /sink \/no\/t: expected a folder/],
+    [
+      'a folder',
+      'auto_auth { METHOD\n sink "file" { config { path = "/no/t" } } }',
+      /sink \/no\/t: expected a writable directory/,
+    ],
     ['a port', 'listener "tcp" { address = "PORT" tls_disable = true }', /EADDRINUSE/],
   ]) {
     it(`ends with 1 and says why: ${what}`, async () => {

@@ -104,7 +104,7 @@ describe('an agent', () => {
       const { body } = await call(server.url, 'POST', 'sys/wrapping/unwrap', { token: found.wrapping_token });
       assert.equal(body.data.data.password, 'of-mine');
       assert.match((await use('explain_access', { path: 'secret/data/mine' })).message, /root/);
-      assert.match(await use('read_secret', {}), /path: expected a text/);
+      assert.match(await use('read_secret', {}), /path: expected a string/);
       assert.match(await use('read_secret', { path: 'secret/none' }), /nothing at this path/);
       // It is the path that a search tells, not that of the secret "mine" in the HTTP interface.
       await ask('POST', 'secret/data/data/mine', { data: { password: 'of-the-folder' } });
@@ -112,7 +112,7 @@ describe('an agent', () => {
       const opened = await call(server.url, 'POST', 'sys/wrapping/unwrap', { token });
       assert.equal(opened.body.data.data.password, 'of-the-folder');
       for (const tool of ['list_secrets', 'read_secret'])
-        assert.match(await use(tool, { path: '../../../../secret/data/mine' }), /cannot have the parts/);
+        assert.match(await use(tool, { path: '../../../../secret/data/mine' }), /must not contain/);
       assert.match(await use('read_secret', { path: 'secret/\ud800' }), /^path: expected Unicode/);
     } finally {
       await client.close();

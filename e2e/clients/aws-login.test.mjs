@@ -117,12 +117,15 @@ describe('the command line, with credentials of AWS', () => {
   it('says where this is no instance', () => {
     const { status, stderr } = login({ AWS_EC2_METADATA_SERVICE_ENDPOINT: 'http://127.0.0.1:1' }, ['type=ec2']);
     assert.equal(status, 2);
-    assert.match(stderr, /Error authenticating: the metadata service of EC2 gives no identity document/);
+    assert.match(
+      stderr,
+      /Error authenticating: failed to get the identity document from the EC2 instance metadata service/,
+    );
   });
 
   it('says where there are none', () => {
     const { status, stderr } = login({ HOME: '/nowhere' });
     assert.equal(status, 2);
-    assert.match(stderr, /Error authenticating: no credentials for AWS/);
+    assert.match(stderr, /Error authenticating: no AWS credentials found/);
   });
 });

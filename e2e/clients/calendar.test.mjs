@@ -53,8 +53,11 @@ it('tells calendars what ends, by a password that no log has', async () => {
     .trim()
     .split('\n');
   const time = new Date(expiration * 1000).toISOString().replace('.000Z', '+00:00');
-  assert.equal(first, `${time} Certificate of www.example.com ends ${serial.replaceAll(':', '-')}@certificates.coffer`);
-  assert.match(second, /Certificate of Grüße, Root; "1" ends/);
+  assert.equal(
+    first,
+    `${time} Certificate of www.example.com expires ${serial.replaceAll(':', '-')}@certificates.coffer`,
+  );
+  assert.match(second, /Certificate of Grüße, Root; "1" expires/);
   assert.deepEqual(more, []);
   const said = readFileSync(log, 'utf8') + server.process.log;
   assert.match(said, /pki\/calendar/);

@@ -61,7 +61,7 @@ describe('a person who logs in to an application', () => {
     await page.getByText(new URL(callback).host).waitFor();
     await page.getByText(`the root namespace of ${new URL(server.url).host}, provider default`).waitFor();
     const logIn = async (password) => {
-      await page.getByLabel('Name').fill('ann');
+      await page.getByLabel('Username').fill('ann');
       await page.getByLabel('Password').fill(password);
       await page.getByRole('button').click();
     };
@@ -93,10 +93,10 @@ describe('a person who logs in to an application', () => {
     const client = await ask('GET', 'identity/oidc/client/app');
     const { page } = await openPage(browser);
     await page.goto(pageFor(client.client_id, callback));
-    await page.getByLabel('Name').fill('ann');
+    await page.getByLabel('Username').fill('ann');
     await page.getByLabel('Password').fill('wonderland');
     await page.getByRole('button').click();
-    await page.getByLabel('Code').fill(codeOf(url));
+    await page.getByLabel('Authenticator code').fill(codeOf(url));
     await page.getByRole('button').click();
     await page.getByText('Welcome').waitFor();
     await ask('DELETE', 'identity/mfa/login-enforcement/ann');
@@ -120,10 +120,10 @@ describe('a person who logs in to an application', () => {
     const login = '**/v1/auth/userpass/login/ann';
     await page.route(login, (route) => route.fulfill({ json: { auth: { mfa_requirement: needed } } }));
     await page.goto(pageFor(client.client_id, callback));
-    await page.getByLabel('Name').fill('ann');
+    await page.getByLabel('Username').fill('ann');
     await page.getByLabel('Password').fill('wonderland');
     await page.getByRole('button').click();
-    await page.getByLabel('Code').fill('123456');
+    await page.getByLabel('Authenticator code').fill('123456');
     await page.getByRole('button').click();
     await page.getByText('invalid request ID').waitFor();
     await page.unroute(login);

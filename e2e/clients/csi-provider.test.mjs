@@ -164,12 +164,12 @@ describe('the CSI provider', () => {
   it('says what is wrong, as the events of a pod show it', async () => {
     assert.deepEqual(await refusal({ roleName: '' }), [
       INVALID_ARGUMENT,
-      'roleName: expected the role by which pods log in, got none',
+      'roleName: expected the role that pods log in with, got none',
     ]);
     const object = (member) => ({ objects: `- {objectName: a, ${member}}` });
     const [absent, said] = await refusal(object('secretPath: secret/data/myapp/none'));
     assert.equal(absent, NOT_FOUND);
-    assert.match(said, /^a: there is no secret at secret\/data\/myapp\/none/);
+    assert.match(said, /^a: no secret exists at secret\/data\/myapp\/none/);
     const [noKey, keys] = await refusal(object('secretPath: secret/data/myapp/config, secretKey: none'));
     assert.equal(noKey, NOT_FOUND);
     assert.match(keys, /has no key "none"; its keys are database_password, api_key/);
@@ -178,7 +178,7 @@ describe('the CSI provider', () => {
     assert.match(why, /role "myapp" may not read secret\/data\/other\/config/);
     const [noRole, role] = await refusal({ roleName: 'none' }, { uid: 'uid-4' });
     assert.equal(noRole, INVALID_ARGUMENT);
-    assert.match(role, /the role failed: there is no auth\/jwt\/role\/none/);
+    assert.match(role, /role not found: auth\/jwt\/role\/none does not exist/);
   });
 
   it('reads no file of TLS that has no end, and takes a folder as Kubernetes mounts it', async () => {

@@ -194,7 +194,7 @@ describe('a client', () => {
     await ask('POST', 'pki/roles/client', { allow_any_name: true, key_type: 'ec', server_flag: false });
     const { certificate, private_key } = await ask('POST', 'pki/issue/client', { common_name: 'a.example.com' });
     const client = { shown: { cert: certificate, key: private_key } };
-    assert.match((await est('simplereenroll', requestOf('a'), client)).text, /expected the usages/);
+    assert.match((await est('simplereenroll', requestOf('a'), client)).text, /must not add usages/);
     const renew = (...more) => statusOf('any/simplereenroll', requestOf('a', undefined, ...more), client);
     const same = 'extendedKeyUsage=clientAuth';
     // A certificate that names no usage is good for most.
@@ -219,7 +219,7 @@ describe('a client', () => {
     for (const path of ['simpleenroll', 'simplereenroll'])
       assert.match((await est(path, csr, client)).text, /is revoked/);
     await ask('DELETE', `pki/issuer/${lost.issuer_id}`);
-    assert.match((await est('simplereenroll', csr, client)).text, /expected the client to show a good certificate/);
+    assert.match((await est('simplereenroll', csr, client)).text, /client certificate rejected/);
   });
 
   it('is logged in for no request that the path does not serve', async () => {
@@ -268,7 +268,7 @@ describe('a mount', () => {
     await ask('POST', 'sys/mounts/untuned', { type: 'pki' });
     for (const mount of ['shop/pki', 'untuned']) {
       await ask('POST', `${mount}/config/est`, { ...open, authenticators });
-      assert.match((await est(`/v1/${mount}/est/simpleenroll`, 'AAAA', ann)).text, /login is not delegated/);
+      assert.match((await est(`/v1/${mount}/est/simpleenroll`, 'AAAA', ann)).text, /cannot delegate the login/);
     }
     assert.match(
       await write('shop/pki/config/est', { label_to_path_policy: { a: 'sign-verbatim' } }),
@@ -292,7 +292,7 @@ describe('a mount', () => {
   it('has its places below .well-known for itself, until it is off or gone', async () => {
     await ask('POST', 'sys/mounts/other', { type: 'pki' });
     await ask('POST', 'other/root/generate/internal', { common_name: 'Other', key_type: 'ec' });
-    assert.match(await write('other/config/est', { ...open, default_mount: true }), /est\/ belongs to pki\//);
+    assert.match(await write('other/config/est', { ...open, default_mount: true }), /est\/ is already served by pki\//);
     for (const path of ['../../v1/sys/health', '%2e%2e/cacerts', 'none/cacerts', 'any/a%2fcacerts', '/.well-known/a'])
       assert.ok([400, 404].includes(await statusOf(path)), path);
     await having({ enabled: false }, async () => {

@@ -62,7 +62,7 @@ describe('a node that looks for EC2 instances with a tag', () => {
     cluster = await Cluster.start({ nodes: 2, initialise: false, storage });
     const [active, joiner] = cluster.nodes;
     await eventually('the node finds nothing yet', () =>
-      joiner.process.log.includes('the directory names no node to join'),
+      joiner.process.log.includes('auto_join found no node to join'),
     );
     await startInstance('blue');
     await cluster.initialise();

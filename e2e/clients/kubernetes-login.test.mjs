@@ -107,7 +107,7 @@ describe('a real Kubernetes', () => {
     const objects = async () => Promise.all([...FOLDERS, '/api/v1/namespaces/shop/serviceaccounts'].map(namesOf));
 
     before(async () => {
-      const manual = readFileSync(join(root, 'docs/kubernetes-tokens.md'), 'utf8');
+      const manual = readFileSync(join(root, 'docs/secrets/kubernetes.md'), 'utf8');
       const { rules } = parse(/```yaml\n(.*?)```/s.exec(manual)[1]);
       // The manual adds this for selectors.
       rules.push({ apiGroups: [''], resources: ['namespaces'], verbs: ['get'] });
@@ -164,7 +164,7 @@ describe('a real Kubernetes', () => {
     await cluster.program.end();
     const { status, body } = await login(token);
     assert.equal(status, 403);
-    assert.match(body.errors.join(), /Kubernetes API server cannot be asked/);
+    assert.match(body.errors.join(), /failed to verify the service account with the Kubernetes API server/);
     assert.equal((await ask('secret/data/a', { data: { a: 1 } })).status, 200);
   });
 });

@@ -1,4 +1,4 @@
-/** The recipes of docs/openid.md, run as printed: the issuer is a stand-in that signs the claims of GitHub and GitLab. */
+/** The recipes of docs/auth/jwt.md, run as printed: the issuer is a stand-in that signs the claims of GitHub and GitLab. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
@@ -12,7 +12,7 @@ import { call, cleanEnvironment, startDevServer } from '../cluster.mjs';
 import { coffer, freePort, node, root } from '../program.mjs';
 
 const AUDIENCE = 'https://vault.acme.example';
-const page = readFileSync(join(root, 'docs/openid.md'), 'utf8');
+const page = readFileSync(join(root, 'docs/auth/jwt.md'), 'utf8');
 
 let issuer;
 let server;
@@ -178,7 +178,7 @@ describe('a person', () => {
     const visit = `import { Browser } from '${browser}'; await new Browser('ann').visit(process.argv[1]);`;
     writeFileSync(join(folder, 'xdg-open'), `#!/bin/sh\nexec ${node} --input-type=module -e "${visit}" "$1"\n`);
     chmodSync(join(folder, 'xdg-open'), 0o755);
-    const script = block('People', 'sh')
+    const script = block('OIDC login', 'sh')
       .replace('https://login.acme.example', provider.url)
       .replace('client_id=coffer', `client_id=${CLIENT.id}`)
       .replace(/login -method=oidc$/, `login -method=oidc port=${await freePort()}`);

@@ -79,7 +79,7 @@ describe('a person with a passkey', () => {
     const query = { client_id: body.data.client_id, redirect_uri, response_type: 'code', scope: 'openid' };
     const { page } = opened;
     await page.goto(`${origin}/ui/vault/team/identity/oidc/provider/default/authorize?${new URLSearchParams(query)}`);
-    await page.getByLabel('Log in by').selectOption('passkey');
+    await page.getByLabel('Auth method').selectOption('passkey');
     await page.getByRole('button').click();
     await page.waitForURL(/sys\/health\?code=\w+/);
   });

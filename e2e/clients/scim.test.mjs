@@ -18,7 +18,7 @@ const DISAGREEMENTS = [
 
 describe('a directory that speaks SCIM', () => {
   let server;
-  /** The directory's, made as docs/scim.md says. */
+  /** The directory's, made as docs/concepts/scim.md says. */
   let token;
   const ask = async (method, path, body, as = server.token) => {
     const answer = await call(server.url, method, path, { token: as, body });

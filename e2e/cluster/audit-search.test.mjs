@@ -128,7 +128,7 @@ describe('the audit log of three nodes', { skip: noMounts && 'needs Linux and ro
     const [away] = await cluster.standbys();
     await cluster.kill(away);
     const { warnings, data } = await ask(await cluster.active(), 'POST', 'sys/internal/audit/search', {});
-    assert.match(warnings.join(), new RegExp(`"${away.id}" did not answer`));
+    assert.match(warnings.join(), new RegExp(`"${away.id}" did not respond`));
     assert.ok(data.entries.length > 0);
   });
 });

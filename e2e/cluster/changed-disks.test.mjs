@@ -45,9 +45,9 @@ describe('a cluster of three', () => {
       await cluster.request(former, 'PUT', 'sys/step-down');
       await eventually('another leads', async () => (await cluster.active()) !== former);
     });
-    assert.match(node.process.log, /older than what this node had acknowledged/);
-    assert.match(node.process.log, /this node has a new number/);
-    assert.match((await cluster.active()).process.log, /the disk of a member went back/);
+    assert.match(node.process.log, /the storage directory was rolled back/);
+    assert.match(node.process.log, /this node has a new Raft peer ID/);
+    assert.match((await cluster.active()).process.log, /a node's disk was rolled back/);
     await eventually('it has its vote again, once', async () => {
       const { body } = await cluster.request(await cluster.active(), 'GET', 'sys/storage/raft/configuration');
       const { servers } = body.data.config;
@@ -59,7 +59,7 @@ describe('a cluster of three', () => {
     const [node] = await cluster.standbys();
     for (const name of readdirSync(node.folder)) rmSync(join(node.folder, name), { recursive: true });
     await eventually('it says that they are gone', async () => (await status(node)).storage_status === 'damaged');
-    assert.match(node.process.log, /deleted or replaced while the node ran/);
+    assert.match(node.process.log, /deleted or replaced while the node was running/);
     await node.process.end();
     await cluster.restart(node);
     await cluster.ready();

@@ -32,12 +32,12 @@ describe('a node that is started with a clock three days ahead', { skip: missing
       const { status, body } = await call(wrong.url, 'GET', 'sys/health');
       return status === 474 && body.storage_status === 'clock';
     });
-    assert.match(wrong.process.log, /this node's clock is wrong/);
-    assert.doesNotMatch(wrong.process.log, /is not who it should be/);
+    assert.match(wrong.process.log, /this node's clock is out of sync/);
+    assert.doesNotMatch(wrong.process.log, /a peer failed authentication/);
     await eventually('the others name the clocks', async () =>
-      /clocks of a peer and this node are far apart/.test(right.process.log),
+      /large clock skew between this node and a peer/.test(right.process.log),
     );
-    assert.doesNotMatch(right.process.log, /this node's clock is wrong/);
+    assert.doesNotMatch(right.process.log, /this node's clock is out of sync/);
     await cluster.ready(cluster.nodes.filter((node) => node !== wrong));
   });
 });
@@ -54,6 +54,6 @@ describe('a cluster that was made with all clocks three days ahead', { skip: mis
     for (const node of cluster.nodes) await cluster.launch(node);
     for (const node of cluster.nodes) await cluster.unseal(node);
     await cluster.ready();
-    for (const node of cluster.nodes) assert.doesNotMatch(node.process.log, /clock is wrong|clocks .* far apart/);
+    for (const node of cluster.nodes) assert.doesNotMatch(node.process.log, /clock is out of sync|large clock skew/);
   });
 });

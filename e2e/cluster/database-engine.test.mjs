@@ -124,7 +124,7 @@ describe('the database engine on three nodes', () => {
       }
       for (const { status, body } of await Promise.all(hanging)) {
         assert.equal(status, 500);
-        assert.match(body.errors[0], /no answer within \d+ s/);
+        assert.match(body.errors[0], /no response within \d+ s/);
       }
     } finally {
       database.program.signal('SIGCONT');

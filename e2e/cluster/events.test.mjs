@@ -97,7 +97,7 @@ describe('events of a cluster', () => {
     assert.match(refused.data.error, /no public address was found/);
     await ok(node, 'PUT', 'sys/events/config', { allowed_internal_addresses: '127.0.0.1' });
     const answered = await ok(node, 'PUT', 'sys/events/webhooks/audit/test', {});
-    assert.match(answered.data.error, /the receiver answered 500/);
+    assert.match(answered.data.error, /the receiver responded with status 500/);
   });
 
   it('reach a subscriber and a webhook from any node, whoever leads', async () => {

@@ -74,7 +74,7 @@ describe('a cluster of three on small disks', { skip: noDisks !== undefined && n
       await writing.stop();
       await recovers(node, writing.acknowledged);
       assert.match(node.process.log, /No space left on device/);
-      assert.match(node.process.log, /the disk works again and was opened anew/);
+      assert.match(node.process.log, /the disk has recovered and storage was reopened/);
     });
   }
 
@@ -244,7 +244,7 @@ describe('a cluster of three', () => {
       if (!node.process.alive) return true;
       return (await health(node)).storage_status === 'damaged';
     });
-    assert.match(node.process.log, /the database is damaged .*start this node with an empty one: it joins again/);
+    assert.match(node.process.log, /the database is corrupt .*start this node with an empty one, so that it rejoins/);
     const other = cluster.nodes.find((each) => each !== node);
     assert.equal((await cluster.request(other, 'PUT', 'kv/meanwhile', { body: { a: 'b' } })).status, 204);
     await node.process.end();

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { Cluster } from '../cluster.mjs';
-import { flood, FLOODS, FLOOD_SETTINGS, prepare } from '../floods.mjs';
+import { flood, FLOODS, FLOOD_SETTINGS, LEFT_MAX, prepare } from '../floods.mjs';
 
 const SECONDS = Number(process.env.COFFER_FLOOD_SECONDS ?? 1.5);
 const restMs = 500;
@@ -33,7 +33,7 @@ describe('a flooded cluster port', () => {
       assert.ok(found.sameLeader, 'the leader stays');
       assert.ok(found.peak - found.before < MEMORY_MAX, `${found.before} MiB before, ${found.peak} MiB at most`);
       assert.ok(found.connectionsMax < CONNECTIONS_MAX, `${found.connectionsMax} connections`);
-      assert.ok(found.left < 20, `${found.left} connections are left`);
+      assert.ok(found.left < LEFT_MAX, `${found.left} connections are left`);
     });
   }
 

@@ -88,7 +88,7 @@ describe('a snapshot of another cluster', () => {
         );
         // Its schedules are those of the old cluster, and so is the place where snapshots go.
         const scheduled = async () => (await cluster.request(node, 'GET', schedulePath('status'))).body.data;
-        assert.match((await scheduled()).last_snapshot_error, /it rests/);
+        assert.match((await scheduled()).last_snapshot_error, /paused after a restore/);
         assert.equal((await scheduled()).next_snapshot_start, null);
         const before = kept();
         assert.equal((await cluster.request(node, 'POST', schedulePath('config'), { body: {} })).status, 204);

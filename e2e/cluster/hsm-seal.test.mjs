@@ -100,7 +100,7 @@ seal "pkcs11" {
     configure(stanza('rsa') + STATIC);
     const told = node.process.log.length;
     node.process.signal('SIGHUP');
-    await eventually('the key is guarded anew', () => node.process.log.slice(told).includes('is guarded anew'));
+    await eventually('the key is guarded anew', () => node.process.log.slice(told).includes('rewrapped the seal key'));
     await eventually('each seal guards all keys', async () => (await backends()).fully_wrapped);
     hsm.unplug();
     await restart();
@@ -119,6 +119,6 @@ seal "pkcs11" {
   it('goes back to key shares, and has told no PIN', async () => {
     await migrate(stanza('rsa', 'disabled = true'), 'shamir');
     await serves();
-    assert.doesNotMatch(cluster.logs(1_000_000), /canary|without new random bytes/);
+    assert.doesNotMatch(cluster.logs(1_000_000), /canary|without fresh entropy/);
   });
 });

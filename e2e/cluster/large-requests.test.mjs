@@ -164,7 +164,10 @@ describe('a secret', () => {
     const write = (value) => send('POST', 'kv/data/large', { data: { value } });
     assertRejected(await write('x'.repeat(2 << 20)), 413, /at most 1048576 \(max_entry_size\)/);
     assertRejected(await write(range(500_001, () => 0)), 400, /more than 500000 members/);
-    assertRejected(await write('x'.repeat(32 << 20)), 413, /at most 33554432 bytes.*max_request_size/);
+    // Only announced: the node closes the connection while such a body is still being sent.
+    const headers = { 'Content-Length': String((32 << 20) + 1), Connection: 'close' };
+    const announced = await call(standby.url, 'POST', 'kv/data/large', { token: cluster.token, body: {}, headers });
+    assertRejected(announced, 413, /at most 33554432 bytes.*max_request_size/);
     assert.equal((await send('GET', 'kv/data/large')).status, 404);
   });
 });

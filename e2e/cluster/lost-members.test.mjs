@@ -46,7 +46,7 @@ describe('a cluster of three whose nodes are all killed', () => {
     // Sealed or not: one is told before it is unsealed.
     assert.match((await join(third, first.url)).text, /Joined +true/);
     for (const node of cluster.nodes) await call(node.url, 'PUT', 'sys/unseal', { body: { key: cluster.keys[0] } });
-    assert.match((await join(second, second.url)).text, /that is this node itself/);
+    assert.match((await join(second, second.url)).text, /the address is this node’s own/);
     assert.match((await join(second, 'http://127.0.0.1:1')).text, /cannot reach the node/);
     assert.match((await join(second, first.url)).text, /Joined +true/);
     await cluster.ready();

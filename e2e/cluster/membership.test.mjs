@@ -213,7 +213,7 @@ describe('members of a cluster', () => {
       const join = (address) => call(url, 'PUT', 'sys/storage/raft/join', { body: { leader_api_addr: address } });
       const named = await join(`http://127.0.0.1:${bait.address().port}`);
       assert.equal(named.status, 400);
-      assert.match(named.body.errors.join(), /knows its leader: only addresses of its members are taken/);
+      assert.match(named.body.errors.join(), /with a leader: only addresses of its members are accepted/);
       assert.equal(asked, 0);
       const again = await join(other.url);
       assert.equal(again.status, 200);
@@ -231,7 +231,7 @@ describe('members of a cluster', () => {
         body: { leader_api_addr: cluster.nodes[0].url },
       });
       assert.equal(joined.status, 400);
-      assert.match(joined.body.errors.join(), /belongs to a cluster already/);
+      assert.match(joined.body.errors.join(), /already belongs to a cluster/);
       // A new node is given the shares of the wrong cluster.
       const wrong = await Cluster.start({ nodes: 1, initialise: false });
       try {
@@ -245,7 +245,7 @@ describe('members of a cluster', () => {
         assert.equal((await call(node.url, 'GET', 'sys/seal-status')).body.sealed, true);
         const namesake = await call(node.url, 'PUT', 'sys/unseal', { body: { key: cluster.keys[0] } });
         assert.equal(namesake.status, 400, JSON.stringify(namesake.body));
-        assert.match(namesake.body.errors.join(), /a living member is named node-1/);
+        assert.match(namesake.body.errors.join(), /a running node already has the ID node-1/);
       } finally {
         await wrong.stop();
       }
@@ -262,7 +262,7 @@ describe('members of a cluster', () => {
     const { id } = standby;
     standby.id = 'node-9';
     cluster.configure(standby);
-    await refusesToStart(cluster, standby, new RegExp(`belongs to node ${id}, this is node-9`));
+    await refusesToStart(cluster, standby, new RegExp(`belongs to node ${id}, but this node is node-9`));
     standby.id = id;
     cluster.configure(standby);
     await cluster.restart(standby);

@@ -41,10 +41,10 @@ describe('a majority that lives', () => {
     for (let at = 0; at < SECRETS; at++) await write(majority[at % 2], at);
     nameAlone(stray);
     const { id } = await cluster.active();
-    await assert.rejects(cluster.launch(stray), new RegExp(`not followed.*"${id}" is the active node.*"force": true`));
+    await assert.rejects(cluster.launch(stray), new RegExp(`not applied.*"${id}" is the active node.*"force": true`));
     for (const node of majority) await cluster.kill(node);
     for (const node of majority) await cluster.launch(node);
-    await assert.rejects(cluster.launch(stray), /may be lost: "node-2" has a newer log \(term \d+, index \d+; here/);
+    await assert.rejects(cluster.launch(stray), /could be lost: "node-2" has a newer log \(term \d+, index \d+; here/);
     for (const node of majority) await cluster.unseal(node);
     await cluster.ready(majority);
   });
@@ -53,9 +53,9 @@ describe('a majority that lives', () => {
     const [stray, ...majority] = cluster.nodes;
     nameAlone(stray, { force: true });
     await cluster.restart(stray);
-    assert.match(stray.process.log, /peers\.json is followed by force/);
+    assert.match(stray.process.log, /peers\.json because "force" is set/);
     await eventually('the stray node refuses the others', () =>
-      Promise.resolve(/peers\.json has divided the cluster/.test(stray.process.log)),
+      Promise.resolve(/peers\.json recovery, which split the cluster/.test(stray.process.log)),
     );
     await write(majority[0], 'beside-the-stray-one');
     for (const node of majority) await allAreThere(node);

@@ -93,7 +93,7 @@ describe('planned moves', () => {
     writeFileSync(record, JSON.stringify({ version: '99.0.0', format: 99 }));
     const refused = new ServerProcess([...cluster.command, `-config=${standby.configFile}`], `${record}.log`);
     await eventually('it ends', () => Promise.resolve(!refused.alive));
-    assert.match(refused.log, /Coffer 99\.0\.0 \(format 99\).*a downgrade that cannot work/);
+    assert.match(refused.log, /Coffer 99\.0\.0 \(format 99\).*cannot downgrade/);
     assert.match(readFileSync(record, 'utf8'), /99\.0\.0/);
     writeFileSync(record, before);
     await cluster.restart(standby);

@@ -126,6 +126,6 @@ describe('npm start', () => {
   it('refuses arguments that it does not know', async () => {
     const { code, output } = await untilReady('--wrong');
     assert.equal(code, 1);
-    assert.match(output, /unknown argument --wrong/);
+    assert.match(output, /flag provided but not defined: -wrong/);
   });
 });

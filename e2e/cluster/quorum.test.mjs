@@ -23,17 +23,17 @@ describe('a cluster of three with one node down', () => {
     for (const what of ['remove-peer', 'demote']) {
       const { code, stderr } = await cluster.cli(active, ['operator', 'raft', what, needed.id]);
       assert.equal(code, 2);
-      assert.match(stderr, new RegExp(`of the 2 voters left, no answer comes from ${dead.id}`));
+      assert.match(stderr, new RegExp(`of the 2 remaining voters, no response from ${dead.id}`));
     }
     await cluster.ready([active, needed]);
   });
 
   it('says that it can lose no more, that nobody leads, and when that is over', async () => {
-    await logged(active, new RegExp(`WARN.*cannot lose another voter.*${dead.id}`));
+    await logged(active, new RegExp(`WARN.*failure tolerance is 0.*${dead.id}`));
     await cluster.kill(needed);
-    await logged(active, /ERROR.*no node leads/);
+    await logged(active, /ERROR.*no leader: too few voters/);
     await cluster.restart(needed);
-    await logged(active, /INFO.*a node leads again/);
+    await logged(active, /INFO.*the cluster has a leader again/);
     await cluster.ready([active, needed]);
   });
 

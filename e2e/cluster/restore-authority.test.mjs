@@ -28,7 +28,7 @@ describe('a snapshot from before the authority of the cluster port was replaced'
     return answer.status;
   };
   /** Fingerprints of authorities that signed certificates, as a node's log has them. */
-  const signers = (text) => [...text.matchAll(/the authority of the cluster port changed.* signedBy=(\S+)/g)];
+  const signers = (text) => [...text.matchAll(/the cluster CA changed.* signedBy=(\S+)/g)];
 
   it('brings no former authority back, not even for a moment, and no node is locked out', async () => {
     for (let round = 0; round < 3; round++) {

@@ -72,9 +72,7 @@ ${more}}
     await call(other.url, 'POST', 'transit/keys/unseal/rotate', { token: other.token });
     await node.process.end();
     await cluster.launch(node);
-    await eventually('the newer version guards the key', () =>
-      /the key of the seal is guarded anew/.test(node.process.log),
-    );
+    await eventually('the newer version guards the key', () => /rewrapped the seal key/.test(node.process.log));
     const body = { min_decryption_version: 2 };
     await call(other.url, 'POST', 'transit/keys/unseal/config', { token: other.token, body });
     await node.process.end();
@@ -117,7 +115,7 @@ seal "static" {
     const migrated = await cluster.cli(node, ['operator', 'unseal', '-migrate', cluster.keys[0]]);
     assert.equal(migrated.code, 0, migrated.stderr);
     await eventually(
-      'the seal was migrated',
+      'seal migration complete',
       async () => (await call(node.url, 'GET', 'sys/seal-status')).body.migration === false,
     );
     configure(next);

@@ -148,8 +148,8 @@ ${more}}
     });
     const health = await call(one.url, 'GET', 'sys/health');
     assert.equal(health.status, 503);
-    assert.match(health.body.seal_error, /no key service/);
-    assert.match(one.process.log, /a key service does not do what the seal needs.*ECONNREFUSED/);
+    assert.match(health.body.seal_error, /no auto-unseal KMS/);
+    assert.match(one.process.log, /the auto-unseal provider is failing.*ECONNREFUSED/);
     await way.open();
     await cluster.ready();
     assert.equal((await cluster.request(one, 'GET', 'kv/a')).body.data.value, 'x');

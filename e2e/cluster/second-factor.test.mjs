@@ -91,7 +91,7 @@ describe('a second factor', () => {
     for (const [verb, path, body] of changes) {
       assert.equal((await cluster.request(node, verb, path, { body })).status, 204);
       const late = await validate(node, waits, code);
-      assert.deepEqual([late.status, late.body.errors], [400, ['the login is no longer good: log in again']]);
+      assert.deepEqual([late.status, late.body.errors], [400, ['the login is no longer valid: log in again']]);
       if (verb !== 'DELETE') waits = await begin();
     }
     await ok('auth/userpass/users/eve', { password: 'p' });

@@ -113,7 +113,7 @@ describe('secrets in a cluster of three', () => {
     const { data: other } = await ask(standby, 'GET', 'secret/data/lost/b');
     assert.equal(other.data.value, 'new');
     const refused = await cluster.cli(standby, ['kv', 'restore', file, 'secret/lost/b']);
-    assert.match(refused.stderr, /is there already/);
+    assert.match(refused.stderr, /already exists/);
     assert.match(await cli('kv', 'restore', '-namespace=team', file, 'own/a'), /restored: 1/);
     assert.deepEqual((await ask(standby, 'GET', 'team/own/a')).data, { of: 'team' });
     // The destination's settings, its rate limit and the audit log hold for a recovery, too.

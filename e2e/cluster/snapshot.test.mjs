@@ -140,7 +140,7 @@ describe('snapshots of a cluster of three', () => {
       [Buffer.alloc(0), 400, /gzip|incomplete/],
       [archive.subarray(0, archive.length - 20), 400, /gzip/],
       [gzipSync(flipped), 400, /hash check failed/],
-      [gzipSync(traversing), 400, /no snapshot has/],
+      [gzipSync(traversing), 400, /an unexpected file/],
       [Buffer.concat([gzipSync(gunzipSync(archive)), gzipSync(Buffer.alloc(32 << 20))]), 413, /unpacks to more/],
     ];
     const before = await cluster.request(cluster.nodes[0], 'GET', 'sys/storage/raft/configuration');
@@ -302,7 +302,7 @@ describe('the command line', () => {
     }
     assert.deepEqual(readdirSync(folder).sort(), ['kept.snap', 'raft.snap']);
     const { code, stderr } = await run(['operator', 'raft', 'snapshot', 'inspect', file]);
-    assert.deepEqual([code, stderr.trim()], [2, 'Error inspecting the snapshot: this is no complete gzip file']);
+    assert.deepEqual([code, stderr.trim()], [2, 'Error inspecting the snapshot: not a gzip file, or truncated']);
   });
 });
 
@@ -376,7 +376,8 @@ describe('automatic snapshots', () => {
       [{ path_prefix: '/tmp/../etc' }, 'path_prefix'],
       [{ path_prefix: undefined }, 'path_prefix'],
       [{ file_prefix: '../x' }, 'file_prefix'],
-      [{ storage_type: 'azure-blob' }, 'storage_type'],
+      [{ storage_type: 'tape' }, 'storage_type'],
+      [{ storage_type: 'azure-blob' }, 'azure_container_name'],
       [{ local_max_space: -1 }, 'local_max_space'],
       [{ storage_type: 'aws-s3', path_prefix: 'x' }, 'aws_s3_bucket'],
       [{ storage_type: 'aws-s3', path_prefix: 'x', aws_s3_bucket: 'b' }, 'aws_s3_region'],

@@ -8,24 +8,37 @@
  *
  * README.md describes the options. The exit code is 1 where something failed.
  */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { spawnSync } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
-import { coffer } from '../program.mjs';
+import { coffer, root } from '../program.mjs';
 import { expectations } from './expectations.mjs';
 import { judge } from './judge.mjs';
 import { parseDocument } from './parse.mjs';
 import { isPossible, runInSandboxes } from './sandboxes.mjs';
 
-const here = (path) => fileURLToPath(new URL(path, import.meta.url));
 const OPTIONS = ['program', 'only', 'json', 'document', 'setting'];
+
+const REFERENCE = join(root, '../shared/reference');
+
+/** The document is not ours, so it lies beside the repository. @returns undefined where it is absent */
+function referenceDocument() {
+  const name = existsSync(REFERENCE) ? readdirSync(REFERENCE).find((each) => each.endsWith('.txt')) : undefined;
+  return name && join(REFERENCE, name);
+}
+
+function skip(options, reason) {
+  console.log(`skipped: the document ${reason}`);
+  // nothing was tried, and nobody asked for it to be tried here
+  if (options.command === 'check') console.log('0 passed, 0 failed, 1 skipped');
+  else process.exitCode = 2;
+}
 
 function readArguments([command, ...rest]) {
   const options = {
     command,
     program: coffer,
-    document: here('document.txt'),
+    document: referenceDocument(),
   };
   for (let i = 0; i < rest.length; i += 2) {
     const name = rest[i].replace(/^--/, '');
@@ -98,8 +111,9 @@ async function run(options, sections) {
 }
 
 const options = readArguments(process.argv.slice(2));
-const sections = parseDocument(readFileSync(options.document, 'utf8'));
-if (options.command === 'list') list(sections);
+const sections = options.document && parseDocument(readFileSync(options.document, 'utf8'));
+if (!sections) skip(options, `is not in ${REFERENCE}, and --document names no other`);
+else if (options.command === 'list') list(sections);
 else if (isPossible()) {
   const results = await run(options, sections);
   if (options.command === 'check') process.exitCode = judge(results) ? 0 : 1;
@@ -108,10 +122,5 @@ else if (isPossible()) {
     console.log(`\n${passed} passed, ${failed} failed, ${skipped} skipped`);
     process.exitCode = failed > 0 ? 1 : 0;
   }
-} else {
-  const reason = 'needs root on a Linux with unshare, ip and overlayfs, for a sandbox with ports and paths of its own';
-  console.log(`skipped: the document ${reason}`);
-  // nothing was tried, and nobody asked for it to be tried here
-  if (options.command === 'check') console.log('0 passed, 0 failed');
-  else process.exitCode = 2;
-}
+} else
+  skip(options, 'needs root on a Linux with unshare, ip and overlayfs, for a sandbox with its own ports and paths');

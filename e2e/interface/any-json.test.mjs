@@ -76,11 +76,11 @@ describe('a secret that is edited as JSON', () => {
     it(`is stored as it was typed, number ${round}`, async () => {
       await page.reload();
       await page.getByRole('button', { name: 'Edit' }).click();
-      await page.getByRole('radio', { name: 'JSON, with its values' }).click();
+      await page.getByRole('radio', { name: 'JSON (shows values)' }).click();
       await page.getByRole('textbox', { name: 'The secret as JSON' }).fill(json);
       await page.getByRole('radio', { name: 'Form', exact: true }).click();
       await page.getByLabel('Name of a new key').waitFor();
-      await page.getByRole('radio', { name: 'JSON, with its values' }).click();
+      await page.getByRole('radio', { name: 'JSON (shows values)' }).click();
       await page.getByRole('textbox', { name: 'The secret as JSON' }).waitFor();
       await page.getByRole('button', { name: 'Save', exact: true }).click();
       await page.getByRole('button', { name: 'Edit' }).waitFor();

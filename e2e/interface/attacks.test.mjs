@@ -144,7 +144,7 @@ describe('who attacks the web interface', () => {
     });
     await other.goto(`${server.url}/ui/`);
     await other.getByRole('button', { name: `Continue with ${description}` }).click();
-    await other.getByText(`Not signed in. The issuer says: ${HOSTILE[0]}`).waitFor();
+    await other.getByText(`Sign-in failed. The OIDC provider returned an error: ${HOSTILE[0]}`).waitFor();
     assert.deepEqual([ran, complaints], [false, []]);
     await other.context().close();
   });

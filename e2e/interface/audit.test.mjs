@@ -52,7 +52,7 @@ describe('the screen "Audit"', () => {
   it('is not there for who may not see the log', async () => {
     const { page: other } = await openPage(browser);
     await signIn(other, `${cluster.nodes[0].url}/`, 'bob', 'builder');
-    await other.getByRole('link', { name: 'Engines and logins' }).waitFor();
+    await other.getByRole('link', { name: 'Engines and auth' }).waitFor();
     assert.equal(await other.getByRole('link', { name: 'Audit' }).count(), 0);
     await other.getByRole('link', { name: 'Secrets', exact: true }).click();
     await other.getByRole('link', { name: /^many\/0/ }).waitFor();
@@ -72,9 +72,9 @@ describe('the screen "Audit"', () => {
 
   it('begins with refused sign-ins on the overview', async () => {
     await signIn(page, `${cluster.nodes[0].url}/`, 'ann', 'wonderland');
-    await page.getByRole('heading', { name: 'Refused sign-ins' }).waitFor();
+    await page.getByRole('heading', { name: 'Failed sign-ins' }).waitFor();
     await page.getByRole('link', { name: '1 sign-in', exact: true }).click();
-    await page.getByRole('button', { name: /auth\/userpass\/login\/bob.*refused/ }).waitFor();
+    await page.getByRole('button', { name: /auth\/userpass\/login\/bob.*denied/ }).waitFor();
     assert.equal(await rows().count(), 1, 'pages that look for a session are none');
   });
 
@@ -127,7 +127,7 @@ describe('the screen "Audit"', () => {
       await page.route(SEARCH, (route) => route.fulfill(nothing({ silent_nodes: ['node-1'] })));
       await page.getByLabel('Path').fill('kv/many/7');
       await search();
-      await page.getByText('Nothing found on the nodes that answered.').waitFor();
+      await page.getByText('Nothing found on the nodes that responded.').waitFor();
       await page.unroute(SEARCH);
       await page.getByRole('button', { name: 'Search again' }).click();
       await page.getByText('1 request found').waitFor();
@@ -136,31 +136,31 @@ describe('the screen "Audit"', () => {
 
   it('finds a token that somebody found, and puts it into no address', async () => {
     await page.getByLabel('Path').fill('');
-    await page.getByLabel('With this token or value').fill(found);
+    await page.getByLabel('Token or value').fill(found);
     await page.getByRole('button', { name: 'Search', exact: true }).click();
     await page.getByText('2 requests found').waitFor();
     assert.ok(!page.url().includes(found));
-    await page.getByRole('button', { name: /refused/ }).click();
-    const entry = page.getByRole('complementary', { name: 'One request' });
-    await entry.getByRole('heading', { name: 'Refused' }).waitFor();
+    await page.getByRole('button', { name: /denied/ }).click();
+    const entry = page.getByRole('complementary', { name: 'Request details' });
+    await entry.getByRole('heading', { name: 'Denied' }).waitFor();
     assert.ok((await entry.textContent()).includes('<img src=x'));
     assert.equal(await page.locator('main img').count(), 0);
-    assert.match(await page.title(), /^Who did what/);
+    assert.match(await page.title(), /^Audit log/);
   });
 
   it('leads from a refusal to the rule', async () => {
     await page.keyboard.press('Escape');
-    await page.getByRole('complementary', { name: 'One request' }).waitFor({ state: 'detached' });
-    await page.getByRole('button', { name: /refused/ }).click();
-    await page.getByRole('link', { name: 'Why refused?' }).last().click();
-    await page.getByRole('heading', { name: 'Refused', exact: true }).waitFor();
-    await page.getByText('As a session with the policies default.').waitFor();
-    await page.getByRole('heading', { name: 'Refused last' }).waitFor();
+    await page.getByRole('complementary', { name: 'Request details' }).waitFor({ state: 'detached' });
+    await page.getByRole('button', { name: /denied/ }).click();
+    await page.getByRole('link', { name: 'Explain denial' }).last().click();
+    await page.getByRole('heading', { name: 'Denied', exact: true }).waitFor();
+    await page.getByText('For a token with the policies default.').waitFor();
+    await page.getByRole('heading', { name: 'Recently denied' }).waitFor();
     await assertNowhere(page, found);
     // The keyboard goes on where it was.
     await page.getByLabel('Path').fill('kv/many/7');
     await page.keyboard.press('Enter');
-    await page.getByRole('row', { name: /^Asked kv\/many\/7/ }).waitFor();
+    await page.getByRole('row', { name: /^Requested kv\/many\/7/ }).waitFor();
     assert.ok(await page.getByLabel('Path').evaluate((input) => input === document.activeElement));
   });
 

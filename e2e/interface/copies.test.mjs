@@ -71,6 +71,6 @@ describe('what is copied from the web interface', () => {
     assert.match(await pasted(`coffer read ${address}`), /api_key:z/);
     assert.match(await pasted(`coffer read ${server.url}/ui/policies/shop`), /secret\/data\/\+\/shop/);
     assert.match(await pasted(`coffer kv list ${server.url}/ui/secret/secret/production/shop`), /adyen/);
-    await assert.rejects(pasted(`coffer read ${server.url}/ui/sessions`), /shows no path/);
+    await assert.rejects(pasted(`coffer read ${server.url}/ui/sessions`), /does not identify an API path/);
   });
 });

@@ -57,7 +57,7 @@ describe('a store with 100,000 secrets', () => {
     ({ page } = await openPage(browser));
     page.setDefaultTimeout(60_000);
     await signInByToken(page, `${server.url}/ui/secrets`, server.token);
-    await page.getByLabel('Store').selectOption('small/');
+    await page.getByRole('combobox', { name: 'Mount' }).selectOption('small/');
     await page.getByRole('link', { name: 'one' }).waitFor();
     processor = await page.context().newCDPSession(page);
     await processor.send('Performance.enable', { timeDomain: 'threadTicks' });
@@ -69,7 +69,7 @@ describe('a store with 100,000 secrets', () => {
 
   it('shows its first rows within 300 ms', async (context) => {
     const busy = await busyMs(async () => {
-      await page.getByLabel('Store').selectOption('secret/');
+      await page.getByRole('combobox', { name: 'Mount' }).selectOption('secret/');
       await page
         .getByRole('rowheader', { name: /adyen|stripe/ })
         .first()
@@ -81,7 +81,7 @@ describe('a store with 100,000 secrets', () => {
   });
 
   it('loses no letter that is typed into the search, and finds what is meant', async (context) => {
-    await page.getByText('a search finds all').waitFor();
+    await page.getByText('search to find all').waitFor();
     const text = 'dog/apps-7/app-98/sm';
     const busy = await busyMs(async () => {
       await search().pressSequentially(text, { delay: 20 });

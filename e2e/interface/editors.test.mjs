@@ -52,12 +52,12 @@ describe('an editor in the web interface', () => {
     assert.ok(!hasEditor());
     await page.getByRole('link', { name: 'Policies' }).click();
     await page.getByRole('link', { name: 'shop', exact: true }).click();
-    await editor('Text of the policy').waitFor();
+    await editor('Policy document').waitFor();
     assert.ok(hasEditor());
   });
 
   it('completes paths and capabilities by the keyboard, and is left by Tab', async () => {
-    await reach(page, 'Text of the policy');
+    await reach(page, 'Policy document');
     await page.keyboard.press('Control+End');
     await page.keyboard.type('path "secret/data/sh');
     await take('secret/data/shop/');
@@ -78,11 +78,11 @@ describe('an editor in the web interface', () => {
   });
 
   it('marks what the server refuses, and what is hardly meant, where it stands', async () => {
-    await write('Text of the policy', RULES.replace('read', 'reed'));
+    await write('Policy document', RULES.replace('read', 'reed'));
     const marked = page.locator('.cm-lintRange-error');
     await marked.first().waitFor();
     assert.equal(await marked.first().innerText(), '["reed"]');
-    await write('Text of the policy', `${RULES}${RULES}`);
+    await write('Policy document', `${RULES}${RULES}`);
     await page.locator('.cm-lintRange-warning').first().waitFor();
     assert.equal(await page.locator('.cm-line', { has: page.locator('.cm-lintRange-warning') }).count(), 1);
     await page.getByRole('button', { name: 'Discard changes' }).click();
@@ -91,7 +91,7 @@ describe('an editor in the web interface', () => {
   it('keeps a secret that is typed as JSON nowhere else', async () => {
     await page.goto(`${server.url}/ui/secret/secret/shop/stripe`);
     await page.getByRole('button', { name: 'Edit' }).click();
-    await page.getByText('JSON, with its values').click();
+    await page.getByText('JSON (shows values)').click();
     const text = editor('The secret as JSON');
     await text.filter({ hasText: 'first-value' }).waitFor();
     await write('The secret as JSON', '{ "api_key": "typed-value", "e": 12345678901234567890 }');
@@ -104,7 +104,7 @@ describe('an editor in the web interface', () => {
 
   it('takes a new key in the form, also after a look at the JSON', async () => {
     await page.getByRole('button', { name: 'Edit' }).click();
-    await page.getByText('JSON, with its values').click();
+    await page.getByText('JSON (shows values)').click();
     await editor('The secret as JSON').waitFor();
     await page.getByText('Form', { exact: true }).click();
     await page.getByLabel('Name of a new key').fill('pin');

@@ -61,28 +61,28 @@ describe('the pages of engines', () => {
     await page.getByText('There is no key yet.').waitFor();
     await button('New key').click();
     await page.getByLabel('Name').fill('app');
-    await button('Make the key').click();
+    await button('Create key').click();
     await page.getByRole('heading', { name: 'app aes256-gcm96' }).waitFor();
-    await page.getByLabel('Text', { exact: true }).fill('card 1234, zwölf');
+    await page.getByLabel('Plaintext', { exact: true }).fill('card 1234, zwölf');
     await button('Encrypt').click();
-    const region = page.getByRole('region', { name: 'Encrypted text' });
+    const region = page.getByRole('region', { name: 'Ciphertext' });
     const ciphertext = await region.locator('pre').textContent();
     assert.match(ciphertext, /^vault:v1:/);
     await assertNowhere(page, 'card 1234');
     await page.getByRole('radio', { name: 'Decrypt' }).click();
-    await page.getByLabel('Encrypted text').fill(ciphertext);
-    assert.equal(await revealed('the decrypted text'), 'card 1234, zwölf');
+    await page.getByLabel('Ciphertext').fill(ciphertext);
+    assert.equal(await revealed('the plaintext'), 'card 1234, zwölf');
     await assertNowhere(page, 'card 1234');
 
     await button('Rotate').click();
     await confirm('Rotate');
-    await said('Rotated: version 2 is the newest.');
-    await button('Refuse older ones than 2').click();
+    await said('Rotated: version 2 is the latest.');
+    await button('Disable older versions, before 2').click();
     await confirm('Allow');
-    await said('Allowed from version 2 on.');
-    await page.getByRole('row', { name: /^1 – Refused/ }).waitFor();
-    await button('Reveal the decrypted text').click();
-    await said('Not read.');
+    await said('Allowed version 2 and newer.');
+    await page.getByRole('row', { name: /^1 – Disabled/ }).waitFor();
+    await button('Reveal the plaintext').click();
+    await said('Read failed.');
     assert.equal((await ask('GET', 'transit/keys/app')).min_decryption_version, 2);
   });
 
@@ -91,17 +91,17 @@ describe('the pages of engines', () => {
     await open('transit/?name=releases');
     await page.getByRole('heading', { name: 'releases ed25519' }).waitFor();
     const keyboard = HANDS.keyboard(page);
-    await keyboard.type(/^Text/, 'coffer 1.0');
+    await keyboard.type(/^Input/, 'coffer 1.0');
     await keyboard.press('Sign');
     const signature = await page.getByRole('region', { name: 'Signature' }).locator('pre').textContent();
     await page.getByRole('radio', { name: 'Verify' }).click();
-    await page.getByLabel('Text', { exact: true }).fill('coffer 1.0');
+    await page.getByLabel('Input', { exact: true }).fill('coffer 1.0');
     await page.getByLabel('Signature').fill(signature);
     await button('Verify').click();
-    await said('The signature is right');
-    await page.getByLabel('Text', { exact: true }).fill('coffer 1.1');
+    await said('The signature is valid');
+    await page.getByLabel('Input', { exact: true }).fill('coffer 1.1');
     await button('Verify').click();
-    await said('The signature is wrong');
+    await said('The signature is invalid');
   });
 
   it('totp: gives a user a key with its picture, and checks the codes', async () => {
@@ -110,27 +110,27 @@ describe('the pages of engines', () => {
     await page.getByLabel('Name', { exact: true }).fill('ann');
     await page.getByLabel('issuer').fill('Shop');
     await page.getByLabel('account_name').fill('ann@example.com');
-    await button('Make the key').click();
-    await button('Reveal the picture to scan').click();
-    const picture = page.getByRole('img', { name: 'the picture to scan' });
+    await button('Create key').click();
+    await button('Reveal the QR code').click();
+    const picture = page.getByRole('img', { name: 'the QR code' });
     await page.waitForFunction(() => document.querySelector('canvas')?.width >= 150);
-    await button('Hide the picture to scan').click();
+    await button('Hide the QR code').click();
     await picture.waitFor({ state: 'detached' });
-    const url = await revealed('the key as an address');
+    const url = await revealed('the otpauth URL');
     await button('Done').click();
     await page.getByRole('heading', { name: 'ann Shop, ann@example.com' }).waitFor();
     await assertNowhere(page, 'otpauth');
     await page.getByRole('textbox', { name: 'Code' }).fill(codeOf(url));
     await button('Check').click();
-    await said('The code is right.');
+    await said('The code is valid.');
     const shown = await revealed('the code');
-    assert.ok([-30, 0, 30].some((seconds) => codeOf(url, seconds) === shown));
+    assert.ok([0, -30, 30].some((seconds) => codeOf(url, seconds) === shown));
   });
 
   it('ssh: makes the authority, and certifies a key that OpenSSH takes', async () => {
     execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', join(folder, 'id')]);
     await open('ssh/');
-    await button('Make the key').click();
+    await button('Generate CA key').click();
     await page.getByText('TrustedUserCAKeys').waitFor();
     await ask('POST', 'ssh/roles/admins', {
       ...{ key_type: 'ca', allow_user_certificates: true, allowed_users: 'admin,deploy', default_user: 'admin' },
@@ -139,12 +139,12 @@ describe('the pages of engines', () => {
     await page.reload();
     await page.getByRole('combobox', { name: 'Role' }).selectOption('admins');
     await page.getByLabel('Public key').fill(readFileSync(join(folder, 'id.pub'), 'utf8'));
-    await page.getByLabel('Users').fill('root');
+    await page.getByLabel('Principals').fill('root');
     await button('Sign').click();
     await page.getByText('root is not a valid value for valid_principals').waitFor();
-    await page.getByLabel('Users').fill('deploy');
+    await page.getByLabel('Principals').fill('deploy');
     await button('Sign').click();
-    await page.getByText('It is good for deploy until').waitFor();
+    await page.getByText('It is valid for deploy until').waitFor();
     await page.getByText('It allows permit-pty.').waitFor();
     const shown = execFileSync('ssh-keygen', ['-L', '-f', await saved('Save Certificate')], { encoding: 'utf8' });
     assert.match(shown, /Principals:\s+deploy\s+Critical/);
@@ -154,25 +154,25 @@ describe('the pages of engines', () => {
     await ask('POST', 'pki/root/generate/internal', { common_name: 'Example CA', key_type: 'ec', ttl: '8760h' });
     await ask('POST', 'pki/roles/web', { allowed_domains: ['example.com'], allow_subdomains: true, key_type: 'ec' });
     await open('pki/');
-    await page.getByRole('row', { name: /^Example CA signs/ }).waitFor();
+    await page.getByRole('row', { name: /^Example CA default issuer/ }).waitFor();
     const root = await saved('Save the certificate of Example CA');
     await page.getByRole('combobox', { name: 'Role' }).selectOption('web');
-    await page.getByRole('textbox', { name: /^Name/ }).fill('www.example.com');
+    await page.getByRole('textbox', { name: /^Common name/ }).fill('www.example.com');
     // As long as a lease at most, which is longer than the root of this server lives.
     await button('Issue').click();
-    await page.getByText(/^Not done\. .*expir/).waitFor();
-    await page.getByRole('textbox', { name: /^Lives for/ }).fill('200h');
+    await page.getByText(/^The request failed\. .*expir/).waitFor();
+    await page.getByRole('textbox', { name: /^TTL/ }).fill('200h');
     await button('Issue').click();
     await page.getByText('Issued for www.example.com').waitFor();
     await assertNowhere(page, 'PRIVATE KEY');
     const file = await saved('Save certificate and key');
     assert.match(readFileSync(file, 'utf8'), /PRIVATE KEY[^]*BEGIN CERTIFICATE/);
     assert.match(execFileSync('openssl', ['verify', '-CAfile', root, file], { encoding: 'utf8' }), /OK/);
-    await button('Close it now').click();
+    await button('Clear it now').click();
     await page.getByRole('button', { name: /^Revoke www.example.com/ }).waitFor();
     assert.equal(await page.getByRole('button', { name: /^Revoke Example CA/ }).count(), 0);
     await page.getByRole('button', { name: /^Revoke www.example.com/ }).click();
-    await page.getByText('Nobody can bring it back.').waitFor();
+    await page.getByText('This cannot be undone.').waitFor();
     await confirm('Revoke');
     await said('Revoked the certificate of www.example.com.');
     assert.equal((await ask('GET', 'pki/certs/revoked?list=true')).keys.length, 1);
@@ -209,16 +209,16 @@ describe('the pages of engines', () => {
 
     it('gives out a user who is let in, and takes the user back', async () => {
       await open('database/');
-      await button('Get a credential of readonly').click();
-      await page.getByText(/It lives for (59 min|1 h 00 min) more/).waitFor();
+      await button('Generate credentials for readonly').click();
+      await page.getByText(/Expires in (59 min|1 h 00 min), on/).waitFor();
       const user = await page
         .getByRole('row', { name: /^username/ })
         .locator('code')
         .textContent();
       const password = await revealed('password');
       assert.equal(await letsIn(user, password), true);
-      await button('Revoke it now').click();
-      await said('Revoked it.');
+      await button('Revoke now').click();
+      await said('Lease revoked.');
       assert.equal(await letsIn(user, password), false);
       await assertNowhere(page, user);
     });
@@ -245,9 +245,9 @@ describe('the pages of engines', () => {
         .waitFor();
       const before = await revealed('the password of billing');
       assert.equal(await letsIn('billing', before), true);
-      await button('Change now, billing').click();
-      await confirm('Change');
-      await said('Changed the password of billing.');
+      await button('Rotate now, billing').click();
+      await confirm('Rotate');
+      await said('Rotated the password of billing.');
       assert.equal(await letsIn('billing', before), false);
       assert.equal(await letsIn('billing', await revealed('the password of billing')), true);
     });
@@ -263,15 +263,15 @@ describe('the pages of engines', () => {
       await page.getByRole('row', { name: 'creds/readonly/x the role owns a table' }).waitFor();
       assert.equal(await page.getByText('of another engine').count(), 0);
       await page.getByRole('button', { name: 'Try again, database/creds/readonly/x' }).click();
-      await said('Revoked it.');
+      await said('Lease revoked.');
       await page.unroute('**/ui/v1/sys/leases?**');
     });
 
     it('says whether the database answers', async () => {
-      await button('Try it, shop').click();
-      await said('It answers, and lets the engine in.');
+      await button('Test, shop').click();
+      await said('The connection and the credentials work.');
       await postgresql.program.end('SIGQUIT');
-      await button('Try it, shop').click();
+      await button('Test, shop').click();
       await page.getByRole('status').filter({ hasText: 'ECONNREFUSED' }).waitFor();
     });
   });

@@ -74,7 +74,7 @@ const SCREENS = {
     'Show the keys': (may) => may(SECRET, 'read') && !may(SUBKEYS, 'read'),
     'Reveal pin': (may) => may(SECRET, 'read') && may(SUBKEYS, 'read'),
     'Delete version 2': (may) => may(SECRET, 'delete') && may(METADATA, 'read'),
-    'Bring back version 1': (may) => may('secret/undelete/shop/one', 'update') && may(METADATA, 'read'),
+    'Undelete version 1': (may) => may('secret/undelete/shop/one', 'update') && may(METADATA, 'read'),
   },
   'secret/old/one': {
     Edit: (may) => may(OLD, 'update') && may(OLD, 'read'),
@@ -89,8 +89,8 @@ const SCREENS = {
       (may('sys/policies/acl/one', 'update') || may('sys/policies/acl/one', 'create')),
   },
   engines: {
-    'Enable an engine': (may) => may('sys/mounts/*', 'create') || may('sys/mounts/*', 'update'),
-    'Enable a login': (may) =>
+    'Enable a secrets engine': (may) => may('sys/mounts/*', 'create') || may('sys/mounts/*', 'update'),
+    'Enable an auth method': (may) =>
       may('sys/auth/*', 'sudo') && (may('sys/auth/*', 'create') || may('sys/auth/*', 'update')),
     'Disable spare/': (may, sees) => sees.engine && may('sys/mounts/spare', 'delete'),
   },
@@ -208,7 +208,7 @@ describe('what the web interface offers', () => {
     const policy = Object.entries(rules).map(([kind, may]) => `path "secret/${kind}/*" { capabilities = ["${may}"] }`);
     await open(policy.join('\n'), '');
     await page.getByRole('link', { name: 'shop/one' }).waitFor();
-    await page.getByRole('link', { name: 'See all of them' }).click();
+    await page.getByRole('link', { name: 'View all' }).click();
     await page.setViewportSize({ width: 390, height: 800 });
     await page
       .getByRole('link', { name: /^shop\/one/ })

@@ -27,20 +27,20 @@ const FORMS = {
     at: 'secrets',
     open: 'New secret',
     typed: { 'Path in secret/': 'made', Key: 'pin', Value: 'typed' },
-    send: 'Make it',
+    send: 'Create',
     written: async (ask) => (await ask('GET', 'secret/data/made')).data.pin,
     undo: (ask) => ask('DELETE', 'secret/metadata/made'),
   },
   'of a policy': {
     at: 'policies/one',
-    typed: { 'Text of the policy': '# typed' },
+    typed: { 'Policy document': '# typed' },
     send: 'Save policy',
     written: async (ask) => (await ask('GET', 'sys/policies/acl/one')).policy.slice(2),
     undo: (ask) => ask('POST', 'sys/policies/acl/one', { policy: POLICY }),
   },
   'of a new engine': {
     at: 'engines',
-    open: 'Enable an engine',
+    open: 'Enable a secrets engine',
     typed: { Type: 'kv', Path: 'typed' },
     send: 'Enable',
     written: async (ask) =>
@@ -69,7 +69,7 @@ describe('what was typed into a form', () => {
     'a link that breaks': async (form) => {
       await page.route('**/ui/v1/**', (route) => route.abort());
       await send(form.send);
-      await page.getByText('This node does not answer').first().waitFor();
+      await page.getByText('This node is not responding').first().waitFor();
       await page.unroute('**/ui/v1/**');
       await page.getByRole('button', { name: form.send, exact: true }).last().waitFor();
     },
@@ -78,14 +78,14 @@ describe('what was typed into a form', () => {
       await page.waitForTimeout(3000);
       await ask('POST', 'sys/leases/revoke-prefix/auth/userpass', { sync: true });
       await send(form.send);
-      await page.getByLabel('User name').fill('ann');
+      await page.getByLabel('Username').fill('ann');
       await page.getByRole('textbox', { name: 'Password' }).fill('wonderland');
       await page.getByRole('button', { name: 'Sign in', exact: true }).click();
     },
     'a node that seals': async () => {
       await ask('POST', 'sys/seal');
-      await page.getByLabel('Your share').fill(key);
-      await page.getByRole('button', { name: 'Give share' }).click();
+      await page.getByLabel('Unseal key share').fill(key);
+      await page.getByRole('button', { name: 'Unseal' }).click();
     },
   };
 
@@ -126,7 +126,7 @@ describe('what was typed into a form', () => {
         await send(form.send);
         await page
           .getByRole('status')
-          .filter({ hasText: /^(Saved|Made|Enabled)/ })
+          .filter({ hasText: /^(Saved|Created|Enabled)/ })
           .first()
           .waitFor();
         assert.doesNotMatch(await page.title(), /^Sign in to | is sealed /);

@@ -23,7 +23,7 @@ describe('a page of the web interface', () => {
     return page;
   };
   const signInAgain = async (page, token) => {
-    await page.getByLabel('Sign in by').selectOption('Token');
+    await page.getByRole('combobox', { name: 'Method' }).selectOption('Token');
     await page.getByRole('textbox', { name: 'Token' }).fill(token);
     await page.getByRole('button', { name: 'Sign in', exact: true }).click();
     await page.getByRole('navigation', { name: 'Main' }).waitFor();
@@ -60,7 +60,7 @@ describe('a page of the web interface', () => {
     let told = 0;
     await page.route('**/revoke-self', (route) => (++told === 1 ? route.abort() : route.continue()));
     await page.getByRole('button', { name: 'Lock' }).click();
-    await page.getByLabel('Sign in by').waitFor();
+    await page.getByRole('combobox', { name: 'Method' }).waitFor();
     await signInAgain(page, server.token);
     const before = told;
     await page.clock.runFor(MINUTE_MS);
@@ -92,10 +92,10 @@ describe('a page of the web interface', () => {
 
   it('makes a secret where an address led to none', async () => {
     const page = await open('secret/secret/led/to/none', server.token);
-    await page.getByRole('definition').filter({ hasText: 'ends after 15 min idle' }).waitFor();
-    await page.getByRole('button', { name: 'Make a secret here' }).click();
+    await page.getByRole('definition').filter({ hasText: 'expires after 15 min idle' }).waitFor();
+    await page.getByRole('button', { name: 'Create a secret here' }).click();
     await page.getByLabel('Key', { exact: true }).first().fill('pin');
-    await page.getByRole('button', { name: 'Make it' }).click();
+    await page.getByRole('button', { name: 'Create', exact: true }).click();
     await page.getByRole('button', { name: 'Reveal pin' }).waitFor();
     await page.context().close();
   });
@@ -104,7 +104,7 @@ describe('a page of the web interface', () => {
     const textOf = (folder) => `path "secret/data/${folder}" { capabilities = ["read"] }\n`;
     for (const name of ['one', 'two']) await ask('POST', `sys/policies/acl/${name}`, { policy: textOf(name) });
     const page = await open('policies/one', server.token);
-    const text = page.getByRole('textbox', { name: 'Text of the policy' });
+    const text = page.getByRole('textbox', { name: 'Policy document' });
     const isShown = async (name) => {
       await page.getByRole('heading', { name, exact: true }).waitFor();
       await text.waitFor();

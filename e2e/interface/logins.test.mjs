@@ -94,18 +94,37 @@ describe('a person signs in to the web interface', () => {
     const { url } = await ask('identity/mfa/method/totp/admin-generate', { method_id: method, entity_id: entity });
     await ask('identity/mfa/login-enforcement/ann', { mfa_method_ids: [method], identity_entity_ids: [entity] });
     const page = await open('secrets');
-    await page.getByText('Another way').click();
-    await page.getByLabel('User name').fill('ann');
+    await page.getByText('Other methods').click();
+    await page.getByLabel('Username').fill('ann');
     await page.getByRole('textbox', { name: 'Password' }).fill('wonderland');
     await page.getByRole('button', { name: 'Sign in', exact: true }).click();
-    await page.getByLabel('Code of your authenticator').fill('000000');
+    await page.getByLabel('MFA code').fill('000000');
     await page.getByRole('button', { name: 'Sign in', exact: true }).click();
-    await page.getByText('Not signed in.').waitFor();
-    await page.getByLabel('Code of your authenticator').fill(codeOf(url));
+    await page.getByText('Sign-in failed.').waitFor();
+    await page.getByLabel('MFA code').fill(codeOf(url));
     await page.getByRole('button', { name: 'Sign in', exact: true }).click();
     // Where the address led to.
     await page.getByRole('heading', { name: 'Secrets' }).waitFor();
     await signedInAs(page, 'userpass-ann');
+  });
+
+  it('with a push notification of the method that she chooses', async () => {
+    const page = await open();
+    const any = ['totp', 'duo'].map((type) => ({ type, id: `${type}-id` }));
+    const mfa_requirement = { mfa_request_id: 'a-login', mfa_constraints: { people: { any } } };
+    await page.route('**/v1/auth/userpass/login/bea', (route) =>
+      route.fulfill({ json: { auth: { mfa_requirement } } }),
+    );
+    await page.getByText('Other methods').click();
+    await page.getByLabel('Username').fill('bea');
+    await page.getByRole('textbox', { name: 'Password' }).fill('wonderland');
+    await page.getByRole('button', { name: 'Sign in', exact: true }).click();
+    await page.getByRole('combobox', { name: 'MFA method' }).selectOption('Duo');
+    await page.getByPlaceholder('leave empty for a push from Duo').waitFor();
+    const sent = page.waitForRequest('**/v1/sys/mfa/validate');
+    await page.getByRole('button', { name: 'Sign in', exact: true }).click();
+    assert.deepEqual((await sent).postDataJSON(), { mfa_request_id: 'a-login', mfa_payload: { 'duo-id': [''] } });
+    await page.context().close();
   });
 
   it('with a token of GitHub', async (t) => {
@@ -124,8 +143,8 @@ describe('a person signs in to the web interface', () => {
     const base_url = `http://127.0.0.1:${github.address().port}/`;
     await ask('auth/github/config', { organization: 'halden', organization_id: 7, base_url });
     const page = await open();
-    await page.getByText('Another way').click();
-    await page.getByLabel('Sign in by').selectOption('GitHub');
+    await page.getByText('Other methods').click();
+    await page.getByRole('combobox', { name: 'Method' }).selectOption('GitHub');
     await page.getByLabel('Personal access token').fill('ghp_octo');
     await page.getByRole('button', { name: 'Sign in', exact: true }).click();
     await page.getByRole('navigation', { name: 'Main' }).waitFor();
@@ -142,16 +161,16 @@ describe('a person signs in to the web interface', () => {
       await new Promise((resolve) => (refuse = resolve));
       await route.fulfill({ status: 400, json: { errors: ['okta auth failed'] } });
     });
-    await page.getByText('Another way').click();
-    await page.getByLabel('Sign in by').selectOption('Okta');
+    await page.getByText('Other methods').click();
+    await page.getByRole('combobox', { name: 'Method' }).selectOption('Okta');
     for (const code of ['', '123456']) {
-      await page.getByLabel('User name').fill('ann');
+      await page.getByLabel('Username').fill('ann');
       await page.getByRole('textbox', { name: 'Password' }).fill('wonderland');
-      await page.getByLabel('Code of your authenticator').fill(code);
+      await page.getByLabel('MFA code').fill(code);
       await page.getByRole('button', { name: 'Sign in', exact: true }).click();
-      await page.getByText('confirm it there').waitFor();
+      await page.getByText('approve it on your phone').waitFor();
       refuse();
-      await page.getByText('The user name or the password is wrong.').waitFor();
+      await page.getByText('The username or password is incorrect.').waitFor();
     }
     assert.deepEqual(asked, [{ password: 'wonderland' }, { password: 'wonderland', totp: '123456' }]);
     await page.context().close();
@@ -162,10 +181,10 @@ describe('a person signs in to the web interface', () => {
     await ask('sys/auth/userpass', { type: 'userpass' }, inTeam);
     await ask('auth/userpass/users/tim', { password: 'wonderland' }, inTeam);
     const page = await open();
-    await page.getByText('Another way').click();
-    await page.getByText('Somewhere else').click();
+    await page.getByText('Other methods').click();
+    await page.getByText('More options').click();
     await page.getByLabel('Namespace').fill('team');
-    await page.getByLabel('User name').fill('tim');
+    await page.getByLabel('Username').fill('tim');
     await page.getByRole('textbox', { name: 'Password' }).fill('wonderland');
     await page.getByRole('button', { name: 'Sign in', exact: true }).click();
     await signedInAs(page, 'userpass-tim');

@@ -87,7 +87,7 @@ describe('the screens of the web interface', () => {
 
   it('look well: sign-in', async () => {
     await page.goto(`${server.url}/ui/`);
-    await page.getByLabel('User name').waitFor();
+    await page.getByLabel('Username').waitFor();
     await look('sign-in');
     await signInByToken(page, `${server.url}/ui/`, server.token);
   });
@@ -111,17 +111,17 @@ describe('the screens of the web interface', () => {
     try {
       await page.goto(`${cluster.nodes[0].url}/ui/`);
       await page.getByLabel('Number of key shares').fill('2');
-      await page.getByLabel('How many of them unseal a node').fill('2');
+      await page.getByLabel('Key threshold').fill('2');
       await look('new-cluster');
-      await page.getByLabel('Encrypt them by PGP keys').check();
+      await page.getByLabel('Encrypt them with PGP keys').check();
       await look('new-cluster-pgp');
-      await page.getByLabel('Encrypt them by PGP keys').uncheck();
-      await press('Begin a cluster');
-      await page.getByRole('heading', { name: 'Keep these keys' }).waitFor();
+      await page.getByLabel('Encrypt them with PGP keys').uncheck();
+      await press('Initialize');
+      await page.getByRole('heading', { name: 'Save these keys' }).waitFor();
       await look('new-keys');
       // It asks for any of the shares.
       await page.evaluate(() => void (crypto.getRandomValues = (numbers) => numbers.fill(0)));
-      await press('I have kept them all');
+      await press('I have saved them all');
       await look('new-keys-kept');
     } finally {
       await cluster.stop();
@@ -131,7 +131,7 @@ describe('the screens of the web interface', () => {
   it('look well: a sealed node', async () => {
     await ask('POST', 'sys/seal');
     await page.goto(`${server.url}/ui/`);
-    await page.getByLabel('Your share').waitFor();
+    await page.getByLabel('Unseal key share').waitFor();
     await look('sealed');
   });
 

@@ -23,10 +23,10 @@ describe('a new cluster at the web interface', () => {
     // A guard: beside many other tests, making keys and unsealing take a while.
     page.setDefaultTimeout(120_000);
     await page.goto(`${url}/ui/`);
-    await page.getByRole('heading', { name: 'This node is new' }).waitFor();
+    await page.getByRole('heading', { name: 'This node is not initialized' }).waitFor();
     return { page, complaints };
   };
-  const begin = (page) => page.getByRole('button', { name: 'Begin a cluster' }).click();
+  const begin = (page) => page.getByRole('button', { name: 'Initialize' }).click();
   /** Saves a key as a person does, into a file. */
   const saved = async (page, name) => {
     const download = page.waitForEvent('download');
@@ -35,12 +35,12 @@ describe('a new cluster at the web interface', () => {
   };
   /** Gives back what the page asks for. @param keys by their names */
   const show = async (page, keys) => {
-    await page.getByRole('button', { name: 'I have kept them all' }).click();
+    await page.getByRole('button', { name: 'I have saved them all' }).click();
     for (const [name, text] of Object.entries(keys)) {
       const input = page.getByRole('textbox', { name, exact: true });
       if ((await input.count()) > 0) await input.fill(text);
     }
-    await page.getByRole('button', { name: 'Go on' }).click();
+    await page.getByRole('button', { name: 'Continue' }).click();
   };
 
   before(async () => {
@@ -56,11 +56,11 @@ describe('a new cluster at the web interface', () => {
     const people = [await openGate(node), await openGate(node)];
     for (const { page } of people) {
       await page.getByLabel('Number of key shares').fill('3');
-      await page.getByLabel('How many of them unseal a node').fill('2');
+      await page.getByLabel('Key threshold').fill('2');
     }
     await Promise.all(people.map(({ page }) => begin(page)));
-    const keep = ({ page }) => page.getByRole('heading', { name: 'Keep these keys' });
-    const told = ({ page }) => page.getByRole('heading', { name: 'This cluster has begun' });
+    const keep = ({ page }) => page.getByRole('heading', { name: 'Save these keys' });
+    const told = ({ page }) => page.getByRole('heading', { name: 'This cluster is already initialized' });
     await Promise.all(people.map((person) => keep(person).or(told(person)).waitFor()));
     const [holder, other] = (await keep(people[0]).isVisible()) ? people : people.toReversed();
     await told(other).waitFor();
@@ -76,12 +76,12 @@ describe('a new cluster at the web interface', () => {
     assert.equal(await page.getByLabel('Value of share 1').textContent(), keys['Share 1']);
 
     await show(page, { ...keys, 'Root token': 'another' });
-    await page.getByText('Root token: this is another text').waitFor();
-    await page.getByRole('button', { name: 'Look at the keys again' }).click();
+    await page.getByText('Root token does not match').waitFor();
+    await page.getByRole('button', { name: 'Show the keys again' }).click();
     await show(page, keys);
     for (const name of ['Share 1', 'Share 3']) {
-      await page.getByLabel('Your share').fill(keys[name]);
-      await page.getByRole('button', { name: 'Give share' }).click();
+      await page.getByLabel('Unseal key share').fill(keys[name]);
+      await page.getByRole('button', { name: 'Unseal' }).click();
     }
     // A new cluster has no passwords yet.
     await page.getByRole('textbox', { name: 'Token' }).waitFor();
@@ -90,8 +90,8 @@ describe('a new cluster at the web interface', () => {
     for (const text of Object.values(keys)) assert.ok(!node.process.log.includes(text));
     assert.deepEqual(complaints, []);
 
-    await other.page.getByRole('button', { name: 'Go on' }).click();
-    await other.page.getByLabel('Sign in by').waitFor();
+    await other.page.getByRole('button', { name: 'Continue' }).click();
+    await other.page.getByRole('combobox', { name: 'Method' }).waitFor();
   });
 
   it('gives recovery keys where the node unseals itself, each for the PGP key of its holder', async () => {
@@ -100,11 +100,11 @@ describe('a new cluster at the web interface', () => {
     const { publicKey, privateKey } = await generateKey({ userIDs: [{ name: 'Ann' }], type: 'ecc' });
     const { page } = await openGate(node);
     await page.getByLabel('Number of recovery keys').fill('1');
-    await page.getByLabel('How many of them make a new root token').fill('1');
-    await page.getByLabel('Encrypt them by PGP keys').check();
+    await page.getByLabel('Recovery key threshold').fill('1');
+    await page.getByLabel('Encrypt them with PGP keys').check();
     await page.getByLabel('PGP public key for recovery key 1').fill('no key');
     await begin(page);
-    await page.getByText('No cluster was begun.').waitFor();
+    await page.getByText('Initialization failed.').waitFor();
     await page.getByLabel('PGP public key for recovery key 1').fill(publicKey);
     await begin(page);
     const recoveryKey = await saved(page, 'recovery key 1');

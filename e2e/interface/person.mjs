@@ -7,7 +7,7 @@ const TABS_MAX = 120;
 /** Signs in by user name and password. @param {import('playwright-core').Page} page */
 export async function signIn(page, url, name, password) {
   await page.goto(url);
-  await page.getByLabel('User name').fill(name);
+  await page.getByLabel('Username').fill(name);
   await page.getByRole('textbox', { name: 'Password' }).fill(password);
   await page.getByRole('button', { name: 'Sign in', exact: true }).click();
   await page.getByRole('navigation', { name: 'Main' }).waitFor();
@@ -16,7 +16,7 @@ export async function signIn(page, url, name, password) {
 /** Signs in by a token. */
 export async function signInByToken(page, url, token) {
   await page.goto(url);
-  await page.getByLabel('Sign in by').selectOption('Token');
+  await page.getByRole('combobox', { name: 'Method' }).selectOption('Token');
   await page.getByRole('textbox', { name: 'Token' }).fill(token);
   await page.getByRole('button', { name: 'Sign in', exact: true }).click();
   await page.getByRole('navigation', { name: 'Main' }).waitFor();

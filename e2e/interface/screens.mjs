@@ -12,7 +12,7 @@ const SHOP = ['adyen', 'stripe', 'postgres', 'session-signing'];
  * @type {Record<string, { at: string, there: RegExp, open?: (page: import('playwright-core').Page) => Promise<unknown> }>}
  */
 export const SCREENS = {
-  overview: { at: '', there: /Changed last/ },
+  overview: { at: '', there: /Recently changed/ },
   secrets: { at: 'secrets', there: /session-signing/ },
   'new-secret': {
     at: 'secrets',
@@ -59,10 +59,10 @@ export const SCREENS = {
     there: /requests? found/,
     open: async (page) => {
       await page.getByRole('list', { name: 'Requests' }).getByRole('button').first().click();
-      await page.getByRole('complementary', { name: 'One request' }).waitFor();
+      await page.getByRole('complementary', { name: 'Request details' }).waitFor();
     },
   },
-  policy: { at: 'policies/shop', there: /Text of the policy|may no longer|Change the text/ },
+  policy: { at: 'policies/shop', there: /Policy document|may no longer|Edit the policy/ },
   'new-policy': { at: 'policies', there: /Name of the new policy/ },
   sessions: { at: 'sessions', there: /token-shop/ },
   certificates: { at: 'certificates', there: /www\.example\.com/ },
@@ -72,21 +72,21 @@ export const SCREENS = {
     at: 'engines',
     there: /Secrets engines/,
     open: async (page) => {
-      await page.getByRole('button', { name: 'Enable an engine' }).click();
+      await page.getByRole('button', { name: 'Enable a secrets engine' }).click();
       await page.getByRole('dialog').getByLabel('Type').selectOption('kv');
       await page.getByRole('dialog').getByLabel('max_lease_ttl').waitFor();
     },
   },
-  import: { at: 'import', there: /Where is the data/ },
+  import: { at: 'import', there: /Choose the source/ },
   engine: { at: 'engine/pki/?at=certs', there: /Copy as/ },
-  'engine-path': { at: 'engine/pki/?at=roles%2F%7Bname%7D', there: /There are/ },
-  transit: { at: 'engine/transit/', there: /Refuse older ones/ },
+  'engine-path': { at: 'engine/pki/?at=roles%2F%7Bname%7D', there: /Existing entries/ },
+  transit: { at: 'engine/transit/', there: /Disable older versions/ },
   totp: { at: 'engine/totp/', there: /Changes in/ },
   ssh: { at: 'engine/ssh/', there: /TrustedUserCAKeys/ },
   pki: { at: 'engine/pki/', there: /www\.example\.com/ },
-  database: { at: 'engine/database/', there: /Change its password/ },
-  'try-login': { at: 'engine/auth/userpass/?at=try', there: /ends the session at once/ },
-  'no-screen': { at: 'nowhere', there: /There is no such screen/ },
+  database: { at: 'engine/database/', there: /Rotate root password/ },
+  'try-login': { at: 'engine/auth/userpass/?at=try', there: /revokes the token immediately/ },
+  'no-screen': { at: 'nowhere', there: /Page not found/ },
 };
 
 /**

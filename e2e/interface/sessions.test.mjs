@@ -53,7 +53,7 @@ describe('who ends several sessions at once', () => {
     await page.getByRole('dialog').getByRole('button', { name: 'Revoke' }).click();
     await page
       .getByRole('dialog')
-      .getByText('This node does not answer. It may be done or not: look before you try again.')
+      .getByText('This node is not responding. The change may have been applied: check before you try again.')
       .waitFor();
   });
 });

@@ -42,7 +42,7 @@ describe('an operator at the web interface', () => {
   });
 
   it('opens the store that has secrets, and then the one that was used last', async () => {
-    const store = page.getByLabel('Store');
+    const store = page.getByRole('combobox', { name: 'Mount' });
     await page.goto(`${server.url}/ui/secrets`);
     await page.getByRole('link', { name: 'shop' }).waitFor();
     assert.equal(await store.inputValue(), 'secret/');
@@ -56,7 +56,7 @@ describe('an operator at the web interface', () => {
   it('enables an engine and a login by what the server offers, and disables them', async () => {
     await page.goto(`${server.url}/ui/engines`);
     const dialog = page.getByRole('dialog');
-    await page.getByRole('button', { name: 'Enable an engine' }).click();
+    await page.getByRole('button', { name: 'Enable a secrets engine' }).click();
     await dialog.getByLabel('Type').selectOption('kv');
     await dialog.getByLabel('Path').fill('team/kv');
     await dialog.getByLabel('description').fill('Of the team');
@@ -70,7 +70,7 @@ describe('an operator at the web interface', () => {
       ['Of the team', { version: '2' }, 7200],
     );
 
-    await page.getByRole('button', { name: 'Enable a login' }).click();
+    await page.getByRole('button', { name: 'Enable an auth method' }).click();
     await dialog.getByLabel('Type').selectOption('userpass');
     await dialog.getByLabel('listing_visibility').fill('unauth');
     await dialog.getByRole('button', { name: 'Enable' }).click();
@@ -82,7 +82,7 @@ describe('an operator at the web interface', () => {
     await dialog.getByRole('button', { name: 'Disable' }).click();
     await said('Disabled team/kv/.');
     await page.getByRole('button', { name: 'Disable auth/userpass/' }).click();
-    await dialog.getByText('Everybody who signed in by it is signed out.').waitFor();
+    await dialog.getByText('All tokens that it issued are revoked.').waitFor();
     await dialog.getByRole('button', { name: 'Disable' }).click();
     await said('Disabled auth/userpass/.');
     assert.equal((await ask('GET', 'sys/mounts'))['team/kv/'], undefined);
@@ -125,8 +125,8 @@ describe('an operator at the web interface', () => {
     await page.goto(`${server.url}/ui/engine/codes/`);
     await page.getByRole('button', { name: 'New key' }).click();
     await page.getByLabel('Name', { exact: true }).fill('bank');
-    await page.getByText('There is a key of this name already.').waitFor();
-    assert.ok(await page.getByRole('button', { name: 'Make the key' }).isDisabled());
+    await page.getByText('A key with this name already exists.').waitFor();
+    assert.ok(await page.getByRole('button', { name: 'Create key' }).isDisabled());
     await ask('DELETE', 'sys/mounts/codes');
   });
 
@@ -137,11 +137,11 @@ describe('an operator at the web interface', () => {
     const { auth } = (await call(server.url, 'POST', 'auth/token/create', { body, token: server.token })).body;
     const { page: other } = await openPage(browser);
     await signInByToken(other, `${server.url}/ui/engines`, auth.client_token);
-    await other.getByRole('button', { name: 'Enable an engine' }).waitFor();
+    await other.getByRole('button', { name: 'Enable a secrets engine' }).waitFor();
     await other.getByRole('link', { name: 'secret/' }).waitFor();
     await other.waitForLoadState('networkidle');
-    assert.equal(await other.getByRole('button', { name: /Enable a login|Disable/ }).count(), 0);
-    await other.getByRole('button', { name: 'Enable an engine' }).click();
+    assert.equal(await other.getByRole('button', { name: /Enable an auth method|Disable/ }).count(), 0);
+    await other.getByRole('button', { name: 'Enable a secrets engine' }).click();
     await other.getByRole('textbox', { name: 'Type' }).fill('transit');
     await other.getByRole('dialog').getByRole('button', { name: 'Enable' }).click();
     await other.getByRole('status').filter({ hasText: 'Enabled transit at transit/.' }).waitFor();

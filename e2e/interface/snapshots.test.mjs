@@ -44,7 +44,7 @@ describe('an operator with snapshots at the web interface', () => {
     assert.match(download.suggestedFilename(), /^coffer-\d{4}-\d\d-\d\d-\d{4}\.snap$/);
     file = join(folder, 'one.snap');
     await download.saveAs(file);
-    await said('Took a snapshot.');
+    await said('Snapshot taken.');
   });
 
   it('takes a command along that saves one', async () => {
@@ -67,29 +67,29 @@ describe('an operator with snapshots at the web interface', () => {
     await page.getByLabel('retain').fill('3');
     await page.getByLabel('storage_type').selectOption('local');
     await page.getByLabel('path_prefix').fill(join(folder, 'own'));
-    await page.getByRole('button', { name: 'Make the schedule' }).click();
-    await said('Made the schedule hourly.');
-    await page.getByRole('row', { name: /^hourly taken and read back/ }).waitFor();
+    await page.getByRole('button', { name: 'Create schedule' }).click();
+    await said('Created the schedule hourly.');
+    await page.getByRole('row', { name: /^hourly taken and verified/ }).waitFor();
     assert.equal(readdirSync(join(folder, 'own')).length, 1);
     await page.getByRole('button', { name: 'Remove hourly' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Remove' }).click();
-    await page.getByText('No schedule takes snapshots yet.').waitFor();
+    await page.getByText('No snapshot schedule is configured.').waitFor();
   });
 
   it('refuses a file that is no snapshot, and says what another one replaces before it does', async () => {
     await ask('POST', 'secret/data/later', { data: { pin: 'after' } });
     await page.reload();
-    const input = page.getByLabel('A snapshot on this computer');
+    const input = page.getByLabel('Snapshot file');
     const other = join(folder, 'other.txt');
     writeFileSync(other, 'no snapshot');
     await input.setInputFiles(other);
-    await page.getByText('This file is no snapshot.').waitFor();
+    await page.getByText('This file is not a snapshot.').waitFor();
     await input.setInputFiles(file);
     await page.getByText('1 secret changed since: later.').waitFor();
     await page.getByRole('button', { name: 'Restore' }).click();
-    await page.getByText('All that was written since is gone').waitFor();
+    await page.getByText('All data written since then is lost').waitFor();
     await page.getByRole('dialog').getByRole('button', { name: 'Restore' }).click();
-    await said('Restored, on all nodes.');
+    await said('Restored on all nodes.');
     assert.deepEqual((await ask('GET', 'secret/data/shop')).data, { pin: 'before' });
     const answer = await cluster.request(await cluster.active(), 'GET', 'secret/data/later');
     assert.equal(answer.status, 404);

@@ -32,7 +32,7 @@ path "pki/certs/expiring" { capabilities = ["list"] }
 const TASKS = {
   'signs in, and no script finds the token': async ({ page, hand, url }) => {
     await page.goto(`${url}/`);
-    await hand.type('User name', 'ann');
+    await hand.type('Username', 'ann');
     await hand.type('Password', 'wonderland');
     await hand.press('Sign in');
     await page.getByRole('navigation', { name: 'Main' }).waitFor();
@@ -42,7 +42,7 @@ const TASKS = {
   },
   'sees that the cluster is well': async ({ page }) => {
     await page.getByRole('heading', { name: /^Serving/ }).waitFor();
-    await page.getByText('3 of 3 serving').waitFor();
+    await page.getByText('3 of 3 healthy').waitFor();
   },
   'finds a secret in the list': async ({ page, hand, own }) => {
     await hand.press('Secrets');
@@ -67,17 +67,17 @@ const TASKS = {
   'takes a command along for the shell': async ({ page, hand, own, said }) => {
     await hand.choose('Copy as', 'curl');
     await hand.press('Copy as curl');
-    await said('Copied it for curl');
+    await said('Copied the curl example');
     const text = await page.evaluate(() => navigator.clipboard.readText());
     assert.ok(text.includes(`/v1/secret/data/prod/${own}/stripe"`), text);
   },
   'writes one key, and is shown what somebody else wrote meanwhile': async ({ page, hand, own, said, ask }) => {
     await hand.press('Edit');
     await hand.type('New value of api_key', 'typed-by-ann');
-    await page.getByText('as version 2, if 1 is still the newest').waitFor();
+    await page.getByText('as version 2, if 1 is still the latest').waitFor();
     await ask('POST', `secret/data/prod/${own}/stripe`, { data: { api_key: 'key-of-prod', account: 'a-2' } });
     await hand.press('Save');
-    await page.getByText('Not saved: somebody else wrote version 2 meanwhile.').waitFor();
+    await page.getByText('Not saved: someone else wrote version 2 in the meantime.').waitFor();
     await hand.press('Save both as version 3');
     await said('Saved as version 3.');
     const { data } = await ask('GET', `secret/data/prod/${own}/stripe`);
@@ -98,9 +98,9 @@ const TASKS = {
     await hand.press('Delete version 4');
     await hand.press('Delete');
     await said('Deleted version 4.');
-    await page.getByText('The newest version was deleted').waitFor();
-    await hand.press('Bring back version 4');
-    await said('Brought back version 4.');
+    await page.getByText('The latest version was deleted').waitFor();
+    await hand.press('Undelete version 4');
+    await said('Undeleted version 4.');
     await page.getByRole('rowheader', { name: 'api_key' }).first().waitFor();
   },
   'edits it while the active node is killed': async ({ page, hand, own, cluster, said, ask }) => {
@@ -110,7 +110,7 @@ const TASKS = {
     await hand.press('Save');
     await said('Saved as version 5.');
     assert.equal((await ask('GET', `secret/data/prod/${own}/stripe`)).data.account, 'a-3');
-    await page.getByText('2 of 3 serving').waitFor();
+    await page.getByText('2 of 3 healthy').waitFor();
   },
   'makes a secret': async ({ page, hand, own, ask }) => {
     await hand.press('Secrets');
@@ -118,7 +118,7 @@ const TASKS = {
     await hand.type('Path in secret/', `prod/${own}/adyen`);
     await hand.type('Key', 'token');
     await hand.type('Value', 'made-by-ann');
-    await hand.press('Make it');
+    await hand.press('Create');
     await page.getByRole('heading', { name: 'adyen' }).waitFor();
     assert.deepEqual((await ask('GET', `secret/data/prod/${own}/adyen`)).data, { token: 'made-by-ann' });
   },
@@ -128,7 +128,7 @@ const TASKS = {
     await hand.press(`Add ${own}/adyen, Development`);
     await hand.type('Key', 'token');
     await hand.type('Value', 'for-dev');
-    await hand.press('Make it');
+    await hand.press('Create');
     await page.getByRole('heading', { name: 'adyen' }).waitFor();
     assert.deepEqual((await ask('GET', `secret/data/dev/${own}/adyen`)).data, { token: 'for-dev' });
   },
@@ -136,11 +136,11 @@ const TASKS = {
     await hand.press('Secrets');
     await hand.type('Search paths and owners', 'ledger');
     await hand.press(/^ledger, Production/);
-    await page.getByText('You may not read the values').waitFor();
+    await page.getByText('You do not have permission to read the values').waitFor();
     assert.equal(await page.getByRole('button', { name: 'Edit' }).count(), 0);
     await hand.press('See the rules');
-    await page.getByRole('heading', { name: 'Refused' }).waitFor();
-    await page.getByRole('row', { name: /^Decides secret\/data\/prod\/ledger deny/ }).waitFor();
+    await page.getByRole('heading', { name: 'Denied' }).waitFor();
+    await page.getByRole('row', { name: /^Applies secret\/data\/prod\/ledger deny/ }).waitFor();
   },
   'opens the node that was started again, by a key share': async ({ page, hands, cluster }) => {
     const sealed = cluster.nodes.find(({ process }) => !process.alive);
@@ -148,17 +148,17 @@ const TASKS = {
     const other = await page.context().newPage();
     const hand = hands(other);
     await other.goto(`${sealed.url}/ui/`);
-    await hand.type('Your share', 'AAAA');
-    await hand.press('Give share');
-    await other.getByText('This share was not taken.').waitFor();
-    await hand.type('Your share', cluster.keys[0]);
-    await hand.press('Give share');
+    await hand.type('Unseal key share', 'AAAA');
+    await hand.press('Unseal');
+    await other.getByText('The key share was rejected.').waitFor();
+    await hand.type('Unseal key share', cluster.keys[0]);
+    await hand.press('Unseal');
     // The session is good on each node, for pages of its own address.
-    await other.getByLabel('User name').waitFor();
+    await other.getByLabel('Username').waitFor();
     const headers = await sessionHeaders(page);
     assert.equal((await fetch(`${sealed.url}/ui/v1/auth/token/lookup-self`, { headers })).status, 200);
     await other.close();
-    await page.getByText('3 of 3 serving').waitFor();
+    await page.getByText('3 of 3 healthy').waitFor();
   },
   'writes a policy': async ({ page, hand, own, said, ask }) => {
     await hand.press('Policies');
@@ -182,10 +182,10 @@ const TASKS = {
   },
   "ends somebody's session": async ({ hand, own, said, ask }) => {
     await hand.press('Sessions and leases');
-    await hand.type('Search by holder or by where it is from', `reader-of-${own}`);
+    await hand.type('Search by holder or issuing path', `reader-of-${own}`);
     await hand.press(`Revoke, token-reader-of-${own}`);
     await hand.press('Revoke');
-    await said('Revoked it.');
+    await said('Revoked.');
     const accessors = (await ask('GET', 'auth/token/accessors?list=true')).keys;
     const names = await Promise.all(
       accessors.map(async (accessor) => (await ask('POST', 'auth/token/lookup-accessor', { accessor })).display_name),
@@ -195,12 +195,12 @@ const TASKS = {
   'sees which certificate ends first': async ({ page, hand }) => {
     await hand.press('Certificates');
     await page.getByRole('rowheader', { name: 'www.example.com' }).waitFor();
-    await hand.press(/www\.example\.com ends$/);
+    await hand.press(/www\.example\.com expires$/);
     await page.getByRole('heading', { name: /^On / }).waitFor();
   },
   'enables an engine, and disables it': async ({ hand, own, said, ask }) => {
-    await hand.press('Engines and logins');
-    await hand.press('Enable an engine');
+    await hand.press('Engines and auth');
+    await hand.press('Enable a secrets engine');
     await hand.select(/^Type/, 'transit');
     await hand.type(/^Path/, `transit-${own}`);
     await hand.press('Enable');
@@ -229,7 +229,7 @@ const TASKS = {
     await page.waitForTimeout(3000);
     await ask('POST', 'sys/leases/revoke-prefix/auth/userpass', { sync: true });
     await hand.press('Save');
-    await hand.type('User name', 'ann');
+    await hand.type('Username', 'ann');
     await hand.type('Password', 'wonderland');
     await hand.press('Sign in');
     await hand.press('Save');

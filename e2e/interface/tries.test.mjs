@@ -22,7 +22,7 @@ describe('who tries something at the web interface', () => {
   const tryAs = async (name, password) => {
     await page.getByLabel('username').fill(name);
     await page.getByLabel('password').fill(password);
-    await page.getByRole('button', { name: 'Try it' }).click();
+    await page.getByRole('button', { name: 'Test' }).click();
   };
 
   before(async () => {
@@ -47,30 +47,30 @@ describe('who tries something at the web interface', () => {
   });
 
   it('learns what somebody would get by a login, and leaves no session', async () => {
-    await page.getByRole('link', { name: 'Try it, auth/ldap/' }).click();
+    await page.getByRole('link', { name: 'Test, auth/ldap/' }).click();
     const before = (await ask('GET', 'auth/token/accessors?list=true')).keys.length;
     await tryAs('ann', 'not-anns');
-    await page.getByText('Not done. ldap operation failed: failed to bind as user.').waitFor();
+    await page.getByText('The request failed. ldap operation failed: failed to bind as user.').waitFor();
     await assertNowhere(page, 'not-anns');
     await tryAs('ann', 'ann-pw');
-    await found(/It lets this person in, with the policies default and shop/);
+    await found(/Login succeeded, with the policies default and shop/);
     await assertNowhere(page, 'hvs.');
     // Such a token may not end itself.
     await ask('POST', 'auth/ldap/config', { token_no_default_policy: true });
     await tryAs('ann', 'ann-pw');
-    await found(/It lets this person in, with the policies shop/);
+    await found(/Login succeeded, with the policies shop/);
     assert.equal((await ask('GET', 'auth/token/accessors?list=true')).keys.length, before);
   });
 
   it('learns whether a service answers', async () => {
     await page.goto(`${server.url}/ui/engines`);
-    const button = page.getByRole('button', { name: 'Try it, accounts/' });
+    const button = page.getByRole('button', { name: 'Test, accounts/' });
     await button.click();
-    await found('It answers, and lets the engine in.');
+    await found('The connection and the credentials work.');
     await slapd.program.end('SIGKILL');
     await button.click();
     await found('ECONNREFUSED');
-    await page.getByRole('link', { name: 'Try it, auth/ldap/' }).click();
+    await page.getByRole('link', { name: 'Test, auth/ldap/' }).click();
     await tryAs('ann', 'ann-pw');
     await page.getByText('ECONNREFUSED').waitFor();
   });

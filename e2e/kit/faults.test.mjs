@@ -80,7 +80,7 @@ for (const [hook, how] of [
     await mount(name, { [hook]: how });
     const { status, body } = await cluster.request(await cluster.active(), 'GET', `${path}item/a`);
     assert.ok(status === 500 || status === 503, `it answered ${status}`);
-    assert.match(body.errors[0], new RegExp(`^the mount at ${path} .*try again|^the mount at ${path} .*tried again`));
+    assert.match(body.errors[0], new RegExp(`^the mount at ${path} .*(try again|the server is retrying)`));
     // A start that hangs is logged after a minute.
     if (!(hook === 'start' && how === 'hangs')) await othersAreWell(path, hook);
     await tune(path, { [hook]: '' });

@@ -1,9 +1,12 @@
 /** What `npm test` makes of what its tasks say, and what it runs side by side. */
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { countsOf } from '../../tools/test/counts.mjs';
 import { runInLanes } from '../../tools/test/lanes.mjs';
-import { eventually, pause } from '../program.mjs';
+import { REQUIREMENTS, packagesFor } from '../../tools/test/requirements.mjs';
+import { mayTryAgain } from '../../tools/test/second-try.mjs';
+import { eventually, pause, root } from '../program.mjs';
 
 test('tasks fill the lanes in their order, and what is to run alone does', async () => {
   const tasks = ['a', 'alone', 'b', 'c', 'd', 'also alone'].map((name) => ({
@@ -63,4 +66,28 @@ test('what was skipped is said, with its reason', () => {
   const text =
     'skipped: no Go\n﹣ a node with a wrong clock (0.9ms) # faketime is not installed\nknown difference x\nmore\n';
   assert.deepEqual(countsOf(text, 0).remarks, text.trim().split('\n').slice(0, 3));
+});
+
+test('skipped tests are counted', () => {
+  assert.equal(countsOf('7 passed, 0 failed, 3 skipped\n', 0).skipped, 3);
+  assert.equal(countsOf(RUNNER.join('\n').replace('skipped 0', 'skipped 2'), 1).skipped, 2);
+});
+
+for (const [name, output, expected] of [
+  ['cluster/quorum', 'Error: listen EADDRINUSE', true],
+  ['cluster/quorum', 'Error: listen EADDRINUSE\nAssertionError [ERR_ASSERTION]: 403 !== 200', false],
+  ['security/tokens', 'Error: listen EADDRINUSE', false],
+  ['chaos/rounds', 'not linearizable', false],
+  ['storage/rounds-on-etcd', 'not linearizable', false],
+  ['document', 'FAIL', false],
+])
+  test(`${name} gets ${expected ? 'a' : 'no'} second try after ${JSON.stringify(output)}`, () => {
+    assert.equal(mayTryAgain(name, output), expected);
+  });
+
+test('a test needs the packages of what it and its fixtures start', () => {
+  const needs = (file, args) => packagesFor(join(root, file), REQUIREMENTS, args);
+  assert.deepEqual(needs('libs/core/pipeline/src/lifecycle.spec.ts'), []);
+  assert.ok(needs('libs/plugins/secrets/database/src/driver/driver.spec.ts').includes('redis-server'));
+  assert.ok(needs('e2e/interface/looks.test.mjs').includes('chromium'));
 });

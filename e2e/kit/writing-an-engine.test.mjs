@@ -10,7 +10,7 @@ after(() => trial.remove());
 
 /** The code of the page, by the file that its first line names. */
 function examples() {
-  const page = readFileSync(join(root, 'docs/writing-an-engine.md'), 'utf8');
+  const page = readFileSync(join(root, 'docs/internals/writing-an-engine.md'), 'utf8');
   const blocks = [...page.matchAll(/^```ts\n(.*?)^```$/gms)].map(([, code]) => code);
   return blocks.map((code) => {
     const [, file] = code.match(/^\/\/ (src\/\S+\.ts)\n/) ?? [];
@@ -19,7 +19,7 @@ function examples() {
   });
 }
 
-test('docs/writing-an-engine.md: what it says to write compiles, passes and is listed', async () => {
+test('docs/internals/writing-an-engine.md: what it says to write compiles, passes and is listed', async () => {
   const folder = await trial.generate({ name: 'counter', kind: 'secret' });
   rmSync(join(trial.folder, folder, 'src/items.path.ts'));
   const files = examples();

@@ -6,6 +6,7 @@ import { after, before, describe, it } from 'node:test';
 import { parse } from 'yaml';
 import { call } from '../cluster.mjs';
 import { eventually } from '../program.mjs';
+import { commandsUnder, runInCluster } from './guide.mjs';
 import { Kubernetes, whyNoKubernetes } from './kubernetes.mjs';
 import { CHART, Release, isReady, urlOf } from './release.mjs';
 
@@ -34,7 +35,6 @@ const EXTRAS = [
 describe('the chart', { skip: whyNoKubernetes() }, () => {
   let cluster;
   let release;
-  let token;
 
   before(async () => {
     cluster = await Kubernetes.start({ secondMs: 200 });
@@ -202,12 +202,13 @@ describe('the chart', { skip: whyNoKubernetes() }, () => {
   });
 
   it('brings up three nodes that initialise and unseal themselves', async () => {
-    const notes = await release.deploy('install', '--create-namespace');
+    const helm = `helm() { command helm "$@" -f '${await release.busyMachineValues()}'; }`;
+    const notes = await runInCluster(cluster, `${helm}\n${commandsUnder('Install the chart')}`);
     assert.match(notes, /username=admin/);
     const found = await release.untilReady();
     const states = await Promise.all(found.map((pod) => call(urlOf(pod), 'GET', 'sys/health')));
     assert.equal(new Set(states.map(({ body }) => body.cluster_id)).size, 1);
-    token = await release.logIn(found[1]);
+    const token = await release.logIn(found[1]);
     const peers = await call(urlOf(found[0]), 'GET', 'sys/storage/raft/configuration', { token });
     assert.deepEqual(peers.body.data.config.servers.map(({ node_id: id }) => id).sort(), NODES);
   });
@@ -216,11 +217,11 @@ describe('the chart', { skip: whyNoKubernetes() }, () => {
     const upgradeWith = (...flags) => release.helm('upgrade', 'vault', CHART, '--dry-run=server', ...flags);
     assert.match(
       (await upgradeWith('--set', 'server.logLevel=debug')).stderr,
-      /3 nodes, of which 1 would stay: no majority/,
+      /3 nodes, of which 1 would remain: the cluster would lose quorum/,
     );
     const fewer = await upgradeWith('--reuse-values', '--set', 'server.ha.replicas=2');
-    assert.match(fewer.stderr, /3 nodes, of which 2 would stay: the others would count as lost/);
-    assert.match((await upgradeWith('--set', 'server.ha.enabled=true')).stderr, /keep their data in volumes/);
+    assert.match(fewer.stderr, /3 nodes, of which 2 would remain: the others would count as failed/);
+    assert.match((await upgradeWith('--set', 'server.ha.enabled=true')).stderr, /store their data in volumes/);
     const noCertificate = await upgradeWith('--reuse-values', '--set', 'global.tlsDisable=false');
     assert.match(noCertificate.stderr, /server.tls.secretName: expected a Secret/);
     const more = await upgradeWith('--set', 'server.ha.enabled=true,server.ha.raft.enabled=true,server.ha.replicas=5');
@@ -246,40 +247,17 @@ describe('the chart', { skip: whyNoKubernetes() }, () => {
     assert.match(stderr, /no Secret left-vault-set-up/);
   });
 
-  it('lets a pod read a secret by the token of its service account', async () => {
+  it('lets a pod read a secret, by the commands of the getting-started page', async () => {
+    const commands = commandsUnder('Log in', 'Grant a service account access', 'Read the secret from a pod');
+    // Instead of the forwarded port.
     const url = urlOf((await release.pods())[0]);
-    const ask = (path, body) => call(url, 'POST', path, { token, body });
-    await eventually(
-      'the secrets',
-      async () => (await ask('secret/data/app', { data: { word: 'swordfish' } })).status === 200,
-    );
-    const policy = 'path "secret/data/app" { capabilities = ["read"] }';
-    assert.equal((await ask('sys/policies/acl/app', { policy })).status, 204);
-    const role = { bound_service_account_names: 'default', bound_service_account_namespaces: 'default' };
-    // With a warning that it has no audience.
-    assert.equal((await ask('auth/kubernetes/role/app', { ...role, token_policies: 'app' })).status, 200);
-    const script = `export VAULT_TOKEN=$(vault write -field=token auth/kubernetes/login role=app jwt=@/var/run/secrets/kubernetes.io/serviceaccount/token)
-vault kv get -field=word secret/app`;
-    await cluster.must('POST', '/api/v1/namespaces/default/pods', {
-      body: {
-        metadata: { name: 'app' },
-        spec: {
-          restartPolicy: 'Never',
-          containers: [
-            {
-              name: 'app',
-              image: 'coffer',
-              command: ['sh', '-ec', script],
-              env: [{ name: 'VAULT_ADDR', value: 'http://vault.vault:8200' }],
-            },
-          ],
-        },
-      },
-    });
-    const pod = await eventually('the end of the pod', async () => {
-      const { status } = await cluster.must('GET', '/api/v1/namespaces/default/pods/app');
-      return ['Succeeded', 'Failed'].includes(status.phase) && cluster.kubelet.pod('default', 'app');
-    });
-    assert.match(pod.container().log, /^swordfish\s*$/);
+    const output = await runInCluster(cluster, commands.replace('http://127.0.0.1:8200', url));
+    for (const node of NODES) assert.match(output, new RegExp(`^${node} .*(leader|follower)`, 'm'));
+    assert.match(output, /\nfirst-password\s*$/);
+  });
+
+  it('lets the servers share a machine with server.affinity=null', async () => {
+    assert.ok((await podOf('server-statefulset', 'server.ha.enabled=true')).affinity.podAntiAffinity);
+    assert.ok(!(await podOf('server-statefulset', 'server.ha.enabled=true,server.affinity=null')).affinity);
   });
 });

@@ -202,7 +202,7 @@ spec: { node: 3, pod: { resources: { limit: { cpu: 1 } }, securityContext: { run
       await proxy.stop();
     }
     // On a busy machine another node may take the lead meanwhile.
-    const replaced = [...operator.log.slice(logged).matchAll(/a pod is replaced: .*name=(\S+) state=(\S+)/g)];
+    const replaced = [...operator.log.slice(logged).matchAll(/replacing a pod: .*name=(\S+) state=(\S+)/g)];
     assert.equal(new Set(replaced.map(([, name]) => name)).size, 3);
     assert.ok(!replaced.some(([, , state]) => state === 'active'), replaced.join('\n'));
     const { data } = await ask('GET', 'secret/data/app', { token });

@@ -37,17 +37,18 @@ export class Release {
 
   /** Installs or upgrades to three nodes. @param {'install' | 'upgrade'} verb @returns {Promise<string>} what Helm says */
   async deploy(verb, ...flags) {
-    this.#values ??= await this.#writeValues();
-    return this.succeeds(verb, 'vault', CHART, '-f', this.#values, ...flags);
+    this.#values ??= await this.busyMachineValues();
+    const raft = ['--set', 'server.ha.enabled=true,server.ha.raft.enabled=true'];
+    return this.succeeds(verb, 'vault', CHART, '-f', this.#values, ...raft, ...flags);
   }
 
-  /** On the busy machines of tests a node is to keep the lead though it gets no processor for a second. */
-  async #writeValues() {
+  /** A values file with which the leader survives a second without CPU, as on busy test machines. @returns its path */
+  async busyMachineValues() {
     const config = await this.succeeds('show', 'values', CHART, '--jsonpath={.server.ha.raft.config}');
     const patient = config.replace('node_id = "HOSTNAME"', '$&\n  performance_multiplier = 5');
     assert.notEqual(patient, config);
     const file = join(this.#cluster.folder, 'values.json');
-    const ha = { enabled: true, raft: { enabled: true, config: patient } };
+    const ha = { raft: { config: patient } };
     writeFileSync(file, JSON.stringify({ server: { ha }, injector: { enabled: false } }));
     return file;
   }

@@ -8,7 +8,7 @@ import { credentials, makeClientConstructor } from '@grpc/grpc-js';
 import { PROVIDER_SERVICE } from '../../apps/csi-provider/dist/provider-service.js';
 
 /** A kind that the driver brings, as far as programs need it. @returns a manifest */
-export const kindOfDriver = (kind, plural) => `
+const kindOfDriver = (kind, plural) => `
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: { name: ${plural}.secrets-store.csi.x-k8s.io }

@@ -1,6 +1,6 @@
 /**
- * Clients of a service: they write and read secrets, and log in. Each keeps its connection as long as the server does, and tries
- * nothing again: any answer but the expected one is a failure.
+ * Clients of a service: they write and read secrets, and log in. Each keeps its connection as long as the server does. Any
+ * answer but the expected one is a failure, and only a read that crosses the closing of an idle connection is retried.
  */
 import assert from 'node:assert/strict';
 import { Agent, request } from 'node:http';
@@ -9,6 +9,8 @@ import { eventually, pause } from '../program.mjs';
 const TIMEOUT_MS = 60_000;
 /** After a failure, in the place of a client's own rest. */
 const FAILURE_REST_MS = 50;
+/** A node that shuts down closes connections that have been idle for so long. */
+const IDLE_MS = 1000;
 
 /** What each client does, again and again. @type {[name: string, restMs: number, act: (load: ServiceLoad, client: Client, count: number) => Promise<void>][]} */
 const CLIENTS = [
@@ -43,6 +45,7 @@ async function logIn(load, client) {
 /** One connection at a time. */
 class Client {
   #agent = new Agent({ keepAlive: true, maxSockets: 1 });
+  #lastResponseMs = performance.now();
 
   constructor(name, proxy, token) {
     Object.assign(this, { name, token });
@@ -53,10 +56,12 @@ class Client {
   async ask(method, path, body, token = this.token) {
     const type = body === undefined ? {} : { 'content-type': 'application/json' };
     const headers = { ...type, ...(token ? { 'x-vault-token': token } : {}) };
+    const wasIdle = performance.now() - this.#lastResponseMs >= IDLE_MS;
     let pod;
+    let sent;
     try {
       const { status, text } = await new Promise((resolve, reject) => {
-        const sent = request({ method, path: `/v1/${path}`, agent: this.#agent, headers, timeout: TIMEOUT_MS });
+        sent = request({ method, path: `/v1/${path}`, agent: this.#agent, headers, timeout: TIMEOUT_MS });
         sent.once('socket', (socket) => ({ pod } = socket));
         sent.once('timeout', () => sent.destroy(new Error('no answer')));
         sent.once('error', reject);
@@ -68,9 +73,13 @@ class Client {
         });
         sent.end(body === undefined ? undefined : JSON.stringify(body));
       });
+      this.#lastResponseMs = performance.now();
       if (status >= 300) throw new Error(`${status} ${text.trim()}`);
       return text === '' ? undefined : JSON.parse(text);
     } catch (error) {
+      // No server can avoid this race, so Go's client retries here, too.
+      if (method === 'GET' && wasIdle && sent?.reusedSocket && error.code === 'ECONNRESET')
+        return this.ask(method, path, body, token);
       throw Object.assign(new Error(`${method} ${path.split('/')[0]}: ${error.code ?? error.message}`), { pod });
     }
   }

@@ -46,6 +46,8 @@ export function putTransit(server, place) {
   });
 }
 
+const idOf = (digit) => `0000000${digit}-0000-4000-8000-000000000000`;
+
 /** A public key as SSH writes it (RFC 4253, section 6.6; RFC 8709). */
 function sshLine(publicKey) {
   const sized = (bytes) => Buffer.concat([Buffer.from([0, 0, 0, bytes.length]), bytes]);
@@ -56,7 +58,7 @@ function sshLine(publicKey) {
 export function putSsh(server, place) {
   const { publicKey, privateKey } = generateKeyPairSync('ed25519');
   const issuer = {
-    id: 'old-issuer',
+    id: idOf('c'),
     name: 'hosts',
     public_key: sshLine(publicKey),
     private_key: privateKey.export({ type: 'pkcs8', format: 'pem' }),
@@ -117,24 +119,24 @@ export async function putPki(server, place) {
   const [root, other] = await Promise.all([1, 2].map((number) => certify(`CN=old ${number}`, { authority: true })));
   const [good, revoked] = await Promise.all(['good', 'revoked'].map((name) => certify(`CN=${name}`, { issuer: root })));
   for (const [id, name, authority] of [
-    ['b', 'main', root],
-    ['a', 'spare', other],
+    [idOf('b'), 'main', root],
+    [idOf('a'), 'spare', other],
   ])
     server
-      .put(`${place}/config/key/key-${id}`, { id: `key-${id}`, name: '', private_key: authority.keyPem })
+      .put(`${place}/config/key/${id}`, { id, name: '', private_key: authority.keyPem })
       .put(`${place}/config/issuer/${id}`, {
         id,
         name,
-        key_id: `key-${id}`,
+        key_id: id,
         certificate: authority.certPem,
         not_after_behavior: 1,
         usage: 14,
       });
   server
-    .put(`${place}/config/issuers`, { default: 'b' })
+    .put(`${place}/config/issuers`, { default: idOf('b') })
     .put(`${place}/urls`, { issuing_certificates: ['http://old.example.com/ca'], enable_templating: false })
     .put(`${place}/role/web`, {
-      issuer: 'a',
+      issuer: idOf('a'),
       ttl_duration: HOUR_NS,
       allowed_domains_list: ['example.com'],
       allow_subdomains: true,
@@ -146,7 +148,7 @@ export async function putPki(server, place) {
     .put(`${place}/crls/config`, {});
   for (const certificate of [root, good, revoked])
     server.put(`${place}/certs/${serialOf(certificate)}`, certificate.der);
-  server.put(`${place}/revoked/${serialOf(revoked)}`, { revocation_time: MADE / 1000, issuer_id: 'b' });
+  server.put(`${place}/revoked/${serialOf(revoked)}`, { revocation_time: MADE / 1000, issuer_id: idOf('b') });
   return { good: serialOf(good), revoked: serialOf(revoked) };
 }
 

@@ -17,6 +17,7 @@ export const ENTITY = '11111111-2222-4333-8444-555555555555';
 const GROUP = '21111111-2222-4333-8444-555555555555';
 
 export const FACTOR = '31111111-2222-4333-8444-555555555555';
+const DUO = '41111111-2222-4333-8444-555555555555';
 /** The settings of a method, and of the keys that users got by it: period, digits, skew, length, and tries of a code. */
 const TOTP = message({ 1: 'Old', 2: 30, 4: 6, 5: 1, 6: 20, 8: 5 });
 
@@ -145,7 +146,7 @@ function putSecondFactors(server) {
   const rule = message({ 1: 'pods', 2: 'root', 3: FACTOR, 4: accessorOf('auth', 'kubernetes/') });
   server
     .put(`sys/login-mfa/method/${FACTOR}`, message({ 1: 'totp', 2: 'phone', 3: FACTOR, 6: TOTP }))
-    .put('sys/login-mfa/method/other', message({ 1: 'duo', 3: 'other', 8: message({ 1: 'a' }) }))
+    .put(`sys/login-mfa/method/${DUO}`, message({ 1: 'duo', 3: DUO, 8: message({ 1: 'a', 2: 'b', 3: '127.0.0.1:1' }) }))
     .put('sys/login-mfa/enforcement/1', rule)
     .put(`sys/mfa/totpkeys/${FACTOR}/${ENTITY}`, { key: 'GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ' });
 }
@@ -262,7 +263,7 @@ export async function filledVault() {
     .put('sys/policy/named', { Raw: rule })
     .put('sys/password_policy/short', { policy: 'length = 8\nrule "charset" { charset = "ab" }' })
     .put('sys/counters/requests', {})
-    .put('logical/uuid-mq/config/access', {})
+    .put('logical/uuid-mq/future/feature', {})
     .put('logical/uuid-strange/thing', {});
   return { server, ssh, certificates };
 }

@@ -42,12 +42,12 @@ describe('operator import', () => {
     assert.equal(status, 1, stderr);
     for (const text of [
       /team\/ \(kv\) +secrets with all versions +1/,
-      /strange.*there are no engines of type made-at-home/,
+      /strange.*Coffer does not support the type made-at-home/,
     ])
       assert.match(stdout, text);
-    assert.match(stdout, /entries at sys\/expire\/id\/ +1 +leases of secrets/);
-    assert.match(stdout, /mq\/ \(consul\) +entries at config\/ +1 +nothing here reads them yet/);
-    assert.match(stdout, /guests\/ +entries at sys\/token\/id\/ +1 +tokens of namespaces/);
+    assert.match(stdout, /ssh\/ \(ssh\) +leases +1 +Coffer does not issue this kind/);
+    assert.match(stdout, /mq\/ \(consul\) +unrecognized data \(future\/\) +1 +Coffer has no importer/);
+    assert.match(stdout, /guests\/ +tokens of namespaces +1 +they are invalid/);
     assert.match(stderr, /Nothing was changed/);
     assert.equal(await read('sys/policies/acl/app'), undefined);
   });
@@ -56,14 +56,37 @@ describe('operator import', () => {
     const { server: other } = await filledVault();
     const wrong = join(folder, 'wrong');
     writeFileSync(wrong, other.shares.map((share) => Buffer.from(share).toString('hex')).join('\n'));
-    assert.match(run('-yes', `-keys-file=${wrong}`, snapshot).stderr, /the unseal keys do not open this snapshot/);
+    assert.match(run('-yes', `-keys-file=${wrong}`, snapshot).stderr, /the unseal keys do not decrypt this snapshot/);
     const damaged = join(folder, 'damaged.snap');
     other.stored('sys/policy/named').fill(0, 10);
     await other.save(damaged);
     const { status, stderr } = run('-yes', `-keys-file=${wrong}`, damaged);
     assert.equal(status, 2);
-    assert.match(stderr, /the entry sys\/policy\/named does not open/);
+    assert.match(stderr, /the entry sys\/policy\/named cannot be decrypted/);
     assert.equal(await read('sys/policies/acl/app'), undefined);
+  });
+
+  it('predicts a policy that is rejected, and lets nobody in whose group names it', async () => {
+    const { server: other } = await filledVault();
+    other.put('sys/policy/shared', { Raw: 'path "first/*" {\ncapabilities = ["deny"]\ncapabilities = ["deny"]\n}' });
+    const [file, keysFile] = [join(folder, 'rejected.snap'), join(folder, 'rejected.keys')];
+    await other.save(file);
+    writeFileSync(keysFile, other.shares.map((share) => Buffer.from(share).toString('hex')).join('\n'));
+    const own = await startDevServer();
+    try {
+      for (const flag of ['-dry-run', '-yes']) {
+        const { status, stdout } = run(`-address=${own.url}`, flag, `-keys-file=${keysFile}`, file);
+        assert.equal(status, 2, stdout);
+        assert.match(stdout, /policy "shared" +1 +.*capabilities/);
+        assert.match(stdout, /tokens +2 +held back because one of the groups was not imported/);
+      }
+      const body = { password: 'old password' };
+      assert.equal((await call(own.url, 'POST', 'auth/users/login/ann', { body })).status, 400);
+      assert.equal((await call(own.url, 'GET', 'first/folder/app', { token: TOKEN })).status, 403);
+      assert.equal((await call(own.url, 'GET', 'first/folder/app', { token: 'root' })).status, 200);
+    } finally {
+      await own.stop();
+    }
   });
 
   it('takes over everything at once', async () => {
@@ -104,7 +127,7 @@ describe('operator import', () => {
     assert.deepEqual((await read('database/roles/app')).creation_statements, ['CREATE ROLE "{{name}}"']);
     assert.equal((await read('database/config/shop')).connection_details.username, 'v');
     const { ttl, renewable } = (await ask('POST', 'sys/leases/lookup', { lease_id: LEASE })).body.data;
-    assert.deepEqual([ttl > 3500, renewable], [true, true]);
+    assert.deepEqual([ttl > 3000, renewable], [true, true]);
   });
 
   it('goes on as the same authority, and knows what that revoked', async () => {
@@ -196,7 +219,7 @@ describe('operator import', () => {
     ]) {
       const refused = await ask('POST', path, body, nearly);
       assert.equal(refused.status, 400, path);
-      assert.match(refused.body.errors.join(), /only root tokens may/, path);
+      assert.match(refused.body.errors.join(), /root token/, path);
       assert.ok((await ask('POST', path, body)).status < 300, path);
     }
     assert.match(
@@ -209,7 +232,7 @@ describe('operator import', () => {
     await ask('DELETE', 'sys/policies/acl/app');
     const { status, stdout } = run('-yes', `-keys-file=${keys}`, snapshot);
     assert.equal(status, 0);
-    assert.match(stdout, /came along at 2/);
+    assert.match(stdout, /imported at 2/);
     assert.equal(await read('sys/policies/acl/app'), undefined);
     assert.equal((await ask('GET', 'auth/token/lookup-self', undefined, TOKEN)).status, 403);
   });

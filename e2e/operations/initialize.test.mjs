@@ -92,7 +92,7 @@ describe('a new cluster with initialize blocks', () => {
     await node.process.end();
     configure(seeds(cluster.folder));
     await cluster.restart(node);
-    await log('the cluster is set up');
+    await log('self-initialization complete');
     const read = await cluster.request(node, 'GET', 'kv/first');
     assert.deepEqual(read.body.data, { user: 'ann' });
   });
@@ -103,7 +103,7 @@ describe('a new cluster with initialize blocks', () => {
     const { body } = await cluster.request(node, 'LIST', 'auth/token/accessors');
     // of the operator, and of the login
     assert.equal(body.data.keys.length, 2);
-    assert.equal(node.process.log.match(/the cluster is set up/g).length, 1);
+    assert.equal(node.process.log.match(/self-initialization complete/g).length, 1);
     assert.ok(!node.process.log.includes(PASSWORD));
   });
 });
@@ -192,7 +192,11 @@ seal "transit" {
 `;
     cluster.configure(node);
     await cluster.launch(node);
-    await eventually('it is refused', async () => node.process.log.includes('a key service does not do'), 60_000);
+    await eventually(
+      'it is refused',
+      async () => node.process.log.includes('the auto-unseal provider is failing'),
+      60_000,
+    );
     await call(service.url, 'PUT', 'sys/mounts/transit', { token: 'root', body: { type: 'transit' } });
     await call(service.url, 'PUT', 'transit/keys/unseal', { token: 'root', body: {} });
     await eventually(
@@ -203,7 +207,7 @@ seal "transit" {
       },
       60_000,
     );
-    await eventually('all is done', async () => node.process.log.includes('the cluster is set up'), 60_000);
+    await eventually('all is done', async () => node.process.log.includes('self-initialization complete'), 60_000);
     await eventually('the log misses the keys', async () => node.process.log.includes('has no recovery keys'));
     assert.match(
       await toldBy(node),

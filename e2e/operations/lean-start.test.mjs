@@ -14,7 +14,11 @@ const LATE = {
   'the parser of YAML': 'YAMLParseError',
   'the library for JWTs': 'ERR_JOSE_GENERIC',
   'the library for archives': 'Invalid tar header',
+  'the client of MongoDB': 'MongoServerSelectionError',
+  'the client of SQL Server': 'SentTLSSSLNegotiation',
   'the other commands': 'Invalid flags before the subcommand',
+  'the library for gRPC': 'grpc.max_receive_message_length',
+  'the host of external plugins': 'before its handshake',
 };
 
 const noting = (list) => `
@@ -38,7 +42,7 @@ describe('a node that has only been unsealed', () => {
   before(async () => {
     writeFileSync(hook, noting(list));
     const command = ['env', `COFFER_NODE_OPTIONS=--require ${hook}`, ...serverCommand()];
-    cluster = await Cluster.start({ nodes: 1, command });
+    cluster = await Cluster.start({ nodes: 1, command, settings: `plugin_directory = "${folder}"\n` });
   });
   after(async () => {
     await cluster?.stop();
@@ -52,6 +56,16 @@ describe('a node that has only been unsealed', () => {
     const answer = await fetch(`${cluster.nodes[0].url}/v1/sys/storage/raft/snapshot`, { headers });
     await answer.arrayBuffer();
     assert.deepEqual([answer.status, hasLoaded(LATE['the library for archives'])], [200, true]);
+  });
+
+  it('loads gRPC and the host with its first external plugin', async () => {
+    const loaded = () => [LATE['the library for gRPC'], LATE['the host of external plugins']].map(hasLoaded);
+    await cluster.must('POST', 'sys/mounts/db', { type: 'database' });
+    for (const path of ['sys/plugins/catalog', 'sys/internal/specs/openapi']) await cluster.must('GET', path);
+    assert.deepEqual(loaded(), [false, false]);
+    writeFileSync(join(folder, 'plugin'), '#!/bin/sh\n', { mode: 0o755 });
+    await cluster.must('POST', 'sys/plugins/catalog/secret/app', { command: 'plugin', sha256: 'ab'.repeat(32) });
+    assert.deepEqual(loaded(), [true, true]);
   });
 });
 

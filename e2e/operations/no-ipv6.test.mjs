@@ -41,7 +41,7 @@ after(async () => {
 
 it('operator diagnose accepts the addresses', () => {
   const [program, ...args] = [...WITHOUT_IPV6, 'operator', 'diagnose', `-config=${cluster.nodes[0].configFile}`];
-  assert.match(spawnSync(program, args, { encoding: 'utf8' }).stdout, /\[::\]:\d+ is free/);
+  assert.match(spawnSync(program, args, { encoding: 'utf8' }).stdout, /\[::\]:\d+ is available/);
 });
 
 it('the API and cluster ports listen on IPv4', async () => {

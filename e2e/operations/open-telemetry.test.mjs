@@ -100,7 +100,7 @@ it('keeps sending traces to a collector that rejects metrics, and warns once', (
     );
     await read({ traceparent: `00-${TRACE}-${PARENT}-01` });
     await eventually('the span', async () => spanIn(TRACE), 30_000);
-    assert.equal(server.process.log.match(/telemetry cannot be sent/g).length, 1);
+    assert.equal(server.process.log.match(/failed to export telemetry/g).length, 1);
   }));
 
 it('samples as configured, sends one signal alone, and flushes at shutdown', async () => {

@@ -35,12 +35,12 @@ describe('recovery mode', () => {
     assert.equal((await cluster.request(first, 'GET', DAMAGED)).status, 403, 'with a root token');
     const read = await ask('GET', DAMAGED);
     assert.equal(read.body.data.value, 'no JSON');
-    assert.match(read.body.warnings[0], /the others may have newer values/);
+    assert.match(read.body.warnings[0], /other nodes may have newer values/);
     for (const method of ['GET', 'LIST']) assert.equal((await ask(method, 'sys/raw/nothing')).status, 404, method);
-    assert.match(first.process.log, /the log of this disk ends here.* term=[1-9]\d* index=[1-9]\d* disk=ok/);
+    assert.match(first.process.log, /last Raft log entry on this node.* term=[1-9]\d* index=[1-9]\d* disk=ok/);
     const refused = await ask('DELETE', DAMAGED);
     assert.equal(refused.status, 400);
-    assert.match(refused.body.errors[0], /also has node-2: start it with a raft\/peers\.json/);
+    assert.match(refused.body.errors[0], /also has node-2: start with a raft\/peers\.json/);
     assert.equal(await first.process.end(), 0);
 
     mkdirSync(join(first.folder, 'raft'), { recursive: true });
@@ -71,7 +71,7 @@ describe('recovery mode', () => {
     await cluster.ready([first]);
     const refused = await ask('PUT', 'sys/raw/spare', { value: 'early' });
     assert.equal(refused.status, 503);
-    assert.match(refused.body.errors[0], /all other nodes have to be stopped/);
+    assert.match(refused.body.errors[0], /stop all other nodes/);
     await assertServes(cluster, first);
 
     await cluster.must('POST', 'sys/rotate');

@@ -98,7 +98,7 @@ describe('a release', { skip: isPossible() ? false : 'needs root, unshare and ov
         for name in operator csi-provider injector; do "$folder"coffer-$name -help | head -n 1; done
       done
     `);
-    const purposes = ['Runs clusters of Coffer', 'Gives the secrets of Coffer', 'Gives pods that ask for it an agent'];
+    const purposes = ['Runs Coffer clusters', 'Provides Coffer secrets', 'Injects an agent into annotated pods'];
     assert.match(output, new RegExp(`^${[...purposes, ...purposes].map((purpose) => `${purpose}.*\\n`).join('')}$`));
   });
 

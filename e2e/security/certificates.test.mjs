@@ -51,7 +51,7 @@ describe('a server with certificates', () => {
 
   it('keeps the old ones where new ones do not fit, and says why', async () => {
     copyFileSync(at('second.pem'), at('cert'));
-    await hangUp(/ERROR.*certificates: reloading failed.*listener 127.0.0.1:\d+: .*\/key is not the key of .*\/cert/);
+    await hangUp(/ERROR.*certificates: reload failed.*listener 127.0.0.1:\d+: .*\/key is not the key of .*\/cert/);
   });
 
   it('says what it has taken', async () => {
@@ -68,7 +68,9 @@ describe('a server with certificates', () => {
         }).once('error', reject);
       });
     copyFileSync(at('first.pem'), at('cert'));
-    await eventually('it tells of half a pair', async () => /WARN.*not taken yet.*is not the key of/.test(server.log));
+    await eventually('it tells of half a pair', async () =>
+      /WARN.*failed to reload the TLS certificates.*is not the key of/.test(server.log),
+    );
     assert.equal(await subject(), 'second');
     copyFileSync(at('first.key'), at('key'));
     await eventually('the new one is shown', async () => (await subject()) === 'first');

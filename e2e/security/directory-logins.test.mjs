@@ -159,8 +159,9 @@ describe('a directory that fails', () => {
     assert.equal((await login('other', 'ann', 'ann-pw')).status, 200);
     assert.equal(answered, 0, 'others were answered first');
     const answers = (await Promise.all(waiting)).map(told);
-    for (const answer of answers) assert.match(answer, /^(400 .*no answer within 5 s|503 .*too many logins wait)/);
-    assert.match(answers[0], /no answer/);
+    for (const answer of answers)
+      assert.match(answer, /^(400 .*no response within 5 s|503 .*too many logins are waiting)/);
+    assert.match(answers[0], /no response/);
     await ok('DELETE', 'sys/auth/silent');
   });
 
@@ -180,7 +181,7 @@ describe('a directory that fails', () => {
       ask('GET', 'mute/creds/any'),
       ask('POST', 'mute/rotate-root', {}),
     ]);
-    for (const answer of answers) assert.match(told(answer), new RegExp(`no answer from .?"${url}.*request_timeout`));
+    for (const answer of answers) assert.match(told(answer), new RegExp(`no response from .?"${url}.*request_timeout`));
   });
 });
 

@@ -85,7 +85,7 @@ describe('a node goes on beside', () => {
       errors.push(body.errors[0]);
     });
     await eventually('most have given way', () => errors.length > 300);
-    assert.match(errors[0], /a mount may have 32 connections to servers outside/);
+    assert.match(errors[0], /a mount may have at most 32 outbound connections/);
     await eventually('few are left', () => silent.size <= 32);
     const refused = await configure('other', await answering('4e00000004'));
     assert.doesNotMatch(refused.body.errors[0], /may have/);

@@ -65,14 +65,14 @@ describe('two clusters, one of them an attacker’s', () => {
     try {
       for (const [{ nodes }, reason] of [
         [fresh, /already initialized|belongs to a cluster/],
-        [lost, /cannot be asked whether there is a cluster .* take retry_join out/],
+        [lost, /cannot check whether .* is already initialized .* remove retry_join/],
       ]) {
         const body = { secret_shares: 1, secret_threshold: 1 };
         const refused = await call(nodes[0].url, 'PUT', 'sys/init', { body });
         assert.equal(refused.status, 400);
         assert.match(refused.body.errors.join(), reason);
       }
-      assert.match(lost.nodes[0].process.log, /\[WARN\].*no cluster to join yet/);
+      assert.match(lost.nodes[0].process.log, /\[WARN\].*failed to join the cluster/);
     } finally {
       await Promise.all([fresh.stop(), lost.stop()]);
       garbage.close();
@@ -101,7 +101,7 @@ describe('two clusters, one of them an attacker’s', () => {
       assert.equal(closed.status, 400);
       for (const answer of others) assert.deepEqual(answer, closed);
       assert.deepEqual(asked, []);
-      assert.match(node.process.log, /\[WARN\].*asks this node to join a cluster.*127\.0\.0\.1/);
+      assert.match(node.process.log, /\[WARN\].*unauthenticated request to join a cluster.*127\.0\.0\.1/);
     } finally {
       await fresh.stop();
       for (const server of [inner, ...servers]) server.close();

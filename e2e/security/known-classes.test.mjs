@@ -1,5 +1,5 @@
 /**
- * Classes of mistakes that systems of this kind have had (docs/security.md lists them with their numbers), tried on three
+ * Classes of mistakes that systems of this kind have had (docs/security/threat-model.md lists them), tried on three
  * real nodes: each test is one that would have caught them.
  */
 import assert from 'node:assert/strict';

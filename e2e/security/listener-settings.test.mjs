@@ -87,7 +87,7 @@ describe('a server with two listeners', () => {
 
   it('writes its number down, and takes it back at its end; names a setting that is not in effect', async () => {
     assert.equal(readFileSync(join(folder, 'pid'), 'utf8'), `${server.pid}\n`);
-    assert.match(server.log, /\[WARN\].*"disable_performance_standby" is read but not in effect/);
+    assert.match(server.log, /\[WARN\].*"disable_performance_standby" is ignored and not in effect/);
     assert.equal(await server.end(), 0);
     assert.equal(existsSync(join(folder, 'pid')), false);
   });

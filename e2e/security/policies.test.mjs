@@ -49,7 +49,7 @@ const held = (approvals) => `
 /** Ann asks for something that waits; through a standby, which keeps nothing itself. */
 async function hold(method, path, body) {
   const { status, data, wrap_info: info, warnings } = await ask(standby, method, path, people.ann.token, body);
-  assert.match(String(warnings), /waits for approval by \d of the group "managers"/);
+  assert.match(String(warnings), /requires approval by \d of the group "managers"/);
   assert.equal(status, 200);
   assert.equal(data, null);
   return info;

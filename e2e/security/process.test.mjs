@@ -61,7 +61,7 @@ describe('a server of which one of two ports is taken', () => {
       const { status, stderr } = spawnSync(command, args, { encoding: 'utf8', timeout: 60_000 });
       assert.deepEqual(
         [status, stderr],
-        [1, `Error starting the listener: ${addresses[1]} is in use by another program\n`],
+        [1, `Error starting the listener: ${addresses[1]} is in use by another process\n`],
       );
     } finally {
       taken.close();
@@ -252,7 +252,7 @@ describe('a development server', () => {
       truncateSync(child.logFile, 0);
       await eventually('the log tells of lost lines', async () => {
         child.signal('SIGUSR2');
-        return /lines of this log are lost.*lines=[1-9]/.test(child.log);
+        return /log lines were dropped because they could not be written.*lines=[1-9]/.test(child.log);
       });
       assert.equal((await call(server.url, 'GET', 'sys/health')).status, 200);
     } finally {

@@ -106,12 +106,13 @@ describe('two nodes', () => {
     const key = Buffer.from(text, 'base64');
     const forms = { raw: key, base64: Buffer.from(text), hex: Buffer.from(key.toString('hex')) };
     assert.ok(foundInMemory(node.process.pid, forms).includes('raw'));
+    // Tools that unseal send their share without asking whether it is still needed.
+    const sendShare = () => call(node.url, 'PUT', 'sys/unseal', { body: { key: text } });
+    for (const { status } of await Promise.all(Array.from({ length: 50 }, sendShare))) assert.equal(status, 200);
     assert.equal((await cluster.request(node, 'PUT', 'sys/seal')).status, 204);
     let found;
-    await eventually('it is cleared', async () => {
-      found = foundInMemory(node.process.pid, forms);
-      return found.length === 0;
-    }).catch(() => assert.deepEqual(found, []));
+    const isCleared = async () => (found = foundInMemory(node.process.pid, forms)).length === 0;
+    await eventually('it is cleared', isCleared, 40_000, 1000).catch(() => assert.deepEqual(found, []));
     await cluster.unseal(node);
   });
 
@@ -192,7 +193,7 @@ describe('two nodes', () => {
           assert.equal(code, 2);
           assert.match(
             stderr,
-            new RegExp(`/v1/${path}\nCode: ${status}\\.[^]*Nobody has a token`),
+            new RegExp(`/v1/${path}\nCode: ${status}\\.[^]*Generate a root token`),
             `${command} ${step}`,
           );
         }

@@ -99,7 +99,7 @@ describe('two nodes on a database that others write to', () => {
     for (const node of cluster.nodes) {
       assert.equal((await lookup(node, revoked)).status, 403);
       assert.equal((await lookup(node, kept)).status, 200);
-      assert.match(node.process.log, /a revoked token is in the storage again/);
+      assert.match(node.process.log, /revoked token that reappeared in storage/);
     }
   });
 
@@ -142,7 +142,9 @@ describe('two nodes on a database that others write to', () => {
       tell(batches);
       await allServe();
     }
-    const named = cluster.nodes.map(({ process }) => /entry of the feed.*cannot be read.*index=\d+/.test(process.log));
+    const named = cluster.nodes.map(({ process }) =>
+      /entry of the change feed.*cannot be read.*index=\d+/.test(process.log),
+    );
     assert.ok(named.includes(true));
     for (const change of ['SET epoch = 9007199254740992', 'SET idx = -5', 'SET idx = 9223372036854775807']) {
       database.run(`UPDATE coffer_kv_store_head ${change}`);
@@ -275,8 +277,8 @@ describe('two nodes on an etcd that others write to', () => {
       await tell(() => text);
       await bothServe(cluster);
     }
-    assert.match(logs(), /entry of the feed.*cannot be read/);
-    const complaints = () => logs().match(/read anew/g).length;
+    assert.match(logs(), /entry of the change feed.*cannot be read/);
+    const complaints = () => logs().match(/reloading all data/g).length;
     const before = complaints();
     for (const key of ['feed/zz', entry(2 ** 50), `${entry(1)}x`]) await put(key, 'x');
     for (let round = 0; round < 5; round++) await bothServe(cluster);

@@ -114,7 +114,7 @@ describe('strangers at one node', () => {
       const send = (length) => call(server.url, 'POST', path, { token, body: { password: 'x'.repeat(length) } });
       const refused = await send(70_000);
       assert.equal(refused.status, 413, path);
-      assert.match(refused.body.errors[0], /at most 65536 bytes .* where no token is needed/);
+      assert.match(refused.body.errors[0], /at most 65536 bytes .* on unauthenticated paths/);
       assert.equal((await send(60_000)).status, 400, path);
     }
   });

@@ -44,7 +44,7 @@ describe('nodes whose database ails', () => {
     database.run('DROP TRIGGER refuse ON coffer_kv_store');
     await eventually('its health is well', async () => (await health(active)).storage_status === undefined);
     assert.equal((await write(active)).status, 204);
-    assert.equal(active.process.log.match(/the database refuses every write/g).length, 1);
+    assert.equal(active.process.log.match(/the database rejects all writes/g).length, 1);
     assert.ok(active.process.log.match(/SQLSTATE 53100/g).length < 30);
   });
 
@@ -68,7 +68,7 @@ describe('nodes whose database ails', () => {
     for (const node of cluster.nodes)
       await eventually('its health says so', async () => {
         const { storage_status, storage_error } = await health(node);
-        return storage_status === 'failed' && /refuses the election/.test(storage_error);
+        return storage_status === 'failed' && /rejects operations on the HA lock/.test(storage_error);
       });
     database.run('ALTER SYSTEM RESET default_transaction_read_only');
     database.run('SELECT pg_reload_conf()');

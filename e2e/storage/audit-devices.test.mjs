@@ -46,7 +46,7 @@ describe('audit devices in a database that others write to', () => {
 
   it('go on without their record, also after a restart', async () => {
     take('core/audit/file/');
-    await isTold('the storage lost the record of an audit device');
+    await isTold('an audit device record disappeared from storage');
     await isRecorded();
     const [standby] = await cluster.standbys();
     await standby.process.end();
@@ -57,7 +57,7 @@ describe('audit devices in a database that others write to', () => {
 
   it('go on without their list, while the node runs', async () => {
     take('core/cluster/info');
-    await isTold('the storage lost the list of audit devices');
+    await isTold('the audit device list in storage is missing');
     await isRecorded();
   });
 });

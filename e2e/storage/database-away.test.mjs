@@ -98,7 +98,7 @@ describe('nodes whose database goes away', () => {
       assert.equal((await fetch(`${node.url}/health/ready`)).status, 503);
       const live = await fetch(`${node.url}/health/live`);
       assert.equal(live.status, 200);
-      assert.match((await live.json()).details.storage.trouble, /the database does not answer/);
+      assert.match((await live.json()).details.storage.trouble, /the database is timing out/);
     }
     await database.program.start();
     await cluster.ready();

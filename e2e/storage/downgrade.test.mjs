@@ -75,7 +75,7 @@ for (const [name, start] of Object.entries(databases))
       const active = await cluster.active();
       assert.equal((await cluster.request(active, 'PUT', 'sys/step-down')).status, 204);
       await eventually('it leads again', async () => (await call(active.url, 'GET', 'sys/health')).status === 200);
-      assert.match(active.process.log, /is of no program that had the keys of this cluster.*core\/newest-program/);
+      assert.match(active.process.log, /that no node of this cluster signed.*core\/newest-program/);
       await database.holds(OWN);
     });
   });

@@ -138,11 +138,11 @@ describe('operator migrate', () => {
   it('refuses a destination that holds data, and one that is the source', async () => {
     const full = await migrate('first', 'postgresql').done;
     assert.equal(full.code, 1);
-    assert.match(full.output, /storage_destination holds data already/);
+    assert.match(full.output, /storage_destination already has data/);
     const same = await migrate('postgresql', 'postgresql').done;
-    assert.match(same.output, /are the same place/);
+    assert.match(same.output, /are the same storage/);
     const empty = await migrate('other', 'etcd').done;
-    assert.match(empty.output, /storage_source holds no data/);
+    assert.match(empty.output, /storage_source has no data/);
   });
 
   it('goes on where it was stopped, and lets no server start meanwhile', async () => {
@@ -161,7 +161,7 @@ describe('operator migrate', () => {
     for (const place of ['postgresql', 'etcd']) {
       const refused = await start(place);
       assert.equal(refused.code, 1);
-      assert.match(refused.output, /this storage is being migrated/);
+      assert.match(refused.output, /a storage migration is in progress/);
     }
     const { code, output } = await migrate('postgresql', 'etcd').done;
     assert.equal(code, 0, output);

@@ -28,7 +28,7 @@ describe('three nodes behind PgBouncer', () => {
   const read = (node, path) => cluster.request(node, 'GET', path);
 
   it('say that they noticed it', () => {
-    for (const { process } of cluster.nodes) assert.match(process.log, /a pooler stands before the database/);
+    for (const { process } of cluster.nodes) assert.match(process.log, /detected a connection pooler/);
   });
 
   it('show on each at once what many clients write through all', async () => {

@@ -116,7 +116,7 @@ describe('PostgreSQL by TLS', () => {
 
   it('is refused with the certificate of somebody else, and told why', async () => {
     const output = await ends(urlWith(await authority.issue('intruder')));
-    assert.match(output, /the database refused \(SQLSTATE 28000\): certificate authentication failed/);
+    assert.match(output, /the database returned an error \(SQLSTATE 28000\): certificate authentication failed/);
   });
 
   it('names the file that is missing, and where the mistake is', async () => {

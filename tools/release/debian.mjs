@@ -16,8 +16,8 @@ Maintainer: Coffer <maintainers@coffer.invalid>
 Section: admin
 Priority: optional
 Depends: libc6 (>= 2.28), libstdc++6, passwd, procps
-Description: secrets service that speaks the API of HashiCorp Vault
- Keeps, issues and rotates secrets, on one node or on several that replicate.
+Description: secrets service compatible with the HashiCorp Vault API
+ Stores, issues and rotates secrets, on one node or in a replicated cluster.
 `;
 
 /**
@@ -34,6 +34,7 @@ export function makeDebianPackage({ root, staged, version, platform, into, level
     linkPrograms(OWN_PROGRAMS, join(tree, 'usr/bin'), (name) => `../lib/coffer/${name}`);
     cpSync(join(root, 'deploy/systemd/coffer.service'), join(tree, 'usr/lib/systemd/system/coffer.service'));
     cpSync(join(deploy, 'coffer.hcl'), join(tree, 'etc/coffer/coffer.hcl'));
+    cpSync(join(root, 'LICENSE'), join(tree, 'usr/share/doc/coffer/copyright'));
     writeFileSync(join(tree, 'DEBIAN/control'), control(version, platform));
     writeFileSync(join(tree, 'DEBIAN/conffiles'), '/etc/coffer/coffer.hcl\n');
     for (const script of ['postinst', 'prerm', 'postrm']) cpSync(join(deploy, script), join(tree, 'DEBIAN', script));

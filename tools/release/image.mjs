@@ -28,7 +28,7 @@ const { values, positionals } = parseArgs({
   },
 });
 const [archive] = positionals;
-if (archive === undefined) throw new Error('expected the archive of a release');
+if (archive === undefined) throw new Error('missing argument: the release archive to build the image from');
 // The C library and the shell are those of this machine: with another Node the image would be built, and never start.
 const [top] = execFileSync('sh', ['-c', 'tar -tzf "$1" | head -n 1', 'sh', archive], { encoding: 'utf8' }).split('/');
 if (!top.endsWith(`-${OWN_PLATFORM}`)) throw new Error(`expected an archive for ${OWN_PLATFORM}, got ${top}`);

@@ -14,6 +14,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { buildParts } from './bundle.mjs';
 import { isDebians, makeDebianPackage } from './debian.mjs';
 import { manifestOf } from './packages.mjs';
 import { OWN_PLATFORM, PLATFORMS } from './platforms.mjs';
@@ -47,20 +48,14 @@ process.on('exit', () => rmSync(scratch, { recursive: true, force: true }));
 const out = resolve(values.out);
 mkdirSync(out, { recursive: true });
 
-const [meta, bundle] = [join(scratch, 'bundle.json'), join(scratch, 'bundle')];
-execFileSync(join(root, 'node_modules/node/bin/node'), ['apps/cli/build.mjs'], {
-  cwd: root,
-  env: { ...process.env, METAFILE: meta, BUNDLE_FOLDER: bundle },
-  stdio: 'inherit',
-});
-const metafile = JSON.parse(readFileSync(meta, 'utf8'));
+const parts = buildParts(root, scratch);
 
 const files = platforms.flatMap((platform) => {
   const { version } = manifestOf(root);
   const name = `coffer-${version}-${platform}`;
   const staged = join(scratch, name);
   mkdirSync(staged);
-  stage({ root, bundle, metafile, platform, into: staged, otherNode: values.node });
+  stage({ root, ...parts, platform, into: staged, otherNode: values.node });
   const archive = join(out, `${name}.tar.gz`);
   execFileSync('tar', [
     ...REPRODUCIBLE,

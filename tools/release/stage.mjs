@@ -46,11 +46,11 @@ function fetchPackage(specifier, into) {
 }
 
 /**
- * @param {{root: string, bundle: string, metafile: object, platform: string, into: string, otherNode?: string}} options `bundle`: its folder;
- *   `into`: one that is there and empty; `otherNode`: the version for a platform that is not this machine's
+ * @param {{root: string, bundle: string, docs: string, metafile: object, platform: string, into: string, otherNode?: string}} options
+ *   `bundle`, `docs`: their folders; `into`: one that is there and empty; `otherNode`: the version for a platform that is not this machine's
  * @returns {{version: string}}
  */
-export function stage({ root, bundle, metafile, platform, into, otherNode }) {
+export function stage({ root, bundle, docs, metafile, platform, into, otherNode }) {
   const { version } = manifestOf(root);
   const scratch = mkdtempSync(join(tmpdir(), 'coffer-release-'));
   try {
@@ -68,6 +68,8 @@ export function stage({ root, bundle, metafile, platform, into, otherNode }) {
 
     cpSync(join(root, 'apps/cli/bin'), join(into, 'apps/cli/bin'), { recursive: true });
     cpSync(bundle, join(into, 'apps/cli/dist/bundle'), { recursive: true });
+    cpSync(docs, join(into, 'apps/cli/dist/docs'), { recursive: true });
+    cpSync(join(root, 'LICENSE'), join(into, 'LICENSE'));
     linkPrograms(PROGRAMS, into, () => 'apps/cli/bin/coffer');
     // Node reads it to see that the code is of modules.
     writeFileSync(join(into, 'package.json'), `${JSON.stringify({ name: 'coffer', version, type: 'module' })}\n`);

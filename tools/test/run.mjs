@@ -1,5 +1,5 @@
 /**
- * Builds, then runs all tests side by side: `run.mjs [--lanes=N] [NAME…]`. A name is that of a task (`cluster/failover`) or of a
+ * Builds, then runs all tests side by side: `run.mjs [--lanes=N] [--quick] [NAME…]`. A name is that of a task (`cluster/failover`) or of a
  * step of several (`cluster`). Prints a line for each task, with how long it took and how much of that a processor was busy, and the
  * end of what failed; the last line is "N passed, N failed".
  */
@@ -10,9 +10,12 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { countsOf } from './counts.mjs';
 import { runInLanes } from './lanes.mjs';
-import { allTasks, root } from './tasks.mjs';
+import { REQUIREMENTS, missingOf, packagesFor } from './requirements.mjs';
+import { mayTryAgain } from './second-try.mjs';
+import { QUICK, allTasks, root } from './tasks.mjs';
 
-const { values, positionals: names } = parseArgs({ options: { lanes: { type: 'string' } }, allowPositionals: true });
+const options = { lanes: { type: 'string' }, quick: { type: 'boolean' } };
+const { values, positionals: names } = parseArgs({ options, allowPositionals: true });
 /** Most tests wait for most of their time. While the processors are idle there are more. */
 const lanes = Number(values.lanes ?? 2 * availableParallelism());
 const BUILD = { name: 'build', args: ['tools/build.mjs'], limitSeconds: 900 };
@@ -46,8 +49,9 @@ process.on('exit', () => {
 });
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(130));
 
-const total = { passed: 0, failed: 0 };
-/** What failed beside others. It is tried once more, alone, unless it is so much that the reason is another. */
+const total = { passed: 0, failed: 0, skipped: 0 };
+const missing = missingOf(REQUIREMENTS);
+/** What failed without a failed assertion. It is tried once more, alone, unless it is so much that load is not the reason. */
 const toTryAgain = [];
 const TRIED_AGAIN_MAX = 6;
 const triedAgain = [];
@@ -119,6 +123,12 @@ function exitOf({ args, limitSeconds }, log) {
   });
 }
 
+/** The document and the specs skip their parts one by one. */
+function missingFor({ name, args }) {
+  const file = args.findLast((arg) => arg.startsWith('e2e/'));
+  return file === undefined || name === 'document' ? [] : packagesFor(join(root, file), missing, args);
+}
+
 /** @param again whether it failed before, and runs alone now */
 async function run(task, again = false) {
   const { name } = task;
@@ -128,11 +138,18 @@ async function run(task, again = false) {
     console.log(`${name.padEnd(30)} did not begin within ${WHOLE_LIMIT_SECONDS} s`);
     return;
   }
+  const needed = missingFor(task);
+  if (needed.length > 0) {
+    total.skipped++;
+    console.log(`${name.padEnd(30)} skipped: needs ${needed.join(' ')}`);
+    return;
+  }
   const log = join(logs, name.replaceAll('/', '-') + (again ? '-again' : ''));
   const { exit, busySeconds } = await exitOf(task, log);
   const text = readFileSync(log, 'utf8');
-  const { passed, failed, remarks } = countsOf(text, exit);
-  if (failed > 0 && !again && task.mayTryAgain) toTryAgain.push({ task, passed, failed });
+  const { passed, failed, skipped, remarks } = countsOf(text, exit);
+  if (!again) total.skipped += skipped;
+  if (failed > 0 && !again && mayTryAgain(name, text)) toTryAgain.push({ task, passed, failed });
   total.passed += passed;
   total.failed += failed;
   const counts = `${String(passed).padStart(5)} passed ${String(failed).padStart(4)} failed`;
@@ -149,7 +166,7 @@ function showFailure(name, lines) {
   console.log(`---- ${name}: the end of its output\n${failures.get(name).slice(-lines).join('\n')}\n----`);
 }
 
-const tasks = [BUILD, ...allTasks()];
+const tasks = [BUILD, ...(values.quick ? QUICK : allTasks())];
 const isNamed = (task, name) => task.name === name || task.name.startsWith(`${name}/`);
 const strange = names.find((name) => !tasks.some((task) => isNamed(task, name)));
 if (strange) throw new Error(`no test is named ${strange}; there are:\n${tasks.map(({ name }) => name).join('\n')}`);
@@ -178,5 +195,7 @@ if (triedAgain.length > 0) console.log(`passed only alone, at the second try: ${
 console.log(
   `${seconds(begunMs)} s in ${lanes} to ${2 * lanes} lanes, busy ${(usedSeconds - installedSeconds).toFixed(0)} s`,
 );
+const lacking = missing.flatMap(({ packages }) => packages).join(' ');
+if (total.skipped > 0) console.log(`${total.skipped} skipped${lacking && `; not installed: ${lacking}`}`);
 console.log(`${total.passed} passed, ${total.failed} failed`);
 process.exit(total.failed === 0 && total.passed > 0 ? 0 : 1);

@@ -15,6 +15,7 @@ const FOLDERS = [
   'operations',
   'interface',
   'kubernetes',
+  'plugins',
   'vault',
 ];
 
@@ -35,6 +36,8 @@ const WHOLE_WORKSPACE = {
 const ALONE = {
   'cluster/failover': 'a node that is kept from its processor for 300 ms loses the lead',
   'cluster/floods': 'the leader has to stay while its machine is flooded',
+  'security/directory-logins': 'it compares response times, which other tests distort',
+  'storage/dynamodb': 'on a busy machine, the mock of DynamoDB responds more slowly than the lock of 2 s allows',
 };
 
 /** What takes longest begins first, so that no lane is left with it at the end. */
@@ -58,6 +61,9 @@ const FIRST = [
   'kit/faults',
 ];
 
+/** `npm run test:quick`, after the build. Nothing here needs root or a service. */
+export const QUICK = [{ name: 'unit', args: ['tools/test/unit.mjs', '--quick'], limitSeconds: 1800 }];
+
 /** A task that takes longer hangs. */
 const LIMIT_SECONDS = 900;
 /** These take longer on a busy machine. */
@@ -67,10 +73,14 @@ const LIMITS = {
   document: 1800,
   'operations/containers': 1800,
   'vault/terraform': 1800,
+  // Whichever begins first compiles the test plugins, and the others wait for it.
+  'plugins/cluster': 1800,
+  'plugins/faults': 1800,
+  'plugins/features': 1800,
+  'plugins/published': 1800,
+  'vault/import-plugins': 1800,
+  'vault/plugins': 1800,
 };
-
-/** These fail alike at each try; `unit` tries its own files again. */
-const ONCE = new Set(['unit', 'lint', 'format']);
 
 /** How a file of end-to-end tests is run; one test has five minutes. The runner needs no process of its own beside that of the file. */
 export const endToEnd = (file) => [
@@ -79,7 +89,7 @@ export const endToEnd = (file) => [
   file,
 ];
 
-/** @returns {{name: string, args: string[], limitSeconds: number, alone?: string, mayTryAgain: boolean}[]} in the order in which they are to begin */
+/** @returns {{name: string, args: string[], limitSeconds: number, alone?: string}[]} in the order in which they are to begin */
 export function allTasks() {
   const files = globSync(`e2e/{${FOLDERS.join()}}/*.test.mjs`, { cwd: root }).sort();
   const tasks = new Map([
@@ -93,6 +103,5 @@ export function allTasks() {
     args: tasks.get(name),
     limitSeconds: LIMITS[name] ?? LIMIT_SECONDS,
     alone: ALONE[name],
-    mayTryAgain: !ONCE.has(name),
   }));
 }

@@ -1,11 +1,14 @@
 /**
- * All specs, counted: a file that cannot be loaded fails, and so does a test that is skipped. A few files that fail beside others
- * are tried once more, one after the other.
+ * All specs, counted: a file that cannot be loaded fails, and in CI so does a test that is skipped. Files that need a missing
+ * program are skipped; with `--quick`, so are all that start a service. A few files that fail without a failed assertion are
+ * tried once more, one after the other.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { REQUIREMENTS, missingOf, packagesFor } from './requirements.mjs';
+import { hasFailedAssertion } from './second-try.mjs';
 import { root } from './tasks.mjs';
 
 /** How many of the slowest files are named. */
@@ -31,14 +34,26 @@ const countsOf = (some) => ({
   failed: some.numFailedTests + some.numRuntimeErrorTestSuites,
 });
 
-const results = specs();
+/** Command-line tools, which `--quick` uses where they are installed. */
+const isTool = ({ packages }) => ['openssl', 'openssh-client', 'curl'].includes(packages[0]);
+const services = process.argv.includes('--quick') ? REQUIREMENTS.filter((each) => !isTool(each)) : [];
+const unavailable = [...new Set([...missingOf(REQUIREMENTS), ...services])];
+const leftOut = globSync('{libs,apps}/**/src/**/*.spec.ts', { cwd: root, exclude: ['**/node_modules', '**/dist'] })
+  .map((file) => ({ file, needed: packagesFor(join(root, file), unavailable) }))
+  .filter(({ needed }) => needed.length > 0);
+for (const [needed, files] of Map.groupBy(leftOut, (each) => each.needed.join(' ')))
+  console.log(`skipped: ${files.length} spec files that need ${needed}`);
+
+const ignored = ['/node_modules/', ...leftOut.map(({ file }) => RegExp.escape(`/${file}`))];
+const results = specs(...ignored.map((pattern) => `--testPathIgnorePatterns=${pattern}`));
 const slowest = results.testResults.map((each) => [each.endTime - each.startTime, each.name]).sort(([a], [b]) => b - a);
 for (const [ms, name] of slowest.slice(0, SLOWEST)) console.log(`${String(ms).padStart(7)} ms ${name}`);
 const failedFiles = failedOf(results);
 failedFiles.forEach(report);
 const counts = countsOf(results);
 let { status } = results;
-if (failedFiles.length > 0 && failedFiles.length <= TRIED_AGAIN_MAX) {
+const isFinal = failedFiles.some(({ message }) => hasFailedAssertion(message));
+if (failedFiles.length > 0 && failedFiles.length <= TRIED_AGAIN_MAX && !isFinal) {
   const names = failedFiles.map(({ name }) => name);
   const again = specs('--runInBand', '--runTestsByPath', ...names);
   failedOf(again).forEach(report);
@@ -50,6 +65,9 @@ if (failedFiles.length > 0 && failedFiles.length <= TRIED_AGAIN_MAX) {
 }
 rmSync(folder, { recursive: true });
 
-if (counts.skipped > 0) console.log(`${counts.skipped} skipped tests count as failed`);
-console.log(`${counts.passed} passed, ${counts.failed + counts.skipped} failed`);
+const skipped = counts.skipped + leftOut.length;
+if (process.env.CI && services.length === 0 && skipped > 0) {
+  console.log(`in CI, ${skipped} skipped tests count as failed`);
+  console.log(`${counts.passed} passed, ${counts.failed + skipped} failed`);
+} else console.log(`${counts.passed} passed, ${counts.failed} failed, ${skipped} skipped`);
 process.exitCode = status;

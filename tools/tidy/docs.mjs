@@ -7,7 +7,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 
 const root = join(import.meta.dirname, '../..');
-const LINES_MAX = new Map([['docs/architecture.md', 100]]);
+const LINES_MAX = new Map([['docs/internals/architecture.md', 100]]);
 const README_LINES_MAX = 30;
 
 const tracked = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], {
@@ -77,7 +77,7 @@ function tooLong(page, max) {
 }
 
 const pages = tracked.filter(
-  (path) => /^(README|(docs|libs|apps|tools)\/.*)\.md$/.test(path) && existsSync(join(root, path)),
+  (path) => /^([A-Z]+|(docs|libs|apps|tools)\/.*)\.md$/.test(path) && existsSync(join(root, path)),
 );
 const wrong = [
   ...[...packages].flatMap((folder) => tooLong(`${folder}/README.md`, README_LINES_MAX)),

@@ -1,4 +1,4 @@
-// `npm run bench`: measures Coffer beside its peers under the load of a fleet. docs/benchmarks.md has the method.
+// `npm run bench`: measures Coffer beside its peers under the load of a fleet. docs/internals/benchmarks.md has the method.
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
@@ -122,8 +122,8 @@ async function report(title, servers, workloads, { spread = false, ratio = RATE_
     const results = await compare(servers, { workload, rounds, seconds, spread });
     const cells = Object.keys(COLUMNS).map((key) => results.map((result) => Math.round(result[key])).join(' / '));
     rows.push([workload, ...cells, ...(hasRatio ? [ratio.of(results).toFixed(1)] : [])]);
-    const own = results.filter((_, index) => servers[index].cluster.program === options.subject);
-    if (own.some(({ failed }) => failed > 0)) fail(`${workload}: requests failed`);
+    // A peer's failures spoil the comparison, too.
+    if (results.some(({ failed }) => failed > 0)) fail(`${workload}: requests failed`);
     if (ratio.of(results) < goals[workload]) fail(`${workload}: below the goal of ${goals[workload]}`);
   }
   const headings = ['workload', ...Object.values(COLUMNS), ...(hasRatio ? [ratio.heading] : [])];

@@ -27,6 +27,7 @@ async function wrk({ url, file, connections }, seconds) {
  * @returns `microseconds` is the processor time of all nodes for a request, `busiest` the part of the busiest node
  */
 export async function measure({ cluster, pods }, { workload, seconds, spread }) {
+  await cluster.putActiveFirst();
   const nodes = spread ? cluster.nodes : [cluster.nodes[0]];
   const clients = nodes.map(({ id, url }, index) => {
     const file = join(cluster.folder, `${id}.tsv`);

@@ -21,7 +21,7 @@ import { randomReview } from './random-review.mjs';
 
 const SETTINGS = ['-vault-address=http://vault:8200', '-vault-image=vault:1', '-cpu-request=250m'];
 const SHOWN_MAX = 12;
-/** Where ours is different on purpose: docs/injector.md says why. */
+/** Where ours is different on purpose: docs/kubernetes/injector.md says why. */
 const ON_PURPOSE = /^\/pod\/spec\/shareProcessNamespace:/;
 
 const { values } = parseArgs({

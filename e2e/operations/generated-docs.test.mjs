@@ -1,0 +1,44 @@
+/** The generated references say what the declarations say. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { it } from 'node:test';
+import { STANZAS } from '../../libs/base/config/dist/settings/stanzas.js';
+import { SEAL_TYPES } from '../../libs/encryption/seals/dist/seal-types.js';
+import { node, root } from '../program.mjs';
+
+it('has API, CLI and settings references that are up to date', () => {
+  const args = ['--conditions=@coffer/source', 'tools/docs/reference.mjs', '--check'];
+  const { status, stderr } = spawnSync(node, args, { cwd: root, encoding: 'utf8' });
+  assert.equal(status, 0, stderr);
+});
+
+/** Enough for each seal type to read its whole stanza, which contacts nothing. */
+const SEAL_VALUES = {
+  ...Object.fromEntries(
+    'kms_key_id region vault_name key_name project key_ring crypto_key lib token_label pin key_label token mount_path current_key_id'
+      .split(' ')
+      .map((name) => [name, 'a']),
+  ),
+  address: 'https://127.0.0.1:1',
+  current_key: randomBytes(32).toString('hex'),
+};
+
+for (const seal of SEAL_TYPES) {
+  it(`documents the settings that seal "${seal.type}" reads`, () => {
+    const read = new Set();
+    const text = (name) => read.add(name) && SEAL_VALUES[name];
+    const ignore = () => undefined;
+    const refuse = (_, message) => new Error(message);
+    seal.read({
+      text,
+      overridable: text,
+      bool: (name) => Boolean(text(name)),
+      environment: ignore,
+      caution: ignore,
+      refuse,
+    });
+    const { settings, notInEffect } = STANZAS.find(({ name }) => name === `seal "${seal.type}"`);
+    assert.deepEqual([...read].sort(), Object.keys({ ...settings, ...notInEffect }).sort());
+  });
+}
