@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { openChromium, openPage } from '../chromium.mjs';
 import { must, startDevServer } from '../cluster.mjs';
-import { signIn } from './person.mjs';
+import { beforeNextWrite, signIn } from './person.mjs';
 
 const POLICY = 'path "secret/data/one" { capabilities = ["read"] }';
 
@@ -74,9 +74,7 @@ describe('what was typed into a form', () => {
       await page.getByRole('button', { name: form.send, exact: true }).last().waitFor();
     },
     'a session that ends': async (form) => {
-      // The page looks at its session once in three seconds.
-      await page.waitForTimeout(3000);
-      await ask('POST', 'sys/leases/revoke-prefix/auth/userpass', { sync: true });
+      await beforeNextWrite(page, () => ask('POST', 'sys/leases/revoke-prefix/auth/userpass', { sync: true }));
       await send(form.send);
       await page.getByLabel('Username').fill('ann');
       await page.getByRole('textbox', { name: 'Password' }).fill('wonderland');

@@ -52,6 +52,20 @@ export async function reach(page, name, key = 'Tab') {
   assert.fail(`${key} does not lead to "${name}", but to ${seen.join(' | ')}`);
 }
 
+/** Holds the page's next write until `action` is done, so that no background refresh notices its effect first. */
+export async function beforeNextWrite(page, action) {
+  let isDone = false;
+  await page.route('**/ui/v1/**', async (route) => {
+    const request = route.request();
+    const isRead = request.method() === 'GET' || /capabilities-self|policies\/trial|sys\/internal/.test(request.url());
+    if (!isRead && !isDone) {
+      isDone = true;
+      await action();
+    }
+    await route.fallback();
+  });
+}
+
 /** The headers by which a page asks the server in its session. */
 export async function sessionHeaders(page) {
   const { origin, port } = new URL(page.url());

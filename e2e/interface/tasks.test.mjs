@@ -8,7 +8,7 @@ import { openChromium, openPage } from '../chromium.mjs';
 import { Cluster } from '../cluster.mjs';
 import { eventually } from '../program.mjs';
 import { HANDS } from './hands.mjs';
-import { assertNowhere, sessionHeaders } from './person.mjs';
+import { assertNowhere, beforeNextWrite, sessionHeaders } from './person.mjs';
 
 const POLICY = `
 path "secret/*" { capabilities = ["create", "read", "update", "patch", "delete", "list", "scan"] }
@@ -225,9 +225,7 @@ const TASKS = {
   'finds what was typed again, when the session ended meanwhile': async ({ page, hand, own, said, ask }) => {
     await hand.press('Edit');
     await hand.type('New value of account', 'typed-before');
-    // The page looks at its session once in three seconds.
-    await page.waitForTimeout(3000);
-    await ask('POST', 'sys/leases/revoke-prefix/auth/userpass', { sync: true });
+    await beforeNextWrite(page, () => ask('POST', 'sys/leases/revoke-prefix/auth/userpass', { sync: true }));
     await hand.press('Save');
     await hand.type('Username', 'ann');
     await hand.type('Password', 'wonderland');

@@ -66,16 +66,24 @@ const LOOK_MS = 3000;
 /** Looks whether the session still is, where something was refused. */
 export function useRefusals(): void {
   const queries = useQueryClient();
-  useEffect(
-    () =>
-      onRefusal(() => {
-        const state = queries.getQueryState(['session']);
-        // There is none, or it was just looked at.
-        if (!state?.data || nowMs() - state.dataUpdatedAt < LOOK_MS) return;
-        void queries.invalidateQueries({ queryKey: ['session'] }, { cancelRefetch: false });
-      }),
-    [queries],
-  );
+  useEffect(() => {
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const check = (): void => {
+      timer = undefined;
+      void queries.invalidateQueries({ queryKey: ['session'] }, { cancelRefetch: false });
+    };
+    const stop = onRefusal(() => {
+      const state = queries.getQueryState(['session']);
+      // There is no session, or the check itself was denied.
+      if (!state?.data || state.fetchStatus === 'fetching') return;
+      // A check that is too early waits: the session may have ended right after the last one.
+      timer ??= setTimeout(check, state.dataUpdatedAt + LOOK_MS - nowMs());
+    });
+    return () => {
+      stop();
+      clearTimeout(timer);
+    };
+  }, [queries]);
 }
 
 /**
