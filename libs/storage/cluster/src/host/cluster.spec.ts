@@ -5,7 +5,7 @@ import type { DiskChange } from '../disk/level-disk.ts';
 import { MEMBERS_KEY } from '../disk/disk-keys.ts';
 import { LevelDisk } from '../disk/level-disk.ts';
 import { openLevel } from '../disk/open-level.ts';
-import { epochOf, impatientClock, put, read, TestCluster, tls, until } from './test-cluster.fixture.ts';
+import { epochOf, put, read, TestCluster, tls, until } from './test-cluster.fixture.ts';
 
 let cluster: TestCluster;
 
@@ -133,20 +133,18 @@ describe('three nodes', () => {
   });
 
   it('leave a write in doubt only where the node stays cut off', async () => {
-    cluster.clock = impatientClock;
     const nodes = await cluster.of('a', 'b', 'c');
     const old = cluster.leader();
-    cluster.network.isolate(old.self.nodeId);
+    cluster.isolate(old.self.nodeId);
     const lost = put(old, 'k', 'v');
     await cluster.elected(...others(nodes, old));
     await expect(lost).rejects.toMatchObject({ code: 'in-doubt' });
   });
 
   it('refuse reads where no leader confirms them', async () => {
-    cluster.clock = impatientClock;
     const nodes = await cluster.of('a', 'b', 'c');
     const [standby] = others(nodes, cluster.leader()) as [RaftNode];
-    cluster.network.isolate(standby.self.nodeId);
+    cluster.isolate(standby.self.nodeId);
     await expect(standby.readBarrier()).rejects.toMatchObject({ code: expect.stringMatching('no-leader|deadline') });
     const controller = new AbortController();
     const read = standby.readBarrier(controller.signal);

@@ -19,8 +19,28 @@ export interface TestNode {
   readonly transport: FakeTransport;
 }
 
-/** A clock by which patience ends sooner; timers, and so elections, run as ever. */
-export const impatientClock: Clock = { ...systemClock, monotonicMs: () => systemClock.monotonicMs() * 10 };
+/** Lets time pass ten times as fast between `speedUp` and `slowDown`. Timers, and so elections, are not affected. */
+class AdjustableClock {
+  #gainedMs = 0;
+  #fastSinceMs: number | undefined;
+
+  over(base: Clock): Clock {
+    return { ...base, monotonicMs: () => base.monotonicMs() + this.#leadMs() };
+  }
+
+  speedUp(): void {
+    this.#fastSinceMs ??= systemClock.monotonicMs();
+  }
+
+  slowDown(): void {
+    this.#gainedMs = this.#leadMs();
+    this.#fastSinceMs = undefined;
+  }
+
+  #leadMs(): number {
+    return this.#gainedMs + (this.#fastSinceMs === undefined ? 0 : 9 * (systemClock.monotonicMs() - this.#fastSinceMs));
+  }
+}
 
 /** Nodes with real disks on a fake network. */
 export class TestCluster {
@@ -29,6 +49,7 @@ export class TestCluster {
   clock: Clock = systemClock;
   log = silentLog;
   readonly nodes = new Map<string, TestNode>();
+  readonly #clocks = new Map<string, AdjustableClock>();
   readonly #folder: string;
   readonly #overrides: Partial<ClusterConfig>;
 
@@ -65,7 +86,7 @@ export class TestCluster {
     const transport = this.network.transport(name);
     const node = openRaftNode({
       config: { ...this.config(name), ...overrides },
-      clock: this.clock,
+      clock: this.#clockOf(name).over(this.clock),
       random: systemRandom,
       log: this.log,
       transport,
@@ -115,6 +136,23 @@ export class TestCluster {
     const nodes = [await this.bootstrap(first as string)];
     for (const name of others) nodes.push(await this.join(name));
     return nodes;
+  }
+
+  /** Cuts a node off, and lets its timeouts expire ten times as fast until `heal`. The other nodes keep theirs. */
+  isolate(name: string): void {
+    this.network.isolate(name);
+    this.#clockOf(name).speedUp();
+  }
+
+  heal(): void {
+    for (const clock of this.#clocks.values()) clock.slowDown();
+    this.network.heal();
+  }
+
+  #clockOf(name: string): AdjustableClock {
+    const clock = this.#clocks.get(name) ?? new AdjustableClock();
+    this.#clocks.set(name, clock);
+    return clock;
   }
 
   leader(): RaftNode {

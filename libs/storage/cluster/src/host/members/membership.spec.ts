@@ -2,7 +2,7 @@ import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AUTOPILOT_DEFAULTS } from '@coffer/storage';
 import type { RaftNode } from '../../cluster.ts';
-import { impatientClock, put, read, TestCluster, tls, until } from '../test-cluster.fixture.ts';
+import { put, read, TestCluster, tls, until } from '../test-cluster.fixture.ts';
 
 let cluster: TestCluster;
 
@@ -132,28 +132,26 @@ describe('a member that says that another is none', () => {
   });
 
   it('is not believed alone, without a leader either', async () => {
-    cluster.clock = impatientClock;
     const nodes = await cluster.of('a', 'b', 'c');
     const [stray] = nodes as [RaftNode];
-    for (const name of ['a', 'b', 'c']) cluster.network.isolate(name);
+    for (const name of ['a', 'b', 'c']) cluster.isolate(name);
     await until(() => nodes.every((node) => node.health().leaderlessMs > 2000));
     for (const node of others(nodes, stray)) {
       for (let again = 0; again < 3; again++) cluster.nodes.get(node.self.nodeId)?.transport.tellExcluded(1, 'removed');
       expect(node.health()).toMatchObject({ removed: true, running: true });
     }
-    cluster.network.heal();
+    cluster.heal();
     await cluster.elected(...nodes);
     await until(() => nodes.every((node) => !node.health().removed));
   });
 
   it('for another raft/peers.json is believed for as long as there is no leader, and nothing is written down', async () => {
-    cluster.clock = impatientClock;
     const [a, b] = (await cluster.of('a', 'b')) as [RaftNode, RaftNode];
-    cluster.network.isolate('a');
+    cluster.isolate('a');
     await until(() => b.health().leaderlessMs > 2000);
     cluster.nodes.get('b')?.transport.tellExcluded(1, 'lineage');
     expect(b.health()).toMatchObject({ removed: true, running: true });
-    cluster.network.heal();
+    cluster.heal();
     await cluster.elected(a, b);
     await until(() => !b.health().removed);
   });

@@ -4,7 +4,7 @@ import { LevelDisk } from '../../disk/level-disk.ts';
 import { NO_MEMBERS } from '../../disk/members.ts';
 import { encodeSnapshot, type SnapshotRecord } from '../../disk/snapshot.codec.ts';
 import { replayLocally } from '../storage/replay.ts';
-import { epochOf, impatientClock, put, read, TestCluster, until } from '../test-cluster.fixture.ts';
+import { epochOf, put, read, TestCluster, until } from '../test-cluster.fixture.ts';
 
 let cluster: TestCluster;
 
@@ -147,7 +147,6 @@ describe('a restore', () => {
   });
 
   it('comes to nothing where the lead is lost in between, and can be tried again', async () => {
-    cluster.clock = impatientClock;
     const [a, b, c] = (await cluster.of('a', 'b', 'c')) as [RaftNode, RaftNode, RaftNode];
     await put(a, 'k/old', 'x');
     const saved = await made([record('k/a', 'restored'.repeat(40_000))], [record('k/b', 'y'.repeat(300_000))]);
@@ -155,7 +154,7 @@ describe('a restore', () => {
     const contents: Contents = async function* () {
       reads++;
       for (const [at, piece] of saved.entries()) {
-        if (reads === 2 && at === 3) cluster.network.isolate('a');
+        if (reads === 2 && at === 3) cluster.isolate('a');
         yield piece;
       }
     };
@@ -163,7 +162,7 @@ describe('a restore', () => {
       code: expect.stringMatching(/in-doubt|epoch-lost|not-active/),
     });
     const next = await cluster.elected(b, c);
-    cluster.network.heal();
+    cluster.heal();
     expect(await stateOf(next)).toEqual({ 'k/old': 'x' });
     await next.restore(inPieces(saved), []);
     for (const node of [b, c]) expect(Object.keys(await stateOf(node))).toEqual(['k/a', 'k/b']);
