@@ -12,6 +12,9 @@ import { coffer } from '../program.mjs';
 import { environment, providerMirror, skipWithout, startVault, terraform, vault } from './programs.mjs';
 import { Workspace } from './terraform/workspace.mjs';
 
+// npm sets it for its scripts, and Vault passes its own environment on to plugins.
+delete process.env.COLOR;
+
 describe('external plugins respond alike under Vault and Coffer', { skip: skipWithoutGo || skipWithout(vault) }, () => {
   let directory;
   const servers = [];

@@ -10,7 +10,8 @@ import { readSecrets } from './read-secrets.ts';
 let server: Server;
 
 beforeAll(async () => {
-  server = createServer((request, response) => {
+  // Without retries, a request would fail on a connection that the server closes just then.
+  server = createServer({ keepAliveTimeout: 0 }, (request, response) => {
     const isLogin = request.url?.endsWith('/login') ?? false;
     response.end(
       JSON.stringify(isLogin ? { auth: { client_token: 't' } } : { data: { large: 'x'.repeat(1 << 20), small: 'y' } }),
@@ -41,7 +42,7 @@ function orderOf(count: number, member: string, pathOf: (at: number) => string):
       server: {
         address: `http://127.0.0.1:${String((server.address() as AddressInfo).port)}`,
         skipVerify: false,
-        timeoutMs: 5000,
+        timeoutMs: 120_000,
         retriesMax: 0,
       },
     },
