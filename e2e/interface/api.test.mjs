@@ -10,6 +10,7 @@ import { after, before, describe, it } from 'node:test';
 import { questions, requestsOf, startServer, written } from '../../apps/ui/requests.mjs';
 import { ask } from '../../apps/ui/src/api/ask.ts';
 import { node, root } from '../program.mjs';
+import { AREAS } from './areas.mjs';
 
 const RULES = 'path "kv/data/shop/*" {\n  capabilities = ["read"]\n}\n';
 const IN_KV = { kv: 'kv/', path: 'shop/a' };
@@ -121,6 +122,7 @@ const asked = (told) => ({
   'POST sys/leases/lookup': () => ({ lease_id: leaseOf(told) }),
   'POST auth/token/revoke-accessor': () => ({ accessor: accessorOf(told) }),
   'POST sys/leases/revoke': () => ({ lease_id: leaseOf(told), sync: true }),
+  ...Object.assign({}, ...AREAS.map(({ requests }) => requests(told))),
   'GET auth/token/lookup-self': () => ({}),
   'POST auth/token/revoke-self': () => ({}),
 });
@@ -154,6 +156,7 @@ const ELSEWHERE = [
   'POST auth/{okta}/login/{username}',
   'POST auth/{passkey}/login',
   'POST sys/mfa/validate',
+  ...AREAS.flatMap(({ testedElsewhere }) => testedElsewhere),
 ];
 
 /** Each tenth: the compiler would take a minute for the whole document. */
@@ -198,6 +201,7 @@ describe('what the interface knows of the API', () => {
     for (const [path, body] of Object.entries(BEFORE)) await write(path, body);
     const { auth } = await write(ANN.path, { password: 'wonderland' });
     await write('identity/group', { name: 'team', member_entity_ids: [auth.entity_id] });
+    for (const { prepare } of AREAS) await prepare(write);
     // The client runs as in a page, with a token in the place of a session.
     const { fetch } = globalThis;
     const kept = { getItem: () => null, setItem: () => undefined };
@@ -216,7 +220,11 @@ describe('what the interface knows of the API', () => {
     for (const [question, fields] of Object.entries(asked(told))) {
       told[question] = await ask(question, fields()).catch((error) => assert.fail(`${question}: ${error.message}`));
     }
-    assert.deepEqual([...Object.keys(told), ...ELSEWHERE].sort(), questions(), 'each question is asked here');
+    assert.deepEqual(
+      [...new Set([...Object.keys(told), ...ELSEWHERE])].sort(),
+      questions(),
+      'each question is asked here',
+    );
     const document = told['GET sys/internal/specs/openapi'];
     const [paths, schemas] = [someOf(document.paths), someOf(document.components.schemas)];
     const answers = { ...told, 'GET sys/internal/specs/openapi': { paths, components: { schemas } } };

@@ -3,7 +3,7 @@
  * pictures of `pictures/`. `COFFER_RENEW=1` makes these anew; `COFFER_PICTURES=FOLDER` keeps each screen in full size, to be looked at.
  */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
@@ -74,7 +74,9 @@ describe('the screens of the web interface', () => {
   }
 
   it('are all listed', () => {
-    const routes = [...readFileSync(join(root, 'apps/ui/src/router.tsx'), 'utf8').matchAll(/\bpath: '(\/[^']*)'/g)];
+    const routes = globSync('apps/ui/src/{router.tsx,screens/*/routes.ts}', { cwd: root }).flatMap((file) => [
+      ...readFileSync(join(root, file), 'utf8').matchAll(/\bpath: '(\/[^']*)'/g),
+    ]);
     const covered = Object.values(SCREENS).map(({ at }) => `/${at}`.replace(/\?.*/, ''));
     const isCovered = (route) =>
       covered.some((at) => (route.endsWith('$') ? at.startsWith(route.slice(0, -1)) : at === route));

@@ -1,8 +1,9 @@
 /**
  * Every screen of the web interface, and what has to be there for it. Tests that go through all of them take them from here; one fails
- * where a route of `apps/ui/src/router.tsx` is missing.
+ * where a route is missing.
  */
 import { join } from 'node:path';
+import { AREAS } from './areas.mjs';
 
 const SHOP = ['adyen', 'stripe', 'postgres', 'session-signing'];
 
@@ -86,6 +87,7 @@ export const SCREENS = {
   pki: { at: 'engine/pki/', there: /www\.example\.com/ },
   database: { at: 'engine/database/', there: /Rotate root password/ },
   'try-login': { at: 'engine/auth/userpass/?at=try', there: /revokes the token immediately/ },
+  ...Object.assign({}, ...AREAS.map(({ screens }) => screens)),
   'no-screen': { at: 'nowhere', there: /Page not found/ },
 };
 
@@ -132,4 +134,5 @@ export async function fillScreens(ask, folder) {
     creation_statements: `CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}'`,
     default_ttl: '1h',
   });
+  for (const { fill } of AREAS) await fill(ask, folder);
 }

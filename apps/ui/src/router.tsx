@@ -1,18 +1,11 @@
-import { createRootRoute, createRoute, createRouter, lazyRouteComponent } from '@tanstack/react-router';
+import { createRoute, createRouter, lazyRouteComponent } from '@tanstack/react-router';
 import type { AuditQuestion } from './audit/audit-log.ts';
-import { LoginCallback } from './screens/gate/login-callback.tsx';
-import { App } from './shell/app.tsx';
+import { root, text, under } from './root-route.tsx';
+import { adminRoutes } from './screens/admin/routes.ts';
+import { identityRoutes } from './screens/identity/routes.ts';
+import { incidentRoutes } from './screens/incident/routes.ts';
+import { setupRoutes } from './screens/setup/routes.ts';
 import { NotThere } from './shell/not-there.tsx';
-
-/** Where issuers send people back to, as in Vault, so that their settings can stay. */
-const isCallback = (): boolean => /^\/ui\/vault\/auth\/.+\/oidc\/callback$/.test(location.pathname);
-
-const root = createRootRoute({
-  component: () => (isCallback() ? <LoginCallback /> : <App />),
-  notFoundComponent: NotThere,
-});
-
-const text = (value: unknown): string | undefined => (typeof value === 'string' && value !== '' ? value : undefined);
 
 /** What the screen "Why refused?" was asked. */
 interface AskedAccess {
@@ -53,7 +46,6 @@ const auditQuestion = (search: Record<string, unknown>): AuditQuestion => {
   };
 };
 
-const under = { getParentRoute: () => root } as const;
 const policies = lazyRouteComponent(() => import('./screens/policies/policies.tsx'), 'Policies');
 
 const routes = root.addChildren([
@@ -117,6 +109,10 @@ const routes = root.addChildren([
     validateSearch: ({ at, name }: Record<string, unknown>): AskedEngine => ({ at: text(at), name: text(name) }),
     component: lazyRouteComponent(() => import('./screens/engines/engine.tsx'), 'Engine'),
   }),
+  ...identityRoutes,
+  ...setupRoutes,
+  ...adminRoutes,
+  ...incidentRoutes,
 ]);
 
 export const router = createRouter({

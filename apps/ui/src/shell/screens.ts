@@ -1,4 +1,5 @@
 import { useMemo } from 'react';
+import type { LinkProps } from '@tanstack/react-router';
 import { useCapabilities } from '../api/capabilities.ts';
 import { useMounts } from '../api/mounts.ts';
 import { namespace } from '../api/namespace.ts';
@@ -8,17 +9,7 @@ import type { IconName } from '../parts/icon.tsx';
 import { useSeal } from '../session/cluster.ts';
 
 export interface Screen {
-  readonly to:
-    | '/'
-    | '/secrets'
-    | '/certificates'
-    | '/sessions'
-    | '/why'
-    | '/audit'
-    | '/policies'
-    | '/engines'
-    | '/snapshots'
-    | '/import';
+  readonly to: NonNullable<LinkProps['to']>;
   readonly icon: IconName;
   readonly name: string;
 }

@@ -1,0 +1,19 @@
+import { createRootRoute } from '@tanstack/react-router';
+import { LoginCallback } from './screens/gate/login-callback.tsx';
+import { App } from './shell/app.tsx';
+import { NotThere } from './shell/not-there.tsx';
+
+/** Where issuers send people back to, as in Vault, so that their settings can stay. */
+const isCallback = (): boolean => /^\/ui\/vault\/auth\/.+\/oidc\/callback$/.test(location.pathname);
+
+export const root = createRootRoute({
+  component: () => (isCallback() ? <LoginCallback /> : <App />),
+  notFoundComponent: NotThere,
+});
+
+/** Makes a route a child of the root. */
+export const under = { getParentRoute: () => root } as const;
+
+/** A search parameter; an empty one counts as absent. */
+export const text = (value: unknown): string | undefined =>
+  typeof value === 'string' && value !== '' ? value : undefined;

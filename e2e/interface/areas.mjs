@@ -1,0 +1,13 @@
+/**
+ * What each area of the web UI adds to the tests that cover all of it:
+ *
+ * - `screens` and `fill(ask, folder)`: as `SCREENS` and `fillScreens` of screens.mjs
+ * - `prepare(write)`, `requests(responses)` and `testedElsewhere`: as `BEFORE`, `asked` and `ELSEWHERE` of api.test.mjs
+ */
+import admin from './areas/admin.mjs';
+import identity from './areas/identity.mjs';
+import incident from './areas/incident.mjs';
+import overview from './areas/overview.mjs';
+import setup from './areas/setup.mjs';
+
+export const AREAS = [identity, setup, admin, incident, overview];

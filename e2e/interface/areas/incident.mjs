@@ -1,0 +1,7 @@
+export default {
+  screens: {},
+  fill: async () => undefined,
+  prepare: async () => undefined,
+  requests: () => ({}),
+  testedElsewhere: [],
+};
