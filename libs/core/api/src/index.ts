@@ -1,6 +1,7 @@
 export { meterByName, timed, ttlBucket } from '@coffer/metrics';
 export type { Meter } from '@coffer/metrics';
 export * from './cluster-record.ts';
+export * from './csv-cell.ts';
 export * from './data-format.ts';
 export * from './active-node.ts';
 export * from './other-nodes.ts';
