@@ -1,9 +1,10 @@
 import { RequestError, badRequest } from '@coffer/sdk';
-import type { Operation, RequestContext } from '@coffer/sdk';
+import type { JsonObject, Operation, RequestContext } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { HeldRequest } from './approvals.ts';
 import type { Authorized } from './authorizer.ts';
 import type { LiveMount } from './mount-table.ts';
+import type { Located } from './namespaces.ts';
 import type { Acl } from './policies.ts';
 import type { TokenEntry } from './tokens.ts';
 
@@ -14,6 +15,14 @@ export interface IndirectAccess {
   readonly path: string;
   readonly operation: Operation;
 }
+
+/**
+ * Writes to another path with the caller's token. The write is authorized and audited like a request of its own, under
+ * the same request ID. Call it after the handler's transaction (`afterCommit`), which may run more than once.
+ *
+ * @throws RequestError as that request would fail
+ */
+export type Subrequest = (target: Located, data: JsonObject) => Promise<void>;
 
 /**
  * What handlers of the core's own engines (`sys/`, `auth/token/`, `identity/`) get: the pipeline makes every context of
@@ -38,6 +47,8 @@ export interface CoreRequestContext extends RequestContext {
    * @throws RequestError `audit-failed`
    */
   readonly auditAccesses?: (accesses: readonly IndirectAccess[]) => Promise<void>;
+  /** Only for paths of built-in mounts that need `sudo`. */
+  readonly subrequest?: Subrequest | undefined;
   /** Wraps the response, whether or not the client asked for that. The shorter TTL counts. */
   readonly wrapResponse?: (ttlSeconds: number) => void;
   /** The handler refuses for the caller's rules: the answer tells where to ask for the reason, if the caller may. */

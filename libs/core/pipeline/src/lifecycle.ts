@@ -1,7 +1,7 @@
-import { Secret, assert } from '@coffer/kernel';
+import { AssertionFailure, Secret, assert } from '@coffer/kernel';
 import { timed } from '@coffer/core-api';
-import type { HeldRequest } from '@coffer/core-api';
-import { RequestError } from '@coffer/sdk';
+import type { HeldRequest, Subrequest } from '@coffer/core-api';
+import { RequestError, badRequest } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import { confirmedFailure } from './assumed-lead.ts';
 import { isRetryable } from './retryable.ts';
@@ -117,6 +117,7 @@ async function serveCaller(
   await auditStart(run, context);
   // Before the handler, which may enable the first audit device.
   const isAudited = isRecorded(run, run.services);
+  if (run.path?.sudo && run.route?.mount.builtIn) run.subrequest = subrequestOf(run, context);
   let outcome: Outcome;
   try {
     // 13 unknown
@@ -158,17 +159,35 @@ function serveReleased(unwrapping: Run, held: HeldRequest, context: StageContext
   const { namespace, path, operation, data, wrapTtlSeconds, authorizations, saltedTokenId } = held;
   const request = { ...unwrapping.request, namespace, path, operation, data, wrapTtlSeconds, token: undefined };
   const released = newRun(request, unwrapping.nowMs, { authorizations });
-  const stages = async (): Promise<Outcome | Forward> => {
-    const run = await locateOrReject(released, context);
-    if (!isUnsealed(run)) throw new RequestError('sealed');
-    try {
-      await refuseClosedNamespace(run);
-    } catch (error) {
-      throw await rejectEarly(run, error, context);
-    }
-    return serveCaller(run, context, (caller) => identifyHolder(caller, saltedTokenId));
+  return settle(
+    released,
+    serveAdmitted(released, context, (caller) => identifyHolder(caller, saltedTokenId)),
+  );
+}
+
+/** See `Subrequest`. The request that makes it was rate limited and brought to this node. */
+function subrequestOf({ request }: CallerRun, context: StageContext): Subrequest {
+  return async ({ namespace, path }, data) => {
+    const own = { namespace, path, data, operation: 'update', wrapTtlSeconds: undefined, slot: undefined } as const;
+    const run = newRun({ ...request, ...own }, context.clock.nowMs());
+    const passage = await settle(run, serveAdmitted(run, context, identifyCaller));
+    if (passage.kind === 'failure' || passage.kind === 'failed')
+      throw passage.error instanceof AssertionFailure ? passage.error : classify(passage.error);
+    if (passage.kind !== 'answered') throw new RequestError('standby');
+    if (passage.response?.wrapInfo) throw badRequest(`${path} requires control group approval: request it directly`);
   };
-  return settle(released, stages());
+}
+
+/** Stages 1, 8 and `serveCaller`, for a request that follows from one which has passed the others. */
+async function serveAdmitted(received: Run, context: StageContext, identify: Identify): Promise<Outcome | Forward> {
+  const run = await locateOrReject(received, context);
+  if (!isUnsealed(run)) throw new RequestError('sealed');
+  try {
+    await refuseClosedNamespace(run);
+  } catch (error) {
+    throw await rejectEarly(run, error, context);
+  }
+  return serveCaller(run, context, identify);
 }
 
 /**

@@ -8,6 +8,7 @@ import type {
   Permit,
   Receipt,
   Route,
+  Subrequest,
   TokenEntry,
 } from '@coffer/core-api';
 import type {
@@ -88,6 +89,8 @@ export interface CallerRun extends UnsealedRun {
   fieldError: RequestError | undefined;
   /** A use of the token was spent on this request, or cannot be. */
   isUseSettled: boolean;
+  /** See `CoreRequestContext.subrequest`. */
+  subrequest?: Subrequest;
 }
 
 /** Its path exists and its fields are valid: engine code may be called, such as `exists`. */

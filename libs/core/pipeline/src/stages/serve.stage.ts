@@ -55,6 +55,7 @@ export function contextFor(run: AtLeast<RoutedRun>, transaction: Transaction, wa
     wrapResponse: (ttlSeconds) => {
       run.request = { ...run.request, wrapTtlSeconds: Math.min(ttlSeconds, run.request.wrapTtlSeconds ?? ttlSeconds) };
     },
+    subrequest: run.subrequest,
     auditAccesses: (accesses) => auditAccesses(run, accesses),
     leadToReason: () => {
       leadToReason(run);
