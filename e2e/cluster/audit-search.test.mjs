@@ -4,15 +4,7 @@ import { mkdirSync, readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { Cluster, call } from '../cluster.mjs';
-import { serverCommand } from '../program.mjs';
-
-/** All nodes are told the same path: each sees its own folder there. */
-const SEE_OWN_FOLDER = `for config; do :; done
-config=\${config#-config=}
-logs=$(dirname "$config")/logs
-mkdir -p "$logs" "\${config%.hcl}-logs" && mount --bind "\${config%.hcl}-logs" "$logs" && exec "$@"`;
-const command = ['unshare', '-m', '--propagation', 'private', 'sh', '-c', SEE_OWN_FOLDER, 'sh', ...serverCommand()];
-const noMounts = process.platform !== 'linux' || process.getuid() !== 0;
+import { commandWithOwnLogs, logsOf, noMounts } from './own-logs.mjs';
 
 describe('the audit log of three nodes', { skip: noMounts && 'needs Linux and root' }, () => {
   let cluster;
@@ -28,10 +20,9 @@ describe('the audit log of three nodes', { skip: noMounts && 'needs Linux and ro
     const { auth } = await ask(cluster.nodes[0], 'POST', 'auth/token/create', { policies: ['searcher'] }, options);
     return auth.client_token;
   };
-  const logsOf = (node) => `${node.folder}-logs`;
 
   before(async () => {
-    cluster = await Cluster.start({ nodes: 3, command });
+    cluster = await Cluster.start({ nodes: 3, command: commandWithOwnLogs() });
     await cluster.mountKv();
     for (const node of cluster.nodes) mkdirSync(logsOf(node), { recursive: true });
   });

@@ -14,6 +14,7 @@ const IN_EACH_NAMESPACE: readonly string[] = [
   'events/subscribe',
   'events/webhooks',
   'ha-status',
+  'incidents',
   'internal/audit/search',
   'internal/counters/activity',
   'internal/counters/entities',

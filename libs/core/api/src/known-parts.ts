@@ -2,7 +2,7 @@ import type { AuditLogs } from './audit.ts';
 import type { Authorizer } from './authorizer.ts';
 import type { EventSender } from './events.ts';
 import type { ExternalPlugins } from './external-plugins.ts';
-import type { LeaseManager } from './leases.ts';
+import type { LeaseManager, LeasesByToken } from './leases.ts';
 import type { Mounts, RoutingTable } from './mount-table.ts';
 import type { NamespaceTree } from './namespaces.ts';
 import type { PolicyStore } from './policies.ts';
@@ -25,7 +25,7 @@ export interface KnownParts {
   readonly policies: PolicyStore;
   readonly quotas: Quotas;
   readonly mounts: Mounts;
-  readonly leases: LeaseManager;
+  readonly leases: LeaseManager & LeasesByToken;
   readonly tokens: TokenStore & TokenTaker;
   readonly wrapping: Wrapping & WrappingImport & TokenBelongings;
 }

@@ -50,6 +50,11 @@ export interface TokenLease {
   readonly isWrapping?: boolean;
 }
 
+/** Finds the leases of secrets by the token whose end revokes them. */
+export interface LeasesByToken {
+  ofToken(saltedTokenId: string): AsyncIterable<LeaseEntry>;
+}
+
 /**
  * Finds leases by their due time from an index in the store (`sys/expire/due/<time>/<id>`): start-up reads what is due
  * soon, not what exists. Revocation is retried with growing waits, at most so many at a time.

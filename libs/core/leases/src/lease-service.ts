@@ -307,6 +307,17 @@ export class LeaseService implements LeaseManager {
       await this.#revoker.makeDue(keys.map((key) => leaseNameOf(key, prefix)));
   }
 
+  /** See `LeasesByToken`. */
+  async *ofToken(saltedTokenId: string): AsyncGenerator<LeaseEntry> {
+    const { backend } = this.#deps;
+    const prefix = leasesOfToken(saltedTokenId);
+    for await (const keys of keyPages(backend, prefix, REVOKED_AT_ONCE))
+      for (const { namespaceId, id } of keys.map((key) => leaseNameOf(key, prefix))) {
+        const lease = await backend.getParsed(idKey(namespaceId, id), parseLease);
+        if (lease) yield lease;
+      }
+  }
+
   /** Leases that could not be revoked in many attempts. @param isDeep also those of namespaces below */
   irrevocable(limit: number, namespace = ROOT_NAMESPACE, isDeep = false): Promise<readonly LeaseEntry[]> {
     return this.#survey.irrevocable(limit, namespace, isDeep);

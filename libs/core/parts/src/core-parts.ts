@@ -1,5 +1,5 @@
 import { activity } from '@coffer/core-activity';
-import { audit, auditSearch } from '@coffer/core-audit';
+import { audit, auditSearch, incidents } from '@coffer/core-audit';
 import { events } from '@coffer/core-events';
 import { identity } from '@coffer/core-identity';
 import { leases } from '@coffer/core-leases';
@@ -33,6 +33,7 @@ export const CORE_PARTS = [
   evaluations,
   externalPlugins,
   identity,
+  incidents,
   leases,
   lockout,
   mfa,

@@ -1,5 +1,7 @@
+import { onceForEach } from '@coffer/kernel';
 import { mountPointOf, outcomeOf } from './log-entry.ts';
 import type { LogEntry, Outcome } from './log-entry.ts';
+import { callerKeysOf } from './traced-request.ts';
 
 /** Which entries are wanted; all that is said must hold. Plain data: it goes to other threads and nodes. */
 export interface EntryFilter {
@@ -27,6 +29,29 @@ export interface EntryFilter {
   readonly accessors?: readonly string[];
   /** The same of any other value, whatever its field. */
   readonly values?: readonly string[];
+  /** Requests of any of these callers. They are returned as `TracedRequest`s, which are not for clients. */
+  readonly callers?: Callers;
+}
+
+export interface Callers {
+  /** Tokens and accessors, as the lines have them. */
+  readonly keys: readonly string[];
+  readonly entityId?: string | undefined;
+}
+
+const keysOf = onceForEach(({ keys }: Callers): ReadonlySet<string> => new Set(keys));
+
+const isCaller = (entry: LogEntry, callers: Callers): boolean =>
+  (callers.entityId !== undefined && entry.auth?.entity_id === callers.entityId) ||
+  callerKeysOf(entry).some((key) => keysOf(callers).has(key));
+
+const CALLER_MEMBERS = /"(?:client_token|accessor|entity_id)":"([^"]+)"/g;
+
+/** One pass over the line, however many callers are wanted. */
+function namesCaller(line: string, callers: Callers): boolean {
+  for (const [, text = ''] of line.matchAll(CALLER_MEMBERS))
+    if (text === callers.entityId || keysOf(callers).has(text)) return true;
+  return false;
 }
 
 /** Searches would find themselves: they have the value in their own entries. */
@@ -39,6 +64,7 @@ const isPlain = (text: string): boolean => /^[\w/.:@-]+$/.test(text);
 export class LinePreview {
   readonly #needles: readonly string[];
   readonly #either: readonly string[];
+  readonly #callers: Callers | undefined;
   readonly #type: EntryFilter['type'];
 
   constructor(filter: EntryFilter) {
@@ -49,6 +75,8 @@ export class LinePreview {
       ...texts.filter((text) => text !== undefined && isPlain(text)),
     ] as string[];
     this.#type = type;
+    const { callers } = filter;
+    this.#callers = callers?.keys.every(isPlain) && isPlain(callers.entityId ?? '-') ? callers : undefined;
     const either = filter.values ?? filter.accessors ?? [];
     this.#either = either.every(isPlain) ? either : [];
   }
@@ -58,6 +86,7 @@ export class LinePreview {
     if (!line.includes(`"type":"${this.#type}"`) && (this.#type === 'request' || !line.includes('"error":')))
       return false;
     if (!this.#needles.every((needle) => line.includes(needle))) return false;
+    if (this.#callers && !namesCaller(line, this.#callers)) return false;
     return this.#either.length === 0 || this.#either.some((value) => line.includes(value));
   }
 }
@@ -81,6 +110,7 @@ export function fits(entry: LogEntry, filter: EntryFilter): boolean {
     same(filter.displayName, auth?.display_name) &&
     (outcome === undefined || outcomeOf(entry) === outcome) &&
     (!accessors || accessors.includes(auth?.accessor ?? request.client_token_accessor ?? '')) &&
+    (!filter.callers || isCaller(entry, filter.callers)) &&
     (!values || (request.path !== SEARCH_PATH && hasValue(entry, values)))
   );
 }

@@ -8,6 +8,7 @@ import { outcomeOf, shownOf } from './log-entry.ts';
 import type { LogEntry, Outcome } from './log-entry.ts';
 import { endOfLine, endOfTime, identify, newestFirst, openLog } from './log-file.ts';
 import type { LogFile } from './log-file.ts';
+import { tracedOf } from './traced-request.ts';
 
 /** All lines of a file before an offset, and all older files. */
 export interface LogPlace {
@@ -49,6 +50,10 @@ export interface Scan {
   readonly missed: number;
   /** Files that could not be read. */
   readonly unread: number;
+  /** The time of the first line of the oldest file; absent without files. */
+  readonly oldestMs?: number | undefined;
+  /** When a device that wrote these files was last disabled, of the lines read: earlier HMACs have another key. */
+  readonly disabledMs?: number | undefined;
 }
 
 /**
@@ -68,6 +73,7 @@ class Scanner {
   readonly #found: FoundLine[] = [];
   #next: LogPlace | undefined;
   #reachedMs: number | undefined;
+  #disabledMs: number | undefined;
   #bytes = 0;
   #damaged = 0;
   #missed = 0;
@@ -112,8 +118,9 @@ class Scanner {
         this.#next = undefined;
         return false;
       }
-      if (text.startsWith('"type":"gap"', text.indexOf(',', begin) + 1))
-        this.#missed += missingLines(text.slice(begin));
+      const typeAt = text.indexOf(',', begin) + 1;
+      if (text.startsWith('"type":"gap"', typeAt)) this.#missed += missingLines(text.slice(begin));
+      else if (text.startsWith('"type":"disabled"', typeAt)) this.#disabledMs ??= timeMs;
       else if (this.#preview.mayFit(text)) this.#judge(text.slice(begin), at + text.length, earlier);
     }
     const isFull = this.#found.length >= this.#order.limit || this.#bytes >= BYTES_MAX;
@@ -128,14 +135,14 @@ class Scanner {
       // Only lines with the wanted texts come here: to a namespace the number would tell what lines of others say.
       if (this.#order.filter.namespacePath === '') this.#damaged++;
     } else if (this.#next && fits(entry, this.#order.filter) && !repeatsRefusal(entry, earlier)) {
-      const shown = JSON.stringify(shownOf(entry));
+      const shown = JSON.stringify(this.#order.filter.callers ? tracedOf(entry) : shownOf(entry));
       const timeMs = Date.parse(entry.time ?? '');
       this.#found.push({ timeMs, outcome: outcomeOf(entry), text: shown, here: { ...this.#next, end } });
       this.#bytes += shown.length;
     }
   }
 
-  result(unread: number): Scan {
+  result(unread: number, oldestMs: number | undefined): Scan {
     return {
       found: this.#found,
       next: this.#next,
@@ -143,6 +150,8 @@ class Scanner {
       damaged: this.#damaged,
       missed: this.#missed,
       unread,
+      oldestMs,
+      disabledMs: this.#disabledMs,
     };
   }
 }
@@ -187,7 +196,7 @@ export function scanLogs(paths: readonly string[], order: ScanOrder): Scan {
     const end = from && index === known ? Math.min(from.end, file.size) : file.size;
     if (!scanner.read(file, end, index === 0)) break;
   }
-  return scanner.result(unread);
+  return scanner.result(unread, files.at(-1)?.firstMs);
 }
 
 export const scanningLogs = offLoopWork(import.meta.url, scanLogs);

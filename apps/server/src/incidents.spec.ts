@@ -1,0 +1,306 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { TestServer, until } from './access/test-server.fixture.ts';
+
+// One node. e2e/cluster/incident.test.mjs has three, with leases and static roles.
+
+/** The members that the tests read. */
+interface IncidentReport {
+  readonly generated_time: string;
+  readonly warnings: readonly string[];
+  readonly nodes: readonly Readonly<Record<'start_time' | 'end_time', string>>[];
+  readonly tokens: readonly Readonly<Record<'type' | 'status', string>>[];
+  readonly secrets: readonly Readonly<Record<'path' | 'status', string>>[];
+  readonly requests: readonly Readonly<
+    Record<'time' | 'token_label' | 'operation' | 'namespace' | 'path' | 'outcome', string>
+  >[];
+}
+
+const REPORT = 'sys/incidents/report';
+const RESPOND = 'sys/incidents/respond';
+const VALUE = 'canary-51c2';
+const APP = `path "kv*" { capabilities = ["create", "read", "update"] }
+path "auth/token/*" { capabilities = ["update"] }
+path "sys/secrets/copy" { capabilities = ["update"] }`;
+const SUDO = 'path "sys/incidents/*" { capabilities = ["read", "list", "update", "sudo"] }';
+
+let server: TestServer;
+let policies = 0;
+const folder = mkdtempSync(join(tmpdir(), 'coffer-incidents-'));
+
+async function tokenWith(policy: string, namespace = ''): Promise<{ client_token: string; accessor: string }> {
+  const name = `p${String(policies++)}`;
+  await server.write(`${namespace}sys/policies/acl/${name}`, { policy });
+  return (await server.write(`${namespace}auth/token/create`, { policies: [name] })).auth;
+}
+
+const appToken = async (namespace = ''): Promise<string> => (await tokenWith(APP, namespace)).client_token;
+const child = async (token: string, body = {}, path = 'auth/token/create'): Promise<string> =>
+  (await server.write(path, body, token)).auth.client_token;
+const put = (path: string, token?: string): Promise<unknown> => server.write(path, { data: { key: VALUE } }, token);
+const read = (path: string, token: string): Promise<unknown> => server.must({ path, token });
+const isValid = async (token: string): Promise<boolean> =>
+  (await server.call({ path: 'auth/token/lookup-self', token })).status === 200;
+const run = async (path: string, body: object, token?: string): Promise<IncidentReport> =>
+  (await server.write(path, body, token)).data as unknown as IncidentReport;
+const readsOf = ({ requests }: IncidentReport): readonly string[] =>
+  requests.filter(({ operation }) => operation === 'read').map(({ namespace, path }) => namespace + path);
+const statuses = (rows: readonly { status: string }[]): readonly string[] => rows.map(({ status }) => status);
+const isExposed = async (path: string, namespace = ''): Promise<unknown> =>
+  (await server.must({ path: `${namespace}sys/incidents/exposed/${path}` })).data.exposed;
+
+beforeAll(async () => {
+  server = await TestServer.start();
+  for (const name of ['one', 'two']) await server.write(`sys/namespaces/${name}`);
+  for (const namespace of ['', 'one/', 'two/']) await server.write(`${namespace}sys/mounts/kv`, { type: 'kv-v2' });
+  for (const path of ['kv/data/a', 'kv/data/b', 'one/kv/data/a', 'two/kv/data/a']) await put(path);
+}, 120_000);
+
+afterAll(async () => {
+  await server.stop();
+  rmSync(folder, { recursive: true });
+});
+
+describe('the report', () => {
+  it('follows wrapped, batch and orphan children, and not a token that was only renewed', async () => {
+    const [leaked, other] = [await appToken(), await appToken()];
+    const headers = { 'x-vault-wrap-ttl': '1h' };
+    const wrapped = await server.must({ method: 'POST', path: 'auth/token/create', token: leaked, headers, body: {} });
+    const children = [
+      await child(wrapped.wrap_info.token, {}, 'sys/wrapping/unwrap'),
+      await child(leaked, { type: 'batch' }),
+      await child(leaked, {}, 'auth/token/create-orphan'),
+    ];
+    for (const token of children) await read('kv/data/a', token);
+    await server.write('auth/token/renew', { token: other }, leaked);
+    await read('kv/data/b', other);
+    const report = await run(REPORT, { token: leaked });
+    expect(readsOf(report)).toEqual(['kv/data/a', 'kv/data/a', 'kv/data/a']);
+    expect(report.tokens.map(({ type, status }) => `${type} ${status}`).sort()).toEqual([
+      ...['batch irrevocable', 'service active', 'service active', 'service active', 'wrapping inactive'],
+    ]);
+    expect(await isValid(leaked)).toBe(true);
+    expect(await isExposed('kv/a')).toBe(false);
+  });
+
+  it('finds a revoked token by its accessor, with its later attempts', async () => {
+    const { client_token: leaked, accessor } = await tokenWith(APP);
+    await read('kv/data/a', await child(leaked));
+    await server.write('auth/token/revoke', { token: leaked });
+    await server.call({ path: 'kv/data/b', token: leaked });
+    const { requests, tokens } = await run(REPORT, { accessor });
+    expect(requests.map(({ token_label: label, path, outcome }) => [label, path, outcome])).toEqual([
+      ['token-1', 'auth/token/create', 'fine'],
+      ['token-2', 'kv/data/a', 'fine'],
+      ['token-1', 'kv/data/b', 'refused'],
+    ]);
+    expect(tokens).toMatchObject([{ status: 'inactive' }, { status: 'inactive', parent: 'token-1' }]);
+  });
+
+  it.each(['log_raw', 'hmac_accessor'])('shows no token, accessor or value from a device with %s', async (option) => {
+    const { client_token: leaked, accessor } = await tokenWith(APP);
+    const older = await child(leaked);
+    const options = { file_path: join(folder, `${option}.log`), [option]: String(option === 'log_raw') };
+    await server.write(`sys/audit/${option}`, { type: 'file', options });
+    const orphan = await child(older, {}, 'auth/token/create-orphan');
+    await read('kv/data/a', orphan);
+    await server.call({ path: `kv/data/${orphan}`, token: leaked });
+    const report = await run(REPORT, { token: leaked, device: option });
+    await server.must({ method: 'DELETE', path: `sys/audit/${option}` });
+    expect(readsOf(report)).toEqual(['kv/data/a', 'kv/data/[redacted]']);
+    expect(statuses(report.tokens)).toEqual(['active', 'active', 'active']);
+    for (const text of [leaked, older, orphan, accessor, VALUE]) expect(JSON.stringify(report)).not.toContain(text);
+  });
+
+  it('does not claim to cover entries that were hashed with an earlier key', async () => {
+    const leaked = await appToken();
+    const device = { type: 'file', options: { file_path: join(folder, 'again.log') } };
+    await server.write('sys/audit/again', device);
+    await read('kv/data/a', leaked);
+    const readTime = (await run(REPORT, { token: leaked, device: 'again' })).requests[0]?.time ?? '';
+    await server.must({ method: 'DELETE', path: 'sys/audit/again' });
+    await server.write('sys/audit/again', device);
+    const { requests, nodes } = await run(REPORT, { token: leaked, device: 'again' });
+    await server.must({ method: 'DELETE', path: 'sys/audit/again' });
+    expect(requests).toEqual([]);
+    expect(Date.parse(nodes[0]?.start_time ?? '')).toBeGreaterThan(Date.parse(readTime));
+  });
+
+  it('keeps to a period', async () => {
+    const leaked = await appToken();
+    await read('kv/data/a', leaked);
+    const end = (await run(REPORT, { token: leaked })).requests[0]?.time ?? '';
+    const start = (await run(REPORT, { token: leaked })).generated_time;
+    await read('kv/data/b', leaked);
+    const later = await run(REPORT, { token: leaked, start_time: start });
+    expect([readsOf(later), later.nodes[0]?.start_time]).toEqual([['kv/data/b'], start]);
+    const earlier = await run(REPORT, { token: leaked, end_time: end });
+    expect([readsOf(earlier), earlier.nodes[0]?.end_time]).toEqual([['kv/data/a'], end]);
+  });
+
+  it('is CSV in which no cell is a formula', async () => {
+    const leaked = await appToken();
+    await server.call({ path: encodeURIComponent('=cmd("a,b")'), token: leaked });
+    const { text, headers } = await server.call({
+      method: 'POST',
+      path: REPORT,
+      body: { token: leaked, format: 'csv' },
+    });
+    expect(headers['content-type']).toMatch(/^text\/csv/);
+    expect(text).toMatch(/^record,time,.*\r\nreport,.*,complete,/);
+    expect(text).toContain(`,read,,"'=cmd(""a,b"")",,refused,`);
+  });
+
+  it('warns if nothing matches', async () => {
+    expect((await run(REPORT, { accessor: 'mistyped' })).warnings.join()).toContain('no audit entry matches');
+  });
+});
+
+describe('the response', () => {
+  it('revokes all tokens of an entity, and those they made for none', async () => {
+    await server.write('sys/policies/acl/app', { policy: APP });
+    await server.write('sys/auth/userpass', { type: 'userpass' });
+    const login = async (name: string): Promise<{ client_token: string; entity_id: string }> => {
+      await server.write(`auth/userpass/users/${name}`, { password: 'p', token_policies: 'app' });
+      return (await server.write(`auth/userpass/login/${name}`, { password: 'p' }, '')).auth;
+    };
+    const [first, second, bob] = [await login('ann'), await login('ann'), await login('bob')];
+    const orphan = await child(first.client_token, {}, 'auth/token/create-orphan');
+    await read('kv/data/a', orphan);
+    await read('kv/data/b', bob.client_token);
+    const report = await run(RESPOND, { entity_id: first.entity_id, mark: false });
+    expect(readsOf(report)).toEqual(['kv/data/a']);
+    expect(statuses(report.tokens)).toEqual(['revoked', 'revoked', 'revoked']);
+    expect(statuses(report.secrets)).toEqual(['pending']);
+    const tokens = [first.client_token, second.client_token, orphan, bob.client_token];
+    expect(await Promise.all(tokens.map(isValid))).toEqual([false, false, false, true]);
+  });
+
+  it('marks a secret until somebody else writes a new version', async () => {
+    const leaked = await appToken();
+    await server.write('sys/mounts/kv2', { type: 'kv-v2' });
+    for (const name of ['copied', 'kept', 'own', 'recreated', 'replaced', 'unread']) await put(`kv2/data/${name}`);
+    for (const name of ['kept', 'own', 'recreated', 'replaced']) await read(`kv2/data/${name}`, leaked);
+    await read('kv2/metadata/unread', leaked);
+    await server.call({ path: 'kv2/unread', token: leaked });
+    await server.write('sys/secrets/copy', { from: 'kv2/copied', to: 'kv2/copy' }, leaked);
+    await put('kv2/data/own', leaked);
+    await put('kv2/data/replaced');
+    const { secrets, tokens } = await run(RESPOND, { token: leaked, revoke: false });
+    expect(statuses(tokens)).toEqual(['active']);
+    expect(secrets.map(({ path, status }) => `${path} ${status}`)).toEqual([
+      ...[
+        'kv2/copied exposed',
+        'kv2/kept exposed',
+        'kv2/own exposed',
+        'kv2/recreated exposed',
+        'kv2/replaced replaced',
+      ],
+    ]);
+    const page = async (query: string): Promise<unknown> =>
+      (await server.must({ path: `sys/incidents/exposed?list=true&${query}` })).data.keys;
+    expect(await page('after=kv2/copied&limit=2')).toEqual(['kv2/kept', 'kv2/own']);
+    await put('kv2/data/own');
+    await server.write('kv2/metadata/kept', { max_versions: 3 });
+    await server.must({ method: 'DELETE', path: 'kv2/metadata/recreated' });
+    await put('kv2/data/recreated');
+    expect(await page('')).toEqual(['kv2/copied', 'kv2/kept']);
+    expect([await isExposed('kv2/kept'), await isExposed('kv2/own')]).toEqual([true, false]);
+  });
+
+  it('marks a secret of KV version 1 until its data changes, also across an upgrade', async () => {
+    const leaked = await appToken();
+    await server.write('sys/mounts/kv1', { type: 'kv' });
+    for (const name of ['changed', 'same']) await put(`kv1/${name}`).then(() => read(`kv1/${name}`, leaked));
+    await run(RESPOND, { token: leaked });
+    const late = await appToken();
+    await put('kv1/unmarked').then(() => read('kv1/unmarked', late));
+    await put('kv1/same');
+    await server.write('kv1/changed', { key: 'new' });
+    expect([await isExposed('kv1/same'), await isExposed('kv1/changed')]).toEqual([true, false]);
+    await server.write('sys/mounts/kv1/tune', { options: { version: '2' } });
+    await until('the upgrade ends', async () => (await server.call({ path: 'kv1/data/same' })).status === 200);
+    expect(await isExposed('kv1/same')).toBe(true);
+    expect((await run(REPORT, { token: late })).secrets).toMatchObject([{ path: 'kv1/unmarked', status: 'pending' }]);
+  });
+
+  it('does not revoke its own caller', async () => {
+    const leaked = (await tokenWith(`${APP}\n${SUDO}`)).client_token;
+    const { status, text } = await server.call({
+      method: 'POST',
+      path: RESPOND,
+      body: { token: leaked },
+      token: await child(leaked),
+    });
+    expect([status, text]).toEqual([400, expect.stringContaining('your own token')]);
+    expect(await isValid(leaked)).toBe(true);
+  });
+});
+
+describe('a caller', () => {
+  it('needs sudo on every path', async () => {
+    const token = (await tokenWith(SUDO.replace(', "sudo"', ''))).client_token;
+    const calls = [
+      ...[REPORT, RESPOND].map((path) => ({ method: 'POST', path, body: { accessor: 'a' } })),
+      ...['sys/incidents/exposed?list=true', 'sys/incidents/exposed/kv/a'].map((path) => ({ path })),
+    ];
+    const allowed = (await tokenWith(SUDO)).client_token;
+    for (const call of calls) {
+      expect((await server.call({ ...call, token })).status).toBe(403);
+      expect((await server.call({ ...call, token: allowed })).status).toBe(200);
+    }
+  });
+
+  it('revokes only what its policies allow, and the audit log has the attempt', async () => {
+    const leaked = await appToken();
+    const token = (await tokenWith(SUDO)).client_token;
+    const headers = { 'x-test-label': 'narrow' };
+    const { data } = await server.must({ method: 'POST', path: RESPOND, body: { token: leaked }, token, headers });
+    expect(data.tokens).toMatchObject([{ status: 'failed', error: expect.stringContaining('permission denied') }]);
+    expect(await isValid(leaked)).toBe(true);
+    const responses = server.audited('narrow').filter(({ type }) => type === 'response');
+    expect(responses.map(({ request }) => request.path)).toEqual(['auth/token/revoke-accessor', RESPOND]);
+  });
+
+  it('stays within its namespace', async () => {
+    const admin = (await tokenWith('path "*" { capabilities = ["update", "sudo"] }', 'one/')).client_token;
+    const everywhere = (await tokenWith('path "*" { capabilities = ["read"] }')).client_token;
+    const [own, sibling] = [await appToken('one/'), await appToken('two/')];
+    for (const namespace of ['', 'one/', 'two/']) await read(`${namespace}kv/data/a`, everywhere);
+    await read('two/kv/data/a', sibling);
+    expect(readsOf(await run(`one/${RESPOND}`, { token: everywhere }, admin))).toEqual(['one/kv/data/a']);
+    expect(await run(`one/${RESPOND}`, { token: sibling }, admin)).toMatchObject({
+      requests: [],
+      tokens: [{ type: '' }],
+    });
+    expect([await isExposed('kv/a', 'one/'), await isExposed('kv/a', 'two/')]).toEqual([true, false]);
+    expect(statuses((await run(`one/${RESPOND}`, { token: own }, admin)).tokens)).toEqual(['revoked']);
+    // From above, both tokens are still there to be revoked.
+    for (const token of [sibling, everywhere])
+      expect(statuses((await run(RESPOND, { token })).tokens)).toEqual(['revoked']);
+    expect(await isExposed('kv/a', 'two/')).toBe(true);
+  });
+
+  it.each([
+    [{}, 'exactly one of token, accessor and entity_id'],
+    [{ token: ' ' }, 'exactly one of'],
+    [{ token: 'a', entity_id: 'b' }, 'exactly one of'],
+    [{ token: { a: 1 } }, 'token'],
+    [{ accessor: 'a'.repeat(70_000) }, 'accessor has more than'],
+    [{ token: 'a', format: 'xml' }, 'format'],
+    [{ token: 'a', start_time: 'yesterday' }, 'start_time'],
+    [{ token: 'a', start_time: 2000, end_time: 1000 }, 'start_time must not be after end_time'],
+    [{ token: 'a', device: 'none' }, 'device'],
+  ])('is told what is wrong with bad input (%#)', async (body, message) => {
+    for (const path of [REPORT, RESPOND]) {
+      const { status, text } = await server.call({ method: 'POST', path, body });
+      expect([status, text]).toEqual([400, expect.stringContaining(message)]);
+    }
+  });
+
+  it('is told of a bad limit, and of a path outside of KV', async () => {
+    expect((await server.call({ path: 'sys/incidents/exposed?list=true&limit=0' })).text).toContain('limit must be');
+    expect((await server.call({ path: 'sys/incidents/exposed/sys/a' })).text).toContain('not in a KV mount');
+  });
+});

@@ -1,0 +1,23 @@
+/** Gives each node of a test cluster its own directory at `CLUSTER_FOLDER/logs`, by a mount namespace. */
+import { serverCommand } from '../program.mjs';
+
+/** All nodes are told the same path: each sees its own folder there. */
+const SEE_OWN_FOLDER = `for config; do :; done
+config=\${config#-config=}
+logs=$(dirname "$config")/logs
+mkdir -p "$logs" "\${config%.hcl}-logs" && mount --bind "\${config%.hcl}-logs" "$logs" && exec "$@"`;
+export const commandWithOwnLogs = () => [
+  'unshare',
+  '-m',
+  '--propagation',
+  'private',
+  'sh',
+  '-c',
+  SEE_OWN_FOLDER,
+  'sh',
+  ...serverCommand(),
+];
+export const noMounts = process.platform !== 'linux' || process.getuid() !== 0;
+
+/** Where a node's logs are, seen from outside. */
+export const logsOf = (node) => `${node.folder}-logs`;

@@ -1,0 +1,128 @@
+import { coreContext } from '@coffer/core-api';
+import { Secret, assert } from '@coffer/kernel';
+import { badRequest, definePath, field } from '@coffer/sdk';
+import type { FieldValues, PathDeclaration, Response } from '@coffer/sdk';
+import { exposedSecrets, markOf } from './exposure-marks.ts';
+import type { ExposureMark } from './exposure-marks.ts';
+import { timeOf } from './incident-report.ts';
+import type { IncidentReport } from './incident-report.ts';
+import type { IncidentQuery, IncidentService } from './incident-service.ts';
+import { reportCsv } from './report-csv.ts';
+
+const LIMIT_MAX = 1000;
+/** Longer than any token that the server accepts. */
+const SUBJECT_LENGTH_MAX = 65_536;
+
+const reportFields = {
+  token: field.string('The leaked token. It may have expired or been revoked.', { secret: true }),
+  accessor: field.string('Accessor of the leaked token.', { secret: true }),
+  entity_id: field.string('ID of a compromised entity: all its tokens count as leaked.'),
+  start_time: field.time('Ignore audit entries before this time, in RFC 3339 or Unix seconds.'),
+  end_time: field.time('Ignore audit entries after this time.'),
+  device: field.string('Audit device to search. Default: a device that writes to files.'),
+  format: field.string('Format of the report.', { default: 'json', allowedValues: ['json', 'csv'] }),
+};
+
+/** @throws RequestError `bad-request` */
+function queryOf(fields: FieldValues<typeof reportFields>): IncidentQuery {
+  const { start_time: sinceMs, end_time: untilMs, device, format } = fields;
+  if (format !== 'json' && format !== 'csv') throw badRequest('format: expected json or csv');
+  if (sinceMs !== undefined && untilMs !== undefined && sinceMs > untilMs)
+    throw badRequest('start_time must not be after end_time');
+  const [name, ...others] = (['token', 'accessor', 'entity_id'] as const).filter((each) => fields[each]?.trim());
+  if (name === undefined || others.length > 0) throw badRequest('set exactly one of token, accessor and entity_id');
+  const text = fields[name]?.trim() ?? '';
+  if (text.length > SUBJECT_LENGTH_MAX)
+    throw badRequest(`${name} has more than ${String(SUBJECT_LENGTH_MAX)} characters`);
+  const subject = { type: name === 'entity_id' ? 'entity' : name, value: new Secret(text) } as const;
+  return { subject, sinceMs, untilMs, device: device === '' ? undefined : device };
+}
+
+function rendered(report: IncidentReport, format: string): Response {
+  if (format === 'csv')
+    return { raw: { status: 200, contentType: 'text/csv; charset=utf-8', body: reportCsv(report) } };
+  return { data: { ...report }, ...(report.warnings.length > 0 ? { warnings: report.warnings } : {}) };
+}
+
+const shownMark = ({ readMs, markedMs }: ExposureMark): Readonly<Record<string, string>> => ({
+  read_time: timeOf(readMs),
+  marked_time: timeOf(markedMs),
+});
+
+/** `sys/incidents/…`. The subject comes in a body, since it may be a token. */
+export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
+  definePath('incidents/report', {
+    fields: reportFields,
+    help: {
+      synopsis: 'Reports what a token, accessor or entity and its child tokens did.',
+      description: 'Searches the audit logs of all nodes, and previews sys/incidents/respond. Changes nothing.',
+    },
+    sudo: true,
+    update: {
+      summary: 'Report on a leaked token',
+      handler: async (service: IncidentService, fields, context): Promise<Response> =>
+        rendered(await service.handle(queryOf(fields), coreContext(context)), fields.format),
+    },
+  }),
+  definePath('incidents/respond', {
+    fields: {
+      ...reportFields,
+      revoke: field.bool('Revoke the tokens and their leases.', { default: true }),
+      rotate: field.bool('Rotate the static roles whose credentials were read.', { default: true }),
+      mark: field.bool('Mark the KV secrets that were read as exposed.', { default: true }),
+    },
+    help: {
+      synopsis:
+        'Revokes leaked tokens and their leases, rotates the static roles and marks the secrets that they read.',
+      description:
+        "Each revocation and rotation is authorized by the caller's policies, and audited. The response is the " +
+        'report, with the result of each action.',
+    },
+    sudo: true,
+    update: {
+      summary: 'Respond to a leaked token',
+      handler: (service: IncidentService, fields, context): Response => {
+        const query = queryOf(fields);
+        const { revoke, rotate, mark, format } = fields;
+        const core = coreContext(context);
+        const { subrequest } = core;
+        assert(subrequest !== undefined, 'a path of sys/ that needs sudo may make subrequests');
+        const actions = { revoke, rotate, mark, subrequest };
+        return { afterCommit: async () => rendered(await service.handle(query, core, actions), format) };
+      },
+    },
+  }),
+  definePath('incidents/exposed', {
+    fields: {
+      after: field.string('Return only paths after this one: the last path of the previous page.', { default: '' }),
+      limit: field.int(`Maximum number of paths, up to ${String(LIMIT_MAX)}.`, { default: LIMIT_MAX }),
+    },
+    help: { synopsis: 'Lists the KV secrets of the namespace that are marked as exposed.' },
+    sudo: true,
+    list: {
+      summary: 'List exposed secrets',
+      handler: async ({ router }: IncidentService, { after, limit }, { request }): Promise<Response> => {
+        if (limit < 1 || limit > LIMIT_MAX) throw badRequest(`limit must be from 1 to ${String(LIMIT_MAX)}`);
+        const found = new Map<string, unknown>();
+        for await (const [path, mark] of exposedSecrets(router, request.namespace, after))
+          if (found.set(path, shownMark(mark)).size === limit) break;
+        return { data: { keys: [...found.keys()], key_info: Object.fromEntries(found) } };
+      },
+    },
+  }),
+  definePath('incidents/exposed/:path+', {
+    fields: { path: field.name('Mount and name of the secret, such as secret/app/db.') },
+    help: { synopsis: 'Tells whether a KV secret is marked as exposed. A new version ends the mark.' },
+    sudo: true,
+    read: {
+      summary: 'Read the exposure mark of a secret',
+      handler: async ({ router }: IncidentService, { path }, { request }): Promise<Response> => {
+        const mount = router.mount(request.namespace, path);
+        const tree = mount?.type.secrets;
+        if (!mount || !tree) throw badRequest(`path "${path}" is not in a KV mount of this namespace`);
+        const mark = await markOf(tree, mount.context.view, path.slice(mount.prefix.length));
+        return { data: { exposed: mark !== undefined, ...(mark && shownMark(mark)) } };
+      },
+    },
+  }),
+];

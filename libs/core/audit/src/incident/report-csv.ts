@@ -1,0 +1,36 @@
+import { csvCell } from '@coffer/core-api';
+import type { IncidentReport } from './incident-report.ts';
+
+const COLUMNS = [
+  ...['record', 'time', 'end_time', 'node_id', 'token_label', 'parent', 'type', 'display_name', 'entity_id'],
+  ...['operation', 'namespace', 'path', 'lease_id', 'status', 'remote_address', 'request_id', 'detail'],
+] as const;
+
+type Row = Partial<Record<(typeof COLUMNS)[number], string | null | undefined>>;
+
+/** The whole report as one table (RFC 4180). The column `record` tells the kind of each row. */
+export function reportCsv(report: IncidentReport): string {
+  const rows: readonly Row[] = [
+    {
+      record: 'report',
+      time: report.generated_time,
+      type: report.subject_type,
+      status: report.complete ? 'complete' : 'incomplete',
+      detail: `audit device ${report.device}`,
+    },
+    ...report.warnings.map((detail) => ({ record: 'warning', detail })),
+    ...report.nodes.map(({ node_id, responded, start_time: time, end_time }) => {
+      return { record: 'node', node_id, time, end_time, status: responded ? 'responded' : 'no response' };
+    }),
+    ...report.tokens.map((row) => {
+      const { label, issue_time: time, expire_time: end_time, error: detail } = row;
+      return { ...row, record: 'token', token_label: label, time, end_time, detail };
+    }),
+    ...report.leases.map((row) => ({ ...row, record: 'lease', detail: row.error })),
+    ...report.static_roles.map((row) => ({ ...row, record: 'static_role', time: row.read_time, detail: row.error })),
+    ...report.secrets.map((row) => ({ ...row, record: 'secret', time: row.read_time, detail: row.error })),
+    ...report.requests.map((row) => ({ ...row, record: 'request', status: row.outcome })),
+  ];
+  const lines = rows.map((row) => COLUMNS.map((column) => csvCell(row[column] ?? '')).join(','));
+  return `${[COLUMNS.join(','), ...lines].join('\r\n')}\r\n`;
+}

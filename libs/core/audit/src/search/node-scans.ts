@@ -1,0 +1,107 @@
+import type { AuditLogs, OffLoop, OtherNodes } from '@coffer/core-api';
+import { within } from '@coffer/kernel';
+import type { Clock, Log } from '@coffer/kernel';
+import type { Cursor } from './cursor.ts';
+import type { NodeScan } from './merge-scans.ts';
+import { scanningLogs } from './scan-logs.work.ts';
+import type { Scan, ScanOrder } from './scan-logs.work.ts';
+
+export interface NodeScansDeps {
+  readonly audit: AuditLogs;
+  readonly otherNodes: OtherNodes;
+  readonly fileReads: OffLoop;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+/** What one node is asked by the one that has the request. */
+interface NodeQuestion {
+  readonly device: string;
+  readonly order: ScanOrder;
+}
+
+/** How long each node reads for a page. What it has not reached then is for the next one. */
+export const WORK_MS = 1000;
+/** A disk or a node that does not answer keeps nobody waiting for longer. On a busy machine the thread begins late. */
+const ANSWER_MS_MAX = 15_000;
+
+/** Has every node scan one page of its own audit files. Callers run one `scanAll` at a time. */
+export class NodeScans {
+  readonly #deps: NodeScansDeps;
+  readonly #kind: string;
+  /** Whether this node reads its files, which lasts as long as a disk hangs. */
+  #isReading = false;
+
+  /** @param kind names the cluster call; a node of a version that does not know it counts as silent */
+  constructor(deps: NodeScansDeps, kind: string) {
+    this.#deps = deps;
+    this.#kind = kind;
+  }
+
+  start(): void {
+    this.#deps.otherNodes.answer(this.#kind, async (told) => {
+      // A member of this cluster wrote it: mutual TLS vouches for the form.
+      const question = JSON.parse(Buffer.from(told).toString('utf8')) as NodeQuestion;
+      return Buffer.from(JSON.stringify(await this.#scan(question)));
+    });
+  }
+
+  /** On the active node. @returns also the IDs of the nodes that did not respond */
+  async scanAll(
+    cursor: Cursor | undefined,
+    questionFor: (from: ScanOrder['from'], untilMs: number | undefined) => NodeQuestion,
+  ): Promise<{ readonly scans: readonly NodeScan[]; readonly silent: readonly string[] }> {
+    const { otherNodes, clock, log } = this.#deps;
+    const silent: string[] = [];
+    const ask = async (
+      nodeId: string,
+      scan: (question: NodeQuestion) => Promise<Scan>,
+    ): Promise<readonly NodeScan[]> => {
+      const place = cursor && Object.hasOwn(cursor.nodes, nodeId) ? cursor.nodes[nodeId] : undefined;
+      if (place === null) return [];
+      try {
+        return [{ nodeId, scan: await scan(questionFor(place, place ? undefined : cursor?.untilMs)) }];
+      } catch (error) {
+        log.warn('a node could not search its audit log', { nodeId, error });
+        silent.push(nodeId);
+        return [];
+      }
+    };
+    const own = ask(otherNodes.nodeId, (question) => this.#scan(question));
+    const others = otherNodes.list().map((node) =>
+      ask(node.nodeId, async (question) => {
+        const told = Buffer.from(JSON.stringify(question));
+        const late = new Error('timed out waiting for a response');
+        const answer = await within(clock, ANSWER_MS_MAX, late, (signal) =>
+          otherNodes.askNode(node, this.#kind, told, signal),
+        );
+        return JSON.parse(Buffer.from(answer).toString('utf8')) as Scan;
+      }),
+    );
+    return { scans: (await Promise.all([own, ...others])).flat(), silent };
+  }
+
+  /** On each node. @throws Error where the device does not work here, or its disk does not answer */
+  async #scan(question: NodeQuestion): Promise<Scan> {
+    // Each look at a disk that hangs would take one more of the threads that the storage needs.
+    if (this.#isReading) throw new Error("the previous search is still waiting for the audit device's disk");
+    const late = new Error("the audit device's disk is not responding");
+    return within(this.#deps.clock, ANSWER_MS_MAX, late, async (signal) => {
+      const { promise, reject } = Promise.withResolvers<never>();
+      signal.addEventListener('abort', () => reject(late), { once: true });
+      return Promise.race([this.#read(question), promise]);
+    });
+  }
+
+  async #read({ device, order }: NodeQuestion): Promise<Scan> {
+    const { audit, fileReads } = this.#deps;
+    this.#isReading = true;
+    try {
+      const files = await audit.files(device);
+      if (!files) throw new Error(`the audit device ${device} is not open`);
+      return await fileReads.run(scanningLogs, [files, order]);
+    } finally {
+      this.#isReading = false;
+    }
+  }
+}

@@ -1,0 +1,41 @@
+import type { AuditDeviceRecord, AuditLogs } from '@coffer/core-api';
+import { badRequest } from '@coffer/sdk';
+import { isJsonx, isTrue } from '../device-options.ts';
+
+const isJson = ({ options }: AuditDeviceRecord): boolean => !isJsonx(options);
+
+const NO_FILES =
+  'no audit device writes to searchable files: enable one, such as ' +
+  '"coffer audit enable file file_path=/var/log/coffer/audit.log"';
+
+/** What a text may look like in the lines of a device: hashed, or also in clear. */
+export function loggedForms(audit: AuditLogs, device: AuditDeviceRecord, text: string): readonly string[] {
+  const { log_raw: raw, hmac_accessor: hashed } = device.options;
+  const inClear = isTrue(raw) || (hashed !== undefined && !isTrue(hashed));
+  return [audit.hash(device.path, text), ...(inClear ? [text] : [])];
+}
+
+/** The one that is asked for, else one that keeps files, best with hashes and whole entries. @throws RequestError */
+export async function searchableDevice(audit: AuditLogs, name: string | undefined): Promise<AuditDeviceRecord> {
+  // Where the folder cannot be read, the search says so for this node; others may have theirs.
+  const keepsFiles = (path: string): Promise<boolean> =>
+    audit.files(path).then(
+      (files) => files !== undefined && files.length > 0,
+      () => true,
+    );
+  const kept: AuditDeviceRecord[] = [];
+  for (const device of audit.list()) if (isJson(device) && (await keepsFiles(device.path))) kept.push(device);
+  if (name !== undefined) {
+    const wanted = name.endsWith('/') ? name : `${name}/`;
+    const found = audit.list().find(({ path }) => path === wanted);
+    if (found && !isJson(found)) throw badRequest(`device "${name}" writes JSONx: expected one with format=json`);
+    if (found) return found;
+    const names = kept.map(({ path }) => `"${path}"`).join(' or ');
+    throw badRequest(`device "${name}": expected an audit device that writes to files${names && `: ${names}`}`);
+  }
+  const lack = ({ options }: AuditDeviceRecord): number =>
+    Number(isTrue(options.log_raw)) * 2 + Number(Boolean(options.exclude));
+  const [best] = kept.toSorted((one, other) => lack(one) - lack(other));
+  if (!best) throw badRequest(NO_FILES);
+  return best;
+}
