@@ -24,6 +24,7 @@ export interface Requests {
   'GET identity/group/id/{id}': { id: string };
   'GET sys/import-hold': Record<string, never>;
   'GET sys/import-job': Record<string, never>;
+  'GET sys/incidents/exposed/{path}': { path: string };
   'GET sys/internal/specs/openapi': Record<string, never>;
   'GET sys/internal/ui/mounts': Record<string, never>;
   'GET sys/internal/ui/resultant-acl': Record<string, never>;
@@ -63,6 +64,7 @@ export interface Requests {
   'GET {totp}/keys/{name}': { totp: string; name: string };
   'GET {transit}/keys/{name}': { transit: string; name: string };
   'LIST auth/token/accessors': Record<string, never>;
+  'LIST sys/incidents/exposed': { after?: string; limit?: number };
   'LIST sys/leases/lookup/{prefix}': { prefix: string };
   'LIST sys/policies/acl': Record<string, never>;
   'LIST sys/storage/raft/snapshot-auto/config': Record<string, never>;
@@ -130,6 +132,27 @@ export interface Requests {
   'POST sys/import-job/snapshot': Record<string, never>;
   'POST sys/import-job/verify': { address: string; token: string; ca_cert?: string };
   'POST sys/import-job/verify-audit-log': Record<string, never>;
+  'POST sys/incidents/report': {
+    token?: string;
+    accessor?: string;
+    entity_id?: string;
+    start_time?: string;
+    end_time?: string;
+    device?: string;
+    format?: 'json' | 'csv';
+  };
+  'POST sys/incidents/respond': {
+    token?: string;
+    accessor?: string;
+    entity_id?: string;
+    start_time?: string;
+    end_time?: string;
+    device?: string;
+    format?: 'json' | 'csv';
+    revoke?: boolean;
+    rotate?: boolean;
+    mark?: boolean;
+  };
   'POST sys/init': {
     secret_shares?: number;
     secret_threshold?: number;
