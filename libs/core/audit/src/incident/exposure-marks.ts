@@ -7,7 +7,7 @@ import type { NamespaceRef, ReadableView, SecretTree, SecretVersion, StorageView
 import type { PathAccess } from './investigation.ts';
 
 /**
- * Says that one version of a secret is exposed. Writes do not look at marks: a mark counts for as long as its version is
+ * Says that one version of a secret is exposed. Writes do not look at marks: a mark counts while its version is
  * the current one. Times in milliseconds since 1970.
  */
 export interface ExposureMark {
