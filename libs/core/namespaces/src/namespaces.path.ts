@@ -1,36 +1,14 @@
 import { coreContext, hasSudo } from '@coffer/core-api';
-import { badRequest, definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
-import type { NamespaceRef, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { badRequest, definePath, field } from '@coffer/sdk';
+import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { namespaceListPath } from './namespace-list.path.ts';
 import { nameIn } from './namespace-name.ts';
 import type { NamespaceService } from './namespace-service.ts';
+import { describeNamespace } from './records.ts';
 import type { StoredNamespace } from './records.ts';
 
 const path = field.name('Name of the namespace.', { spelling: 'folder' });
 const customMetadata = field.map('Custom metadata, as key=value pairs.');
-
-function describe({
-  id,
-  uuid,
-  path: whole,
-  customMetadata: metadata,
-  lock,
-  ending,
-}: StoredNamespace): Readonly<Record<string, unknown>> {
-  return {
-    custom_metadata: metadata,
-    id,
-    locked: lock !== undefined,
-    path: whole,
-    tainted: ending !== undefined,
-    uuid,
-    ...(ending?.error === undefined ? {} : { deletion_error: ending.error }),
-  };
-}
-
-function listed(above: NamespaceRef, found: readonly StoredNamespace[]): Response | undefined {
-  const names = found.map((each) => each.path.slice(above.path.length));
-  return listResponse(names, Object.fromEntries(found.map((each, at) => [names[at], describe(each)])));
-}
 
 type Metadata = StoredNamespace['customMetadata'];
 
@@ -47,36 +25,6 @@ function patched(before: Metadata, patch: Readonly<Record<string, unknown>>): Me
   return strings(Object.fromEntries(merged));
 }
 
-/** Lists take long where there are many: they are read from the store, not as a part of a transaction. */
-const listPath: PathDeclaration<NamespaceService> = definePath('namespaces', {
-  fields: pageFields,
-  help: { synopsis: 'Lists child namespaces.' },
-  list: {
-    summary: 'List direct child namespaces',
-    handler: async (namespaces: NamespaceService, page, { request: { namespace } }) =>
-      listed(namespace, await namespaces.list(namespace, pageOf(page))),
-  },
-  scan: {
-    summary: 'List all descendant namespaces',
-    handler: async (namespaces: NamespaceService, _fields, context) => {
-      const {
-        acl,
-        request: { namespace },
-      } = coreContext(context);
-      // As by LIST, level by level: a namespace is hidden where listing one above it is denied.
-      const isHidden = ({ path: whole }: StoredNamespace): boolean => {
-        const names = whole.slice(namespace.path.length).split('/').slice(0, -2);
-        return names.some((_, at) =>
-          acl?.denies(namespace, `${names.slice(0, at + 1).join('/')}/sys/namespaces/`, 'list'),
-        );
-      };
-      const found: StoredNamespace[] = [];
-      for await (const each of namespaces.below(namespace)) if (!isHidden(each)) found.push(each);
-      return listed(namespace, found);
-    },
-  },
-});
-
 const onePath: PathDeclaration<NamespaceService> = definePath('namespaces/:path+', {
   fields: { path, custom_metadata: customMetadata },
   help: {
@@ -87,14 +35,14 @@ const onePath: PathDeclaration<NamespaceService> = definePath('namespaces/:path+
     summary: 'Read a namespace',
     handler: async (namespaces: NamespaceService, fields, { request }): Promise<Response | undefined> => {
       const found = await namespaces.get(request.namespace, nameIn(fields.path));
-      return found && { data: describe(found) };
+      return found && { data: describeNamespace(found) };
     },
   },
   update: {
     summary: 'Create a namespace, or replace its metadata',
     handler: async (namespaces: NamespaceService, fields, { request }): Promise<Response> => {
       const metadata = strings(fields.custom_metadata ?? {});
-      return { data: describe(await namespaces.put(request.namespace, nameIn(fields.path), metadata)) };
+      return { data: describeNamespace(await namespaces.put(request.namespace, nameIn(fields.path), metadata)) };
     },
   },
   patch: {
@@ -106,7 +54,7 @@ const onePath: PathDeclaration<NamespaceService> = definePath('namespaces/:path+
         customMetadata: patch === null ? {} : patched(before.customMetadata, fields.custom_metadata ?? {}),
       }));
       if (!after) throw badRequest('namespace not found');
-      return { data: describe(after) };
+      return { data: describeNamespace(after) };
     },
   },
   delete: {
@@ -174,7 +122,7 @@ function lockPaths(pattern: '' | '/:path+'): readonly PathDeclaration<NamespaceS
 
 /** `sys/namespaces`. */
 export const namespacePaths: readonly PathDeclaration<NamespaceService>[] = [
-  listPath,
+  namespaceListPath,
   onePath,
   ...lockPaths(''),
   ...lockPaths('/:path+'),

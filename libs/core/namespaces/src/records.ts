@@ -59,3 +59,23 @@ export function endingOf(name: string): {
   const [parentId = '', id = '', path = ''] = name.split('/');
   return { parent: { id: parentId }, namespace: { id, path: decodeURIComponent(path) } };
 }
+
+/** A namespace as the API returns it. */
+export function describeNamespace({
+  id,
+  uuid,
+  path: whole,
+  customMetadata: metadata,
+  lock,
+  ending,
+}: StoredNamespace): Readonly<Record<string, unknown>> {
+  return {
+    custom_metadata: metadata,
+    id,
+    locked: lock !== undefined,
+    path: whole,
+    tainted: ending !== undefined,
+    uuid,
+    ...(ending?.error === undefined ? {} : { deletion_error: ending.error }),
+  };
+}

@@ -1,6 +1,8 @@
-import { coreContext } from '@coffer/core-api';
-import { badRequest, definePath, field, listResponse } from '@coffer/sdk';
+import { coreContext, detailedList, detailedListFields } from '@coffer/core-api';
+import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
+import type { Transaction } from '@coffer/storage';
+import type { LeaseLimit } from './lease-limit.ts';
 import type { QuotaPlace } from './quota-place.ts';
 import { placeFields } from './quota-places.ts';
 import type { QuotaService } from './quota-service.ts';
@@ -22,15 +24,36 @@ function inheritance(place: Omit<QuotaPlace, 'inheritable'>, sent: boolean | und
   return sent ?? isForAll;
 }
 
+const describe = async (
+  quotas: QuotaService,
+  transaction: Transaction,
+  limit: LeaseLimit,
+): Promise<Record<string, unknown>> => ({
+  counter: await quotas.leaseQuotas.sum(transaction, limit),
+  inheritable: limit.inheritable,
+  max_leases: limit.maxLeases,
+  name: limit.name,
+  path: quotas.places.pathOf(limit),
+  role: limit.role,
+  type: 'lease-count',
+});
+
 /** `sys/quotas/lease-count`. */
 export const leaseCountPaths: readonly PathDeclaration<QuotaService>[] = [
   definePath('quotas/lease-count', {
-    fields: {},
+    fields: detailedListFields,
     help: { synopsis: 'Lists the lease count quotas of all namespaces.' },
     list: {
       summary: 'List lease count quotas',
-      handler: async (quotas: QuotaService, _fields, context): Promise<Response | undefined> =>
-        listResponse((await quotas.leaseLimits.list(coreContext(context).transaction)).map(({ name }) => name)),
+      handler: async (quotas: QuotaService, fields, context): Promise<Response | undefined> => {
+        const { transaction } = coreContext(context);
+        const entries = await quotas.leaseLimits.list(transaction);
+        return detailedList(
+          { folder: 'sys/quotas/lease-count/', entries, describe: (limit) => describe(quotas, transaction, limit) },
+          fields,
+          context,
+        );
+      },
     },
   }),
   definePath('quotas/lease-count/:name', {
@@ -49,18 +72,7 @@ export const leaseCountPaths: readonly PathDeclaration<QuotaService>[] = [
       handler: async (quotas: QuotaService, { name }, context): Promise<Response | undefined> => {
         const { transaction } = coreContext(context);
         const limit = await quotas.leaseLimits.get(transaction, name);
-        if (!limit) return undefined;
-        return {
-          data: {
-            counter: await quotas.leaseQuotas.sum(transaction, limit),
-            inheritable: limit.inheritable,
-            max_leases: limit.maxLeases,
-            name: limit.name,
-            path: quotas.places.pathOf(limit),
-            role: limit.role,
-            type: 'lease-count',
-          },
-        };
+        return limit && { data: await describe(quotas, transaction, limit) };
       },
     },
     update: {

@@ -1,10 +1,10 @@
-import { coreContext } from '@coffer/core-api';
-import { badRequest, definePath, field, listResponse } from '@coffer/sdk';
+import { coreContext, detailedList, detailedListFields } from '@coffer/core-api';
+import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 import { placeFields } from './quota-places.ts';
 import type { QuotaService } from './quota-service.ts';
 import { GROUPINGS, countsEntities } from './rate-limit.ts';
-import type { Grouping } from './rate-limit.ts';
+import type { Grouping, RateLimit } from './rate-limit.ts';
 
 const isGrouping = (text: string): text is Grouping => (GROUPINGS as readonly string[]).includes(text);
 
@@ -19,15 +19,35 @@ function groupingOf(sent: string, secondaryRate: number): { groupBy: Grouping; s
   return { groupBy, secondaryRate };
 }
 
+const describe = (quotas: QuotaService, limit: RateLimit): Record<string, unknown> => ({
+  block_interval: limit.blockSeconds,
+  group_by: limit.groupBy ?? 'ip',
+  inheritable: limit.inheritable,
+  interval: limit.intervalSeconds,
+  name: limit.name,
+  path: quotas.places.pathOf(limit),
+  rate: limit.rate,
+  role: limit.role,
+  secondary_rate: limit.secondaryRate ?? (countsEntities(limit) ? limit.rate : 0),
+  type: 'rate-limit',
+});
+
 /** `sys/quotas/rate-limit`. */
 export const rateLimitPaths: readonly PathDeclaration<QuotaService>[] = [
   definePath('quotas/rate-limit', {
-    fields: {},
+    fields: detailedListFields,
     help: { synopsis: 'Lists the rate limit quotas of all namespaces.' },
     list: {
       summary: 'List rate limit quotas',
-      handler: async (quotas: QuotaService, _fields, context): Promise<Response | undefined> =>
-        listResponse((await quotas.rateLimits.list(coreContext(context).transaction)).map((limit) => limit.name)),
+      handler: async (quotas: QuotaService, fields, context): Promise<Response | undefined> => {
+        const { transaction } = coreContext(context);
+        const entries = await quotas.rateLimits.list(transaction);
+        return detailedList(
+          { folder: 'sys/quotas/rate-limit/', entries, describe: (limit) => describe(quotas, limit) },
+          fields,
+          context,
+        );
+      },
     },
   }),
   definePath('quotas/rate-limit/:name', {
@@ -54,21 +74,7 @@ export const rateLimitPaths: readonly PathDeclaration<QuotaService>[] = [
       summary: 'Read a quota',
       handler: async (quotas: QuotaService, fields, context): Promise<Response | undefined> => {
         const limit = await quotas.rateLimits.get(coreContext(context).transaction, fields.name);
-        if (!limit) return undefined;
-        return {
-          data: {
-            block_interval: limit.blockSeconds,
-            group_by: limit.groupBy ?? 'ip',
-            inheritable: limit.inheritable,
-            interval: limit.intervalSeconds,
-            name: limit.name,
-            path: quotas.places.pathOf(limit),
-            rate: limit.rate,
-            role: limit.role,
-            secondary_rate: limit.secondaryRate ?? (countsEntities(limit) ? limit.rate : 0),
-            type: 'rate-limit',
-          },
-        };
+        return limit && { data: describe(quotas, limit) };
       },
     },
     update: {

@@ -1,18 +1,28 @@
 import { definePart } from '@coffer/core-api';
+import type { PathDeclaration } from '@coffer/sdk';
 import { controlGroupPaths } from './control-group.path.ts';
 import type { ControlGroups } from './control-group.path.ts';
+import { pendingRequestsPath } from './pending-requests.path.ts';
+import type { PendingRequestDeps } from './pending-requests.path.ts';
 import type { WrappingService } from './wrapping-service.ts';
+
+type Deps = ControlGroups & PendingRequestDeps;
+
+const paths: readonly PathDeclaration<Deps>[] = [...controlGroupPaths, pendingRequestsPath];
 
 /** Lets requests through that others had to approve. */
 export const controlGroups = definePart({
   name: 'controlGroups',
   needs: ['wrapping', 'tokens', 'identity', 'policies'],
+  uses: ['namespaces'],
   // The part that keeps answers is the one of this package.
-  create: ({ wrapping, tokens, identity, policies }): ControlGroups => ({
+  create: ({ wrapping, tokens, identity, policies, namespaces, barrier }): Deps => ({
     wrapping: wrapping as WrappingService,
     tokens,
     identity,
     policies,
+    namespaces,
+    backend: barrier,
   }),
-  paths: controlGroupPaths,
+  paths,
 });

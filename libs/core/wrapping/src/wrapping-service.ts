@@ -1,8 +1,8 @@
 import { Secret, equalInConstantTime, parseExactJson, withEndSlash, withoutEndSlashes } from '@coffer/kernel';
 import type { Clock, MaybePromise } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
-import type { Request, Response, WrapInfo } from '@coffer/sdk';
-import { encodeJson, isApproved, placeOfId } from '@coffer/core-api';
+import type { NamespaceRef, Request, Response, WrapInfo } from '@coffer/sdk';
+import { encodeJson, isApproved, keyPages, placeOf, placeOfId } from '@coffer/core-api';
 import type {
   Authorizer,
   HeldRequest,
@@ -13,7 +13,7 @@ import type {
   Wrapping,
   WrappingImport,
 } from '@coffer/core-api';
-import type { Transaction } from '@coffer/storage';
+import type { ParsingBackend, Transaction } from '@coffer/storage';
 import { holdingSeconds } from './holding-time.ts';
 import { requesterOf, validApprovals } from './valid-approvals.ts';
 import type { ApprovalDeps } from './valid-approvals.ts';
@@ -64,6 +64,21 @@ export type WrappedRequest = WrappedResponse & { readonly held: HeldRequest };
 const decoder = new TextDecoder('utf-8', { fatal: true });
 /** Numbers stay as they were sent. */
 const parseWrapped = (bytes: Uint8Array): WrappedResponse => parseExactJson(decoder.decode(bytes)) as WrappedResponse;
+
+const KEYS_PER_PAGE = 500;
+
+/** The requests that are held in a namespace, by the salted ids of their wrapping tokens, which may have expired. */
+export async function* heldRequestsIn(
+  reader: Pick<ParsingBackend, 'keys' | 'getParsed'>,
+  namespace: NamespaceRef,
+): AsyncGenerator<{ readonly saltedId: string; readonly wrapped: WrappedRequest }> {
+  const prefix = placeOf(namespace.id) + WRAPPED;
+  for await (const keys of keyPages(reader, prefix, KEYS_PER_PAGE))
+    for (const key of keys) {
+      const wrapped = await reader.getParsed(key, parseWrapped);
+      if (wrapped?.held) yield { saltedId: key.slice(prefix.length), wrapped: { ...wrapped, held: wrapped.held } };
+    }
+}
 
 /** A folder has a slash at its end, however it was asked for. */
 const creationPathOf = ({ operation, path }: Request): string =>

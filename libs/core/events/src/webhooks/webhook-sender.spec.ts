@@ -8,6 +8,7 @@ import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { ManualClock, TestStore } from '@coffer/testing';
 import { LiveEvent } from '../live-event.ts';
 import { missedEvent } from '../notice.ts';
+import { DELIVERIES_MAX, DeliveryLog } from './delivery-log.ts';
 import { newSecret } from './signature.ts';
 import { WebhookQueue, WAITING_MAX, webhookOfKey } from './webhook-queue.ts';
 import { WebhookSender } from './webhook-sender.ts';
@@ -54,14 +55,15 @@ describe('a webhook', () => {
       caPem: '',
     };
     const liveEvent = (event: LiveEvent['record']) => new LiveEvent(event, 'vault://test', () => '');
-    const deps = { queue, clock, log: silentLog, liveEvent };
+    const deliveries = new DeliveryLog();
+    const deps = { queue, deliveries, clock, log: silentLog, liveEvent };
     const sender = new WebhookSender(deps, webhook, ['127.0.0.1']);
     senders.push(sender);
     store.subscribe(({ keys }) => {
       for (const key of keys) if (webhookOfKey(key) === HOOK.id) queue.applied(HOOK.id, key);
       sender.wake();
     });
-    return { queue, sender };
+    return { queue, sender, deliveries };
   }
   const send = (queue: WebhookQueue, ...ids: readonly string[]): Promise<void> =>
     store.transactor().run(async (tx) => {
@@ -75,7 +77,7 @@ describe('a webhook', () => {
     });
 
   it('gets each event in turn, again and again until it takes it', async () => {
-    const { queue, sender } = lead();
+    const { queue, sender, deliveries } = lead();
     await send(queue, 'a', 'b');
     status = 500;
     void sender.run();
@@ -96,6 +98,13 @@ describe('a webhook', () => {
     expect(received).toEqual(['a', 'a', 'a', 'b']);
     while (sender.state.waiting > 0) await new Promise((resolve) => setImmediate(resolve));
     expect(sender.state).toMatchObject({ attempts: 0, fault: undefined, deliveredMs: clock.nowMs() });
+    const failed = ['a', 'the receiver responded with status 500: expected 2xx'];
+    expect(deliveries.of(HOOK.id).map(({ event, error }) => [event.id, error])).toEqual([
+      ['b', undefined],
+      ['a', undefined],
+      failed,
+      failed,
+    ]);
   });
 
   it('gets what waits from the next active node', async () => {
@@ -140,7 +149,7 @@ describe('a webhook', () => {
   });
 
   it('has what waits counted once for all pages', async () => {
-    const { queue, sender } = lead();
+    const { queue, sender, deliveries } = lead();
     const ids = numbers(201);
     await send(queue, ...ids);
     const listed = jest.spyOn(store, 'keys');
@@ -149,6 +158,7 @@ describe('a webhook', () => {
     while (sender.state.waiting > 0) await new Promise((resolve) => setImmediate(resolve));
     expect(received).toEqual(ids);
     expect(listed.mock.calls.filter(([{ limit }]) => limit === undefined)).toHaveLength(1);
+    expect(deliveries.of(HOOK.id).map(({ event }) => event.id)).toEqual(ids.slice(-DELIVERIES_MAX).reverse());
     listed.mockRestore();
   });
 });

@@ -3,12 +3,14 @@ import type { Clock, Log } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { LiveEvent } from '../live-event.ts';
 import type { EventRecord } from '../event-record.ts';
+import type { DeliveryLog } from './delivery-log.ts';
 import { WebhookClient } from './webhook-client.ts';
 import type { WebhookQueue } from './webhook-queue.ts';
 import type { Webhook, WebhookState } from './webhook.ts';
 
 export interface WebhookSenderDeps {
   readonly queue: WebhookQueue;
+  readonly deliveries: DeliveryLog;
   readonly clock: Clock;
   readonly log: Log;
   readonly liveEvent: (event: EventRecord) => LiveEvent;
@@ -18,6 +20,9 @@ export interface WebhookSenderDeps {
 const PAGE = 100;
 const FIRST_PAUSE_MS = 1000;
 const PAUSE_MS_MAX = 10 * 60_000;
+
+const messageOf = (error: unknown): string =>
+  error instanceof RequestError ? error.message : 'internal error: see the server log';
 
 /** Sends what waits for one webhook, on the active node: one event after the other, until each is taken. */
 export class WebhookSender {
@@ -60,7 +65,7 @@ export class WebhookSender {
       } catch (error) {
         if (signal.aborted) return;
         this.#attempts++;
-        this.#fault = error instanceof RequestError ? error.message : 'internal error: see the server log';
+        this.#fault = messageOf(error);
         const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** (this.#attempts - 1), PAUSE_MS_MAX);
         const about = { webhook: name, namespace: namespace.path, pauseMs, error };
         log.warn('webhook delivery failed; retrying', about);
@@ -95,11 +100,18 @@ export class WebhookSender {
   }
 
   async #send(event: EventRecord): Promise<void> {
-    const { clock, liveEvent } = this.#deps;
+    const { clock, liveEvent, deliveries } = this.#deps;
+    const { id } = this.#webhook;
     const { signal } = this.#end;
     signal.throwIfAborted();
-    await this.#client.send(event.id, liveEvent(event).json, signal);
+    try {
+      await this.#client.send(event.id, liveEvent(event).json, signal);
+    } catch (error) {
+      if (!signal.aborted) deliveries.add(id, { event, timeMs: clock.nowMs(), error: messageOf(error) });
+      throw error;
+    }
     this.#deliveredMs = clock.nowMs();
+    deliveries.add(id, { event, timeMs: this.#deliveredMs });
     this.#fault = undefined;
     this.#attempts = 0;
   }

@@ -8,6 +8,7 @@ import { LISTENERS, changeListeners, readListeners } from '../listeners.ts';
 import type { LiveEvent } from '../live-event.ts';
 import { missedEvent } from '../notice.ts';
 import type { EventRecord } from '../event-record.ts';
+import { DeliveryLog } from './delivery-log.ts';
 import { WebhookClient } from './webhook-client.ts';
 import { WebhookQueue, webhookOfKey } from './webhook-queue.ts';
 import { WebhookSender } from './webhook-sender.ts';
@@ -47,6 +48,7 @@ const isSame = (a: Pick<Webhook, 'namespace' | 'name'>, namespace: Pick<Namespac
 /** Webhooks, and on the active node what is sent to them. */
 export class WebhookService {
   readonly queue: WebhookQueue;
+  readonly deliveries = new DeliveryLog();
   readonly #deps: WebhookServiceDeps;
   /** By the ids of their webhooks; none while another node leads. */
   readonly #senders = new Map<string, { readonly text: string; readonly sender: WebhookSender }>();
@@ -68,6 +70,7 @@ export class WebhookService {
     for (const { sender } of this.#senders.values()) sender.stop();
     this.#senders.clear();
     this.queue.forget();
+    this.deliveries.retain([]);
   }
 
   /** Of all webhooks that this node sends to: how many of them fail, and how many events wait. */
@@ -106,13 +109,15 @@ export class WebhookService {
       sender.stop();
       this.#senders.delete(id);
     }
+    this.deliveries.retain([...wanted.keys()]);
     for (const webhook of webhooks) {
       if (this.#senders.has(webhook.id)) continue;
       if (this.rests(webhook)) {
         this.#deps.log.warn('webhook is paused', { name: webhook.name, reason: RESTS });
         continue;
       }
-      const sender = new WebhookSender({ ...this.#deps, queue: this.queue }, webhook, allowedAddresses);
+      const deps = { ...this.#deps, queue: this.queue, deliveries: this.deliveries };
+      const sender = new WebhookSender(deps, webhook, allowedAddresses);
       this.#senders.set(webhook.id, { text: textOf(webhook, allowedAddresses), sender });
       void sender.run();
     }

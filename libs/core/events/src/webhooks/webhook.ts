@@ -1,4 +1,5 @@
 import type { NamespaceRef } from '@coffer/sdk';
+import type { EventRecord } from '../event-record.ts';
 import type { Wish } from '../selection.ts';
 
 /** A receiver of events, as it is stored. */
@@ -26,4 +27,13 @@ export interface WebhookState {
   /** What went wrong last; undefined where the last attempt went well. */
   readonly fault?: string | undefined;
   readonly attempts: number;
+}
+
+/** One attempt to deliver an event. */
+export interface Delivery {
+  readonly event: EventRecord;
+  /** When the attempt ended, in milliseconds since 1970. */
+  readonly timeMs: number;
+  /** Undefined if the receiver accepted the event. */
+  readonly error?: string;
 }

@@ -1,13 +1,15 @@
 import { isIP } from 'node:net';
-import { coreContext } from '@coffer/core-api';
+import { coreContext, detailedList, detailedListFields } from '@coffer/core-api';
 import { parseUrl } from '@coffer/kernel';
-import { badRequest, definePath, field, isOpenAddress, listResponse, parseCidr } from '@coffer/sdk';
+import { badRequest, definePath, field, isOpenAddress, parseCidr } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 import type { EventService } from '../event-service.ts';
 import { readListeners } from '../listeners.ts';
 import { Selection } from '../selection.ts';
+import { DELIVERIES_MAX } from './delivery-log.ts';
 import { checkSecret, newSecret } from './signature.ts';
-import type { Webhook, WebhookState } from './webhook.ts';
+import type { WebhookService } from './webhook-service.ts';
+import type { Delivery, Webhook } from './webhook.ts';
 
 const name = field.name('Name of the webhook.', { word: true });
 
@@ -16,11 +18,9 @@ function timeOf(ms: number | undefined): string | null {
 }
 
 /** The secret is shown once, when it is made. */
-function shown(
-  { name, url, wish, caPem }: Webhook,
-  state: WebhookState | undefined,
-  missed: number,
-): Record<string, unknown> {
+async function shown(webhooks: WebhookService, webhook: Webhook): Promise<Record<string, unknown>> {
+  const { id, name, url, wish, caPem } = webhook;
+  const state = webhooks.state(webhook);
   return {
     name,
     url,
@@ -29,12 +29,21 @@ function shown(
     filter: wish.filter,
     ca_pem: caPem,
     waiting: state?.waiting ?? 0,
-    missed,
+    missed: await webhooks.queue.missed(id),
     failed_attempts: state?.attempts ?? 0,
     last_error: state?.fault ?? '',
     last_delivery: timeOf(state?.deliveredMs),
   };
 }
+
+const shownDelivery = ({ event, timeMs, error }: Delivery): Record<string, unknown> => ({
+  time: timeOf(timeMs),
+  event_id: event.id,
+  event_type: event.type,
+  path: event.namespace.path + (event.metadata.path ?? ''),
+  delivered: error === undefined,
+  error: error ?? '',
+});
 
 /** @throws RequestError `bad-request` */
 function checkUrl(url: string): void {
@@ -62,14 +71,16 @@ function refusePrivate(url: string, allowed: readonly string[]): void {
 /** `sys/events/webhooks`. Who writes them hears of all that happens in the namespace: they take `sudo`. */
 export const webhookPaths: readonly PathDeclaration<EventService>[] = [
   definePath('events/webhooks', {
-    fields: {},
+    fields: detailedListFields,
     help: { synopsis: 'Lists the webhooks of the namespace.' },
     list: {
       summary: 'List webhooks',
-      handler: async ({ webhooks }: EventService, _fields, context): Promise<Response | undefined> => {
+      runs: 'active',
+      handler: async ({ webhooks }: EventService, fields, context): Promise<Response | undefined> => {
         const { transaction } = coreContext(context);
-        const found = await webhooks.list(transaction, context.request.namespace);
-        return listResponse(found.map((webhook) => webhook.name).sort());
+        const entries = await webhooks.list(transaction, context.request.namespace);
+        const describe = (webhook: Webhook): unknown => shown(webhooks, webhook);
+        return detailedList({ folder: 'sys/events/webhooks/', sudo: true, entries, describe }, fields, context);
       },
     },
   }),
@@ -99,7 +110,7 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
       runs: 'active',
       handler: async ({ webhooks }: EventService, fields, context): Promise<Response | undefined> => {
         const found = await webhooks.get(coreContext(context).transaction, context.request.namespace, fields.name);
-        return found && { data: shown(found, webhooks.state(found), await webhooks.queue.missed(found.id)) };
+        return found && { data: await shown(webhooks, found) };
       },
     },
     update: {
@@ -133,6 +144,22 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
       summary: 'Delete a webhook and its queued events',
       handler: async ({ webhooks }: EventService, fields, context): Promise<undefined> => {
         await webhooks.delete(coreContext(context).transaction, context.request.namespace, fields.name);
+      },
+    },
+  }),
+  definePath('events/webhooks/:name/deliveries', {
+    fields: { name },
+    help: {
+      synopsis: 'Returns the latest delivery attempts of a webhook, newest first.',
+      description: `The active node keeps the last ${String(DELIVERIES_MAX)} in memory, until it restarts or steps down.`,
+    },
+    sudo: true,
+    read: {
+      summary: 'Read the delivery attempts of a webhook',
+      runs: 'active',
+      handler: async ({ webhooks }: EventService, fields, context): Promise<Response | undefined> => {
+        const found = await webhooks.get(coreContext(context).transaction, context.request.namespace, fields.name);
+        return found && { data: { deliveries: webhooks.deliveries.of(found.id).map(shownDelivery) } };
       },
     },
   }),

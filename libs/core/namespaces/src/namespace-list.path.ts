@@ -1,0 +1,81 @@
+import { coreContext } from '@coffer/core-api';
+import { withoutEndSlashes } from '@coffer/kernel';
+import { definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
+import type { FieldValues, NamespaceRef, PathDeclaration, Response } from '@coffer/sdk';
+import type { NamespaceService } from './namespace-service.ts';
+import { describeNamespace } from './records.ts';
+import type { StoredNamespace } from './records.ts';
+
+const listFields = {
+  ...pageFields,
+  search: field.string('Returns only the namespaces whose relative path contains this text, in any case.', {
+    inQuery: true,
+  }),
+  detailed: field.bool('Also return whether each namespace has child namespaces.', { inQuery: true }),
+};
+
+type Fields = FieldValues<typeof listFields>;
+
+const matches = (relativePath: string, { search = '' }: Fields): boolean =>
+  relativePath.toLowerCase().includes(search.toLowerCase());
+
+/** Sorts as a scan walks: siblings by their stored names, and each namespace right before its descendants. */
+const scanKey = (relativePath: string): string =>
+  withoutEndSlashes(relativePath.toWellFormed()).split('/').map(encodeURIComponent).join('\0');
+
+async function listed(
+  namespaces: NamespaceService,
+  above: NamespaceRef,
+  found: readonly StoredNamespace[],
+  { detailed }: Fields,
+): Promise<Response | undefined> {
+  const details: [string, unknown][] = [];
+  for (const each of found) {
+    const more = detailed && { has_children: (await namespaces.list(each, { limit: 1 })).length > 0 };
+    details.push([each.path.slice(above.path.length), { ...describeNamespace(each), ...more }]);
+  }
+  return listResponse(
+    details.map(([name]) => name),
+    Object.fromEntries(details),
+  );
+}
+
+/** `sys/namespaces`. Lists take long where there are many: they are read from the store, not in a transaction. */
+export const namespaceListPath: PathDeclaration<NamespaceService> = definePath('namespaces', {
+  fields: listFields,
+  help: { synopsis: 'Lists child namespaces.' },
+  list: {
+    summary: 'List direct child namespaces',
+    handler: async (namespaces: NamespaceService, fields, { request: { namespace } }) => {
+      const { limit, ...start } = pageOf(fields);
+      const children = await namespaces.list(namespace, fields.search ? start : pageOf(fields));
+      const found = children.filter(({ path }) => matches(path.slice(namespace.path.length), fields));
+      return listed(namespaces, namespace, found.slice(0, limit), fields);
+    },
+  },
+  scan: {
+    summary: 'List all descendant namespaces',
+    handler: async (namespaces: NamespaceService, fields, context) => {
+      const {
+        acl,
+        request: { namespace },
+      } = coreContext(context);
+      // As by LIST, level by level: a namespace is hidden where listing one above it is denied.
+      const isHidden = (relativePath: string): boolean => {
+        const names = relativePath.split('/').slice(0, -2);
+        return names.some((_, at) =>
+          acl?.denies(namespace, `${names.slice(0, at + 1).join('/')}/sys/namespaces/`, 'list'),
+        );
+      };
+      const { after = '', limit } = pageOf(fields);
+      const start = scanKey(after);
+      const found: StoredNamespace[] = [];
+      for await (const each of namespaces.below(namespace)) {
+        const path = each.path.slice(namespace.path.length);
+        if (scanKey(path) > start && matches(path, fields) && !isHidden(path)) found.push(each);
+        if (found.length === limit) break;
+      }
+      return listed(namespaces, namespace, found, fields);
+    },
+  },
+});
