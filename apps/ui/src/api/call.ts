@@ -13,6 +13,8 @@ export interface CallOptions {
   readonly query?: Readonly<Record<string, string | number | boolean>>;
   readonly signal?: AbortSignal;
   readonly headers?: Readonly<Record<string, string>>;
+  /** Where the request goes, if not to the namespace of this tab. */
+  readonly namespace?: string;
   /** What the request is for the session; left out, as the person is at the page or not. */
   readonly session?: 'begin' | 'try' | 'end';
 }
@@ -21,11 +23,14 @@ export interface CallOptions {
 const utf8Bytes = (text: string): string => String.fromCharCode(...new TextEncoder().encode(text));
 
 /** The headers by which the server knows this browser's session, and what the request is for it. */
-export const sessionHeaders = (session?: CallOptions['session']): Readonly<Record<string, string>> => ({
+export const sessionHeaders = (
+  session?: CallOptions['session'],
+  path = namespace(),
+): Readonly<Record<string, string>> => ({
   'x-coffer-session': session ?? (isActive() ? 'active' : 'idle'),
   'x-coffer-place': location.origin,
   'x-coffer-half': sessionHalf(),
-  ...(namespace() === '' ? {} : { 'x-vault-namespace': utf8Bytes(namespace()) }),
+  ...(path === '' ? {} : { 'x-vault-namespace': utf8Bytes(path) }),
 });
 
 type Method = 'GET' | 'POST' | 'PATCH' | 'DELETE';
@@ -51,7 +56,7 @@ export async function callText(method: Method, path: string, options: CallOption
     answer = await fetch(`/ui/v1/${encodePath(path)}${parameters}`, {
       method,
       headers: {
-        ...sessionHeaders(session),
+        ...sessionHeaders(session, options.namespace),
         ...(method === 'PATCH' ? { 'content-type': 'application/merge-patch+json' } : {}),
         ...headers,
       },

@@ -2,6 +2,7 @@ import { queryOptions, useQuery } from '@tanstack/react-query';
 import type { QueryClient } from '@tanstack/react-query';
 import { ApiError } from './api-error.ts';
 import { askData } from './ask.ts';
+import { namespace, signInNamespace } from './namespace.ts';
 
 export type Capability = 'create' | 'read' | 'update' | 'patch' | 'delete' | 'list' | 'scan' | 'sudo' | 'deny' | 'root';
 
@@ -21,7 +22,11 @@ const NOTHING: May = () => false;
 const capabilitiesQuery = (paths: readonly string[]) =>
   queryOptions({
     queryKey: ['capabilities', ...paths],
-    queryFn: ({ signal }) => askData('POST sys/capabilities-self', { paths }, { signal }),
+    queryFn: ({ signal }) => {
+      // The default policy grants this path in the token's own namespace only.
+      const fields = namespace() === signInNamespace() ? { paths } : { paths, namespace: namespace() };
+      return askData('POST sys/capabilities-self', fields, { signal, namespace: signInNamespace() });
+    },
     staleTime: 30_000,
   });
 

@@ -1,9 +1,15 @@
 /** What the server takes for each question: parts of the path, and fields. Made by `requests.mjs`. */
 export interface Requests {
+  'DELETE sys/audit/{path}': { path: string };
   'DELETE sys/auth/{path}': { path: string };
+  'DELETE sys/events/webhooks/{name}': { name: string };
   'DELETE sys/import-job': Record<string, never>;
   'DELETE sys/mounts/{path}': { path: string };
+  'DELETE sys/namespaces/{path}': { path: string };
+  'DELETE sys/plugins/pins/{type}/{name}': { type: string; name: string };
   'DELETE sys/policies/acl/{name}': { name: string };
+  'DELETE sys/quotas/lease-count/{name}': { name: string };
+  'DELETE sys/quotas/rate-limit/{name}': { name: string };
   'DELETE sys/storage/raft/snapshot-auto/config/{name}': { name: string };
   'DELETE {kv1}/{path}': { kv1: string; path: string };
   'DELETE {kv}/data/{path}': { kv: string; path: string };
@@ -22,15 +28,25 @@ export interface Requests {
   };
   'GET identity/entity/id/{id}': { id: string };
   'GET identity/group/id/{id}': { id: string };
+  'GET sys/audit': Record<string, never>;
+  'GET sys/events/config': Record<string, never>;
+  'GET sys/events/webhooks/{name}': { name: string };
+  'GET sys/events/webhooks/{name}/deliveries': { name: string };
   'GET sys/import-hold': Record<string, never>;
   'GET sys/import-job': Record<string, never>;
   'GET sys/incidents/exposed/{path}': { path: string };
   'GET sys/internal/specs/openapi': Record<string, never>;
   'GET sys/internal/ui/mounts': Record<string, never>;
+  'GET sys/internal/ui/namespaces': Record<string, never>;
   'GET sys/internal/ui/resultant-acl': Record<string, never>;
   'GET sys/leases': { type?: string; limit?: string; include_child_namespaces?: boolean };
+  'GET sys/namespaces/{path}': { path: string };
   'GET sys/plugins/catalog': Record<string, never>;
+  'GET sys/plugins/pins': Record<string, never>;
   'GET sys/policies/acl/{name}': { name: string; detailed?: boolean };
+  'GET sys/quotas/config': Record<string, never>;
+  'GET sys/quotas/lease-count/{name}': { name: string };
+  'GET sys/quotas/rate-limit/{name}': { name: string };
   'GET sys/seal-status': Record<string, never>;
   'GET sys/secrets/search': {
     text?: string;
@@ -65,8 +81,13 @@ export interface Requests {
   'GET {transit}/keys/{name}': { transit: string; name: string };
   'LIST auth/token/accessors': Record<string, never>;
   'LIST sys/incidents/exposed': { after?: string; limit?: number };
+  'LIST sys/control-group/requests': { after?: string; limit?: number };
+  'LIST sys/events/webhooks': { after?: string; limit?: number; detailed?: boolean };
   'LIST sys/leases/lookup/{prefix}': { prefix: string };
+  'LIST sys/namespaces': { after?: string; limit?: number; search?: string; detailed?: boolean };
   'LIST sys/policies/acl': Record<string, never>;
+  'LIST sys/quotas/lease-count': { after?: string; limit?: number; detailed?: boolean };
+  'LIST sys/quotas/rate-limit': { after?: string; limit?: number; detailed?: boolean };
   'LIST sys/storage/raft/snapshot-auto/config': Record<string, never>;
   'LIST {kv1}/{path}': { kv1: string; path: string; after?: unknown; limit?: unknown };
   'LIST {kv}/metadata/{path}': {
@@ -103,6 +124,13 @@ export interface Requests {
   'POST auth/{passkey}/login': { passkey: string; credential?: object };
   'POST auth/{passkey}/login/options': { passkey: string };
   'POST auth/{userpass}/login/{username}': { userpass: string; username: string; password?: string };
+  'POST sys/audit/{path}': {
+    path: string;
+    type?: string;
+    description?: string;
+    options?: Readonly<Record<string, string>>;
+    local?: boolean;
+  };
   'POST sys/auth/{path}': {
     path: string;
     description?: string;
@@ -125,6 +153,19 @@ export interface Requests {
     token?: string;
     namespace?: string;
   };
+  'POST sys/control-group/authorize': { accessor: string };
+  'POST sys/control-group/request': { accessor: string };
+  'POST sys/events/config': { allowed_internal_addresses?: readonly string[] };
+  'POST sys/events/webhooks/{name}': {
+    name: string;
+    url?: string;
+    event_types?: readonly string[];
+    namespaces?: readonly string[];
+    filter?: string;
+    secret?: string;
+    ca_pem?: string;
+  };
+  'POST sys/events/webhooks/{name}/test': { name: string };
   'POST sys/import-cut-over': { source?: string; force?: boolean };
   'POST sys/import-job/keys': { keys?: readonly string[] };
   'POST sys/import-job/run': { hold?: boolean; dry_run?: boolean };
@@ -210,6 +251,24 @@ export interface Requests {
     type?: string;
     plugin_name?: string;
   };
+  'POST sys/namespaces/api-lock/lock/{path}': { path: string };
+  'POST sys/namespaces/api-lock/unlock/{path}': { path: string; unlock_key?: string };
+  'POST sys/namespaces/{path}': { path: string; custom_metadata?: object };
+  'POST sys/plugins/catalog/{type}/{name}': {
+    type: string;
+    name: string;
+    sha256?: string;
+    command?: string;
+    version?: string;
+    args?: readonly string[];
+    env?: readonly string[];
+    allowed_namespaces?: readonly string[];
+    oci_image?: string;
+    runtime?: string;
+    download?: boolean;
+  };
+  'POST sys/plugins/pins/{type}/{name}': { type: string; name: string; version?: string };
+  'POST sys/plugins/reload/{type}/{name}': { type: string; name: string; scope?: string };
   'POST sys/policies/acl/{name}': {
     name: string;
     policy?: string;
@@ -226,6 +285,32 @@ export interface Requests {
     policy?: string;
     paths?: readonly string[];
     client_address?: string;
+  };
+  'POST sys/quotas/config': {
+    enable_rate_limit_audit_logging?: boolean;
+    enable_rate_limit_response_headers?: boolean;
+    rate_limit_exempt_paths?: readonly string[];
+    absolute_rate_limit_exempt_paths?: readonly string[];
+  };
+  'POST sys/quotas/lease-count/{name}': {
+    name: string;
+    type?: string;
+    path?: string;
+    role?: string;
+    inheritable?: boolean;
+    max_leases?: number;
+  };
+  'POST sys/quotas/rate-limit/{name}': {
+    name: string;
+    type?: string;
+    path?: string;
+    role?: string;
+    inheritable?: boolean;
+    rate?: number;
+    interval?: string | number;
+    block_interval?: string | number;
+    group_by?: 'ip' | 'none' | 'entity_then_ip' | 'entity_then_none';
+    secondary_rate?: number;
   };
   'POST sys/unseal': { key?: string; reset?: boolean; migrate?: boolean };
   'POST {database}/rotate-role/{name}': { database: string; name: string };
@@ -368,6 +453,7 @@ export interface Requests {
     cmac?: string;
     mac_length?: number;
   };
+  'SCAN sys/namespaces': { after?: string; limit?: number; search?: string; detailed?: boolean };
   'SCAN {kv1}/{path}': { kv1: string; path: string; after?: unknown; limit?: unknown };
   'SCAN {kv}/detailed-metadata/{path}': { kv: string; path: string; after?: string; limit?: number };
 }

@@ -3,6 +3,7 @@ import { useQuery } from '@tanstack/react-query';
 import { ApiError } from '../api/api-error.ts';
 import { ask, askData } from '../api/ask.ts';
 import { isGranted } from '../api/capabilities.ts';
+import { signInNamespace } from '../api/namespace.ts';
 
 /** `sys/seal-status`, which anybody may ask. */
 export interface SealStatus {
@@ -32,7 +33,7 @@ declare module '../api/ask.ts' {
 export const useSeal = (): UseQueryResult<SealStatus> =>
   useQuery({
     queryKey: ['seal'],
-    queryFn: ({ signal }) => ask('GET sys/seal-status', {}, { signal }),
+    queryFn: ({ signal }) => ask('GET sys/seal-status', {}, { signal, namespace: signInNamespace() }),
     refetchInterval: 5000,
     retry: false,
   });

@@ -1,6 +1,7 @@
 import type { QueryClient } from '@tanstack/react-query';
 import { ApiError } from '../api/api-error.ts';
 import { ask } from '../api/ask.ts';
+import { signInNamespace } from '../api/namespace.ts';
 import { forgetHalf, sessionHalf } from '../api/session-half.ts';
 
 declare module '../api/ask.ts' {
@@ -40,7 +41,11 @@ let telling: Promise<boolean> | undefined;
 async function tellOnce(): Promise<boolean> {
   const half = sessionHalf();
   try {
-    await ask('POST auth/token/revoke-self', {}, { session: 'end', signal: AbortSignal.timeout(HEARD_MS_MAX) });
+    await ask(
+      'POST auth/token/revoke-self',
+      {},
+      { session: 'end', namespace: signInNamespace(), signal: AbortSignal.timeout(HEARD_MS_MAX) },
+    );
   } catch (error) {
     if (!(error instanceof ApiError) || error.isPassing) return false;
   }

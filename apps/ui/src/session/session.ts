@@ -3,6 +3,7 @@ import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useEffect } from 'react';
 import { ApiError } from '../api/api-error.ts';
 import { askData } from '../api/ask.ts';
+import { signInNamespace } from '../api/namespace.ts';
 import { onRefusal } from '../api/refusals.ts';
 import { forgetHalf, sessionHalf } from '../api/session-half.ts';
 import { nowMs } from '../clock.ts';
@@ -38,7 +39,7 @@ const UNKNOWN: Session = {
 
 /** The server tells more of a mount to who has a good token. */
 async function isKnown(signal: AbortSignal): Promise<boolean> {
-  const tables = await askData('GET sys/internal/ui/mounts', {}, { signal });
+  const tables = await askData('GET sys/internal/ui/mounts', {}, { signal, namespace: signInNamespace() });
   return Object.values(tables).some((mounts) => Object.values(mounts).some(({ accessor }) => accessor !== undefined));
 }
 
@@ -48,7 +49,7 @@ export async function readSession(signal: AbortSignal): Promise<Session | null> 
   // The server would refuse it, and each page that waits for a login would fill the audit log.
   if (half === '') return null;
   try {
-    return await askData('GET auth/token/lookup-self', {}, { signal });
+    return await askData('GET auth/token/lookup-self', {}, { signal, namespace: signInNamespace() });
   } catch (error) {
     if (!(error instanceof ApiError) || error.status !== 403) throw error;
     const known = await isKnown(signal).catch((refusal: unknown) => {

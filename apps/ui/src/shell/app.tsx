@@ -1,7 +1,7 @@
 import { useCallback, useEffect, useLayoutEffect, useRef, useState } from 'react';
 import type { ReactElement, RefObject } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
-import { namespace } from '../api/namespace.ts';
+import { setSigningIn, signInNamespace, switchNamespace } from '../api/namespace.ts';
 import { Gate } from '../screens/gate/gate.tsx';
 import { NewCluster } from '../screens/gate/new-cluster.tsx';
 import { SignIn } from '../screens/gate/sign-in.tsx';
@@ -30,7 +30,7 @@ export function App(): ReactElement {
   // The page of a new cluster stays until its keys are kept, though the cluster has begun by then.
   const [isNew, setNew] = useState(false);
   if (seal?.initialized === false && !isNew) setNew(true);
-  const now = !isLocked && session.data ? personOf(session.data, namespace()) : undefined;
+  const now = !isLocked && session.data ? personOf(session.data, signInNamespace()) : undefined;
   if (now !== undefined && now !== person) setPerson(now);
   const lock = useCallback(() => {
     setLocked(true);
@@ -53,15 +53,19 @@ export function App(): ReactElement {
     const next = await readSession(AbortSignal.timeout(SESSION_MS_MAX));
     setLocked(false);
     // The same person goes on; another one finds nothing of theirs.
-    if (next && isPerson(next, namespace(), person)) {
+    if (next && isPerson(next, signInNamespace(), person)) {
+      setSigningIn(false);
       queries.setQueryData(['session'], next);
       await queries.invalidateQueries();
     } else {
       setPerson(undefined);
+      switchNamespace(signInNamespace());
       await queries.resetQueries();
     }
   };
   const isOutside = isLocked || session.data === null;
+  // Not in an effect: the sign-in page reads the namespace in this same render.
+  setSigningIn(isOutside);
   const gate =
     seal && isNew ? (
       <NewCluster seal={seal} goOn={() => setNew(false)} />

@@ -1,48 +1,143 @@
 import { useMemo } from 'react';
 import type { LinkProps } from '@tanstack/react-router';
 import { useCapabilities } from '../api/capabilities.ts';
+import type { May } from '../api/capabilities.ts';
 import { useMounts } from '../api/mounts.ts';
 import { namespace } from '../api/namespace.ts';
 import { AUDIT_SEARCH } from '../audit/audit-log.ts';
 import { IMPORT_JOB } from '../import/import-job.ts';
 import type { IconName } from '../parts/icon.tsx';
+import { ADMIN_PATHS } from '../screens/admin/paths.ts';
 import { useSeal } from '../session/cluster.ts';
+
+/** What decides whether a screen has anything for the session. */
+interface Situation {
+  readonly may: May;
+  readonly isRootNamespace: boolean;
+  readonly hasPki: boolean;
+  readonly hasRaft: boolean;
+}
 
 export interface Screen {
   readonly to: NonNullable<LinkProps['to']>;
   readonly icon: IconName;
   readonly name: string;
+  /** Its heading in the navigation; the first screens have none. */
+  readonly group?: 'Access' | 'Monitoring' | 'Administration';
+  /** By default, always. */
+  readonly isShown?: (situation: Situation) => boolean;
 }
 
-const POLICIES = 'sys/policies/acl/';
-const ACCESSORS = 'auth/token/accessors/';
-const SNAPSHOT = 'sys/storage/raft/snapshot';
-const ASKED = [POLICIES, ACCESSORS, AUDIT_SEARCH, SNAPSHOT, IMPORT_JOB];
+const PATHS = {
+  ...ADMIN_PATHS,
+  policies: 'sys/policies/acl/',
+  accessors: 'auth/token/accessors/',
+  snapshot: 'sys/storage/raft/snapshot',
+  auditSearch: AUDIT_SEARCH,
+  importJob: IMPORT_JOB,
+};
+
+const SCREENS: readonly Screen[] = [
+  { to: '/', icon: 'overview', name: 'Overview' },
+  { to: '/secrets', icon: 'secrets', name: 'Secrets' },
+  { to: '/certificates', icon: 'certificates', name: 'Certificates', isShown: ({ hasPki }) => hasPki },
+  { to: '/engines', icon: 'engines', name: 'Engines and auth' },
+  {
+    group: 'Access',
+    to: '/policies',
+    icon: 'policies',
+    name: 'Policies',
+    isShown: ({ may }) => may(PATHS.policies, 'list'),
+  },
+  { group: 'Access', to: '/why', icon: 'access', name: 'Explain access' },
+  {
+    group: 'Access',
+    to: '/sessions',
+    icon: 'sessions',
+    name: 'Sessions and leases',
+    isShown: ({ may }) => may(PATHS.accessors, 'list') && may(PATHS.accessors, 'sudo'),
+  },
+  {
+    group: 'Access',
+    to: '/approvals',
+    icon: 'approvals',
+    name: 'Approvals',
+    isShown: ({ may }) => may(PATHS.pendingRequests, 'list') || may(PATHS.authorize, 'update'),
+  },
+  {
+    group: 'Monitoring',
+    to: '/audit',
+    icon: 'audit',
+    name: 'Audit',
+    isShown: ({ may }) => may(PATHS.auditSearch, 'sudo'),
+  },
+  {
+    group: 'Monitoring',
+    to: '/audit-devices',
+    icon: 'devices',
+    name: 'Audit devices',
+    isShown: ({ may, isRootNamespace }) =>
+      isRootNamespace && may(PATHS.auditDevices, 'read') && may(PATHS.auditDevices, 'sudo'),
+  },
+  {
+    group: 'Monitoring',
+    to: '/webhooks',
+    icon: 'webhooks',
+    name: 'Webhooks',
+    isShown: ({ may }) => may(PATHS.webhooks, 'list'),
+  },
+  {
+    group: 'Administration',
+    to: '/namespaces',
+    icon: 'namespaces',
+    name: 'Namespaces',
+    isShown: ({ may }) => may(PATHS.namespaces, 'list'),
+  },
+  {
+    group: 'Administration',
+    to: '/quotas',
+    icon: 'quotas',
+    name: 'Quotas',
+    isShown: ({ may, isRootNamespace }) =>
+      isRootNamespace && (may(PATHS.rateLimits, 'list') || may(PATHS.leaseCounts, 'list')),
+  },
+  {
+    group: 'Administration',
+    to: '/plugins',
+    icon: 'plugins',
+    name: 'Plugins',
+    isShown: ({ may }) => may(PATHS.catalog, 'read'),
+  },
+  {
+    group: 'Administration',
+    to: '/snapshots',
+    icon: 'snapshots',
+    name: 'Snapshots',
+    isShown: ({ may, hasRaft, isRootNamespace }) => isRootNamespace && hasRaft && may(PATHS.snapshot, 'read', 'update'),
+  },
+  // For root tokens only.
+  {
+    group: 'Administration',
+    to: '/import',
+    icon: 'import',
+    name: 'Import',
+    isShown: ({ may, isRootNamespace }) => isRootNamespace && may(PATHS.importJob),
+  },
+];
 
 /** The screens that have something for this session; the same array as long as they are the same. */
 export function useScreens(): readonly Screen[] {
-  const { may } = useCapabilities(ASKED);
+  const { may } = useCapabilities(Object.values(PATHS));
   const { data: mounts = [] } = useMounts();
-  const hasCertificates = mounts.some(({ type }) => type === 'pki');
   const { data: seal } = useSeal();
-  const hasSnapshots = seal?.storage_type === 'raft' && may(SNAPSHOT, 'read', 'update');
-  const [seesSessions, seesPolicies] = [may(ACCESSORS, 'list') && may(ACCESSORS, 'sudo'), may(POLICIES, 'list')];
-  const seesAudit = may(AUDIT_SEARCH, 'sudo');
-  // Root tokens of the whole cluster alone.
-  const mayImport = may(IMPORT_JOB) && namespace() === '';
-  return useMemo(
-    () => [
-      { to: '/', icon: 'overview', name: 'Overview' },
-      { to: '/secrets', icon: 'secrets', name: 'Secrets' },
-      ...(hasCertificates ? [{ to: '/certificates', icon: 'certificates', name: 'Certificates' } as const] : []),
-      ...(seesSessions ? [{ to: '/sessions', icon: 'sessions', name: 'Sessions and leases' } as const] : []),
-      { to: '/why', icon: 'access', name: 'Explain access' },
-      ...(seesAudit ? [{ to: '/audit', icon: 'audit', name: 'Audit' } as const] : []),
-      ...(seesPolicies ? [{ to: '/policies', icon: 'policies', name: 'Policies' } as const] : []),
-      { to: '/engines', icon: 'engines', name: 'Engines and auth' },
-      ...(hasSnapshots ? [{ to: '/snapshots', icon: 'snapshots', name: 'Snapshots' } as const] : []),
-      ...(mayImport ? [{ to: '/import', icon: 'import', name: 'Import' } as const] : []),
-    ],
-    [hasCertificates, seesSessions, seesAudit, seesPolicies, hasSnapshots, mayImport],
-  );
+  const situation = {
+    may,
+    isRootNamespace: namespace() === '',
+    hasPki: mounts.some(({ type }) => type === 'pki'),
+    hasRaft: seal?.storage_type === 'raft',
+  };
+  const routes = SCREENS.filter(({ isShown }) => isShown?.(situation) ?? true)
+    .map(({ to }) => to)
+    .join(' ');
+  return useMemo(() => SCREENS.filter(({ to }) => routes.split(' ').includes(to)), [routes]);
 }

@@ -7,6 +7,7 @@ import { useRaft, useSeal } from '../session/cluster.ts';
 import type { Session } from '../session/session.ts';
 import { nowMs } from '../clock.ts';
 import { lasts } from '../words/time.ts';
+import { NamespaceSwitcher } from './namespace-switcher.tsx';
 import { useScreens } from './screens.ts';
 import { SchemeSwitch } from './scheme-switch.tsx';
 
@@ -42,18 +43,24 @@ export function Side({ session, lock, find }: SideProps): ReactElement {
         Search or run <kbd>Ctrl K</kbd>
       </button>
       <div id="side-rest" className="side-rest">
+        <NamespaceSwitcher />
         <nav aria-label="Main">
-          {screens.map(({ to, icon, name }) => (
-            <Link
-              key={to}
-              to={to}
-              activeOptions={{ exact: to === '/' }}
-              activeProps={{ 'aria-current': 'page' }}
-              onClick={() => setUnfolded(false)}
-            >
-              <Icon name={icon} />
-              {name}
-            </Link>
+          {[...Map.groupBy(screens, ({ group }) => group ?? '')].map(([group, members]) => (
+            <div key={group} {...(group !== '' && { role: 'group', 'aria-labelledby': `nav-${group}` })}>
+              {group !== '' && <p id={`nav-${group}`}>{group}</p>}
+              {members.map(({ to, icon, name }) => (
+                <Link
+                  key={to}
+                  to={to}
+                  activeOptions={{ exact: to === '/' }}
+                  activeProps={{ 'aria-current': 'page' }}
+                  onClick={() => setUnfolded(false)}
+                >
+                  <Icon name={icon} />
+                  {name}
+                </Link>
+              ))}
+            </div>
           ))}
         </nav>
         <div className="side-foot">

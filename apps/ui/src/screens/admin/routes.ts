@@ -1,1 +1,35 @@
-export const adminRoutes = [] as const;
+import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
+import { under } from '../../root-route.tsx';
+
+export const adminRoutes = [
+  createRoute({
+    ...under,
+    path: '/namespaces',
+    component: lazyRouteComponent(() => import('./namespaces.tsx'), 'Namespaces'),
+  }),
+  createRoute({
+    ...under,
+    path: '/quotas',
+    component: lazyRouteComponent(() => import('./quotas.tsx'), 'Quotas'),
+  }),
+  createRoute({
+    ...under,
+    path: '/approvals',
+    component: lazyRouteComponent(() => import('./approvals.tsx'), 'Approvals'),
+  }),
+  createRoute({
+    ...under,
+    path: '/webhooks',
+    component: lazyRouteComponent(() => import('./webhooks.tsx'), 'Webhooks'),
+  }),
+  createRoute({
+    ...under,
+    path: '/plugins',
+    component: lazyRouteComponent(() => import('./plugins.tsx'), 'Plugins'),
+  }),
+  createRoute({
+    ...under,
+    path: '/audit-devices',
+    component: lazyRouteComponent(() => import('./audit-devices.tsx'), 'AuditDevices'),
+  }),
+] as const;

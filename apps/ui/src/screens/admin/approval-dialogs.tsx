@@ -1,0 +1,78 @@
+import type { ReactElement } from 'react';
+import { ApiError } from '../../api/api-error.ts';
+import { ask, askText } from '../../api/ask.ts';
+import { Question } from '../../parts/question.tsx';
+import { Facts } from './table.tsx';
+import { useDone } from './use-done.ts';
+
+/** A request that a control group holds. */
+export interface RequestStatus {
+  readonly approved: boolean;
+  readonly request_operation: string;
+  readonly request_path: string;
+  readonly request_entity: { readonly id: string; readonly name: string };
+  readonly authorizations: readonly { readonly entity_id: string; readonly entity_name: string }[];
+}
+
+declare module '../../api/ask.ts' {
+  interface Answers {
+    'POST sys/control-group/authorize': {
+      readonly data: { readonly approved: boolean };
+      readonly warnings: readonly string[] | null;
+    };
+  }
+}
+
+interface DialogProps {
+  readonly accessor: string;
+  readonly request: RequestStatus;
+  readonly close: () => void;
+}
+
+export const RequestFacts = ({ request }: { readonly request: RequestStatus }): ReactElement => (
+  <Facts
+    facts={{
+      Requester: request.request_entity.name,
+      Operation: request.request_operation,
+      Path: <code>{request.request_path}</code>,
+      'Approved by': request.authorizations.map(({ entity_name: name }) => name).join(', ') || 'Nobody yet',
+    }}
+  />
+);
+
+export function Approve({ accessor, request, close }: DialogProps): ReactElement {
+  const done = useDone('approvals');
+  const approve = async (): Promise<void> => {
+    const { data, warnings } = await ask('POST sys/control-group/authorize', { accessor });
+    // The server warns of an approval that does not count.
+    if (warnings?.length) throw new ApiError(400, warnings.join('. '));
+    done(data.approved ? 'Approved. The requester can now run the request.' : 'Approved. It needs further approvals.');
+  };
+  return (
+    <Question title="Approve this request?" action="Approve" act={approve} close={close}>
+      <RequestFacts request={request} />
+      <p>Once it has all approvals, the requester can run it one time. The data of a write is not shown.</p>
+    </Question>
+  );
+}
+
+export function Reject({
+  accessor,
+  request,
+  namespacePath,
+  close,
+}: DialogProps & { readonly namespacePath: string }): ReactElement {
+  const done = useDone('approvals');
+  const reject = async (): Promise<void> => {
+    const response = await askText('POST auth/token/revoke-accessor', { accessor }, { namespace: namespacePath });
+    // Only a warning that there is no such token has a body.
+    if (response !== '') throw new ApiError(404, 'The request has already run, expired or been rejected');
+    done('Rejected the request.');
+  };
+  return (
+    <Question title="Reject this request?" action="Reject" takesAway act={reject} close={close}>
+      <RequestFacts request={request} />
+      <p>Its wrapping token is revoked, so it can never run. The requester can send a new request.</p>
+    </Question>
+  );
+}

@@ -1,0 +1,198 @@
+import { useState } from 'react';
+import type { ReactElement } from 'react';
+import { askData, askList } from '../../api/ask.ts';
+import { useCapabilities } from '../../api/capabilities.ts';
+import type { May } from '../../api/capabilities.ts';
+import { namespace } from '../../api/namespace.ts';
+import { nowMs } from '../../clock.ts';
+import { ActForm } from '../../parts/act-form.tsx';
+import { PageHead } from '../../parts/page-head.tsx';
+import { useSession } from '../../session/session.ts';
+import { ago, lasts } from '../../words/time.ts';
+import { RowAction, useDialog } from './actions.tsx';
+import type { Open } from './actions.tsx';
+import { Approve, Reject, RequestFacts } from './approval-dialogs.tsx';
+import type { RequestStatus } from './approval-dialogs.tsx';
+import { Loaded, Permitted } from './loaded.tsx';
+import { usePages } from './pages.tsx';
+import type { Listing } from './pages.tsx';
+import { ADMIN_PATHS } from './paths.ts';
+import { Table } from './table.tsx';
+import type { Column } from './table.tsx';
+
+interface PendingRequest extends RequestStatus {
+  readonly caller_role: 'requester' | 'approver' | 'none';
+  readonly namespace_path: string;
+  readonly creation_time: string;
+  readonly expire_time: string;
+  readonly factors: readonly {
+    readonly name: string;
+    readonly group_names: readonly string[];
+    readonly group_ids: readonly string[];
+    readonly approvals: number;
+    readonly approvals_required: number;
+  }[];
+}
+
+declare module '../../api/ask.ts' {
+  interface Answers {
+    'LIST sys/control-group/requests': { readonly data: Listing<PendingRequest> };
+    'POST sys/control-group/request': { readonly data: RequestStatus };
+  }
+}
+
+const { pendingRequests: PENDING, authorize: AUTHORIZE } = ADMIN_PATHS;
+const STATUS = 'sys/control-group/request';
+const REFRESH_MS = 30_000;
+
+interface SectionProps {
+  readonly may: May;
+  readonly open: Open;
+}
+
+/** The requests that control groups hold. */
+export function Approvals(): ReactElement {
+  const { may } = useCapabilities([AUTHORIZE, STATUS]);
+  const [dialog, open] = useDialog();
+  return (
+    <>
+      <PageHead title="Approvals">
+        <p>Requests that a control group in a policy holds until other people approve them.</p>
+      </PageHead>
+      <Permitted path={PENDING}>
+        <Inbox may={may} open={open} />
+      </Permitted>
+      {may(STATUS, 'update') && <Lookup may={may} open={open} />}
+      {dialog}
+    </>
+  );
+}
+
+const Progress = ({ request }: { readonly request: PendingRequest }): ReactElement => (
+  <>
+    {request.approved ? 'Approved' : 'Pending'}
+    {request.factors.map((factor, at) => (
+      <small key={at}>
+        {factor.approvals} of {factor.approvals_required} from{' '}
+        {[...factor.group_names, ...factor.group_ids].join(' or ')}
+      </small>
+    ))}
+  </>
+);
+
+type InboxRow = PendingRequest & { readonly accessor: string };
+
+const COLUMNS: readonly Column<InboxRow>[] = [
+  {
+    title: 'Request',
+    cell: (row) => (
+      <>
+        {row.request_operation} <code>{row.request_path}</code>
+      </>
+    ),
+  },
+  {
+    title: 'Requester',
+    cell: (row) => (
+      <>
+        {row.caller_role === 'requester' ? 'You' : row.request_entity.name}
+        <small>{ago(row.creation_time)}</small>
+      </>
+    ),
+  },
+  { title: 'Status', cell: (row) => <Progress request={row} /> },
+  { title: 'Expires in', isWide: true, cell: (row) => lasts((Date.parse(row.expire_time) - nowMs()) / 1000) },
+];
+
+/** A token is revoked in its own namespace. */
+const revokePathOf = ({ namespace_path: path }: PendingRequest): string =>
+  `${path.slice(namespace().length).replace(/^\//, '')}auth/token/revoke-accessor`;
+
+function Inbox({ may, open }: SectionProps): ReactElement {
+  const entityId = useSession().data?.entity_id;
+  const { query, rows, pager } = usePages<PendingRequest>({
+    queryKey: ['approvals'],
+    list: (page, signal) => askList('LIST sys/control-group/requests', page, { signal }),
+    refreshMs: () => REFRESH_MS,
+  });
+  const requests = rows
+    .flatMap(({ key, info }) => (info ? [{ ...info, accessor: key }] : []))
+    .sort((a, b) => a.creation_time.localeCompare(b.creation_time));
+  const { may: mayRevoke } = useCapabilities([...new Set(requests.map(revokePathOf))]);
+  const actions = (request: InboxRow): ReactElement => {
+    const { accessor, approved, authorizations, caller_role: role } = request;
+    const of = `${request.request_path} for ${request.request_entity.name}`;
+    const isWanted = role === 'approver' && !approved && !authorizations.some(({ entity_id: id }) => id === entityId);
+    return (
+      <>
+        {isWanted && may(AUTHORIZE, 'update') && (
+          <RowAction
+            verb="Approve"
+            of={of}
+            run={() => open((close) => <Approve accessor={accessor} request={request} close={close} />)}
+          />
+        )}
+        {mayRevoke(revokePathOf(request), 'update') && (
+          <RowAction
+            verb="Reject"
+            of={of}
+            isDestructive
+            run={() =>
+              open((close) => (
+                <Reject namespacePath={request.namespace_path} accessor={accessor} request={request} close={close} />
+              ))
+            }
+          />
+        )}
+      </>
+    );
+  };
+  return (
+    <>
+      <Loaded query={query} path={PENDING}>
+        {() => (
+          <Table
+            rows={requests}
+            keyOf={({ accessor }) => accessor}
+            columns={COLUMNS}
+            actions={actions}
+            empty="No pending requests."
+          />
+        )}
+      </Loaded>
+      {pager}
+    </>
+  );
+}
+
+/** For an approver who was sent an accessor, and need not be allowed to list requests. */
+function Lookup({ may, open }: SectionProps): ReactElement {
+  const [text, setText] = useState('');
+  const [found, setFound] = useState<RequestStatus>();
+  const find = async (): Promise<void> => {
+    const accessor = text.trim();
+    setFound(undefined);
+    const request = await askData('POST sys/control-group/request', { accessor });
+    if (request.approved || !may(AUTHORIZE, 'update')) setFound(request);
+    else open((close) => <Approve accessor={accessor} request={request} close={close} />);
+  };
+  return (
+    <section>
+      <h2>Find a request</h2>
+      <ActForm action="Look up" isReady={text.trim() !== ''} act={find}>
+        <label className="field">
+          Accessor of the wrapping token
+          <input autoComplete="off" spellCheck={false} value={text} onChange={(event) => setText(event.target.value)} />
+        </label>
+      </ActForm>
+      <div role="status">
+        {found && (
+          <>
+            <RequestFacts request={found} />
+            <p>{found.approved ? 'It has all approvals.' : 'It needs further approvals.'}</p>
+          </>
+        )}
+      </div>
+    </section>
+  );
+}

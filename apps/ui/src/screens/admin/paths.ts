@@ -1,0 +1,11 @@
+/** The API paths whose capabilities decide whether an administration screen is offered. */
+export const ADMIN_PATHS = {
+  namespaces: 'sys/namespaces/',
+  rateLimits: 'sys/quotas/rate-limit/',
+  leaseCounts: 'sys/quotas/lease-count/',
+  pendingRequests: 'sys/control-group/requests/',
+  authorize: 'sys/control-group/authorize',
+  webhooks: 'sys/events/webhooks/',
+  catalog: 'sys/plugins/catalog',
+  auditDevices: 'sys/audit',
+} as const;

@@ -1,0 +1,116 @@
+import type { ReactElement } from 'react';
+import { ask } from '../../api/ask.ts';
+import { useCapabilities } from '../../api/capabilities.ts';
+import { PageHead } from '../../parts/page-head.tsx';
+import { Question } from '../../parts/question.tsx';
+import { count } from '../../words/time.ts';
+import { NewButton, RowAction, useDialog } from './actions.tsx';
+import { Loaded, Permitted, RootNamespaceOnly } from './loaded.tsx';
+import { usePages } from './pages.tsx';
+import type { Row } from './pages.tsx';
+import { ADMIN_PATHS } from './paths.ts';
+import { listQuotas } from './quota-api.ts';
+import type { Quota, QuotaType } from './quota-api.ts';
+import { GROUPING_LABELS, QUOTA_NAMES, QuotaForm } from './quota-form.tsx';
+import { QuotaSettings } from './quota-settings.tsx';
+import { Table } from './table.tsx';
+import type { Column } from './table.tsx';
+import { useDone } from './use-done.ts';
+
+/** The share of a lease count quota from which its usage is highlighted. */
+const NEARLY_FULL = 0.9;
+
+export const Quotas = (): ReactElement => (
+  <>
+    <PageHead title="Quotas">
+      <p>Limits on the request rate and on the number of leases. The most specific quota applies.</p>
+    </PageHead>
+    <RootNamespaceOnly>
+      <h2>Rate limit quotas</h2>
+      <Permitted path={ADMIN_PATHS.rateLimits}>
+        <QuotaList type="rate-limit" />
+      </Permitted>
+      <h2>Lease count quotas</h2>
+      <Permitted path={ADMIN_PATHS.leaseCounts}>
+        <QuotaList type="lease-count" />
+      </Permitted>
+      <QuotaSettings />
+    </RootNamespaceOnly>
+  </>
+);
+
+const Scope = ({ quota: { path, role, inheritable } }: { readonly quota: Quota }): ReactElement => (
+  <>
+    {path === '' ? inheritable ? 'All namespaces' : 'Root namespace' : <code>{path}</code>}
+    {role !== '' && <small>Role {role}</small>}
+  </>
+);
+
+const Limit = ({ quota }: { readonly quota: Quota }): ReactElement =>
+  quota.type === 'rate-limit' ? (
+    <>
+      {count(quota.rate, 'request')} per {count(quota.interval, 'second')}
+      <small>{GROUPING_LABELS[quota.group_by]}</small>
+    </>
+  ) : (
+    <span className={quota.counter >= NEARLY_FULL * quota.max_leases ? 'warn' : undefined}>
+      {quota.counter.toLocaleString('en-GB')} of {count(quota.max_leases, 'lease')} used
+    </span>
+  );
+
+const COLUMNS: readonly Column<Row<Quota>>[] = [
+  { title: 'Name', cell: ({ key }) => key },
+  { title: 'Applies to', cell: ({ info }) => info && <Scope quota={info} /> },
+  { title: 'Limit', cell: ({ info }) => (info ? <Limit quota={info} /> : 'No permission to read') },
+];
+
+function QuotaList({ type }: { readonly type: QuotaType }): ReactElement {
+  const folder = `sys/quotas/${type}/`;
+  const { query, rows, pager } = usePages({
+    queryKey: ['quotas', type],
+    list: (page, signal) => listQuotas(type, page, signal),
+  });
+  const mayCreate = useCapabilities([`${folder}*`]).may(`${folder}*`, 'update');
+  const { may } = useCapabilities(rows.map(({ key }) => folder + key));
+  const done = useDone('quotas');
+  const [dialog, open] = useDialog();
+  const remove = async (name: string): Promise<void> => {
+    await ask(`DELETE sys/quotas/${type}/{name}`, { name });
+    done(`Deleted the quota ${name}.`);
+  };
+  const confirm = (name: string): void =>
+    open((close) => (
+      <Question title={`Delete the quota ${name}?`} action="Delete" takesAway act={() => remove(name)} close={close}>
+        <p>Its limit ends immediately. A less specific quota applies in its place, if there is one.</p>
+      </Question>
+    ));
+  const actions = ({ key, info }: Row<Quota>): ReactElement => (
+    <>
+      {info && may(folder + key, 'update') && (
+        <RowAction
+          verb="Edit"
+          of={key}
+          run={() => open((close) => <QuotaForm type={type} quota={info} close={close} />)}
+        />
+      )}
+      {may(folder + key, 'delete') && <RowAction verb="Delete" of={key} isDestructive run={() => confirm(key)} />}
+    </>
+  );
+  return (
+    <>
+      <Loaded query={query} path={folder}>
+        {() => <Table rows={rows} keyOf={({ key }) => key} columns={COLUMNS} actions={actions} empty="None yet." />}
+      </Loaded>
+      {pager}
+      {mayCreate && (
+        <p className="row admin-pager">
+          <NewButton
+            label={`New ${QUOTA_NAMES[type]}`}
+            run={() => open((close) => <QuotaForm type={type} close={close} />)}
+          />
+        </p>
+      )}
+      {dialog}
+    </>
+  );
+}

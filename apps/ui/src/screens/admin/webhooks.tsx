@@ -1,0 +1,161 @@
+import { useState } from 'react';
+import type { ReactElement } from 'react';
+import { sentenceOf } from '../../api/api-error.ts';
+import { ask, askData, askList } from '../../api/ask.ts';
+import { useCapabilities } from '../../api/capabilities.ts';
+import type { Capability } from '../../api/capabilities.ts';
+import { namespace } from '../../api/namespace.ts';
+import { PageHead } from '../../parts/page-head.tsx';
+import { Question } from '../../parts/question.tsx';
+import { say } from '../../parts/said.tsx';
+import { ago, count } from '../../words/time.ts';
+import { NewButton, RowAction, useDialog } from './actions.tsx';
+import type { Open } from './actions.tsx';
+import { Loaded, Permitted } from './loaded.tsx';
+import { usePages } from './pages.tsx';
+import type { Listing, Row } from './pages.tsx';
+import { ADMIN_PATHS } from './paths.ts';
+import { useShownOnce } from './shown-once.tsx';
+import type { OneTimeSecret } from './shown-once.tsx';
+import { Table } from './table.tsx';
+import type { Column } from './table.tsx';
+import { useDone } from './use-done.ts';
+import { WebhookDeliveries } from './webhook-deliveries.tsx';
+import { WebhookForm } from './webhook-form.tsx';
+import type { Webhook } from './webhook-form.tsx';
+import { WebhookSettings } from './webhook-settings.tsx';
+
+declare module '../../api/ask.ts' {
+  interface Answers {
+    'LIST sys/events/webhooks': { readonly data: Listing<Webhook> };
+    'DELETE sys/events/webhooks/{name}': undefined;
+    'POST sys/events/webhooks/{name}/test': { readonly data: { readonly delivered: boolean; readonly error: string } };
+  }
+}
+
+const FOLDER = ADMIN_PATHS.webhooks;
+const REFRESH_MS = 15_000;
+
+export function Webhooks(): ReactElement {
+  const { may } = useCapabilities([`${FOLDER}*`]);
+  const [dialog, open] = useDialog();
+  const [secrets, show] = useShownOnce();
+  const create = (): void => open((close) => <WebhookForm show={show} close={close} />);
+  const mayCreate = may(`${FOLDER}*`, 'create') && may(`${FOLDER}*`, 'sudo');
+  return (
+    <>
+      <PageHead title="Webhooks" action={mayCreate && <NewButton label="New webhook" run={create} />}>
+        <p>Signed messages to your services when secrets change. They never contain secret values.</p>
+      </PageHead>
+      {secrets}
+      <Permitted path={FOLDER}>
+        <WebhookList open={open} show={show} />
+      </Permitted>
+      {namespace() === '' && <WebhookSettings />}
+      {dialog}
+    </>
+  );
+}
+
+const Status = ({
+  webhook: { last_error: error, last_delivery: last, waiting, missed },
+}: {
+  readonly webhook: Webhook;
+}): ReactElement => (
+  <>
+    {error === '' ? (
+      last === null ? (
+        'No recent delivery'
+      ) : (
+        `Delivered ${ago(last)}`
+      )
+    ) : (
+      <span className="bad">Failing: {error}</span>
+    )}
+    {waiting > 0 && <small>{count(waiting, 'event')} queued</small>}
+    {missed > 0 && <small>{count(missed, 'event')} dropped: the queue is full</small>}
+  </>
+);
+
+const COLUMNS: readonly Column<Row<Webhook>>[] = [
+  {
+    title: 'Webhook',
+    cell: ({ key, info }) => (
+      <>
+        {key}
+        <small>{info?.url}</small>
+      </>
+    ),
+  },
+  { title: 'Event types', isWide: true, cell: ({ info }) => <code>{info?.event_types.join(', ')}</code> },
+  { title: 'Status', cell: ({ info }) => (info ? <Status webhook={info} /> : 'No permission to read') },
+];
+
+async function sendTest(name: string): Promise<void> {
+  say(`Sending a test message to ${name}.`);
+  try {
+    const { delivered, error } = await askData('POST sys/events/webhooks/{name}/test', { name });
+    say(delivered ? `${name} accepted the test message.` : `The test of ${name} failed: ${error}`);
+  } catch (error) {
+    say(`The test of ${name} failed. ${sentenceOf(error)}`);
+  }
+}
+
+function WebhookList({
+  open,
+  show,
+}: {
+  readonly open: Open;
+  readonly show: (secret: OneTimeSecret) => void;
+}): ReactElement {
+  const { query, rows, pager } = usePages<Webhook>({
+    queryKey: ['webhooks', 'list'],
+    list: (page, signal) => askList('LIST sys/events/webhooks', { ...page, detailed: true }, { signal }),
+    refreshMs: () => REFRESH_MS,
+  });
+  const { may } = useCapabilities(
+    rows.flatMap(({ key }) => ['', '/test', '/deliveries'].map((end) => FOLDER + key + end)),
+  );
+  const maySudo = (path: string, capability: Capability): boolean =>
+    may(FOLDER + path, capability) && may(FOLDER + path, 'sudo');
+  const done = useDone('webhooks');
+  const [chosen, setChosen] = useState('');
+  const remove = async (name: string): Promise<void> => {
+    await ask('DELETE sys/events/webhooks/{name}', { name });
+    setChosen('');
+    done(`Deleted the webhook ${name}.`);
+  };
+  const confirm = (name: string): void =>
+    open((close) => (
+      <Question title={`Delete the webhook ${name}?`} action="Delete" takesAway act={() => remove(name)} close={close}>
+        <p>It receives no more events. Its signing secret and its queued events are discarded.</p>
+      </Question>
+    ));
+  const actions = ({ key, info }: Row<Webhook>): ReactElement => (
+    <>
+      {maySudo(`${key}/deliveries`, 'read') && (
+        <RowAction verb="Deliveries" of={`of ${key}`} run={() => setChosen(key)} />
+      )}
+      {maySudo(`${key}/test`, 'update') && <RowAction verb="Test" of={key} run={() => void sendTest(key)} />}
+      {info && maySudo(key, 'update') && (
+        <RowAction
+          verb="Edit"
+          of={key}
+          run={() => open((close) => <WebhookForm webhook={info} show={show} close={close} />)}
+        />
+      )}
+      {maySudo(key, 'delete') && <RowAction verb="Delete" of={key} isDestructive run={() => confirm(key)} />}
+    </>
+  );
+  return (
+    <>
+      <Loaded query={query} path={FOLDER}>
+        {() => (
+          <Table rows={rows} keyOf={({ key }) => key} columns={COLUMNS} actions={actions} empty="No webhooks yet." />
+        )}
+      </Loaded>
+      {pager}
+      {rows.some(({ key }) => key === chosen) && <WebhookDeliveries name={chosen} />}
+    </>
+  );
+}
