@@ -39,6 +39,7 @@ const IN_EACH_NAMESPACE: readonly string[] = [
   'revoke-prefix',
   'seal-status',
   'secrets',
+  'tasks/failing',
   'tools',
   'version-history',
   'wrapping',

@@ -6,6 +6,7 @@ import { statusLabels } from '@coffer/gateway';
 import { systemClock } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import { Metrics } from '@coffer/metrics';
+import type { RequestHistory } from '@coffer/metrics';
 import { CofferNode, timeLeads, watchGarbage } from '@coffer/node';
 import { ERRORS } from '@coffer/sdk';
 import { LOG } from '../logging/logging.module.ts';
@@ -20,6 +21,7 @@ import { StatsdSender } from './statsd-sender.ts';
 @Injectable()
 export class Telemetry implements RequestObserver, OnModuleInit, OnApplicationShutdown {
   readonly #metrics: Metrics;
+  readonly #history: RequestHistory;
   readonly #ends: (() => void)[];
   readonly #startOtlp: () => Promise<OpenTelemetry | undefined>;
   #otlp: OpenTelemetry | undefined;
@@ -32,9 +34,15 @@ export class Telemetry implements RequestObserver, OnModuleInit, OnApplicationSh
     @Inject(STORE) { ha }: Store,
   ) {
     this.#metrics = metrics;
+    this.#history = node.introspection.history;
     for (const status of new Set([200, 204, ...Object.values(ERRORS).map(({ status }) => status)]))
       metrics.begin('core.response_status_code', statusLabels(status));
-    this.#ends = [watchGarbage(metrics), timeLeads(ha, systemClock, metrics), () => metrics.close()];
+    this.#ends = [
+      watchGarbage(metrics),
+      timeLeads(ha, systemClock, metrics),
+      this.#history.start(),
+      () => metrics.close(),
+    ];
     const figures = (): ReturnType<typeof node.introspection.figures> => node.introspection.figures();
     const own = log.named('telemetry');
     for (const receiver of receivers?.statsd ?? []) {
@@ -54,7 +62,8 @@ export class Telemetry implements RequestObserver, OnModuleInit, OnApplicationSh
   }
 
   answered(answered: AnsweredRequest): void {
-    const { isLogin, mount, operation, tookMs } = answered;
+    const { isLogin, mount, operation, status, tookMs } = answered;
+    this.#history.record(status, tookMs);
     this.#metrics.took(isLogin ? 'core.handle_login_request' : 'core.handle_request', tookMs);
     if (mount) {
       const path = mount.namespace.path + prefixOf(mount);

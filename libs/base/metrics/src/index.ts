@@ -9,6 +9,7 @@ export { metricsJson } from './metrics-json.ts';
 export { prometheusText } from './prometheus-text.ts';
 export { gauge, total } from './reading.ts';
 export type { Reading } from './reading.ts';
+export { RequestHistory, historyJson } from './request-history.ts';
 export { StatsdLines } from './statsd-lines.ts';
 export type { StatsdDialect } from './statsd-lines.ts';
 export { ttlBucket } from './ttl-bucket.ts';

@@ -215,6 +215,8 @@ export interface Mounts {
   ): Promise<MountEntry>;
   /** Tasks of mounts whose last attempt has failed, as far as this node has made it. */
   readonly failingTasks: number;
+  /** Those of one namespace. */
+  failingTasksIn(namespace: NamespaceRef): readonly FailingTask[];
   /** Puts a new instance in the place of the one that serves a mount on this node. Nothing for one that is gone. */
   reload(entry: MountEntry): Promise<void>;
   /** Stores which external plugin serves a mount now. */
@@ -258,4 +260,13 @@ export interface MoveEnd {
 /** Full prefix of a mount within its namespace. */
 export function prefixOf(entry: Pick<MountEntry, 'table' | 'path'>): string {
   return entry.table === 'auth' ? `auth/${entry.path}` : entry.path;
+}
+
+/** A background task whose last attempt failed. */
+export interface FailingTask {
+  /** The path of its mount in the namespace, such as `database/` or `auth/ldap/`. */
+  readonly mount: string;
+  /** As the engine declares it, such as `static-role`. */
+  readonly type: string;
+  readonly name: string;
 }

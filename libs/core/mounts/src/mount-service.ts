@@ -4,6 +4,7 @@ import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { EMPTY, callEngine, encodeJson, isHeld, placeOf, prefixOf } from '@coffer/core-api';
 import type {
+  FailingTask,
   ExternalPlugin,
   LiveMount,
   MountEntry,
@@ -390,6 +391,10 @@ export class MountService implements Mounts {
 
   get failingTasks(): number {
     return this.#running.failingTasks;
+  }
+
+  failingTasksIn(namespace: NamespaceRef): readonly FailingTask[] {
+    return this.#running.failingTasksIn(namespace.id);
   }
 
   move(from: MoveEnd, to: MoveEnd): Promise<string> {

@@ -3,6 +3,7 @@ import type { EngineType, SystemView } from '@coffer/sdk';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import type { Barrier } from '@coffer/barrier';
 import type {
+  FailingTask,
   BuiltInMount,
   EventSender,
   ExternalPlugins,
@@ -16,6 +17,7 @@ import type {
 import type { AppliedBatch, Transactor } from '@coffer/storage';
 import { DUTIES } from './duties/duty-keys.ts';
 import { MountDuties } from './duties/mount-duties.ts';
+import { MountTasks } from './duties/mount-tasks.ts';
 import { mountContext } from './mount-context.ts';
 import { storagePrefixOf } from './mount-record.ts';
 import { RunningMount } from './running-mount.ts';
@@ -210,6 +212,17 @@ export class RunningMounts {
 
   get failingTasks(): number {
     return this.#running.values().reduce((count, { duties }) => count + duties.tasks.failing.size, 0);
+  }
+
+  failingTasksIn(namespaceId: string): readonly FailingTask[] {
+    return [...this.#running.values()].flatMap(({ live, duties }) =>
+      live?.entry.namespace.id === namespaceId
+        ? [...duties.tasks.failing].map((id) => {
+            const type = MountTasks.kindOf(id);
+            return { mount: live.prefix, type, name: id.slice(type.length + 1) };
+          })
+        : [],
+    );
   }
 
   duties(uuid: string): MountDuties | undefined {

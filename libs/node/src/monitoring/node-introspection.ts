@@ -1,7 +1,9 @@
 import type { CacheFigures } from '@coffer/barrier';
+import type { FailingTask } from '@coffer/core-api';
 import type { Introspection } from '@coffer/core-system';
-import { metricsJson, prometheusText } from '@coffer/metrics';
+import { RequestHistory, historyJson, metricsJson, prometheusText } from '@coffer/metrics';
 import type { Figures } from '@coffer/metrics';
+import type { NamespaceRef } from '@coffer/sdk';
 import { describeInFlight } from './in-flight.ts';
 import { nodeReadings } from './node-readings.ts';
 import type { NodeParts } from '../node-parts.ts';
@@ -9,10 +11,12 @@ import { processReadings } from './process-readings.ts';
 import type { NodeSeal } from '../seals/node-seal.ts';
 import type { ServiceLifecycle } from '../service-lifecycle.ts';
 import type { NodeSnapshots } from '../snapshots/cluster-snapshots.ts';
-import { HOLDINGS, USAGE, UsageSurvey } from './usage-survey.ts';
+import { HOLDINGS, LEASES, USAGE, UsageSurvey } from './usage-survey.ts';
 
 /** What a node tells operators, and the services that gather metrics. */
 export class NodeIntrospection implements Introspection {
+  /** The server starts it, and records each response in it. */
+  readonly history: RequestHistory;
   readonly #parts: NodeParts;
   readonly #life: ServiceLifecycle;
   readonly #snapshots: NodeSnapshots | undefined;
@@ -35,6 +39,9 @@ export class NodeIntrospection implements Introspection {
     const leading = (): typeof life.current => (life.ha().role === 'active' ? life.current : undefined);
     const log = parts.log.named('core').named('usage');
     this.#surveys = [USAGE, HOLDINGS].map((kind) => new UsageSurvey(kind, leading, parts.clock, log));
+    // Standbys count too, so that each node's history is complete.
+    const leases = new UsageSurvey(LEASES, () => life.current, parts.clock, log);
+    this.history = new RequestHistory(parts.clock, () => leases.readings()[0]?.value);
   }
 
   sanitizedConfig(): Readonly<Record<string, unknown>> {
@@ -45,7 +52,12 @@ export class NodeIntrospection implements Introspection {
     return describeInFlight(this.#parts.inFlight);
   }
 
-  metrics(format: 'prometheus' | 'json'): string {
+  failingTasks(namespace: NamespaceRef): readonly FailingTask[] {
+    return this.#life.current?.mounts.failingTasksIn(namespace) ?? [];
+  }
+
+  metrics(format: 'prometheus' | 'json' | 'history'): string {
+    if (format === 'history') return historyJson(this.#parts.ha.self.nodeId, this.history.samples());
     const figures = this.figures();
     return format === 'json' ? metricsJson(figures, this.#parts.clock.nowMs()) : prometheusText(figures);
   }

@@ -35,6 +35,16 @@ export const USAGE: SurveyKind = {
   },
 };
 
+/** Leases alone, from the keys of one index: unlike the other surveys, this one runs all the time. */
+export const LEASES: SurveyKind = {
+  restMsMin: 55_000,
+  async count({ leases }) {
+    let count = 0;
+    for (const due = leases.dueTimes(); !(await due.next()).done; count++) await loopShare();
+    return [gauge('expire.num_leases', count)];
+  },
+};
+
 /** What mounts hold. It has a pace of its own: a million secrets must not make the count of leases older. */
 export const HOLDINGS: SurveyKind = { restMsMin: 60_000, count: countHoldings };
 

@@ -14,6 +14,8 @@ function world() {
     sanitizedConfig: () => ({ log_level: 'info' }),
     requestsInFlight: () => ({ r1: { request_path: '/v1/sys/in-flight-req' } }),
     metrics: (format: string) => `as ${format}`,
+    failingTasks: () =>
+      Array.from({ length: 101 }, (_, at) => ({ mount: 'db/', type: 'static-role', name: String(at) })),
   };
   const control: LogLevelControl = {
     all: () => levels,
@@ -35,6 +37,12 @@ describe('introspection', () => {
       memory: { total: expect.any(Number) },
       disk: [{ path: '/', total: expect.any(Number) }],
     });
+  });
+
+  it('limits the list of failing tasks, and counts all', async () => {
+    const response = await world().call('read', 'tasks/failing');
+    expect(response?.data?.total).toBe(101);
+    expect(response?.data?.tasks).toHaveLength(100);
   });
 
   it('tells of requests, configuration and metrics', async () => {

@@ -1,5 +1,6 @@
 import { cpus, freemem, hostname, loadavg, machine, platform, release, totalmem, uptime } from 'node:os';
 import { statfs } from 'node:fs/promises';
+import type { FailingTask } from '@coffer/core-api';
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { NamespaceRef, PathDeclaration, Response } from '@coffer/sdk';
 
@@ -9,7 +10,8 @@ export interface Introspection {
   sanitizedConfig(): Readonly<Record<string, unknown>>;
   /** As `sys/in-flight-req` shows them, by their ids. */
   requestsInFlight(): Readonly<Record<string, unknown>>;
-  metrics(format: 'prometheus' | 'json'): string;
+  metrics(format: 'prometheus' | 'json' | 'history'): string;
+  failingTasks(namespace: NamespaceRef): readonly FailingTask[];
 }
 
 /** What `sys/internal/counters` counts of a namespace. */
@@ -69,7 +71,7 @@ export async function hostInfo(nowMs: number): Promise<Record<string, unknown>> 
 
 /**
  * What operators look at: `sys/host-info`, `sys/in-flight-req`, `sys/config/state/sanitized`, `sys/metrics`,
- * `sys/config/reload`.
+ * `sys/config/reload`, `sys/tasks/failing`.
  */
 export function introspectionPaths(node: Introspection): readonly PathDeclaration<unknown>[] {
   return [
@@ -119,7 +121,12 @@ export function introspectionPaths(node: Introspection): readonly PathDeclaratio
       },
     }),
     definePath('metrics', {
-      fields: { format: field.string('Output format: "prometheus". Default: JSON.', { default: '' }) },
+      fields: {
+        format: field.string(
+          'Output format: "prometheus", or "history" for the last hour by the minute. Default: JSON.',
+          { default: '' },
+        ),
+      },
       help: { synopsis: "Returns this node's telemetry metrics." },
       openedToAllBy: 'unauthenticated-metrics',
       neverWrapped: true,
@@ -130,11 +137,31 @@ export function introspectionPaths(node: Introspection): readonly PathDeclaratio
         handler: (_: unknown, { format }): Response => metrics(node, format),
       },
     }),
+    failingTasksPath(node),
   ];
 }
 
+const FAILING_TASKS_MAX = 100;
+
+const failingTasksPath = (node: Introspection): PathDeclaration<unknown> =>
+  definePath('tasks/failing', {
+    fields: {},
+    help: {
+      synopsis: "Lists the rotations and other background tasks of this namespace's mounts whose last attempt failed.",
+      description: `Returns their total and the first ${String(FAILING_TASKS_MAX)}. The active node logs the causes.`,
+    },
+    read: {
+      summary: 'List failing background tasks',
+      runs: 'active',
+      handler: (_: unknown, _fields, { request }): Response => {
+        const tasks = node.failingTasks(request.namespace);
+        return { data: { total: tasks.length, tasks: tasks.slice(0, FAILING_TASKS_MAX) } };
+      },
+    },
+  });
+
 function metrics(node: Introspection, format: string): Response {
-  if (format !== '' && format !== 'prometheus') {
+  if (format !== '' && format !== 'prometheus' && format !== 'history') {
     throw badRequest(`metric response format ${JSON.stringify(format)} unknown`);
   }
   const isText = format === 'prometheus';
@@ -142,7 +169,7 @@ function metrics(node: Introspection, format: string): Response {
     raw: {
       status: 200,
       contentType: isText ? 'text/plain; version=0.0.4; charset=utf-8' : 'application/json',
-      body: node.metrics(isText ? 'prometheus' : 'json'),
+      body: node.metrics(format === '' ? 'json' : format),
     },
   };
 }
