@@ -10,7 +10,7 @@ import {
   loginInWindow,
 } from '../../session/logins.ts';
 import type { LoginEnd, RunLogin } from '../../session/logins.ts';
-import { USUAL, firstWay, rememberWay } from './offered.ts';
+import { USUAL, firstWay, hasButton, rememberWay } from './offered.ts';
 import type { LoginWay } from './offered.ts';
 
 interface LoginFormProps {
@@ -44,11 +44,12 @@ function loginBy(kind: LoginWay['kind'], mount: string, { name, secret, role, co
 /** All other ways, also those of which the server tells nobody before they are in. */
 export function LoginForm({ offered, isAlone, isBusy, run, place, enter }: LoginFormProps): ReactElement {
   const ways = [...offered, ...USUAL.filter(({ mount }) => !offered.some((other) => other.mount === mount))];
+  const isEnabled = (other: LoginWay): boolean => offered.includes(other) || other.kind === 'token';
   const [chosen, setChosen] = useState<string>();
-  const way = ways.find(({ mount }) => mount === chosen) ?? firstWay(ways);
+  const way = ways.find(({ mount }) => mount === chosen) ?? firstWay(ways, offered);
   const [path, setPath] = useState<string>();
   const [typed, setTyped] = useState(NOTHING);
-  const [isOpen, setOpen] = useState(isAlone);
+  const [isOpen, setOpen] = useState(isAlone || !offered.every(hasButton));
   const [namespace, setNamespace] = useState(place);
   if (!way) return <></>;
   const type = (name: keyof Typed, value: string): void => setTyped((before) => ({ ...before, [name]: value }));
@@ -74,11 +75,8 @@ export function LoginForm({ offered, isAlone, isBusy, run, place, enter }: Login
               setPath(undefined);
             }}
           >
-            {ways.map(({ mount, label }) => (
-              <option key={mount} value={mount}>
-                {label}
-              </option>
-            ))}
+            <Options label="Enabled" ways={ways.filter(isEnabled)} />
+            <Options label="May not be enabled" ways={ways.filter((other) => !isEnabled(other))} />
           </select>
         </label>
         <Inputs way={way} typed={typed} type={type} />
@@ -110,6 +108,16 @@ export function LoginForm({ offered, isAlone, isBusy, run, place, enter }: Login
     </details>
   );
 }
+
+const Options = ({ label, ways }: { readonly label: string; readonly ways: readonly LoginWay[] }): ReactElement => (
+  <optgroup label={label}>
+    {ways.map((way) => (
+      <option key={way.mount} value={way.mount}>
+        {way.label}
+      </option>
+    ))}
+  </optgroup>
+);
 
 interface InputsProps {
   readonly way: LoginWay;

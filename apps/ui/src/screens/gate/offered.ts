@@ -41,11 +41,19 @@ const LAST = 'coffer-way';
 
 export const rememberWay = (mount: string): void => localStorage.setItem(LAST, mount);
 
-/** The way of the last time, else a password. */
-export const firstWay = (ways: readonly LoginWay[]): LoginWay | undefined =>
-  ways.find(({ mount }) => mount === localStorage.getItem(LAST)) ??
-  ways.find(({ kind }) => kind === 'password') ??
-  ways[0];
+/** Passkeys and single sign-on have a button of their own, above the form. */
+export const hasButton = ({ kind }: LoginWay): boolean => kind === 'passkey' || kind === 'window';
+
+/** The method to preselect: the one used last, else an enabled one, preferably with a password, else a password. */
+export function firstWay(ways: readonly LoginWay[], offered: readonly LoginWay[]): LoginWay | undefined {
+  const isPassword = ({ kind }: LoginWay): boolean => kind === 'password';
+  return (
+    ways.find(({ mount }) => mount === localStorage.getItem(LAST)) ??
+    offered.find(isPassword) ??
+    offered.find((way) => !hasButton(way)) ??
+    ways.find(isPassword)
+  );
+}
 
 /** The auth methods that this server shows to everybody (`listing_visibility=unauth`). Undefined until it has told. */
 export function useOffered(namespace: string): readonly LoginWay[] | undefined {

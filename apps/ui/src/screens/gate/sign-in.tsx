@@ -9,7 +9,7 @@ import type { LoginEnd, RunLogin, SecondFactor } from '../../session/logins.ts';
 import { CodeForm } from './code-form.tsx';
 import { Gate } from './gate.tsx';
 import { LoginForm } from './login-form.tsx';
-import { useOffered } from './offered.ts';
+import { hasButton, useOffered } from './offered.ts';
 import type { LoginWay } from './offered.ts';
 
 /** What LDAP, RADIUS, Okta and our own passwords say of a name or a password that is wrong. */
@@ -44,7 +44,7 @@ export function SignIn({ signedIn }: { readonly signedIn: () => Promise<void> })
       setBusy(false);
     }
   };
-  const atOnce = (offered ?? []).filter(({ kind }) => kind === 'passkey' || kind === 'window');
+  const atOnce = (offered ?? []).filter(hasButton);
   return (
     <Gate title={`Sign in to ${seal?.cluster_name ?? 'Coffer'}`} foot={seal && `Version ${seal.version}`}>
       <p>
