@@ -74,6 +74,10 @@ export function found(rows: readonly GridRow[], query: string): readonly GridRow
   });
 }
 
+/** Rows with a secret below a folder. They keep their cells of other environments, which would else look missing. */
+export const inFolder = (rows: readonly GridRow[], folder: string): readonly GridRow[] =>
+  folder === '' ? rows : rows.filter(({ cells }) => [...cells.values()].some(({ path }) => path.startsWith(folder)));
+
 /** The server finds by one word; all others are looked for in what it found. */
 export const longestWord = (query: string): string =>
   query.split(/\s+/).reduce((longest, word) => (word.length > longest.length ? word : longest), '');

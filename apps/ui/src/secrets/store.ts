@@ -123,6 +123,15 @@ export async function readValues(place: Place, version = 0): Promise<Values> {
   return (parseExact(text) as Answers['GET {kv}/data/{path}']).data.data ?? {};
 }
 
+/** The latest values with their version, which is 0 in KV version 1. @throws ApiError */
+export async function readLatest(place: Place): Promise<{ readonly values: Values; readonly version: number }> {
+  if (!keepsVersions(place.mount)) return { values: await readValues(place), version: 0 };
+  const text = await askText('GET {kv}/data/{path}', versioned(place));
+  const { data } = parseExact(text) as { readonly data: Answers['GET {kv}/data/{path}']['data'] | null };
+  if (!data) throw new ApiError(202, 'The request requires approval first');
+  return { values: data.data ?? {}, version: data.metadata.version };
+}
+
 /** What becomes of keys: a new value each; null takes one away. */
 export type Changes = ReadonlyMap<string, unknown>;
 

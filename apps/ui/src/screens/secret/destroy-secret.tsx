@@ -29,7 +29,7 @@ export function DestroySecret({ place, metadata }: DestroySecretProps): ReactEle
   return (
     <>
       <p>
-        <button type="button" className="link" onClick={() => setAsked(true)}>
+        <button type="button" className="link danger" onClick={() => setAsked(true)}>
           Destroy the secret
         </button>
       </p>

@@ -59,7 +59,7 @@ export function KeyInputs({ names, changes, change }: KeyInputsProps): ReactElem
                 {names.includes(key) && (
                   <button
                     type="button"
-                    className="link"
+                    className={value === null ? 'link' : 'link danger'}
                     aria-label={`${value === null ? 'Keep' : 'Remove'} ${key}`}
                     onClick={() => set(key, value === null ? '' : null)}
                   >

@@ -5,7 +5,6 @@ import { ApiError, sentenceOf } from '../../api/api-error.ts';
 import { keepsVersions } from '../../api/mounts.ts';
 import { CopyAs } from '../../parts/copy-as.tsx';
 import { Failure } from '../../parts/failure.tsx';
-import { Icon } from '../../parts/icon.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
 import { say } from '../../parts/said.tsx';
 import { isTyped } from '../../parts/typing.ts';
@@ -13,10 +12,12 @@ import { Wait } from '../../parts/wait.tsx';
 import { copiesOfSecret } from '../../secrets/copy-as.ts';
 import { dataPath, isGone, learnOutline } from '../../secrets/store.ts';
 import type { Outline, Place } from '../../secrets/store.ts';
+import { Crumbs } from '../secrets/crumbs.tsx';
 import { NewSecret } from '../secrets/new-secret.tsx';
 import { DestroySecret } from './destroy-secret.tsx';
 import { EditForm } from './edit-form.tsx';
 import { EnvironmentTabs } from './environment-tabs.tsx';
+import { ImportButton } from './import-button.tsx';
 import { Keys } from './keys.tsx';
 import { Notes } from './notes.tsx';
 import { useSecret } from './use-secret.ts';
@@ -65,15 +66,20 @@ export function OneSecret({ place }: { readonly place: Place }): ReactElement {
   }, [mayEdit, edit]);
   return (
     <>
-      <Crumbs place={place} />
+      <Crumbs mount={place.mount.path} path={place.path} />
       <PageHead
         title={place.path.split('/').at(-1) ?? ''}
         action={
           mayEdit &&
           !isEditing && (
-            <button type="button" className="button" onClick={edit}>
-              {isDeleted ? 'Write a new version' : 'Edit'}
-            </button>
+            <div className="row">
+              {secret.mayImport && !isDeleted && !isNowhere && (
+                <ImportButton place={place} saved={() => setLearnt(undefined)} />
+              )}
+              <button type="button" className="button" onClick={edit}>
+                {isDeleted ? 'Write a new version' : 'Edit'}
+              </button>
+            </div>
           )
         }
       />
@@ -156,20 +162,3 @@ function Nowhere({ place, mayMake, looked }: NowhereProps): ReactElement {
     </>
   );
 }
-
-const Crumbs = ({ place: { mount, path } }: { readonly place: Place }): ReactElement => (
-  <nav className="crumbs" aria-label="Breadcrumb">
-    <Link to="/secrets">Secrets</Link>
-    <Icon name="right" />
-    <span>{mount.path.slice(0, -1)}</span>
-    {path
-      .split('/')
-      .slice(0, -1)
-      .map((folder, at) => (
-        <span key={at} className="row">
-          <Icon name="right" />
-          {folder}
-        </span>
-      ))}
-  </nav>
-);

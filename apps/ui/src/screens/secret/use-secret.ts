@@ -18,6 +18,8 @@ export interface Known {
   readonly mayRead: boolean;
   readonly mayWrite: boolean;
   readonly mayPatch: boolean;
+  /** An import reads the secret, and writes it whole. */
+  readonly mayImport: boolean;
   /** A secret, where there is none yet. */
   readonly mayMake: boolean;
   /** The whole of it at once, whatever is there. */
@@ -60,6 +62,7 @@ export function useSecret(place: Place): Known {
     mayRead: may(data, 'read'),
     mayWrite: (isVersioned && may(data, 'patch')) || (may(data, 'update') && may(data, 'read')),
     mayPatch: may(data, 'patch'),
+    mayImport: may(data, 'read') && may(data, 'update'),
     mayMake: may(data, 'create', 'update'),
     mayReplace: isVersioned && may(data, 'update'),
     mayDelete: isVersioned && may(data, 'delete'),

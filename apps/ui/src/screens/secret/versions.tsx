@@ -57,7 +57,14 @@ export function Versions({ place, secret, metadata }: VersionsProps): ReactEleme
             const isKept = !isGone(info);
             const before = versions.slice(at + 1).find((other) => !isGone(other.info))?.version;
             const act = (does: Asked['does'], isOffered: boolean): ReactElement | false =>
-              isOffered && <Act name={does} version={version} act={() => setAsked({ does, version })} />;
+              isOffered && (
+                <Act
+                  name={does}
+                  isDestructive={does !== 'Restore'}
+                  version={version}
+                  act={() => setAsked({ does, version })}
+                />
+              );
             return (
               <Fragment key={version}>
                 <tr>
@@ -106,12 +113,18 @@ export function Versions({ place, secret, metadata }: VersionsProps): ReactEleme
 
 interface ActProps {
   readonly name: string;
+  readonly isDestructive?: boolean;
   readonly version: number;
   readonly act: () => void;
 }
 
-const Act = ({ name, version, act }: ActProps): ReactElement => (
-  <button type="button" className="link" aria-label={`${name} version ${String(version)}`} onClick={act}>
+const Act = ({ name, isDestructive = false, version, act }: ActProps): ReactElement => (
+  <button
+    type="button"
+    className={isDestructive ? 'link danger' : 'link'}
+    aria-label={`${name} version ${String(version)}`}
+    onClick={act}
+  >
     {name}
   </button>
 );

@@ -1,12 +1,12 @@
 import { useDeferredValue, useState } from 'react';
 import type { ReactElement } from 'react';
+import { useLocation, useNavigate } from '@tanstack/react-router';
 import { commandOf, copiesOf } from '../../api/copies.ts';
-import { keepsVersions, useMounts } from '../../api/mounts.ts';
+import { keepsVersions, mountOf, useMounts } from '../../api/mounts.ts';
 import type { Mount } from '../../api/mounts.ts';
 import { nowMs } from '../../clock.ts';
 import { ChoiceBar } from '../../parts/choice-bar.tsx';
 import { Failure } from '../../parts/failure.tsx';
-import { Icon } from '../../parts/icon.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Search } from '../../parts/search.tsx';
 import { Wait } from '../../parts/wait.tsx';
@@ -18,8 +18,10 @@ import { useGrid } from '../../secrets/use-grid.ts';
 import type { Grid } from '../../secrets/use-grid.ts';
 import { useOpenStore } from '../../secrets/use-open-store.ts';
 import { count } from '../../words/time.ts';
+import { Crumbs, folderSearch } from './crumbs.tsx';
 import { NewSecret } from './new-secret.tsx';
 import { SecretGrid } from './secret-grid.tsx';
+import { SecretsActions } from './secrets-actions.tsx';
 import './secrets.css';
 
 const FILTER_NAMES = Object.keys(FILTERS) as readonly FilterName[];
@@ -29,8 +31,17 @@ const ELSEWHERE: Environment = { folder: '', name: 'Version', stake: 'empty' };
 export function Secrets(): ReactElement {
   const { data: mounts = [], isPending } = useMounts();
   const stores = mounts.filter(({ type }) => type === 'kv');
-  const { store, isPending: isLooking, choose } = useOpenStore(stores);
-  if (isPending || isLooking) return <Wait />;
+  const navigate = useNavigate();
+  const linked = useLocation({ select: ({ searchStr }) => new URLSearchParams(searchStr).get('folder') ?? '' });
+  const linkedStore = mountOf(stores, linked);
+  const open = useOpenStore(stores);
+  const store = linkedStore ?? open.store;
+  const folder = linkedStore ? linked.slice(linkedStore.path.length, linked.lastIndexOf('/') + 1) : '';
+  const choose = (path: string): void => {
+    open.choose(path);
+    if (linkedStore) void navigate({ to: '/secrets' });
+  };
+  if (isPending || (!store && open.isPending)) return <Wait />;
   if (!store)
     return (
       <>
@@ -42,19 +53,22 @@ export function Secrets(): ReactElement {
         </div>
       </>
     );
-  return <Store key={store.path} store={store} stores={stores} choose={choose} />;
+  return <Store key={store.path + folder} store={store} folder={folder} stores={stores} choose={choose} />;
 }
 
 interface StoreProps {
   readonly store: Mount;
+  /** Within the mount, with a trailing slash; '' for all of it. */
+  readonly folder: string;
   readonly stores: readonly Mount[];
   readonly choose: (path: string) => void;
 }
 
-function Store({ store, stores, choose }: StoreProps): ReactElement {
+function Store({ store, folder, stores, choose }: StoreProps): ReactElement {
+  const navigate = useNavigate();
   const [typed, setTyped] = useState('');
   const query = useDeferredValue(typed);
-  const grid = useGrid(store, query);
+  const grid = useGrid(store, query, folder);
   const { environments, rows, isPending, isLarge, more, error, retry } = grid;
   const [filter, setFilter] = useState<FilterName>('All');
   const [adding, setAdding] = useState<string>();
@@ -73,20 +87,15 @@ function Store({ store, stores, choose }: StoreProps): ReactElement {
   const clear = (): void => {
     setTyped('');
     setFilter('All');
+    if (folder !== '') void navigate({ to: '/secrets', search: folderSearch(store.path) });
   };
   return (
     <>
+      {folder !== '' && <Crumbs mount={store.path} path={folder} />}
       <PageHead
-        title="Secrets"
-        copies={copiesOf({ path: keepsVersions(store) ? `${store.path}metadata/` : store.path, does: 'list' })}
-        action={
-          mayAdd && (
-            <button type="button" className="button primary" onClick={() => setAdding('')}>
-              <Icon name="plus" />
-              New secret
-            </button>
-          )
-        }
+        title={folder === '' ? 'Secrets' : `Secrets in ${folder}`}
+        copies={copiesOf({ path: `${store.path}${keepsVersions(store) ? 'metadata/' : ''}${folder}`, does: 'list' })}
+        action={mayAdd && <SecretsActions store={store} folder={folder} add={setAdding} />}
       />
       <div className="bar">
         <Search label="Search paths and owners" text={typed} type={setTyped} />

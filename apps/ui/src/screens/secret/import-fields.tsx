@@ -1,0 +1,155 @@
+import { useMemo, useRef, useState } from 'react';
+import type { ReactElement } from 'react';
+import { textOf } from '../../secrets/exact-json.ts';
+import { ImportError } from '../../secrets/import-error.ts';
+import { FORMATS, detectFormat, parseImport, readTextFile } from '../../secrets/import-file.ts';
+import type { Format } from '../../secrets/import-file.ts';
+import { differing } from '../../secrets/store.ts';
+import type { Values } from '../../secrets/store.ts';
+import { count, listed } from '../../words/time.ts';
+import './import.css';
+
+interface Source {
+  readonly text: string;
+  /** Undefined for pasted text. */
+  readonly fileName?: string;
+  /** Why the file could not be read. */
+  readonly failure?: string;
+}
+
+interface Parsed {
+  readonly values?: Values;
+  readonly failure?: string;
+}
+
+function parse({ text, fileName, failure }: Source, format: Format): Parsed {
+  if (failure !== undefined) return { failure };
+  if (text.trim() === '') return fileName === undefined ? {} : { failure: 'The file is empty.' };
+  try {
+    return { values: parseImport(text, format) };
+  } catch (error) {
+    return { failure: error instanceof ImportError ? error.message : `The text cannot be read as ${format}.` };
+  }
+}
+
+/**
+ * Inputs for pasted text or a file, with a preview. Nothing leaves the browser before the caller saves.
+ *
+ * @param stored the values that the keys are merged into
+ */
+export function useImportFields(stored: Values): { values: Values | undefined; fields: ReactElement } {
+  const [source, setSource] = useState<Source>({ text: '' });
+  const [chosen, setChosen] = useState<Format>();
+  const fileInput = useRef<HTMLInputElement>(null);
+  const format = chosen ?? detectFormat(source.text, source.fileName);
+  const { values, failure } = useMemo(() => parse(source, format), [source, format]);
+  const upload = (file: File | undefined): void => {
+    if (!file) return setSource({ text: '' });
+    readTextFile(file).then(
+      (text) => setSource({ text, fileName: file.name }),
+      (error: unknown) =>
+        setSource({ text: '', failure: error instanceof ImportError ? error.message : 'The file cannot be read.' }),
+    );
+  };
+  const fields = (
+    <>
+      <label className="field">
+        Paste .env, JSON or YAML
+        <textarea
+          className="short"
+          autoComplete="off"
+          spellCheck={false}
+          value={source.fileName === undefined ? source.text : ''}
+          onChange={(event) => {
+            if (fileInput.current) fileInput.current.value = '';
+            setSource({ text: event.target.value });
+          }}
+        />
+      </label>
+      <div className="import-source">
+        <label className="field">
+          Or upload a file
+          <input ref={fileInput} type="file" onChange={(event) => upload(event.target.files?.[0])} />
+        </label>
+        <label className="field">
+          Format
+          <select value={chosen ?? ''} onChange={(event) => setChosen(FORMATS.find((f) => f === event.target.value))}>
+            <option value="">Detect</option>
+            {FORMATS.map((name) => (
+              <option key={name}>{name}</option>
+            ))}
+          </select>
+        </label>
+      </div>
+      <p role="status">
+        {failure !== undefined && <span className="refused">{failure}</span>}
+        {values && `${count(Object.keys(values).length, 'key')}, read as ${format}.`}
+      </p>
+      {values && <Preview values={values} stored={stored} format={format} />}
+    </>
+  );
+  return { values, fields };
+}
+
+/** Describes a value without showing it. */
+function shapeOf(value: unknown): string {
+  if (typeof value !== 'string') {
+    const json = JSON.stringify(value);
+    return { '{': 'object', '[': 'list', n: 'null', t: 'boolean', f: 'boolean' }[json.charAt(0)] ?? 'number';
+  }
+  if (value === '') return 'empty';
+  const lines = value.replace(/\n$/, '').split('\n').length;
+  return lines > 1 ? count(lines, 'line') : count(Array.from(value).length, 'character');
+}
+
+interface PreviewProps {
+  readonly values: Values;
+  readonly stored: Values;
+  readonly format: Format;
+}
+
+function Preview({ values, stored, format }: PreviewProps): ReactElement {
+  const [isShown, setShown] = useState(false);
+  const changed = new Set(differing(stored, values));
+  const keys = Object.keys(values);
+  const referring = format === '.env' ? keys.filter((key) => textOf(values[key]).includes('${')) : [];
+  return (
+    <>
+      {referring.length > 0 && (
+        <p>
+          Variables are not expanded: <code>{'${…}'}</code> is stored as written in {listed(referring)}.
+        </p>
+      )}
+      <label className="check">
+        <input type="checkbox" checked={isShown} onChange={(event) => setShown(event.target.checked)} />
+        Show values
+      </label>
+      <table className="import-preview" aria-label="Preview">
+        <thead>
+          <tr>
+            <th>Key</th>
+            <th>Value</th>
+            <th>Change</th>
+          </tr>
+        </thead>
+        <tbody>
+          {keys.map((key) => (
+            <tr key={key}>
+              <th scope="row">{key}</th>
+              <td>{isShown ? <code>{textOf(values[key])}</code> : shapeOf(values[key])}</td>
+              <td>
+                {!Object.hasOwn(stored, key) ? (
+                  'New'
+                ) : changed.has(key) ? (
+                  <b className="warn">Replaced</b>
+                ) : (
+                  'Unchanged'
+                )}
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </>
+  );
+}

@@ -1,0 +1,34 @@
+import { Suspense, lazy, useState } from 'react';
+import type { ReactElement } from 'react';
+import type { Mount } from '../../api/mounts.ts';
+import { Icon } from '../../parts/icon.tsx';
+
+// The YAML parser is large, and loads with the dialog.
+const ImportSecret = lazy(async () => ({ default: (await import('./import-secret.tsx')).ImportSecret }));
+
+interface SecretsActionsProps {
+  readonly store: Mount;
+  readonly folder: string;
+  readonly add: (path: string) => void;
+}
+
+/** The two ways to create a secret. */
+export function SecretsActions({ store, folder, add }: SecretsActionsProps): ReactElement {
+  const [isImporting, setImporting] = useState(false);
+  return (
+    <div className="row">
+      <button type="button" className="button" onClick={() => setImporting(true)}>
+        Import a secret
+      </button>
+      <button type="button" className="button primary" onClick={() => add(folder)}>
+        <Icon name="plus" />
+        New secret
+      </button>
+      {isImporting && (
+        <Suspense>
+          <ImportSecret store={store} path={folder} close={() => setImporting(false)} />
+        </Suspense>
+      )}
+    </div>
+  );
+}

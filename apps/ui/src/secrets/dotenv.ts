@@ -1,0 +1,52 @@
+import { ImportError } from './import-error.ts';
+
+const SKIPPED = /(?:\s|#.*)*/y;
+const ASSIGNMENT = /(?:export[^\S\n]+)?([^\s=#'"`]+)[^\S\n]*=/y;
+const QUOTE = /[^\S\n]*(["'`])/y;
+const QUOTED: Readonly<Record<string, RegExp>> = { '"': /((?:\\[^]|[^"\\])*)"/y, "'": /([^']*)'/y, '`': /([^`]*)`/y };
+const LINE = /[^\n]*/y;
+const LINE_END = /[^\S\n]*(?:#[^\n]*)?(?:\n|$)/y;
+const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', '"': '"', '\\': '\\', $: '$' };
+
+/**
+ * The variables of a `.env` file. Quoted values may span lines, and only double quotes have escapes. References to
+ * other variables are not expanded. Unlike the usual loaders, it skips no line that it cannot read.
+ *
+ * @param text with `\n` as line end
+ * @throws ImportError
+ */
+export function parseDotenv(text: string): Record<string, string> {
+  const values = new Map<string, string>();
+  let at = 0;
+  const take = (pattern: RegExp | undefined): RegExpExecArray | null => {
+    if (!pattern) return null;
+    pattern.lastIndex = at;
+    const match = pattern.exec(text);
+    if (match) at = pattern.lastIndex;
+    return match;
+  };
+  for (take(SKIPPED); at < text.length; take(SKIPPED)) {
+    const start = at;
+    const failure = (reason: string): ImportError =>
+      new ImportError(`Line ${String(text.slice(0, start).split('\n').length)}: ${reason}`);
+    const key = take(ASSIGNMENT)?.[1];
+    if (key === undefined) throw failure('expected KEY=value. Put a value of several lines in quotes.');
+    if (values.has(key)) throw failure(`${key} is defined twice.`);
+    const quote = take(QUOTE)?.[1];
+    if (quote === undefined) {
+      // A number sign within a word is part of it, as in a shell.
+      const [value = ''] = (take(LINE)?.[0] ?? '').split(/\s#/);
+      if (/^\s*[“”„‘’].*[“”‘’]\s*$/.test(value)) throw failure(`${key} has typographic quotes. Use " or '.`);
+      values.set(key, value.trim());
+      continue;
+    }
+    const value = take(QUOTED[quote])?.[1];
+    if (value === undefined) throw failure(`the value of ${key} has no closing quote.`);
+    if (!take(LINE_END)) throw failure(`the value of ${key} continues after its closing quote.`);
+    values.set(
+      key,
+      quote === '"' ? value.replaceAll(/\\(.)/g, (whole, char: string) => ESCAPES[char] ?? whole) : value,
+    );
+  }
+  return Object.fromEntries(values);
+}

@@ -1,0 +1,98 @@
+import { parseDocument, visit } from 'yaml';
+import type { YAMLError } from 'yaml';
+import { parseDotenv } from './dotenv.ts';
+import { parseExact } from './exact-json.ts';
+import { ImportError } from './import-error.ts';
+import type { Values } from './store.ts';
+
+export const FORMATS = ['.env', 'JSON', 'YAML'] as const;
+export type Format = (typeof FORMATS)[number];
+
+const BYTES_MAX = 1 << 20;
+
+/** The text of a file in UTF-8, or in UTF-16 with a byte order mark, as PowerShell writes it. @throws ImportError */
+export async function readTextFile(file: Blob): Promise<string> {
+  if (file.size > BYTES_MAX) throw new ImportError('The file is larger than 1 MiB.');
+  const bytes = new Uint8Array(await file.arrayBuffer());
+  const mark = bytes.subarray(0, 2).join();
+  const encoding = mark === '255,254' ? 'utf-16le' : mark === '254,255' ? 'utf-16be' : 'utf-8';
+  const notText = new ImportError('The file is not UTF-8 text. Save it as UTF-8 and choose it again.');
+  if (encoding === 'utf-8' && bytes.includes(0)) throw notText;
+  try {
+    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+  } catch {
+    throw notText;
+  }
+}
+
+/** By the file's extension, or else by the first line that is not a comment. */
+export function detectFormat(text: string, fileName = ''): Format {
+  if (/\.json$/i.test(fileName)) return 'JSON';
+  if (/\.ya?ml$/i.test(fileName)) return 'YAML';
+  const first = /^[^\S\r\n]*([^\s#].*)/m.exec(text)?.[1] ?? '';
+  if (/^[[{]/.test(first)) return 'JSON';
+  return /^(export\s+)?[^\s=]+\s*=/.test(first) || !/^(---|%YAML)|:(\s|$)/.test(first) ? '.env' : 'YAML';
+}
+
+/** The keys and values in a text; at least one. @throws ImportError */
+export function parseImport(source: string, format: Format): Values {
+  const text = source.replace(/^\uFEFF/, '').replaceAll(/\r\n?/g, '\n');
+  const parsed = { '.env': parseDotenv, JSON: parseJson, YAML: parseYaml }[format](text);
+  if (typeof parsed !== 'object' || parsed === null || Object.getPrototypeOf(parsed) !== Object.prototype)
+    throw new ImportError('Expected keys with values, not a list or a single value.');
+  if (Object.keys(parsed).length === 0) throw new ImportError('There are no keys to import.');
+  if (Object.hasOwn(parsed, '')) throw new ImportError('A key has an empty name.');
+  return parsed as Values;
+}
+
+const lineOf = ({ linePos }: YAMLError): string => `Line ${String(linePos?.[0].line ?? 1)}`;
+
+function parseJson(text: string): unknown {
+  let parsed: unknown;
+  try {
+    parsed = parseExact(text);
+  } catch (error) {
+    // The browser's message may quote a value.
+    const place = /line \d+ column \d+/.exec(String(error))?.[0];
+    throw new ImportError(
+      `Invalid JSON${place === undefined ? '' : ` at ${place}`}. Check quotes and commas, and remove comments.`,
+    );
+  }
+  // JSON.parse silently keeps the last of two equal keys. JSON is YAML too, and that parser reports them.
+  const duplicate = parseDocument(text).errors.find(({ code }) => code === 'DUPLICATE_KEY');
+  if (duplicate) throw new ImportError(`${lineOf(duplicate)}: a key is defined twice.`);
+  return parsed;
+}
+
+const YAML_REASONS: Partial<Record<YAMLError['code'], string>> = {
+  DUPLICATE_KEY: 'a key is defined twice.',
+  MULTIPLE_DOCS: 'a second YAML document starts here. Import one at a time.',
+  TAB_AS_INDENT: 'YAML must be indented with spaces, not tabs.',
+  TAG_RESOLVE_FAILED: 'YAML tags are not supported. Put a value that starts with ! in quotes.',
+};
+
+const JSON_LITERAL = /^(true|false|-?(0|[1-9]\d*)(\.\d+)?([eE][-+]?\d+)?)$/;
+
+function parseYaml(text: string): unknown {
+  const document = parseDocument(text, { schema: 'core', merge: true, resolveKnownTags: false, stringKeys: true });
+  const [problem] = [...document.errors, ...document.warnings];
+  if (problem)
+    throw new ImportError(
+      `${lineOf(problem)}: ${YAML_REASONS[problem.code] ?? 'invalid YAML. Check indentation and quotes.'}`,
+    );
+  visit(document, {
+    // A PIN such as 0123 or a key such as 0x1F must keep its digits: what JSON would spell differently stays text.
+    Scalar(_, scalar) {
+      const { value, source = '', anchor } = scalar;
+      if (anchor !== undefined && value === null)
+        throw new ImportError('A YAML anchor has no value. Put a value that starts with & in quotes.');
+      if (typeof value === 'number' || typeof value === 'boolean')
+        scalar.value = JSON_LITERAL.test(source) ? parseExact(source) : source;
+    },
+  });
+  try {
+    return parseExact(JSON.stringify(document.toJS() ?? {}));
+  } catch {
+    throw new ImportError('A YAML alias cannot be resolved. Put a value that starts with * in quotes.');
+  }
+}
