@@ -41,6 +41,7 @@ export interface Requests {
   'GET sys/internal/ui/resultant-acl': Record<string, never>;
   'GET sys/leases': { type?: string; limit?: string; include_child_namespaces?: boolean };
   'GET sys/namespaces/{path}': { path: string };
+  'GET sys/metrics': { format?: string };
   'GET sys/plugins/catalog': Record<string, never>;
   'GET sys/plugins/pins': Record<string, never>;
   'GET sys/policies/acl/{name}': { name: string; detailed?: boolean };
@@ -58,6 +59,7 @@ export interface Requests {
   'GET sys/storage/raft/autopilot/state': Record<string, never>;
   'GET sys/storage/raft/snapshot-auto/config/{name}': { name: string };
   'GET sys/storage/raft/snapshot-auto/status/{name}': { name: string };
+  'GET sys/tasks/failing': Record<string, never>;
   'GET {database}/config/{name}': { database: string; name: string };
   'GET {database}/creds/{name}': { database: string; name: string };
   'GET {database}/roles/{name}': { database: string; name: string };

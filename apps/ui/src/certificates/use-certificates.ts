@@ -49,16 +49,37 @@ const certificateOf = (mount: string, serial: string, told: Overview): Certifica
   toMs: Date.parse(told.not_after),
 });
 
+/** The last part of a lifetime, in which a certificate should have been renewed. */
+const LAST_PART = 1 / 4;
+
+export const isEnding = ({ fromMs, toMs }: Certificate, now: number): boolean =>
+  toMs - now < (toMs - fromMs) * LAST_PART;
+
+async function listCertificates(
+  mount: string,
+  filter: { readonly within: string | number; readonly last?: boolean },
+  signal: AbortSignal,
+): Promise<readonly Certificate[]> {
+  const fields = { pki: mount, limit: LISTED_MAX, ...filter };
+  const { key_info: info = {} } = await askList('LIST {pki}/certs/expiring', fields, { signal });
+  return Object.entries(info).map(([serial, told]) => certificateOf(mount, serial, told));
+}
+
 /** The certificates of a mount: what ends first comes first. */
 export const certificatesQuery = (mount: string) =>
   queryOptions({
     queryKey: ['certificates', mount],
-    queryFn: async ({ signal }): Promise<readonly Certificate[]> => {
-      const asked = { pki: mount, within: 0, limit: LISTED_MAX };
-      const { key_info: info = {} } = await askList('LIST {pki}/certs/expiring', asked, { signal });
-      return Object.entries(info).map(([serial, told]) => certificateOf(mount, serial, told));
-    },
+    queryFn: ({ signal }) => listCertificates(mount, { within: 0 }, signal),
     staleTime: 60_000,
+  });
+
+/** Those that expire within 30 days and have no successor. The server compares many for this, so it is read rarely. */
+export const renewalsQuery = (mount: string) =>
+  queryOptions({
+    queryKey: ['certificates', mount, 'renewals'],
+    queryFn: ({ signal }) => listCertificates(mount, { within: '720h', last: true }, signal),
+    staleTime: 600_000,
+    refetchInterval: 600_000,
   });
 
 export interface CertificateList {

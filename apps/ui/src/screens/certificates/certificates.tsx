@@ -2,7 +2,7 @@ import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { copiesOf } from '../../api/copies.ts';
 import type { Certificate } from '../../certificates/use-certificates.ts';
-import { listPath, useCertificates } from '../../certificates/use-certificates.ts';
+import { isEnding, listPath, useCertificates } from '../../certificates/use-certificates.ts';
 import { nowMs } from '../../clock.ts';
 import { Failure } from '../../parts/failure.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
@@ -13,10 +13,6 @@ import './certificates.css';
 
 const DAY_MS = 86_400_000;
 const SHOWN_MAX = 150;
-/** The last part of a life, in which a certificate should have been renewed. */
-const LAST_PART = 1 / 4;
-
-const isEnding = ({ fromMs, toMs }: Certificate, now: number): boolean => toMs - now < (toMs - fromMs) * LAST_PART;
 
 /** What ends when, first as a calendar of seven weeks, then as a list. */
 export function Certificates(): ReactElement {

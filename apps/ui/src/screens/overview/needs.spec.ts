@@ -1,5 +1,5 @@
 import type { RaftServer, RaftState } from '../../session/cluster.ts';
-import { needsOf, needsOfSeal, verdictOf } from './needs.ts';
+import { needsOf, needsOfAudit, needsOfCertificates, needsOfSeal, needsOfTasks, verdictOf } from './needs.ts';
 
 const server = (name: string, healthy = true): RaftServer => ({
   id: name,
@@ -55,4 +55,24 @@ it('names a node that is away, snapshots that fail, and that there are none', ()
   });
   expect(needsOf(null, []).map(({ subject }) => subject)).toEqual(['No automatic snapshots']);
   expect(needsOf(null, null)).toEqual([]);
+});
+
+it('warns of a missing audit device only if the token can tell', () => {
+  expect([[], ['file/'], null].map((devices) => needsOfAudit(devices).length)).toEqual([1, 0, 0]);
+});
+
+it('names a failing rotation', () => {
+  expect(needsOfTasks({ total: 1, tasks: [{ mount: 'db/', type: 'static-role', name: 'shop' }] })).toMatchObject([
+    { subject: 'Rotation of static role shop in db/' },
+  ]);
+});
+
+it('warns of certificates in the last quarter of their lifetime, not of fresh short-lived ones', () => {
+  const HOUR_MS = 3_600_000;
+  const certificate = (name: string, from: number, to: number) =>
+    ({ mount: 'pki/', serial: name, name, issuer: 'CA', fromMs: from * HOUR_MS, toMs: to * HOUR_MS }) as const;
+  const all = [certificate('fresh', -1, 23), certificate('old', -2000, 96), certificate('due', -22, 2)];
+  expect(needsOfCertificates([...all, certificate('expired', -9, -1)], 0)).toMatchObject([
+    { subject: '2 certificates', text: 'are near expiry. The first is due in pki/, in 2 h 00 min.' },
+  ]);
 });

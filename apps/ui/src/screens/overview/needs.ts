@@ -1,6 +1,9 @@
+import { commandOf } from '../../api/copies.ts';
+import { LISTED_MAX, isEnding } from '../../certificates/use-certificates.ts';
+import type { Certificate } from '../../certificates/use-certificates.ts';
 import type { RaftState, SealStatus } from '../../session/cluster.ts';
 import type { SnapshotStatus } from '../../snapshots/schedules.ts';
-import { count } from '../../words/time.ts';
+import { count, lasts } from '../../words/time.ts';
 
 /** Something that a person has to do. */
 export interface Need {
@@ -8,6 +11,8 @@ export interface Need {
   readonly text: string;
   /** What to type for it. */
   readonly command?: string;
+  /** The screen for it, below `/ui`. */
+  readonly link?: { readonly label: string; readonly to: string };
 }
 
 /** What a look at the cluster finds. Null: the session may not see it. */
@@ -52,6 +57,64 @@ export function needsOfSeal(seal: Pick<SealStatus, 'recovery_seal' | 'n'> | unde
       subject: 'No recovery keys',
       text: 'exist. Without them you cannot generate a root token if all logins fail.',
       command: 'coffer operator rotate-keys -init -verify -target=recovery',
+    },
+  ];
+}
+
+/** @param devices null: the token may not list them */
+export function needsOfAudit(devices: readonly string[] | null): readonly Need[] {
+  if (devices?.length !== 0) return [];
+  return [
+    {
+      subject: 'No audit device',
+      text: 'is enabled. Requests are not recorded, so a leak cannot be investigated.',
+      command: 'coffer audit enable file file_path=/var/log/coffer/audit.log',
+    },
+  ];
+}
+
+/** `sys/tasks/failing`. */
+export interface FailingTasks {
+  readonly total: number;
+  readonly tasks: readonly { readonly mount: string; readonly type: string; readonly name: string }[];
+}
+
+const TASKS_SHOWN_MAX = 5;
+
+function subjectOfTask({ mount, type, name }: FailingTasks['tasks'][number]): string {
+  if (type === 'root-rotation') return `Root credential rotation in ${mount}`;
+  if (type === 'static-role') return `Rotation of static role ${name} in ${mount}`;
+  if (type === 'connection' || type === 'key') return `Rotation of ${type} ${name} in ${mount}`;
+  return `Background task ${type}/${name} in ${mount}`;
+}
+
+/** @param failing null: the token may not list them */
+export function needsOfTasks(failing: FailingTasks | null): readonly Need[] {
+  if (!failing) return [];
+  const shown = failing.tasks.slice(0, TASKS_SHOWN_MAX).map((task) => ({
+    subject: subjectOfTask(task),
+    text: "is failing and will be retried. The active node's log has the cause.",
+  }));
+  const more = failing.total - shown.length;
+  if (more === 0) return shown;
+  const command = commandOf('read', [], 'sys/tasks/failing');
+  return [...shown, { subject: count(more, 'more task'), text: `${more === 1 ? 'is' : 'are'} failing.`, command }];
+}
+
+/** @param certificates the latest for each set of names, among those that expire soon */
+export function needsOfCertificates(certificates: readonly Certificate[], nowMs: number): readonly Need[] {
+  const ending = certificates.filter((one) => one.toMs > nowMs && isEnding(one, nowMs)).sort((a, b) => a.toMs - b.toMs);
+  const [first] = ending;
+  if (!first) return [];
+  const left = lasts((first.toMs - nowMs) / 1000);
+  const link = { label: 'View certificates', to: '/certificates' };
+  if (ending.length === 1)
+    return [{ subject: `Certificate ${first.name}`, text: `in ${first.mount} expires in ${left}.`, link }];
+  return [
+    {
+      subject: `${ending.length >= LISTED_MAX ? 'At least ' : ''}${count(ending.length, 'certificate')}`,
+      text: `are near expiry. The first is ${first.name} in ${first.mount}, in ${left}.`,
+      link,
     },
   ];
 }

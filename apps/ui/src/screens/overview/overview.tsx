@@ -12,9 +12,11 @@ import type { RaftState } from '../../session/cluster.ts';
 import { useSnapshots } from '../../snapshots/schedules.ts';
 import type { SnapshotStatus } from '../../snapshots/schedules.ts';
 import { ago, moment } from '../../words/time.ts';
+import { LastHour } from './last-hour.tsx';
 import { needsOf, needsOfSeal, verdictOf } from './needs.ts';
 import type { Need } from './needs.ts';
 import { RefusedSignIns } from './refused-sign-ins.tsx';
+import { useWarnings } from './use-warnings.ts';
 import './overview.css';
 
 /** One sentence answers the question; the rest is evidence. */
@@ -22,20 +24,26 @@ export function Overview(): ReactElement {
   const { data: seal } = useSeal();
   const { data: raft, isPending, dataUpdatedAt } = useRaft();
   const { data: snapshots, isPending: isAsking } = useSnapshots();
+  const { warnings, isPending: isChecking } = useWarnings();
   if (isPending || isAsking) return <Wait />;
   const storage = seal?.storage_type ?? 'raft';
-  const needs = [...needsOf(raft ?? null, storage === 'raft' ? (snapshots ?? null) : null), ...needsOfSeal(seal)];
+  const needs = [
+    ...needsOf(raft ?? null, storage === 'raft' ? (snapshots ?? null) : null),
+    ...needsOfSeal(seal),
+    ...warnings,
+  ];
   const { title, evidence } = verdictOf(raft ?? null, needs, storage);
   return (
     <>
       <PageHead
-        title={title}
+        title={isChecking ? 'Serving.' : title}
         copies={raft ? copiesOf({ path: 'sys/storage/raft/autopilot/state', does: 'read' }) : undefined}
         action={<p className="aside n">{new Date(dataUpdatedAt).toLocaleTimeString('en-GB')}, live</p>}
       >
         <p>{evidence}</p>
       </PageHead>
       {needs.length > 0 && <Needs needs={needs} />}
+      <LastHour />
       {raft && <Nodes raft={raft} />}
       <div className="columns">
         <ChangedLast />
@@ -48,12 +56,17 @@ export function Overview(): ReactElement {
 
 const Needs = ({ needs }: { readonly needs: readonly Need[] }): ReactElement => (
   <ul className="needs">
-    {needs.map(({ subject, text, command }) => (
+    {needs.map(({ subject, text, command, link }) => (
       <li key={subject}>
         <Icon name="warn" />
         <p>
           <b>{subject}</b> {text}
         </p>
+        {link && (
+          <Link className="button" to={link.to}>
+            {link.label}
+          </Link>
+        )}
         {command !== undefined && (
           <button
             type="button"
