@@ -117,8 +117,10 @@ function withRedactedPaths<Row extends { readonly path: string }>(rows: readonly
 }
 
 function requestRows({ requests }: Investigation): readonly RequestRow[] {
+  // They were found from the newest on, which decides within one millisecond.
   return requests
-    .toSorted((one, other) => one.request.timeMs - other.request.timeMs)
+    .toReversed()
+    .sort((one, other) => one.request.timeMs - other.request.timeMs)
     .map(({ request, token }) => ({
       time: timeOf(request.timeMs),
       node_id: request.nodeId,

@@ -1,0 +1,140 @@
+import { appendFile } from 'node:fs/promises';
+import type { OffLoop, TokenEntry } from '@coffer/core-api';
+import { Secret, silentLog, systemClock } from '@coffer/kernel';
+import type { Clock } from '@coffer/kernel';
+import { NEVER_ABORTED, ROOT_NAMESPACE } from '@coffer/sdk';
+import type { NamespaceRef } from '@coffer/sdk';
+import { entryAt, logFolder, timeAt } from '../search/log-folder.fixture.ts';
+import { NodeScans } from '../search/node-scans.ts';
+import { reportOf } from './incident-report.ts';
+import type { IncidentReport } from './incident-report.ts';
+import { Investigation, REQUESTS_MAX } from './investigation.ts';
+
+const TEAM: NamespaceRef = { id: 't-2', path: 'team/' };
+const NO_FINDINGS = { tokens: [], leases: [], static_roles: [], secrets: [] };
+const NO_LIMIT_MS = 3_600_000;
+const fileReads: OffLoop = { run: async (work, args) => work.run(...args), close: () => Promise.resolve() };
+const device = { path: 'file/', type: 'file', description: '', local: false, options: {}, salt: '' };
+const hmac = (text: string): string => `hmac-sha256:${Buffer.from(text).toString('hex').padEnd(64, '0')}`;
+
+let logs: Awaited<ReturnType<typeof logFolder>>;
+beforeEach(async () => {
+  logs = await logFolder();
+});
+afterEach(() => logs.close());
+
+const readBy = (accessor: string, second: number, request = {}): object =>
+  entryAt(second, { auth: { accessor: hmac(accessor) }, request: { mount_accessor: 'kv_1', ...request } });
+const createdBy = (parent: string, child: string, second: number): object => ({
+  ...readBy(parent, second, { operation: 'update', mount_point: 'auth/token/', path: 'auth/token/create-orphan' }),
+  response: { auth: { accessor: hmac(child), token_issue_time: timeAt(second) } },
+});
+
+async function* none(): AsyncGenerator<never> {
+  yield* await Promise.resolve([]);
+}
+
+/** Of the accessor `leaked`, on one node without valid tokens. */
+function investigation(namespace = ROOT_NAMESPACE, clock: Clock = systemClock): Investigation {
+  const audit = {
+    list: () => [device],
+    hash: (_: string, text: string) => hmac(text),
+    files: () => Promise.resolve([logs.path('a.log')]),
+  };
+  const otherNodes = {
+    nodeId: 'a',
+    list: () => [],
+    askNode: () => Promise.reject(new Error('alone')),
+    answer: () => undefined,
+  };
+  return new Investigation(
+    {
+      ...{ audit, clock, leases: { ofToken: none } },
+      scans: new NodeScans({ audit, otherNodes, fileReads, clock: systemClock, log: silentLog }, 'trace'),
+      tokens: { all: none, lookup: (): TokenEntry | undefined => undefined },
+      namespaces: {
+        byId: (id) => [ROOT_NAMESPACE, TEAM].find((known) => known.id === id),
+        childNames: () => [],
+        resolve: () => ({ namespace, path: '' }),
+      },
+    },
+    { type: 'accessor', value: new Secret('leaked') },
+    { device, namespace, sinceMs: undefined, untilMs: undefined, signal: NEVER_ABORTED },
+  );
+}
+
+async function reportAfter(found: Investigation, budgetMs = NO_LIMIT_MS): Promise<IncidentReport> {
+  await found.run(budgetMs);
+  return reportOf(found, NO_FINDINGS, 0, []);
+}
+
+const flood = (count: number): readonly object[] =>
+  Array.from({ length: count }, (_, at) => readBy('leaked', 100 + at));
+
+it('finds a child and its secret behind more requests than a report lists', async () => {
+  await logs.append(
+    'a.log',
+    createdBy('leaked', 'child', 1),
+    readBy('child', 2, { path: 'secret/data/hidden' }),
+    ...flood(REQUESTS_MAX),
+  );
+  const found = investigation();
+  const { requests, complete, warnings } = await reportAfter(found);
+  expect([requests.length, complete, warnings]).toEqual([
+    REQUESTS_MAX,
+    false,
+    [expect.stringMatching(/^2 requests beyond/)],
+  ]);
+  expect([...found.accesses.values()].map(({ path }) => path)).toContain('data/hidden');
+}, 120_000);
+
+it('follows a long chain of tokens that have ended', async () => {
+  const names = ['leaked', ...Array.from({ length: 50 }, (_, at) => `t${String(at)}`)];
+  const chain = names.slice(1).map((child, at) => createdBy(names[at] ?? '', child, at * 1000));
+  await logs.append('a.log', ...chain, readBy('t49', 60_000), readBy('other', 60_001));
+  const { requests, complete } = await reportAfter(investigation());
+  expect([requests.length, requests.at(-1)?.token_label, complete]).toEqual([51, 'token-51', true]);
+}, 120_000);
+
+it('says how far back it came when its time ran out', async () => {
+  await logs.append('a.log', ...flood(6000));
+  let monotonicMs = 0;
+  const clock = { nowMs: () => systemClock.nowMs(), monotonicMs: () => (monotonicMs += 1000) } as Clock;
+  const { requests, nodes, complete, warnings } = await reportAfter(investigation(ROOT_NAMESPACE, clock), 1500);
+  expect([complete, warnings[0]]).toEqual([false, expect.stringContaining('ran out of time')]);
+  expect(requests.length).toBeLessThan(6000);
+  expect(nodes[0]?.start_time).toBe(requests[0]?.time);
+}, 120_000);
+
+it('adds in a second run what has happened since, and nothing twice', async () => {
+  const now = Math.floor((systemClock.nowMs() - Date.parse(timeAt(0))) / 1000);
+  await logs.append('a.log', readBy('leaked', now));
+  const found = investigation();
+  expect((await reportAfter(found)).requests).toHaveLength(1);
+  await logs.append('a.log', createdBy('leaked', 'late', now + 1), readBy('late', now + 2));
+  expect((await reportAfter(found)).requests.map(({ token_label: label }) => label)).toEqual([
+    'token-1',
+    'token-1',
+    'token-2',
+  ]);
+});
+
+it('reports gaps and damaged lines once, however often it reads them', async () => {
+  await logs.append('a.log', createdBy('leaked', 'child', 1), { time: timeAt(2), type: 'gap', missing_lines: 7 });
+  await appendFile(logs.path('a.log'), '{"time":"2026\n');
+  await logs.append('a.log', readBy('child', 3));
+  const { complete, warnings } = await reportAfter(investigation());
+  expect([complete, warnings]).toEqual([
+    false,
+    [expect.stringContaining('missed 7 '), expect.stringContaining('has 1 damaged')],
+  ]);
+});
+
+it('leaves out a deleted namespace that had the same path', async () => {
+  await logs.append(
+    'a.log',
+    readBy('leaked', 1, { namespace: { ...TEAM, id: 't-1' } }),
+    readBy('leaked', 2, { namespace: TEAM }),
+  );
+  expect((await reportAfter(investigation(TEAM))).requests.map(({ request_id: id }) => id)).toEqual(['r-2']);
+});
