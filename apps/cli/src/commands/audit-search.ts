@@ -100,7 +100,7 @@ function questionOf(flags: FlagValues, readInput: () => string): Readonly<Record
 }
 
 /** @throws CommandError for what is neither a time nor a duration */
-function timeOf(text: string, flag: string): string {
+export function timeOf(text: string, flag: string): string {
   if (/^\d{4}-/.test(text)) return text;
   try {
     return new Date(systemClock.nowMs() - Number(parseDuration(text) / 1_000_000n)).toISOString();

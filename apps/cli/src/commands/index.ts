@@ -2,6 +2,7 @@ import type { Command, CommandGroup } from '../command.ts';
 import { agentCommands } from './agent.ts';
 import { debugCommands } from './debug.ts';
 import { eventsCommands } from './events.ts';
+import { incidentCommands } from './incident.ts';
 import { mcpCommands } from './mcp.ts';
 import { monitorCommands } from './monitor.ts';
 import { operatorUsageCommands } from './operator/operator-usage.ts';
@@ -63,6 +64,7 @@ export const COMMANDS: readonly Command[] = [
   ...unwrapCommands,
   ...leaseCommands,
   ...auditCommands,
+  ...incidentCommands,
   ...pathHelpCommands,
   ...namespaceCommands,
   ...completionCommands,
@@ -105,6 +107,7 @@ export const GROUPS: readonly CommandGroup[] = [
   group('audit', 'Interact with audit devices'),
   group('auth', 'Interact with auth methods'),
   group('events', 'Interact with event notifications'),
+  group('incident', 'Respond to a leaked token'),
   group('kv', 'Interact with the Key-Value storage'),
   group('kv metadata', 'Interact with the metadata of Key-Value storage'),
   group('lease', 'Interact with leases'),

@@ -1,0 +1,52 @@
+import { titledTable } from '../output/table.ts';
+
+type Rows = readonly Readonly<Record<string, string | boolean | null | undefined>>[];
+
+/** What `sys/incidents/report` and `sys/incidents/respond` return, as far as the CLI reads it. */
+export interface IncidentReport {
+  readonly complete: boolean;
+  readonly warnings: readonly string[];
+  readonly nodes: Rows;
+  readonly tokens: Rows;
+  readonly leases: Rows;
+  readonly static_roles: Rows;
+  readonly secrets: Rows;
+  readonly requests: Rows;
+}
+
+/** A heading and a table. @param columns the member that each column shows, by its title */
+function section(title: string, rows: Rows, columns: Readonly<Record<string, string>>): string {
+  if (rows.length === 0) return `${title}: none`;
+  const shown = { ...columns, ...(rows.some(({ error }) => error) && { Error: 'error' }) };
+  const cellOf = (row: Rows[number], member: string): string =>
+    (member === 'path' || member === 'lease_id' ? String(row.namespace) : '') +
+    String(row[member] ?? '').replaceAll(/\s*\n\s*/g, ' ');
+  const cells = rows.map((row) => Object.values(shown).map((member) => cellOf(row, member)));
+  return `${title}:\n${titledTable(Object.keys(shown), cells)}`;
+}
+
+/** What a response acts on, and what the logs cover. */
+export function summaryText(report: IncidentReport): string {
+  const read = { Path: 'path', 'Last read': 'read_time', Status: 'status' };
+  return [
+    section('Audit logs', report.nodes, {
+      Node: 'node_id',
+      Responded: 'responded',
+      From: 'start_time',
+      To: 'end_time',
+    }),
+    section('Tokens', report.tokens, {
+      ...{ Token: 'label', Parent: 'parent', Type: 'type' },
+      ...{ Name: 'display_name', Issued: 'issue_time', Status: 'status' },
+    }),
+    section('Leases', report.leases, { Lease: 'lease_id', Token: 'token_label', Status: 'status' }),
+    section('Static roles', report.static_roles, read),
+    section('Secrets', report.secrets, read),
+  ].join('\n\n');
+}
+
+export const requestsText = ({ requests }: IncidentReport): string =>
+  section('Requests', requests, {
+    ...{ Time: 'time', Token: 'token_label', Operation: 'operation', Path: 'path' },
+    ...{ From: 'remote_address', Outcome: 'outcome', Node: 'node_id' },
+  });

@@ -1,0 +1,148 @@
+import type { ApiRequest } from '@coffer/api-client';
+import type { Command, CommandContext } from '../command.ts';
+import { CommandError, withErrorPrefix } from '../command-error.ts';
+import { UsageError } from '../flags.ts';
+import type { FlagSpec } from '../flags.ts';
+import { titledTable } from '../output/table.ts';
+import { timeOf } from './audit-search.ts';
+import { requestsText, summaryText } from './incident-text.ts';
+import type { IncidentReport } from './incident-text.ts';
+import { confirm } from './operator/import-confirm.ts';
+
+/** The server searches for up to 40 s, and then acts. */
+const TIMEOUT_MS_MIN = 100_000;
+const PAGE = 1000;
+
+const SUBJECT_FLAGS: readonly FlagSpec[] = [
+  { name: 'accessor', kind: 'bool', help: 'The argument is a token accessor.' },
+  { name: 'entity', kind: 'bool', help: 'The argument is an entity ID.' },
+  {
+    name: 'since',
+    kind: 'text',
+    value: 'time',
+    help: 'Ignore earlier audit entries: an RFC 3339 time, or a duration before now ("24h").',
+  },
+  { name: 'until', kind: 'text', value: 'time', help: 'Ignore later audit entries, in the same format as -since.' },
+  {
+    name: 'device',
+    kind: 'text',
+    value: 'string',
+    help: 'Audit device to search. The default is a file audit device.',
+  },
+];
+
+/** @throws UsageError, CommandError */
+function queryOf({ flags, args: [argument = ''], readInput }: CommandContext): Readonly<Record<string, unknown>> {
+  if (flags.bool('accessor') && flags.bool('entity')) throw new UsageError('Use either -accessor or -entity');
+  const field = flags.bool('accessor') ? 'accessor' : flags.bool('entity') ? 'entity_id' : 'token';
+  const [since, until, device] = ['since', 'until', 'device'].map((name) => flags.text(name));
+  return {
+    [field]: argument === '-' ? readInput().trim() : argument,
+    ...(since && { start_time: timeOf(since, 'since') }),
+    ...(until && { end_time: timeOf(until, 'until') }),
+    ...(device && { device }),
+  };
+}
+
+const requestOf = (action: 'report' | 'respond', body: object): ApiRequest => ({
+  method: 'POST',
+  path: `sys/incidents/${action}`,
+  body,
+  timeoutMsMin: TIMEOUT_MS_MIN,
+});
+
+/** @throws CommandError */
+async function send({ client }: CommandContext, action: 'report' | 'respond', body: object): Promise<IncidentReport> {
+  const failure = action === 'report' ? 'Error creating the incident report' : 'Error responding to the incident';
+  const response = await withErrorPrefix(failure, client.send(requestOf(action, body)));
+  if (!response?.data) throw new CommandError(`${failure}: the response is wrapped or needs approval`);
+  return response.data as unknown as IncidentReport;
+}
+
+const report: Command = {
+  name: 'incident report',
+  synopsis: 'Reports what a leaked token and its children did',
+  usage: '[options] TOKEN | ACCESSOR | ENTITY_ID',
+  help: 'Searches the audit logs of all nodes for the requests of a token and its child tokens, and lists their leases and the static roles and secrets that they read. Changes nothing. "-" reads the argument from standard input.\n\n    $ pbpaste | vault incident report -\n    $ vault incident report -accessor -csv 9793c9b3-e04a > report.csv',
+  http: true,
+  output: 'format',
+  flags: [...SUBJECT_FLAGS, { name: 'csv', kind: 'bool', help: 'Print the report as CSV.' }],
+  arguments: { min: 1, max: 1 },
+  async run(context) {
+    const { client, flags, print } = context;
+    const query = queryOf(context);
+    if (flags.bool('csv')) {
+      const sent = client.transfer(requestOf('report', { ...query, format: 'csv' }));
+      print.text((await withErrorPrefix('Error creating the incident report', sent)).body.toString('utf8'));
+      return 0;
+    }
+    const found = await send(context, 'report', query);
+    if (!print.value(found)) print.line(`${summaryText(found)}\n\n${requestsText(found)}`);
+    print.warnings({ warnings: found.warnings });
+    return 0;
+  },
+};
+
+const respond: Command = {
+  name: 'incident respond',
+  synopsis: 'Revokes a leaked token, and rotates and marks what it read',
+  usage: '[options] TOKEN | ACCESSOR | ENTITY_ID',
+  help: 'Shows a preview and asks for confirmation. Then revokes the token, its child tokens and their leases, rotates the static roles that they read, and marks the KV secrets that they read as exposed. Exits with 2 if an action failed or the report is incomplete.\n\n    $ vault incident respond -accessor 9793c9b3-e04a\n    $ pbpaste | vault incident respond -yes -format=json - > response.json',
+  http: true,
+  output: 'format',
+  flags: [
+    ...SUBJECT_FLAGS,
+    { name: 'revoke', kind: 'bool', help: 'Revoke the tokens and leases. The default is true.' },
+    { name: 'rotate', kind: 'bool', help: 'Rotate the static roles. The default is true.' },
+    { name: 'mark', kind: 'bool', help: 'Mark the secrets as exposed. The default is true.' },
+    { name: 'yes', kind: 'bool', help: 'Skip the preview and the confirmation.' },
+  ],
+  arguments: { min: 1, max: 1 },
+  async run(context) {
+    const { flags, print } = context;
+    const query = queryOf(context);
+    if (!flags.bool('yes')) {
+      const preview = await send(context, 'report', query);
+      print.error(`${summaryText(preview)}\n`);
+      print.warnings({ warnings: preview.warnings });
+      await confirm(context, 'respond', 'Respond to this incident?');
+    }
+    const actions = Object.fromEntries(['revoke', 'rotate', 'mark'].map((name) => [name, flags.boolOr(name) ?? true]));
+    const done = await send(context, 'respond', { ...query, ...actions });
+    if (!print.value(done)) print.line(summaryText(done));
+    print.warnings({ warnings: done.warnings });
+    const rows = [done.tokens, done.leases, done.static_roles, done.secrets].flat();
+    return done.complete && rows.every(({ status }) => status !== 'failed') ? 0 : 2;
+  },
+};
+
+const exposed: Command = {
+  name: 'incident exposed',
+  synopsis: 'Lists the secrets that are marked as exposed',
+  usage: '[options]',
+  help: 'Lists the KV secrets of the namespace that a leaked token has read, and that have no new version yet.\n\n    $ vault incident exposed',
+  http: true,
+  output: 'format',
+  arguments: { min: 0, max: 0 },
+  async run({ client, print }) {
+    const secrets: { path: string; read_time: string; marked_time: string }[] = [];
+    for (let isFull = true; isFull;) {
+      const query = { after: secrets.at(-1)?.path ?? '', limit: String(PAGE) };
+      const sent = client.send({ method: 'LIST', path: 'sys/incidents/exposed', query });
+      const response = await withErrorPrefix('Error listing exposed secrets', sent);
+      const marks = response?.data?.key_info as Record<string, { read_time: string; marked_time: string }> | undefined;
+      if (!marks) throw new CommandError('Error listing exposed secrets: the response is wrapped or needs approval');
+      const page = Object.entries(marks).map(([path, mark]) => ({ path, ...mark }));
+      secrets.push(...page);
+      isFull = page.length === PAGE;
+    }
+    if (print.value(secrets)) return 0;
+    const rows = secrets.map((secret) => [secret.path, secret.read_time, secret.marked_time]);
+    print.line(
+      rows.length === 0 ? 'No secret is marked as exposed' : titledTable(['Path', 'Last read', 'Marked'], rows),
+    );
+    return 0;
+  },
+};
+
+export const incidentCommands: readonly Command[] = [report, respond, exposed];
