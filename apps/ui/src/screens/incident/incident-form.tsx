@@ -1,0 +1,61 @@
+import { useState } from 'react';
+import type { ReactElement } from 'react';
+import { fromLocal } from '../../words/local-time.ts';
+import type { IncidentQuery } from './incident-api.ts';
+
+const SUBJECTS = { token: 'Token', accessor: 'Accessor', entity_id: 'Entity ID' } as const;
+type SubjectField = keyof typeof SUBJECTS;
+
+interface IncidentFormProps {
+  readonly isBusy: boolean;
+  readonly submit: (query: IncidentQuery) => void;
+}
+
+/** What has leaked, and the period to search. */
+export function IncidentForm({ isBusy, submit }: IncidentFormProps): ReactElement {
+  const [field, setField] = useState<SubjectField>('token');
+  const [value, setValue] = useState('');
+  const [since, setSince] = useState('');
+  const [until, setUntil] = useState('');
+  return (
+    <form
+      className="incident-form"
+      onSubmit={(event) => {
+        event.preventDefault();
+        const [start, end] = [fromLocal(since), fromLocal(until)];
+        if (!isBusy) submit({ [field]: value, ...(start && { start_time: start }), ...(end && { end_time: end }) });
+      }}
+    >
+      <label className="field">
+        Search by
+        <select value={field} onChange={(event) => setField(event.target.value as SubjectField)}>
+          {Object.entries(SUBJECTS).map(([name, label]) => (
+            <option key={name} value={name}>
+              {label}
+            </option>
+          ))}
+        </select>
+      </label>
+      <label className="field grow">
+        {SUBJECTS[field]}
+        <input
+          type={field === 'token' ? 'password' : 'text'}
+          value={value}
+          required
+          autoComplete="off"
+          spellCheck={false}
+          onChange={(event) => setValue(event.target.value)}
+        />
+      </label>
+      <label className="field">
+        Since (optional)
+        <input type="datetime-local" value={since} onChange={(event) => setSince(event.target.value)} />
+      </label>
+      <label className="field">
+        Until (optional)
+        <input type="datetime-local" value={until} onChange={(event) => setUntil(event.target.value)} />
+      </label>
+      <button className="button primary">Create report</button>
+    </form>
+  );
+}

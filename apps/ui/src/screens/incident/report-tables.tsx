@@ -1,0 +1,138 @@
+import { useState } from 'react';
+import type { ReactElement, ReactNode } from 'react';
+import { OUTCOME_LABELS } from '../../audit/audit-log.ts';
+import { momentExactly } from '../../words/time.ts';
+import type { IncidentReport, Located, Result } from './incident-api.ts';
+
+const PAGE = 50;
+
+const STATUS_LABELS: Readonly<Record<string, string>> = {
+  active: 'Active',
+  revoked: 'Revoked',
+  inactive: 'Expired or revoked',
+  irrevocable: 'Cannot be revoked',
+  rotated: 'Rotated',
+  manual: 'Rotate manually',
+  exposed: 'Marked as exposed',
+  replaced: 'Has a newer version',
+  'not-found': 'Does not exist',
+};
+const NEEDS_ACTION: ReadonlySet<string> = new Set(['active', 'irrevocable', 'pending', 'manual', 'exposed']);
+
+/** `wide` columns are left out in a narrow window. */
+type Column<Row> = readonly [title: string, cell: (row: Row) => ReactNode, className?: 'wide' | 'status'];
+
+const statusColumn = (pending = ''): Column<Result> => [
+  'Status',
+  ({ status, error }) =>
+    status === 'failed' ? (
+      <span className="bad">Failed: {error}</span>
+    ) : (
+      <span className={NEEDS_ACTION.has(status) ? 'warn' : ''}>{STATUS_LABELS[status] ?? pending}</span>
+    ),
+  'status',
+];
+const PATH: Column<Located> = ['Path', ({ namespace, path }) => <code>{namespace + path}</code>];
+const timeOf = (time: string | null): string => (time === null ? '–' : momentExactly(time));
+const LAST_READ: Column<{ readonly read_time: string }> = ['Last read', (row) => timeOf(row.read_time), 'wide'];
+
+interface SectionProps<Row> {
+  readonly title: string;
+  readonly rows: readonly Row[];
+  readonly columns: readonly Column<NoInfer<Row>>[];
+}
+
+function Section<Row>({ title, rows, columns }: SectionProps<Row>): ReactElement | null {
+  const [shown, setShown] = useState(PAGE);
+  if (rows.length === 0) return null;
+  return (
+    <section aria-label={title}>
+      <h2>{title}</h2>
+      <table>
+        <thead>
+          <tr>
+            {columns.map(([name, , className]) => (
+              <th key={name} className={className}>
+                {name}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {rows.slice(0, shown).map((row, index) => (
+            <tr key={index}>
+              {columns.map(([name, cell, className]) => (
+                <td key={name} className={className}>
+                  {cell(row)}
+                </td>
+              ))}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      {rows.length > shown && (
+        <p className="foot">
+          <button type="button" className="button" onClick={() => setShown(shown * 4)}>
+            Show more {title.toLowerCase()}
+          </button>{' '}
+          {shown.toLocaleString('en-GB')} of {rows.length.toLocaleString('en-GB')}
+        </p>
+      )}
+    </section>
+  );
+}
+
+/** The lists of a report; empty ones are left out. */
+export const ReportTables = ({ report }: { readonly report: IncidentReport }): ReactElement => (
+  <>
+    <Section
+      title="Audit log coverage"
+      rows={report.nodes}
+      columns={[
+        ['Node', (row) => row.node_id],
+        ['From', (row) => (row.responded ? timeOf(row.start_time) : <span className="bad">Did not respond</span>)],
+        ['To', (row) => timeOf(row.end_time)],
+      ]}
+    />
+    <Section
+      title="Tokens"
+      rows={report.tokens}
+      columns={[
+        ['Token', (row) => row.label, 'status'],
+        ['Name', (row) => row.display_name],
+        ['Created by', (row) => row.parent, 'wide'],
+        ['Type', (row) => row.type, 'wide'],
+        ['Issued', (row) => timeOf(row.issue_time), 'wide'],
+        statusColumn(),
+      ]}
+    />
+    <Section
+      title="Leases"
+      rows={report.leases}
+      columns={[
+        ['Lease', (row) => <code>{row.namespace + row.lease_id}</code>],
+        ['Token', (row) => row.token_label, 'wide'],
+        statusColumn(),
+      ]}
+    />
+    <Section
+      title="Static roles"
+      rows={report.static_roles}
+      columns={[PATH, LAST_READ, statusColumn('To be rotated')]}
+    />
+    <Section title="Secrets" rows={report.secrets} columns={[PATH, LAST_READ, statusColumn('To be marked')]} />
+    <Section
+      title="Requests"
+      rows={report.requests}
+      columns={[
+        ['Time', (row) => timeOf(row.time), 'wide'],
+        ['Token', (row) => row.token_label, 'wide'],
+        ['Operation', (row) => row.operation],
+        PATH,
+        ['Client address', (row) => row.remote_address, 'wide'],
+        ['Node', (row) => row.node_id, 'wide'],
+        ['Outcome', (row) => OUTCOME_LABELS[row.outcome], 'status'],
+      ]}
+    />
+  </>
+);
