@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { badRequest, definePath, field, pageFields, pageOf } from '@coffer/sdk';
 import type { FieldValues, Page, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { checkCustomMetadata, metadataAfter } from './check-metadata.ts';
+import { createOnlyField, refuseExisting } from './create-only.ts';
 import { aliasInfo, describeAlias } from './describe.ts';
 import { entityAliases, entityByAliasId, entityById, putEntity } from './entities.ts';
 import { entityFields, saveEntity } from './entity.path.ts';
@@ -31,7 +32,7 @@ const aliasFields = {
   }),
   custom_metadata: field.keyValues('Custom metadata, as key=value pairs.'),
 };
-type Sent = FieldValues<typeof aliasFields>;
+type Sent = FieldValues<typeof aliasFields> & { readonly create_only?: boolean | undefined };
 
 const answer = (entity: StoredEntity, alias: StoredAlias): Response => ({
   data: { canonical_id: entity.id, id: alias.id },
@@ -114,6 +115,7 @@ async function change(
   known: KnownAlias,
   context: RequestContext,
 ): Promise<Response | undefined> {
+  refuseExisting(sent.create_only, known, 'an alias with this name on this auth mount');
   const transaction = transactionOf(context);
   const service = deps.service();
   const mountAccessor = sent.mount_accessor ? sent.mount_accessor : known.alias.mountAccessor;
@@ -206,7 +208,7 @@ async function remove(id: string, context: RequestContext): Promise<undefined> {
 export function entityAliasPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
   return ['entity-alias', 'alias'].flatMap((base) => [
     definePath(base, {
-      fields: aliasFields,
+      fields: { ...aliasFields, create_only: createOnlyField },
       help: { synopsis: 'Creates or updates an alias.' },
       update: {
         summary: 'Create or update an alias',

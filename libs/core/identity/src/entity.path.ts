@@ -1,16 +1,17 @@
 import { IDS_MAX, badRequest, definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { checkMetadata, metadataAfter } from './check-metadata.ts';
-import { aliasSummary } from './describe.ts';
+import { createOnlyField, refuseExisting } from './create-only.ts';
 import { entitiesById, entityById, entityByName, entityRegister, putEntity } from './entities.ts';
 import { entityByExternalId } from './external-ids.ts';
 import { entityAnswer, ofNamespace, transactionOf } from './identity-paths.ts';
 import type { IdentityPathDeps } from './identity-paths.ts';
-import { listWithInfo } from './listed.ts';
 import { NAME_LENGTH_MAX } from './identity-service.ts';
 import { storedPolicies } from './policy-spellings.ts';
 import type { StoredEntity } from './records.ts';
 import { refuseOwned, scimClientField } from './scim/records.ts';
+import { searchFields, searchList } from './search.ts';
+import { searchableEntities } from './searchable.ts';
 
 export const entityFields = {
   id: field.string('ID of the entity.'),
@@ -26,7 +27,7 @@ export const entityFields = {
   ),
   scim_client_id: scimClientField,
 };
-type EntityFields = Partial<FieldValues<typeof entityFields>>;
+type EntityFields = Partial<FieldValues<typeof entityFields & { create_only: typeof createOnlyField }>>;
 
 /** An entity with what was sent of it. @throws RequestError `bad-request` for what an entity cannot have */
 export function changedEntity(start: StoredEntity, sent: EntityFields, context: RequestContext): StoredEntity {
@@ -51,6 +52,7 @@ async function save(
   before: StoredEntity | undefined,
   context: RequestContext,
 ): Promise<Response | undefined> {
+  refuseExisting(sent.create_only, before, 'an entity with this name or ID');
   if (before && sent.name && sent.name !== before.name) refuseOwned(before, 'the name of the entity');
   if (before && sent.external_id) refuseOwned(before, 'the external_id of the entity');
   const entity = changedEntity(before ?? deps.service().newEntity(context.request.namespace), sent, context);
@@ -95,23 +97,14 @@ const byId = async (id: string, context: RequestContext) =>
 const byName = (name: string, context: RequestContext) =>
   entityByName(transactionOf(context), context.request.namespace.id, name);
 
-function listPaths({ service, router }: IdentityPathDeps): readonly PathDeclaration<null>[] {
+function listPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
   return [
     definePath('entity/id', {
-      fields: pageFields,
-      help: { synopsis: 'Lists entities by their IDs.' },
+      fields: searchFields,
+      help: { synopsis: 'Lists or searches entities. The keys are their IDs.' },
       list: {
         summary: 'Ids',
-        handler: async (_: null, fields, context): Promise<Response | undefined> => {
-          const { reader } = service();
-          const ids = await entityRegister.ids(reader, context.request.namespace.id, pageOf(fields));
-          return listWithInfo(ids, async (id) => {
-            const entity = await entityById(reader, id);
-            return (
-              entity && { name: entity.name, aliases: entity.aliases.map((alias) => aliasSummary(router(), alias)) }
-            );
-          });
-        },
+        handler: (_: null, query, context) => searchList(searchableEntities(deps), query, context),
       },
     }),
     definePath('entity/name', {
@@ -120,7 +113,7 @@ function listPaths({ service, router }: IdentityPathDeps): readonly PathDeclarat
       list: {
         summary: 'Names',
         handler: async (_: null, fields, context) => {
-          const { reader } = service();
+          const { reader } = deps.service();
           const ids = await entityRegister.idsByName(reader, context.request.namespace.id, pageOf(fields));
           return listResponse((await entitiesById(reader, ids)).map(({ name }) => name));
         },
@@ -132,7 +125,7 @@ function listPaths({ service, router }: IdentityPathDeps): readonly PathDeclarat
 export function entityPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
   return [
     definePath('entity', {
-      fields: entityFields,
+      fields: { ...entityFields, create_only: createOnlyField },
       help: { synopsis: 'Creates or updates an entity.' },
       update: {
         summary: 'Create or update an entity',

@@ -1,9 +1,11 @@
 import type { EngineType } from '@coffer/sdk';
+import { accessPaths } from './access.path.ts';
 import { agentRegistryPaths } from './agents/registry.path.ts';
 import { entityAliasPaths, personaPaths } from './entity-alias.path.ts';
 import { entityPaths } from './entity.path.ts';
 import { groupAliasPaths } from './group/group-alias.path.ts';
 import { groupPaths } from './group/group.path.ts';
+import { memberPaths } from './group/members.path.ts';
 import type { IdentityPathDeps } from './identity-paths.ts';
 import { importPaths } from './import.path.ts';
 import { lookupPaths } from './lookup.path.ts';
@@ -39,6 +41,8 @@ export function createIdentityEngine(deps: IdentityPathDeps): EngineType<null> {
       ...entityAliasPaths(deps),
       ...personaPaths(deps),
       ...groupPaths(deps),
+      ...memberPaths(deps),
+      ...accessPaths(deps),
       ...groupAliasPaths(deps),
       ...lookupPaths(deps),
       ...oidcKeyPaths(deps),

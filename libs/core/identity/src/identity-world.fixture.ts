@@ -1,6 +1,6 @@
 import { silentLog, systemRandom } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
-import type { PathDeclaration } from '@coffer/sdk';
+import type { PathDeclaration, Request } from '@coffer/sdk';
 import type { LiveMount, OffLoop, Router } from '@coffer/core-api';
 import { ManualClock, TestStore, askPaths, outcomeOf } from '@coffer/testing';
 import { createIdentityEngine } from './identity-engine.ts';
@@ -8,6 +8,15 @@ import { IdentityService } from './identity-service.ts';
 
 /** Accessors of mounts; userpass takes names in any case for the same. */
 const MOUNTS = ['userpass_1', 'approle_1', 'ldap_1', 'jwt_1'] as const;
+
+/** A request in the root namespace that nobody cancels, unless `fields` say otherwise. */
+export const requestOf = (fields: Partial<Request>): Request =>
+  ({
+    namespace: ROOT_NAMESPACE,
+    connection: { remoteAddress: '127.0.0.1' },
+    signal: new AbortController().signal,
+    ...fields,
+  }) as Request;
 
 /** The whole of identity on a store in memory, on the active node, with an auth method of each of some types. */
 export function world() {
@@ -58,8 +67,12 @@ export function world() {
     apiAddress: 'http://here:8200',
   });
   const asker = askPaths(paths as readonly PathDeclaration<unknown>[], transactor);
-  const ask: typeof asker.ask = (operation, path, data, more) =>
-    asker.ask(operation, path, data, { offLoop: (work, ...args) => offLoop.run(work, args), ...more });
+  const ask: typeof asker.ask = (operation, path, data = {}, more) =>
+    asker.ask(operation, path, data, {
+      request: requestOf({ operation, path: `sys/${path}`, data }),
+      offLoop: (work, ...args) => offLoop.run(work, args),
+      ...more,
+    });
   /** What came of a request: data, or status and text of an error. */
   const tell = (...args: Parameters<typeof ask>): Promise<unknown> => outcomeOf(ask(...args));
   /** Writes, and answers the id that came back. */

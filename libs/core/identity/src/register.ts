@@ -57,17 +57,30 @@ export class Register {
     return (await reader.getParsed(this.#ids(namespaceId) + id, () => true)) ?? false;
   }
 
-  /** Ids in their order. */
-  ids(reader: IndexReader, namespaceId: string, page: Page = {}): MaybePromise<readonly string[]> {
-    return reader.list(this.#ids(namespaceId), page);
-  }
-
   /** Ids in the order of the names. `after` is a name. */
   async idsByName(reader: IndexReader, namespaceId: string, { after, ...page }: Page): Promise<readonly string[]> {
     const prefix = this.#names(namespaceId);
     const names = await reader.list(prefix, after === undefined ? page : { ...page, after: segment(after) });
     const ids = await mapInSlices(names, (name) => reader.getParsed(prefix + name, parseId));
     return ids.filter((id) => id !== undefined);
+  }
+
+  /** Ids in the order of the ids or of the names, `size` at a time. `after` is an id or a name accordingly. */
+  async *batches(
+    reader: IndexReader,
+    namespaceId: string,
+    order: 'id' | 'name',
+    size: number,
+    after?: string,
+  ): AsyncGenerator<readonly string[]> {
+    const prefix = order === 'id' ? this.#ids(namespaceId) : this.#names(namespaceId);
+    let last = order === 'name' && after !== undefined ? segment(after) : after;
+    do {
+      const keys = await reader.list(prefix, { limit: size, ...(last === undefined ? {} : { after: last }) });
+      const ids = order === 'id' ? keys : await mapInSlices(keys, (key) => reader.getParsed(prefix + key, parseId));
+      yield ids.filter((id) => id !== undefined);
+      last = keys.at(size - 1);
+    } while (last !== undefined);
   }
 
   /** How many there are in a namespace. */

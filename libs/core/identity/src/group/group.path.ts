@@ -1,9 +1,11 @@
 import { IDS_MAX, badRequest, definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { createOnlyField, refuseExisting } from '../create-only.ts';
 import { ofNamespace, transactionOf } from '../identity-paths.ts';
 import type { IdentityPathDeps } from '../identity-paths.ts';
-import { listWithInfo } from '../listed.ts';
-import { describeGroup, groupInfo } from './describe-group.ts';
+import { searchFields, searchList } from '../search.ts';
+import { searchableGroups } from '../searchable.ts';
+import { describeGroup } from './describe-group.ts';
 import { refuseOwned, scimClientField } from '../scim/records.ts';
 import { deleteGroup, groupById, groupByName, groupRegister, groupsById } from './groups.ts';
 import type { StoredGroup } from './records.ts';
@@ -72,21 +74,14 @@ async function change(
   return save(deps, sent, before, context);
 }
 
-function listPaths({ service, router }: IdentityPathDeps): readonly PathDeclaration<null>[] {
+function listPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
   return [
     definePath('group/id', {
-      fields: pageFields,
-      help: { synopsis: 'Lists groups by their IDs.' },
+      fields: searchFields,
+      help: { synopsis: 'Lists or searches groups. The keys are their IDs.' },
       list: {
         summary: 'Ids',
-        handler: async (_: null, page, context): Promise<Response | undefined> => {
-          const { reader } = service();
-          const ids = await groupRegister.ids(reader, context.request.namespace.id, pageOf(page));
-          return listWithInfo(ids, async (id) => {
-            const group = await groupById(reader, id);
-            return group && groupInfo(router(), reader, group);
-          });
-        },
+        handler: (_: null, query, context) => searchList(searchableGroups(deps), query, context),
       },
     }),
     definePath('group/name', {
@@ -95,7 +90,7 @@ function listPaths({ service, router }: IdentityPathDeps): readonly PathDeclarat
       list: {
         summary: 'Names',
         handler: async (_: null, page, context) => {
-          const { reader } = service();
+          const { reader } = deps.service();
           const ids = await groupRegister.idsByName(reader, context.request.namespace.id, pageOf(page));
           return listResponse((await groupsById(reader, ids)).map(({ name }) => name));
         },
@@ -107,15 +102,18 @@ function listPaths({ service, router }: IdentityPathDeps): readonly PathDeclarat
 export function groupPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
   return [
     definePath('group', {
-      fields,
+      fields: { ...fields, create_only: createOnlyField },
       help: { synopsis: 'Creates or updates a group.' },
       update: {
         summary: 'Create or update a group',
         handler: async (_: null, sent, context): Promise<Response | undefined> => {
           if (context.request.data.id === '') throw badRequest('empty group ID');
           if (context.request.data.name === '') throw badRequest('empty group name');
+          if (sent.id && sent.create_only) throw badRequest('create_only cannot be combined with id');
           if (sent.id) return change(deps, sent.id, sent, context);
-          return save(deps, sent, sent.name ? await byName(sent.name, context) : undefined, context);
+          const before = sent.name ? await byName(sent.name, context) : undefined;
+          refuseExisting(sent.create_only, before, 'a group with this name');
+          return save(deps, sent, before, context);
         },
       },
     }),

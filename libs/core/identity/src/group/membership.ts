@@ -20,7 +20,10 @@ export interface Membership {
 export const NO_GROUPS: Membership = { direct: [], inherited: [], policies: [], version: '' };
 
 /** Reads the groups of an entity and all above them, and no others. */
-export async function membershipOf(reader: ParsedReader, entity: StoredEntity): Promise<Membership> {
+export async function membershipOf(
+  reader: ParsedReader,
+  entity: Pick<StoredEntity, 'groupIds' | 'policies'>,
+): Promise<Membership> {
   if (entity.groupIds.length === 0) return NO_GROUPS;
   const seen = new Set(entity.groupIds);
   const direct = await groupsById(reader, entity.groupIds);

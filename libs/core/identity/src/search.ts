@@ -1,0 +1,116 @@
+import { setImmediate } from 'node:timers/promises';
+import { badRequest, field, foldName, listResponse, pageFields, pageOf } from '@coffer/sdk';
+import type { FieldValues, RequestContext, Response } from '@coffer/sdk';
+import type { MaybePromise } from '@coffer/kernel';
+import { mapInSlices } from './map-in-slices.ts';
+import type { IndexReader } from './reader.ts';
+import { segment } from './records.ts';
+import type { Register, Registered } from './register.ts';
+
+/** Records that a search reads before it yields to other requests. */
+const BATCH = 256;
+const FILTER_IDS_MAX = 1000;
+
+/** Of all lists of entities or groups that can be searched. */
+export const searchFields = {
+  ...pageFields,
+  search: field.string(
+    'Returns only those whose name or alias name contains this text, in any case, or with this ID.',
+    {
+      inQuery: true,
+    },
+  ),
+  sort: field.string('Order of the keys: id or name. With name, `after` is a name. Default: id.', {
+    inQuery: true,
+    allowedValues: ['id', 'name'],
+  }),
+  ids: field.commaStrings('Returns only those with these IDs.', { inQuery: true, itemsMax: FILTER_IDS_MAX }),
+  detailed: field.bool('Adds `disabled` of entities, or `type` of groups, to `key_info`.', { inQuery: true }),
+};
+type Query = FieldValues<typeof searchFields>;
+
+/** Entities or groups, as a search reads them. */
+export interface Searchable<T extends Registered> {
+  readonly reader: IndexReader;
+  readonly register: Register;
+  readonly byId: (id: string) => MaybePromise<T | undefined>;
+  readonly aliasNames: (record: T) => readonly string[];
+  /** Its entry in `key_info`. */
+  readonly describe: (record: T, detailed: boolean) => MaybePromise<Record<string, unknown>>;
+}
+
+/** The records with these IDs that are in the namespace. */
+async function load<T extends Registered>(
+  { byId }: Searchable<T>,
+  ids: readonly string[],
+  namespaceId: string,
+): Promise<readonly T[]> {
+  return (await mapInSlices(ids, byId)).filter((record): record is T => record?.namespaceId === namespaceId);
+}
+
+/** In the order of the indexes, whose keys are compared as UTF-8. */
+function sortedAfter<T extends Registered>(records: readonly T[], { sort, after = '' }: Query): readonly T[] {
+  const keyOf = (text: string): Buffer => Buffer.from(sort === 'name' ? segment(text) : text);
+  const start = keyOf(after);
+  return records
+    .map((record) => ({ record, key: keyOf(sort === 'name' ? record.name : record.id) }))
+    .filter(({ key }) => key.compare(start) > 0)
+    .sort((a, b) => a.key.compare(b.key))
+    .map(({ record }) => record);
+}
+
+/** The records that may match, in batches and in the order of the response. */
+async function* candidates<T extends Registered>(
+  source: Searchable<T>,
+  query: Query,
+  namespaceId: string,
+  within: readonly string[] | undefined,
+): AsyncGenerator<readonly T[]> {
+  const wanted = query.ids && new Set(query.ids);
+  const ids = within?.filter((id) => wanted?.has(id) ?? true) ?? (wanted && [...wanted]);
+  if (ids) {
+    yield sortedAfter(await load(source, ids, namespaceId), query);
+    return;
+  }
+  const { after, limit = BATCH } = pageOf(query);
+  const size = query.search ? BATCH : Math.min(limit, BATCH);
+  const order = query.sort === 'name' ? 'name' : 'id';
+  for await (const batch of source.register.batches(source.reader, namespaceId, order, size, after))
+    yield await load(source, batch, namespaceId);
+}
+
+/**
+ * A page of entities or groups. A search reads records until the page is full, so one without a match reads all.
+ *
+ * @param within IDs to search among; by default the whole namespace
+ * @throws RequestError `bad-request` for an unknown order
+ */
+export async function searchList<T extends Registered>(
+  source: Searchable<T>,
+  query: Query,
+  { request }: RequestContext,
+  within?: readonly string[],
+): Promise<Response | undefined> {
+  if (query.sort && query.sort !== 'id' && query.sort !== 'name') throw badRequest('sort: expected id or name');
+  const { limit = Infinity } = pageOf(query);
+  const text = foldName(query.search ?? '');
+  const matches = (record: T): boolean =>
+    text === '' ||
+    record.id === query.search ||
+    [record.name, ...source.aliasNames(record)].some((name) => foldName(name).includes(text));
+  const found: T[] = [];
+  for await (const batch of candidates(source, query, request.namespace.id, within)) {
+    for (const record of batch) if (found.length < limit && matches(record)) found.push(record);
+    if (found.length === limit) break;
+    await setImmediate();
+    request.signal.throwIfAborted();
+  }
+  const entries = await mapInSlices(
+    found,
+    async (record) => [record.id, await source.describe(record, query.detailed ?? false)] as const,
+  );
+  return listResponse(
+    found.map(({ id }) => id),
+    Object.fromEntries(entries),
+  );
+}
