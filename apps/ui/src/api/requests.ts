@@ -1,6 +1,11 @@
 /** What the server takes for each question: parts of the path, and fields. Made by `requests.mjs`. */
 export interface Requests {
   'DELETE sys/audit/{path}': { path: string };
+  'DELETE identity/entity-alias/id/{id}': { id: string };
+  'DELETE identity/entity/id/{id}': { id: string };
+  'DELETE identity/group-alias/id/{id}': { id: string };
+  'DELETE identity/group/id/{id}': { id: string };
+  'DELETE identity/mfa/login-enforcement/{name}': { name: string };
   'DELETE sys/auth/{path}': { path: string };
   'DELETE sys/events/webhooks/{name}': { name: string };
   'DELETE sys/import-job': Record<string, never>;
@@ -27,11 +32,14 @@ export interface Requests {
     error_uri?: string;
   };
   'GET identity/entity/id/{id}': { id: string };
+  'GET identity/entity/id/{id}/access': { id: string };
   'GET identity/group/id/{id}': { id: string };
   'GET sys/audit': Record<string, never>;
   'GET sys/events/config': Record<string, never>;
   'GET sys/events/webhooks/{name}': { name: string };
   'GET sys/events/webhooks/{name}/deliveries': { name: string };
+  'GET identity/group/id/{id}/access': { id: string };
+  'GET sys/auth': Record<string, never>;
   'GET sys/import-hold': Record<string, never>;
   'GET sys/import-job': Record<string, never>;
   'GET sys/incidents/exposed/{path}': { path: string };
@@ -85,6 +93,42 @@ export interface Requests {
   'LIST sys/incidents/exposed': { after?: string; limit?: number };
   'LIST sys/control-group/requests': { after?: string; limit?: number };
   'LIST sys/events/webhooks': { after?: string; limit?: number; detailed?: boolean };
+  'LIST identity/entity/id': {
+    after?: string;
+    limit?: number;
+    search?: string;
+    sort?: 'id' | 'name';
+    ids?: readonly string[];
+    detailed?: boolean;
+  };
+  'LIST identity/group/id': {
+    after?: string;
+    limit?: number;
+    search?: string;
+    sort?: 'id' | 'name';
+    ids?: readonly string[];
+    detailed?: boolean;
+  };
+  'LIST identity/group/id/{id}/members': {
+    id: string;
+    after?: string;
+    limit?: number;
+    search?: string;
+    sort?: 'id' | 'name';
+    ids?: readonly string[];
+    detailed?: boolean;
+  };
+  'LIST identity/group/id/{id}/subgroups': {
+    id: string;
+    after?: string;
+    limit?: number;
+    search?: string;
+    sort?: 'id' | 'name';
+    ids?: readonly string[];
+    detailed?: boolean;
+  };
+  'LIST identity/mfa/login-enforcement': Record<string, never>;
+  'LIST identity/mfa/method': Record<string, never>;
   'LIST sys/leases/lookup/{prefix}': { prefix: string };
   'LIST sys/namespaces': { after?: string; limit?: number; search?: string; detailed?: boolean };
   'LIST sys/policies/acl': Record<string, never>;
@@ -133,6 +177,84 @@ export interface Requests {
     options?: Readonly<Record<string, string>>;
     local?: boolean;
   };
+  'POST identity/entity': {
+    id?: string;
+    name?: string;
+    metadata?: Readonly<Record<string, string>>;
+    policies?: readonly string[];
+    disabled?: boolean;
+    external_id?: string;
+    scim_client_id?: string;
+    create_only?: boolean;
+  };
+  'POST identity/entity-alias': {
+    id?: string;
+    name?: string;
+    external_id?: string;
+    issuer?: string;
+    mount_accessor?: string;
+    canonical_id?: string;
+    custom_metadata?: Readonly<Record<string, string>>;
+    create_only?: boolean;
+  };
+  'POST identity/entity-alias/id/{id}': {
+    id: string;
+    name?: string;
+    external_id?: string;
+    issuer?: string;
+    mount_accessor?: string;
+    canonical_id?: string;
+    custom_metadata?: Readonly<Record<string, string>>;
+  };
+  'POST identity/entity/id/{id}': {
+    id: string;
+    name?: string;
+    metadata?: Readonly<Record<string, string>>;
+    policies?: readonly string[];
+    disabled?: boolean;
+    external_id?: string;
+    scim_client_id?: string;
+  };
+  'POST identity/entity/merge': {
+    to_entity_id?: string;
+    from_entity_ids?: readonly string[];
+    conflicting_alias_ids_to_keep?: readonly string[];
+    force?: boolean;
+  };
+  'POST identity/group': {
+    id?: string;
+    name?: string;
+    type?: 'internal' | 'external';
+    policies?: readonly string[];
+    metadata?: Readonly<Record<string, string>>;
+    member_entity_ids?: readonly string[];
+    member_group_ids?: readonly string[];
+    scim_client_id?: string;
+    create_only?: boolean;
+  };
+  'POST identity/group-alias': { id?: string; name?: string; mount_accessor?: string; canonical_id?: string };
+  'POST identity/group-alias/id/{id}': { id: string; name?: string; mount_accessor?: string; canonical_id?: string };
+  'POST identity/group/id/{id}': {
+    id: string;
+    name?: string;
+    type?: 'internal' | 'external';
+    policies?: readonly string[];
+    metadata?: Readonly<Record<string, string>>;
+    member_entity_ids?: readonly string[];
+    member_group_ids?: readonly string[];
+    scim_client_id?: string;
+  };
+  'POST identity/mfa/login-enforcement/{name}': {
+    name: string;
+    mfa_method_ids: readonly string[];
+    auth_method_accessors?: readonly string[];
+    auth_method_types?: readonly string[];
+    identity_group_ids?: readonly string[];
+    identity_entity_ids?: readonly string[];
+    import_id?: string;
+  };
+  'POST identity/mfa/method/totp/admin-destroy': { method_id: string; entity_id: string };
+  'POST identity/mfa/method/totp/admin-generate': { method_id: string; entity_id: string };
   'POST sys/auth/{path}': {
     path: string;
     description?: string;

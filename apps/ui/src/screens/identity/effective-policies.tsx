@@ -1,0 +1,49 @@
+import type { ReactElement } from 'react';
+import { Link } from '@tanstack/react-router';
+import { useCapabilities } from '../../api/capabilities.ts';
+import { policyPath } from '../../policies/policy-api.ts';
+import type { Access, Kind, Permitted } from './identity-api.ts';
+import { Commas, Section, Status, Table, useLinks } from './layout.tsx';
+
+interface EffectivePoliciesProps {
+  readonly kind: Kind;
+  readonly id: string;
+  readonly access: Permitted<Access | null>;
+}
+
+/** The policies of an entity or a group and of all its groups, each with its sources. */
+export function EffectivePolicies({ kind, id, access }: EffectivePoliciesProps): ReactElement {
+  const { policies, groups = [] } = access.query.data ?? {};
+  const link = useLinks('group', groups);
+  const { may } = useCapabilities(policies?.map(({ name }) => policyPath(name)) ?? []);
+  return (
+    <Section title="Effective policies">
+      <Status of={access} />
+      {policies && (
+        <>
+          <Table columns={['Policy', 'Source']} empty="No policies.">
+            {policies.map(({ name, sources }) => (
+              <tr key={name}>
+                <th scope="row">
+                  {may(policyPath(name), 'read') ? (
+                    <Link to="/policies/$" params={{ _splat: name }}>
+                      {name}
+                    </Link>
+                  ) : (
+                    name
+                  )}
+                </th>
+                <td>
+                  <Commas>
+                    {sources.map((source) => (source.id === id ? `this ${kind}` : <>group {link(source)}</>))}
+                  </Commas>
+                </td>
+              </tr>
+            ))}
+          </Table>
+          <p className="foot">A token also has the policies that its auth method gave it at login.</p>
+        </>
+      )}
+    </Section>
+  );
+}

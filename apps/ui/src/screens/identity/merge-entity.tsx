@@ -1,0 +1,116 @@
+import { useState } from 'react';
+import type { ReactElement } from 'react';
+import { ask } from '../../api/ask.ts';
+import { assertUnchanged } from '../../api/conflict.ts';
+import { Dialog } from './dialogs.tsx';
+import { CheckField, SelectField, pairsOf } from './fields.tsx';
+import { readEntity, recordPath, usePermitted } from './identity-api.ts';
+import type { Entity } from './identity-api.ts';
+import { Status } from './layout.tsx';
+import { Picker } from './picker.tsx';
+import { aliasText, mountOf } from './record-list.tsx';
+
+declare module '../../api/ask.ts' {
+  interface Answers {
+    'POST identity/entity/merge': undefined;
+  }
+}
+
+/** What the preview of a merge depends on. */
+const previewed = (entity: Entity | undefined) =>
+  entity && {
+    aliases: entity.aliases.map(({ id, name, mount_accessor: accessor }) => [id, name, accessor]),
+    groups: entity.group_ids,
+    policies: entity.policies,
+    metadata: entity.metadata,
+    disabled: entity.disabled,
+  };
+
+/** Pairs of aliases on one auth mount, of which one must go. */
+const clashesOf = (target: Entity, source: Entity) =>
+  target.aliases.flatMap((own) =>
+    source.aliases.filter((other) => other.mount_accessor === own.mount_accessor).map((other) => ({ own, other })),
+  );
+
+const useEntity = (id: string) =>
+  usePermitted(recordPath('entity', id), 'read', async () => (await readEntity(id)) ?? null);
+
+/** Merges another entity into `target`, after a preview. */
+export function MergeEntity({ target: opened }: { readonly target: Entity }): ReactElement {
+  const [ids, setIds] = useState<readonly string[]>([]);
+  const [kept, setKept] = useState<Readonly<Record<string, string>>>({});
+  const [force, setForce] = useState(false);
+  const target = useEntity(opened.id).query.data ?? opened;
+  const read = useEntity(ids[0] ?? opened.id);
+  const source = ids.length > 0 ? read.query.data : undefined;
+  const clashes = source ? clashesOf(target, source) : [];
+  const merge = async (): Promise<void> => {
+    for (const entity of [target, ...(source ? [source] : [])])
+      assertUnchanged(previewed(entity), previewed(await readEntity(entity.id)));
+    await ask('POST identity/entity/merge', {
+      to_entity_id: target.id,
+      from_entity_ids: ids,
+      conflicting_alias_ids_to_keep: clashes.flatMap(({ other }) => kept[other.id] ?? []),
+      force,
+    });
+  };
+  return (
+    <Dialog
+      title={`Merge an entity into ${target.name}`}
+      action="Merge entities"
+      takesAway
+      isReady={Boolean(source)}
+      done={`Merged ${source?.name ?? ''} into ${target.name}`}
+      act={merge}
+    >
+      <Picker
+        kind="entity"
+        label="Entity to merge"
+        accepts={({ id }) => id !== target.id}
+        value={ids}
+        set={(chosen) => setIds(chosen.slice(-1))}
+      />
+      {ids.length > 0 && <Status of={read} />}
+      {source && <Preview target={target} source={source} />}
+      {clashes.map(({ own, other }) => (
+        <SelectField
+          key={other.id}
+          label={`Alias to keep at ${mountOf(own)}`}
+          options={[own, other].map(({ id, name }) => [id, name])}
+          value={kept[other.id] ?? ''}
+          set={(id) => setKept({ ...kept, [other.id]: id })}
+        />
+      ))}
+      {source && (
+        <CheckField
+          label={`If both have a TOTP secret for one method, discard that of ${source.name}`}
+          value={force}
+          set={setForce}
+        />
+      )}
+    </Dialog>
+  );
+}
+
+function Preview({ target, source }: { readonly target: Entity; readonly source: Entity }): ReactElement {
+  const policies = (source.policies ?? []).filter((name) => !target.policies?.includes(name));
+  const keys = pairsOf(source.metadata).flatMap(([key, value]) => (target.metadata?.[key] === value ? [] : key));
+  return (
+    <>
+      <p>
+        <b>{source.name}</b> is deleted. Its tokens, groups and aliases go to <b>{target.name}</b>. This cannot be
+        undone.
+      </p>
+      {source.aliases.length > 0 && <p>Its aliases: {source.aliases.map(aliasText).join(', ')}</p>}
+      {policies.length > 0 && <p className="warn">Policies that are not carried over: {policies.join(', ')}</p>}
+      {keys.length > 0 && <p className="warn">Metadata that is not carried over: {keys.join(', ')}</p>}
+      {source.disabled !== target.disabled && (
+        <p className="warn">
+          {source.disabled
+            ? `${source.name} is disabled. Its logins and tokens will work again.`
+            : `${target.name} is disabled. The logins and tokens of ${source.name} will be rejected.`}
+        </p>
+      )}
+    </>
+  );
+}

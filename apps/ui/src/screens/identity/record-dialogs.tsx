@@ -1,0 +1,150 @@
+import { useState } from 'react';
+import type { ReactElement } from 'react';
+import { useNavigate } from '@tanstack/react-router';
+import { ask, askData } from '../../api/ask.ts';
+import { useCapabilities } from '../../api/capabilities.ts';
+import { policyPath, usePolicyNames } from '../../policies/policy-api.ts';
+import { Dialog } from './dialogs.tsx';
+import { PairsField, SelectField, TextField, metadataOf, pairsOf } from './fields.tsx';
+import type { Pairs } from './fields.tsx';
+import { readEntity, readGroup } from './identity-api.ts';
+import type { Entity, IdentityRecord, Kind } from './identity-api.ts';
+import { PLURAL } from './search-api.ts';
+import { useDraft } from './use-draft.ts';
+import type { Draft } from './use-draft.ts';
+
+declare module '../../api/ask.ts' {
+  interface Answers {
+    'POST identity/entity': { readonly data: { readonly id: string } };
+    'POST identity/group': { readonly data: { readonly id: string } };
+    'POST identity/entity/id/{id}': { readonly data: { readonly id: string } };
+    'POST identity/group/id/{id}': undefined;
+    'DELETE identity/entity/id/{id}': undefined;
+    'DELETE identity/group/id/{id}': undefined;
+  }
+}
+
+interface Values {
+  readonly name: string;
+  readonly policies: string;
+  readonly metadata: Pairs;
+}
+
+const GROUP_TYPES = [
+  ['internal', 'Internal: you choose the members'],
+  ['external', 'External: an auth method reports them at login'],
+] as const;
+
+const valuesOf = (record?: IdentityRecord): Values => ({
+  name: record?.name ?? '',
+  policies: record?.policies?.join(', ') ?? '',
+  metadata: pairsOf(record?.metadata),
+});
+
+const namesIn = (text: string): readonly string[] => text.split(',').flatMap((name) => name.trim() || []);
+
+const bodyOf = ({ name, policies, metadata }: Partial<Values>) => ({
+  ...(name === undefined ? {} : { name }),
+  ...(policies === undefined ? {} : { policies: namesIn(policies) }),
+  ...(metadata === undefined ? {} : { metadata: metadataOf(metadata) }),
+});
+
+function Fields({ draft, isManaged }: { readonly draft: Draft<Values>; readonly isManaged: boolean }): ReactElement {
+  const { may } = useCapabilities([policyPath('')]);
+  const { data: existing } = usePolicyNames(may(policyPath(''), 'list'));
+  const missing = namesIn(draft.values.policies).filter((name) => existing?.includes(name.toLowerCase()) === false);
+  return (
+    <>
+      <TextField
+        label="Name"
+        required
+        readOnly={isManaged}
+        hint={isManaged ? 'Managed by SCIM: change it in the identity provider.' : undefined}
+        {...draft.bind('name')}
+      />
+      <TextField
+        label="Policies"
+        hint={`Separate names with commas.${missing.length > 0 ? ` No such policy yet: ${missing.join(', ')}.` : ''}`}
+        {...draft.bind('policies')}
+      />
+      <PairsField label="Metadata" {...draft.bind('metadata')} />
+    </>
+  );
+}
+
+export function CreateRecord({ kind }: { readonly kind: Kind }): ReactElement {
+  const navigate = useNavigate();
+  const draft = useDraft(valuesOf());
+  const [type, setType] = useState('internal');
+  const create = async (): Promise<void> => {
+    const body = { ...bodyOf(draft.edits), create_only: true };
+    const { id } = await (kind === 'entity'
+      ? askData('POST identity/entity', body)
+      : askData('POST identity/group', { ...body, type: type === 'external' ? type : 'internal' }));
+    await navigate({ to: '/identity', search: { [kind]: id } });
+  };
+  return (
+    <Dialog title={`New ${kind}`} action="Create" done={`Created ${draft.values.name}`} act={create}>
+      <Fields draft={draft} isManaged={false} />
+      {kind === 'group' && <SelectField label="Type" options={GROUP_TYPES} value={type} set={setType} />}
+    </Dialog>
+  );
+}
+
+interface RecordProps {
+  readonly kind: Kind;
+  readonly record: IdentityRecord;
+}
+
+export function EditRecord({ kind, record }: RecordProps): ReactElement {
+  const { id, name } = record;
+  const draft = useDraft(valuesOf(record));
+  const save = async (): Promise<void> => {
+    const current = await (kind === 'entity' ? readEntity(id) : readGroup(id));
+    draft.check(current && valuesOf(current));
+    await ask(`POST identity/${kind}/id/{id}`, { id, ...bodyOf(draft.edits) });
+  };
+  return (
+    <Dialog title={`Edit ${name}`} action="Save" done={`Saved ${draft.values.name}`} act={save}>
+      <Fields draft={draft} isManaged={record.scim_client_id !== undefined} />
+    </Dialog>
+  );
+}
+
+export function DeleteRecord({ kind, record: { id, name } }: RecordProps): ReactElement {
+  const navigate = useNavigate();
+  const remove = async (): Promise<void> => {
+    await ask(`DELETE identity/${kind}/id/{id}`, { id });
+    await navigate({ to: '/identity', search: { list: PLURAL[kind] } });
+  };
+  return (
+    <Dialog title={`Delete ${name}?`} action={`Delete ${kind}`} takesAway done={`Deleted ${name}`} act={remove}>
+      <p>
+        {kind === 'entity'
+          ? 'Its aliases, memberships and TOTP secrets are deleted too. The next login creates a new entity: to block access, disable the entity instead.'
+          : 'Its members lose the policies that they get through it immediately. The members themselves are not deleted.'}
+      </p>
+      <p>This cannot be undone.</p>
+    </Dialog>
+  );
+}
+
+/** Disables an enabled entity, or enables a disabled one. */
+export function ToggleEntity({ entity: { id, name, disabled } }: { readonly entity: Entity }): ReactElement {
+  const verb = disabled ? 'Enable' : 'Disable';
+  return (
+    <Dialog
+      title={`${verb} ${name}?`}
+      action={`${verb} entity`}
+      takesAway={!disabled}
+      done={`${verb}d ${name}`}
+      act={() => ask('POST identity/entity/id/{id}', { id, disabled: !disabled })}
+    >
+      <p>
+        {disabled
+          ? 'It can log in again, and its unexpired tokens work again.'
+          : 'Its logins and all requests with its tokens are rejected until you enable it. Tokens and leases are not revoked.'}
+      </p>
+    </Dialog>
+  );
+}

@@ -1,0 +1,77 @@
+import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import type { UseQueryResult } from '@tanstack/react-query';
+import { askList } from '../../api/ask.ts';
+import { useCapabilities } from '../../api/capabilities.ts';
+import { recordPath } from './identity-api.ts';
+import type { Alias, Kind, Named } from './identity-api.ts';
+
+/** An entity or a group in a list. */
+export interface Row extends Named {
+  readonly aliases?: readonly Alias[];
+  readonly disabled?: boolean;
+  readonly alias?: Alias;
+  readonly type?: string;
+  readonly num_member_entities?: number;
+}
+
+interface Listed {
+  readonly data: { readonly keys: readonly string[]; readonly key_info: Readonly<Record<string, Omit<Row, 'id'>>> };
+}
+
+declare module '../../api/ask.ts' {
+  interface Answers {
+    'LIST identity/entity/id': Listed;
+    'LIST identity/group/id': Listed;
+    'LIST identity/group/id/{id}/members': Listed;
+    'LIST identity/group/id/{id}/subgroups': Listed;
+  }
+}
+
+/** All entities or groups, or those that are members of a group. */
+export interface Source {
+  readonly kind: Kind;
+  readonly groupId?: string;
+}
+
+interface Query {
+  readonly search?: string;
+  readonly after?: string;
+  readonly limit?: number;
+  readonly ids?: readonly string[];
+}
+
+/** More IDs would make the URL too long. */
+export const NAMES_MAX = 100;
+
+export const PLURAL = { entity: 'entities', group: 'groups' } as const;
+const MEMBERS = { entity: 'members', group: 'subgroups' } as const;
+
+export const listPath = ({ kind, groupId }: Source): string =>
+  groupId === undefined ? recordPath(kind, '') : `${recordPath('group', groupId)}/${MEMBERS[kind]}/`;
+
+async function listRows({ kind, groupId }: Source, query: Query, signal: AbortSignal): Promise<readonly Row[]> {
+  const fields = { ...query, sort: 'name', detailed: true } as const;
+  const { keys = [], key_info: info = {} } = await (groupId === undefined
+    ? askList(`LIST identity/${kind}/id`, fields, { signal })
+    : askList(`LIST identity/group/id/{id}/${MEMBERS[kind]}`, { ...fields, id: groupId }, { signal }));
+  return keys.map((id) => ({ id, name: id, ...info[id] }));
+}
+
+/** One request, sorted by name. The previous rows stay while it runs. */
+export function useRows(source: Source, query: Query, enabled = true): UseQueryResult<readonly Row[]> {
+  const path = listPath(source);
+  const { may } = useCapabilities([path]);
+  return useQuery({
+    queryKey: ['identity', 'rows', path, query],
+    queryFn: ({ signal }) => listRows(source, query, signal),
+    enabled: enabled && may(path, 'list'),
+    placeholderData: keepPreviousData,
+    gcTime: 0,
+  });
+}
+
+/** Looks up the first `NAMES_MAX` IDs in one request. @returns the name of an ID, or the ID if it has none */
+export function useNames(kind: Kind, ids: readonly string[]): (id: string) => string {
+  const { data = [] } = useRows({ kind }, { ids: [...new Set(ids)].slice(0, NAMES_MAX) }, ids.length > 0);
+  return (id) => data.find((row) => row.id === id)?.name ?? id;
+}
