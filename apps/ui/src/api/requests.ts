@@ -1,11 +1,11 @@
 /** What the server takes for each question: parts of the path, and fields. Made by `requests.mjs`. */
 export interface Requests {
-  'DELETE sys/audit/{path}': { path: string };
   'DELETE identity/entity-alias/id/{id}': { id: string };
   'DELETE identity/entity/id/{id}': { id: string };
   'DELETE identity/group-alias/id/{id}': { id: string };
   'DELETE identity/group/id/{id}': { id: string };
   'DELETE identity/mfa/login-enforcement/{name}': { name: string };
+  'DELETE sys/audit/{path}': { path: string };
   'DELETE sys/auth/{path}': { path: string };
   'DELETE sys/events/webhooks/{name}': { name: string };
   'DELETE sys/import-job': Record<string, never>;
@@ -34,12 +34,12 @@ export interface Requests {
   'GET identity/entity/id/{id}': { id: string };
   'GET identity/entity/id/{id}/access': { id: string };
   'GET identity/group/id/{id}': { id: string };
+  'GET identity/group/id/{id}/access': { id: string };
   'GET sys/audit': Record<string, never>;
+  'GET sys/auth': Record<string, never>;
   'GET sys/events/config': Record<string, never>;
   'GET sys/events/webhooks/{name}': { name: string };
   'GET sys/events/webhooks/{name}/deliveries': { name: string };
-  'GET identity/group/id/{id}/access': { id: string };
-  'GET sys/auth': Record<string, never>;
   'GET sys/import-hold': Record<string, never>;
   'GET sys/import-job': Record<string, never>;
   'GET sys/incidents/exposed/{path}': { path: string };
@@ -48,8 +48,8 @@ export interface Requests {
   'GET sys/internal/ui/namespaces': Record<string, never>;
   'GET sys/internal/ui/resultant-acl': Record<string, never>;
   'GET sys/leases': { type?: string; limit?: string; include_child_namespaces?: boolean };
-  'GET sys/namespaces/{path}': { path: string };
   'GET sys/metrics': { format?: string };
+  'GET sys/namespaces/{path}': { path: string };
   'GET sys/plugins/catalog': Record<string, never>;
   'GET sys/plugins/pins': Record<string, never>;
   'GET sys/policies/acl/{name}': { name: string; detailed?: boolean };
@@ -90,9 +90,6 @@ export interface Requests {
   'GET {totp}/keys/{name}': { totp: string; name: string };
   'GET {transit}/keys/{name}': { transit: string; name: string };
   'LIST auth/token/accessors': Record<string, never>;
-  'LIST sys/incidents/exposed': { after?: string; limit?: number };
-  'LIST sys/control-group/requests': { after?: string; limit?: number };
-  'LIST sys/events/webhooks': { after?: string; limit?: number; detailed?: boolean };
   'LIST identity/entity/id': {
     after?: string;
     limit?: number;
@@ -129,6 +126,9 @@ export interface Requests {
   };
   'LIST identity/mfa/login-enforcement': Record<string, never>;
   'LIST identity/mfa/method': Record<string, never>;
+  'LIST sys/control-group/requests': { after?: string; limit?: number };
+  'LIST sys/events/webhooks': { after?: string; limit?: number; detailed?: boolean };
+  'LIST sys/incidents/exposed': { after?: string; limit?: number };
   'LIST sys/leases/lookup/{prefix}': { prefix: string };
   'LIST sys/namespaces': { after?: string; limit?: number; search?: string; detailed?: boolean };
   'LIST sys/policies/acl': Record<string, never>;
@@ -170,13 +170,6 @@ export interface Requests {
   'POST auth/{passkey}/login': { passkey: string; credential?: object };
   'POST auth/{passkey}/login/options': { passkey: string };
   'POST auth/{userpass}/login/{username}': { userpass: string; username: string; password?: string };
-  'POST sys/audit/{path}': {
-    path: string;
-    type?: string;
-    description?: string;
-    options?: Readonly<Record<string, string>>;
-    local?: boolean;
-  };
   'POST identity/entity': {
     id?: string;
     name?: string;
@@ -255,6 +248,13 @@ export interface Requests {
   };
   'POST identity/mfa/method/totp/admin-destroy': { method_id: string; entity_id: string };
   'POST identity/mfa/method/totp/admin-generate': { method_id: string; entity_id: string };
+  'POST sys/audit/{path}': {
+    path: string;
+    type?: string;
+    description?: string;
+    options?: Readonly<Record<string, string>>;
+    local?: boolean;
+  };
   'POST sys/auth/{path}': {
     path: string;
     description?: string;

@@ -13,8 +13,8 @@ export interface Draft<V> {
   readonly edits: Partial<V>;
   readonly bind: <K extends keyof V>(name: K) => Bound<V[K]>;
   /**
-   * Call it with a fresh read right before the write. After a conflict, the fields that the user has not edited show the
-   * stored values, and the next save goes through.
+   * Call it with a fresh read right before the write. After a conflict, the fields that the user has not edited show
+   * the stored values, and the next save goes through.
    *
    * @throws ApiError 409
    */
