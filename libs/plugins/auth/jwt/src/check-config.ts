@@ -64,7 +64,7 @@ function readKey(pem: string): KeyObject {
 }
 
 /** Asks the provider. */
-async function failureOf(mount: MountContext, config: Config): Promise<string | undefined> {
+export async function failureOf(mount: MountContext, config: Config): Promise<string | undefined> {
   const issuer = new Issuer(config, mount, false);
   try {
     await issuer.tryOut();

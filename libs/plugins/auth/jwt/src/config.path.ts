@@ -7,6 +7,7 @@ import type { Config, KeySetPlace } from './config.ts';
 import { pairsIn } from './jwks-pairs.ts';
 import type { JwtMount } from './jwt-mount.ts';
 import { describeProvider } from './provider-config.ts';
+import { withStoredSecrets } from './stored-secrets.ts';
 
 export const configFields = {
   oidc_discovery_url: field.string(
@@ -45,15 +46,19 @@ export const configFields = {
     },
   ),
   skip_jwks_validation: field.bool('Stores the configuration even if the keys cannot be fetched now.'),
+  keep_stored_secrets: field.bool(
+    'Keeps the stored oidc_client_secret and gsuite_service_account if they are omitted and the provider is the same.',
+    { secret: false },
+  ),
 };
 
 export type ConfigFields = FieldValues<typeof configFields>;
 
-/** As it would be stored. */
-function configOf(sent: ConfigFields, before: Config | undefined, revision: string): Config {
+/** As it would be stored. @throws RequestError */
+export function configOf(sent: ConfigFields, before: Config | undefined, revision: string): Config {
   const pairs = pairsIn(sent.jwks_pairs);
   const single: KeySetPlace[] = sent.jwks_url ? [{ url: sent.jwks_url, caPem: sent.jwks_ca_pem ?? '' }] : [];
-  return {
+  const wanted: Config = {
     revision,
     discoveryUrl: sent.oidc_discovery_url ?? '',
     discoveryCaPem: sent.oidc_discovery_ca_pem ?? '',
@@ -73,6 +78,7 @@ function configOf(sent: ConfigFields, before: Config | undefined, revision: stri
     unusedCaPem: sent.jwks_url ? '' : (sent.jwks_ca_pem ?? ''),
     ignoredExtensions: sent.unsupported_critical_cert_extensions ?? [],
   };
+  return sent.keep_stored_secrets && before ? withStoredSecrets(wanted, sent, before) : wanted;
 }
 
 /** Without the secret. */

@@ -9,6 +9,7 @@ import type {
   RequestContext,
 } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
+import { checkPath } from './check.path.ts';
 import { configPath } from './config.path.ts';
 import { configs, issuerNamed } from './config.ts';
 import { JwtMount } from './jwt-mount.ts';
@@ -27,7 +28,7 @@ export class JwtMethod implements EngineType<JwtMount> {
     description:
       'config names the issuer, and role/<name> defines which of its JWTs are accepted. Machines send their JWT to login. Browser logins start at oidc/auth_url.',
   };
-  readonly paths = [configPath, rolesPath, rolePath, loginPath, authUrlPath, callbackPath, pollPath];
+  readonly paths = [configPath, checkPath, rolesPath, rolePath, loginPath, authUrlPath, callbackPath, pollPath];
   readonly intentTypes = [askingForCode, exchangingCode];
 
   create(mount: MountContext): JwtMount {

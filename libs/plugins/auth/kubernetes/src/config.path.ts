@@ -1,43 +1,88 @@
 import type { KeyObject } from 'node:crypto';
 import { isUrl } from '@coffer/kernel';
 import { badRequest, definePath, field, refuseDearKey } from '@coffer/sdk';
-import type { Response } from '@coffer/sdk';
+import type { FieldValues, RequestContext, Response } from '@coffer/sdk';
 import { KEYS_MAX, publicKeyOf } from '@coffer/jwt-keys';
 import { config } from './config.ts';
+import type { Config } from './config.ts';
 import type { Kubernetes } from './kubernetes.ts';
+import { withStoredReviewer } from './reviewer-token.ts';
 
 const CERTIFICATE = '-----BEGIN CERTIFICATE-----';
 
+export const configFields = {
+  kubernetes_host: field.string('URL of the Kubernetes API server.'),
+  kubernetes_ca_cert: field.string(
+    'CA certificates in PEM that verify the API server. Defaults to the ca.crt of the pod, or with disable_local_ca_jwt to the system CAs.',
+    { default: '', display: { name: 'Kubernetes CA Certificate' } },
+  ),
+  token_reviewer_jwt: field.string(
+    'Service account token for calls to the TokenReview API. Defaults to the token of the pod or, without one, to the JWT of the client.',
+    { default: '', secret: true, display: { name: 'Token Reviewer JWT' } },
+  ),
+  pem_keys: field.commaStrings(
+    'Public keys or certificates in PEM that verify the signatures of service account tokens.',
+    {
+      default: [],
+      itemsMax: KEYS_MAX,
+      display: { name: 'Service account verification keys', editType: 'textarea' },
+    },
+  ),
+  issuer: field.string('Required issuer of service account tokens.', { default: '', deprecated: true }),
+  disable_iss_validation: field.bool("Skips validation of the 'iss' claim.", { default: true, deprecated: true }),
+  disable_local_ca_jwt: field.bool(
+    'Prevents use of the CA certificate and service account token of the pod that the server runs in.',
+    { default: false },
+  ),
+  use_annotations_as_alias_metadata: field.bool(
+    'Whether annotations vault.hashicorp.com/alias-metadata-… of a service account become metadata of its alias.',
+    { default: false },
+  ),
+  keep_stored_secrets: field.bool(
+    'Keeps the stored token_reviewer_jwt if it is omitted and the API server is the same.',
+    { secret: false },
+  ),
+};
+
+/** As it would be stored. @throws RequestError */
+export async function configOf(
+  kubernetes: Kubernetes,
+  fields: FieldValues<typeof configFields>,
+  { view, warn, request }: RequestContext,
+): Promise<Config> {
+  const { kubernetes_host: host, kubernetes_ca_cert: caCert, pem_keys: pemKeys } = fields;
+  if (!host) throw badRequest('no host provided');
+  if (!isUrl(/^https?:\/\//i.test(host) ? host : `https://${host}`))
+    throw badRequest(`kubernetes_host: "${host}" is neither a URL nor host:port`);
+  if (caCert !== '' && !caCert.includes(CERTIFICATE))
+    throw badRequest(`kubernetes_ca_cert holds no certificate: expected PEM with ${CERTIFICATE}`);
+  pemKeys.forEach(checkKey);
+  const needsPodCa = caCert === '' && !fields.disable_local_ca_jwt && !/^http:\/\//i.test(host);
+  if (needsPodCa && !(await kubernetes.hasPodCa()))
+    throw badRequest(
+      "kubernetes_ca_cert is required when the server does not run in a pod; or set disable_local_ca_jwt=true to trust the system's CAs",
+    );
+  const wanted: Config = {
+    host,
+    caCert,
+    tokenReviewerJwt: fields.token_reviewer_jwt,
+    pemKeys,
+    issuer: fields.issuer,
+    disableIssValidation: fields.disable_iss_validation,
+    disableLocalCaJwt: fields.disable_local_ca_jwt,
+    useAnnotationsAsAliasMetadata: fields.use_annotations_as_alias_metadata,
+  };
+  const isKept = fields.keep_stored_secrets && request.data.token_reviewer_jwt === undefined;
+  const result = isKept ? withStoredReviewer(wanted, await config.get(view)) : wanted;
+  if (result.tokenReviewerJwt === '' && !fields.disable_local_ca_jwt && !kubernetes.sendsPodToken(host))
+    warn(
+      "token_reviewer_jwt is not set, and mounts in a namespace cannot use the token of the server's pod: each client's service account needs system:auth-delegator to review its own token",
+    );
+  return result;
+}
+
 export const configPath = definePath('config', {
-  fields: {
-    kubernetes_host: field.string('URL of the Kubernetes API server.'),
-    kubernetes_ca_cert: field.string(
-      'CA certificates in PEM that verify the API server. Defaults to the ca.crt of the pod, or with disable_local_ca_jwt to the system CAs.',
-      { default: '', display: { name: 'Kubernetes CA Certificate' } },
-    ),
-    token_reviewer_jwt: field.string(
-      'Service account token for calls to the TokenReview API. Defaults to the token of the pod or, without one, to the JWT of the client.',
-      { default: '', secret: true, display: { name: 'Token Reviewer JWT' } },
-    ),
-    pem_keys: field.commaStrings(
-      'Public keys or certificates in PEM that verify the signatures of service account tokens.',
-      {
-        default: [],
-        itemsMax: KEYS_MAX,
-        display: { name: 'Service account verification keys', editType: 'textarea' },
-      },
-    ),
-    issuer: field.string('Required issuer of service account tokens.', { default: '', deprecated: true }),
-    disable_iss_validation: field.bool("Skips validation of the 'iss' claim.", { default: true, deprecated: true }),
-    disable_local_ca_jwt: field.bool(
-      'Prevents use of the CA certificate and service account token of the pod that the server runs in.',
-      { default: false },
-    ),
-    use_annotations_as_alias_metadata: field.bool(
-      'Whether annotations vault.hashicorp.com/alias-metadata-… of a service account become metadata of its alias.',
-      { default: false },
-    ),
-  },
+  fields: configFields,
   help: { synopsis: 'Configures the Kubernetes API server that reviews service account tokens.' },
   read: {
     summary: 'Read the configuration, without the token',
@@ -61,33 +106,8 @@ export const configPath = definePath('config', {
   },
   update: {
     summary: 'Replace the configuration',
-    handler: async (kubernetes: Kubernetes, fields, { view, warn }): Promise<undefined> => {
-      const { kubernetes_host: host, kubernetes_ca_cert: caCert, pem_keys: pemKeys } = fields;
-      if (!host) throw badRequest('no host provided');
-      if (!isUrl(/^https?:\/\//i.test(host) ? host : `https://${host}`))
-        throw badRequest(`kubernetes_host: "${host}" is neither a URL nor host:port`);
-      if (caCert !== '' && !caCert.includes(CERTIFICATE))
-        throw badRequest(`kubernetes_ca_cert holds no certificate: expected PEM with ${CERTIFICATE}`);
-      if (fields.token_reviewer_jwt === '' && !fields.disable_local_ca_jwt && !kubernetes.sendsPodToken(host))
-        warn(
-          "token_reviewer_jwt is not set, and mounts in a namespace cannot use the token of the server's pod: each client's service account needs system:auth-delegator to review its own token",
-        );
-      pemKeys.forEach(checkKey);
-      const needsPodCa = caCert === '' && !fields.disable_local_ca_jwt && !/^http:\/\//i.test(host);
-      if (needsPodCa && !(await kubernetes.hasPodCa()))
-        throw badRequest(
-          "kubernetes_ca_cert is required when the server does not run in a pod; or set disable_local_ca_jwt=true to trust the system's CAs",
-        );
-      config.put(view, {
-        host,
-        caCert,
-        tokenReviewerJwt: fields.token_reviewer_jwt,
-        pemKeys,
-        issuer: fields.issuer,
-        disableIssValidation: fields.disable_iss_validation,
-        disableLocalCaJwt: fields.disable_local_ca_jwt,
-        useAnnotationsAsAliasMetadata: fields.use_annotations_as_alias_metadata,
-      });
+    handler: async (kubernetes: Kubernetes, fields, context): Promise<undefined> => {
+      config.put(context.view, await configOf(kubernetes, fields, context));
     },
   },
 });

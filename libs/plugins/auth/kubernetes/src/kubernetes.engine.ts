@@ -2,6 +2,7 @@ import type { EngineType, LoginAuth, LoginRenewal, MountContext, ReadableView, R
 import { AuthMethod } from '@coffer/sdk-nest';
 import { PodFiles } from '@coffer/kubernetes-api';
 import type { Environment } from '@coffer/kubernetes-api';
+import { checkPath } from './check.path.ts';
 import { configPath } from './config.path.ts';
 import { Kubernetes } from './kubernetes.ts';
 import { loginPath } from './login.path.ts';
@@ -17,7 +18,7 @@ export class KubernetesMethod implements EngineType<Kubernetes> {
     description:
       'config names the Kubernetes API server, which validates each token through the TokenReview API. A role defines which service accounts may log in, and the properties of their tokens.',
   };
-  readonly paths = [configPath, rolesPath, rolePath, loginPath];
+  readonly paths = [configPath, checkPath, rolesPath, rolePath, loginPath];
   protected readonly pod: PodFiles = new PodFiles();
   protected readonly environment: Environment = process.env;
 

@@ -17,6 +17,7 @@ describeEngine('kubernetes', new KubernetesMethod(), {
     await engine.update('config', { kubernetes_host: 'https://127.0.0.1:1', disable_local_ca_jwt: true });
     await engine.update('role/plain', WEB);
   },
+  unanswered: ['check'],
 });
 
 type Data = Readonly<Record<string, unknown>>;

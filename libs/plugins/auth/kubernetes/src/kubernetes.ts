@@ -46,10 +46,14 @@ export class Kubernetes {
   }
 
   /** The API server, asked with the token and the authority of the pod where the configuration has none. */
-  async api({ host, caCert, tokenReviewerJwt, disableLocalCaJwt }: Config): Promise<KubernetesApi> {
+  async api(
+    { host, caCert, tokenReviewerJwt, disableLocalCaJwt }: Config,
+    { withPodToken = true } = {},
+  ): Promise<KubernetesApi> {
     const caPem = caCert || (disableLocalCaJwt ? '' : await this.#pod.caCert());
     const reviewer =
-      tokenReviewerJwt || (disableLocalCaJwt || !this.sendsPodToken(host) ? '' : await this.#pod.token());
+      tokenReviewerJwt ||
+      (disableLocalCaJwt || !withPodToken || !this.sendsPodToken(host) ? '' : await this.#pod.token());
     return new KubernetesApi(this.#servers.at(host, caPem), reviewer || undefined);
   }
 

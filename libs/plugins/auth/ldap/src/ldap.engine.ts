@@ -11,6 +11,7 @@ import type {
   RequestContext,
 } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
+import { checkPath } from './check.path.ts';
 import { configPath } from './config.path.ts';
 import { CONFIG, configOf, configs } from './config.ts';
 import { groupPath, groupsPath } from './groups.path.ts';
@@ -28,7 +29,7 @@ export class LdapMethod implements EngineType<Ldap> {
     description:
       'config names the LDAP server. groups/ maps LDAP groups to policies, and users/ maps individual users. Clients authenticate at login/<name>.',
   };
-  readonly paths = [configPath, rotateRootPath, usersPath, userPath, groupsPath, groupPath, loginPath];
+  readonly paths = [configPath, checkPath, rotateRootPath, usersPath, userPath, groupsPath, groupPath, loginPath];
   readonly intentTypes = [servicePassword];
   readonly taskTypes = [rootRotation];
 

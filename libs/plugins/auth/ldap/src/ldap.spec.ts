@@ -63,7 +63,7 @@ describeEngine('ldap', new LdapMethod(), {
     await engine.update('users/plain', { policies: 'a' });
     await engine.update('groups/plain', { policies: 'a' });
   },
-  unanswered: ['config/rotate-root'],
+  unanswered: ['config/rotate-root', 'check'],
 });
 
 describe('a login by LDAP', () => {

@@ -1,0 +1,36 @@
+import { RequestError, badRequest, definePath } from '@coffer/sdk';
+import { configFields, configOf } from './config.path.ts';
+import { config } from './config.ts';
+import type { Kubernetes } from './kubernetes.ts';
+import { isSameServer } from './reviewer-token.ts';
+
+/** No valid token: the test is whether the API server reviews it at all. */
+const PROBE = 'coffer-connection-test';
+
+export const checkPath = definePath('check', {
+  fields: configFields,
+  help: {
+    synopsis:
+      'Tests that the API server is reachable and lets the reviewer token create TokenReviews. Changes nothing.',
+    description: 'Without fields it tests the stored configuration, otherwise the one that config would store.',
+  },
+  update: {
+    summary: 'Test the connection',
+    handler: async (kubernetes: Kubernetes, fields, context): Promise<undefined> => {
+      const { view, request, warn } = context;
+      const isStored = Object.keys(request.data).length === 0;
+      const tested = isStored ? await kubernetes.config(view) : await configOf(kubernetes, fields, context);
+      const stored = await config.get(view);
+      // The pod's token goes only where a stored configuration sends it.
+      const withPodToken = stored !== undefined && !stored.tokenReviewerJwt && isSameServer(tested, stored);
+      const api = await kubernetes.api(tested, { withPodToken });
+      const review = await api.review(PROBE, [], request.signal).catch((error: unknown) => {
+        const isOutside = error instanceof RequestError && error.code === 'outside-failed';
+        throw isOutside ? badRequest(`kubernetes_host: ${error.message}`) : error;
+      });
+      if (!review.authenticated && review.reviewerRefused)
+        throw badRequest(`token_reviewer_jwt: ${review.reason}; it must be valid and have system:auth-delegator`);
+      if (!api.hasReviewer) warn('without a reviewer token, only the connection was tested');
+    },
+  },
+});
