@@ -226,13 +226,14 @@ describe('the pages of engines', () => {
     it('makes a role by statements as they were typed, with their commas and lines', async () => {
       postgresql.run('CREATE TABLE orders (id int)');
       await page.getByRole('link', { name: 'New role', exact: true }).click();
-      await page.getByLabel(/^name/).fill('clerk');
-      await page.getByLabel(/^db_name/).fill('shop');
-      await page.getByLabel(/^creation_statements/).fill(`CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}'
+      await page.getByLabel('Name', { exact: true }).fill('clerk');
+      await page.getByLabel('Connection', { exact: true }).fill('shop');
+      await page.getByLabel('Creation statements').fill(`CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}'
         VALID UNTIL '{{expiration}}';
         GRANT SELECT, INSERT ON orders TO "{{name}}";`);
-      await button('Write').click();
-      await said('Written.');
+      await button('Review changes').click();
+      await confirm('Save');
+      await said('Saved the role clerk.');
       const { username, password } = await ask('GET', 'database/creds/clerk');
       assert.equal(await letsIn(username, password), true);
       await open('database/');

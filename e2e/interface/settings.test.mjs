@@ -98,6 +98,7 @@ describe('an operator at the web interface', () => {
     await page.keyboard.press('Control+k');
     await page.keyboard.type('people');
     await page.getByRole('option', { name: 'auth/people/' }).click();
+    await page.getByRole('link', { name: 'All paths' }).click();
     await page.getByRole('link', { name: 'users', exact: true }).click();
     await page.getByRole('button', { name: 'ann' }).click();
     await page.getByRole('heading', { name: 'users/{username}' }).waitFor();

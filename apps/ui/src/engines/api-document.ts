@@ -30,6 +30,7 @@ export interface FieldSchema {
   readonly default?: unknown;
   readonly enum?: readonly (string | number)[];
   readonly deprecated?: boolean;
+  readonly items?: { readonly type?: string };
   readonly 'x-vault-displayAttrs'?: {
     readonly sensitive?: boolean;
     readonly name?: string;

@@ -22,9 +22,13 @@ export async function askDeclared<T>(
 }
 
 /** The names in a declared folder; none where there is nothing. @throws ApiError */
-export async function namesDeclared(folder: string, signal: AbortSignal): Promise<readonly string[]> {
+export async function namesDeclared(
+  folder: string,
+  signal: AbortSignal,
+  page?: { readonly after: string; readonly limit: number },
+): Promise<readonly string[]> {
   try {
-    const text = await callText('GET', folder, { query: { list: true }, signal });
+    const text = await callText('GET', folder, { query: { list: true, ...page }, signal });
     return (JSON.parse(text) as { readonly data: { readonly keys?: readonly string[] } }).data.keys ?? [];
   } catch (error) {
     if (error instanceof ApiError && error.status === 404) return [];

@@ -1,6 +1,7 @@
 import { Suspense } from 'react';
 import type { ReactElement } from 'react';
 import { Link, useParams, useSearch } from '@tanstack/react-router';
+import { layoutOf } from '../../engines/layouts/index.ts';
 import { canTryLogin } from '../../engines/trial.ts';
 import { useAllMounts } from '../../engines/use-api-document.ts';
 import { Icon } from '../../parts/icon.tsx';
@@ -9,6 +10,7 @@ import { Wait } from '../../parts/wait.tsx';
 import { rememberStore } from '../../secrets/use-open-store.ts';
 import { AllPaths } from './all-paths.tsx';
 import { OWN_PAGES } from './own-pages.ts';
+import { SettingsPage } from './settings/mount-settings.tsx';
 import { TryLogin } from './try-login.tsx';
 import './engines.css';
 
@@ -22,7 +24,8 @@ export function Engine(): ReactElement {
   const { data: mounts = [], isPending } = useAllMounts();
   const mount = given.endsWith('/') ? given : `${given}/`;
   const type = mounts.find(({ path }) => path === mount)?.type ?? '';
-  const Own = mount.startsWith('auth/') ? undefined : OWN_PAGES[type];
+  const special = mount.startsWith('auth/') ? undefined : OWN_PAGES[type];
+  const Own = special ?? (layoutOf(mount, type).length > 0 ? SettingsPage : undefined);
   const isOwn = Own !== undefined && at === undefined;
   return (
     <>
@@ -61,7 +64,7 @@ export function Engine(): ReactElement {
         <Wait />
       ) : isOwn ? (
         <Suspense fallback={<Wait />}>
-          <Own key={mount} mount={mount} name={name} />
+          <Own key={mount} mount={mount} type={type} name={name} />
         </Suspense>
       ) : at === TRY && canTryLogin(mount, type) ? (
         <TryLogin mount={mount} />

@@ -13,6 +13,7 @@ import { Failure } from '../../parts/failure.tsx';
 import { Icon } from '../../parts/icon.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Wait } from '../../parts/wait.tsx';
+import { useGuides } from '../setup/guides.ts';
 import { DisableMount } from './disable-mount.tsx';
 import { EnableMount } from './enable-mount.tsx';
 import { FoundRow, TryService } from './try-service.tsx';
@@ -21,10 +22,21 @@ import type { Finding } from './try-service.tsx';
 /** All that is mounted, as far as the session may go there. */
 export function Engines(): ReactElement {
   const { data: mounts = [], error, isPending, refetch } = useAllMounts();
+  const { guides } = useGuides();
   const isLogin = ({ path }: AnyMount): boolean => path.startsWith('auth/');
   return (
     <>
-      <PageHead title="Engines and auth methods" copies={copiesOf({ path: 'sys/mounts', does: 'read' })} />
+      <PageHead
+        title="Engines and auth methods"
+        copies={copiesOf({ path: 'sys/mounts', does: 'read' })}
+        action={
+          guides.length > 0 && (
+            <Link className="button" to="/setup">
+              Guided setup
+            </Link>
+          )
+        }
+      />
       {error && <Failure error={error} path="sys/mounts" operation="list" retry={refetch} />}
       {isPending && <Wait />}
       {!isPending && !error && (

@@ -4,6 +4,7 @@ import type { ComponentType, LazyExoticComponent } from 'react';
 export interface OwnPageProps {
   /** With a slash at its end. */
   readonly mount: string;
+  readonly type: string;
   /** What is looked at in it. */
   readonly name: string | undefined;
 }

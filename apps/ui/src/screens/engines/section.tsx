@@ -31,7 +31,7 @@ export function Section({ mount, folder, title, kind, head, row }: SectionProps)
       <h2>
         {title}
         {may(`${mount}${folder}*`, 'create', 'update') && (
-          <Link to="/engine/$" params={{ _splat: mount }} search={{ at: `${folder}{name}` }}>
+          <Link to="/configure/$" params={{ _splat: mount }} search={{ kind: folder }}>
             New {kind}
           </Link>
         )}

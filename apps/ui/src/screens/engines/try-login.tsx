@@ -12,13 +12,13 @@ import { FieldInput } from './field-input.tsx';
 import { WriteElsewhere } from './write-elsewhere.tsx';
 
 /** Whether somebody gets in by a login, and what the person may do then. @param mount `auth/ldap/` */
-export function TryLogin({ mount }: { readonly mount: string }): ReactElement {
+export function TryLogin({ mount, title = 'Test' }: { readonly mount: string; readonly title?: string }): ReactElement {
   const { data: document } = useApiDocument();
   if (!document) return <Wait />;
   const [login] = loginsOf(document, mount);
   return (
     <section>
-      <h2>Test</h2>
+      <h2>{title}</h2>
       {login ? (
         <LoginForm mount={mount} login={login} />
       ) : (

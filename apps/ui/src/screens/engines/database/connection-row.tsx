@@ -7,6 +7,7 @@ import { Question } from '../../../parts/question.tsx';
 import { say } from '../../../parts/said.tsx';
 import { FoundRow, TryService } from '../try-service.tsx';
 import type { Finding } from '../try-service.tsx';
+import { ObjectLink } from '../settings/object-link.tsx';
 
 interface ConnectionRowProps {
   readonly mount: string;
@@ -44,7 +45,9 @@ export function ConnectionRow({ mount, name }: ConnectionRowProps): ReactElement
   return (
     <>
       <tr>
-        <th scope="row">{name}</th>
+        <th scope="row">
+          <ObjectLink mount={mount} folder="config/" name={name} mayRead={may(path, 'read')} />
+        </th>
         <td className="wide">{connection?.plugin_name.replace('-database-plugin', '')}</td>
         <td className="wide">{connection?.connection_details.username}</td>
         <td className="n">

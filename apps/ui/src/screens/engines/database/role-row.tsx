@@ -8,6 +8,7 @@ import { notDone } from '../../../parts/not-done.ts';
 import { say } from '../../../parts/said.tsx';
 import { lasts } from '../../../words/time.ts';
 import { Answer } from '../answer.tsx';
+import { ObjectLink } from '../settings/object-link.tsx';
 
 interface RoleRowProps {
   readonly mount: string;
@@ -59,7 +60,9 @@ export function RoleRow({ mount, name }: RoleRowProps): ReactElement {
   return (
     <>
       <tr>
-        <th scope="row">{name}</th>
+        <th scope="row">
+          <ObjectLink mount={mount} folder="roles/" name={name} mayRead={may(path, 'read')} />
+        </th>
         <td className="wide">{role?.db_name}</td>
         <td className="wide">{role && (role.default_ttl > 0 ? lasts(role.default_ttl) : 'mount default')}</td>
         <td className="n">

@@ -9,6 +9,7 @@ import { say } from '../../../parts/said.tsx';
 import { Well } from '../../../parts/well.tsx';
 import { nextChange } from './next-change.ts';
 import type { StaticRole } from './next-change.ts';
+import { ObjectLink } from '../settings/object-link.tsx';
 
 interface StaticRoleRowProps {
   readonly mount: string;
@@ -43,7 +44,9 @@ export function StaticRoleRow({ mount, name }: StaticRoleRowProps): ReactElement
   };
   return (
     <tr>
-      <th scope="row">{name}</th>
+      <th scope="row">
+        <ObjectLink mount={mount} folder="static-roles/" name={name} mayRead={may(path, 'read')} />
+      </th>
       <td>{may(creds, 'read') && <Well label={`the password of ${name}`} read={read} />}</td>
       <td className="wide">{role?.username}</td>
       <td className="wide">{role && nextChange(role)}</td>

@@ -2,6 +2,7 @@ import type { ReactElement } from 'react';
 import { Link } from '@tanstack/react-router';
 import { queryOptions, useQuery } from '@tanstack/react-query';
 import { askData, askList } from '../../../api/ask.ts';
+import { useCapabilities } from '../../../api/capabilities.ts';
 import { factsOf } from '../../../certificates/certificate.ts';
 import type { CertificateFacts } from '../../../certificates/certificate.ts';
 import { nowMs } from '../../../clock.ts';
@@ -51,9 +52,19 @@ export const authoritiesQuery = (mount: string) =>
 /** The authorities of a mount. Anybody may see them. */
 export function Authorities({ mount }: { readonly mount: string }): ReactElement {
   const { data, error, refetch } = useQuery(authoritiesQuery(mount));
+  const generate = `${mount}intermediate/generate/internal`;
+  const { may } = useCapabilities([generate]);
+  const current = data?.find(({ isDefault }) => isDefault);
   return (
     <section>
-      <h2>Certificate authorities</h2>
+      <h2>
+        Certificate authorities
+        {data && may(generate, 'update') && (!current || current.issuer !== current.name) && (
+          <Link to="/setup" search={{ rotate: mount }}>
+            {current ? 'Rotate intermediate CA' : 'New intermediate CA'}
+          </Link>
+        )}
+      </h2>
       {error && <Failure error={error} path={`${mount}issuers`} operation="list" retry={refetch} />}
       {!data && !error && <Wait />}
       {data?.length === 0 && (

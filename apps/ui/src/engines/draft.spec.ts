@@ -1,0 +1,86 @@
+import type { FieldSchema } from './api-document.ts';
+import { changesOf, draftText, rebased, writeOf } from './draft.ts';
+import type { Draft } from './draft.ts';
+import { nameProblem } from './layouts/object-kind.ts';
+import type { ObjectKind } from './layouts/object-kind.ts';
+import { BLOCK_END, groupsOf } from './setting.ts';
+
+const SCHEMAS: Readonly<Record<string, FieldSchema>> = {
+  token_ttl: { type: 'string', format: 'duration' },
+  uris: { type: 'array', items: { type: 'string' } },
+  statements: { type: 'array', items: { type: 'string' }, 'x-vault-displayAttrs': { editType: 'textarea' } },
+  port: { type: 'integer' },
+  claims: { type: 'object' },
+  password: { type: 'string', 'x-vault-displayAttrs': { sensitive: true } },
+};
+const kind: ObjectKind = { path: 'config', title: '', noun: '', groups: { Main: ['port'] }, resend: [] };
+const fields = Object.entries(SCHEMAS).map(([name, schema]) => ({ name, schema, isRequired: false }));
+const settings = groupsOf(fields, kind).flatMap((group) => group.settings);
+const stored = {
+  token_ttl: 5400,
+  uris: ['a'],
+  statements: ['x;\ny', 'z'],
+  port: 1,
+  claims: null,
+  old: 2,
+  status: 'ok',
+};
+const draft = (edits: Readonly<Record<string, string>>): Draft => ({ stored, edits: new Map(Object.entries(edits)) });
+const written = (edits: Readonly<Record<string, string>>): unknown => writeOf(draft(edits), settings, kind, false);
+
+describe('a draft', () => {
+  it('starts from the stored values, and has an input for every field', () => {
+    expect(settings.map((setting) => [setting.label, draftText(draft({}), setting)])).toEqual([
+      ['Port', '1'],
+      ['Token TTL', '90m'],
+      ['URIs', 'a'],
+      ['Statements', `x;\ny${BLOCK_END}z`],
+      ['Claims', ''],
+      ['Password', ''],
+    ]);
+  });
+
+  it('writes only what changed, and clears what was emptied', () => {
+    expect(written({ port: '1', token_ttl: '', uris: ' a,b \n\nc', statements: `x${BLOCK_END}z${BLOCK_END}` })).toEqual(
+      {
+        token_ttl: 0,
+        uris: ['a,b', 'c'],
+        statements: ['x', 'z'],
+      },
+    );
+  });
+
+  it('repeats stored values, also those without an input, where a write replaces the object', () => {
+    const replacing: ObjectKind = { ...kind, resend: 'all', readOnly: ['status'] };
+    const { token_ttl, uris, statements } = stored;
+    expect(writeOf(draft({ port: '2' }), settings, replacing, true)).toEqual({
+      ...{ token_ttl, uris, statements, port: 2, old: 2, keep_stored_secrets: true },
+    });
+  });
+
+  it('names the setting that cannot be read', () => {
+    expect(() => written({ port: '1x' })).toThrow('Port: expected a number');
+    expect(() => written({ claims: '{' })).toThrow('Claims: expected JSON');
+  });
+
+  it('previews a secret without its value', () => {
+    expect(changesOf(draft({ password: 'pw' }), settings)).toEqual([
+      { label: 'Password', before: '(hidden)', after: '(new value)' },
+    ]);
+    expect(written({ password: '' })).toEqual({ password: '' });
+  });
+
+  it("does not undo somebody else's change to a field that was typed back to its former value", () => {
+    const next = rebased(draft({ port: '1', uris: 'b' }), settings, { ...stored, port: 9 });
+    expect(writeOf(next, settings, kind, false)).toEqual({ uris: ['b'] });
+  });
+
+  it('recreates a deleted object with its former values', () => {
+    const next = rebased(draft({ port: '2' }), settings, undefined);
+    expect(writeOf(next, settings, kind, false)).toMatchObject({ port: 2, token_ttl: '90m', uris: ['a'] });
+  });
+
+  it.each(['', '..', 'a/role-id'])('cannot be named "%s"', (name) => {
+    expect(nameProblem(kind, name)).toMatch(/^Name: /);
+  });
+});

@@ -1,0 +1,48 @@
+/** For API names that do not read well word by word. */
+const LABELS: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    binddn: 'Bind DN',
+    bindpass: 'Bind password',
+    bound_service_account_names: 'Service accounts',
+    bound_service_account_namespaces: 'Kubernetes namespaces',
+    certificate: 'CA certificate',
+    client_flag: 'Client authentication',
+    db_name: 'Connection',
+    disable_local_ca_jwt: "Ignore the pod's CA and token",
+    discoverdn: 'Discover DN',
+    enable_samaccountname_login: 'Allow sAMAccountName login',
+    groupattr: 'Group attribute',
+    groupdn: 'Group base DN',
+    groupfilter: 'Group filter',
+    issuer_ref: 'Issuer',
+    issuing_certificates: 'Issuing certificate URLs',
+    jwt_supported_algs: 'Signing algorithms',
+    jwt_validation_pubkeys: 'Public keys',
+    kubernetes_ca_cert: 'CA certificate',
+    kubernetes_host: 'API server URL',
+    oidc_client_id: 'Client ID',
+    oidc_client_secret: 'Client secret',
+    oidc_discovery_ca_pem: 'CA certificate',
+    oidc_discovery_url: 'Issuer URL',
+    plugin_name: 'Database plugin',
+    secret_id_num_uses: 'Secret ID use limit',
+    server_flag: 'Server authentication',
+    starttls: 'StartTLS',
+    token_no_default_policy: 'Omit the default policy',
+    token_num_uses: 'Token use limit',
+    upndomain: 'UPN domain',
+    userattr: 'User attribute',
+    userdn: 'User base DN',
+    userfilter: 'User filter',
+  }),
+);
+
+const ACRONYM = /\b(ca|cidr|cn|crl|csr|dn|dns|id|ip|json|jwks|jwt|ocsp|oid|oidc|ou|pem|pss|san|tls|ttl|uri|url)(s?)\b/g;
+
+/** `token_bound_cidrs` becomes `Token bound CIDRs`. */
+export function labelOf(name: string): string {
+  const words = name
+    .replaceAll('_', ' ')
+    .replaceAll(ACRONYM, (_, acronym: string, plural: string) => acronym.toUpperCase() + plural);
+  return LABELS.get(name) ?? words.charAt(0).toUpperCase() + words.slice(1);
+}

@@ -1,0 +1,62 @@
+import { Fragment } from 'react';
+import type { ReactElement } from 'react';
+import { draftText } from '../../../engines/draft.ts';
+import type { Draft } from '../../../engines/draft.ts';
+import type { Setting, SettingGroup } from '../../../engines/setting.ts';
+import { SettingInput } from './setting-input.tsx';
+
+interface DraftFieldsProps {
+  readonly groups: readonly SettingGroup[];
+  readonly draft: Draft;
+  readonly change: (draft: Draft) => void;
+  /** Offers to remove stored secrets. */
+  readonly canRemoveSecrets: boolean;
+}
+
+/** The inputs of an object, by group. */
+export function DraftFields({ groups, draft, change, canRemoveSecrets }: DraftFieldsProps): ReactElement {
+  const edit = ({ name }: Setting, text: string | undefined): void => {
+    const edits = new Map(draft.edits);
+    if (text === undefined) edits.delete(name);
+    else edits.set(name, text);
+    change({ ...draft, edits });
+  };
+  const input = (setting: Setting): ReactElement => (
+    <Fragment key={setting.name}>
+      <SettingInput
+        setting={setting}
+        text={draftText(draft, setting)}
+        isStored={draft.stored !== undefined}
+        type={(text) => edit(setting, setting.isSecret && text === '' ? undefined : text)}
+      />
+      {setting.isSecret && canRemoveSecrets && draft.stored && (
+        <label className="check">
+          <input
+            type="checkbox"
+            aria-label={`Remove the stored value: ${setting.label}`}
+            checked={draft.edits.get(setting.name) === ''}
+            onChange={({ target }) => edit(setting, target.checked ? '' : undefined)}
+          />
+          Remove the stored value
+        </label>
+      )}
+    </Fragment>
+  );
+  return (
+    <>
+      {groups.map(({ title, settings, isAdvanced }) =>
+        isAdvanced ? (
+          <details key={title}>
+            <summary>{title}</summary>
+            <div>{settings.map(input)}</div>
+          </details>
+        ) : (
+          <fieldset key={title}>
+            <legend>{title}</legend>
+            {settings.map(input)}
+          </fieldset>
+        ),
+      )}
+    </>
+  );
+}

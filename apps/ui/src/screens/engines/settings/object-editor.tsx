@@ -1,0 +1,129 @@
+import { useState } from 'react';
+import type { ReactElement, ReactNode } from 'react';
+import { useQueryClient } from '@tanstack/react-query';
+import { sentenceOf } from '../../../api/api-error.ts';
+import { useCapabilities } from '../../../api/capabilities.ts';
+import type { FormField } from '../../../engines/api-document.ts';
+import { isList, nameProblem } from '../../../engines/layouts/object-kind.ts';
+import type { ObjectKind, Values } from '../../../engines/layouts/object-kind.ts';
+import { declaredFields, settingOf } from '../../../engines/setting.ts';
+import { useApiDocument } from '../../../engines/use-api-document.ts';
+import { useStored } from '../../../engines/use-stored.ts';
+import { Failure } from '../../../parts/failure.tsx';
+import { Question } from '../../../parts/question.tsx';
+import { say } from '../../../parts/said.tsx';
+import { Wait } from '../../../parts/wait.tsx';
+import { ChangeTable } from './change-table.tsx';
+import { ConnectionTest } from './connection-test.tsx';
+import { DraftFields } from './draft-fields.tsx';
+import { SettingInput } from './setting-input.tsx';
+import { useDraft } from './use-draft.ts';
+
+interface ObjectEditorProps {
+  readonly mount: string;
+  readonly kind: ObjectKind;
+  /** Of an existing object in a list. */
+  readonly name?: string | undefined;
+  /** Suggested texts for a new object, by field name; `name` is its name. */
+  readonly suggested?: Readonly<Record<string, string>> | undefined;
+  readonly saved: (name: string, warnings: readonly string[]) => void;
+  /** Stands beside the submit button. */
+  readonly children?: ReactNode;
+}
+
+const NAME = { ...settingOf({ name: '', schema: {}, isRequired: true }), label: 'Name' };
+
+/** Creates an object, or edits it starting from its stored values. */
+export function ObjectEditor(props: ObjectEditorProps): ReactElement {
+  const { mount, kind, name } = props;
+  const path = mount + kind.path + (name ?? '');
+  const isNew = isList(kind) && name === undefined;
+  const { may, known } = useCapabilities([path]);
+  const document = useApiDocument();
+  const stored = useStored(path, kind, !isNew && may(path, 'read'));
+  if (!document.data && document.error)
+    return <Failure error={document.error} path="sys/internal/specs/openapi" retry={document.refetch} />;
+  if (!stored.data && stored.error) return <Failure error={stored.error} path={path} retry={stored.refetch} />;
+  if (!isNew && !stored.data && known && !may(path, 'read'))
+    return <p className="read">Editing starts from the stored values, and you may not read {path}.</p>;
+  if (!document.data || (!isNew && !stored.data)) return <Wait />;
+  return <ObjectForm {...props} fields={declaredFields(document.data, mount, kind)} stored={stored.data?.values} />;
+}
+
+interface ObjectFormProps extends ObjectEditorProps {
+  readonly fields: readonly FormField[];
+  readonly stored: Values | undefined;
+}
+
+function ObjectForm({
+  mount,
+  kind,
+  name: given,
+  suggested,
+  saved,
+  children,
+  fields,
+  stored,
+}: ObjectFormProps): ReactElement {
+  const queries = useQueryClient();
+  const first = { stored, edits: new Map(Object.entries((!stored && suggested) || {})) };
+  const { groups, draft, setDraft, changes, body, save } = useDraft(kind, fields, first);
+  const [typedName, setName] = useState(suggested?.name ?? '');
+  const [isReviewing, setReviewing] = useState(false);
+  const [problem, setProblem] = useState('');
+  const name = isList(kind) ? (given ?? typedName.trim()) : '';
+  const subject = `the ${kind.noun} ${name}`.trim();
+  const review = (): void => {
+    try {
+      body();
+      const found = isList(kind) ? nameProblem(kind, name) : undefined;
+      setProblem(found ?? '');
+      setReviewing(found === undefined);
+    } catch (error) {
+      setProblem(sentenceOf(error));
+    }
+  };
+  const commit = async (): Promise<void> => {
+    const warnings = await save(mount + kind.path + name);
+    say(`Saved ${subject}.`);
+    for (const key of ['names-in', 'thing']) await queries.invalidateQueries({ queryKey: [key], refetchType: 'none' });
+    saved(name, warnings);
+  };
+  return (
+    <>
+      {kind.note && <p className="read">{kind.note}</p>}
+      {given !== undefined && !draft.stored && (
+        <p className="warn">This {kind.noun} does not exist. Saving creates it.</p>
+      )}
+      <form
+        className="form settings-form"
+        onSubmit={(event) => {
+          event.preventDefault();
+          review();
+        }}
+      >
+        {isList(kind) && given === undefined && <SettingInput setting={NAME} text={typedName} type={setName} />}
+        <DraftFields groups={groups} draft={draft} change={setDraft} canRemoveSecrets={!isList(kind)} />
+        {kind.check && <ConnectionTest path={mount + kind.check} body={body} tested={draft} />}
+        <p className="refused" role="alert">
+          {problem}
+        </p>
+        <p className="row">
+          <button className="button primary">Review changes</button>
+          {children}
+        </p>
+      </form>
+      {isReviewing && (
+        <Question
+          title={`Save ${subject}?`}
+          action="Save"
+          isReady={!draft.stored || changes.length > 0}
+          act={commit}
+          close={() => setReviewing(false)}
+        >
+          <ChangeTable changes={changes} isNew={!draft.stored} />
+        </Question>
+      )}
+    </>
+  );
+}

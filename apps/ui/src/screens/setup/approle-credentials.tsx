@@ -1,0 +1,77 @@
+import { useCallback, useState } from 'react';
+import type { ReactElement } from 'react';
+import { useQuery } from '@tanstack/react-query';
+import { sentenceOf } from '../../api/api-error.ts';
+import { useCapabilities } from '../../api/capabilities.ts';
+import { send, sendForData } from '../../engines/stored-object.ts';
+import { tryLogin } from '../../engines/trial.ts';
+import { Failure } from '../../parts/failure.tsx';
+import { listed } from '../../words/time.ts';
+import { Answer } from '../engines/answer.tsx';
+import '../engines/settings/settings.css';
+
+type SecretId = Readonly<Record<'secret_id' | 'secret_id_accessor', string>>;
+
+const NOT_SECRET = [{ name: 'secret_id_accessor', schema: {}, isRequired: false }];
+
+/** Logs in with a secret ID made for the test, and destroys it. @throws ApiError */
+async function testLogin(mount: string, role: string, roleId: string): Promise<string> {
+  const { secret_id: secretId } = await sendForData<SecretId>('POST', `${role}/secret-id`);
+  try {
+    const { policies } = await tryLogin(`${mount}login`, { role_id: roleId, secret_id: secretId });
+    return `Login succeeded, with the policies ${listed(policies)}.`;
+  } finally {
+    await send('POST', `${role}/secret-id/destroy`, { secret_id: secretId });
+  }
+}
+
+/** What an application needs to log in with a role. */
+export function AppRoleCredentials({ mount, name }: { readonly mount: string; readonly name: string }): ReactElement {
+  const role = `${mount}role/${name}`;
+  const [idPath, secretPath, destroyPath] = [`${role}/role-id`, `${role}/secret-id`, `${role}/secret-id/destroy`];
+  const { may } = useCapabilities([idPath, secretPath, destroyPath]);
+  const { data: roleId, error } = useQuery({
+    queryKey: ['thing', idPath],
+    enabled: may(idPath, 'read'),
+    queryFn: async () => (await sendForData<{ role_id: string }>('GET', idPath)).role_id,
+  });
+  const [secret, setSecret] = useState<SecretId>();
+  const [status, setStatus] = useState({ text: '', failed: false });
+  const close = useCallback(() => setSecret(undefined), []);
+  const report = (work: Promise<string>): void =>
+    void work.then(
+      (text) => setStatus({ text, failed: false }),
+      (failure: unknown) => setStatus({ text: `The request failed. ${sentenceOf(failure)}`, failed: true }),
+    );
+  const generate = async (): Promise<string> => {
+    const { secret_id, secret_id_accessor } = await sendForData<SecretId>('POST', secretPath);
+    setSecret({ secret_id, secret_id_accessor });
+    return 'Generated a secret ID. It is shown only once.';
+  };
+  return (
+    <section aria-label="Credentials">
+      {error && <Failure error={error} path={idPath} />}
+      {roleId !== undefined && (
+        <p className="settings-note">
+          Role ID: <code>{roleId}</code>
+        </p>
+      )}
+      {may(secretPath, 'update') && (
+        <div className="row settings-note">
+          <button type="button" className="button" onClick={() => report(generate())}>
+            Generate secret ID
+          </button>
+          {roleId !== undefined && may(destroyPath, 'update') && (
+            <button type="button" className="button" onClick={() => report(testLogin(mount, role, roleId))}>
+              Test login
+            </button>
+          )}
+          <span role="status" className={status.failed ? 'bad' : undefined}>
+            {status.text}
+          </span>
+        </div>
+      )}
+      {secret && <Answer data={secret} fields={NOT_SECRET} close={close} />}
+    </section>
+  );
+}
