@@ -6,7 +6,7 @@ import { isList } from './layouts/object-kind.ts';
 import type { ObjectKind } from './layouts/object-kind.ts';
 
 /** `lines` is a list with one item per line; `blocks` a list of multi-line texts, such as SQL statements. */
-type Format = 'text' | 'pem' | 'boolean' | 'number' | 'duration' | 'lines' | 'blocks' | 'json';
+type Format = 'text' | 'multiline' | 'boolean' | 'number' | 'duration' | 'lines' | 'blocks' | 'json';
 
 /** One field of an object, as a form edits it: as text. */
 export interface Setting {
@@ -37,7 +37,9 @@ export const BLOCK_END = '\u001e';
 /** Tells a path that replaces its object to keep the secrets that the write omits. */
 export const KEEP_SECRETS = 'keep_stored_secrets';
 
-const PEM_NAME = /(certificate|_cert|_pem|_ca|_key|pem_bundle|_json)$/;
+/** Strings that hold PEM, JSON, YAML or LDIF. */
+const MULTILINE =
+  /(certificate|_cert|_pem|_ca|(client|private|certificate)_key|pem_bundle|_json|_ldif|_document|_rules|_selector|^credentials)$/;
 const EMPTY: Readonly<Record<string, unknown>> = { boolean: false, integer: 0, number: 0, array: [], object: {} };
 
 function formatOf(name: string, { type, format, items, 'x-vault-displayAttrs': display }: FieldSchema): Format {
@@ -46,14 +48,14 @@ function formatOf(name: string, { type, format, items, 'x-vault-displayAttrs': d
   if (type === 'integer' || type === 'number') return 'number';
   if (type === 'object' || (type === 'array' && items?.type !== 'string')) return 'json';
   if (type === 'array') return display?.editType === 'textarea' ? 'blocks' : 'lines';
-  return display?.editType !== undefined || PEM_NAME.test(name) ? 'pem' : 'text';
+  return display?.editType !== undefined || MULTILINE.test(name) ? 'multiline' : 'text';
 }
 
 export function settingOf({ name, schema, isRequired }: FormField): Setting {
   const format = formatOf(name, schema);
   return {
     name,
-    label: schema['x-vault-displayAttrs']?.name ?? labelOf(name),
+    label: labelOf(name),
     description: schema.description ?? '',
     format,
     isSecret: schema['x-vault-displayAttrs']?.sensitive ?? false,
@@ -80,7 +82,7 @@ export function groupsOf(fields: readonly FormField[], kind: ObjectKind): readon
     .map((field) => settingOf(field))
     .map((setting) => ({
       ...setting,
-      label: labelOf(setting.name),
+      label: kind.labels?.[setting.name] ?? setting.label,
       isRequired: kind.required?.includes(setting.name) ?? false,
       choices: kind.choices?.[setting.name] ?? setting.choices,
     }));

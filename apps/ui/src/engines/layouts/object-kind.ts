@@ -13,6 +13,8 @@ export interface ObjectKind {
   /** Field names by group title. */
   readonly groups: Readonly<Record<string, readonly string[]>>;
   readonly required?: readonly string[];
+  /** Labels that differ from the usual ones of these field names. */
+  readonly labels?: Readonly<Record<string, string>>;
   /** Choices for fields whose schema has none. */
   readonly choices?: Readonly<Record<string, readonly string[]>>;
   /** Stored fields that the server resets when a write omits them. */

@@ -1,5 +1,6 @@
 import type { ObjectKind, Values } from './object-kind.ts';
 
+const CONFIG = { path: 'config', title: 'Configuration', noun: 'configuration' };
 const ROLES = { path: 'roles/', title: 'Roles', noun: 'role' };
 
 const DATABASE: readonly ObjectKind[] = [
@@ -80,8 +81,112 @@ const SSH: readonly ObjectKind[] = [
   },
 ];
 
+const AWS: readonly ObjectKind[] = [
+  {
+    ...CONFIG,
+    path: 'config/root',
+    groups: { Credentials: ['access_key', 'secret_key', 'role_arn', 'region'] },
+    resend: ['username_template'],
+  },
+  {
+    ...ROLES,
+    groups: {
+      Access: ['credential_type', 'role_arns', 'policy_arns', 'policy_document'],
+      Leases: ['default_sts_ttl', 'max_sts_ttl'],
+    },
+    resend: [],
+  },
+];
+
+const CONSUL: readonly ObjectKind[] = [
+  {
+    ...CONFIG,
+    path: 'config/access',
+    groups: { Server: ['address', 'scheme', 'token'], TLS: ['ca_cert', 'client_cert', 'client_key'] },
+    required: ['address', 'token'],
+    resend: 'all',
+    note: 'Saving replaces the whole configuration: enter the token, and any client key, again.',
+  },
+  {
+    ...ROLES,
+    groups: { Access: ['consul_policies', 'consul_roles', 'service_identities'], Leases: ['ttl', 'max_ttl'] },
+    resend: 'all',
+    readOnly: ['lease'],
+  },
+];
+
+const KUBERNETES: readonly ObjectKind[] = [
+  { ...CONFIG, groups: { 'API server': ['kubernetes_host', 'kubernetes_ca_cert', 'service_account_jwt'] }, resend: [] },
+  {
+    ...ROLES,
+    groups: {
+      Access: [
+        'allowed_kubernetes_namespaces',
+        'service_account_name',
+        'kubernetes_role_name',
+        'kubernetes_role_type',
+        'generated_role_rules',
+      ],
+      Leases: ['token_default_ttl', 'token_max_ttl'],
+    },
+    resend: [],
+  },
+];
+
+const LDAP: readonly ObjectKind[] = [
+  {
+    ...CONFIG,
+    groups: {
+      Connection: ['url', 'starttls', 'certificate', 'binddn', 'bindpass'],
+      Accounts: ['schema', 'userdn', 'userattr', 'password_policy'],
+    },
+    resend: [],
+  },
+  {
+    ...ROLES,
+    path: 'role/',
+    groups: { Accounts: ['creation_ldif', 'deletion_ldif', 'rollback_ldif'], Leases: ['default_ttl', 'max_ttl'] },
+    resend: [],
+    allowsSlashInName: true,
+  },
+  {
+    path: 'static-role/',
+    title: 'Static roles',
+    noun: 'static role',
+    groups: { Account: ['username', 'dn'], Rotation: ['rotation_period', 'rotation_schedule', 'rotation_window'] },
+    resend: [],
+    allowsSlashInName: true,
+    note: 'Creating a static role rotates the password of its account, unless "Skip import rotation" is Yes.',
+  },
+];
+
+const NOMAD: readonly ObjectKind[] = [
+  { ...CONFIG, path: 'config/access', groups: { Server: ['address', 'token', 'ca_cert'] }, resend: [] },
+  { ...ROLES, path: 'role/', groups: { Access: ['type', 'policies', 'global'] }, resend: 'all' },
+];
+
+const RABBITMQ: readonly ObjectKind[] = [
+  {
+    ...ROLES,
+    groups: { Access: ['tags', 'vhosts', 'vhost_topics'] },
+    resend: 'all',
+    // A read returns objects where a write takes JSON in strings.
+    flatten: ({ vhosts, vhost_topics: topics, ...rest }) => ({
+      ...rest,
+      vhosts: JSON.stringify(vhosts ?? {}),
+      vhost_topics: JSON.stringify(topics ?? {}),
+    }),
+  },
+];
+
 export const SECRETS_ENGINES: ReadonlyMap<string, readonly ObjectKind[]> = new Map([
+  ['aws', AWS],
+  ['consul', CONSUL],
   ['database', DATABASE],
+  ['kubernetes', KUBERNETES],
+  ['ldap', LDAP],
+  ['nomad', NOMAD],
   ['pki', PKI],
+  ['rabbitmq', RABBITMQ],
   ['ssh', SSH],
 ]);

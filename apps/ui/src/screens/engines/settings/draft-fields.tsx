@@ -29,7 +29,7 @@ export function DraftFields({ groups, draft, change, canRemoveSecrets }: DraftFi
         isStored={draft.stored !== undefined}
         type={(text) => edit(setting, setting.isSecret && text === '' ? undefined : text)}
       />
-      {setting.isSecret && canRemoveSecrets && draft.stored && (
+      {setting.isSecret && !setting.isRequired && canRemoveSecrets && draft.stored && (
         <label className="check">
           <input
             type="checkbox"

@@ -67,7 +67,11 @@ function Control({
         ))}
       </select>
     );
-  const typed = { ...shared, spellCheck: false, placeholder: isSecret && isStored ? 'Unchanged' : usual };
+  const typed = {
+    ...shared,
+    spellCheck: false,
+    placeholder: isSecret && isStored && !setting.isRequired ? 'Unchanged' : usual,
+  };
   if (format === 'blocks') {
     const blocks = text.split(BLOCK_END);
     return (
@@ -95,7 +99,8 @@ function Control({
       </>
     );
   }
-  if (format === 'pem' || format === 'lines' || format === 'json')
+  // An input would drop the line breaks of a stored value.
+  if (format === 'multiline' || format === 'lines' || format === 'json' || text.includes('\n'))
     return <textarea {...typed} className={isSecret ? 'dots' : undefined} autoComplete="off" rows={rowsOf(text)} />;
   // Keeps a browser from filling in the user's own password.
   return <input {...typed} type={isSecret ? 'password' : 'text'} autoComplete={isSecret ? 'new-password' : 'off'} />;
