@@ -25,6 +25,8 @@ export interface ObjectKind {
   readonly flatten?: (read: Values) => Values;
   /** Within the mount: tests the body of a write without storing it. */
   readonly check?: string;
+  /** Within the mount: tests only what is stored. */
+  readonly storedCheck?: string;
   readonly allowsSlashInName?: boolean;
   /** Shown above the form. */
   readonly note?: string;

@@ -84,6 +84,7 @@ const SSH: readonly ObjectKind[] = [
 const AWS: readonly ObjectKind[] = [
   {
     ...CONFIG,
+    storedCheck: 'check',
     path: 'config/root',
     groups: { Credentials: ['access_key', 'secret_key', 'role_arn', 'region'] },
     resend: ['username_template'],
@@ -101,6 +102,7 @@ const AWS: readonly ObjectKind[] = [
 const CONSUL: readonly ObjectKind[] = [
   {
     ...CONFIG,
+    storedCheck: 'check',
     path: 'config/access',
     groups: { Server: ['address', 'scheme', 'token'], TLS: ['ca_cert', 'client_cert', 'client_key'] },
     required: ['address', 'token'],
@@ -116,7 +118,12 @@ const CONSUL: readonly ObjectKind[] = [
 ];
 
 const KUBERNETES: readonly ObjectKind[] = [
-  { ...CONFIG, groups: { 'API server': ['kubernetes_host', 'kubernetes_ca_cert', 'service_account_jwt'] }, resend: [] },
+  {
+    ...CONFIG,
+    storedCheck: 'check',
+    groups: { 'API server': ['kubernetes_host', 'kubernetes_ca_cert', 'service_account_jwt'] },
+    resend: [],
+  },
   {
     ...ROLES,
     groups: {
@@ -136,6 +143,7 @@ const KUBERNETES: readonly ObjectKind[] = [
 const LDAP: readonly ObjectKind[] = [
   {
     ...CONFIG,
+    storedCheck: 'check',
     groups: {
       Connection: ['url', 'starttls', 'certificate', 'binddn', 'bindpass'],
       Accounts: ['schema', 'userdn', 'userattr', 'password_policy'],

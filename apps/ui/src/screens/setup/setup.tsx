@@ -20,7 +20,7 @@ export function Setup(): ReactElement {
     <>
       <Crumbs />
       <PageHead
-        title={guide ? `Set up ${guide.title}` : 'Guided setup'}
+        title={guide ? `${guide.title} setup` : 'Guided setup'}
         copies={copiesOf({ path: 'sys/mounts', does: 'read' })}
       />
       {guide ? (

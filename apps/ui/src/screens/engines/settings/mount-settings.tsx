@@ -50,6 +50,7 @@ export function SettingsPage({ mount, type }: OwnPageProps): ReactElement {
 
 function Configuration({ mount, kind }: { readonly mount: string; readonly kind: ObjectKind }): ReactElement | null {
   const path = mount + kind.path;
+  const check = kind.check ?? kind.storedCheck;
   const { may } = useCapabilities([path]);
   if (!may(path, 'read')) return null;
   return (
@@ -68,7 +69,7 @@ function Configuration({ mount, kind }: { readonly mount: string; readonly kind:
         )}
       </h2>
       <StoredValues mount={mount} kind={kind} />
-      {kind.check && <ConnectionTest path={mount + kind.check} />}
+      {check && <ConnectionTest path={mount + check} />}
     </section>
   );
 }

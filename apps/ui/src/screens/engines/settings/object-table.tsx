@@ -119,6 +119,13 @@ function Row({
 }: ObjectTableProps & { readonly name: string; readonly may: May }): ReactElement {
   const path = mount + kind.path + name;
   const [isOpen, setOpen] = useState(false);
+  if (name.endsWith('/'))
+    return (
+      <tr>
+        <th scope="row">{name}</th>
+        <td colSpan={2}>A folder: see All paths.</td>
+      </tr>
+    );
   return (
     <>
       <tr>
@@ -138,7 +145,9 @@ function Row({
             </button>
           )}
         </td>
-        <td>{may(path, 'delete') && <DeleteObject mount={mount} kind={kind} name={name} className="link bad" />}</td>
+        <td className="actions">
+          {may(path, 'delete') && <DeleteObject mount={mount} kind={kind} name={name} className="link danger" />}
+        </td>
       </tr>
       {isOpen && (
         <tr className="below">

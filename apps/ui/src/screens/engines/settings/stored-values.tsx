@@ -37,11 +37,7 @@ export function StoredValues({ mount, kind, name = '' }: StoredValuesProps): Rea
   return (
     <>
       <Warnings warnings={warnings} />
-      {main.length > 0 ? (
-        <ValueTable groups={main} values={values} />
-      ) : (
-        <p className="read">No main setting has a value.</p>
-      )}
+      {main.length > 0 ? <ValueTable groups={main} values={values} /> : <p className="read">None set.</p>}
       {more.length > 0 && (
         <details className="settings-more">
           <summary>More settings</summary>
