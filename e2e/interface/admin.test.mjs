@@ -339,6 +339,29 @@ describe('the administration screens', () => {
     assert.deepEqual([rate, interval], [2000, 5]);
   });
 
+  it('edit settings and metadata, and unlock with sudo in place of the key', async () => {
+    const { visit, press, fill, submit, hand } = tab;
+    await api('POST', 'sys/quotas/config', {
+      rate_limit_exempt_paths: ['sys/health'],
+      absolute_rate_limit_exempt_paths: ['shop/a'],
+    });
+    const config = await api('GET', 'sys/quotas/config');
+    await visit('quotas');
+    await press('Edit rate limit settings');
+    await hand.press('Send rate limit headers');
+    await submit('Save');
+    assert.deepEqual(await api('GET', 'sys/quotas/config'), { ...config, enable_rate_limit_response_headers: true });
+    await api('POST', 'sys/namespaces/api-lock/lock/shop', {});
+    await visit('namespaces');
+    await press('Edit shop');
+    await fill({ 'Custom metadata': 'tier=1' });
+    await submit('Save');
+    await press('Unlock shop');
+    await submit('Unlock');
+    const { locked, custom_metadata: metadata } = await api('GET', 'sys/namespaces/shop');
+    assert.deepEqual([locked, metadata], [false, { tier: '1' }]);
+  });
+
   it('keep the input and the namespace when a session expires after a switch', async () => {
     const { page, visit, button, press, fill, submit } = tab;
     await visit('namespaces');
@@ -433,5 +456,8 @@ describe('the administration screens', () => {
     await press('Namespace root');
     await fill({ 'Full path': nameOf(total - 1) });
     await button(nameOf(total - 1)).waitFor();
+    const startMs = performance.now();
+    assert.equal(await statusOf('sys/control-group/requests?list=true'), 404);
+    context.diagnostic(`${total} namespaces, pending requests: ${Math.round(performance.now() - startMs)} ms`);
   });
 });

@@ -18,7 +18,11 @@ export default {
     plugins: {
       at: 'plugins',
       there: /userpass/,
-      open: (page) => page.getByRole('searchbox', { name: 'Search plugins' }).fill('ldap'),
+      open: async (page) => {
+        await page.getByRole('searchbox', { name: 'Search plugins' }).fill('ldap');
+        await page.getByRole('rowheader', { name: 'userpass' }).waitFor({ state: 'detached' });
+        await page.getByRole('button', { name: 'Reload ldap' }).first().waitFor();
+      },
     },
     'audit-devices': { at: 'audit-devices', there: /file_path/ },
   },

@@ -27,6 +27,7 @@ export function NamespaceSwitcher(): ReactElement {
         <span>
           <small>Namespace</small> {namespace() || 'root'}
         </span>
+        <Icon name="down" />
       </button>
       {isOpen && <SwitchDialog close={() => setOpen(false)} />}
     </>

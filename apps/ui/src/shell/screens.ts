@@ -30,11 +30,16 @@ export interface Screen {
 
 const PATHS = {
   ...ADMIN_PATHS,
+  entities: 'identity/entity/id/',
+  groups: 'identity/group/id/',
+  mfaMethods: 'identity/mfa/method/',
+  mfaEnforcements: 'identity/mfa/login-enforcement/',
   policies: 'sys/policies/acl/',
   accessors: 'auth/token/accessors/',
   snapshot: 'sys/storage/raft/snapshot',
   auditSearch: AUDIT_SEARCH,
   importJob: IMPORT_JOB,
+  incidentReport: 'sys/incidents/report',
 };
 
 const SCREENS: readonly Screen[] = [
@@ -42,6 +47,20 @@ const SCREENS: readonly Screen[] = [
   { to: '/secrets', icon: 'secrets', name: 'Secrets' },
   { to: '/certificates', icon: 'certificates', name: 'Certificates', isShown: ({ hasPki }) => hasPki },
   { to: '/engines', icon: 'engines', name: 'Engines and auth' },
+  {
+    group: 'Access',
+    to: '/identity',
+    icon: 'identity',
+    name: 'Identity',
+    isShown: ({ may }) => may(PATHS.entities, 'list') || may(PATHS.groups, 'list'),
+  },
+  {
+    group: 'Access',
+    to: '/mfa',
+    icon: 'mfa',
+    name: 'MFA',
+    isShown: ({ may }) => may(PATHS.mfaMethods, 'list') || may(PATHS.mfaEnforcements, 'list'),
+  },
   {
     group: 'Access',
     to: '/policies',
@@ -70,6 +89,13 @@ const SCREENS: readonly Screen[] = [
     icon: 'audit',
     name: 'Audit',
     isShown: ({ may }) => may(PATHS.auditSearch, 'sudo'),
+  },
+  {
+    group: 'Monitoring',
+    to: '/incident',
+    icon: 'warn',
+    name: 'Incident response',
+    isShown: ({ may }) => may(PATHS.incidentReport, 'sudo'),
   },
   {
     group: 'Monitoring',

@@ -42,8 +42,8 @@ export function Side({ session, lock, find }: SideProps): ReactElement {
         <Icon name="search" />
         Search or run <kbd>Ctrl K</kbd>
       </button>
+      <NamespaceSwitcher />
       <div id="side-rest" className="side-rest">
-        <NamespaceSwitcher />
         <nav aria-label="Main">
           {[...Map.groupBy(screens, ({ group }) => group ?? '')].map(([group, members]) => (
             <div key={group} {...(group !== '' && { role: 'group', 'aria-labelledby': `nav-${group}` })}>

@@ -25,7 +25,7 @@ interface RowActionProps {
 }
 
 export const RowAction = ({ verb, of, isDestructive = false, run }: RowActionProps): ReactElement => (
-  <button type="button" className={isDestructive ? 'link bad' : 'link'} aria-label={`${verb} ${of}`} onClick={run}>
+  <button type="button" className={isDestructive ? 'link danger' : 'link'} aria-label={`${verb} ${of}`} onClick={run}>
     {verb}
   </button>
 );

@@ -49,7 +49,7 @@ const Scope = ({ quota: { path, role, inheritable } }: { readonly quota: Quota }
 const Limit = ({ quota }: { readonly quota: Quota }): ReactElement =>
   quota.type === 'rate-limit' ? (
     <>
-      {count(quota.rate, 'request')} per {count(quota.interval, 'second')}
+      {count(quota.rate, 'request')} per {quota.interval === 1 ? 'second' : count(quota.interval, 'second')}
       <small>{GROUPING_LABELS[quota.group_by]}</small>
     </>
   ) : (
