@@ -116,4 +116,11 @@ describe('a store with 100,000 secrets', () => {
     await page.getByRole('option', { name: 'secret/staging/bee/apps-9/app-999/stripe' }).waitFor();
     await page.keyboard.press('Escape');
   });
+
+  it('opens a folder from a breadcrumb, far beyond the first page', async () => {
+    await page.goto(`${server.url}/ui/secret/secret/dev/dog/apps-9/app-999/stripe`);
+    await page.getByRole('navigation', { name: 'Breadcrumb' }).getByRole('link', { name: 'app-999' }).click();
+    await page.getByText('1 secret of the 1 that you may list.').waitFor();
+    await page.getByRole('row', { name: /dog\/apps-9\/app-999/ }).waitFor();
+  });
 });

@@ -31,6 +31,14 @@ const FORMS = {
     written: async (ask) => (await ask('GET', 'secret/data/made')).data.pin,
     undo: (ask) => ask('DELETE', 'secret/metadata/made'),
   },
+  'of an import': {
+    at: 'secret/secret/one',
+    open: 'Import keys',
+    typed: { 'Paste .env, JSON or YAML': 'imported=typed' },
+    send: 'Import',
+    written: async (ask) => (await ask('GET', 'secret/data/one')).data.imported,
+    undo: (ask) => ask('POST', 'secret/data/one', { data: { pin: 'stored' } }),
+  },
   'of a policy': {
     at: 'policies/one',
     typed: { 'Policy document': '# typed' },
@@ -124,7 +132,7 @@ describe('what was typed into a form', () => {
         await send(form.send);
         await page
           .getByRole('status')
-          .filter({ hasText: /^(Saved|Created|Enabled)/ })
+          .filter({ hasText: /^(Saved|Created|Enabled|Imported)/ })
           .first()
           .waitFor();
         assert.doesNotMatch(await page.title(), /^Sign in to | is sealed /);

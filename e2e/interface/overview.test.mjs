@@ -252,6 +252,26 @@ describe('the overview and the secret pages', () => {
     await open('');
     await page.getByRole('heading', { name: /attention/ }).waitFor();
     assert.equal(await page.getByText('No audit device').count(), 0);
+  });
+
+  it('shows an exposed secret on the overview and on its page, until a new version is written', async () => {
+    const hand = HANDS.keyboard(page);
+    await api('POST', 'secret/data/leaked', { data: { pin: 'old' } });
+    const { auth } = await must(server, 'POST', 'auth/token/create', { policies: ['reader'] });
+    assert.equal((await call(server.url, 'GET', 'secret/data/leaked', { token: auth.client_token })).status, 200);
+    await api('POST', 'sys/incidents/respond', { token: auth.client_token });
+    await open('');
+    await see('A leaked token has read secrets that were not replaced');
+    await page.getByRole('region', { name: 'Exposed secrets' }).waitFor();
+    await hand.press('secret/leaked');
+    const mark = page.getByRole('note').filter({ hasText: 'Exposed.' });
+    await mark.waitFor();
+    await page.getByRole('rowheader', { name: 'pin' }).waitFor();
+    await hand.press('Edit');
+    await hand.type('New value of pin', 'new');
+    await hand.press('Save');
+    await see('Saved as version 2.');
+    await mark.waitFor({ state: 'detached' });
     assert.deepEqual(complaints, []);
   });
 });

@@ -39,7 +39,6 @@ export default {
   prepare: async () => undefined,
   requests: () => ({
     'GET sys/metrics': () => ({ format: 'history' }),
-    'GET sys/audit': () => ({}),
     'GET sys/tasks/failing': () => ({}),
   }),
   testedElsewhere: [],

@@ -91,6 +91,7 @@ export async function forgetSecret(queries: QueryClient, { mount, path }: Place)
   for (const kind of ['listed', 'layout'])
     await queries.invalidateQueries({ queryKey: [kind, mount.path], refetchType: 'none' });
   for (const kind of ['metadata', 'names']) await queries.invalidateQueries({ queryKey: [kind, mount.path, path] });
+  await queries.invalidateQueries({ queryKey: ['exposed'] });
 }
 
 /** The names in the newest version of a secret. */

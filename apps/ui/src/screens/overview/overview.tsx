@@ -12,6 +12,7 @@ import type { RaftState } from '../../session/cluster.ts';
 import { useSnapshots } from '../../snapshots/schedules.ts';
 import type { SnapshotStatus } from '../../snapshots/schedules.ts';
 import { ago, moment } from '../../words/time.ts';
+import { ExposedSecrets } from '../incident/exposed-secrets.tsx';
 import { LastHour } from './last-hour.tsx';
 import { needsOf, needsOfSeal, verdictOf } from './needs.ts';
 import type { Need } from './needs.ts';
@@ -43,6 +44,7 @@ export function Overview(): ReactElement {
         <p>{evidence}</p>
       </PageHead>
       {needs.length > 0 && <Needs needs={needs} />}
+      <ExposedSecrets />
       <LastHour />
       {raft && <Nodes raft={raft} />}
       <div className="columns">

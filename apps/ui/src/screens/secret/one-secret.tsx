@@ -12,6 +12,7 @@ import { Wait } from '../../parts/wait.tsx';
 import { copiesOfSecret } from '../../secrets/copy-as.ts';
 import { dataPath, isGone, learnOutline } from '../../secrets/store.ts';
 import type { Outline, Place } from '../../secrets/store.ts';
+import { ExposedMark } from '../incident/exposed-secrets.tsx';
 import { Crumbs } from '../secrets/crumbs.tsx';
 import { NewSecret } from '../secrets/new-secret.tsx';
 import { DestroySecret } from './destroy-secret.tsx';
@@ -84,6 +85,7 @@ export function OneSecret({ place }: { readonly place: Place }): ReactElement {
         }
       />
       <EnvironmentTabs place={place} />
+      <ExposedMark path={place.mount.path + place.path} />
       {secret.error !== undefined && <Failure error={secret.error} path={dataPath(place)} retry={secret.retry} />}
       {secret.isPending ? (
         <Wait />
