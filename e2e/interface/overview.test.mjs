@@ -237,7 +237,8 @@ describe('the overview and the secret pages', () => {
     await signInByToken(narrow, `${server.url}/ui/`, auth.client_token);
     await narrow.getByRole('heading', { name: 'Serving. Nothing needs attention.' }).waitFor();
     assert.equal(await narrow.getByText('Last hour').count(), 0);
-    await narrow.goto(`${server.url}/ui/secret/secret/windows`);
+    await api('POST', 'secret/data/readable', { data: { port: 1 } });
+    await narrow.goto(`${server.url}/ui/secret/secret/readable`);
     await narrow.getByRole('rowheader', { name: 'port' }).waitFor();
     assert.equal(await narrow.getByRole('button', { name: /Import|Destroy|Delete/ }).count(), 0);
     assert.deepEqual(
