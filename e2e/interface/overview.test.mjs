@@ -179,11 +179,16 @@ describe('the overview and the secret pages', () => {
 
   it('charts the requests, errors and leases of the node, also as a table', async () => {
     const history = () => must(server, 'GET', 'sys/metrics?format=history');
-    const errors = async () => (await history()).samples.reduce((sum, sample) => sum + sample.client_errors, 0);
+    const errors = async (kind = 'client_errors') =>
+      (await history()).samples.reduce((sum, sample) => sum + sample[kind], 0);
     await page.goto('about:blank');
     const errorsBefore = await errors();
+    const serverErrorsBefore = await errors('server_errors');
     for (let round = 0; round < 3; round++) await call(server.url, 'GET', 'sys/mounts', { token: 'wrong' });
     assert.ok((await errors()) >= errorsBefore + 3);
+    assert.equal((await call(server.url, 'GET', 'sys/health?activecode=503')).status, 503);
+
+    assert.equal(await errors('server_errors'), serverErrorsBefore, 'a health check is not an error');
     await eventually('a lease count', async () => (await history()).samples.at(-1).leases !== null);
     await open('');
     await see(`Requests that node ${(await history()).node_id} answered since`);

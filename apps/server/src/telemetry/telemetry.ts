@@ -63,7 +63,8 @@ export class Telemetry implements RequestObserver, OnModuleInit, OnApplicationSh
 
   answered(answered: AnsweredRequest): void {
     const { isLogin, mount, operation, status, tookMs } = answered;
-    this.#history.record(status, tookMs);
+    // A healthy standby answers health checks with 429, which is no error.
+    if (answered.request.path !== 'sys/health') this.#history.record(status, tookMs);
     this.#metrics.took(isLogin ? 'core.handle_login_request' : 'core.handle_request', tookMs);
     if (mount) {
       const path = mount.namespace.path + prefixOf(mount);
