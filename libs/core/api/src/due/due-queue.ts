@@ -41,6 +41,7 @@ export class DueQueue {
   /** After a failure of the store, which would fail again at once. By the steady clock. */
   #restUntilMs = Number.NEGATIVE_INFINITY;
   #cancel: CancelTimer | undefined;
+  /** When the timer fires. By the monotonic clock, as timers go. */
   #wakeMs = Number.POSITIVE_INFINITY;
 
   constructor(deps: DueQueueDeps) {
@@ -89,7 +90,7 @@ export class DueQueue {
   #sweepIn(delayMs: number): void {
     if (!this.#running) return;
     const bounded = Math.min(Math.max(delayMs, 0), LOOK_MS);
-    const atMs = this.#deps.clock.nowMs() + bounded;
+    const atMs = this.#deps.clock.monotonicMs() + bounded;
     if (this.#cancel && atMs >= this.#wakeMs) return;
     this.#cancel?.();
     this.#wakeMs = atMs;
