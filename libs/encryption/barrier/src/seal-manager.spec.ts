@@ -218,9 +218,10 @@ describe('unsealing', () => {
     const give = async (share: Secret<Uint8Array>): Promise<void> => {
       answers.push(await node.seal.unseal(share, HERE).catch((error: unknown) => String(error)));
     };
-    let place = 200;
-    // Its last byte is its place: two at one place are refused in other words.
-    const random = (): Secret<Uint8Array> => new Secret(new Uint8Array([...systemRandom.bytes(32), place++]));
+    // The last byte is a share's x coordinate: two shares with the same one get another error.
+    const taken = keys.map((key) => Buffer.from(key, 'hex').at(-1));
+    const free = Array.from({ length: 9 }, (_, at) => at + 1).filter((x) => !taken.includes(x));
+    const random = (): Secret<Uint8Array> => new Secret(new Uint8Array([...systemRandom.bytes(32), free.pop() ?? 0]));
     for (const share of [fromHex(keys[0]), random(), random()]) await give(share);
     for (const share of [random(), fromHex(keys[1]), random()]) await give(share);
     const [first, second, third, ...others] = answers;
