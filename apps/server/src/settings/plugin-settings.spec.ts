@@ -20,7 +20,20 @@ it('checks files only where that is asked for', () => {
   expect([false, true].map((checks) => pluginSettings(configOf(''), checks).fileCheck)).toEqual([undefined, {}]);
 });
 
-it('reads a mode without quotes as octal, and rejects others', () => {
-  expect(configOf('plugin_file_permissions = 775').pluginFileMode).toBe(0o775);
-  expect(() => configOf('plugin_file_permissions = "rwx"')).toThrow('plugin_file_permissions: expected an octal');
+it.each(['775', '"2775"', '"02775"', '"00775"', '"0o775"'])('reads the mode %s as octal', (value) => {
+  expect(configOf(`plugin_file_permissions = ${value}`)).toMatchObject({ pluginFileMode: 0o775, notes: [] });
+});
+
+it.each(['"rwx"', '"0999"', 'true', '["0775"]', '{ mode = "0775" }'])(
+  'starts with the mode %s, warns, and lets nobody else write',
+  (value) => {
+    const config = configOf(`plugin_file_permissions = ${value}`);
+    expect(config.notes.map(({ key }) => key)).toEqual(['plugin_file_permissions']);
+    expect(pluginSettings(config, false).fileCheck).toEqual({ uid: undefined, mode: 0 });
+  },
+);
+
+it('starts with the user -1, and warns', () => {
+  const config = configOf('plugin_file_uid = -1');
+  expect([config.pluginFileUid, config.notes.map(({ key }) => key)]).toEqual([undefined, ['plugin_file_uid']]);
 });

@@ -8,6 +8,7 @@ import type { SeedRequest } from './initialize-config.ts';
 import { ADDRESSES_IN_STORAGE, readAddresses } from './read-addresses.ts';
 import { readInitialize } from './read-initialize.ts';
 import { optional, readListener } from './read-listener.ts';
+import { readPluginFiles } from './read-plugin-files.ts';
 import { readStorage } from './read-storage.ts';
 import { checkSeals, readEntropy, readSeals } from './read-seals.ts';
 import { readRegistration } from './read-registration.ts';
@@ -95,17 +96,19 @@ function combine(files: readonly ParsedFile[]): ServerConfig {
     const lockout = readUserLockout(name, reader);
     const { notes: notesOfRegistration, ...registration } = readRegistration(name, reader);
     const { notes: notesOfSwitches, ...switches } = readSwitches(reader);
+    const { notes: notesOfPlugins, ...pluginFiles } = readPluginFiles(reader);
     const advertising = elected ?? found;
     top = merge(top, {
       ...readAddresses(reader, advertising && new BlockReader(name, advertising.body)),
       ...readTop(reader),
       ...switches,
+      ...pluginFiles,
       ...optional('telemetry', telemetry.telemetry),
       ...registration,
       ...(reader.has('user_lockout') ? { userLockout: { ...top.userLockout, ...lockout.byType } } : {}),
       ...optional('entropy', readEntropy(name, reader)),
     });
-    notes.push(...telemetry.notes, ...lockout.notes, ...notesOfRegistration, ...notesOfSwitches);
+    notes.push(...telemetry.notes, ...lockout.notes, ...notesOfRegistration, ...notesOfSwitches, ...notesOfPlugins);
     notes.push(...reader.notInEffect(TOP_NOT_IN_EFFECT));
     notes.push(...reader.withoutEffect('reader_threads', 'it is deprecated, because one thread serves all requests'));
     // Memory is never locked here: only the wish to do it has no effect.
@@ -119,15 +122,7 @@ function combine(files: readonly ParsedFile[]): ServerConfig {
   if (listeners.length === 0) throw new ConfigError(file, undefined, 'expected a listener block: listener "tcp" { … }');
   if (haStorage) refuseContradiction(storage, haStorage);
   checkSeals(seals, takesSeveral);
-  return {
-    ...top,
-    seals,
-    storage,
-    ...optional('haStorage', haStorage),
-    listeners,
-    seeds,
-    notes,
-  };
+  return { ...top, seals, storage, ...optional('haStorage', haStorage), listeners, seeds, notes };
 }
 
 const isNoAddress = ({ key }: ConfigNote): boolean => !ADDRESSES_IN_STORAGE.includes(key);
@@ -167,20 +162,9 @@ function readTop(reader: BlockReader): Partial<TopLevel> {
     ...optional('pidFile', reader.text('pid_file')),
     ...optional('pluginDirectory', reader.text('plugin_directory')),
     ...optional('pluginTmpdir', reader.text('plugin_tmpdir')),
-    ...optional('pluginFileUid', reader.int('plugin_file_uid', ANY)),
-    ...optional('pluginFileMode', readPluginFileMode(reader)),
     ...optional('auditLogFolders', readLogFolders(reader)),
     ...optional('namespacesUseNodeIdentity', reader.bool('namespaces_use_node_identity')),
   };
-}
-
-function readPluginFileMode(reader: BlockReader): number | undefined {
-  const name = 'plugin_file_permissions';
-  const octal = reader.text(name);
-  if (!octal) return undefined;
-  if (!/^0?[0-7]{1,3}$/.test(octal))
-    throw reader.error(reader.position(name), `${name}: expected an octal file mode, such as "0775"`);
-  return Number.parseInt(octal, 8);
 }
 
 function readLogFolders(reader: BlockReader): readonly string[] | undefined {
