@@ -78,6 +78,19 @@ describe('a plugin written in TypeScript', { skip: skipWithout(vault), timeout: 
     for (const server of servers) await eventually('the log', () => server.process.log.includes('issued a pass'));
   });
 
+  it('is upgraded as the page says, and keeps its data', async () => {
+    const [, bundling, rest] = /^([^]*npm run bundle.*)\n([^]*)$/.exec(commands('6. Upgrade it'));
+    run(hasOwnNode ? bundling : `${bundling} --node=${node}`);
+    for (const server of servers) {
+      const output = run(rest.replaceAll('npx coffer', server.cli), {
+        VAULT_ADDR: server.url,
+        VAULT_TOKEN: server.token,
+      });
+      assert.match(output, /\nv0\.2\.0\n?$/);
+      assert.equal((await must(server, 'GET', 'passes/items/motto')).data.value, 'onward');
+    }
+  });
+
   it('logs in as the page says', () => {
     const [theirs, ours] = servers.map((server) => printed(server, 'Log in').replace(/^token(_accessor)? .*\n/gm, ''));
     assert.match(ours, /token_duration +30m\n/);
