@@ -2,11 +2,11 @@ import { isDeepStrictEqual } from 'node:util';
 import { describeRotation, nextRotationMs, rotationOf } from '@coffer/schedule';
 import { badRequest, definePath, field, listPath, unknownParameters } from '@coffer/sdk';
 import type { FieldValues, JsonObject, RequestContext, Response } from '@coffer/sdk';
-import { TLS_VERSIONS, connections, driverTypeOf, rootUserOf, settingsOf } from './connection.ts';
+import { TLS_VERSIONS, connections, driverTypeOf, rootUserOf, settingsOf, unusedCredentialsOf } from './connection.ts';
 import type { Connection, ConnectionDetails } from './connection.ts';
 import type { Database } from './database.ts';
 import { DRIVERS } from './drivers.ts';
-import { refuseOtherKind, shownConfig } from './external/external-connection.ts';
+import { keepSecretsHere, refuseOtherKind, shownConfig } from './external/external-connection.ts';
 import { refuseLongTexts } from './long-texts.ts';
 import { refuseStaticUser } from './own-user.ts';
 import { rootRotation } from './root-rotation.ts';
@@ -193,8 +193,7 @@ function connectionOf(
   if (details.self_managed && (details.username || details.password))
     throw badRequest('self_managed cannot be combined with username and password');
   const rotationIsDisabled = fields.disable_automated_rotation ?? before?.rotationIsDisabled ?? false;
-  if (rotation && !rotationIsDisabled) rootUserOf({ details });
-  return {
+  const connection = {
     pluginName,
     ...(external && { external }),
     verifies: !details.self_managed && (fields.verify_connection ?? before?.verifies ?? true),
@@ -207,6 +206,8 @@ function connectionOf(
     ...(rotation ? { rotation } : {}),
     rotationIsDisabled,
   };
+  if (rotation && !rotationIsDisabled) rootUserOf(connection);
+  return connection;
 }
 
 function warningsOf(connection: Connection): readonly string[] {
@@ -216,6 +217,9 @@ function warningsOf(connection: Connection): readonly string[] {
     ...Object.entries(connection.details)
       .filter(([name, value]) => Boolean(value) && type.unusedFields.includes(name))
       .map(([name]) => `${name} has no effect with ${type.pluginName}`),
+    ...unusedCredentialsOf(connection).map(
+      (name) => `${name} has no effect: connection_url does not log in with {{${name}}}`,
+    ),
     ...(type.warningsOf?.(settingsOf(connection)) ?? []),
   ];
   if (type.withoutPassword(url) === url) return unused;
@@ -249,7 +253,8 @@ export async function writeConnection(
   const { data, signal } = context.request;
   const external = await externalOf(database, fields, before);
   const wanted = connectionOf(fields, data, before, external);
-  const untried = before && fields.password === undefined ? keepPasswordHere(before, wanted) : wanted;
+  if (before && external) keepSecretsHere(before, wanted, data);
+  const untried = before && !external && fields.password === undefined ? keepPasswordHere(before, wanted) : wanted;
   await keepRolePasswordsHere(view, name, before, untried);
   if (!external) newUserName(untried, { DisplayName: '', RoleName: '' }, database.mount);
   const tried = isOffline ? { ...untried, verifies: false } : untried;

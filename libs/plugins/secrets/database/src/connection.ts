@@ -4,6 +4,7 @@ import { badRequest, collection } from '@coffer/sdk';
 import type { ReadableView } from '@coffer/sdk';
 import { DRIVERS } from './drivers.ts';
 import type { DriverType } from './drivers.ts';
+import { DatabaseFailure } from './driver/database-driver.ts';
 import type { ConnectionSettings } from './driver/database-driver.ts';
 import { bundledTls } from './influxdb/pem-bundle.ts';
 import type { PemFields } from './influxdb/pem-bundle.ts';
@@ -139,15 +140,35 @@ function secondsIn(details: ConnectionDetails, field: 'max_connection_lifetime' 
   return seconds;
 }
 
+/** Those of `username` and `password` that are set, and that the driver does not log in with. @throws RequestError */
+export function unusedCredentialsOf(connection: Connection): readonly string[] {
+  const credentialsOf = connection.external ? undefined : driverTypeOf(connection).credentialsOf;
+  if (!credentialsOf) return [];
+  const settings = settingsOf(connection);
+  try {
+    const { user, password } = credentialsOf(settings);
+    const isUsed = (name: 'username' | 'password', used: string): boolean =>
+      [used, ''].includes(settings[name]) ||
+      (settings.connectionUrl.includes(`{{${name}}}`) && used.includes(settings[name]));
+    return [...(isUsed('username', user) ? [] : ['username']), ...(isUsed('password', password) ? [] : ['password'])];
+  } catch (error) {
+    if (error instanceof DatabaseFailure) throw badRequest(`error creating database object: ${error.message}`);
+    throw error;
+  }
+}
+
 /** For root rotation. @throws RequestError where the connection has no user of its own, or no password */
-export function rootUserOf({ details }: Pick<Connection, 'details'>): {
+export function rootUserOf(connection: Connection): {
   readonly username: string;
   readonly password: string;
 } {
+  const { details } = connection;
   const { username = '', password = '' } = details;
   for (const [field, value] of Object.entries({ username, password }))
     if (value === '') throw badRequest(`unable to rotate root credentials: no ${field} in configuration`);
   if (details.connection_url !== undefined && !details.connection_url.includes('{{password}}'))
     throw badRequest('unable to rotate root credentials: connection_url has no {{password}} template');
+  const [unused] = unusedCredentialsOf(connection);
+  if (unused) throw badRequest(`unable to rotate root credentials: connection_url does not log in with {{${unused}}}`);
   return { username, password };
 }

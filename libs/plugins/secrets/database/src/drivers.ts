@@ -6,9 +6,10 @@ import { withoutUrlPassword } from './driver/url-credentials.ts';
 import { bundledTls } from './influxdb/pem-bundle.ts';
 import type { PemFields } from './influxdb/pem-bundle.ts';
 import * as mongodb from './mongodb/deployment.ts';
-import { creationOf } from './mongodb/statements.ts';
+import { checkStatements as checkMongodbStatements, creationOf } from './mongodb/statements.ts';
 import * as mssqlString from './mssql/connection-string.ts';
 import * as mssql from './mssql/data-source.ts';
+import { checkPlaceholders } from './mssql/fill-statement.ts';
 import * as mysql from './mysql/data-source.ts';
 import { withoutPassword } from './postgresql/connection-string.ts';
 import { connectionTarget } from './postgresql/connection-target.ts';
@@ -44,6 +45,8 @@ export interface DriverType {
   readonly withoutPassword: (connectionUrl: string) => string;
   /** The user that the connection logs in as, and the server. @throws DatabaseFailure `settings` */
   readonly loginOf: (settings: ConnectionSettings) => Login;
+  /** The login's credentials, where only placeholders apply the stored ones. @throws DatabaseFailure `settings` */
+  readonly credentialsOf?: (settings: ConnectionSettings) => { readonly user: string; readonly password: string };
   /** Whether the stored password could get to somebody else. @throws DatabaseFailure `settings` */
   readonly leadsElsewhere: (before: ConnectionSettings, after: ConnectionSettings) => boolean;
   /** About parameters of `connection_url` that have no effect. @throws DatabaseFailure `settings` */
@@ -52,6 +55,8 @@ export interface DriverType {
   readonly unusedFields: readonly string[];
   /** How many statements of a field the driver runs, if not all. */
   readonly statementsMax?: Readonly<Record<string, 0 | 1>>;
+  /** Finds what is wrong with the statements of a field before they run. @throws DatabaseFailure `settings` */
+  readonly checkStatements?: (field: string, statements: readonly string[]) => void;
   /** Where users belong to a database: the one that creation statements name. @throws DatabaseFailure `settings` */
   readonly databaseOf?: (statements: readonly string[]) => string;
   /** Client libraries are loaded when the first connection of their kind is used. */
@@ -196,7 +201,12 @@ export const DRIVERS: readonly DriverType[] = [
       const { user, seeds } = mongodb.deploymentOf(settings);
       return { user, server: JSON.stringify(seeds) };
     },
+    credentialsOf: (settings) => {
+      const { user, password, mechanism } = mongodb.deploymentOf(settings);
+      return { user, password: mechanism === mongodb.X509 ? '' : password };
+    },
     leadsElsewhere: mongodb.leadsElsewhere,
+    checkStatements: checkMongodbStatements,
     unusedFields: [...HOST_FIELDS, 'tls_min_version', 'password_authentication', 'contained_db'],
     warningsOf: (settings) => mongodb.deploymentOf(settings).warnings,
     statementsMax: {
@@ -224,7 +234,9 @@ export const DRIVERS: readonly DriverType[] = [
       const { user, host, port, instance, database } = mssql.dataSource(settings);
       return { user, server: JSON.stringify([host, port ?? instance, settings.isContained ? database : '']) };
     },
+    credentialsOf: mssql.dataSource,
     leadsElsewhere: mssql.leadsElsewhere,
+    checkStatements: checkPlaceholders,
     unusedFields: [
       ...[...HOST_FIELDS, 'connect_timeout', 'password_authentication', 'write_concern'],
       ...['tls_certificate', 'private_key', 'tls_certificate_key'],

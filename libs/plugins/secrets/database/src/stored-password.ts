@@ -43,8 +43,8 @@ export async function keepRolePasswordsHere(
 }
 
 /** A connection_url without the placeholder brings credentials of its own. Drivers with a host have no URL. */
-function usesPassword({ external, details: { host, connection_url: url = '' } }: Connection): boolean {
-  return external !== undefined || Boolean(host) || url.includes('{{password}}');
+function usesPassword({ details: { host, connection_url: url = '' } }: Connection): boolean {
+  return Boolean(host) || url.includes('{{password}}');
 }
 
 function leadsElsewhere(before: Connection, after: Connection): boolean {

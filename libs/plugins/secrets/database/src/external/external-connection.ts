@@ -3,6 +3,7 @@ import { badRequest } from '@coffer/sdk';
 import type { JsonObject } from '@coffer/sdk';
 import type { Connection } from '../connection.ts';
 import type { ExternalSettings } from './external.driver.ts';
+import { secretsIn, withoutSecretSettings } from './secret-settings.ts';
 
 /** The details of such a connection are the plugin's configuration, with any names and types. */
 const configOf = ({ details }: Pick<Connection, 'details'>): JsonObject => details as JsonObject;
@@ -13,24 +14,8 @@ export function externalSettingsOf(connection: Connection): ExternalSettings | u
   return external && { name, version: external.version, config: configOf(connection), verifies, nextPassword };
 }
 
-/** Only the plugin knows which of its settings are secret, and it does not say: so this goes by their names. */
-const SECRET_NAME = /password$|secret|token$|private_key|certificate_key|credentials|service_account_json|^pem_/i;
-
 /** The configuration as it may be read. */
-export function shownConfig(connection: Connection): JsonObject {
-  const shown = Object.entries(configOf(connection)).filter(([name]) => !SECRET_NAME.test(name));
-  const url = configOf(connection).connection_url;
-  return { ...Object.fromEntries(shown), ...(typeof url === 'string' && { connection_url: withoutPassword(url) }) };
-}
-
-/** For `user:password@host`, with or without a scheme, and for `password=…`. */
-function withoutPassword(url: string): string {
-  const hide = (all: string, before: string, password: string): string =>
-    password === '{{password}}' ? all : `${before}xxxxx`;
-  return url
-    .replace(/^((?:[\w+.-]+:\/\/)?[^:@/]*:(?!\/\/))(.*)(?=@)/s, hide)
-    .replace(/\b((?:password|pwd)=)('[^']*'|[^;&\s]*)/gi, hide);
-}
+export const shownConfig = (connection: Connection): JsonObject => withoutSecretSettings(configOf(connection));
 
 /** Settings that do not decide which server gets the password. */
 const HARMLESS = /^(password|username_template|max_\w+|\w+_timeout)$/;
@@ -58,6 +43,23 @@ export function externalLeadsElsewhere(before: Connection, after: Connection): b
       ]),
     );
   return before.pluginName !== after.pluginName || !isDeepStrictEqual(textsOf(before), textsOf(after));
+}
+
+/**
+ * Keeps stored secrets from callers who may change a connection, and could have them sent to a server of their own.
+ *
+ * @param sent the fields of the request
+ * @throws RequestError unless each setting with a secret is among them
+ */
+export function keepSecretsHere(before: Connection, after: Connection, sent: JsonObject): void {
+  if (!externalLeadsElsewhere(before, after)) return;
+  const missing = Object.entries(configOf(before))
+    .filter(([name, value]) => (sent[name] ?? null) === null && secretsIn({ [name]: value }).length > 0)
+    .map(([name]) => name);
+  if (missing.length === 0) return;
+  throw badRequest(
+    `${missing.sort().join(', ')} must be sent again when another setting changes, since that may be an address. Send an empty value to remove a secret. After rotate-root, set a new password in the database, and send that`,
+  );
 }
 
 /** Built-in drivers and plugins differ in the types of their settings. @throws RequestError */

@@ -8,6 +8,7 @@ import type {
   UserToDelete,
 } from '../driver/database-driver.ts';
 import { withoutSecrets } from '../driver/without-secrets.ts';
+import { secretsIn } from './secret-settings.ts';
 
 /** What an external plugin is opened with. */
 export interface ExternalSettings {
@@ -135,8 +136,8 @@ export class ExternalDriver implements DatabaseDriver {
   #failure(kind: FailureKind, error: unknown, lead = ''): DatabaseFailure {
     if (error instanceof DatabaseFailure) return error;
     const { config, nextPassword } = this.#settings;
-    const passwords = [config.password, nextPassword].filter((each) => typeof each === 'string');
+    const secrets = [...secretsIn(config), nextPassword].filter((each) => typeof each === 'string');
     const message = error instanceof Error ? error.message : 'unknown error';
-    return new DatabaseFailure(kind, lead + withoutSecrets(message, passwords));
+    return new DatabaseFailure(kind, lead + withoutSecrets(message, secrets));
   }
 }

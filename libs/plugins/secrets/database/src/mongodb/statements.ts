@@ -33,9 +33,12 @@ export function creationOf([statement = '']: readonly string[]): { database: str
   return { database: databaseName(field, db) ?? DEFAULT_DATABASE, options: { ...others, roles: granted } };
 }
 
-/** The databases that revocation statements name. @throws DatabaseFailure `settings` */
-export const databasesToRevoke = (statements: readonly string[]): readonly string[] =>
-  statements.flatMap(
-    (statement) =>
-      databaseName('revocation_statements', parseObject('revocation_statements', statement, KEYS).db) ?? [],
-  );
+/** The databases that revocation or rollback statements name. @throws DatabaseFailure `settings` */
+export const databasesToRevoke = (statements: readonly string[], field = 'revocation_statements'): readonly string[] =>
+  statements.flatMap((statement) => databaseName(field, parseObject(field, statement, KEYS).db) ?? []);
+
+/** See `DriverType.checkStatements`. */
+export function checkStatements(field: string, statements: readonly string[]): void {
+  if (field === 'creation_statements') creationOf(statements);
+  else databasesToRevoke(statements, field);
+}

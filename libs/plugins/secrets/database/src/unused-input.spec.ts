@@ -1,0 +1,50 @@
+import { openEngine } from '@coffer/testing';
+import type { OpenEngine } from '@coffer/testing';
+import { DatabaseEngine } from './database.engine.ts';
+
+let engine: OpenEngine;
+beforeEach(async () => {
+  engine = await openEngine(new DatabaseEngine());
+});
+afterEach(() => engine.close());
+
+async function connect(type: string, url: string, more = {}): Promise<string> {
+  const connection = { plugin_name: `${type}-database-plugin`, connection_url: url, verify_connection: false };
+  const response = await engine.update('config/db', { ...connection, username: 'root', password: 'pw', ...more });
+  return response?.warnings?.join('\n') ?? '';
+}
+
+describe.each([
+  ['mongodb', 'mongodb://'],
+  ['mssql', 'sqlserver://'],
+])('the credentials of a %s connection', (type, scheme) => {
+  it.each([
+    ['', ['username', 'password']],
+    ['other:literal@', ['username', 'password']],
+    ['other:{{password}}@', ['username']],
+    ['{{username}}@', ['password']],
+  ])('cause a warning, and are not rotated, with "%s" before the host', async (login, unused) => {
+    const url = `${scheme}${login}127.0.0.1:1`;
+    expect((await connect(type, url)).match(/^\w+(?= has no effect)/gm)).toEqual(unused);
+    await expect(engine.update('rotate-root/db', {})).rejects.toThrow('unable to rotate root credentials');
+    await expect(connect(type, url, { rotation_period: '1h' })).rejects.toThrow('unable to rotate root credentials');
+  });
+
+  it.each(['{{username}}', 'root', '{{username}}%40server'])('are used with the user %s', async (user) => {
+    expect(await connect(type, `${scheme}${user}:{{password}}@127.0.0.1:1`, { rotation_period: '1h' })).toBe('');
+  });
+});
+
+it.each([
+  ['mongodb', { creation_statements: '{"roles":["read"],"database":"a"}' }, /unknown key "database"/],
+  ['mongodb', { creation_statements: '{"roles":[{"role":"read","dbs":"a"}]}' }, /unknown key "dbs"/],
+  ['mongodb', { revocation_statements: '{"database":"a"}' }, /^revocation_statements: unknown key "database"/],
+  ['mongodb', { creation_statements: '{"roles":["read"]}', revocation_statements: '{"db":"a"}' }, /^$/],
+  ['mssql', { creation_statements: "CREATE LOGIN [{{name}}] WITH PASSWORD = '{{pasword}}'" }, /pasword}} is not/],
+  ['mssql', { revocation_statements: 'DROP LOGIN [{{user}}]' }, /^revocation_statements: {{user}} is not/],
+  ['mssql', { creation_statements: "CREATE LOGIN [{{name}}] WITH PASSWORD = '{{password}}'" }, /^$/],
+])('writing a %s role with %j warns of %s', async (type, statements, expected) => {
+  await connect(type, type === 'mssql' ? 'sqlserver://127.0.0.1:1' : 'mongodb://127.0.0.1:1');
+  const response = await engine.update('roles/app', { db_name: 'db', ...statements });
+  expect(response?.warnings?.join() ?? '').toMatch(expected);
+});
