@@ -217,7 +217,8 @@ const versions = conversation(async (t) => {
   await t.note('GET', 'sys/plugins/catalog', undefined, { pick: ours });
   await t.note('POST', 'sys/mounts/unversioned', { type: 'app' });
   await running('unversioned');
-  await t.note('DELETE', 'sys/plugins/catalog/secret/app');
+  // Only Coffer warns that the plugin is in use.
+  await t.send('DELETE', 'sys/plugins/catalog/secret/app');
   await running('unversioned');
   await t.note('DELETE', 'sys/mounts/unversioned');
 });

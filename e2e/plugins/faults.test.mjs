@@ -190,6 +190,37 @@ describe('external plugins', { skip: skipWithoutGo }, () => {
     assert.equal(readFileSync(journal, 'utf8'), 'keyed\nslow\n');
   });
 
+  describe('concurrent writes', () => {
+    const tokenThatMay = async (capability) => {
+      const policy = `path "steady/items/*" { capabilities = ["${capability}"] }`;
+      await must(server, 'PUT', `sys/policies/acl/${capability}`, { policy });
+      return (await must(server, 'POST', 'auth/token/create', { policies: [capability] })).auth.client_token;
+    };
+    const writes = (path, token) =>
+      Promise.all(Array.from({ length: 20 }, (_, index) => ask('POST', path, { index }, { token })));
+
+    it('of a token that may only create: one succeeds', async () => {
+      const statuses = (await writes('steady/items/first', await tokenThatMay('create'))).map(({ status }) => status);
+      assert.deepEqual(statuses.toSorted(), [200, ...Array(19).fill(403)]);
+      assert.equal((await must(server, 'GET', 'steady/items/first')).data.index, statuses.indexOf(200));
+    });
+
+    it('of a token that may only update: none restores a deleted entry', async () => {
+      const token = await tokenThatMay('update');
+      await must(server, 'POST', 'steady/items/deleted', { a: 1 });
+      const update = () => ask('POST', 'steady/items/deleted', { a: 2 }, { token });
+      const updates = Array.from({ length: 10 }, () => update().then(update).then(update));
+      await update();
+      await Promise.all([...updates, must(server, 'DELETE', 'steady/items/deleted')]);
+      assert.equal((await ask('GET', 'steady/items/deleted')).status, 404);
+    });
+
+    it('of a token that may do both: the plugin gets one create', async () => {
+      const operations = (await writes('steady/items/both', server.token)).map(({ body }) => body.data.operation);
+      assert.deepEqual(operations.toSorted(), ['create', ...Array(19).fill('update')]);
+    });
+  });
+
   it('a secret whose lease cannot be stored is revoked', async () => {
     await must(server, 'POST', 'sys/quotas/lease-count/one', { path: 'steady/', max_leases: 1 });
     await must(server, 'POST', 'steady/pass', { holder: 'first' });
@@ -256,12 +287,52 @@ describe('external plugins', { skip: skipWithoutGo }, () => {
     assert.notEqual(pid, await pidOf('shared'));
     await must(server, 'POST', 'sys/plugins/reload/secret/shared', {});
     assert.notEqual(await pidOf('team/app'), pid);
+  });
+
+  it('a mount moves only to a namespace that may use its plugin', async () => {
     await mount('moving');
-    await must(server, 'POST', 'sys/remount', { from: 'moving', to: 'team/moved' });
-    await eventually('it has moved', async () => (await ask('GET', 'team/sys/mounts/moved')).status === 200);
-    assert.match(await errorOf('GET', 'team/moved/echo'), /^500 .*is not running/);
+    const move = { from: 'moving', to: 'team/moved' };
+    assert.match(await errorOf('POST', 'sys/remount', move), /^400 .*allowed_namespaces/);
+    await must(server, 'GET', 'moving/echo');
+    await register(server, directory, 'secret', 'moving', 'secrets', { allowed_namespaces: 'team' });
+    await must(server, 'POST', 'sys/remount', move);
+    await eventually('it has moved', async () => (await ask('GET', 'team/moved/echo')).status === 200);
+  });
+
+  it('withdrawing a namespace stops its mounts and connections, and no others', async () => {
+    await register(server, directory, 'database', 'file', 'database', { allowed_namespaces: '*' });
+    const file = join(directory, 'withdrawn');
+    await must(server, 'POST', 'team/db/config/a', { plugin_name: 'file', allowed_roles: '*', file });
+    await must(server, 'POST', 'team/db/roles/app', { db_name: 'a' });
+    await must(server, 'GET', 'team/db/creds/app');
+    const [ofTeam, ofRoot] = [await pidOf('team/app'), await pidOf('shared')];
+    const { warnings } = await register(server, directory, 'secret', 'shared', 'secrets');
+    assert.equal(processesOf(directory).includes(ofTeam), false);
+    assert.match(warnings.join(), /no longer includes team\//);
+    assert.match(await errorOf('GET', 'team/app/echo'), /^500 .*is not running/);
+    assert.equal(await pidOf('shared'), ofRoot);
     const { paths } = await must(server, 'GET', 'team/sys/internal/specs/openapi');
-    assert.deepEqual(['/app/about' in paths, '/moved/about' in paths], [true, false]);
+    assert.deepEqual(['/app/about' in paths, '/moved/about' in paths], [false, true]);
+    await register(server, directory, 'database', 'file', 'database', { allowed_namespaces: 'other' });
+    assert.match(await errorOf('GET', 'team/db/creds/app'), /allowed_namespaces/);
+    await register(server, directory, 'secret', 'shared', 'secrets', { allowed_namespaces: 'team' });
+    await must(server, 'POST', 'sys/plugins/reload/secret/shared', {});
+    await must(server, 'GET', 'team/app/echo');
+  });
+
+  it('removing a pin that downgrades a mount warns, as does deregistering a plugin in use', async () => {
+    const warningsOf = async (path) => (await must(server, 'DELETE', `sys/plugins/${path}`))?.warnings?.join() ?? '';
+    await mount('aging', 'secrets', { version: 'v1.0.0' });
+    for (const version of ['v2.0.0', 'v3.0.0'])
+      await register(server, directory, 'secret', 'aging', 'secrets', { version });
+    await must(server, 'POST', 'sys/plugins/pins/secret/aging', { version: 'v2.0.0' });
+    await must(server, 'POST', 'sys/plugins/reload/secret/aging', {});
+    assert.match(await warningsOf('pins/secret/aging'), /downgraded .*aging\/ \(v2.0.0 to v1.0.0\)/);
+    assert.equal(await warningsOf('pins/secret/aging'), '');
+    assert.equal(await warningsOf('catalog/secret/aging?version=v3.0.0'), '');
+    assert.match(await warningsOf('catalog/secret/aging?version=v1.0.0'), /in use by aging\//);
+    assert.match(await warningsOf('catalog/moving'), /in use by team\/moved\//);
+    assert.match(await warningsOf('catalog/database/file'), /connections/);
   });
 
   it('a database plugin that was killed is started again', async () => {
@@ -271,6 +342,8 @@ describe('external plugins', { skip: skipWithoutGo }, () => {
     const file = join(directory, 'lines');
     await must(server, 'POST', 'db/config/main', { plugin_name: 'lines', allowed_roles: '*', file, ...secrets });
     assert.doesNotMatch(JSON.stringify(await must(server, 'GET', 'db/config/main')), /hunter2/);
+    const moved = { file: `${file}.other`, password: 'another' };
+    assert.match(await errorOf('POST', 'db/config/main', moved), /^400 api_token, connection_url must be sent again/);
     await must(server, 'POST', 'db/roles/app', { db_name: 'main' });
     const { lease_id } = await must(server, 'GET', 'db/creds/app');
     const pid = Number(

@@ -29,6 +29,13 @@ export interface CoreRequestContext extends RequestContext {
   readonly acl?: Acl | undefined;
   /** See `reauthorize`; undefined where no client asks. */
   readonly reauthorize?: () => Promise<Authorized>;
+  /**
+   * Repeats the existence check for a caller who may only create or only update. For a handler that writes outside of
+   * the transaction.
+   *
+   * @throws RequestError `permission-denied`
+   */
+  readonly confirmWrite?: () => Promise<void>;
   /** Has a request done that was held until others approved it; its answer takes the place of this one. */
   readonly release?: (held: HeldRequest) => void;
   /**

@@ -81,6 +81,8 @@ export interface ExternalPlugins {
    * may not use the plugin
    */
   select(kind: 'secret' | 'auth', name: string, version: string, namespace: NamespaceRef): Promise<string | undefined>;
+  /** @throws RequestError `bad-request` where the mount's plugin may not run in that namespace */
+  checkMove(entry: MountEntry, to: NamespaceRef): Promise<void>;
   /** Loads the plugin host at the first call. */
   mountType(kind: 'secret' | 'auth'): Promise<MountType>;
   /** @param entry of the mount that uses them */

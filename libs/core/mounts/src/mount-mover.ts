@@ -2,7 +2,7 @@ import { prefixOf } from '@coffer/core-api';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
-import type { BuiltInMount, MountEntry, MoveEnd, ParsingReader } from '@coffer/core-api';
+import type { BuiltInMount, ExternalPlugins, MountEntry, MoveEnd, ParsingReader } from '@coffer/core-api';
 import type { Transactor } from '@coffer/storage';
 import { MountMoves } from './mount-moves.ts';
 import type { MoveRecord } from './mount-moves.ts';
@@ -15,6 +15,7 @@ export interface MountMoverDeps {
   readonly random: Random;
   readonly log: Log;
   readonly builtIn: readonly BuiltInMount[];
+  readonly externalPlugins?: ExternalPlugins;
   readonly list: (table: MountEntry['table'], namespace: NamespaceRef) => readonly MountEntry[];
   readonly entry: (uuid: string) => MountEntry | undefined;
   /** Changes an entry in a turn of the tables, unless `check` throws then. */
@@ -62,6 +63,7 @@ export class MountMover {
       throw badRequest(`no matching mount at "${prefixOf({ table: from.table, path: cleanMountPath(from.path) })}"`);
     if (from.table !== to.table) throw badRequest('cannot move between secrets engines and auth methods');
     refuseOverlap(list(to.table, to.namespace), target);
+    await this.#deps.externalPlugins?.checkMove(source, to.namespace);
     const record: MoveRecord = {
       id: random.uuid(),
       sourceMount: from.namespace.path + prefixOf(source),

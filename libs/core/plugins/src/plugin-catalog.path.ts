@@ -1,6 +1,7 @@
 import { isBuiltInVersion, runningVersion } from '@coffer/core-api';
 import { ROOT_NAMESPACE, RequestError, badRequest, definePath, failedWith, field } from '@coffer/sdk';
 import type { FieldValues, RequestContext, Response } from '@coffer/sdk';
+import { deregistrationWarnings, withdrawalWarnings } from './catalog-warnings.ts';
 import { PLUGIN_KINDS, catalogView, findVersion, isAllowedIn, isPluginKind } from './catalog.ts';
 import { putRegistration, readEntries, readEntry, writeEntry } from './catalog.ts';
 import type { PluginKind } from './catalog.ts';
@@ -58,20 +59,35 @@ async function register(
   name: string,
   fields: FieldValues<typeof registrationFields>,
   context: RequestContext,
-): Promise<undefined> {
+): Promise<Response | undefined> {
   requireRootNamespace(context);
   const { kind, registration } = await checkRegistration(service, wantedKind, name, fields);
-  await putRegistration(catalogView(context), kind, name, registration);
+  const view = catalogView(context);
+  const before = findVersion(await readEntry(view, kind, name), registration.version);
+  await putRegistration(view, kind, name, registration);
+  const warnings = withdrawalWarnings(before, registration);
+  if (warnings.length === 0) return undefined;
+  return { warnings, afterCommit: () => service.stopDisallowed({ ...registration, kind, name }) };
 }
 
-async function deregister(kind: PluginKind, name: string, sent: string, context: RequestContext): Promise<undefined> {
+async function deregister(
+  service: PluginService,
+  kinds: readonly PluginKind[],
+  { name, version }: { readonly name: string; readonly version: string },
+  context: RequestContext,
+): Promise<Response | undefined> {
   requireRootNamespace(context);
   const view = catalogView(context);
-  const entry = await readEntry(view, kind, name);
-  const found = findVersion(entry, canonicalVersion(sent));
-  if (!found) return;
-  if (found.version === entry.pinned) throw failedWith('cannot delete a pinned version');
-  writeEntry(view, kind, name, { ...entry, versions: entry.versions.filter((each) => each !== found) });
+  const warnings: string[] = [];
+  for (const kind of kinds) {
+    const entry = await readEntry(view, kind, name);
+    const found = findVersion(entry, canonicalVersion(version));
+    if (!found) continue;
+    if (found.version === entry.pinned) throw failedWith('cannot delete a pinned version');
+    writeEntry(view, kind, name, { ...entry, versions: entry.versions.filter((each) => each !== found) });
+    warnings.push(...deregistrationWarnings(service, { kind, name, entry }, found.version));
+  }
+  return warnings.length > 0 ? { warnings } : undefined;
 }
 
 const catalogPath = definePath('plugins/catalog', {
@@ -105,9 +121,8 @@ const typePath = definePath('plugins/catalog/:type', {
   },
   delete: {
     summary: 'Deregister the plugins of this name, of any type',
-    handler: async (_: PluginService, { type: name, version }, context): Promise<undefined> => {
-      for (const kind of PLUGIN_KINDS) await deregister(kind, name, version, context);
-    },
+    handler: (service: PluginService, { type: name, version }, context) =>
+      deregister(service, PLUGIN_KINDS, { name, version }, context),
   },
   list: {
     summary: 'List plugins of a type',
@@ -166,8 +181,8 @@ const pluginPath = definePath('plugins/catalog/:type/:name', {
   },
   delete: {
     summary: 'Deregister a plugin; its mounts run until they are restarted',
-    handler: (_: PluginService, { type, name, version }, context) =>
-      isPluginKind(type) ? deregister(type, name, version, context) : undefined,
+    handler: (service: PluginService, fields, context) =>
+      isPluginKind(fields.type) ? deregister(service, [fields.type], fields, context) : undefined,
   },
 });
 

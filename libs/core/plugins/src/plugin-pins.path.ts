@@ -1,6 +1,7 @@
 import { isBuiltInVersion } from '@coffer/core-api';
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { RequestContext, Response } from '@coffer/sdk';
+import { unpinWarnings } from './catalog-warnings.ts';
 import { PLUGIN_KINDS, catalogView, findVersion, isAllowedIn, readEntries, readEntry, writeEntry } from './catalog.ts';
 import type { CatalogEntry } from './catalog.ts';
 import { kindOf, pluginFields, requireRootNamespace } from './plugin-catalog.path.ts';
@@ -60,12 +61,14 @@ const pinPath = definePath('plugins/pins/:type/:name', {
   },
   delete: {
     summary: 'Remove the pin, if there is one',
-    handler: async (_: PluginService, { type, name }, context): Promise<Response> => {
+    handler: async (service: PluginService, { type, name }, context): Promise<Response> => {
       const kind = kindOf(type);
       requireRootNamespace(context);
       const view = catalogView(context);
-      const { pinned, versions } = await readEntry(view, kind, name);
-      if (pinned !== undefined) writeEntry(view, kind, name, { versions });
+      const entry = await readEntry(view, kind, name);
+      if (entry.pinned === undefined) return { status: 200 };
+      writeEntry(view, kind, name, { versions: entry.versions });
+      for (const warning of unpinWarnings(service, { kind, name, entry })) context.warn(warning);
       return { status: 200 };
     },
   },

@@ -2,6 +2,7 @@ import { heldError, isHeld } from '@coffer/core-api';
 import type { ExternalPlugins, MountEntry, MountType, PartContext } from '@coffer/core-api';
 import type { DatabasePlugins, NamespaceRef } from '@coffer/sdk';
 import { Catalog, DATABASE_KIND } from './catalog.ts';
+import type { ChosenPlugin } from './catalog.ts';
 import type { HostDeps } from './host/host-deps.ts';
 import type { PluginHost } from './host/plugin-host.ts';
 import { registerDirectory } from './register-directory.ts';
@@ -33,6 +34,10 @@ export class PluginService implements ExternalPlugins {
     return this.catalog.select(kind, name, version, namespace);
   }
 
+  async checkMove({ external, table, type, pluginVersion, namespace }: MountEntry, to: NamespaceRef): Promise<void> {
+    if (external && namespace.id !== to.id) await this.catalog.resolve(table, type, pluginVersion, to);
+  }
+
   async mountType(kind: 'secret' | 'auth'): Promise<MountType> {
     return (await this.host()).mountTypes[kind];
   }
@@ -50,6 +55,11 @@ export class PluginService implements ExternalPlugins {
   /** Connections get a new process at their next use. @param namespace left out for all */
   reloadDatabases(name: string, namespace?: NamespaceRef): void {
     this.#host?.processes.retire(DATABASE_KIND, name, namespace);
+  }
+
+  /** See `ProcessPool.stopDisallowed`. */
+  async stopDisallowed(registered: ChosenPlugin): Promise<undefined> {
+    await this.#host?.processes.stopDisallowed(registered);
   }
 
   /** For a development server: registers every plugin in the plugin directory. @throws Error */

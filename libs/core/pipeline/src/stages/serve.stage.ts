@@ -49,6 +49,7 @@ export function contextFor(run: AtLeast<RoutedRun>, transaction: Transaction, wa
     caller: token && callerOf(run, token, mount),
     acl,
     reauthorize: () => reauthorize(run),
+    confirmWrite: () => refuseOtherWrite(run, contextFor(run, transaction, warnings)),
     release: (held) => {
       run.released = held;
     },

@@ -34,7 +34,10 @@ export class PluginHost {
   async probe(kind: PluginKind | undefined, name: string, registration: Registration): Promise<Reported> {
     const { clock, random } = this.#deps;
     const as = async (tried: PluginKind): Promise<Reported> =>
-      probe(await this.processes.acquire({ ...registration, kind: tried, name }, random.uuid()), clock);
+      probe(
+        await this.processes.acquire({ ...registration, kind: tried, name }, { id: random.uuid(), path: '' }),
+        clock,
+      );
     // A plugin exits at once where the environment is that of the other protocol.
     return kind ? as(kind) : as(DATABASE_KIND).catch(() => as('secret'));
   }
@@ -43,7 +46,7 @@ export class PluginHost {
   async openDatabase(name: string, version: string, entry: () => MountEntry): Promise<DatabasePlugin> {
     const { namespace } = entry();
     const plugin = await this.#deps.catalog.resolve(DATABASE_KIND, name, version, namespace);
-    const session = await this.processes.acquire(plugin, namespace.id);
+    const session = await this.processes.acquire(plugin, namespace);
     return new DatabaseSession(session, this.#deps, () => entry().namespace.id !== namespace.id);
   }
 }

@@ -6,6 +6,7 @@ import type { MountContext, Request } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import { Backend } from './backend.ts';
 import type { HostDeps } from './host-deps.ts';
+import { PathLocks } from './path-locks.ts';
 import { notActive } from './process-pool.ts';
 import type { ProcessPool, Session } from './process-pool.ts';
 
@@ -33,6 +34,7 @@ class StartFailure extends Error {
  */
 export class PluginMount {
   readonly context: MountContext;
+  readonly locks = new PathLocks();
   readonly #deps: HostDeps;
   readonly #processes: ProcessPool;
   #lead = AbortSignal.abort();
@@ -172,7 +174,7 @@ export class PluginMount {
     const { table, type, pluginVersion, namespace } = this.entry;
     const plugin = await this.#deps.catalog.resolve(table, type, pluginVersion, namespace);
     if (!this.leads) throw notActive();
-    return this.#processes.acquire(plugin, namespace.id);
+    return this.#processes.acquire(plugin, namespace);
   }
 
   async #start(session: Session, lead: AbortSignal): Promise<Running> {

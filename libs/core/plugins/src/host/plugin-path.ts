@@ -3,6 +3,7 @@ import { BACKEND, ERROR_TYPES } from '@coffer/plugin-protocol';
 import { RequestError, definePath } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import type { Backend } from './backend.ts';
+import type { LockMode } from './path-locks.ts';
 import { malformed, replyOf, requestErrorOf } from './plugin-errors.ts';
 import type { Reply } from './plugin-errors.ts';
 import { loginOf } from './plugin-login.ts';
@@ -21,7 +22,8 @@ export function pluginPath(kind: 'secret' | 'auth', access: Access): PathDeclara
     summary: 'Served by the plugin',
     // A read may write, too, and one process holds the plugin's locks.
     runs: 'active',
-    handler: (mount: PluginMount, fields: object, context: RequestContext) => handle(mount, access, fields, context),
+    handler: (mount: PluginMount, fields: object, context: RequestContext) =>
+      handleLocked(mount, access, fields, context),
   } as const;
   return definePath('', {
     fields: {},
@@ -44,25 +46,31 @@ export function pluginPath(kind: 'secret' | 'auth', access: Access): PathDeclara
   });
 }
 
-/**
- * By the typed fields, which are one object for the life of a request. A later check could find what the request itself
- * has written.
- */
-const existence = new WeakMap<object, Promise<boolean>>();
+/** `unchecked`: the path has no existence check. It is always updated, never created. */
+type Existence = 'present' | 'absent' | 'unchecked';
 
-/** A path without an existence check is always updated, never created. */
-function exists(mount: PluginMount, fields: object, context: RequestContext): Promise<boolean> {
-  const ask = async (backend: Backend, signal: AbortSignal): Promise<boolean> => {
+/** By the typed fields, which are one object for the life of a request. */
+const existence = new WeakMap<object, Promise<Existence>>();
+
+/** Requests that the plugin has got. A further check could find what the request itself has written. */
+const sent = new WeakSet<object>();
+
+function existenceOf(mount: PluginMount, fields: object, context: RequestContext): Promise<Existence> {
+  const check = async (backend: Backend, signal: AbortSignal): Promise<Existence> => {
     const request = clientRequest(mount.context, 'create', context);
     const reply = await backend.call(BACKEND.HandleExistenceCheck, { request }, signal);
-    if (reply.error?.type === ERROR_TYPES.unsupportedPath) return true;
+    if (reply.error?.type === ERROR_TYPES.unsupportedPath) return 'unchecked';
     if (reply.error) throw hidden(requestErrorOf(reply.error));
-    return !reply.checkFound || reply.exists;
+    if (!reply.checkFound) return 'unchecked';
+    return reply.exists ? 'present' : 'absent';
   };
   let known = existence.get(fields);
-  if (!known) existence.set(fields, (known = mount.useFor(context.request, ask)));
+  if (!known) existence.set(fields, (known = mount.useFor(context.request, check)));
   return known;
 }
+
+const exists = async (mount: PluginMount, fields: object, context: RequestContext): Promise<boolean> =>
+  (await existenceOf(mount, fields, context)) !== 'absent';
 
 /** The caller is not authorized yet, and learns only what is wrong with the request. */
 const hidden = (cause: RequestError): RequestError =>
@@ -78,6 +86,35 @@ async function operationOf(
   if (operation === 'head') return 'header';
   if (operation !== 'update' && operation !== 'create') return operation;
   return access === 'unauthenticated' || (await exists(mount, fields, context)) ? 'update' : 'create';
+}
+
+/** What changes whether an entry exists runs alone. Updates run together, since some paths serve many at once. */
+async function lockFor(mount: PluginMount, fields: object, context: RequestContext): Promise<LockMode | undefined> {
+  const { operation } = context.request;
+  if (operation === 'delete') return 'exclusive';
+  if (operation !== 'update' && operation !== 'create') return undefined;
+  const found = await existenceOf(mount, fields, context);
+  if (found === 'unchecked') return undefined;
+  return found === 'absent' ? 'exclusive' : 'shared';
+}
+
+/**
+ * A plugin's writes are not part of the request's transaction, so nothing conflicts if an entry comes or goes after the
+ * existence check. The check is therefore repeated under the path's lock, and the write authorized by its result.
+ */
+async function handleLocked(
+  mount: PluginMount,
+  access: Access,
+  fields: object,
+  context: RequestContext,
+): Promise<Response | undefined> {
+  const mode = access === 'unauthenticated' || sent.has(fields) ? undefined : await lockFor(mount, fields, context);
+  if (!mode) return handle(mount, access, fields, context);
+  return mount.locks.hold(context.relativePath, mode, async () => {
+    existence.delete(fields);
+    await coreContext(context).confirmWrite?.();
+    return handle(mount, access, fields, context);
+  });
 }
 
 interface Handled {
@@ -100,6 +137,7 @@ async function handle(
       if (accessAt(mount.entry.external, path) !== access)
         throw new RequestError('standby', `the plugin of ${mount.context.path()} has just changed; try again`);
       const request = clientRequest(mount.context, operation, context);
+      sent.add(fields);
       const handled = await backend.call(BACKEND.HandleRequest, { request }, signal);
       const reply = replyOf(handled, access === 'unauthenticated');
       if (!reply?.secret) return { reply };

@@ -3,7 +3,7 @@ import { MULTIPLEX_KEY } from '@coffer/plugin-protocol';
 import type { Method, Received, Sent } from '@coffer/plugin-protocol';
 import type { NamespaceRef } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
-import { DATABASE_KIND } from '../catalog.ts';
+import { DATABASE_KIND, isAllowedIn } from '../catalog.ts';
 import type { ChosenPlugin, PluginKind } from '../catalog.ts';
 import type { HostDeps, ProcessDeps } from './host-deps.ts';
 import { PluginProcess } from './plugin-process.ts';
@@ -26,7 +26,7 @@ interface Pooled {
   /** Equal where a process may be shared. */
   readonly key: string;
   readonly plugin: ChosenPlugin;
-  readonly namespaceId: string;
+  readonly namespace: NamespaceRef;
   readonly starting: Promise<PluginProcess>;
   /** Also those that wait for it to start. */
   sessions: number;
@@ -48,14 +48,14 @@ export class ProcessPool {
   }
 
   /** @throws StorageError `not-active`; Error that says why the process did not start */
-  async acquire(plugin: ChosenPlugin, namespaceId: string): Promise<Session> {
+  async acquire(plugin: ChosenPlugin, namespace: NamespaceRef): Promise<Session> {
     if (!this.#deps.isActive()) throw notActive();
     const { kind, name, version, command, args, env, sha256 } = plugin;
-    const key = JSON.stringify([namespaceId, kind, name, version, command, args, env, sha256]);
+    const key = JSON.stringify([namespace.id, kind, name, version, command, args, env, sha256]);
     const shared = this.#unshared.has(key)
       ? undefined
       : this.#pooled.values().find((each) => each.key === key && !each.isRetired);
-    const pooled = shared ?? this.#start(key, plugin, namespaceId);
+    const pooled = shared ?? this.#start(key, plugin, namespace);
     pooled.sessions++;
     const process = await pooled.starting;
     if (!process.isMultiplexed) this.#unshared.add(key);
@@ -63,15 +63,15 @@ export class ProcessPool {
     if (!shared || (process.isMultiplexed && process.isRunning)) return session;
     if (!process.isRunning) session.retire();
     await session.release();
-    return this.acquire(plugin, namespaceId);
+    return this.acquire(plugin, namespace);
   }
 
-  #start(key: string, plugin: ChosenPlugin, namespaceId: string): Pooled {
+  #start(key: string, plugin: ChosenPlugin, namespace: NamespaceRef): Pooled {
     const protocol = plugin.kind === DATABASE_KIND ? DATABASE_KIND : 'backend';
     const launch = { protocol, name: plugin.name, program: plugin, signal: this.#stopping.signal } as const;
     // It outlives the request and the mount that happen to need it first.
     const starting = workForCore(() => PluginProcess.start(this.#deps, launch));
-    const pooled: Pooled = { key, plugin, namespaceId, starting, sessions: 0, isRetired: false };
+    const pooled: Pooled = { key, plugin, namespace, starting, sessions: 0, isRetired: false };
     this.#pooled.add(pooled);
     const forget = (): void => void this.#pooled.delete(pooled);
     void starting.then(({ exited }) => exited.then(forget), forget);
@@ -101,7 +101,7 @@ export class ProcessPool {
   /** @param namespace left out for all */
   retire(kind: PluginKind, name: string, namespace?: NamespaceRef): void {
     for (const pooled of this.#pooled) {
-      const isInScope = !namespace || namespace.id === pooled.namespaceId;
+      const isInScope = !namespace || namespace.id === pooled.namespace.id;
       if (isInScope && pooled.plugin.kind === kind && pooled.plugin.name === name) pooled.isRetired = true;
     }
   }
@@ -110,7 +110,20 @@ export class ProcessPool {
   async stopAll(): Promise<void> {
     this.#stopping.abort(notActive());
     this.#stopping = new AbortController();
-    const stops = [...this.#pooled].map(async (pooled) => {
+    await this.#stop([...this.#pooled]);
+  }
+
+  /** Stops the processes of this version in the namespaces that it does not allow. Resolves as `stopAll`. */
+  stopDisallowed(registered: ChosenPlugin): Promise<void> {
+    const { kind, name, version } = registered;
+    const ofVersion = [...this.#pooled].filter(
+      ({ plugin }) => plugin.kind === kind && plugin.name === name && plugin.version === version,
+    );
+    return this.#stop(ofVersion.filter(({ namespace }) => !isAllowedIn(registered, namespace)));
+  }
+
+  async #stop(all: readonly Pooled[]): Promise<void> {
+    const stops = all.map(async (pooled) => {
       pooled.isRetired = true;
       await (await pooled.starting).stop();
     });

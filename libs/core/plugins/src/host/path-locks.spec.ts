@@ -1,0 +1,35 @@
+import { setImmediate } from 'node:timers/promises';
+import { PathLocks } from './path-locks.ts';
+import type { LockMode } from './path-locks.ts';
+
+it('grants shared locks together, exclusive ones alone, and all in order', async () => {
+  const locks = new PathLocks();
+  const running = new Map<string, () => void>();
+  const start = (name: string, mode: LockMode, path = 'a'): void =>
+    void locks.hold(path, mode, () => new Promise<void>((resolve) => running.set(name, resolve)));
+  const after = async (...names: string[]): Promise<string[]> => {
+    for (const name of names) {
+      running.get(name)?.();
+      running.delete(name);
+    }
+    await setImmediate();
+    return [...running.keys()].sort();
+  };
+  start('first', 'shared');
+  start('second', 'shared');
+  start('alone', 'exclusive', 'A/');
+  start('last', 'shared');
+  start('other', 'exclusive', 'b');
+  expect(await after()).toEqual(['first', 'other', 'second']);
+  expect(await after('first', 'other')).toEqual(['second']);
+  expect(await after('second')).toEqual(['alone']);
+  expect(await after('alone')).toEqual(['last']);
+});
+
+it('releases the lock of a holder that fails', async () => {
+  const locks = new PathLocks();
+  const failing = locks.hold('a', 'exclusive', () => Promise.reject(new Error('failed')));
+  const next = locks.hold('a', 'exclusive', () => Promise.resolve('served'));
+  await expect(failing).rejects.toThrow('failed');
+  expect(await next).toBe('served');
+});
