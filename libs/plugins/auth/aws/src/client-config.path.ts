@@ -61,6 +61,7 @@ export const clientConfigPath = definePath('config/client', {
           identity_token_audience: '',
           identity_token_ttl: 0,
           ...describeRootRotation(scheduleOf(found)),
+          ...(await rootRotation.describeStatus(view)),
           ...found.asSent,
         },
       };

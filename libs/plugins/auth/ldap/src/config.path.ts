@@ -49,6 +49,7 @@ export const configPath = definePath('config', {
         password_policy: config.search.password_policy,
         rotation_url: config.rotationUrl ?? '',
         ...describeRootRotation(scheduleOf(config)),
+        ...(await rootRotation.describeStatus(view)),
       };
       return { data, warnings: warningsOf(config) };
     },

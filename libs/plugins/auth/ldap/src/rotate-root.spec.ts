@@ -140,6 +140,27 @@ describe('rotate-root', () => {
       expect(await rotatesWithin(2 * HOUR_MS)).toBe(false);
     });
 
+    it('shows the next time, and the last error until a rotation succeeds', async () => {
+      engine = await open('dora', { bindpass, rotation_period: '1h' });
+      const shown = async () => (await engine.read('config'))?.data;
+      const due = new Date(engine.clock.nowMs() + HOUR_MS).toISOString();
+      expect(await shown()).toMatchObject({ next_vault_rotation: due });
+      const spy = jest.spyOn(Directory, 'connect').mockRejectedValue(new DirectoryError(200, 'unreachable'));
+      await pass([HOUR_MS]);
+      spy.mockRestore();
+      engines.push(await engine.standby());
+      expect((await engines.at(-1)?.read('config'))?.data).toMatchObject({
+        next_vault_rotation: due,
+        last_rotation_error: expect.stringContaining('unreachable') as unknown,
+        last_rotation_error_time: due,
+      });
+      expect(await rotatesWithin(...Array<number>(20).fill(30_000))).toBe(true);
+      expect(await shown()).not.toHaveProperty('last_rotation_error');
+      expect(Date.parse(String((await shown())?.next_vault_rotation))).toBeGreaterThan(engine.clock.nowMs());
+      await engine.update('config', { disable_automated_rotation: true });
+      expect(await shown()).not.toHaveProperty('next_vault_rotation');
+    });
+
     it('retries while the directory is unreachable, but only within the window', async () => {
       engine = await open('dora', { bindpass, rotation_schedule: '0 0 * * *', rotation_window: '1h' });
       const toMidnightMs = (): number => 24 * HOUR_MS - (engine.clock.nowMs() % (24 * HOUR_MS));
@@ -155,6 +176,7 @@ describe('rotate-root', () => {
       expect(await rotatesWithin(...tenMinutes)).toBe(true);
       await outage(2 * HOUR_MS);
       expect(await rotatesWithin(...tenMinutes)).toBe(false);
+      expect((await engine.read('config'))?.data?.last_rotation_error).toContain('unreachable');
       expect(await rotatesWithin(toMidnightMs())).toBe(true);
     });
 

@@ -66,6 +66,7 @@ export const rootPath = definePath('config/root', {
           sts_fallback_regions: found.stsFallbackRegions ?? [],
           ...describeIdentityToken(tokenSettingsOf(found)),
           ...describeRootRotation(found),
+          ...(await rootRotation.describeStatus(view)),
         },
       };
     },

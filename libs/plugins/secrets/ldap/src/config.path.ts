@@ -75,6 +75,7 @@ export const configPath = definePath('config', {
           schema: config.schema,
           credential_type: config.credentialType ?? 'password',
           ...describeRootRotation(config),
+          ...(await rootRotation.describeStatus(view)),
           skip_static_role_import_rotation: config.skipsImportRotation,
           ...(policy === '' ? {} : { password_policy: policy }),
           ...(config.passwordLength === 0 ? {} : { length: config.passwordLength }),

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { badRequest, defineTask, field } from '@coffer/sdk';
+import { RequestError, badRequest, defineTask, field, singleton } from '@coffer/sdk';
 import type {
   FieldValues,
   MountContext,
@@ -7,6 +7,7 @@ import type {
   RecordedIntent,
   RequestContext,
   StorageView,
+  TaskRun,
   TaskType,
 } from '@coffer/sdk';
 import { describeRotation, hasMissedWindow, nextRotationMs, rotationOf } from './rotation.ts';
@@ -74,9 +75,48 @@ export interface RootRotation<E, C> extends TaskType<E> {
    * @throws RequestError `bad-request` for a schedule without a credential
    */
   reschedule(engine: E, view: StorageView, before: C | undefined, after: C | undefined): Promise<void>;
+  /** For a read of the configuration: the next time and the last failure. Empty unless a rotation is scheduled. */
+  describeStatus(view: ReadableView): Promise<Readonly<Record<string, string>>>;
 }
 
 const NAME = 'config';
+
+/** Stored apart from the configuration, whose changes cancel a rotation in progress. */
+interface Status {
+  /** In the past while the rotation is retried. */
+  readonly dueMs: number;
+  /** Of the latest attempt, until one succeeds or the schedule changes. */
+  readonly failure?: { readonly message: string; readonly atMs: number } | undefined;
+}
+
+const statuses = singleton<Status>('root-rotation-status');
+
+async function describeStatus(view: ReadableView): Promise<Readonly<Record<string, string>>> {
+  const status = await statuses.get(view);
+  if (!status) return {};
+  const { dueMs, failure } = status;
+  return {
+    next_vault_rotation: new Date(dueMs).toISOString(),
+    ...(failure && {
+      last_rotation_error: failure.message,
+      last_rotation_error_time: new Date(failure.atMs).toISOString(),
+    }),
+  };
+}
+
+/** Logs its own errors: the caller throws that of the rotation. */
+async function recordFailure(mount: MountContext, error: unknown): Promise<void> {
+  // Only the messages of request errors are meant for clients.
+  const message = error instanceof RequestError ? error.message : 'the rotation failed; see the server log for details';
+  try {
+    await mount.transact(async (view) => {
+      const status = await statuses.get(view);
+      if (status) statuses.put(view, { ...status, failure: { message, atMs: mount.clock.nowMs() } });
+    });
+  } catch (cause) {
+    mount.log.warn('failed to store the error of a root credential rotation', { error: cause });
+  }
+}
 
 const activeRotation = (schedule: RootSchedule | undefined): Rotation | undefined =>
   schedule?.rotationIsDisabled ? undefined : schedule?.rootRotation;
@@ -88,33 +128,52 @@ const activeRotation = (schedule: RootSchedule | undefined): Rotation | undefine
 export function defineRootRotation<E extends { readonly mount: MountContext }, C extends RootSchedule>(
   spec: RootRotationSpec<E, C>,
 ): RootRotation<E, C> {
-  const scheduleNext = async (mount: MountContext, view: StorageView, rotation: Rotation | undefined): Promise<void> =>
-    rotation
-      ? task.at(mount, view, NAME, nextRotationMs(rotation, mount.clock.nowMs()))
-      : task.cancel(mount, view, NAME);
+  async function scheduleNext(
+    mount: MountContext,
+    view: StorageView,
+    rotation: Rotation | undefined,
+    failure?: Status['failure'],
+  ): Promise<void> {
+    if (!rotation) {
+      statuses.delete(view);
+      return task.cancel(mount, view, NAME);
+    }
+    const dueMs = nextRotationMs(rotation, mount.clock.nowMs());
+    statuses.put(view, { dueMs, failure });
+    return task.at(mount, view, NAME, dueMs);
+  }
+
+  async function rotate(engine: E, { dueMs, signal }: TaskRun): Promise<void> {
+    const { mount } = engine;
+    const rotation = activeRotation(await spec.configOf(mount.view));
+    if (!rotation) return;
+    const intents: RecordedIntent[] = [];
+    const outside: RotationContext['outside'] = (intent, work) =>
+      work(async (data) => void intents.push(await intent.record(mount, data)), signal);
+    const isLate = hasMissedWindow(rotation, dueMs, mount.clock.nowMs());
+    const store = isLate ? undefined : await spec.rotate(engine, { outside, signal });
+    await mount.transact(async (view) => {
+      if (store) await store(view);
+      for (const intent of intents) intent.settle(view);
+      const missed = { message: 'the rotation missed its window', atMs: mount.clock.nowMs() };
+      const failure = isLate ? ((await statuses.get(view))?.failure ?? missed) : undefined;
+      await scheduleNext(mount, view, activeRotation(await spec.configOf(view)), failure);
+    });
+    if (isLate) mount.log.warn('root credential rotation missed its window; waiting for the next scheduled time');
+    else mount.log.info('rotated the root credential');
+  }
 
   const task = defineTask('root-rotation', {
-    async run(engine: E, _name, { dueMs, signal }): Promise<void> {
-      const { mount } = engine;
-      const rotation = activeRotation(await spec.configOf(mount.view));
-      if (!rotation) return;
-      const intents: RecordedIntent[] = [];
-      const outside: RotationContext['outside'] = (intent, work) =>
-        work(async (data) => void intents.push(await intent.record(mount, data)), signal);
-      const isLate = hasMissedWindow(rotation, dueMs, mount.clock.nowMs());
-      const store = isLate ? undefined : await spec.rotate(engine, { outside, signal });
-      await mount.transact(async (view) => {
-        if (store) await store(view);
-        for (const intent of intents) intent.settle(view);
-        await scheduleNext(mount, view, activeRotation(await spec.configOf(view)));
-      });
-      if (isLate) mount.log.warn('root credential rotation missed its window; waiting for the next scheduled time');
-      else mount.log.info('rotated the root credential');
-    },
+    run: (engine: E, _name, run): Promise<void> =>
+      rotate(engine, run).catch(async (error: unknown) => {
+        await recordFailure(engine.mount, error);
+        throw error;
+      }),
   });
 
   return {
     ...task,
+    describeStatus,
     async reschedule({ mount }, view, before, after): Promise<void> {
       const rotation = activeRotation(after);
       if (after && rotation && !spec.hasCredential(after))
