@@ -18,6 +18,8 @@ export function azureCases(azure) {
   azure.add(`${VM}2`, { identity: { principalId: 'oid-web2' } });
   azure.add(`${SETS}/pool`, { identity: { principalId: 'oid-pool' } });
   azure.add(`${SETS}/flex`, { identity: { userAssignedIdentities: assigned({}) } });
+  azure.add(VM.replace(/web$/, 'flex_1a2b3c4d'), { properties: { virtualMachineScaleSet: { id: `${SETS}/flex` } } });
+  azure.add(VM.replace(/web$/, 'flex_plain'), { properties: {} });
   azure.add(SITE, { identity: { principalId: 'oid-site' } });
   azure.machine = {
     claims: { oid: 'oid-web', appid: 'app-web', xms_mirid: VM },
@@ -96,7 +98,7 @@ export function azureCases(azure) {
     [
       'a VM that is only named like a member of a scale set',
       { ...any, bound_scale_sets: 'flex' },
-      set('flex', { ...ofPod, xms_az_rid: VM.replace(/web$/, 'flex_1a2b3c4d') }),
+      set('flex', { ...ofShared, xms_az_rid: VM.replace(/web$/, 'flex_plain') }),
       'vault only',
     ],
     [

@@ -9,6 +9,7 @@ export * from './errors.ts';
 export * from './fields/field.ts';
 export * from './fields/header-name.ts';
 export * from './login.ts';
+export * from './login-bounds.ts';
 export * from './mount-event.ts';
 export * from './paths/path.ts';
 export * from './request.ts';

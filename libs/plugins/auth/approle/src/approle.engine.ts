@@ -1,10 +1,10 @@
-import { RequestError } from '@coffer/sdk';
-import type { EngineType, LoginAuth, LoginRenewal, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
+import { RequestError, requireSameBounds } from '@coffer/sdk';
+import type { EngineType, LoginRenewal, LoginToRenew, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { AppRole } from './approle.ts';
 import { importPath } from './import.path.ts';
 import { loginPath } from './login.path.ts';
-import { roles } from './role.ts';
+import { boundsOf, roles } from './role.ts';
 import { ownFieldPaths, roleIdPath, rolePath, rolesPath } from './roles.path.ts';
 import { secretIdPaths } from './secret-ids.path.ts';
 
@@ -27,10 +27,15 @@ export class AppRoleMethod implements EngineType<AppRole> {
   }
 
   /** @throws RequestError where the role is gone */
-  async renewLogin(_: AppRole, auth: Pick<LoginAuth, 'internal'>, { view }: RequestContext): Promise<LoginRenewal> {
+  async renewLogin(
+    _: AppRole,
+    auth: Pick<LoginToRenew, 'internal' | 'isWaiting'>,
+    { view }: RequestContext,
+  ): Promise<LoginRenewal> {
     const name = auth.internal?.role_name;
     const role = typeof name === 'string' ? await roles.get(view, name) : undefined;
     if (!role) throw new RequestError('bad-request', 'the role that issued the token no longer exists');
+    requireSameBounds(auth, boundsOf(role));
     return { parameters: role.parameters };
   }
 

@@ -34,6 +34,23 @@ describe('approle', () => {
     expect((await login(engine, id))?.login).toMatchObject({ policies: ['app'], metadata: { role_name: 'app' } });
   });
 
+  it('keeps bound_cidr_list beside an empty secret_id_bound_cidrs', async () => {
+    const engine = await withRole({ secret_id_bound_cidrs: '', bound_cidr_list: '10.1.0.0/16' });
+    await expect(login(engine, (await issue(engine)).id)).rejects.toMatchObject(REFUSAL);
+  });
+
+  it.each([{ secret_id_bound_cidrs: '10.1.0.0/16' }, { role_id: 'other' }])(
+    'ends a login that waits for MFA when its role gets %j',
+    async (change) => {
+      const engine = await withRole();
+      const response = await login(engine, (await issue(engine)).id);
+      expect(await engine.renewLogin(response, { isWaiting: true })).toBeDefined();
+      await engine.update('role/app', change);
+      await expect(engine.renewLogin(response, { isWaiting: true })).rejects.toThrow('log in again');
+      expect(await engine.renewLogin(response)).toBeDefined();
+    },
+  );
+
   it('tells alias and role that a login would have, without doing it', async () => {
     const engine = await withRole();
     const { view } = engine.mount;

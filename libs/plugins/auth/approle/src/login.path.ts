@@ -1,7 +1,17 @@
-import { RequestError, badRequest, commonCidrs, definePath, field, inCidrs, shortCidr } from '@coffer/sdk';
+import {
+  RequestError,
+  badRequest,
+  boundsDigest,
+  commonCidrs,
+  definePath,
+  field,
+  inCidrs,
+  shortCidr,
+} from '@coffer/sdk';
 import type { RequestContext, Response } from '@coffer/sdk';
 import type { AppRole } from './approle.ts';
 import { secretIds } from './role.ts';
+import { boundsOf } from './role.ts';
 import type { Role, SecretId } from './role.ts';
 
 /**
@@ -45,7 +55,7 @@ export const loginPath = definePath('login', {
           alias: { name: role.roleId, metadata: known },
           parameters: { ...parameters, boundCidrs },
           renewable: true,
-          internal: { role_name: role.name },
+          internal: { role_name: role.name, bounds: boundsDigest(boundsOf(role)) },
           refusal,
         },
       };

@@ -48,3 +48,6 @@ export const secretIds = collection<SecretId>('secret-id/');
 export const secretIdAccessors = collection<string>('accessor/');
 
 export const roleKey = foldName;
+
+/** What a role requires of a login. */
+export const boundsOf = (role: Role): unknown => [role.roleId, role.bindSecretId, role.secretIdBoundCidrs ?? []];

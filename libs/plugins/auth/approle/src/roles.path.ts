@@ -9,6 +9,7 @@ import {
   listPath,
   parseCidr,
   policyNames,
+  restrictionOf,
   tokenFields,
   warnOfMaxTtl,
 } from '@coffer/sdk';
@@ -87,7 +88,7 @@ function applyFields(engine: AppRole, fields: RoleFields, before: Role | undefin
   const name = roleKey(fields.role_name);
   if (fields.role_id === '') throw badRequest('invalid role_id: it cannot be empty; omit it to have one generated');
   const base = before ?? newRole(engine, name);
-  const cidrs = fields.secret_id_bound_cidrs ?? fields.bound_cidr_list;
+  const cidrs = restrictionOf(fields.secret_id_bound_cidrs, fields.bound_cidr_list);
   const role: Role = {
     ...base,
     roleId: fields.role_id ?? base.roleId,

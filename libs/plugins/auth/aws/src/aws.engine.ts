@@ -1,4 +1,4 @@
-import type { EngineType, LoginAuth, LoginRenewal, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
+import type { EngineType, LoginRenewal, LoginToRenew, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { accessListPaths } from './access-list.path.ts';
 import { AwsMount } from './aws-mount.ts';
@@ -55,7 +55,11 @@ export class AwsMethod implements EngineType<AwsMount> {
     return aws.tidyNowAndThen();
   }
 
-  renewLogin(aws: AwsMount, auth: Pick<LoginAuth, 'internal'>, context: RequestContext): Promise<LoginRenewal> {
+  renewLogin(
+    aws: AwsMount,
+    auth: Pick<LoginToRenew, 'internal' | 'isWaiting'>,
+    context: RequestContext,
+  ): Promise<LoginRenewal> {
     return renew(aws, auth, context);
   }
 

@@ -212,7 +212,9 @@ describe('logins with a signed request', () => {
     expect(await engine.renewLogin(answer)).toBeDefined();
     const other = await world.session(arnOf('role/web'), 'i-0123456789abcdef0');
     await expect(login(engine, { ...other, role: 'web' })).rejects.toThrow('failed to verify instance ID');
+    expect(await engine.renewLogin(answer, { isWaiting: true })).toBeDefined();
     await engine.update('role/web', { bound_ami_id: 'ami-other' });
+    await expect(engine.renewLogin(answer, { isWaiting: true })).rejects.toThrow('log in again');
     await expect(login(engine, { ...session, role: 'web' })).rejects.toThrow('AMI ID "ami-12c6146b"');
   });
 

@@ -1,6 +1,6 @@
 import type { Instance } from '@aws-sdk/client-ec2';
 import { formatDuration } from '@coffer/kernel';
-import { RequestError, badRequest, foldName, isAllowedFrom, policyNames } from '@coffer/sdk';
+import { RequestError, badRequest, boundsDigest, foldName, isAllowedFrom, policyNames } from '@coffer/sdk';
 import type { ReadableView, RequestContext, Response } from '@coffer/sdk';
 import { accessList, checkAgain } from './access-list.ts';
 import type { AwsMount } from './aws-mount.ts';
@@ -12,7 +12,7 @@ import { checkInstance, runningInstance } from './instance.ts';
 import type { InstancePlace } from './instance.ts';
 import { readRoleTag } from './role-tag.ts';
 import type { RoleTag } from './role-tag.ts';
-import { roles } from './role.ts';
+import { instanceRulesOf, roles } from './role.ts';
 import type { Role } from './role.ts';
 
 /** What renewals judge a login by. */
@@ -67,7 +67,7 @@ export async function loginByDocument(
       alias: { name: { role_id: role.id, instance_id: instanceId, image_id: amiId }[ec2Alias], metadata },
       parameters,
       renewable: true,
-      internal: { ...internal },
+      internal: { ...internal, bounds: boundsDigest(instanceRulesOf(role)) },
       refusal: () =>
         badRequest(`Error validating instance: instance ID "${instanceId}" does not belong to role "${name}"`),
     },

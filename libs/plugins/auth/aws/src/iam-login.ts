@@ -1,4 +1,4 @@
-import { RequestError, badRequest, foldName, isAllowedFrom } from '@coffer/sdk';
+import { RequestError, badRequest, boundsDigest, foldName, isAllowedFrom } from '@coffer/sdk';
 import type { RequestContext, Response } from '@coffer/sdk';
 import type { AwsMount } from './aws-mount.ts';
 import { isBound } from './bound-principals.ts';
@@ -6,7 +6,7 @@ import { NO_CLIENT_CONFIG, clientConfig } from './client-config.ts';
 import { DEFAULT_IDENTITY, chosenMetadata, identityConfig } from './identity-config.ts';
 import { checkInstance, runningInstance } from './instance.ts';
 import { canonicalArn, principalOf } from './principal.ts';
-import { roles } from './role.ts';
+import { instanceRulesOf, roles } from './role.ts';
 import { readSignedRequest } from './signed-request.ts';
 import type { SignedFields } from './signed-request.ts';
 
@@ -72,7 +72,7 @@ export async function loginBySignature(
       alias: { name: aliasNames[iamAlias], metadata },
       parameters,
       renewable: true,
-      internal: { ...internal },
+      internal: { ...internal, bounds: boundsDigest(instanceRulesOf(role)) },
       refusal,
     },
   };

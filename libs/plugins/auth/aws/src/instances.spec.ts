@@ -95,6 +95,10 @@ describe('logins of instances', () => {
     const answer = await login(engine, { nonce: 'mine' });
     expect(answer?.login).toMatchObject({ policies: ['db'], parameters: { maxTtlSeconds: 3600 } });
     expect((await engine.renewLogin(answer))?.parameters.maxTtlSeconds).toBe(3600);
+    expect(await engine.renewLogin(answer, { isWaiting: true })).toBeDefined();
+    await engine.update('role/web', { bound_region: 'eu-west-1' });
+    await expect(engine.renewLogin(answer, { isWaiting: true })).rejects.toThrow('log in again');
+    await engine.update('role/web', { bound_region: '' });
     await engine.update(`roletag-denylist/${Buffer.from(value).toString('base64')}`);
     expect(await engine.list('roletag-denylist')).toEqual([value]);
     await expect(login(engine, { nonce: 'mine' })).rejects.toThrow('role tag is deny listed');

@@ -1,5 +1,5 @@
-import { badRequest } from '@coffer/sdk';
-import type { LoginAuth, LoginRenewal, ReadableView, RequestContext } from '@coffer/sdk';
+import { badRequest, requireSameBounds } from '@coffer/sdk';
+import type { LoginRenewal, LoginToRenew, ReadableView, RequestContext } from '@coffer/sdk';
 import { accessList } from './access-list.ts';
 import type { AwsMount } from './aws-mount.ts';
 import { isBound } from './bound-principals.ts';
@@ -8,16 +8,18 @@ import type { Ec2Login } from './ec2-login.ts';
 import type { IamLogin } from './iam-login.ts';
 import { runningInstance } from './instance.ts';
 import { principalOf } from './principal.ts';
-import { roles } from './role.ts';
+import { instanceRulesOf, roles } from './role.ts';
 import type { Role } from './role.ts';
 
 /** Renews as long as the role lets in who has logged in, and the instance runs. @throws RequestError to refuse */
 export async function renew(
   aws: AwsMount,
-  { internal }: Pick<LoginAuth, 'internal'>,
+  auth: Pick<LoginToRenew, 'internal' | 'isWaiting'>,
   context: RequestContext,
 ): Promise<LoginRenewal> {
-  const login = internal as unknown as IamLogin | Ec2Login;
+  const login = auth.internal as unknown as IamLogin | Ec2Login;
+  const role = await roles.get(context.view, login.role);
+  if (role) requireSameBounds(auth, instanceRulesOf(role));
   return login.type === 'iam' ? renewSigned(aws, login, context) : renewInstance(aws, login, context);
 }
 

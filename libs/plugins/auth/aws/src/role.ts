@@ -46,3 +46,6 @@ export interface Role {
 }
 
 export const roles = collection<Role>('role/');
+
+/** What a role requires of an instance at login. A renewal checks only that the instance runs. */
+export const instanceRulesOf = (role: Role): unknown => [role.instance, role.inferredRegion, role.roleTag];

@@ -1,13 +1,14 @@
 import type { Connect } from '@coffer/cloud-client';
 import { httpClient } from '@coffer/http-client';
-import { badRequest } from '@coffer/sdk';
+import { badRequest, requireSameBounds } from '@coffer/sdk';
 import type { EngineType, LoginRenewal, LoginToRenew, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import type { Environment } from '@coffer/cloud-client/azure-access';
 import { AzureMount } from './azure-mount.ts';
 import { configPath } from './config.path.ts';
+import { configs } from './config.ts';
 import { loginPath } from './login.path.ts';
-import { roles } from './role.ts';
+import { boundsOf, roles } from './role.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
 import { addingSecret, rootRotation, rotateRootPath, switchingSecret } from './rotate-root.path.ts';
 
@@ -33,10 +34,11 @@ export class AzureMethod implements EngineType<AzureMount> {
     azure.close();
   }
 
-  async renewLogin(_: AzureMount, { internal }: LoginToRenew, { view }: RequestContext): Promise<LoginRenewal> {
-    const name = String(internal?.role);
+  async renewLogin(_: AzureMount, login: LoginToRenew, { view }: RequestContext): Promise<LoginRenewal> {
+    const name = String(login.internal?.role);
     const role = await roles.get(view, name);
     if (!role) throw badRequest(`role "${name}" no longer exists`);
+    requireSameBounds(login, boundsOf(role, await configs.get(view)));
     return { parameters: role.parameters };
   }
 

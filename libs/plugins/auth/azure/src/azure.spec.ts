@@ -87,6 +87,76 @@ describe('azure', () => {
     expect(await metadataOf({ subscription_id: 'other' })).toEqual({ subscription_id: '', resource_group_name: '' });
   });
 
+  it.each(['any', 'vm'])("keeps Azure's spelling of names for the role %s", async (role) => {
+    await mount();
+    const response = await login(role, {}, { subscription_id: 'SUB', resource_group_name: 'Shop', vm_name: 'WEB' });
+    expect(response?.login?.alias?.metadata).toEqual(PLACE);
+  });
+
+  it('does not take a similar character for a letter of a bound name', async () => {
+    await mount();
+    await engine.update('role/vm', { bound_resource_groups: 'bank' });
+    await expect(login('vm', {}, { resource_group_name: 'ban\u212A' })).rejects.toThrow(
+      'resource group not authorized',
+    );
+  });
+
+  it("keeps Azure's spelling of names that no claim has", async () => {
+    await mount();
+    const site = `${GROUP}/providers/Microsoft.Web/sites/store`;
+    azure.add(site, { identity: { principalId: 'site' } });
+    azure.add(`${GROUP}/providers/Microsoft.ManagedIdentity/userAssignedIdentities/pod`, {
+      properties: { clientId: 'pod' },
+    });
+    const place = { subscription_id: 'SUB', resource_group_name: 'SHOP', vm_name: '', resource_id: site.toUpperCase() };
+    const metadataOf = async (claims: object) =>
+      (await login('vm', { xms_mirid: undefined, ...claims }, place))?.login?.alias?.metadata;
+    const group = { subscription_id: 'sub', resource_group_name: 'shop' };
+    expect(await metadataOf({ oid: 'site' })).toEqual({ ...group, resource_id: site });
+    expect(await metadataOf({ oid: 'pod', appid: 'pod' })).toEqual({ ...group, app_id: 'pod' });
+  });
+
+  it('accepts a VM for a scale set only if Azure lists it as a member', async () => {
+    await mount();
+    const [set, vm] = [
+      `${GROUP}/providers/Microsoft.Compute/virtualMachineScaleSets/flex`,
+      VM.replace(/web$/, 'flex_1'),
+    ];
+    azure.add(set, { identity: { userAssignedIdentities: { shared: { principalId: 'web' } } } });
+    await engine.update('role/vm', { bound_scale_sets: 'flex' });
+    const asMember = (properties: object) => {
+      azure.add(vm, { properties });
+      return login('vm', { xms_mirid: vm }, { vm_name: '', vmss_name: 'FLEX' });
+    };
+    await expect(asMember({})).rejects.toThrow('is not a member of the scale set');
+    await expect(asMember({ virtualMachineScaleSet: { id: `${set}2` } })).rejects.toThrow('is not a member');
+    expect((await asMember({ virtualMachineScaleSet: { id: set } }))?.login?.metadata.vmss_name).toBe('flex');
+  });
+
+  it('rejects a login from outside token_bound_cidrs before any request', async () => {
+    await mount();
+    await engine.update('role/any', { token_bound_cidrs: '10.1.0.0/16' });
+    const body = { role: 'any', jwt: azure.token({ oid: 'web' }) };
+    await expect(engine.update('login', body, { remoteAddress: '10.2.0.1' })).rejects.toThrow('permission denied');
+    expect(azure.asked).toEqual([]);
+    expect((await engine.update('login', body, { remoteAddress: '10.1.0.1' }))?.login).toBeDefined();
+  });
+
+  it.each([
+    ['role/vm', { bound_service_principal_ids: 'other' }],
+    ['role/vm', { bound_resource_groups: 'bank' }],
+    ['config', { resource: 'https://other.example' }],
+    ['config', { tenant_id: 'other' }],
+  ])('ends a login that waits for MFA when %s gets %j', async (path, change) => {
+    await mount();
+    const response = await login('vm');
+    await engine.update('role/vm', { token_ttl: '1h' });
+    expect(await engine.renewLogin(response, { isWaiting: true })).toBeDefined();
+    await engine.update(path, change);
+    await expect(engine.renewLogin(response, { isWaiting: true })).rejects.toThrow('log in again');
+    expect(await engine.renewLogin(response)).toBeDefined();
+  });
+
   it.each([
     ['vm_name', '..'],
     ['resource_group_name', 'shop/../bank'],
@@ -120,6 +190,7 @@ describe('azure', () => {
     [{ tenant_id: '../common' }, 'tenant_id: expected'],
     [{ resource: '' }, 'resource is required'],
     [{ environment: 'moon' }, 'environment: expected'],
+    [{ environment: 'AzureChinaCloud' }, 'client_secret must be sent again'],
     [{ identity_token_audience: 'api://AzureADTokenExchange' }, 'only one of'],
     [{ rotation_period: '1h', client_secret: '' }, 'require client_secret'],
   ])('rejects the configuration %j', async (config, message) => {

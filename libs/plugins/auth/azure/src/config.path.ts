@@ -87,6 +87,7 @@ export const configPath = definePath('config', {
           max_retry_delay: config.retryDelaySecondsMax * NANOSECONDS,
           ...describeIdentityToken(config.identityToken),
           ...describeRootRotation(config),
+          ...(await rootRotation.describeStatus(view)),
         },
       };
     },
@@ -97,7 +98,12 @@ export const configPath = definePath('config', {
       const before = await configs.get(view);
       const config = applyFields(sent, before);
       const { environment, clientId, clientSecret, identityToken } = azure.complete(config);
-      cloudOf(environment);
+      const cloud = cloudOf(environment);
+      const isSecretKept = clientSecret !== '' && sent.client_secret === undefined;
+      if (isSecretKept && cloud !== cloudOf(before?.environment || (azure.environment.AZURE_ENVIRONMENT ?? '')))
+        throw badRequest(
+          'client_secret must be sent again when environment changes: the stored secret is not sent to another cloud',
+        );
       if (clientSecret !== '' && identityToken.audience !== '')
         throw badRequest("only one of 'client_secret' or 'identity_token_audience' can be set");
       if (identityToken.audience !== '' && clientId === '')

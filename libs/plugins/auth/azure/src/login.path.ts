@@ -1,11 +1,11 @@
 import { InvalidJwt } from '@coffer/jwt-keys';
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { RequestError, badRequest, boundsDigest, definePath, field, isAllowedFrom } from '@coffer/sdk';
 import type { RequestContext, Response } from '@coffer/sdk';
 import type { AzureMount } from './azure-mount.ts';
 import { DEFAULT_CONFIG, configs } from './config.ts';
 import type { Config } from './config.ts';
 import { includes, isName, parseResourceId } from './resource-id.ts';
-import { NOBODY, admitsNobody, isSpecific, rejected, roles } from './role.ts';
+import { NOBODY, admitsNobody, boundsOf, isSpecific, rejected, roles } from './role.ts';
 import type { Bounds } from './role.ts';
 import type { Principal } from './tenant.ts';
 import { bindsResources, confirmedByClaims, verifyResource } from './verify-resource.ts';
@@ -33,6 +33,8 @@ export const loginPath = definePath('login', {
       if (name === '') throw badRequest('role is required');
       const role = await roles.get(context.view, name);
       if (!role) throw badRequest(`invalid role name "${name}"`);
+      if (!isAllowedFrom(context.request.connection.remoteAddress, role.parameters.boundCidrs))
+        throw new RequestError('permission-denied');
       checkForm(place);
       const stored = await configs.get(context.view);
       if (!stored && !azure.environment.AZURE_TENANT_ID)
@@ -55,7 +57,7 @@ export const loginPath = definePath('login', {
           groupAliases: principal.groupIds,
           parameters: role.parameters,
           renewable: true,
-          internal: { role: name },
+          internal: { role: name, bounds: boundsDigest(boundsOf(role, stored)) },
         },
       };
     },

@@ -13,8 +13,9 @@ export interface ResourceId {
 /** A name that is safe as one segment of a URL path. */
 export const isName = (text: string): boolean => /^[\p{L}\p{N}_().-]{1,260}$/u.test(text) && !/^\.+$/.test(text);
 
-/** Azure's names and IDs ignore case. */
-export const isSame = (one: string, other: string): boolean => one.toLowerCase() === other.toLowerCase();
+/** Azure's names and IDs ignore case. In lower case alone, the Kelvin sign would equal "k". */
+export const isSame = (one: string, other: string): boolean =>
+  one.toLowerCase() === other.toLowerCase() && one.toUpperCase() === other.toUpperCase();
 
 export const includes = (list: readonly string[], text: string): boolean => list.some((each) => isSame(each, text));
 

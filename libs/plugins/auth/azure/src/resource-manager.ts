@@ -48,11 +48,13 @@ export class ResourceManager {
     return false;
   }
 
-  /** Whether an application is a user-assigned managed identity in a resource group. */
-  async groupHasIdentity(subscription: string, group: string, appId: string): Promise<boolean> {
+  /** The user-assigned managed identity of an application, if it is in this resource group. */
+  async identityInGroup(subscription: string, group: string, appId: string): Promise<JsonObject | undefined> {
     const list = `/subscriptions/${subscription}/resourceGroups/${group}/providers/Microsoft.ManagedIdentity/userAssignedIdentities`;
     for (let page = await this.read(list, IDENTITY_VERSION); page;) {
-      if (listOf(page.value).some((each) => objectOf(objectOf(each).properties).clientId === appId)) return true;
+      const identities = listOf(page.value).map(objectOf);
+      const found = identities.find(({ properties }) => objectOf(properties).clientId === appId);
+      if (found) return found;
       const next = textOf(page.nextLink);
       if (next === '') break;
       // The request carries the mount's access token.
@@ -60,7 +62,7 @@ export class ResourceManager {
         throw new RequestError('outside-failed', `the next page of ${list} is on another host`);
       page = await this.#get(next);
     }
-    return false;
+    return undefined;
   }
 
   #get(url: string): Promise<JsonObject | undefined> {

@@ -1,5 +1,6 @@
 import { RequestError, collection } from '@coffer/sdk';
 import type { TokenParameters } from '@coffer/sdk';
+import type { Config } from './config.ts';
 
 export const BOUNDS = [
   'bound_service_principal_ids',
@@ -21,6 +22,14 @@ export interface Role {
 }
 
 export const roles = collection<Role>('role/');
+
+/** All that decides whose token is accepted. */
+export const boundsOf = ({ bounds }: Role, config: Config | undefined): unknown => [
+  BOUNDS.map((name) => bounds[name] ?? []),
+  config?.tenantId,
+  config?.resource,
+  config?.environment,
+];
 
 /** Whether a list of principals or groups restricts anything. */
 export const isSpecific = (list: readonly string[] = []): boolean => list.length > 0 && list.join() !== '*';

@@ -1,5 +1,6 @@
-import { textOf } from '@coffer/cloud-client';
+import { objectOf, textOf } from '@coffer/cloud-client';
 import type { JsonObject } from '@coffer/cloud-client';
+import { RequestError } from '@coffer/sdk';
 import { includes, isSame, parseResourceId } from './resource-id.ts';
 import { COMPUTE_VERSION } from './resource-manager.ts';
 import type { ResourceManager } from './resource-manager.ts';
@@ -26,23 +27,36 @@ export const bindsResources = (bounds: Bounds): boolean =>
     (list) => list?.length,
   );
 
-/** The parts of a place that the token's own claims confirm. Policy templates may rely on no others. */
-export function confirmedByClaims(place: Place, { resourceIds }: Principal): Place {
+/**
+ * The parts of a place that the token's own claims confirm, spelled as in the claims. Policy templates may rely on no
+ * others, and they distinguish case.
+ */
+export const confirmedByClaims = (place: Place, { resourceIds }: Principal): Place => confirmedBy(place, resourceIds);
+
+/** The parts of a place that are also in one of these resource IDs, with the spelling of the first. */
+function confirmedBy(place: Place, resourceIds: readonly string[]): Place {
   const ids = resourceIds
     .flatMap((text) => parseResourceId(text) ?? [])
     .filter(({ subscription }) => isSame(subscription, place.subscription_id));
-  if (ids.length === 0) return NOWHERE;
+  if (!ids[0]) return NOWHERE;
   const inGroup = ids.filter(({ group }) => isSame(group, place.resource_group_name));
   const compute = inGroup.filter(({ provider }) => isSame(provider, 'Microsoft.Compute'));
-  const has = (wanted: string, name: string): boolean =>
-    compute.some((id) => isSame(id.type.split('/')[0] ?? '', wanted) && isSame(id.name, name));
+  const nameOf = (wanted: string, name: string): string =>
+    compute.find((id) => isSame(id.type.split('/')[0] ?? '', wanted) && isSame(id.name, name))?.name ?? '';
   return {
-    subscription_id: place.subscription_id,
-    resource_group_name: inGroup.length > 0 ? place.resource_group_name : '',
-    vm_name: has(MACHINES, place.vm_name) ? place.vm_name : '',
-    vmss_name: has(SCALE_SETS, place.vmss_name) ? place.vmss_name : '',
-    resource_id: includes(resourceIds, place.resource_id) ? place.resource_id : '',
+    subscription_id: ids[0].subscription,
+    resource_group_name: inGroup[0]?.group ?? '',
+    vm_name: nameOf(MACHINES, place.vm_name),
+    vmss_name: nameOf(SCALE_SETS, place.vmss_name),
+    resource_id: resourceIds.find((id) => isSame(id, place.resource_id)) ?? '',
   };
+}
+
+/** The ID of a resource, as Azure spells it. @throws RequestError `outside-failed` */
+function idOf(resource: JsonObject): string {
+  const id = textOf(resource.id);
+  if (!parseResourceId(id)) throw new RequestError('outside-failed', 'Azure returned a resource without a valid id');
+  return id;
 }
 
 /**
@@ -58,7 +72,7 @@ export async function verifyResource(
   principal: Principal,
 ): Promise<Place> {
   checkNames(bounds, place);
-  const { subscription_id, resource_group_name, vm_name, vmss_name, resource_id } = place;
+  const { subscription_id, resource_group_name, vm_name, vmss_name } = place;
   const claimed = confirmedByClaims(place, principal);
   const isCompute = vmss_name !== '' || vm_name !== '';
   const resource = isCompute ? await readCompute(manager, place, principal) : await readOther(manager, place);
@@ -66,12 +80,15 @@ export async function verifyResource(
   if (!allows(bounds.bound_locations, isCompute ? textOf(resource.location) : ''))
     throw rejected('location not authorized');
   if (await manager.hasIdentity(resource, principal.objectId))
-    return { ...claimed, subscription_id, resource_group_name, vmss_name, ...(!isCompute && { resource_id }) };
-  // A workload identity is assigned to no resource. The name of a flexible scale set's VM alone proves no membership.
-  if (principal.appId !== '' && claimed.vmss_name === vmss_name)
-    for (const group of new Set([resource_group_name, ...(bounds.bound_resource_groups ?? [])]))
-      if (await manager.groupHasIdentity(subscription_id, group, principal.appId))
-        return isCompute ? claimed : { ...NOWHERE, subscription_id, resource_group_name: group };
+    return confirmedBy(place, [...principal.resourceIds, idOf(resource)]);
+  // A workload identity is assigned to no resource, so only its claims can place it in a scale set.
+  if (principal.appId !== '' && isSame(claimed.vmss_name, vmss_name))
+    for (const group of new Set([resource_group_name, ...(bounds.bound_resource_groups ?? [])])) {
+      const identity = await manager.identityInGroup(subscription_id, group, principal.appId);
+      if (!identity) continue;
+      const home = { ...NOWHERE, subscription_id, resource_group_name: group };
+      return isCompute ? claimed : confirmedBy(home, [...principal.resourceIds, idOf(identity)]);
+    }
   throw rejected('the token belongs neither to an identity of the resource nor to one in its resource group');
 }
 
@@ -87,25 +104,32 @@ function checkNames(bounds: Bounds, place: Place): void {
     throw rejected(place.vmss_name ? 'scale set not authorized' : 'vmss_name is required: the role binds scale sets');
 }
 
+const computeId = (place: Place, type: string, name: string): string =>
+  `/subscriptions/${place.subscription_id}/resourceGroups/${place.resource_group_name}/providers/Microsoft.Compute/${type}/${name}`;
+
 async function readCompute(manager: ResourceManager, place: Place, principal: Principal): Promise<JsonObject> {
   const [field, type] = place.vmss_name ? (['vmss_name', SCALE_SETS] as const) : (['vm_name', MACHINES] as const);
   const name = place[field];
-  if (confirmedByClaims(place, principal)[field] === '' && !isFlexibleMember(place, principal))
-    throw rejected(`${field} "${name}" matches neither the xms_az_rid nor the xms_mirid claim of the token`);
-  const id = `/subscriptions/${place.subscription_id}/resourceGroups/${place.resource_group_name}/providers/Microsoft.Compute/${type}/${name}`;
+  const id = computeId(place, type, name);
+  if (confirmedByClaims(place, principal)[field] === '') {
+    const member = flexibleMemberName(place, principal);
+    if (member === undefined)
+      throw rejected(`${field} "${name}" matches neither the xms_az_rid nor the xms_mirid claim of the token`);
+    // The name proves nothing: any VM can be given one like it.
+    const machine = await manager.read(computeId(place, MACHINES, member), COMPUTE_VERSION);
+    if (!isSame(textOf(objectOf(objectOf(machine?.properties).virtualMachineScaleSet).id), id))
+      throw rejected(`virtual machine "${member}" is not a member of the scale set "${name}"`);
+  }
   const resource = await manager.read(id, COMPUTE_VERSION);
   if (!resource) throw rejected(`${field} "${name}" was not found in Azure`);
   return resource;
 }
 
 /** The claims of a VM in a flexible scale set name the VM, as `SCALESET_SUFFIX`. */
-const isFlexibleMember = (place: Place, principal: Principal): boolean =>
-  place.vmss_name !== '' &&
-  principal.resourceIds.some((text) => {
-    const name = parseResourceId(text)?.name ?? '';
-    const isOwn = confirmedByClaims({ ...place, vm_name: name }, principal).vm_name !== '';
-    return isOwn && isSame(/^(.+)_[^_]+$/.exec(name)?.[1] ?? '', place.vmss_name);
-  });
+const flexibleMemberName = (place: Place, principal: Principal): string | undefined =>
+  principal.resourceIds
+    .map((text) => confirmedByClaims({ ...place, vm_name: parseResourceId(text)?.name ?? '' }, principal).vm_name)
+    .find((name) => place.vmss_name !== '' && isSame(/^(.+)_[^_]+$/.exec(name)?.[1] ?? '', place.vmss_name));
 
 async function readOther(manager: ResourceManager, place: Place): Promise<JsonObject> {
   const id = parseResourceId(place.resource_id);

@@ -1,4 +1,4 @@
-import type { EngineType, LoginAuth, LoginRenewal, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
+import type { EngineType, LoginRenewal, LoginToRenew, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { CertLogins } from './cert-logins.ts';
 import { certPath, certsPath } from './certs.path.ts';
@@ -43,7 +43,7 @@ export class CertMethod implements EngineType<CertLogins> {
 
   renewLogin(
     engine: CertLogins,
-    auth: Pick<LoginAuth, 'internal'>,
+    auth: Pick<LoginToRenew, 'internal' | 'isWaiting'>,
     context: RequestContext,
   ): Promise<LoginRenewal | undefined> {
     return renew(engine, auth, context);

@@ -205,6 +205,9 @@ describe('cert', () => {
     await expect(engine.renewLogin(answer, showing(ann))).rejects.toThrow(NO_MATCH);
     await engine.update('config', { disable_binding: true });
     expect(await engine.renewLogin(answer)).toBeDefined();
+    await expect(engine.renewLogin(answer, { isWaiting: true })).rejects.toThrow('log in again');
+    await engine.update('certs/web', { allowed_common_names: 'ann' });
+    expect(await engine.renewLogin(await login(engine), { isWaiting: true })).toBeDefined();
     await engine.delete('certs/web');
     expect(await engine.renewLogin(answer)).toBeUndefined();
   });

@@ -55,3 +55,11 @@ export interface Entry {
 }
 
 export const entries = collection<Entry>('cert/');
+
+/** What an entry requires of a client's certificate. */
+export const boundsOf = (entry: Entry): unknown => [
+  entry.certificate,
+  entry.names,
+  entry.requiredExtensions,
+  entry.ocsp,
+];

@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
-import { RequestError, definePath, field, isAllowedFrom } from '@coffer/sdk';
+import { RequestError, boundsDigest, definePath, field, isAllowedFrom } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import type { CertLogins } from './cert-logins.ts';
 import { config } from './config.ts';
+import { boundsOf } from './entry.ts';
 import { describeClient, findEntry } from './find-entry.ts';
 import type { Admission } from './find-entry.ts';
 
@@ -38,7 +39,7 @@ export const loginPath = definePath('login', {
           }),
           parameters,
           renewable: true,
-          internal: { name, fingerprint: fingerprint(clientCertificates[0]) },
+          internal: { name, fingerprint: fingerprint(clientCertificates[0]), bounds: boundsDigest(boundsOf(entry)) },
           refusal,
         },
       };

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
-import { RequestError } from '@coffer/sdk';
-import type { LoginAuth, LoginRenewal, RequestContext } from '@coffer/sdk';
+import { RequestError, requireSameBounds } from '@coffer/sdk';
+import type { LoginRenewal, LoginToRenew, RequestContext } from '@coffer/sdk';
 import type { CertLogins } from './cert-logins.ts';
 import { config } from './config.ts';
-import { entries } from './entry.ts';
+import { boundsOf, entries } from './entry.ts';
 import { describeClient, findEntry } from './find-entry.ts';
 import { fingerprint } from './login.path.ts';
 
@@ -15,14 +15,15 @@ import { fingerprint } from './login.path.ts';
  */
 export async function renew(
   engine: CertLogins,
-  { internal }: Pick<LoginAuth, 'internal'>,
+  auth: Pick<LoginToRenew, 'internal' | 'isWaiting'>,
   context: RequestContext,
 ): Promise<LoginRenewal | undefined> {
-  const login = internal as { readonly name: string; readonly fingerprint?: string; readonly imported?: object };
+  const login = auth.internal as { readonly name: string; readonly fingerprint?: string; readonly imported?: object };
   const entry = await entries.get(context.view, login.name);
   if (!entry) return undefined;
   const { disableBinding } = await config.get(context.view);
-  if (!disableBinding) {
+  if (disableBinding) requireSameBounds(auth, boundsOf(entry));
+  else {
     const { client } = await findEntry(engine, login.name, context);
     const [certificate] = context.request.connection.clientCertificates ?? [];
     // Vault stores no fingerprint, so an imported token has the name, serial number and key IDs of its certificate.

@@ -14,6 +14,7 @@ import { ENDPOINTS, GCE_METADATA, IAM_METADATA, configOf, configs } from './conf
 import type { Config } from './config.ts';
 import type { GcpMount } from './gcp-mount.ts';
 import { rootRotation } from './rotate-root.path.ts';
+import { foreignApis, requireTrustedEndpoints } from './trusted-endpoints.ts';
 
 const IAM_ALIASES = ['role_id', 'unique_id'];
 const GCE_ALIASES = ['role_id', 'instance_id'];
@@ -105,7 +106,9 @@ export const configPath = definePath('config', {
   help: { synopsis: 'Configures the Google Cloud credentials of the mount, and the aliases and metadata of logins.' },
   read: {
     summary: 'Read the configuration, without the private key',
-    handler: async (_: GcpMount, _fields, { view }): Promise<Response> => ({ data: describe(await configOf(view)) }),
+    handler: async (_: GcpMount, _fields, { view }): Promise<Response> => ({
+      data: { ...describe(await configOf(view)), ...(await rootRotation.describeStatus(view)) },
+    }),
   },
   update: {
     summary: 'Update the configuration; omitted fields keep their values',
@@ -117,6 +120,12 @@ export const configPath = definePath('config', {
         if (config.serviceAccountEmail === '')
           throw badRequest('service_account_email is required with identity_token_audience');
       }
+      requireTrustedEndpoints(config);
+      const moved = foreignApis(config).find((api) => config.endpoints[api] !== before.endpoints[api]);
+      if (moved && sent.credentials === undefined)
+        throw badRequest(
+          `credentials must be sent again when ${moved} of custom_endpoint changes: an access token of the stored key is not sent to another server`,
+        );
       await rootRotation.reschedule(gcp, view, before, config);
       configs.put(view, config);
     },

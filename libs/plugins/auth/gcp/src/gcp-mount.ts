@@ -14,6 +14,7 @@ import { endpointOf } from './config.ts';
 import type { Config } from './config.ts';
 import { GoogleApi } from './google-api.ts';
 import { SigningKeys } from './signing-keys.ts';
+import { requireTrustedEndpoints } from './trusted-endpoints.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -54,7 +55,9 @@ export class GcpMount {
     this.#client.close();
   }
 
-  #access({ key, identityToken, serviceAccountEmail, endpoints }: Config): CloudAccess {
+  #access(config: Config): CloudAccess {
+    requireTrustedEndpoints(config);
+    const { key, identityToken, serviceAccountEmail, endpoints } = config;
     const { system } = this.mount;
     if (key) return fileAccess(SERVICE, { ...key, type: 'service_account', token_uri: TOKEN_URL }, unusable);
     if (identityToken.audience !== '')

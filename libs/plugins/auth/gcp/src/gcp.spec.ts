@@ -5,6 +5,7 @@ import { describeEngine, openEngine } from '@coffer/testing';
 import type { EngineOptions, OpenEngine } from '@coffer/testing';
 import { GoogleProject } from '@coffer/testing/clouds';
 import type { GoogleAccount } from '@coffer/testing/clouds';
+import { configOf, configs } from './config.ts';
 import { GcpMethod } from './gcp.engine.ts';
 
 // e2e/vault/cloud-logins.test.mjs compares each bound with Vault.
@@ -143,6 +144,72 @@ describe('gcp', () => {
     await expect(engine.update(path, data)).rejects.toThrow(message);
   });
 
+  it.each([
+    ['bound_zones', 'bound_zone', 'us-east1-b'],
+    ['bound_regions', 'bound_region', 'us-east1'],
+    ['bound_projects', 'project_id', 'bank'],
+    ['bound_instance_groups', 'bound_instance_group', 'front'],
+    ['bound_service_accounts', 'service_accounts', 'other@example.com'],
+  ])('keeps a bound that is sent beside an empty %s, and rejects two that differ', async (newer, older, value) => {
+    await mount();
+    if (newer === 'bound_instance_groups') await engine.update('role/gce', { bound_zones: INSTANCE.zone });
+    for (const same of ['', [], [''], value]) {
+      await engine.update('role/gce', { [newer]: same, [older]: value });
+      expect((await engine.read('role/gce'))?.data?.[newer]).toEqual([value]);
+    }
+    await expect(asInstance()).rejects.toThrow(/is not in the bound|is not authorized/);
+    const both = engine.update('role/gce', { [newer]: 'another', [older]: value });
+    await expect(both).rejects.toThrow(`${newer} and ${older} differ`);
+    await engine.update('role/gce', { [newer]: '' });
+    expect((await asInstance())?.login).toBeDefined();
+  });
+
+  it('rejects a login from outside token_bound_cidrs before any request', async () => {
+    await mount();
+    await engine.update('role/iam', { token_bound_cidrs: '10.1.0.0/16' });
+    const body = { role: 'iam', jwt: google.accountToken(app, { aud: 'vault/iam' }) };
+    await expect(engine.update('login', body, { remoteAddress: '10.2.0.1' })).rejects.toThrow('permission denied');
+    expect(google.asked).toEqual([]);
+    expect((await engine.update('login', body, { remoteAddress: '10.1.0.1' }))?.login).toBeDefined();
+  });
+
+  it('ends a login that waits for MFA when allow_gce_inference is turned off', async () => {
+    await mount();
+    await engine.update('role/iam', { max_jwt_exp: '1h' });
+    const jwt = google.idToken(app, { aud: 'vault/iam', google: { compute_engine: INSTANCE } });
+    const response = await engine.update('login', { role: 'iam', jwt });
+    expect(await engine.renewLogin(response, { isWaiting: true })).toBeDefined();
+    await engine.update('role/iam', { allow_gce_inference: false });
+    await expect(engine.renewLogin(response, { isWaiting: true })).rejects.toThrow('log in again');
+    expect(await engine.renewLogin(response)).toBeDefined();
+  });
+
+  it.each(['iam', 'crm', 'compute'])('requires the credentials again for another %s endpoint', async (api) => {
+    await mount();
+    const at = (url: string, more = {}) => engine.update('config', { custom_endpoint: { [api]: url }, ...more });
+    for (const url of ['https://a.example', 'http://iam.googleapis.com', 'https://iam.googleapis.com.example'])
+      await expect(at(url)).rejects.toThrow('credentials must be sent again');
+    await at('https://a.example', { credentials: google.credentials(own) });
+    await at('https://a.example', { iam_alias: 'unique_id' });
+    await expect(at('https://b.example')).rejects.toThrow('credentials must be sent again');
+    await expect(engine.update('config', { credentials: '' })).rejects.toThrow(`custom_endpoint: ${api} must be`);
+    await at('https://own.p.googleapis.com');
+    await at('');
+  });
+
+  it.each([{}, { identity_token_audience: 'pool', service_account_email: 'coffer@example.com' }])(
+    'calls only Google without credentials, with %j',
+    async (config) => {
+      await mount({ credentials: '', ...config });
+      google.machine = { account: own, instance: {} };
+      const endpoints = { iam: google.url };
+      const message = 'custom_endpoint: iam must be an https URL under googleapis.com';
+      await expect(engine.update('config', { custom_endpoint: endpoints })).rejects.toThrow(message);
+      await engine.mount.transact(async (view) => configs.put(view, { ...(await configOf(view)), endpoints }));
+      await expect(asAccount()).rejects.toThrow(message);
+    },
+  );
+
   it("uses the server's identity only where the mount may", async () => {
     let nodeIdentity: NodeIdentity = 'own-places';
     await mount({ credentials: '' }, { system: { nodeIdentity: () => nodeIdentity } });
@@ -151,7 +218,7 @@ describe('gcp', () => {
     nodeIdentity = 'never';
     await expect(asAccount()).rejects.toThrow("cannot use the server's identity");
     nodeIdentity = 'own-places';
-    await engine.update('config', { custom_endpoint: { iam: 'https://iam.example' } });
+    await engine.update('config', { custom_endpoint: { iam: 'https://iam-own.p.googleapis.com' } });
     await expect(asAccount()).rejects.toThrow("cannot use the server's identity");
   });
 

@@ -1,11 +1,11 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { RequestError, badRequest, boundsDigest, definePath, field, isAllowedFrom } from '@coffer/sdk';
 import type { AliasClaim, Response } from '@coffer/sdk';
 import { authorize } from './authorize.ts';
 import { configOf } from './config.ts';
 import type { Config } from './config.ts';
 import type { GcpMount } from './gcp-mount.ts';
 import type { ServiceAccount } from './google-api.ts';
-import { roles } from './role.ts';
+import { roles, tokenBoundsOf } from './role.ts';
 import type { Role } from './role.ts';
 import { verifyToken } from './verify-token.ts';
 import type { ClaimedInstance } from './verify-token.ts';
@@ -31,6 +31,8 @@ export const loginPath = definePath('login', {
       const role = await roles.get(context.view, name);
       if (!role) throw badRequest(`role "${name}" not found`);
       if (jwt === '') throw badRequest('jwt argument is required');
+      if (!isAllowedFrom(context.request.connection.remoteAddress, role.parameters.boundCidrs))
+        throw new RequestError('permission-denied');
       const config = await configOf(context.view);
       const subject = await verifyToken(gcp, gcp.signingKeys(config), jwt, { name, role }, context);
       if (role.type === 'iam' && subject.instance && !role.allowsInstances)
@@ -53,7 +55,12 @@ export const loginPath = definePath('login', {
           groupAliases,
           parameters: role.parameters,
           renewable: true,
-          internal: { role: name, account: account.uniqueId, ...(instance && { instance }) },
+          internal: {
+            role: name,
+            account: account.uniqueId,
+            bounds: boundsDigest(tokenBoundsOf(role)),
+            ...(instance && { instance }),
+          },
         },
       };
     },

@@ -1,22 +1,23 @@
-import { badRequest } from '@coffer/sdk';
+import { badRequest, requireSameBounds } from '@coffer/sdk';
 import type { LoginRenewal, LoginToRenew, RequestContext } from '@coffer/sdk';
 import { authorize } from './authorize.ts';
 import type { Caller } from './authorize.ts';
 import { configOf } from './config.ts';
 import type { GcpMount } from './gcp-mount.ts';
-import { roles } from './role.ts';
+import { roles, tokenBoundsOf } from './role.ts';
 
 /** Renews while the role accepts the caller, and its account and instance exist. @throws RequestError to reject */
 export async function renew(
   gcp: GcpMount,
-  { internal }: LoginToRenew,
+  login: LoginToRenew,
   { view, request }: RequestContext,
 ): Promise<LoginRenewal> {
-  const { role: name, ...caller } = internal as unknown as Caller & { readonly role: string };
+  const { role: name, ...caller } = login.internal as unknown as Caller & { readonly role: string };
   const role = await roles.get(view, name);
   if (!role) throw badRequest(`role "${name}" no longer exists`);
   if ((role.type === 'gce') !== (caller.instance !== undefined))
     throw badRequest(`role "${name}" has type ${role.type}, which does not match the login of this token`);
+  requireSameBounds(login, tokenBoundsOf(role));
   const config = await configOf(view);
   await gcp.lookups.run(request, 'failed to verify the renewal with Google Cloud', (signal) =>
     authorize(gcp.api(config, signal), role, caller),

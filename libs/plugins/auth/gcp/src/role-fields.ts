@@ -7,6 +7,7 @@ import {
   describeTokenParameters,
   field,
   olderTokenFields,
+  restrictionOf,
   tokenFields,
   withNewerNames,
 } from '@coffer/sdk';
@@ -88,21 +89,38 @@ function typeOf(sent: Sent, before: Role | undefined): Role['type'] {
   return type;
 }
 
+const DEPRECATED_BOUNDS = {
+  bound_service_accounts: 'service_accounts',
+  bound_projects: 'project_id',
+  bound_zones: 'bound_zone',
+  bound_regions: 'bound_region',
+  bound_instance_groups: 'bound_instance_group',
+} as const;
+
+/** A bound, by whichever of its two names it was sent. @throws RequestError `bad-request` if they disagree */
+function boundOf(sent: Sent, name: keyof typeof DEPRECATED_BOUNDS, before: readonly string[] = []): readonly string[] {
+  const olderName = DEPRECATED_BOUNDS[name];
+  const given = sent[olderName];
+  const older = given ? sorted([given].flat()) : undefined;
+  const bound = sorted(restrictionOf(sent[name], older) ?? before);
+  if (older?.length && older.join() !== bound.join())
+    throw badRequest(`${name} and ${olderName} differ: send only ${name}`);
+  return bound;
+}
+
 /** The role after a write. @throws RequestError `bad-request` */
 export function applyRoleFields(sent: Sent, before: Role | undefined, newId: () => string): Role {
-  const list = (plural?: readonly string[], single?: string, former: readonly string[] = []): readonly string[] =>
-    sorted(plural ?? (single ? [single] : former));
   return {
     id: before?.id ?? newId(),
     type: typeOf(sent, before),
-    serviceAccounts: list(sent.bound_service_accounts ?? sent.service_accounts, '', before?.serviceAccounts),
-    projects: list(sent.bound_projects, sent.project_id, before?.projects),
+    serviceAccounts: boundOf(sent, 'bound_service_accounts', before?.serviceAccounts),
+    projects: boundOf(sent, 'bound_projects', before?.projects),
     addsGroupAliases: sent.add_group_aliases ?? before?.addsGroupAliases ?? false,
     jwtSecondsMax: sent.max_jwt_exp ?? before?.jwtSecondsMax ?? JWT_SECONDS,
     allowsInstances: sent.allow_gce_inference ?? before?.allowsInstances ?? true,
-    zones: list(sent.bound_zones, sent.bound_zone, before?.zones),
-    regions: list(sent.bound_regions, sent.bound_region, before?.regions),
-    instanceGroups: list(sent.bound_instance_groups, sent.bound_instance_group, before?.instanceGroups),
+    zones: boundOf(sent, 'bound_zones', before?.zones),
+    regions: boundOf(sent, 'bound_regions', before?.regions),
+    instanceGroups: boundOf(sent, 'bound_instance_groups', before?.instanceGroups),
     labels: sent.bound_labels ? labelsOf('bound_labels', sent.bound_labels) : (before?.labels ?? []),
     parameters: applyTokenFields(withNewerNames(sent), before?.parameters),
     older: deprecatedFields(sent, OLDER_TOKEN_NAMES, before?.older),

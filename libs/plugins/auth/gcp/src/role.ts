@@ -26,3 +26,6 @@ export interface Role {
 }
 
 export const roles = collection<Role>('role/');
+
+/** The bounds on the JWT itself, which a renewal no longer has. */
+export const tokenBoundsOf = ({ allowsInstances, jwtSecondsMax }: Role): unknown => [allowsInstances, jwtSecondsMax];

@@ -1,9 +1,9 @@
-import { RequestError } from '@coffer/sdk';
+import { RequestError, requireSameBounds } from '@coffer/sdk';
 import type {
   EngineType,
   ImportedLogin,
-  LoginAuth,
   LoginRenewal,
+  LoginToRenew,
   MountContext,
   ReadableView,
   RequestContext,
@@ -17,7 +17,7 @@ import { askingForCode, authUrlPath } from './oidc/auth-url.path.ts';
 import { callbackPath, exchangingCode } from './oidc/callback.path.ts';
 import { pollPath } from './oidc/poll.path.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
-import { roles } from './role.ts';
+import { boundsOf, roles } from './role.ts';
 
 /** Logs in whoever shows a token of an issuer that the mount trusts, or logs in there with a browser. */
 @AuthMethod()
@@ -43,13 +43,18 @@ export class JwtMethod implements EngineType<JwtMount> {
   }
 
   /** @throws RequestError where the role is gone, or the mount takes tokens of another issuer by now */
-  async renewLogin(_: JwtMount, auth: Pick<LoginAuth, 'internal'>, { view }: RequestContext): Promise<LoginRenewal> {
+  async renewLogin(
+    _: JwtMount,
+    auth: Pick<LoginToRenew, 'internal' | 'isWaiting'>,
+    { view }: RequestContext,
+  ): Promise<LoginRenewal> {
     const { role: name, issuer } = auth.internal ?? {};
     const config = await configs.get(view);
     if (issuer && config && issuerNamed(config) !== issuer)
       throw new RequestError('bad-request', 'the configured issuer has changed since the login: log in again');
     const role = typeof name === 'string' ? await roles.get(view, name) : undefined;
     if (!role) throw new RequestError('bad-request', `role ${String(name)} does not exist during renewal`);
+    requireSameBounds(auth, boundsOf(role));
     return { parameters: role.parameters };
   }
 

@@ -28,6 +28,32 @@ describe('jwt', () => {
     });
   });
 
+  it.each([
+    { bound_subject: 'bob' },
+    { bound_audiences: 'other' },
+    { bound_claims: { team: 'ops' } },
+    { user_claim: 'email' },
+    { role_type: 'oidc', allowed_redirect_uris: 'https://app.example' },
+  ])('ends a login that waits for MFA when its role gets %j', async (change) => {
+    const engine = await withRole();
+    const response = await engine.update('login', { role: 'app', jwt: tokenFor(engine) });
+    await engine.update('role/app', { role_type: 'jwt', token_ttl: '1h' });
+    expect(await engine.renewLogin(response, { isWaiting: true })).toBeDefined();
+    await engine.update('role/app', { role_type: 'jwt', ...change });
+    await expect(engine.renewLogin(response, { isWaiting: true })).rejects.toThrow('log in again');
+    expect(await engine.renewLogin(response)).toBeDefined();
+  });
+
+  it('keeps limits that are sent by their deprecated names beside empty ones', async () => {
+    const older = { bound_cidrs: '10.1.0.0/16', num_uses: 2, max_ttl: 60 };
+    const empty = { token_bound_cidrs: [], token_num_uses: 0, token_max_ttl: 0 };
+    const engine = await withRole({ ...older, ...empty, token_bound_cidrs: '' });
+    const kept = { token_bound_cidrs: ['10.1.0.0/16'], token_num_uses: 2, token_max_ttl: 60 };
+    expect((await engine.read('role/app'))?.data).toMatchObject(kept);
+    await engine.update('role/app', { role_type: 'jwt', ...empty });
+    expect((await engine.read('role/app'))?.data).toMatchObject(empty);
+  });
+
   it('maps booleans and numbers to their text, and no lists', async () => {
     const engine = await withRole({ claim_mappings: { email_verified: 'verified', level: 'level' } });
     const { metadata } = (await loginWith(engine, { email_verified: false, level: 1.5 })) ?? {};

@@ -1,4 +1,4 @@
-import { badRequest, isRawJson } from '@coffer/sdk';
+import { badRequest, boundsDigest, isRawJson } from '@coffer/sdk';
 import type { LoginAuth, MountContext } from '@coffer/sdk';
 import type { Claims } from '@coffer/jwt-keys';
 import { requireBoundClaims } from './bound-claims.ts';
@@ -7,6 +7,7 @@ import { issuerNamed } from './config.ts';
 import type { Config } from './config.ts';
 import { policiesBy } from './policy-templates.ts';
 import { groupsOf } from './provider-config.ts';
+import { boundsOf } from './role.ts';
 import type { Role } from './role.ts';
 
 /** For whom the claims are. */
@@ -42,7 +43,7 @@ export function loginBy(
     groupAliases,
     parameters,
     renewable: true,
-    internal: { role: roleName, issuer: issuerNamed(config) },
+    internal: { role: roleName, issuer: issuerNamed(config), bounds: boundsDigest(boundsOf(role)) },
   };
 }
 

@@ -45,3 +45,9 @@ export interface Role {
 
 /** Numbers in bound claims stay as they were sent. */
 export const roles = collection<Role>('role/', 'exact');
+
+/** All of a role that decides whose claims are accepted, and which user, groups and metadata they stand for. */
+export const boundsOf = (role: Role): unknown => [
+  [role.type, role.boundAudiences, role.boundSubject, role.boundClaims, role.maxAgeSeconds],
+  [role.userClaim, role.userClaimIsPointer, role.groupsClaim, role.claimMappings],
+];

@@ -37,13 +37,25 @@ export const OLDER_TOKEN_NAMES = {
 
 type Sent = FieldValues<typeof tokenFields> & Partial<FieldValues<typeof olderTokenFields>>;
 
-/** Sent fields for `applyTokenFields`: the newer names win over the older ones. */
+/**
+ * A restriction that has two names. The newer name wins unless it is empty or 0: clients send that for what the user
+ * left out, and it must not lift a restriction that was given by the older name.
+ */
+export function restrictionOf<T extends number | readonly string[]>(
+  newer: T | undefined,
+  older: T | undefined,
+): T | undefined {
+  const isEmpty = typeof newer === 'object' ? newer.every((each) => each === '') : !newer;
+  return isEmpty ? (older ?? newer) : newer;
+}
+
+/** Sent fields for `applyTokenFields`: the newer names win over the older ones, but see `restrictionOf`. */
 export const withNewerNames = (sent: Sent): FieldValues<typeof tokenFields> => ({
   ...sent,
   token_policies: sent.token_policies ?? (sent.policies && policyNames(sent.policies)),
-  token_num_uses: sent.token_num_uses ?? sent.num_uses,
+  token_num_uses: restrictionOf(sent.token_num_uses, sent.num_uses),
   token_ttl: sent.token_ttl ?? sent.ttl,
-  token_max_ttl: sent.token_max_ttl ?? sent.max_ttl,
+  token_max_ttl: restrictionOf(sent.token_max_ttl, sent.max_ttl),
   token_period: sent.token_period ?? sent.period,
-  token_bound_cidrs: sent.token_bound_cidrs ?? sent.bound_cidrs,
+  token_bound_cidrs: restrictionOf(sent.token_bound_cidrs, sent.bound_cidrs),
 });
