@@ -257,6 +257,8 @@ describe('azure and gcp logins', { skip: skipWithout(vault) }, () => {
       await must(ours, 'POST', `sys/auth/${mount}/tune`, { identity_token_key: 'narrow' });
       assert.notEqual((await login(ours, mount, body)).status, 200);
       assert.equal(token, undefined);
+      const { body: refusal } = await call(ours.url, 'DELETE', 'identity/oidc/key/narrow', { token: ours.token });
+      assert.match(refusal.errors[0], new RegExp(`referenced by these mounts: auth/${mount}/$`));
       await must(ours, 'POST', `sys/auth/${mount}/tune`, { identity_token_key: 'default' });
       const { status, body: response } = await login(ours, mount, body);
       assert.equal(status, 200, String(response.errors));

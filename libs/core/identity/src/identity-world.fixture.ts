@@ -15,7 +15,11 @@ export function world() {
   const transactor = store.transactor();
   const clock = new ManualClock();
   const mounts = new Set<string>(MOUNTS);
+  /** `identity_token_key` of mounts, by their paths. */
+  const tokenKeys = new Map<string, string>();
   const router = {
+    all: () =>
+      [...tokenKeys].map(([prefix, identityTokenKey]) => ({ prefix, entry: { tuning: { identityTokenKey } } })),
     byAccessor: (accessor: string) =>
       mounts.has(accessor)
         ? ({
@@ -80,6 +84,7 @@ export function world() {
     service,
     transactor,
     mounts,
+    tokenKeys,
     clock,
     ask,
     tell,

@@ -98,9 +98,13 @@ async function changed(
   return { ...key, former: [...before.former, former] };
 }
 
-async function remove(keyName: string, context: RequestContext): Promise<undefined> {
+async function remove({ router }: IdentityPathDeps, keyName: string, context: RequestContext): Promise<undefined> {
   if (keyName === DEFAULT_KEY) throw badRequest(`deletion of key "${keyName}" not allowed`);
-  for (const [what, users] of Object.entries(await usersOf(keyName, context)))
+  const signing = router()
+    .all(context.request.namespace)
+    .filter(({ entry }) => entry.tuning.identityTokenKey === keyName);
+  const mounts = new Set(signing.map(({ prefix }) => prefix));
+  for (const [what, users] of Object.entries({ ...(await usersOf(keyName, context)), mounts }))
     if (users.size > 0)
       throw badRequest(
         `unable to delete key "${keyName}" because it is currently referenced by these ${what}: ` +
@@ -169,7 +173,7 @@ export function oidcKeyPaths(deps: IdentityPathDeps): readonly PathDeclaration<n
         },
       },
       update: { summary: 'Create or update a key', handler: (_: null, sent, context) => save(deps, sent, context) },
-      delete: { summary: 'Delete a key', handler: (_: null, sent, context) => remove(sent.name, context) },
+      delete: { summary: 'Delete a key', handler: (_: null, sent, context) => remove(deps, sent.name, context) },
     }),
     rotatePath(deps),
   ];

@@ -28,6 +28,21 @@ function world() {
   return { ...all, as, tokenOf, raw, keySet, introspect };
 }
 
+describe('a key that a mount names in identity_token_key', () => {
+  it('cannot be deleted', async () => {
+    const { tell, tokenKeys } = world();
+    await tell('update', 'oidc/key/k', { algorithm: 'ES256' });
+    tokenKeys.set('auth/gcp/', 'k').set('aws/', 'k').set('auth/azure/', 'other');
+    expect(await tell('delete', 'oidc/key/k')).toEqual([
+      400,
+      expect.stringMatching(/these mounts: auth\/gcp\/, aws\/$/),
+    ]);
+    expect(await tell('read', 'oidc/key/k')).toMatchObject({ algorithm: 'ES256' });
+    tokenKeys.clear();
+    expect(await tell('delete', 'oidc/key/k')).toBeUndefined();
+  });
+});
+
 describe('signed tokens', () => {
   it.each(['RS256', 'RS384', 'RS512', 'ES256', 'ES384', 'ES512', 'EdDSA'])(
     'say who the caller is, and verify by the public keys (%s)',
