@@ -96,7 +96,7 @@ export class FactorCheck {
     const passcode = sent.length === 0 ? '' : onlyCode(sent);
     if (passcode === undefined || passcode.includes('=') || (sent.length > 0 && passcode === ''))
       return 'failed to parse MFA factor: expected one passcode, or none for a push notification';
-    return verifier.check(shown.request, method, await user(), passcode);
+    return verifier.check(shown, method, await user(), passcode);
   }
 
   async #check(method: TotpMethod, mayEnrol: boolean): Promise<string | undefined> {

@@ -2,7 +2,7 @@ import { createHmac } from 'node:crypto';
 import { membersIn } from '@coffer/http-client';
 import { sleep } from '@coffer/kernel';
 import { RequestError, badRequest, field } from '@coffer/sdk';
-import { POLL_MS, defineProvider, denied, requireHost } from './provider.ts';
+import { POLL_MS, credentialOf, defineProvider, denied, requireHost } from './provider.ts';
 import type { Challenge } from './provider.ts';
 
 interface DuoSettings {
@@ -36,13 +36,13 @@ export const duo = defineProvider({
     }),
   },
   settingsOf(sent): DuoSettings {
-    if (!sent.secret_key) throw badRequest('secret_key is empty');
-    if (!sent.integration_key) throw badRequest('integration_key is empty');
+    const secretKey = credentialOf('secret_key', sent.secret_key);
+    const integrationKey = credentialOf('integration_key', sent.integration_key);
     if (!sent.api_hostname) throw badRequest('api_hostname is empty');
     requireHost('api_hostname', sent.api_hostname, 'api-1234abcd.duosecurity.com');
     return {
-      integrationKey: sent.integration_key,
-      secretKey: sent.secret_key,
+      integrationKey,
+      secretKey,
       apiHostname: sent.api_hostname,
       pushInfo: sent.push_info,
       usePasscode: sent.use_passcode,

@@ -2,7 +2,7 @@ import { membersIn, readJson, readJsonList } from '@coffer/http-client';
 import type { HttpAnswer } from '@coffer/http-client';
 import { parseUrl, sleep } from '@coffer/kernel';
 import { RequestError, badRequest, field } from '@coffer/sdk';
-import { POLL_MS, defineProvider, denied, requireHost } from './provider.ts';
+import { POLL_MS, credentialOf, defineProvider, denied, requireHost } from './provider.ts';
 import type { Challenge } from './provider.ts';
 
 interface OktaSettings {
@@ -45,7 +45,7 @@ export const okta = defineProvider({
     if (!sent.api_token) throw badRequest('api_token must be set');
     const settings = {
       organization: sent.org_name,
-      apiToken: sent.api_token,
+      apiToken: credentialOf('api_token', sent.api_token),
       domain: sent.base_url ?? (sent.production === undefined ? 'okta.com' : ''),
       isProduction: sent.production ?? true,
       matchesPrimaryEmail: sent.primary_email,

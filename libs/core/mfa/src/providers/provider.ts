@@ -53,3 +53,11 @@ export function requireHost(name: string, host: string, example: string): void {
   if (/[/\\?#@\s]/.test(host) || !isUrl(`https://${host}`))
     throw badRequest(`${name}: expected a host name without a scheme or path, such as ${example}`);
 }
+
+/** A key or token, without the newline of the file that it came from. @throws RequestError `bad-request` */
+export function credentialOf(name: string, sent: string | undefined): string {
+  const text = sent?.trim() ?? '';
+  if (text === '') throw badRequest(`${name} is empty`);
+  if (!/^[ -~]+$/.test(text)) throw badRequest(`${name}: expected printable ASCII characters on one line`);
+  return text;
+}

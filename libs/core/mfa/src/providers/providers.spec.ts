@@ -3,10 +3,13 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { MustWait } from '@coffer/core-api';
 import { silentLog } from '@coffer/kernel';
+import { NEVER_ABORTED } from '@coffer/sdk';
 import type { EntityView } from '@coffer/sdk';
 import { ManualClock } from '@coffer/testing';
 import { world } from '../mfa-world.fixture.ts';
 import { readConfig } from '../records.ts';
+import { duo } from './duo.ts';
+import { okta } from './okta.ts';
 import { pingid } from './pingid.ts';
 import { Verifier } from './verifier.ts';
 
@@ -24,6 +27,9 @@ describe('methods of MFA providers', () => {
   it.each([
     ['duo', {}, 'secret_key is empty'],
     ['duo', { ...DUO, api_hostname: 'https://api.example' }, 'api_hostname: expected a host name'],
+    ['duo', { ...DUO, secret_key: '\n' }, 'secret_key is empty'],
+    ['duo', { ...DUO, integration_key: 'a\nb' }, 'integration_key: expected printable ASCII'],
+    ['okta', { org_name: 'acme', api_token: 'a\nb' }, 'api_token: expected printable ASCII'],
     ['okta', { org_name: 'acme' }, 'api_token must be set'],
     ['okta', { org_name: 'evil.example/', api_token: 't' }, 'org_name and base_url: expected a host name'],
     ['pingid', { settings_file_base64: '!' }, 'settings_file_base64: expected base64'],
@@ -33,6 +39,13 @@ describe('methods of MFA providers', () => {
     ['pingid', { settings_file_base64: pingFile('ftp://a') }, 'idp_url is not an HTTP or HTTPS URL'],
   ])('rejects %s %j', async (type, sent, message) => {
     await expect(world().ask('update', `mfa/method/${type}`, sent)).rejects.toThrow(message);
+  });
+
+  it('take credentials from files that end in a newline', () => {
+    const keys = { ...DUO, integration_key: 'i\n', secret_key: 's\r\n', push_info: '', use_passcode: false };
+    expect(duo.settingsOf(keys)).toMatchObject({ integrationKey: 'i', secretKey: 's' });
+    const token = { org_name: 'acme', api_token: 't\n', base_url: undefined, production: undefined };
+    expect(okta.settingsOf({ ...token, primary_email: false })).toMatchObject({ apiToken: 't' });
   });
 
   it('are out of reach of the paths of other types', async () => {
@@ -64,23 +77,46 @@ describe('a verification that gets no response', () => {
   beforeAll(() => once(server.listen(0, '127.0.0.1'), 'listening'));
   afterAll(() => void server.close());
 
+  const ANN = { entity: { name: 'ann' } as EntityView, isNew: false };
+
+  async function mustWait(check: () => unknown): Promise<MustWait> {
+    const thrown: unknown = await Promise.resolve()
+      .then(check)
+      .catch((error: unknown) => error);
+    if (!(thrown instanceof MustWait)) throw new Error('it did not wait');
+    return thrown;
+  }
+
   /** Resolves once the provider has the request. */
-  async function begin() {
+  async function begin(waitingId?: string) {
     const [clock, deadline] = [new ManualClock(), new AbortController()];
     const verifier = new Verifier(clock, silentLog);
     const url = `http://127.0.0.1:${String((server.address() as AddressInfo).port)}`;
     const settings = pingid.settingsOf({ settings_file_base64: pingFile(url) });
     const method = { type: 'pingid', id: 'an-id', name: '', usernameFormat: '', settings };
     const request = { connection: { remoteAddress: '10.0.0.7', remotePort: 1 }, signal: deadline.signal };
-    const check = () => verifier.check(request, method, { entity: { name: 'ann' } as EntityView, isNew: false }, '');
-    const thrown: unknown = await Promise.resolve()
-      .then(check)
-      .catch((error: unknown) => error);
-    if (!(thrown instanceof MustWait)) throw new Error('it did not wait');
-    const ended = thrown.wait().catch((error: unknown) => error);
+    const check = () => verifier.check({ request, ...(waitingId && { waitingId }) }, method, ANN, '');
+    const ended = (await mustWait(check)).wait().catch((error: unknown) => error);
     await once(server, 'request');
-    return { clock, deadline, verifier, check, ended };
+    return { clock, deadline, verifier, method, check, ended };
   }
+
+  it('is the only one of its login until it ends', async () => {
+    const { deadline, verifier, method, ended } = await begin('a-login');
+    const another = async (waitingId: string): Promise<unknown> => {
+      const request = { connection: { remoteAddress: '10.0.0.7', remotePort: 2 }, signal: NEVER_ABORTED };
+      const { wait } = await mustWait(() => verifier.check({ request, waitingId }, method, ANN, ''));
+      return Promise.race([wait().catch((error: unknown) => error), once(server, 'request').then(() => 'pushed')]);
+    };
+    expect(await another('a-login')).toMatchObject({
+      message: expect.stringContaining('already being validated') as unknown,
+    });
+    expect(await another('another-login')).toBe('pushed');
+    deadline.abort();
+    await ended;
+    expect(await another('a-login')).toBe('pushed');
+    verifier.close();
+  });
 
   it("ends at the request's deadline", async () => {
     const { deadline, ended } = await begin();

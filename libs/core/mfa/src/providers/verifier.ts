@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { MustWait, namespaceIdOf } from '@coffer/core-api';
-import type { FactorRequest } from '@coffer/core-api';
+import type { FactorRequest, ShownFactors } from '@coffer/core-api';
 import { httpClient } from '@coffer/http-client';
 import { within } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
-import { FairTurns, RequestError } from '@coffer/sdk';
+import { FairTurns, RequestError, badRequest } from '@coffer/sdk';
 import type { EntityView } from '@coffer/sdk';
 import type { ProviderMethod } from '../records.ts';
 import { providerOf } from './providers.ts';
@@ -37,6 +37,8 @@ export class Verifier {
   readonly #verdicts = new WeakMap<FactorRequest, Map<string, Verdict>>();
   /** By namespace: a provider that does not respond takes no other tenant's places. */
   readonly #turns = new Map<string, FairTurns>();
+  /** IDs of the pending logins that have a verification under way. */
+  readonly #validating = new Set<string>();
   readonly #closing = new AbortController();
 
   constructor(clock: Clock, log: Log) {
@@ -49,7 +51,12 @@ export class Verifier {
    * @returns why the user is not approved; undefined where the provider has approved
    * @throws MustWait until the provider was asked
    */
-  check(request: FactorRequest, method: ProviderMethod, { entity, isNew }: User, passcode: string): string | undefined {
+  check(
+    { request, waitingId }: Pick<ShownFactors, 'request' | 'waitingId'>,
+    method: ProviderMethod,
+    { entity, isNew }: User,
+    passcode: string,
+  ): string | undefined {
     const username = usernameOf(method.usernameFormat, entity);
     if (username === undefined) return 'username_format: no value could be found for one of the template directives';
     const verdicts = this.#verdicts.get(request) ?? new Map<string, Verdict>();
@@ -57,7 +64,7 @@ export class Verifier {
     const verdict = verdicts.get(method.id);
     if (!verdict)
       throw new MustWait(async () => {
-        const reason = await this.#ask(request, method, username, passcode);
+        const reason = await this.#alone(waitingId, () => this.#ask(request, method, username, passcode));
         verdicts.set(method.id, { subject: { method, username, isNew }, reason });
       });
     const { subject } = verdict;
@@ -69,6 +76,23 @@ export class Verifier {
   /** Ends the verifications under way. */
   close(): void {
     this.#closing.abort();
+  }
+
+  /**
+   * One verification at a time for a pending login: its ID alone must not let anybody flood the user with pushes.
+   *
+   * @throws RequestError `bad-request` while another is under way
+   */
+  async #alone<T>(waitingId: string | undefined, verify: () => Promise<T>): Promise<T> {
+    if (waitingId === undefined) return verify();
+    if (this.#validating.has(waitingId))
+      throw badRequest('mfa_request_id: this login is already being validated; wait for the result, or log in again');
+    this.#validating.add(waitingId);
+    try {
+      return await verify();
+    } finally {
+      this.#validating.delete(waitingId);
+    }
   }
 
   /** @throws RequestError 503 where too many are under way or the node was sealed, 504 at the request's deadline */
