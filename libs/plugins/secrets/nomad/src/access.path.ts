@@ -41,7 +41,7 @@ export const accessPath = definePath('config/access', {
       const before = (await access.get(view)) ?? EMPTY;
       const config: Access = {
         address: sent.address ?? before.address,
-        token: sent.token ?? before.token,
+        token: sent.token?.trim() ?? before.token,
         tokenNameMax: sent.max_token_name_length ?? before.tokenNameMax,
         caCert: sent.ca_cert ?? before.caCert,
         clientCert: sent.client_cert ?? before.clientCert,
@@ -49,6 +49,9 @@ export const accessPath = definePath('config/access', {
       };
       if (!/^https?:\/\/[^?#@\s]+$/.test(config.address) || !isUrl(config.address))
         throw badRequest('address: expected the URL of Nomad, such as https://nomad.example.com:4646');
+      // A blank token must not pass for none, which bootstraps Nomad.
+      if (sent.token && !/^[ -~]+$/.test(config.token))
+        throw badRequest('token: expected the secret ID of a Nomad token, on one line');
       const isOtherServer = config.address !== before.address || config.caCert !== before.caCert;
       if (isOtherServer && sent.token === undefined && before.token !== '')
         throw badRequest(

@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { STRANGE_ANSWERS, describeEngine, openEngine, withStranger } from '@coffer/testing';
 import type { OpenEngine } from '@coffer/testing';
+import { access } from './access.ts';
 import { NomadEngine } from './nomad.engine.ts';
 import { tokenSecret } from './token.ts';
 
@@ -39,6 +40,20 @@ describe('the nomad engine', () => {
     ]);
     for (const other of [{ address: 'http://127.0.0.1:2' }, { ca_cert: '' }])
       await expect(engine.update('config/access', other)).rejects.toThrow('token: send it again');
+    await engine.close();
+  });
+
+  it('drops empty policy names, and the newline after a token', async () => {
+    const engine = await openEngine(new NomadEngine());
+    await engine.update('role/app', { policies: 'a,,b,' });
+    expect((await engine.read('role/app'))?.data?.policies).toEqual(['a', 'b']);
+    for (const policies of [',', [''], [' ']])
+      await expect(engine.update('role/app', { policies })).rejects.toThrow('policies cannot be empty');
+    const address = 'http://127.0.0.1:1';
+    await engine.update('config/access', { address, token: 'own\n' });
+    expect((await access.get(engine.mount.view))?.token).toBe('own');
+    for (const token of ['\n', 'a\nb'])
+      await expect(engine.update('config/access', { address, token })).rejects.toThrow('token: expected');
     await engine.close();
   });
 

@@ -41,7 +41,7 @@ export const rolePath = definePath('role/:name', {
     summary: 'Create or update a role',
     handler: async (_: Nomad, sent, { view }): Promise<undefined> => {
       const before = await roles.get(view, sent.name);
-      const policies = sent.policies ?? before?.policies ?? [];
+      const policies = sent.policies?.filter((name) => name.trim() !== '') ?? before?.policies ?? [];
       const tokenType = TOKEN_TYPES.find((type) => type === sent.type);
       if (!tokenType) throw badRequest('type must be "client" or "management"');
       if (tokenType === 'client' && policies.length === 0)
