@@ -1,14 +1,10 @@
+import { AZURE_CLOUD_NAMES, findAzureCloud } from '@coffer/cloud-client/azure-clouds';
+import type { AzureCloud } from '@coffer/cloud-client/azure-clouds';
 import { parseUrl, withoutEndSlashes } from '@coffer/kernel';
 import { badRequest, field } from '@coffer/sdk';
 import type { FieldValues } from '@coffer/sdk';
 
 const AUTH_MODES = ['shared', 'managed', 'environment'] as const;
-
-const CLOUDS = new Map([
-  ['AZUREPUBLICCLOUD', { authority: 'https://login.microsoftonline.com', domain: 'blob.core.windows.net' }],
-  ['AZUREUSGOVERNMENTCLOUD', { authority: 'https://login.microsoftonline.us', domain: 'blob.core.usgovcloudapi.net' }],
-  ['AZURECHINACLOUD', { authority: 'https://login.chinacloudapi.cn', domain: 'blob.core.chinacloudapi.cn' }],
-]);
 
 /** A container of Azure Blob Storage. It shares no member name with S3: older releases take any target for that. */
 export interface AzureTarget {
@@ -47,7 +43,7 @@ export function azureTarget(sent: FieldValues<typeof AZURE_SETTINGS>, before: Az
     kind: 'azure-blob',
     container: sent.azure_container_name ?? before?.container ?? '',
     accountName: sent.azure_account_name ?? before?.accountName ?? '',
-    accountKey: sent.azure_account_key ?? (authMode === 'shared' ? before?.accountKey : undefined) ?? '',
+    accountKey: sent.azure_account_key?.trim() ?? (authMode === 'shared' ? before?.accountKey : undefined) ?? '',
     authMode,
     clientId: sent.azure_client_id ?? (authMode === 'shared' ? undefined : before?.clientId) ?? '',
     environment: sent.azure_blob_environment ?? before?.environment ?? '',
@@ -73,24 +69,24 @@ function checkCredentials(target: AzureTarget): void {
     return;
   }
   if (target.accountKey !== '') throw badRequest('azure_account_key requires azure_auth_mode=shared');
-  if (protocol !== 'https:' || !hostname.endsWith(`.${azureCloudOf(target).domain}`))
+  if (protocol !== 'https:' || !hostname.endsWith(`.${azureCloudOf(target).blobDomain}`))
     throw badRequest(
       "azure_auth_mode=shared is required with this azure_endpoint: the node's own credentials are only sent to Azure",
     );
 }
 
 /** @throws RequestError `bad-request` */
-export function azureCloudOf({ environment }: AzureTarget): { readonly authority: string; readonly domain: string } {
-  const cloud = CLOUDS.get(environment.toUpperCase() || 'AZUREPUBLICCLOUD');
+export function azureCloudOf({ environment }: AzureTarget): AzureCloud {
+  const cloud = findAzureCloud(environment);
   if (cloud) return cloud;
-  throw badRequest('azure_blob_environment: expected AzurePublicCloud, AzureUSGovernmentCloud or AzureChinaCloud');
+  throw badRequest(`azure_blob_environment: expected one of ${AZURE_CLOUD_NAMES}`);
 }
 
 /** @throws RequestError `bad-request` */
 export function containerUrl(target: AzureTarget): string {
   const { accountName, container } = target;
-  const { domain } = azureCloudOf(target);
-  const endpoint = target.azureEndpoint || `${accountName}.${domain}`;
+  const { blobDomain } = azureCloudOf(target);
+  const endpoint = target.azureEndpoint || `${accountName}.${blobDomain}`;
   const url = parseUrl(endpoint.includes('://') ? endpoint : `https://${endpoint}`);
   if (!url || !/^https?:\/\/[^?#@]+$/.test(url.href)) throw badRequest('azure_endpoint: expected a host or a URL');
   // Emulators name the account in the path.

@@ -29,6 +29,10 @@ describe('azure-blob', () => {
     [{ ...MANAGED, azure_endpoint: 'http://bank.blob.core.windows.net' }, 'only sent to Azure'],
   ])('rejects %j', (sent, message) => expect(() => write({ ...GOOD, ...sent })).toThrow(message));
 
+  it('takes the key from a file that ends in a newline', () => {
+    expect(write({ ...GOOD, azure_account_key: 'a2V5\n' }).accountKey).toBe('a2V5');
+  });
+
   it('keeps the key only for the same container and mode', () => {
     const before = write(GOOD);
     expect(write({}, before)).toEqual(before);

@@ -8,13 +8,7 @@ import {
   machineTokenRequest,
   secretTokenRequest,
 } from '@coffer/cloud-client/azure';
-
-/** Azure's clouds: who gives tokens, and where key vaults are. */
-const CLOUDS: ReadonlyMap<string, { readonly authority: string; readonly resource: string }> = new Map([
-  ['AZUREPUBLICCLOUD', { authority: 'https://login.microsoftonline.com', resource: 'vault.azure.net' }],
-  ['AZUREUSGOVERNMENTCLOUD', { authority: 'https://login.microsoftonline.us', resource: 'vault.usgovcloudapi.net' }],
-  ['AZURECHINACLOUD', { authority: 'https://login.partner.microsoftonline.cn', resource: 'vault.azure.cn' }],
-]);
+import { AZURE_CLOUD_NAMES, findAzureCloud } from '@coffer/cloud-client/azure-clouds';
 
 /** A key in Azure Key Vault. */
 export const azurekeyvault: SealType = {
@@ -28,10 +22,10 @@ export const azurekeyvault: SealType = {
     };
     const vaultName = part('vault_name', 'AZUREKEYVAULT_WRAPPER_VAULT_NAME', 'VAULT_AZUREKEYVAULT_VAULT_NAME');
     const keyName = part('key_name', 'AZUREKEYVAULT_WRAPPER_KEY_NAME', 'VAULT_AZUREKEYVAULT_KEY_NAME');
-    const environment = options.overridable('environment', 'AZURE_ENVIRONMENT') ?? 'AZUREPUBLICCLOUD';
-    const cloud = CLOUDS.get(environment.toUpperCase());
-    if (!cloud) throw options.refuse('environment', `environment: expected one of ${[...CLOUDS.keys()].join(', ')}`);
-    const resource = options.overridable('resource', 'AZURE_AD_RESOURCE') ?? cloud.resource;
+    const environment = options.overridable('environment', 'AZURE_ENVIRONMENT') ?? '';
+    const cloud = findAzureCloud(environment);
+    if (!cloud) throw options.refuse('environment', `environment: expected one of ${AZURE_CLOUD_NAMES.toUpperCase()}`);
+    const resource = options.overridable('resource', 'AZURE_AD_RESOURCE') ?? cloud.keyVaultDomain;
     if (!/^[\w-]+(\.[\w-]+)+$/.test(resource))
       throw options.refuse('resource', 'resource: expected a DNS suffix, such as "managedhsm.azure.net"');
     const address = (options.text('endpoint') ?? `https://${vaultName}.${resource}`).replace(/\/+$/, '');

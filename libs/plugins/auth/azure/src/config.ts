@@ -1,3 +1,5 @@
+import { AZURE_CLOUD_NAMES, findAzureCloud } from '@coffer/cloud-client/azure-clouds';
+import type { AzureCloud } from '@coffer/cloud-client/azure-clouds';
 import type { RootSchedule } from '@coffer/schedule';
 import { badRequest, singleton } from '@coffer/sdk';
 import type { IdentityTokenSettings } from '@coffer/sdk';
@@ -45,35 +47,9 @@ export const DEFAULT_CONFIG: Config = {
 
 export const configs = singleton<Config>('config');
 
-/** The endpoints of one of Azure's clouds. */
-export interface Cloud {
-  readonly authority: string;
-  readonly resourceManager: string;
-  readonly graph: string;
-}
-
-const CLOUDS: Readonly<Record<string, Cloud>> = {
-  AzurePublicCloud: {
-    authority: 'https://login.microsoftonline.com',
-    resourceManager: 'https://management.azure.com',
-    graph: 'https://graph.microsoft.com',
-  },
-  AzureUSGovernmentCloud: {
-    authority: 'https://login.microsoftonline.us',
-    resourceManager: 'https://management.usgovcloudapi.net',
-    graph: 'https://graph.microsoft.us',
-  },
-  AzureChinaCloud: {
-    authority: 'https://login.chinacloudapi.cn',
-    resourceManager: 'https://management.chinacloudapi.cn',
-    graph: 'https://microsoftgraph.chinacloudapi.cn',
-  },
-};
-
 /** @throws RequestError `bad-request` */
-export function cloudOf(environment: string): Cloud {
-  const wanted = (environment || 'AzurePublicCloud').toLowerCase();
-  const found = Object.entries(CLOUDS).find(([name]) => name.toLowerCase() === wanted);
-  if (!found) throw badRequest(`environment: expected one of ${Object.keys(CLOUDS).join(', ')}`);
-  return found[1];
+export function cloudOf(environment: string): AzureCloud {
+  const cloud = findAzureCloud(environment);
+  if (!cloud) throw badRequest(`environment: expected one of ${AZURE_CLOUD_NAMES}`);
+  return cloud;
 }
