@@ -344,6 +344,30 @@ describe('identity and MFA in the web UI', () => {
     assert.deepEqual([stored.identity_group_ids, stored.identity_entity_ids.length], [[group], 2]);
   });
 
+  it('does not report a change that waits for approval as done', async () => {
+    const id = await create('entity', { name: 'guarded' });
+    await api('POST', 'sys/policies/acl/admin', {
+      policy: `${POLICIES.admin}
+        path "identity/entity/id/${id}" {
+          capabilities = ["read", "update"]
+          control_group = {
+            factor "managers" {
+              controlled_capabilities = ["update"]
+              identity {
+                group_names = ["managers"]
+                approvals = 1
+              }
+            }
+          }
+        }`,
+    });
+    await user.go(`identity?entity=${id}`);
+    await user.press('Disable');
+    await user.press('Disable entity');
+    await user.alert('requires approval');
+    assert.equal((await read('entity', id)).disabled, false);
+  });
+
   it('offers a narrow token no action, and sends no request that is denied', async () => {
     const { auth } = await must(server, 'POST', 'auth/token/create', { policies: ['viewer'] });
     const { page: narrow } = await openPage(browser);

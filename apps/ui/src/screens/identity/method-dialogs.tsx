@@ -2,6 +2,7 @@ import type { ReactElement } from 'react';
 import { assertUnchanged } from '../../api/conflict.ts';
 import { callText } from '../../api/call.ts';
 import { listed } from '../../words/time.ts';
+import { applied } from './applied.ts';
 import { Dialog } from './dialogs.tsx';
 import { CheckField, SelectField, TextField } from './fields.tsx';
 import { METHOD_FIELDS, bodyOf, unreadFields, valuesOf } from './method-fields.ts';
@@ -13,6 +14,10 @@ import type { Bound } from './use-draft.ts';
 
 export const methodPath = ({ type, id }: Method): string => `${METHODS}${type}/${id}`;
 
+/** Untyped, since the path and the fields depend on the method's type. */
+const send = (...request: Parameters<typeof callText>): Promise<unknown> =>
+  applied(callText(...request).then((text): unknown => (text === '' ? undefined : JSON.parse(text))));
+
 /** Creates an MFA method, or edits `method`. */
 export function MethodDialog({ type, method }: { readonly type: MethodType; readonly method?: Method }): ReactElement {
   const draft = useDraft(valuesOf(type, method));
@@ -23,7 +28,7 @@ export function MethodDialog({ type, method }: { readonly type: MethodType; read
     if (method) draft.check(current && valuesOf(type, current));
     else assertUnchanged(undefined, current);
     const body = bodyOf(type, draft.values, draft.edits);
-    await callText('POST', method ? methodPath(method) : METHODS + type, { body });
+    await send('POST', method ? methodPath(method) : METHODS + type, { body });
   };
   const unread = method ? unreadFields(method) : [];
   return (
@@ -72,7 +77,7 @@ export const DeleteMethod = ({ method }: { readonly method: Method }): ReactElem
     action="Delete method"
     takesAway
     done={`Deleted ${methodName(method)}`}
-    act={() => callText('DELETE', methodPath(method))}
+    act={() => send('DELETE', methodPath(method))}
   >
     <p>
       {method.type === 'totp' ? 'The TOTP secrets of all its users are deleted too.' : 'Its credentials are deleted.'}{' '}
