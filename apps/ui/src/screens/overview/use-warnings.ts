@@ -26,7 +26,7 @@ const EXPOSED_NEED: Need = {
 const unchecked = (subject: string, error: Error | null): readonly Need[] =>
   error ? [{ subject, text: `could not be checked. ${sentenceOf(error)}` }] : [];
 
-/** Warnings about exposed secrets, audit devices, background tasks and certificates, as far as the token may read them. */
+/** Warnings about exposed secrets, audit devices, tasks and certificates, as far as the token may read them. */
 export function useWarnings(): { readonly warnings: readonly Need[]; readonly isPending: boolean } {
   const audit = useQuery({
     queryKey: ['overview', 'audit devices'],
