@@ -178,6 +178,7 @@ const TASKS = {
     assert.equal(await statusOf('auth/token/lookup-self', token), 200);
     await press('Investigate', 'link');
     await page.waitForURL(`**/incident?entity=${id}`);
+    assert.equal(await page.getByRole('textbox', { name: 'Entity ID' }).inputValue(), id);
   },
   'creates a TOTP method, and requires it of a group': async ({ go, press, type, pick, submit, sees }, own) => {
     await create('group', { name: `${own}-team`, member_entity_ids: [(await logIn(own)).entity_id] });

@@ -1,5 +1,6 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
+import { useSearch } from '@tanstack/react-router';
 import { fromLocal } from '../../words/local-time.ts';
 import type { IncidentQuery } from './incident-api.ts';
 
@@ -13,8 +14,9 @@ interface IncidentFormProps {
 
 /** What has leaked, and the period to search. */
 export function IncidentForm({ isBusy, submit }: IncidentFormProps): ReactElement {
-  const [field, setField] = useState<SubjectField>('token');
-  const [value, setValue] = useState('');
+  const { entity } = useSearch({ from: '/incident' });
+  const [field, setField] = useState<SubjectField>(entity ? 'entity_id' : 'token');
+  const [value, setValue] = useState(entity ?? '');
   const [since, setSince] = useState('');
   const [until, setUntil] = useState('');
   return (
