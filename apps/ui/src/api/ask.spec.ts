@@ -31,6 +31,14 @@ it('finds no names where there is nothing', async () => {
   expect(await askNames('LIST sys/policies/acl')).toEqual([]);
 });
 
+it('does not take a request that a control group holds for done', async () => {
+  answerWith(200, '{"data":null,"wrap_info":{"token":"t"}}');
+  await expect(ask('DELETE sys/policies/acl/{name}', { name: 'a' })).rejects.toThrow('requires approval');
+  expect(await ask('DELETE sys/policies/acl/{name}', { name: 'a' }, { isWrapped: true })).toHaveProperty('wrap_info');
+  answerWith(200, '{"data":{"wrap_info":{"a":1}},"wrap_info":null}');
+  expect(await ask('GET sys/policies/acl/{name}', { name: 'a' })).toHaveProperty('data');
+});
+
 it('does not compile with what the server does not know', () => {
   const wrong = [
     // @ts-expect-error no such path

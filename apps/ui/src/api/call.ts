@@ -17,6 +17,8 @@ export interface CallOptions {
   readonly namespace?: string;
   /** What the request is for the session; left out, as the person is at the page or not. */
   readonly session?: 'begin' | 'try' | 'end';
+  /** The path responds with a wrapping token. From any other path, one means that a control group holds the request. */
+  readonly isWrapped?: boolean;
 }
 
 /** `fetch` takes a header's value as one character per byte. */
@@ -71,9 +73,15 @@ export async function callText(method: Method, path: string, options: CallOption
     if (signal?.aborted) throw error;
     throw new ApiError(0, 'no response');
   }
-  if (answer.ok) return answered;
-  throw failureOf(answer.status, answered, answer.statusText);
+  if (!answer.ok) throw failureOf(answer.status, answered, answer.statusText);
+  if (options.isWrapped !== true && hasWrapInfo(answered))
+    throw new ApiError(202, 'The request requires approval. Send it with the CLI, which returns the token to unwrap');
+  return answered;
 }
+
+/** Most responses are parsed once only, by their caller. */
+const hasWrapInfo = (text: string): boolean =>
+  /^\{.*"wrap_info":\s*\{/s.test(text) && Boolean((JSON.parse(text) as { readonly wrap_info?: unknown }).wrap_info);
 
 /** What an answer says that is a refusal; others hear of it, too. */
 export function failureOf(status: number, text: string, statusText: string): ApiError {

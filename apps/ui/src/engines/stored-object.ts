@@ -5,7 +5,6 @@ import type { ObjectKind, Values } from './layouts/object-kind.ts';
 export interface Reply<T = Values> {
   readonly data?: T | null;
   readonly warnings?: readonly string[] | null;
-  readonly wrap_info?: object | null;
 }
 
 /** A request whose result is needed at once. @throws ApiError, also where a control group holds it back */
@@ -14,9 +13,7 @@ export async function send<T = Values>(
   path: string,
   body?: Values,
 ): Promise<Reply<T>> {
-  const reply = (await askDeclared<Reply<T>>(method, path, body)) ?? {};
-  if (reply.wrap_info) throw new ApiError(202, 'The request requires approval first');
-  return reply;
+  return (await askDeclared<Reply<T>>(method, path, body)) ?? {};
 }
 
 /** As `send`, for a response that must have data. @throws ApiError */

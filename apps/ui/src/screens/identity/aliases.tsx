@@ -2,7 +2,6 @@ import type { ReactElement } from 'react';
 import { ApiError } from '../../api/api-error.ts';
 import { ask } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
-import { applied } from './applied.ts';
 import { useAuthMounts } from './auth-mounts.ts';
 import { Dialog, Open } from './dialogs.tsx';
 import { PairsField, SelectField, TextField, metadataOf, pairsOf } from './fields.tsx';
@@ -104,15 +103,14 @@ function AliasDialog({ kind, owner, alias }: OwnerProps & { readonly alias?: Ali
       const current = stored.find((other) => other.id === id);
       draft.check(current && valuesOf(current));
       return kind === 'entity'
-        ? applied(ask('POST identity/entity-alias/id/{id}', { id, ...names, ...metadata }))
-        : applied(ask('POST identity/group-alias/id/{id}', { id, ...names }));
+        ? ask('POST identity/entity-alias/id/{id}', { id, ...names, ...metadata })
+        : ask('POST identity/group-alias/id/{id}', { id, ...names });
     }
     const created = { ...names, canonical_id: owner.id };
-    if (kind === 'entity')
-      return applied(ask('POST identity/entity-alias', { ...created, ...metadata, create_only: true }));
+    if (kind === 'entity') return ask('POST identity/entity-alias', { ...created, ...metadata, create_only: true });
     // The server would replace it.
     if (stored.length > 0) throw new ApiError(409, 'Somebody else gave this group an alias while you were editing');
-    return applied(ask('POST identity/group-alias', created));
+    return ask('POST identity/group-alias', created);
   };
   return (
     <Dialog
@@ -142,7 +140,7 @@ const DeleteAlias = ({ kind, owner, alias }: OwnerProps & { readonly alias: Alia
     action="Delete alias"
     takesAway
     done={`Deleted alias ${alias.name}`}
-    act={() => applied(ask(`DELETE identity/${kind}-alias/id/{id}`, { id: alias.id }))}
+    act={() => ask(`DELETE identity/${kind}-alias/id/{id}`, { id: alias.id })}
   >
     <p>
       {kind === 'entity'

@@ -2,7 +2,6 @@ import type { ReactElement } from 'react';
 import { ApiError } from '../../api/api-error.ts';
 import { ask } from '../../api/ask.ts';
 import { assertUnchanged } from '../../api/conflict.ts';
-import { applied } from './applied.ts';
 import { useAuthMounts } from './auth-mounts.ts';
 import { Dialog } from './dialogs.tsx';
 import { CheckList, TextField } from './fields.tsx';
@@ -47,7 +46,7 @@ export function EnforcementDialog({ enforcement }: { readonly enforcement?: Enfo
     const current = (await listEnforcements()).find((other) => other.name === name);
     if (enforcement) draft.check(current && valuesOf(current));
     else assertUnchanged(undefined, current);
-    await applied(ask('POST identity/mfa/login-enforcement/{name}', draft.values));
+    await ask('POST identity/mfa/login-enforcement/{name}', draft.values);
   };
   return (
     <Dialog
@@ -91,7 +90,7 @@ export const DeleteEnforcement = ({ name }: { readonly name: string }): ReactEle
     action="Delete enforcement"
     takesAway
     done={`Deleted ${name}`}
-    act={() => applied(ask('DELETE identity/mfa/login-enforcement/{name}', { name }))}
+    act={() => ask('DELETE identity/mfa/login-enforcement/{name}', { name })}
   >
     <p>The logins that it applies to no longer need MFA, unless another enforcement applies.</p>
   </Dialog>

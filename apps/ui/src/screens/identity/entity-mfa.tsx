@@ -6,7 +6,6 @@ import { useCapabilities } from '../../api/capabilities.ts';
 import { namespace } from '../../api/namespace.ts';
 import { Well } from '../../parts/well.tsx';
 import { Picture } from '../engines/totp/picture.tsx';
-import { applied } from './applied.ts';
 import { Dialog, Open } from './dialogs.tsx';
 import type { Access, Entity, Named, Permitted } from './identity-api.ts';
 import { Section, Status, Table } from './layout.tsx';
@@ -108,12 +107,12 @@ function MethodRow({ entity, method, isEnrolled, requiredBy, showSecret }: Metho
   const fields = { method_id: method.id, entity_id: entity.id };
   const isTotp = method.type === 'totp';
   const enroll = async (): Promise<void> => {
-    const { data } = await applied(ask('POST identity/mfa/method/totp/admin-generate', fields));
+    const { data } = await ask('POST identity/mfa/method/totp/admin-generate', fields);
     if (!data) throw new ApiError(409, 'The entity is already enrolled');
     showSecret(data);
   };
   const reset = async (): Promise<void> => {
-    await applied(ask('POST identity/mfa/method/totp/admin-destroy', fields));
+    await ask('POST identity/mfa/method/totp/admin-destroy', fields);
     showSecret(undefined);
   };
   return (

@@ -3,7 +3,6 @@ import type { ReactElement } from 'react';
 import { ApiError } from '../../api/api-error.ts';
 import { ask } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
-import { applied } from './applied.ts';
 import { Dialog } from './dialogs.tsx';
 import { readGroup, recordPath } from './identity-api.ts';
 import type { Group, Kind, Named } from './identity-api.ts';
@@ -26,7 +25,7 @@ async function changeMembers(
   if (!group) throw new ApiError(409, 'Somebody else deleted this group');
   const ids = [...new Set(change(membersOf(group, kind)))];
   const members = kind === 'entity' ? { member_entity_ids: ids } : { member_group_ids: ids };
-  await applied(ask('POST identity/group/id/{id}', { id, ...members }));
+  await ask('POST identity/group/id/{id}', { id, ...members });
 }
 
 export function AddMembers({ kind, group }: { readonly kind: Kind; readonly group: Group }): ReactElement {

@@ -2,7 +2,6 @@ import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { ask } from '../../api/ask.ts';
 import { assertUnchanged } from '../../api/conflict.ts';
-import { applied } from './applied.ts';
 import { Dialog } from './dialogs.tsx';
 import { CheckField, SelectField, pairsOf } from './fields.tsx';
 import { readEntity, recordPath, usePermitted } from './identity-api.ts';
@@ -48,14 +47,12 @@ export function MergeEntity({ target: opened }: { readonly target: Entity }): Re
   const merge = async (): Promise<void> => {
     for (const entity of [target, ...(source ? [source] : [])])
       assertUnchanged(previewed(entity), previewed(await readEntity(entity.id)));
-    await applied(
-      ask('POST identity/entity/merge', {
-        to_entity_id: target.id,
-        from_entity_ids: ids,
-        conflicting_alias_ids_to_keep: clashes.flatMap(({ other }) => kept[other.id] ?? []),
-        force,
-      }),
-    );
+    await ask('POST identity/entity/merge', {
+      to_entity_id: target.id,
+      from_entity_ids: ids,
+      conflicting_alias_ids_to_keep: clashes.flatMap(({ other }) => kept[other.id] ?? []),
+      force,
+    });
   };
   return (
     <Dialog

@@ -2,7 +2,6 @@ import type { ReactElement } from 'react';
 import { assertUnchanged } from '../../api/conflict.ts';
 import { callText } from '../../api/call.ts';
 import { listed } from '../../words/time.ts';
-import { applied } from './applied.ts';
 import { Dialog } from './dialogs.tsx';
 import { CheckField, SelectField, TextField } from './fields.tsx';
 import { METHOD_FIELDS, bodyOf, unreadFields, valuesOf } from './method-fields.ts';
@@ -16,7 +15,7 @@ export const methodPath = ({ type, id }: Method): string => `${METHODS}${type}/$
 
 /** Untyped, since the path and the fields depend on the method's type. */
 const send = (...request: Parameters<typeof callText>): Promise<unknown> =>
-  applied(callText(...request).then((text): unknown => (text === '' ? undefined : JSON.parse(text))));
+  callText(...request).then((text): unknown => (text === '' ? undefined : JSON.parse(text)));
 
 /** Creates an MFA method, or edits `method`. */
 export function MethodDialog({ type, method }: { readonly type: MethodType; readonly method?: Method }): ReactElement {

@@ -4,7 +4,6 @@ import { useNavigate } from '@tanstack/react-router';
 import { ask, askData } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { policyPath, usePolicyNames } from '../../policies/policy-api.ts';
-import { applied } from './applied.ts';
 import { Dialog } from './dialogs.tsx';
 import { PairsField, SelectField, TextField, metadataOf, pairsOf } from './fields.tsx';
 import type { Pairs } from './fields.tsx';
@@ -103,7 +102,7 @@ export function EditRecord({ kind, record }: RecordProps): ReactElement {
   const save = async (): Promise<void> => {
     const current = await (kind === 'entity' ? readEntity(id) : readGroup(id));
     draft.check(current && valuesOf(current));
-    await applied(ask(`POST identity/${kind}/id/{id}`, { id, ...bodyOf(draft.edits) }));
+    await ask(`POST identity/${kind}/id/{id}`, { id, ...bodyOf(draft.edits) });
   };
   return (
     <Dialog title={`Edit ${name}`} action="Save" done={`Saved ${draft.values.name}`} act={save}>
@@ -115,7 +114,7 @@ export function EditRecord({ kind, record }: RecordProps): ReactElement {
 export function DeleteRecord({ kind, record: { id, name } }: RecordProps): ReactElement {
   const navigate = useNavigate();
   const remove = async (): Promise<void> => {
-    await applied(ask(`DELETE identity/${kind}/id/{id}`, { id }));
+    await ask(`DELETE identity/${kind}/id/{id}`, { id });
     await navigate({ to: '/identity', search: { list: PLURAL[kind] } });
   };
   return (
@@ -139,7 +138,7 @@ export function ToggleEntity({ entity: { id, name, disabled } }: { readonly enti
       action={`${verb} entity`}
       takesAway={!disabled}
       done={`${verb}d ${name}`}
-      act={() => applied(ask('POST identity/entity/id/{id}', { id, disabled: !disabled }))}
+      act={() => ask('POST identity/entity/id/{id}', { id, disabled: !disabled })}
     >
       <p>
         {disabled
