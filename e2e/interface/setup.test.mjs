@@ -12,7 +12,7 @@ import { openChromium, openPage } from '../chromium.mjs';
 import { call, must, startDevServer } from '../cluster.mjs';
 import { root } from '../program.mjs';
 import { HANDS } from './hands.mjs';
-import { assertNowhere, signInByToken } from './person.mjs';
+import { assertNowhere, beforeNextWrite, signIn, signInByToken } from './person.mjs';
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 const MARKUP = '<img src=x onerror=alert(1)>';
@@ -233,6 +233,29 @@ describe('setting up auth methods and engines in the web UI', () => {
     cluster?.close();
     await slapd?.program.remove();
     await postgresql?.program.remove();
+  });
+
+  // First: the guides add methods to the sign-in page.
+  it('keeps what was typed when the session ends', async () => {
+    const policy = 'path "auth/userpass/users/*" { capabilities = ["read", "update"] }';
+    await ask('POST', 'sys/policies/acl/editor', { policy });
+    await ask('POST', 'sys/auth/userpass', { type: 'userpass' });
+    await ask('POST', 'auth/userpass/users/ann', { password: 'wonderland', token_policies: 'editor' });
+    const { page: ann } = await openPage(browser);
+    ann.setDefaultTimeout(60_000);
+    const press = (name) => ann.getByRole('button', { name, exact: true }).click();
+    await signIn(ann, `${server.url}/ui/configure/auth/userpass/?kind=users%2F&name=ann`, 'ann', 'wonderland');
+    await ann.getByLabel('Token TTL').fill('3h');
+    await press('Review changes');
+    await beforeNextWrite(ann, () => ask('POST', 'sys/leases/revoke-prefix/auth/userpass', { sync: true }));
+    await press('Save');
+    await ann.getByLabel('Username').fill('ann');
+    await ann.getByRole('textbox', { name: 'Password' }).fill('wonderland');
+    await press('Sign in');
+    await press('Save');
+    await ann.getByText('Saved the user ann.').waitFor();
+    assert.equal((await ask('GET', 'auth/userpass/users/ann')).token_ttl, 10_800);
+    await ann.context().close();
   });
 
   for (const own of Object.keys(HANDS))
