@@ -2,6 +2,7 @@ import type { ReactElement } from 'react';
 import { useQuery } from '@tanstack/react-query';
 import { ask, askData } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
+import { copiesOf } from '../../api/copies.ts';
 import { namespace } from '../../api/namespace.ts';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Question } from '../../parts/question.tsx';
@@ -40,7 +41,11 @@ export function AuditDevices(): ReactElement {
   const enable = (): void => open((close) => <EnableAuditDevice close={close} />);
   return (
     <>
-      <PageHead title="Audit devices" action={mayEnable && <NewButton label="Enable a device" run={enable} />}>
+      <PageHead
+        title="Audit devices"
+        copies={copiesOf({ path: 'sys/audit', does: 'read', needsSudo: true })}
+        action={mayEnable && <NewButton label="Enable a device" run={enable} />}
+      >
         <p>Where each node records every request and response.</p>
       </PageHead>
       <RootNamespaceOnly>

@@ -1,6 +1,7 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { useCapabilities } from '../../api/capabilities.ts';
+import { copiesOf } from '../../api/copies.ts';
 import { namespace } from '../../api/namespace.ts';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Search } from '../../parts/search.tsx';
@@ -27,6 +28,7 @@ export function Namespaces(): ReactElement {
     <>
       <PageHead
         title="Namespaces"
+        copies={copiesOf({ path: 'sys/namespaces', does: 'list' })}
         action={may(`${FOLDER}*`, 'update') && <NewButton label="New namespace" run={create} />}
       >
         <p>

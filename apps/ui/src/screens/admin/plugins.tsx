@@ -2,6 +2,7 @@ import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { useQuery } from '@tanstack/react-query';
 import { useCapabilities } from '../../api/capabilities.ts';
+import { copiesOf } from '../../api/copies.ts';
 import { namespace } from '../../api/namespace.ts';
 import { ChoiceBar } from '../../parts/choice-bar.tsx';
 import { Failure } from '../../parts/failure.tsx';
@@ -34,7 +35,11 @@ export function Plugins(): ReactElement {
   const register = (): void => open((close) => <RegisterPlugin close={close} />);
   return (
     <>
-      <PageHead title="Plugins" action={mayRegister && <NewButton label="Register a plugin" run={register} />}>
+      <PageHead
+        title="Plugins"
+        copies={copiesOf({ path: 'sys/plugins/catalog', does: 'read' })}
+        action={mayRegister && <NewButton label="Register a plugin" run={register} />}
+      >
         <p>The secrets engines, auth methods and database plugins that can be used.</p>
       </PageHead>
       <Permitted path={CATALOG}>

@@ -1,6 +1,7 @@
 import type { ReactElement } from 'react';
 import { ask } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
+import { copiesOf } from '../../api/copies.ts';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Question } from '../../parts/question.tsx';
 import { count } from '../../words/time.ts';
@@ -22,7 +23,7 @@ const NEARLY_FULL = 0.9;
 
 export const Quotas = (): ReactElement => (
   <>
-    <PageHead title="Quotas">
+    <PageHead title="Quotas" copies={copiesOf({ path: 'sys/quotas/rate-limit', does: 'list' })}>
       <p>Limits on the request rate and on the number of leases. The most specific quota applies.</p>
     </PageHead>
     <RootNamespaceOnly>

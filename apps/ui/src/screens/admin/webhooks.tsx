@@ -4,6 +4,7 @@ import { sentenceOf } from '../../api/api-error.ts';
 import { ask, askData, askList } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import type { Capability } from '../../api/capabilities.ts';
+import { copiesOf } from '../../api/copies.ts';
 import { namespace } from '../../api/namespace.ts';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Question } from '../../parts/question.tsx';
@@ -44,7 +45,11 @@ export function Webhooks(): ReactElement {
   const mayCreate = may(`${FOLDER}*`, 'create') && may(`${FOLDER}*`, 'sudo');
   return (
     <>
-      <PageHead title="Webhooks" action={mayCreate && <NewButton label="New webhook" run={create} />}>
+      <PageHead
+        title="Webhooks"
+        copies={copiesOf({ path: 'sys/events/webhooks', does: 'list' })}
+        action={mayCreate && <NewButton label="New webhook" run={create} />}
+      >
         <p>Signed messages to your services when secrets change. They never contain secret values.</p>
       </PageHead>
       {secrets}
