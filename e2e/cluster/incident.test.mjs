@@ -1,10 +1,11 @@
-/** A planted leak on three nodes, each with an audit log of its own, and a real PostgreSQL. */
+/** A planted leak on three nodes, each with an audit log of its own, a real PostgreSQL and a real OpenLDAP. */
 import assert from 'node:assert/strict';
-import { mkdirSync, renameSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { Client, InvalidCredentialsError } from 'ldapts';
 import pg from 'pg';
-import { runPostgresqlWithPasswords } from '../../libs/testing/dist/databases/index.js';
+import { SLAPD_ADMIN, runPostgresqlWithPasswords, runSlapd } from '../../libs/testing/dist/databases/index.js';
 import { Cluster } from '../cluster.mjs';
 import { eventually } from '../program.mjs';
 import { commandWithOwnLogs, logsOf, noMounts } from './own-logs.mjs';
@@ -17,8 +18,10 @@ const RESPONDER = `
 path "sys/incidents/*" { capabilities = ["read", "list", "update", "sudo"] }
 path "auth/token/revoke-accessor" { capabilities = ["update"] }
 path "sys/leases/revoke" { capabilities = ["update"] }
-path "database/rotate-role/*" { capabilities = ["update"] }`;
+path "+/rotate-role/*" { capabilities = ["update"] }`;
 const VALUE = 'canary-90e1';
+/** The only warning: the leaked token is created before the audit device. */
+const OLDER_THAN_LOGS = /^the token was issued before [^\n]+$/;
 const READS_EACH = 10;
 
 describe('a leaked token on three nodes', { skip: noMounts && 'needs Linux and root' }, () => {
@@ -149,7 +152,8 @@ describe('a leaked token on three nodes', { skip: noMounts && 'needs Linux and r
           ...['database/creds/app', 'database/static-creds/billing', 'secret/data/planted'],
         ],
       );
-      assert.deepEqual([data.complete, data.warnings], [true, []]);
+      assert.equal(data.complete, false);
+      assert.match(data.warnings.join('\n'), OLDER_THAN_LOGS);
       assert.deepEqual(
         data.nodes.map(({ node_id: id }) => id),
         cluster.nodes.map(({ id }) => id),
@@ -176,7 +180,7 @@ describe('a leaked token on three nodes', { skip: noMounts && 'needs Linux and r
       { token: leaked.token.client_token },
       responder,
     );
-    assert.deepEqual(data.warnings, []);
+    assert.match(data.warnings.join('\n'), OLDER_THAN_LOGS);
     assert.deepEqual(
       [...data.leases, ...data.static_roles].map(({ status }) => status),
       ['revoked', 'rotated'],
@@ -192,6 +196,32 @@ describe('a leaked token on three nodes', { skip: noMounts && 'needs Linux and r
       exposed.data.keys,
       names.map((name) => `secret/${name}`),
     );
+  });
+
+  it('rotates an LDAP static role whose credentials the token unwrapped', async (t) => {
+    const slapd = await runSlapd({
+      ldif: readFileSync(new URL('../conformance/services/ldap.ldif', import.meta.url), 'utf8'),
+    });
+    t.after(() => slapd.program.remove());
+    const [url, dn] = [`ldap://127.0.0.1:${slapd.port}`, 'uid=ann,ou=people,dc=example,dc=com'];
+    const bind = async (password) => {
+      const client = new Client({ url });
+      await client.bind(dn, password).finally(() => client.unbind());
+    };
+    await write('sys/mounts/ldap', { type: 'ldap' });
+    await write('ldap/config', { url, binddn: SLAPD_ADMIN.dn, bindpass: SLAPD_ADMIN.password });
+    await write('ldap/static-role/ann', { dn, username: 'ann', rotation_period: '24h' });
+    const { client_token: token } = await create();
+    const headers = { 'x-vault-wrap-ttl': '1h' };
+    const wrapped = await cluster.request(cluster.nodes[1], 'GET', 'ldap/static-cred/ann', { headers });
+    const { password } = (await write('sys/wrapping/unwrap', { token: wrapped.body.wrap_info.token }, token)).data;
+    await bind(password);
+    const { data } = await write('sys/incidents/respond', { token }, responder);
+    assert.deepEqual(
+      [data.complete, data.static_roles.map(({ path, status }) => `${path} ${status}`)],
+      [true, ['ldap/static-cred/ann rotated']],
+    );
+    await assert.rejects(bind(password), InvalidCredentialsError);
   });
 
   it('names a node that does not respond', async () => {

@@ -1,14 +1,16 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { TestServer, until } from './access/test-server.fixture.ts';
+import { ROOT_TOKEN, TestServer, until } from './access/test-server.fixture.ts';
 
 // One node. e2e/cluster/incident.test.mjs has three, with leases and static roles.
 
 /** The members that the tests read. */
 interface IncidentReport {
   readonly generated_time: string;
+  readonly complete: boolean;
   readonly warnings: readonly string[];
+  readonly leases: readonly Readonly<Record<'namespace' | 'status', string>>[];
   readonly nodes: readonly Readonly<Record<'start_time' | 'end_time', string>>[];
   readonly tokens: readonly Readonly<Record<'type' | 'status', string>>[];
   readonly secrets: readonly Readonly<Record<'path' | 'status', string>>[];
@@ -19,6 +21,7 @@ interface IncidentReport {
 
 const REPORT = 'sys/incidents/report';
 const RESPOND = 'sys/incidents/respond';
+const UNWRAP = 'sys/wrapping/unwrap';
 const VALUE = 'canary-51c2';
 const APP = `path "kv*" { capabilities = ["create", "read", "update"] }
 path "auth/token/*" { capabilities = ["update"] }
@@ -49,6 +52,19 @@ const readsOf = ({ requests }: IncidentReport): readonly string[] =>
 const statuses = (rows: readonly { status: string }[]): readonly string[] => rows.map(({ status }) => status);
 const isExposed = async (path: string, namespace = ''): Promise<unknown> =>
   (await server.must({ path: `${namespace}sys/incidents/exposed/${path}` })).data.exposed;
+const secretsOf = ({ secrets }: IncidentReport): readonly string[] =>
+  secrets.map(({ path, status }) => `${path} ${status}`);
+/** The wrapping token of a read, or of a write if there is a body. */
+const wrap = async (path: string, token = ROOT_TOKEN, body?: object): Promise<string> => {
+  const headers = { 'x-vault-wrap-ttl': '1h' };
+  return (await server.must({ path, token, headers, ...(body && { method: 'POST', body }) })).wrap_info.token;
+};
+const rewrap = async (token: string): Promise<string> =>
+  (await server.write('sys/wrapping/rewrap', { token })).wrap_info.token;
+
+function expectGap({ complete, warnings }: IncidentReport, text: string): void {
+  expect([complete, warnings.join('\n')]).toEqual([false, expect.stringContaining(text)]);
+}
 
 beforeAll(async () => {
   server = await TestServer.start();
@@ -121,9 +137,11 @@ describe('the report', () => {
     const readTime = (await run(REPORT, { token: leaked, device: 'again' })).requests[0]?.time ?? '';
     await server.must({ method: 'DELETE', path: 'sys/audit/again' });
     await server.write('sys/audit/again', device);
-    const { requests, nodes } = await run(REPORT, { token: leaked, device: 'again' });
+    const report = await run(REPORT, { token: leaked, device: 'again' });
+    const { requests, nodes } = report;
     await server.must({ method: 'DELETE', path: 'sys/audit/again' });
     expect(requests).toEqual([]);
+    expectGap(report, 'was issued before');
     expect(Date.parse(nodes[0]?.start_time ?? '')).toBeGreaterThan(Date.parse(readTime));
   });
 
@@ -137,6 +155,8 @@ describe('the report', () => {
     expect([readsOf(later), later.nodes[0]?.start_time]).toEqual([['kv/data/b'], start]);
     const earlier = await run(REPORT, { token: leaked, end_time: end });
     expect([readsOf(earlier), earlier.nodes[0]?.end_time]).toEqual([['kv/data/a'], end]);
+    expectGap(later, 'was issued before');
+    expectGap(earlier, 'after end_time');
   });
 
   it('is CSV in which no cell is a formula', async () => {
@@ -150,6 +170,85 @@ describe('the report', () => {
     expect(headers['content-type']).toMatch(/^text\/csv/);
     expect(text).toMatch(/^record,time,.*\r\nreport,.*,complete,/);
     expect(text).toContain(`,read,,"'=cmd(""a,b"")",,refused,`);
+  });
+
+  it('does not claim to cover an entity that is older than the period', async () => {
+    const { id = '' } = (await server.write('identity/entity', { name: 'old' })).data;
+    const whole = await run(REPORT, { entity_id: id });
+    expect(whole.complete).toBe(true);
+    const start = new Date(Date.parse(whole.generated_time) + 1).toISOString();
+    expectGap(await run(REPORT, { entity_id: id, start_time: start }), 'whether the entity was created before');
+  });
+
+  it.each(['json', 'csv'])('redacts tokens and accessors within paths, in %s', async (format) => {
+    const [{ client_token: leaked, accessor }, other, ended] = [
+      await tokenWith(APP),
+      await tokenWith(APP),
+      await tokenWith(APP),
+    ];
+    await server.write('auth/token/revoke', { token: ended.client_token });
+    const names = [`x_${leaked}`, `x${other.client_token}`, `x_${accessor}`, other.accessor];
+    for (const name of names) await put(`kv/data/${name}`, leaked).then(() => read(`kv/data/${name}`, leaked));
+    for (const path of [`lookup-accessor/${ended.accessor}`, 'lookup/custom-id'])
+      await server.call({ path: `auth/token/${path}`, token: leaked });
+    const { text } = await server.call({ method: 'POST', path: REPORT, body: { token: leaked, format } });
+    expect(text).toContain('kv/data/x_[redacted]');
+    for (const secret of [leaked, accessor, other.client_token, other.accessor, ended.accessor, 'custom-id'])
+      expect(text).not.toContain(secret);
+  });
+
+  it('does not count a read that returned 404', async () => {
+    const leaked = await appToken();
+    await put('kv/data/deleted');
+    await server.must({ method: 'DELETE', path: 'kv/data/deleted' });
+    for (const name of ['deleted', 'a?version=9', 'later'])
+      expect((await server.call({ path: `kv/data/${name}`, token: leaked })).status).toBe(404);
+    await put('kv/data/later');
+    expect(await run(REPORT, { token: leaked })).toMatchObject({ secrets: [], complete: true });
+  });
+
+  it('counts every read where the device leaves out response data', async () => {
+    const exclude = JSON.stringify([{ fields: ['/response/data'] }]);
+    await server.write('sys/audit/less', { type: 'file', options: { file_path: join(folder, 'less.log'), exclude } });
+    const leaked = await appToken();
+    await read('kv/data/b', leaked);
+    const report = await run(REPORT, { token: leaked, device: 'less' });
+    await server.must({ method: 'DELETE', path: 'sys/audit/less' });
+    expect(secretsOf(report)).toEqual(['kv/b pending']);
+  });
+
+  it('is incomplete if a secret has been moved since it was read', async () => {
+    const leaked = await appToken();
+    await put('kv/data/moved').then(() => read('kv/data/moved', leaked));
+    await server.write('sys/secrets/move', { from: 'kv/moved', to: 'kv/elsewhere' });
+    const report = await run(REPORT, { token: leaked });
+    expect(secretsOf(report)).toEqual(['kv/moved not-found']);
+    expectGap(report, 'moved or deleted');
+  });
+
+  it('calls a secret replaced only if no leaked value is current', async () => {
+    const leaked = await appToken();
+    const next = {
+      added: { password: VALUE, more: { pin: 1 }, note: 'x' },
+      all: { password: 'new', more: { pin: 2 }, enabled: true },
+      destroyed: { password: VALUE },
+      nested: { password: 'new', more: { pin: 1 } },
+    };
+    for (const [name, data] of Object.entries(next)) {
+      await server.write(`kv/data/next/${name}`, { data: { password: VALUE, more: { pin: 1 }, enabled: true } });
+      await read(`kv/data/next/${name}`, leaked);
+      const readMs = Date.now();
+      await until('the clock advances', () => Promise.resolve(Date.now() > readMs));
+      await server.write(`kv/data/next/${name}`, { data });
+    }
+    await server.write('kv/destroy/next/destroyed', { versions: [1] });
+    expect(secretsOf(await run(RESPOND, { token: leaked }))).toEqual([
+      'kv/next/added exposed',
+      'kv/next/all replaced',
+      'kv/next/destroyed exposed',
+      'kv/next/nested exposed',
+    ]);
+    for (const name of Object.keys(next)) await server.must({ method: 'DELETE', path: `kv/metadata/next/${name}` });
   });
 
   it('warns if nothing matches', async () => {
@@ -186,12 +285,13 @@ describe('the response', () => {
     await server.call({ path: 'kv2/unread', token: leaked });
     await server.write('sys/secrets/copy', { from: 'kv2/copied', to: 'kv2/copy' }, leaked);
     await put('kv2/data/own', leaked);
-    await put('kv2/data/replaced');
+    await server.write('kv2/data/replaced', { data: { key: 'new' } });
     const { secrets, tokens } = await run(RESPOND, { token: leaked, revoke: false });
     expect(statuses(tokens)).toEqual(['active']);
     expect(secrets.map(({ path, status }) => `${path} ${status}`)).toEqual([
       ...[
         'kv2/copied exposed',
+        'kv2/copy exposed',
         'kv2/kept exposed',
         'kv2/own exposed',
         'kv2/recreated exposed',
@@ -200,12 +300,12 @@ describe('the response', () => {
     ]);
     const page = async (query: string): Promise<unknown> =>
       (await server.must({ path: `sys/incidents/exposed?list=true&${query}` })).data.keys;
-    expect(await page('after=kv2/copied&limit=2')).toEqual(['kv2/kept', 'kv2/own']);
+    expect(await page('after=kv2/copy&limit=2')).toEqual(['kv2/kept', 'kv2/own']);
     await put('kv2/data/own');
     await server.write('kv2/metadata/kept', { max_versions: 3 });
     await server.must({ method: 'DELETE', path: 'kv2/metadata/recreated' });
     await put('kv2/data/recreated');
-    expect(await page('')).toEqual(['kv2/copied', 'kv2/kept']);
+    expect(await page('')).toEqual(['kv2/copied', 'kv2/copy', 'kv2/kept']);
     expect([await isExposed('kv2/kept'), await isExposed('kv2/own')]).toEqual([true, false]);
   });
 
@@ -235,6 +335,84 @@ describe('the response', () => {
     });
     expect([status, text]).toEqual([400, expect.stringContaining('your own token')]);
     expect(await isValid(leaked)).toBe(true);
+  });
+});
+
+describe('a wrapped response', () => {
+  it('leads to a batch token that another token unwrapped', async () => {
+    const leaked = await appToken();
+    const wrapping = await wrap('auth/token/create-orphan', leaked, { type: 'batch' });
+    await read('kv/data/b', await child(await appToken(), { token: await rewrap(wrapping) }, UNWRAP));
+    const report = await run(REPORT, { token: leaked });
+    expect(report.requests.map(({ path }) => path)).toEqual(['auth/token/create-orphan', 'kv/data/b']);
+    expect([report.tokens.at(-1), report.complete]).toMatchObject([{ type: 'batch', status: 'irrevocable' }, true]);
+  });
+
+  it('makes the report incomplete if the log does not show the batch token in it', async () => {
+    const leaked = await appToken();
+    await read('cubbyhole/response', await wrap('auth/token/create-orphan', leaked, { type: 'batch' }));
+    expectGap(await run(REPORT, { token: leaked }), 'do not show what became of');
+  });
+
+  it('does not lead to a token that was only renewed', async () => {
+    const [leaked, other] = [await appToken(), await appToken()];
+    await server.write(UNWRAP, { token: await wrap('auth/token/renew', leaked, { token: other }) });
+    await run(RESPOND, { token: leaked });
+    expect(await isValid(other)).toBe(true);
+  });
+
+  it('exposes the secret of another client to the token that unwraps it', async () => {
+    const leaked = await appToken();
+    for (const name of ['given', 'withheld']) await put(`kv/data/${name}`);
+    await server.write(UNWRAP, { token: await rewrap(await wrap('kv/data/given')) }, leaked);
+    const token = await wrap('kv/data/withheld');
+    await server.write('sys/wrapping/lookup', { token }, leaked);
+    const report = await run(RESPOND, { token: leaked });
+    expect([secretsOf(report), readsOf(report), report.complete]).toEqual([['kv/given exposed'], [], true]);
+    expect(report.warnings.join()).toContain('"kv/data/given"');
+  });
+
+  it.each(['token', 'accessor'] as const)('exposes its secret if the wrapping %s leaks', async (field) => {
+    await put(`kv/data/${field}`);
+    const { wrap_info: info } = await server.must({ path: `kv/data/${field}`, headers: { 'x-vault-wrap-ttl': '1h' } });
+    await server.write(UNWRAP, {}, info.token);
+    const report = await run(RESPOND, { [field]: info[field] });
+    expect(secretsOf(report)).toEqual([`kv/${field} exposed`]);
+    expect(report.tokens).toMatchObject([{ type: 'wrapping', status: 'inactive' }]);
+  });
+
+  it('makes the report incomplete if it is older than the log', async () => {
+    const token = await wrap('kv/data/b');
+    await server.write('sys/audit/late', { type: 'file', options: { file_path: join(folder, 'late.log') } });
+    const leaked = await appToken();
+    await server.write(UNWRAP, { token }, leaked);
+    const report = await run(REPORT, { token: leaked, device: 'late' });
+    await server.must({ method: 'DELETE', path: 'sys/audit/late' });
+    expectGap(report, 'do not show what was wrapped');
+  });
+
+  it('is revoked after another token has rewrapped it', async () => {
+    const leaked = await appToken();
+    const token = await rewrap(await rewrap(await wrap('kv/data/b', leaked)));
+    await run(RESPOND, { token: leaked, mark: false });
+    expect((await server.call({ method: 'POST', path: UNWRAP, body: { token } })).status).toBe(400);
+  });
+
+  it('has its lease revoked in the namespace that issued it', async () => {
+    await server.write('one/sys/mounts/pki', { type: 'pki' });
+    await server.write('one/pki/root/generate/internal', { common_name: 'root', key_type: 'ec', ttl: '100h' });
+    await server.write('one/pki/roles/any', { allow_any_name: true, generate_lease: true, key_type: 'ec', ttl: '1h' });
+    const leaked = await appToken();
+    const token = await wrap('one/pki/issue/any', ROOT_TOKEN, { common_name: 'a' });
+    const { lease_id } = (await server.write(UNWRAP, { token }, leaked)) as { lease_id?: string };
+    expect((await run(RESPOND, { token: leaked })).leases).toMatchObject([{ namespace: 'one/', status: 'revoked' }]);
+    expect((await server.call({ method: 'POST', path: 'one/sys/leases/lookup', body: { lease_id } })).status).toBe(400);
+  });
+
+  it('makes the report of a namespace incomplete if it was rewrapped outside', async () => {
+    const leaked = await appToken('one/');
+    await rewrap(await wrap('one/kv/data/a', leaked));
+    expectGap(await run(`one/${REPORT}`, { token: leaked }), 'do not show what became of');
   });
 });
 
@@ -280,6 +458,36 @@ describe('a caller', () => {
     for (const token of [sibling, everywhere])
       expect(statuses((await run(RESPOND, { token })).tokens)).toEqual(['revoked']);
     expect(await isExposed('kv/a', 'two/')).toBe(true);
+  });
+
+  it('is not told that a token of a parent namespace is inactive', async () => {
+    await server.write('sys/policies/acl/reader', { policy: 'path "*" { capabilities = ["read"] }' });
+    await server.write('sys/auth/staff', { type: 'userpass' });
+    await server.write('auth/staff/users/eve', { password: 'p', token_policies: 'reader' });
+    const { client_token: token, entity_id } = (await server.write('auth/staff/login/eve', { password: 'p' }, '')).auth;
+    await read('one/kv/data/a', token);
+    for (const subject of [{ token }, { entity_id }]) {
+      const report = await run(`one/${RESPOND}`, subject);
+      expect(statuses(report.tokens)).toEqual(['unknown']);
+      expectGap(report, 'parent namespace');
+    }
+    const own = await appToken('one/');
+    await child(own, {}, 'one/auth/token/create');
+    await run(`one/${RESPOND}`, { token: own });
+    const again = await run(`one/${REPORT}`, { token: own });
+    expect(statuses(again.tokens)).toEqual(['inactive', 'inactive']);
+    expect(again.warnings.join()).not.toContain('parent namespace');
+  });
+
+  it.each(['revoke', 'rotate', 'mark'])('cannot turn off %s with an empty value', async (name) => {
+    for (const value of [null, '']) {
+      const { status, text } = await server.call({
+        method: 'POST',
+        path: RESPOND,
+        body: { token: 'a', [name]: value },
+      });
+      expect([status, text]).toEqual([400, expect.stringContaining(`${name}: expected true or false`)]);
+    }
   });
 
   it.each([

@@ -10,14 +10,23 @@ const STATUS_LABELS: Readonly<Record<string, string>> = {
   active: 'Active',
   revoked: 'Revoked',
   inactive: 'Expired or revoked',
+  unknown: 'May be valid in a parent namespace',
   irrevocable: 'Cannot be revoked',
   rotated: 'Rotated',
   manual: 'Rotate manually',
   exposed: 'Marked as exposed',
-  replaced: 'Has a newer version',
-  'not-found': 'Does not exist',
+  replaced: 'All values changed',
+  'not-found': 'Moved or deleted',
 };
-const NEEDS_ACTION: ReadonlySet<string> = new Set(['active', 'irrevocable', 'pending', 'manual', 'exposed']);
+const NEEDS_ACTION: ReadonlySet<string> = new Set([
+  'active',
+  'unknown',
+  'irrevocable',
+  'pending',
+  'manual',
+  'exposed',
+  'not-found',
+]);
 
 /** `wide` columns are left out in a narrow window. */
 type Column<Row> = readonly [title: string, cell: (row: Row) => ReactNode, className?: 'wide' | 'status'];

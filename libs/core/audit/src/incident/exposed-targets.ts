@@ -66,7 +66,7 @@ function secretOf(router: Router, mount: LiveMount, access: PathAccess): ReadSec
   const [dataPrefix] = tree.readPaths('');
   if (path.startsWith(dataPrefix)) return { mount, tree, name: path.slice(dataPrefix.length), access };
   const pattern = router.route(mount.entry.namespace, mount.prefix + path)?.path?.pattern;
-  if (!access.hasData || (pattern !== undefined && !pattern.startsWith(':'))) return undefined;
+  if (pattern !== undefined && !pattern.startsWith(':')) return undefined;
   // No endpoint has this path: it was read before an upgrade from KV version 1, which made its data version 1.
   return { mount, tree, name: path, access: { ...access, version: 1 } };
 }

@@ -20,7 +20,7 @@ export interface ExposureMark {
   readonly digest?: string;
 }
 
-/** `pending`: exposed, and not marked yet. `replaced`: somebody else has written a version since. */
+/** `pending`: exposed, and not marked yet. `replaced`: somebody else has changed all its values since. */
 export type Exposure = 'pending' | 'exposed' | 'replaced' | 'not-found';
 
 /** In the mount's own storage, so that they move and go with it. */
@@ -42,6 +42,21 @@ export async function markOf(tree: SecretTree, view: ReadableView, name: string)
   return mark && isFor(mark, await currentOf(tree, view, name)) ? mark : undefined;
 }
 
+/** Whether a key has the same text or number in both. Any of them may be the credential. */
+function sharesValue(one: unknown, other: unknown): boolean {
+  // A list that grows, since clients choose how deep the data is.
+  const pairs = [[one, other]];
+  for (const [left, right] of pairs) {
+    if (isContainer(left) && isContainer(right))
+      for (const key of Object.keys(left)) pairs.push([left[key], Object.hasOwn(right, key) ? right[key] : null]);
+    else if (left === right && left !== null && left !== '' && typeof left !== 'boolean') return true;
+  }
+  return false;
+}
+
+const isContainer = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null;
+
 /** A version that the leaked tokens wrote themselves replaces nothing. */
 export async function exposureOf(
   tree: SecretTree,
@@ -49,12 +64,17 @@ export async function exposureOf(
   name: string,
   { lastMs, version }: PathAccess,
 ): Promise<Exposure> {
-  const current = await currentOf(tree, view, name);
+  const versions = (await tree.take(view, name))?.versions ?? [];
+  const current = versions.at(-1);
   if (!current) return 'not-found';
   const mark = await marks.get(view, name);
   if (mark && isFor(mark, current)) return 'exposed';
   // The number decides where the clock of the node that logged the read was behind.
-  return current.createdMs > lastMs && current.version !== version ? 'replaced' : 'pending';
+  const leaked = versions.filter((each) => each.createdMs <= lastMs || each.version === version);
+  const latest = leaked.at(-1);
+  // A version that was destroyed cannot be compared.
+  if (latest === current || !latest?.data) return 'pending';
+  return leaked.some(({ data }) => sharesValue(data, current.data)) ? 'pending' : 'replaced';
 }
 
 /** Marks the current version, if it is the one that leaked. */

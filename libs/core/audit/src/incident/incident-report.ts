@@ -1,7 +1,7 @@
-import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { Exposure } from './exposure-marks.ts';
-import { REQUESTS_MAX } from './investigation.ts';
-import type { Investigation, Subject } from './investigation.ts';
+import type { Investigation } from './investigation.ts';
+import { redacted } from './redaction.ts';
+import { adviceOf, gapsOf } from './report-warnings.ts';
 import type { FamilyToken } from './token-family.ts';
 
 /** The state of an item; `error` comes with `failed`. */
@@ -10,8 +10,11 @@ export interface Result<Status extends string> {
   readonly error?: string;
 }
 
-/** `revoked`: by this response. `inactive`: it had expired or been revoked before. */
-export type Revocation = Result<'active' | 'revoked' | 'inactive'>;
+/**
+ * `revoked`: by this response. `inactive`: it had expired or been revoked before. `unknown`: a token that may belong
+ * to a parent namespace.
+ */
+export type Revocation = Result<'active' | 'revoked' | 'inactive' | 'unknown'>;
 
 interface InNamespace {
   /** The whole path of the namespace; '' for the root. */
@@ -74,7 +77,7 @@ export interface IncidentReport extends Findings {
   readonly generated_time: string;
   readonly subject_type: string;
   readonly device: string;
-  /** All nodes were searched to the end of their logs, and no entry is known to be missing. */
+  /** The logs of all nodes cover the subject, and all that they show could be traced. */
   readonly complete: boolean;
   /** In the data, so that an export keeps them. */
   readonly warnings: readonly string[];
@@ -85,10 +88,6 @@ export interface IncidentReport extends Findings {
 /** RFC 3339. */
 export const timeOf = (ms: number): string => new Date(ms).toISOString();
 const optionalTime = (ms: number | undefined): string | null => (ms ? timeOf(ms) : null);
-
-/** A client may put a token into a path, which the log has in plaintext. */
-const TOKEN_TEXT = /\b(hv[sbr]\.[\w.-]{20,}|[sbr]\.[A-Za-z\d]{24}[\w.-]*)/g;
-const REDACTED = '[redacted]';
 
 /** @param result what the token store or the response says of a service token */
 export function tokenRow(token: FamilyToken, result: Revocation, nowMs: number): TokenRow {
@@ -109,11 +108,17 @@ export function tokenRow(token: FamilyToken, result: Revocation, nowMs: number):
   };
 }
 
-function withRedactedPaths<Row extends { readonly path: string }>(rows: readonly Row[], subject: Subject): Row[] {
-  const leaked = subject.type === 'entity' ? undefined : subject.value.reveal();
-  const redacted = (segment: string): string =>
-    segment === leaked ? REDACTED : segment.replaceAll(TOKEN_TEXT, REDACTED);
-  return rows.map((row) => ({ ...row, path: row.path.split('/').map(redacted).join('/') }));
+/** The members of rows that may repeat a path. */
+const PATH_MEMBERS: ReadonlySet<string> = new Set(['path', 'lease_id', 'error']);
+
+function redactedRows<Row extends object>(rows: readonly Row[], investigation: Investigation): readonly Row[] {
+  return rows.map((row) => {
+    const texts = Object.entries(row).filter(([name]) => PATH_MEMBERS.has(name));
+    return {
+      ...row,
+      ...Object.fromEntries(texts.map(([name, text]) => [name, redacted(String(text), investigation)])),
+    };
+  });
 }
 
 function requestRows({ requests }: Investigation): readonly RequestRow[] {
@@ -134,45 +139,6 @@ function requestRows({ requests }: Investigation): readonly RequestRow[] {
     }));
 }
 
-/** Why requests may be missing from the report. */
-function gapsOf({ trail, isCutShort, omitted, scope }: Investigation): readonly string[] {
-  const gaps = [...trail.coverage].flatMap(([nodeId, { responded, fromMs, missed, damaged, unread }]) =>
-    [
-      !responded && 'did not respond: requests that it served are missing',
-      responded && fromMs === undefined && 'has no audit log entries',
-      missed > 0 && `missed ${String(missed)} audit entries while its device was failing`,
-      damaged > 0 && `has ${String(damaged)} damaged audit log lines`,
-      unread > 0 && `could not read ${String(unread)} audit log files`,
-    ].flatMap((text) => (text ? [`node "${nodeId}" ${text}`] : [])),
-  );
-  if (isCutShort) gaps.push('the search ran out of time: set start_time and end_time, and search period by period');
-  if (scope.device.options.exclude) gaps.push('the audit device excludes fields: requests may have been overlooked');
-  if (omitted > 0)
-    gaps.push(
-      `${String(omitted)} requests beyond ${String(REQUESTS_MAX)} are not listed; the other lists include them`,
-    );
-  return gaps;
-}
-
-/** What a response leaves to the operator. */
-function adviceOf({ subject, scope, family, requests }: Investigation, findings: Findings): readonly string[] {
-  const { tokens, leases, static_roles: roles, secrets } = findings;
-  const isUnknown = requests.length === 0 && tokens.every(({ type }) => type === '');
-  const isElsewhere =
-    scope.namespace.id !== ROOT_NAMESPACE.id && subject.type !== 'entity' && !family.tokens[0]?.stored;
-  const failures = [...tokens, ...leases, ...roles, ...secrets].filter(({ status }) => status === 'failed').length;
-  return [
-    isUnknown && `no valid token and no audit entry matches this ${subject.type}: check the value and the namespace`,
-    isElsewhere && 'if the token belongs to a parent namespace, it can be revoked only there',
-    subject.type === 'entity' && 'the entity can log in again until you disable it or change its credentials',
-    tokens.some(({ status }) => status === 'irrevocable') &&
-      'batch tokens cannot be revoked: each is valid until it expires, its parent is revoked or its entity is disabled',
-    roles.some(({ status }) => status === 'manual') &&
-      'static roles without a rotate-role endpoint need manual rotation',
-    failures > 0 && `${String(failures)} actions failed: see the error of each`,
-  ].flatMap((text) => (text ? [text] : []));
-}
-
 export function reportOf(
   investigation: Investigation,
   findings: Findings,
@@ -180,7 +146,7 @@ export function reportOf(
   notes: readonly string[],
 ): IncidentReport {
   const { subject, scope, trail } = investigation;
-  const gaps = gapsOf(investigation);
+  const gaps = gapsOf(investigation, findings);
   const nodes = [...trail.coverage].map(([nodeId, { responded, fromMs, toMs }]) => {
     const isCovered = responded && fromMs !== undefined && toMs !== undefined && fromMs <= toMs;
     return {
@@ -197,9 +163,10 @@ export function reportOf(
     complete: gaps.length === 0,
     warnings: [...gaps, ...notes, ...adviceOf(investigation, findings)],
     nodes: nodes.sort((one, other) => one.node_id.localeCompare(other.node_id)),
-    ...findings,
-    static_roles: withRedactedPaths(findings.static_roles, subject),
-    secrets: withRedactedPaths(findings.secrets, subject),
-    requests: withRedactedPaths(requestRows(investigation), subject),
+    tokens: findings.tokens,
+    leases: redactedRows(findings.leases, investigation),
+    static_roles: redactedRows(findings.static_roles, investigation),
+    secrets: redactedRows(findings.secrets, investigation),
+    requests: redactedRows(requestRows(investigation), investigation),
   };
 }

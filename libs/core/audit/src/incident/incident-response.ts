@@ -68,7 +68,8 @@ export class IncidentResponse {
     const tried = this.#revocations.get(token);
     // A token whose own revocation failed may have gone with its parent.
     if (tried) return isValid ? tried : { status: 'revoked' };
-    return { status: isValid ? 'active' : 'inactive' };
+    if (isValid) return { status: 'active' };
+    return { status: token.type !== 'batch' && this.#investigation.outsiders.has(token) ? 'unknown' : 'inactive' };
   }
 
   async #revokeTokens(subrequest: Subrequest): Promise<void> {

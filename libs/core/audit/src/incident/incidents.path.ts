@@ -83,6 +83,10 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
       summary: 'Respond to a leaked token',
       handler: (service: IncidentService, fields, context): Response => {
         const query = queryOf(fields);
+        // An empty value is parsed as false, but is more likely a variable that was not set.
+        for (const name of ['revoke', 'rotate', 'mark'])
+          if (context.request.data[name] === null || context.request.data[name] === '')
+            throw badRequest(`${name}: expected true or false`);
         const { revoke, rotate, mark, format } = fields;
         const core = coreContext(context);
         const { subrequest } = core;

@@ -24,7 +24,10 @@ beforeEach(async () => {
 afterEach(() => logs.close());
 
 const readBy = (accessor: string, second: number, request = {}): object =>
-  entryAt(second, { auth: { accessor: hmac(accessor) }, request: { mount_accessor: 'kv_1', ...request } });
+  entryAt(second, {
+    auth: { accessor: hmac(accessor), token_issue_time: timeAt(second) },
+    request: { mount_accessor: 'kv_1', ...request },
+  });
 const createdBy = (parent: string, child: string, second: number): object => ({
   ...readBy(parent, second, { operation: 'update', mount_point: 'auth/token/', path: 'auth/token/create-orphan' }),
   response: { auth: { accessor: hmac(child), token_issue_time: timeAt(second) } },

@@ -39,6 +39,8 @@ export interface NodeCoverage {
   /** Absent where it has no log. */
   fromMs?: number | undefined;
   toMs?: number;
+  /** Its log has entries before `fromMs`. */
+  skipsEntries?: boolean;
   /** Entries that the device missed, lines that are damaged, and files that could not be read. */
   missed: number;
   damaged: number;
@@ -119,6 +121,7 @@ export class LogTrail {
     const stoppedMs = isLate && scan.next ? (scan.reachedMs ?? toMs) : 0;
     const { sinceMs = 0 } = this.#scope;
     known.fromMs = Math.max(known.fromMs ?? 0, scan.oldestMs, scan.disabledMs ?? 0, stoppedMs, sinceMs);
+    known.skipsEntries = known.fromMs > scan.oldestMs;
     known.toMs ??= toMs;
   }
 
@@ -127,14 +130,14 @@ export class LogTrail {
       const request = JSON.parse(text) as TracedRequest;
       // The secrets of a copy share the ID of its request, and so do the attempts of one that was retried.
       const key = [request.id, outcome, request.operation, request.namespace.id, request.path].join(' ');
-      if (this.#seen.has(key) || !(await this.#isInScope(request.namespace))) continue;
+      if (this.#seen.has(key) || !(await this.isInScope(request.namespace.id))) continue;
       this.#seen.add(key);
       visit({ ...request, nodeId, timeMs, outcome });
     }
   }
 
   /** A deleted namespace may have had the path of a present one: its entries are for the root namespace alone. */
-  async #isInScope({ id }: NamespaceRef): Promise<boolean> {
+  async isInScope(id: string): Promise<boolean> {
     const { namespace } = this.#scope;
     if (namespace.id === ROOT_NAMESPACE.id) return true;
     const present = await this.#deps.namespaces.byId(id);

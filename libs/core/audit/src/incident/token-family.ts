@@ -59,6 +59,16 @@ export class TokenFamily {
     return token;
   }
 
+  find(logged: LoggedToken | undefined): FamilyToken | undefined {
+    return logged?.keys.map((key) => this.#byHmac.get(this.#hmacOf(key))).find(Boolean);
+  }
+
+  /** Whether a text is a token or accessor of the family, or the accessor of any valid token. */
+  isKnownKey(text: string): boolean {
+    const hmac = this.#hmacOf(text);
+    return this.#byHmac.has(hmac) || this.#storedByHmac.has(hmac);
+  }
+
   /** Takes in the token store as it is now. @param entityId all its tokens belong to the family */
   async load(all: AsyncIterable<StoredToken>, entityId: string | undefined): Promise<void> {
     const byHmac = new Map<string, StoredToken>();

@@ -1,7 +1,7 @@
 import { onceForEach } from '@coffer/kernel';
 import { mountPointOf, outcomeOf } from './log-entry.ts';
 import type { LogEntry, Outcome } from './log-entry.ts';
-import { callerKeysOf } from './traced-request.ts';
+import { callerKeysOf, unwrappedBy, wrappedBy } from './traced-request.ts';
 
 /** Which entries are wanted; all that is said must hold. Plain data: it goes to other threads and nodes. */
 export interface EntryFilter {
@@ -29,7 +29,10 @@ export interface EntryFilter {
   readonly accessors?: readonly string[];
   /** The same of any other value, whatever its field. */
   readonly values?: readonly string[];
-  /** Requests of any of these callers. They are returned as `TracedRequest`s, which are not for clients. */
+  /**
+   * Requests of any of these callers, and those that created, unwrapped or rewrapped one as a wrapping token. They are
+   * returned as `TracedRequest`s, which are not for clients.
+   */
   readonly callers?: Callers;
 }
 
@@ -41,11 +44,13 @@ export interface Callers {
 
 const keysOf = onceForEach(({ keys }: Callers): ReadonlySet<string> => new Set(keys));
 
-const isCaller = (entry: LogEntry, callers: Callers): boolean =>
+const involves = (entry: LogEntry, callers: Callers): boolean =>
   (callers.entityId !== undefined && entry.auth?.entity_id === callers.entityId) ||
-  callerKeysOf(entry).some((key) => keysOf(callers).has(key));
+  [...callerKeysOf(entry), ...(wrappedBy(entry)?.token.keys ?? []), ...(unwrappedBy(entry)?.token.keys ?? [])].some(
+    (key) => keysOf(callers).has(key),
+  );
 
-const CALLER_MEMBERS = /"(?:client_token|accessor|entity_id)":"([^"]+)"/g;
+const CALLER_MEMBERS = /"(?:client_token|token|accessor|entity_id)":"([^"]+)"/g;
 
 /** One pass over the line, however many callers are wanted. */
 function namesCaller(line: string, callers: Callers): boolean {
@@ -110,7 +115,7 @@ export function fits(entry: LogEntry, filter: EntryFilter): boolean {
     same(filter.displayName, auth?.display_name) &&
     (outcome === undefined || outcomeOf(entry) === outcome) &&
     (!accessors || accessors.includes(auth?.accessor ?? request.client_token_accessor ?? '')) &&
-    (!filter.callers || isCaller(entry, filter.callers)) &&
+    (!filter.callers || involves(entry, filter.callers)) &&
     (!values || (request.path !== SEARCH_PATH && hasValue(entry, values)))
   );
 }

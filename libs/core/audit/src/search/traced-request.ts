@@ -1,5 +1,5 @@
 import type { NamespaceRef } from '@coffer/sdk';
-import { mountPointOf } from './log-entry.ts';
+import { mountPointOf, outcomeOf } from './log-entry.ts';
 import type { LogEntry } from './log-entry.ts';
 
 /** A token as an audit entry describes it. */
@@ -11,6 +11,23 @@ export interface LoggedToken {
   readonly entityId?: string | undefined;
   readonly issuedMs?: number | undefined;
   readonly ttlSeconds?: number | undefined;
+  /** Known from the request that created it. */
+  readonly namespaceId?: string | undefined;
+}
+
+/** A wrapping token that a response carried. */
+export interface Wrapped {
+  readonly token: LoggedToken;
+  /** It wraps a batch token, which has no accessor: only the entry of its unwrapping names that. */
+  readonly hidesToken: boolean;
+  readonly isRenewal: boolean;
+}
+
+/** A wrapping token that a request unwrapped or rewrapped. */
+export interface Unwrapped {
+  readonly token: LoggedToken;
+  /** The response was read from `cubbyhole/response`, as one text: the entry names no token or lease in it. */
+  readonly isOpaque: boolean;
 }
 
 /** What incident response needs of an audit entry. It has nothing of the request's or the response's data. */
@@ -24,17 +41,23 @@ export interface TracedRequest {
   readonly mountAccessor?: string | undefined;
   readonly remoteAddress: string;
   readonly caller: LoggedToken;
-  /** Tokens that the caller created or unwrapped, wrapping tokens included. */
+  /** Tokens that the caller created or unwrapped. */
   readonly obtained: readonly LoggedToken[];
+  readonly wrapped?: Wrapped | undefined;
+  readonly unwrapped?: Unwrapped | undefined;
   readonly leaseId?: string | undefined;
   /** The response had data, perhaps wrapped. */
   readonly hasData: boolean;
+  /** Part of another request, such as the source or destination of a copy. Its entry has no response data. */
+  readonly isIndirect: boolean;
   /** The version of a secret that was read or written. */
   readonly version?: number | undefined;
 }
 
 /** Other responses with a token, such as that of a renewal, give the caller none. */
-const GIVES_TOKEN = /^(auth\/token\/create(-orphan$|\/|$)|sys\/wrapping\/(unwrap|rewrap)$)/;
+const CREATES_TOKEN = /^auth\/(token\/create(-orphan$|\/|$)|.+\/login(\/|$))/;
+const RENEWS_TOKEN = /^auth\/token\/renew/;
+const UNWRAPS = /^sys\/wrapping\/(unwrap|rewrap)$/;
 
 function memberOf(value: unknown, ...names: readonly string[]): unknown {
   let inner = value;
@@ -65,14 +88,45 @@ function tokenOf(auth: unknown): LoggedToken {
   };
 }
 
-function obtainedBy({ time = '', request, response }: LogEntry): readonly LoggedToken[] {
+function obtainedBy({ request, response }: LogEntry): readonly LoggedToken[] {
+  const path = request?.path ?? '';
+  if (!CREATES_TOKEN.test(path) && !UNWRAPS.test(path)) return [];
   const wrap = response?.wrap_info;
-  const issuedMs = Date.parse(time);
-  const given = [tokenOf(response?.auth), { keys: textsOf(wrap, 'wrapped_accessor') }];
-  return [
-    { keys: textsOf(wrap, 'token', 'accessor'), type: 'wrapping', issuedMs },
-    ...(GIVES_TOKEN.test(request?.path ?? '') ? given : []),
-  ].filter(({ keys }) => keys.length > 0);
+  const place = CREATES_TOKEN.test(path) && { namespaceId: request?.namespace?.id };
+  return [tokenOf(response?.auth), { keys: textsOf(wrap, 'wrapped_accessor') }]
+    .filter(({ keys }) => keys.length > 0)
+    .map((token) => ({ ...token, ...place }));
+}
+
+export function wrappedBy({ time = '', request, response }: LogEntry): Wrapped | undefined {
+  const wrap = response?.wrap_info;
+  const keys = textsOf(wrap, 'token', 'accessor');
+  if (keys.length === 0) return undefined;
+  const creationPath = textOf(memberOf(wrap, 'creation_path')) ?? '';
+  return {
+    token: { keys, issuedMs: Date.parse(time), namespaceId: request?.namespace?.id },
+    hidesToken: CREATES_TOKEN.test(creationPath) && memberOf(wrap, 'wrapped_accessor') === undefined,
+    isRenewal: RENEWS_TOKEN.test(creationPath),
+  };
+}
+
+export function unwrappedBy(entry: LogEntry): Unwrapped | undefined {
+  const { auth, request } = entry;
+  const isOpaque =
+    request?.path === 'cubbyhole/response' &&
+    request.operation === 'read' &&
+    memberOf(auth, 'policies', '0') === 'response-wrapping';
+  if (outcomeOf(entry) !== 'fine' || !(isOpaque || UNWRAPS.test(request?.path ?? ''))) return undefined;
+  const sent = isOpaque ? [] : textsOf(request?.data, 'token');
+  const keys = sent.length > 0 ? sent : callerKeysOf(entry);
+  return keys.length > 0 ? { token: { keys }, isOpaque } : undefined;
+}
+
+function hasData({ response }: LogEntry): boolean {
+  const data = response?.data;
+  // A deleted version of a KV secret is a 404 with its metadata.
+  const isDeleted = memberOf(data, 'data') === null && memberOf(data, 'metadata', 'deletion_time') !== undefined;
+  return response?.wrap_info !== undefined || (data !== undefined && !isDeleted);
 }
 
 export function tracedOf(entry: LogEntry): TracedRequest {
@@ -87,8 +141,11 @@ export function tracedOf(entry: LogEntry): TracedRequest {
     remoteAddress: request.remote_address ?? '',
     caller: { ...tokenOf(entry.auth), keys: callerKeysOf(entry) },
     obtained: obtainedBy(entry),
+    wrapped: wrappedBy(entry),
+    unwrapped: unwrappedBy(entry),
     leaseId: textOf(memberOf(response, 'secret', 'lease_id')),
-    hasData: response?.data !== undefined || response?.wrap_info !== undefined,
+    hasData: hasData(entry),
+    isIndirect: entry.auth?.policy_results === undefined,
     version: numberOf(memberOf(response, 'data', 'metadata', 'version') ?? memberOf(response, 'data', 'version')),
   };
 }

@@ -1,0 +1,106 @@
+import { ROOT_NAMESPACE } from '@coffer/sdk';
+import type { Findings } from './incident-report.ts';
+import { REQUESTS_MAX } from './investigation.ts';
+import type { Investigation } from './investigation.ts';
+import { redacted } from './redaction.ts';
+import type { FamilyToken } from './token-family.ts';
+
+const NAMES_MAX = 10;
+
+const present = (texts: readonly (string | false)[]): readonly string[] => texts.filter((text) => text !== false);
+
+function listed(names: readonly string[]): string {
+  const more = names.length - NAMES_MAX;
+  return names.slice(0, NAMES_MAX).join(', ') + (more > 0 ? ` and ${String(more)} more` : '');
+}
+
+const labelsOf = (tokens: readonly Pick<FamilyToken, 'label'>[]): string => listed(tokens.map(({ label }) => label));
+
+/** Why the report may lack something that is exposed. Any of these makes it incomplete. */
+export function gapsOf(investigation: Investigation, findings: Findings): readonly string[] {
+  return [...logGaps(investigation), ...periodGaps(investigation), ...traceGaps(investigation, findings)];
+}
+
+function logGaps({ trail, isCutShort, omitted, scope }: Investigation): readonly string[] {
+  const ofNodes = [...trail.coverage].flatMap(([nodeId, { responded, fromMs, missed, damaged, unread }]) =>
+    present([
+      !responded && 'did not respond: requests that it served are missing',
+      responded && fromMs === undefined && 'has no audit log entries',
+      missed > 0 && `missed ${String(missed)} audit entries while its device was failing`,
+      damaged > 0 && `has ${String(damaged)} damaged audit log lines`,
+      unread > 0 && `could not read ${String(unread)} audit log files`,
+    ]).map((text) => `node "${nodeId}" ${text}`),
+  );
+  return present([
+    ...ofNodes,
+    isCutShort && 'the search ran out of time: set start_time and end_time, and search period by period',
+    Boolean(scope.device.options.exclude) && 'the audit device excludes fields: requests may have been overlooked',
+    omitted > 0 &&
+      `${String(omitted)} requests beyond ${String(REQUESTS_MAX)} are not listed; the other lists include them`,
+  ]);
+}
+
+/** The subject may have been used outside of the period that was searched. */
+function periodGaps({ subject, family, trail, scope }: Investigation): readonly string[] {
+  const nodes = [...trail.coverage.values()];
+  const fromMs = Math.max(0, ...nodes.map((node) => node.fromMs ?? 0));
+  const isEntity = subject.type === 'entity';
+  // Descendants are younger.
+  const first = isEntity
+    ? family.tokens.filter(({ entityId }) => entityId === subject.value.reveal())
+    : family.tokens.slice(0, 1);
+  const isOlder = first.some(({ issuedMs }) => issuedMs !== undefined && issuedMs < fromMs);
+  const mayBeOlder = isEntity ? nodes.some(({ skipsEntries }) => skipsEntries) : first[0]?.issuedMs === undefined;
+  const what = isEntity ? 'the entity was created' : 'the token was issued';
+  return present([
+    (isOlder || (mayBeOlder && fromMs > 0)) &&
+      `${isOlder ? what : `it is unknown whether ${what}`} before ${new Date(fromMs).toISOString()}, from when the ` +
+        'logs of all nodes were searched: earlier reads and orphan tokens are missing. Set an earlier start_time or ' +
+        'another device, or treat all that its policies allow as exposed',
+    scope.untilMs !== undefined &&
+      nodes.some(({ toMs }) => toMs === scope.untilMs) &&
+      'reads and orphan tokens after end_time are missing: repeat without end_time',
+  ]);
+}
+
+function traceGaps({ wrappings, scope, outsiders }: Investigation, { secrets }: Findings): readonly string[] {
+  const isRoot = scope.namespace.id === ROOT_NAMESPACE.id;
+  const [withoutOrigin, withoutEnd] = [wrappings.withoutOrigin(), wrappings.withoutEnd(isRoot)];
+  const gone = secrets.filter(({ status }) => status === 'not-found').length;
+  const orRepeat = isRoot ? '' : 'repeat in the root namespace, or ';
+  return present([
+    outsiders.size > 0 &&
+      `${labelsOf([...outsiders])} may belong to a parent namespace and still be valid: respond there, too`,
+    withoutOrigin.length > 0 &&
+      `the logs do not show what was wrapped in ${labelsOf(withoutOrigin)}: ${orRepeat}` +
+        'find out who wrapped it, and change the credentials in it',
+    withoutEnd.length > 0 &&
+      `the logs do not show what became of the response wrapped in ${labelsOf(withoutEnd)}: ${orRepeat}` +
+        'treat a token or lease in it as leaked until it expires',
+    gone > 0 &&
+      `${String(gone)} secrets were moved or deleted after they were read, and have the status not-found: ` +
+        'change their values wherever they are now',
+  ]);
+}
+
+/** What a response leaves to the operator. */
+export function adviceOf(investigation: Investigation, findings: Findings): readonly string[] {
+  const { subject, requests, wrappings } = investigation;
+  const { tokens, leases, static_roles: roles, secrets } = findings;
+  const isUnknown = requests.length === 0 && tokens.every(({ type }) => type === '');
+  const foreign = wrappings.foreignPaths().map((path) => `"${redacted(path, investigation)}"`);
+  const failures = [...tokens, ...leases, ...roles, ...secrets].filter(({ status }) => status === 'failed').length;
+  return present([
+    isUnknown && `no valid token and no audit entry matches this ${subject.type}: check the value and the namespace`,
+    subject.type === 'entity' && 'the entity can log in again until you disable it or change its credentials',
+    subject.type === 'entity' && 'tokens of the entity that ended before the logs begin are not listed',
+    foreign.length > 0 &&
+      `responses that other clients wrapped have leaked, from ${listed(foreign)}: ` +
+        'change any credentials in them that this report does not list',
+    tokens.some(({ status }) => status === 'irrevocable') &&
+      'batch tokens cannot be revoked: each is valid until it expires, its parent is revoked or its entity is disabled',
+    roles.some(({ status }) => status === 'manual') &&
+      'static roles without a rotate-role endpoint need manual rotation',
+    failures > 0 && `${String(failures)} actions failed: see the error of each`,
+  ]);
+}

@@ -1,0 +1,80 @@
+import type { FoundRequest } from './log-trail.ts';
+import type { FamilyToken, TokenFamily } from './token-family.ts';
+
+/** What the audit logs show of one wrapping token. */
+interface WrappingLife {
+  /** The request whose response it wraps. */
+  origin?: FoundRequest;
+  /** The request that unwrapped or rewrapped it. */
+  end?: FoundRequest;
+}
+
+/**
+ * Follows wrapping tokens through the requests of other clients: back to what was wrapped, and on to what unwrapping
+ * or rewrapping returned.
+ */
+export class WrappedResponses {
+  readonly #family: TokenFamily;
+  readonly #lives = new Map<FamilyToken, WrappingLife>();
+
+  constructor(family: TokenFamily) {
+    this.#family = family;
+  }
+
+  /**
+   * Adds the tokens of a request to the family.
+   *
+   * @param caller undefined if it is not of the family
+   * @returns the token through which the family has the response
+   */
+  follow(request: FoundRequest, caller: FamilyToken | undefined): FamilyToken | undefined {
+    const family = this.#family;
+    const { wrapped, unwrapped } = request;
+    const holder = caller ?? family.find(wrapped?.token) ?? family.find(unwrapped?.token);
+    if (!holder) return undefined;
+    const opened = unwrapped && family.add(unwrapped.token, holder);
+    if (opened) this.#lifeOf(opened).end = request;
+    if (wrapped) this.#lifeOf(family.add(wrapped.token, holder)).origin = request;
+    // The caller of a renewal had the token before, and it may be anybody's.
+    const isRenewal = (wrapped ?? (opened && this.#lifeOf(opened).origin?.wrapped))?.isRenewal;
+    if (!isRenewal) for (const token of request.obtained) family.add(token, holder);
+    return holder;
+  }
+
+  /** Wrapping tokens whose content is unknown. */
+  withoutOrigin(): readonly FamilyToken[] {
+    return this.#family.tokens.filter((token) => token.type === 'wrapping' && !this.#lives.get(token)?.origin);
+  }
+
+  /**
+   * Wrapping tokens that may have given somebody a token or lease which the logs do not name.
+   *
+   * @param seesAll the logs of all namespaces were searched: a wrapping token works in each
+   */
+  withoutEnd(seesAll: boolean): readonly FamilyToken[] {
+    return [...this.#lives].flatMap(([token, { origin, end }]) => {
+      if (!origin) return [];
+      const hidesToken = origin.wrapped?.hidesToken === true;
+      const isLost = end
+        ? end.unwrapped?.isOpaque === true && (hidesToken || !this.#family.find(origin.caller))
+        : !token.stored && (hidesToken || !seesAll);
+      return isLost ? [token] : [];
+    });
+  }
+
+  /** Paths of the responses that other clients wrapped. */
+  foreignPaths(): readonly string[] {
+    const paths = [...this.#lives.values()].flatMap(({ origin }) =>
+      origin && !origin.unwrapped && !this.#family.find(origin.caller) ? [origin.namespace.path + origin.path] : [],
+    );
+    return [...new Set(paths)].sort();
+  }
+
+  #lifeOf(token: FamilyToken): WrappingLife {
+    // As a caller it was logged as a service token.
+    Object.assign(token, { type: 'wrapping' });
+    const life = this.#lives.get(token) ?? {};
+    this.#lives.set(token, life);
+    return life;
+  }
+}
