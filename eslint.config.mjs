@@ -21,6 +21,7 @@ const boundaries = [
     sourceTag: 'scope:cluster',
     onlyDependOnLibsWithTags: ['scope:kernel', 'scope:raft', 'scope:storage', 'scope:handshakes', 'scope:outbound'],
   },
+  { sourceTag: 'scope:replication', onlyDependOnLibsWithTags: ['scope:kernel', 'scope:storage', 'scope:cluster'] },
   { sourceTag: 'scope:sdk', onlyDependOnLibsWithTags: ['scope:kernel'], bannedExternalImports: ['*'] },
   { sourceTag: 'scope:sdk-nest', onlyDependOnLibsWithTags: ['scope:kernel', 'scope:sdk'] },
   {
@@ -157,6 +158,7 @@ const connectors = [
   'libs/storage/storage-remote/src/http/http-transport.ts',
   // never through a proxy: the cluster port, ACME validation, protocols other than HTTP, this machine
   'libs/storage/cluster/src/transport/dial.ts',
+  'libs/storage/replication/src/link/link-client.ts',
   'libs/plugins/secrets/pki/src/acme/{http-challenge,dns-exchange}.ts',
   'libs/plugins/audit/socket/src/*-connection.ts',
   'libs/plugins/auth/radius/src/ask-server.ts',

@@ -4,14 +4,14 @@ import { AesGcmBarrier } from '@coffer/barrier';
 import type { InitRequest, SealManager, SealStatus, StoredKeys } from '@coffer/barrier';
 import type { Router } from '@coffer/core-api';
 import { NodeNamespaces } from '@coffer/core-namespaces';
-import type { CoreServices, NodeStatus } from '@coffer/core-pipeline';
+import type { CoreServices, NodeStatus, ReplicationGate } from '@coffer/core-pipeline';
 import { MountRouter } from '@coffer/core-router';
 import { CorsSettings, readUiHeaders, systemEngine } from '@coffer/core-system';
 import type { HaNode, LeaderStatus, NodeOperations, StorageTrouble } from '@coffer/core-system';
 import { timed } from '@coffer/metrics';
 import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
 import type { EngineType } from '@coffer/sdk';
-import type { HaState } from '@coffer/storage';
+import type { Backend, HaState } from '@coffer/storage';
 import type { NodeSnapshots, RestorableNode } from './snapshots/cluster-snapshots.ts';
 import type { ClusterInfo } from './cluster/cluster-info.ts';
 import { coreBackend } from './core-backend.ts';
@@ -26,6 +26,7 @@ import { NodeSeal } from './seals/node-seal.ts';
 import type { Restore } from './snapshots/restoring.ts';
 import { sealedSystemMount } from './seals/sealed-mount.ts';
 import { OffLoopPools } from './off-loop-pools.ts';
+import { NodeReplication } from './replication/node-replication.ts';
 import { ServiceLifecycle } from './service-lifecycle.ts';
 import type { NodeServices } from './services.ts';
 import { StateReplacement } from './snapshots/state-replacement.ts';
@@ -50,6 +51,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
   readonly sealServices: NodeSeal;
   readonly attempts: KeyCeremonies;
   readonly #life: ServiceLifecycle;
+  readonly #replication: NodeReplication | undefined;
   readonly #offLoop = new OffLoopPools();
   readonly #systemEngine: EngineType;
   readonly #snapshots: NodeSnapshots | undefined;
@@ -60,7 +62,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
 
   constructor(parts: NodeParts) {
     const { ha, clock, random, log, meter, cacheBytesMax } = parts;
-    const backend = coreBackend(parts.backend);
+    const backend = coreBackend(parts.backend, (batch) => this.#replication?.write(batch));
     this.#parts = parts;
     this.storageType = backend.kind;
     this.#barrier = new AesGcmBarrier({
@@ -80,8 +82,10 @@ export class CofferNode implements NodeOperations, NodeStatus {
     });
     this.#seal = this.sealServices.manager;
     this.attempts = new KeyCeremonies(this.#seal, { random, clock }, () => this.#life.unsealed());
+    this.#replication = this.#replicated();
     this.#life = new ServiceLifecycle({
       parts,
+      replication: this.#replication,
       barrier: this.#barrier,
       offLoop: this.#offLoop,
       systemEngine: () => this.#systemEngine,
@@ -99,24 +103,48 @@ export class CofferNode implements NodeOperations, NodeStatus {
         ...parts,
         introspection: this.introspection,
         snapshots: this.#snapshots,
+        replication: this.#replication,
       }),
       { barrier: () => this.#barrier, version: VERSION, buildDate: BUILD_DATE },
     ) as EngineType;
     const router = new MountRouter();
     router.add(sealedSystemMount(this.#systemEngine));
     this.sealedRouter = router;
+    this.#unsubscribe = this.#followStore(backend);
+  }
+
+  /** @returns what ends it */
+  #followStore(backend: Backend): () => void {
+    const { ha, cluster } = this.#parts;
     const unfollowHa = ha.onChange((state) => this.#haChanged(state));
     // After the barrier's own: it has followed the keys by then, or sealed itself.
     const unfollowState = backend.subscribe(({ everything }) => {
       if (everything) this.#replacement.replaced();
     });
-    this.#unsubscribe = (): void => {
+    cluster?.serveJoins?.(this.#seal, this.#life.formats);
+    cluster?.onRemoved?.(() => this.#wasRemoved());
+    ha.unfitWhile?.(() => this.auditFault());
+    return (): void => {
       unfollowHa();
       unfollowState();
     };
-    parts.cluster?.serveJoins?.(this.#seal, this.#life.formats);
-    parts.cluster?.onRemoved?.(() => this.#wasRemoved());
-    ha.unfitWhile?.(() => this.auditFault());
+  }
+
+  #replicated(): NodeReplication | undefined {
+    const { replication, log } = this.#parts;
+    if (!replication) return undefined;
+    return new NodeReplication({
+      ...this.#parts,
+      ...replication,
+      log: log.named('replication'),
+      barrier: this.#barrier,
+      seal: this.#seal,
+      services: () => this.#life.current,
+      formats: () => this.#life.formats,
+      snapshots: () => this.#snapshots,
+      auditFault: () => this.auditFault(),
+      follow: () => this.#turns.take(() => this.#life.follow()),
+    });
   }
 
   #replaceable(): ReplaceableNode {
@@ -141,13 +169,15 @@ export class CofferNode implements NodeOperations, NodeStatus {
       restoring: (state, restore) => this.#restore(state, restore),
       formats: this.#life.formats,
       stateCluster: () => this.#life.info?.id,
+      ownerId: () => this.#replication?.ownerId,
       decrypt: async (key, envelope) => this.#barrier.openElsewhere(key, envelope),
     };
   }
 
   /** Resolves when this node serves that state, or has sealed itself. The members go on trusting each other. */
-  async #restore(state: StoredKeys | undefined, restore: Restore): Promise<void> {
+  async #restore(state: StoredKeys | undefined, replace: Restore): Promise<void> {
     const { cluster } = this.#parts;
+    const restore = this.#replication?.keepingRole(state, replace) ?? replace;
     await (cluster?.keepAuthority ? cluster.keepAuthority(this.#barrier, state, restore) : restore([]));
     await this.#replacement.served;
   }
@@ -169,6 +199,10 @@ export class CofferNode implements NodeOperations, NodeStatus {
 
   ha(): HaState {
     return this.#life.ha();
+  }
+
+  replicationGate(): ReplicationGate | undefined {
+    return this.#replication?.gate;
   }
 
   knowsTime(): boolean {
@@ -199,6 +233,10 @@ export class CofferNode implements NodeOperations, NodeStatus {
 
   clockSkewMs(): number {
     return this.#parts.cluster?.clockSkewMs?.() ?? 0;
+  }
+
+  replicationMode(): 'disabled' | 'primary' | 'secondary' {
+    return this.#replication?.mode ?? 'disabled';
   }
 
   leader(): LeaderStatus {
@@ -301,6 +339,8 @@ export class CofferNode implements NodeOperations, NodeStatus {
 
   async #afterUnseal(): Promise<void> {
     try {
+      // First: Raft must not cut the log that secondaries need.
+      await this.#replication?.load();
       await this.#parts.cluster?.connect(this.#barrier);
       await this.#life.start();
     } catch (error) {
@@ -371,6 +411,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
     } finally {
       // Before the services end: whatever fails or hangs in them, the keys are gone.
       this.#seal.seal();
+      this.#replication?.forget();
       await this.#life.stop();
     }
     this.#parts.log.info('sealed');

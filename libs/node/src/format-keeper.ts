@@ -13,6 +13,8 @@ export interface FormatKeeperDeps {
   readonly barrier: AesGcmBarrier;
   readonly clock: Clock;
   readonly log: Log;
+  /** Replication secondaries that may not read a format. */
+  readonly olderSites?: (format: number) => readonly string[];
 }
 
 const LOOK_EVERY_MS = 1000;
@@ -87,6 +89,15 @@ export class FormatKeeper {
     );
   }
 
+  /** Before a feature raises the format. @throws RequestError `bad-request` unless all members read it */
+  async allowFeature(feature: string, format: number): Promise<void> {
+    const older = format <= (await this.current()) ? [] : this.#olderThan(format);
+    if (older.length > 0)
+      throw badRequest(
+        `some nodes are down or may not support ${feature}: start, upgrade or remove ${older.join(', ')}`,
+      );
+  }
+
   /** A member that has told nothing lately may be of any age. */
   #olderThan(format: number): readonly string[] {
     const { cluster, clock } = this.#deps;
@@ -103,7 +114,7 @@ export class FormatKeeper {
       this.#clearLooks = 0;
       return;
     }
-    const nodes = this.#olderThan(DATA_FORMAT).join(', ');
+    const nodes = [...this.#olderThan(DATA_FORMAT), ...(this.#deps.olderSites?.(DATA_FORMAT) ?? [])].join(', ');
     if (nodes !== '' && nodes !== this.#awaited)
       log.info('the data format upgrade is waiting for these nodes to be upgraded', { nodes });
     this.#awaited = nodes;

@@ -16,3 +16,4 @@ export * from './snapshots/cluster-snapshots.ts';
 export * from './seed-progress.ts';
 export * from './cluster/standby-list.ts';
 export * from './monitoring/time-leads.ts';
+export type { ReplicationParts } from './replication/replication-deps.ts';

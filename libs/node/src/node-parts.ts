@@ -15,6 +15,7 @@ import type { Backend, HaCoordinator } from '@coffer/storage';
 import type { ReservedFolder } from '@coffer/sdk';
 import type { NodeSnapshots, RestorableNode } from './snapshots/cluster-snapshots.ts';
 import type { ConfiguredSeal, SealEntropy } from './seals/configured-seal.ts';
+import type { ReplicationParts } from './replication/replication-deps.ts';
 import type { ClusterPart } from './cluster/cluster-part.ts';
 
 /** What a node is made of. */
@@ -31,6 +32,8 @@ export interface NodeParts {
   readonly raft?: RaftOperations & RaftStatusOperations & AutopilotOperations;
   /** Snapshots of the state, where the store can be put back to one. */
   readonly snapshots?: (node: RestorableNode) => NodeSnapshots;
+  /** Where the storage can be replicated to another cluster. */
+  readonly replication?: ReplicationParts;
   /** What unseals this node, by the configuration; left out: people alone. */
   readonly seals?: readonly ConfiguredSeal[];
   /** Where `random` has bytes of seals mixed into it. */

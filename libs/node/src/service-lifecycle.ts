@@ -2,7 +2,7 @@ import type { AesGcmBarrier } from '@coffer/barrier';
 import { timed } from '@coffer/metrics';
 import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
 import type { EngineType } from '@coffer/sdk';
-import type { HaState } from '@coffer/storage';
+import type { HaCoordinator, HaState } from '@coffer/storage';
 import { builtInMounts } from './built-in-mounts.ts';
 import type { NodeSnapshots } from './snapshots/cluster-snapshots.ts';
 import { readClusterInfo } from './cluster/cluster-info.ts';
@@ -11,6 +11,7 @@ import { FormatKeeper } from './format-keeper.ts';
 import type { NodeParts } from './node-parts.ts';
 import type { OffLoopPools } from './off-loop-pools.ts';
 import { PartCalls } from './forwarding/part-calls.ts';
+import type { NodeReplication } from './replication/node-replication.ts';
 import { rotateRestored } from './snapshots/restoring.ts';
 import { makeServices } from './services.ts';
 import type { NodeServices } from './services.ts';
@@ -21,6 +22,7 @@ export interface ServiceLifecycleDeps {
   readonly offLoop: OffLoopPools;
   readonly systemEngine: () => EngineType;
   readonly snapshots: () => NodeSnapshots | undefined;
+  readonly replication: NodeReplication | undefined;
   /** The lead is lost, or the services end. */
   readonly resigned: () => void;
 }
@@ -31,18 +33,30 @@ export interface ServiceLifecycleDeps {
  */
 export class ServiceLifecycle {
   readonly formats: FormatKeeper;
+  readonly replication: NodeReplication | undefined;
   readonly #deps: ServiceLifecycleDeps;
+  /** As the services see it: the leader of a secondary is a standby to them. */
+  readonly #servicesHa: Pick<HaCoordinator, 'state' | 'self'>;
   readonly #haWaiters = new Set<() => void>();
   readonly #calls: PartCalls;
   #services: NodeServices | undefined;
   #info: ClusterInfo | undefined;
   #activeEpoch: number | undefined;
+  /** On the leader. `paused`: active, but for background work with external effects. */
+  #activity: 'inactive' | 'paused' | 'active' = 'inactive';
 
   constructor(deps: ServiceLifecycleDeps) {
     this.#deps = deps;
     const { ha, forward, cluster, clock } = deps.parts;
-    this.#calls = new PartCalls(ha, forward, cluster, clock);
-    this.formats = new FormatKeeper({ ...deps.parts, barrier: deps.barrier });
+    const { replication, barrier } = deps;
+    this.replication = replication;
+    this.#servicesHa = replication ? { self: ha.self, state: () => replication.restricted(ha.state()) } : ha;
+    this.#calls = new PartCalls(this.#servicesHa, forward, cluster, clock);
+    this.formats = new FormatKeeper({
+      ...deps.parts,
+      barrier,
+      olderSites: (format) => replication?.olderSites(format) ?? [],
+    });
   }
 
   /** Undefined while sealed. */
@@ -64,7 +78,9 @@ export class ServiceLifecycle {
   ha(): HaState {
     const state = this.#deps.parts.ha.state();
     // Leading the log is not enough: until the core has taken over, others are not sent here and writes wait.
-    return state.role === 'active' && this.#activeEpoch !== state.epoch ? { role: 'standby' } : state;
+    if (state.role !== 'active') return state;
+    const isReady = this.#activity !== 'inactive' || this.replication?.mode === 'secondary';
+    return isReady && this.#activeEpoch === state.epoch ? state : { role: 'standby' };
   }
 
   /** Resolves when what the node is has changed, or after `waitMs`. */
@@ -87,40 +103,62 @@ export class ServiceLifecycle {
   /** At once, before the services follow: nobody is sent here any more. */
   resign(): void {
     this.#activeEpoch = undefined;
+    this.replication?.resign();
   }
 
   /** Makes the services fit what the node is now. */
   async follow(): Promise<void> {
-    const { parts, resigned, snapshots } = this.#deps;
+    const { parts, replication } = this.#deps;
     const services = this.#services;
     const state = parts.ha.state();
     if (!services) return;
-    if (state.role !== 'active') {
-      resigned();
-      services.sequence.deactivate();
-      snapshots()?.schedules.stop();
-      this.formats.stop();
-    } else if (this.#activeEpoch !== state.epoch) {
-      await this.#activate(services);
+    if (state.role !== 'active') this.#deactivate(services);
+    else {
+      const isNew = this.#activeEpoch !== state.epoch;
+      if (isNew) this.#activity = 'inactive';
+      await replication?.lead(state.epoch);
+      await this.#followRole(services, isNew);
       this.#activeEpoch = state.epoch;
-      parts.log.info('post-unseal setup of the active node is complete');
+      if (isNew) parts.log.info('post-unseal setup of the active node is complete');
     }
     this.wakeWaiters();
   }
 
-  async #activate(services: NodeServices): Promise<void> {
+  /** On the leader: to the services, a demotion is a loss of leadership, and a promotion an election. */
+  async #followRole(services: NodeServices, isNew: boolean): Promise<void> {
+    const { replication } = this.#deps;
+    if (replication && !replication.isWritable) {
+      if (isNew || this.#activity !== 'inactive') this.#deactivate(services);
+      return;
+    }
+    const isPaused = replication?.pause() !== undefined;
+    if (this.#activity === 'inactive') await this.#activate(services, isPaused);
+    else if (this.#activity === 'paused' && !isPaused) await services.sequence.resume();
+    else return;
+    this.#activity = isPaused ? 'paused' : 'active';
+    const system = services.router.mount(ROOT_NAMESPACE, 'sys/');
+    if (system && !isPaused) this.#deps.snapshots()?.schedules.start(system.context);
+  }
+
+  #deactivate(services: NodeServices): void {
+    this.#activity = 'inactive';
+    this.#deps.resigned();
+    services.sequence.deactivate();
+    this.#deps.snapshots()?.schedules.stop();
+    this.formats.stop();
+  }
+
+  async #activate(services: NodeServices, isPaused: boolean): Promise<void> {
     const { clock, meter, log } = this.#deps.parts;
     const begunMs = clock.monotonicMs();
     try {
       await rotateRestored(this.#deps.barrier, log);
-      await services.sequence.activate();
+      await services.sequence.activate(isPaused);
       await this.formats.start();
     } catch (error) {
       meter.took('core.leadership_setup_failed', clock.monotonicMs() - begunMs);
       throw error;
     }
-    const system = services.router.mount(ROOT_NAMESPACE, 'sys/');
-    if (system) this.#deps.snapshots()?.schedules.start(system.context);
   }
 
   /** On a barrier that was just unsealed. */
@@ -130,16 +168,19 @@ export class ServiceLifecycle {
 
   async #start(): Promise<void> {
     const { parts, barrier, offLoop, systemEngine } = this.#deps;
+    await this.replication?.loadMarkers();
     const builtIn = await builtInMounts(parts.plugins, systemEngine());
     const services = makeServices({
       ...parts,
+      ha: this.#servicesHa,
+      effects: this.replication?.waits,
       builtIn,
       barrier,
       offLoop,
       activeNode: this.#calls,
       otherNodes: this.#calls,
       clusterId: () => this.#info?.id ?? '',
-      ownClusterId: () => parts.cluster?.clusterId?.(),
+      ownClusterId: () => this.replication?.ownerId ?? parts.cluster?.clusterId?.(),
     });
     try {
       await services.sequence.start();
@@ -160,7 +201,8 @@ export class ServiceLifecycle {
   }
 
   async #end(services: NodeServices | undefined): Promise<void> {
-    this.#activeEpoch = undefined;
+    this.resign();
+    this.#activity = 'inactive';
     this.#deps.resigned();
     this.#deps.snapshots()?.schedules.stop();
     this.formats.stop();

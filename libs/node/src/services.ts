@@ -2,7 +2,15 @@ import { usingThenWipe } from '@coffer/kernel';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import type { AesGcmBarrier } from '@coffer/barrier';
 import { JudgedTransactor } from '@coffer/core-api';
-import type { ActiveNode, BuiltInMount, NodeLockout, OtherNodes, PluginSettings, PluginSource } from '@coffer/core-api';
+import type {
+  ActiveNode,
+  BuiltInMount,
+  ExternalEffects,
+  NodeLockout,
+  OtherNodes,
+  PluginSettings,
+  PluginSource,
+} from '@coffer/core-api';
 import { makeParts } from '@coffer/core-parts';
 import type { PartSequence, PartServices } from '@coffer/core-parts';
 import { StateTokens } from '@coffer/core-pipeline';
@@ -16,7 +24,8 @@ import { VERSION } from './version.ts';
 
 export interface ServiceDeps {
   readonly barrier: AesGcmBarrier;
-  readonly ha: HaCoordinator;
+  readonly ha: Pick<HaCoordinator, 'state' | 'self'>;
+  readonly effects?: ExternalEffects | undefined;
   readonly activeNode: ActiveNode;
   readonly otherNodes: OtherNodes;
   readonly plugins: PluginSource;
@@ -86,6 +95,7 @@ export function makeServices(deps: ServiceDeps): NodeServices {
     ownClusterId: deps.ownClusterId,
     stateToken: (index) => stateTokens.issue(index),
     apiAddress: ha.self.apiAddress,
+    effects: deps.effects,
     activeNode: deps.activeNode,
     otherNodes: deps.otherNodes,
     isActive: () => ha.state().role === 'active',

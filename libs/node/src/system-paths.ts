@@ -39,6 +39,10 @@ import { recoverPaths } from '@coffer/core-secrets';
 import type { PathDeclaration } from '@coffer/sdk';
 import type { NodeParts } from './node-parts.ts';
 import { ProcessProfiles } from './monitoring/process-profiles.ts';
+import type { NodeReplication } from './replication/node-replication.ts';
+import { primaryPaths } from './replication/primary.path.ts';
+import { secondaryPaths } from './replication/secondary.path.ts';
+import { replicationStatusPaths } from './replication/status.path.ts';
 import type { NodeSnapshots } from './snapshots/cluster-snapshots.ts';
 import { forNamespaces } from './namespaced-paths.ts';
 import type { NodeServices } from './services.ts';
@@ -58,6 +62,7 @@ export interface SystemParts extends Pick<
 > {
   readonly introspection: Introspection;
   readonly snapshots: NodeSnapshots | undefined;
+  readonly replication?: NodeReplication | undefined;
 }
 
 /**
@@ -124,6 +129,9 @@ function partPaths(node: NodeOperations, parts: SystemParts): readonly PathDecla
   return [
     ...rekeyPaths({ rekey: () => node.attempts.rekey(), recovery: () => node.attempts.recoveryRekey() }),
     ...generateRootPaths({ generateRoot: () => node.attempts.generateRoot() }),
+    ...replicationStatusPaths(parts.replication),
+    ...primaryPaths(parts.replication),
+    ...secondaryPaths(parts.replication),
     ...pluginRuntimePaths,
     ...absentFeaturePaths,
     ...toolsPaths(parts.random),

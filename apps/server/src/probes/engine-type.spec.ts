@@ -228,7 +228,8 @@ const upgradeOnce = (): Promise<void> => (upgrading ??= upgrade());
  * Each member is seen to be called, or to do something. The compiler refuses one that has no probe. `loginRole` is for
  * quotas of a role: nobody asks it before there are any.
  */
-const TYPE_PROBES: Readonly<Record<Exclude<keyof EngineType, 'loginRole'>, () => Promise<void>>> = {
+// `keyPrefixes` takes two clusters: e2e/cluster/replication-waits.test.mjs probes it.
+const TYPE_PROBES: Readonly<Record<Exclude<keyof EngineType, 'loginRole' | 'keyPrefixes'>, () => Promise<void>>> = {
   async help() {
     expect((await node.ask('GET', `${await mount()}/?help=1`)).body.help).toContain('Tells of each call.');
   },

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { JoinTargets, TlsTransport, askMembers, openRaftNode } from '@coffer/cluster';
-import type { RaftNode, RaftWatch } from '@coffer/cluster';
+import type { RaftNode, RaftWatch, SharedPortServer } from '@coffer/cluster';
 import { systemClock, systemRandom } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import type { Meter } from '@coffer/metrics';
 import { ClusterMember, ClusterSnapshots } from '@coffer/node';
-import { VERSION } from '@coffer/node/version';
+import { REPLICATION_FORMAT, VERSION } from '@coffer/node/version';
 import { MESSAGE_FORM, decodeMessage, encodeMessage } from 'raft-ts';
 import { systemDirectories } from '../discovery/directories.ts';
 import { refuseMigrating } from '../migrate/marker.ts';
@@ -24,6 +24,8 @@ export interface RaftPlace {
   readonly clusterListenAddress: string;
   /** How long the certificates of this node last, in milliseconds; left out for as long as is usual. */
   readonly leafLifeMs?: number;
+  /** See `TransportOptions.shared`. */
+  readonly shared?: () => SharedPortServer | undefined;
 }
 
 const STEP_METRICS = {
@@ -40,7 +42,7 @@ const watchBy = (meter: Meter): RaftWatch => ({
 
 /** A node of Raft's, with its folder and its port. Neither is open yet. */
 export function raftNode(storage: RaftSettings, place: RaftPlace, log: Log, meter?: Meter): RaftNode {
-  const { apiAddress, clusterAddress, clusterListenAddress: listenAddress, leafLifeMs } = place;
+  const { apiAddress, clusterAddress, clusterListenAddress: listenAddress, leafLifeMs, shared } = place;
   const means = { clock: systemClock, random: systemRandom };
   const transport = new TlsTransport({
     ...means,
@@ -49,6 +51,7 @@ export function raftNode(storage: RaftSettings, place: RaftPlace, log: Log, mete
     codec: { form: MESSAGE_FORM, encode: encodeMessage, decode: decodeMessage },
     log: log.named('transport'),
     ...(leafLifeMs === undefined ? {} : { leafLifeMs }),
+    ...(shared && { shared }),
   });
   return openRaftNode({
     ...means,
@@ -72,7 +75,9 @@ export async function openRaftStore(
   prepareFolder(storage.path, log);
   const { authorityTimes } = settings;
   const raftLog = log.named('storage').named('raft');
-  const raft = raftNode(storage, { ...settings, leafLifeMs: authorityTimes.leafLifeMs }, raftLog, meter);
+  let shared: SharedPortServer | undefined;
+  const place = { ...settings, leafLifeMs: authorityTimes.leafLifeMs, shared: () => shared };
+  const raft = raftNode(storage, place, raftLog, meter);
   await guardVersion(storage.path, PROGRAM);
   await raft.open();
   await refuseMigrating(raft);
@@ -101,5 +106,12 @@ export async function openRaftStore(
     raft: member,
     forward: raft.forward,
     snapshots: (node) => new ClusterSnapshots({ ...snapshots, ...node }),
+    replication: {
+      raft,
+      folder: join(storage.path, 'replication'),
+      entryBytesMax: storage.entryBytesMax,
+      sharePort: (server) => void (shared = server),
+      refuseOlderReleases: () => guardVersion(storage.path, { ...PROGRAM, format: REPLICATION_FORMAT }),
+    },
   };
 }

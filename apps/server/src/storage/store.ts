@@ -4,7 +4,10 @@ import type { ClusterMember, NodeParts } from '@coffer/node';
 export const STORE = Symbol('store');
 
 /** An open storage, with what comes of it: the node's part in a cluster, and snapshots. */
-export interface Store extends Pick<NodeParts, 'backend' | 'ha' | 'othersWrite' | 'cluster' | 'forward' | 'snapshots'> {
+export interface Store extends Pick<
+  NodeParts,
+  'backend' | 'ha' | 'othersWrite' | 'cluster' | 'forward' | 'snapshots' | 'replication'
+> {
   /** The same as `cluster`, of Raft. */
   readonly raft?: ClusterMember;
 }

@@ -29,10 +29,32 @@ export const GAUGES = {
     labels: ['type', 'local'],
     ofCluster: true,
   },
-  'core.replication.dr.primary': { help: 'Always 0: replication is not supported.', ofCluster: true },
-  'core.replication.dr.secondary': { help: 'Always 0: replication is not supported.', ofCluster: true },
-  'core.replication.performance.primary': { help: 'Always 0: replication is not supported.', ofCluster: true },
-  'core.replication.performance.secondary': { help: 'Always 0: replication is not supported.', ofCluster: true },
+  'core.replication.dr.primary': { help: '1 on the nodes of a disaster recovery primary.', ofCluster: true },
+  'core.replication.dr.secondary': { help: '1 on the nodes of a disaster recovery secondary.', ofCluster: true },
+  'core.replication.performance.primary': { help: 'Always 0: not supported.', ofCluster: true },
+  'core.replication.performance.secondary': { help: 'Always 0: not supported.', ofCluster: true },
+  'replication.wal.last_wal': { help: "The newest WAL number; on a replicating cluster's active node." },
+  'replication.wal.last_dr_wal': { help: "The newest WAL number that a secondary has; on a primary's active node." },
+  'replication.fsm.last_remote_wal': {
+    help: "The WAL number that the copy has reached; on a secondary's active node.",
+  },
+  'replication.dr.connected': { help: '1 while another site is connected; on the active node.', labels: ['peer'] },
+  'replication.dr.lag_seconds': {
+    help: 'Time since the copy last had everything, in seconds; on the active node. It grows while the link is down.',
+    labels: ['peer'],
+  },
+  'replication.dr.lag_bytes': {
+    help: "Raft log that a secondary has yet to read, in bytes; on a primary's active node.",
+    labels: ['peer'],
+  },
+  'replication.dr.spool_bytes': { help: "Raft log retained for secondaries, in bytes; on a primary's active node." },
+  'replication.dr.spool_limit_bytes': { help: 'The spool size beyond which a secondary needs a snapshot, in bytes.' },
+  'replication.dr.ready_to_promote': {
+    help: "1 while nothing speaks against a promotion; on a secondary's active node.",
+  },
+  'replication.dr.diverged': { help: '1 while a secondary has diverged or is fenced, and waits for an operator.' },
+  'replication.dr.corrupted': { help: '1 while the last hash comparison of the sites found a difference.' },
+  'replication.dr.paused': { help: '1 while background work waits: in a drill, or for a secondary after a restart.' },
   'core.certificate.expiration_time_epoch': {
     help: 'Expiry of the TLS certificate of a listener, as Unix time in seconds.',
     labels: ['listener'],
@@ -192,6 +214,8 @@ export const GAUGES = {
 /** Counts since the start of the process. All without labels are there from the start, at 0. */
 export const COUNTERS = {
   'core.response_status_code': { help: 'Responses by HTTP status code.', labels: ['code', 'type'] },
+  'replication.dr.unconfirmed_writes': { help: 'Writes that were to wait for a secondary, and that none confirmed.' },
+  'replication.dr.snapshots': { help: 'Snapshots of the primary that this secondary installed.' },
   'core.reader_answers': { help: 'Deprecated: always 0.' },
   'core.drafted_writes': { help: 'Deprecated: always 0.' },
   'audit.log_request_failure': { help: 'Requests that no audit device recorded.' },

@@ -26,7 +26,9 @@ export interface PartSpec<N extends string, S, Needs extends Known, Uses extends
   readonly start?: (service: S) => MaybePromise<void>;
   /** The node leads from now on. */
   readonly activate?: (service: S) => MaybePromise<void>;
-  /** It no longer does, or never did. */
+  /** Its background work with external effects may begin: after `activate`, or later (`ExternalEffects.pause`). */
+  readonly resume?: (service: S) => MaybePromise<void>;
+  /** The node no longer leads, or never did. */
   readonly deactivate?: (service: S) => void;
   /** The node was sealed: the keys are gone by now. */
   readonly stop?: (service: S) => MaybePromise<void>;
@@ -68,6 +70,7 @@ export interface MadePart<S> {
   readonly stages: PartStages;
   readonly start: () => MaybePromise<void>;
   readonly activate: () => MaybePromise<void>;
+  readonly resume?: () => MaybePromise<void>;
   readonly deactivate: () => void;
   readonly stop: () => MaybePromise<void>;
 }
@@ -87,6 +90,7 @@ export function definePart<const N extends string, S, Needs extends Known = neve
         stages: stagesOf(spec.stages ?? {}, service),
         start: () => spec.start?.(service),
         activate: () => spec.activate?.(service),
+        resume: () => spec.resume?.(service),
         deactivate: () => spec.deactivate?.(service),
         stop: () => spec.stop?.(service),
       };

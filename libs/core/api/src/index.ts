@@ -57,3 +57,4 @@ export * from './permit.ts';
 export * from './receipts.ts';
 export * from './refuse-unlisted.ts';
 export * from './parse-condition.ts';
+export type * from './replication.ts';

@@ -10,6 +10,7 @@ import type { NodeLockout } from './lockout.ts';
 import type { OffLoop } from './off-loop.ts';
 import type { OtherNodes } from './other-nodes.ts';
 import type { PluginSource } from './plugin-source.ts';
+import type { ExternalEffects } from './replication.ts';
 
 /** The node's settings, as far as parts look at them. */
 export interface PartSettings {
@@ -58,6 +59,8 @@ export interface PartContext {
   readonly apiAddress: string;
   readonly activeNode: ActiveNode;
   readonly otherNodes: OtherNodes;
+  /** Left out where the storage cannot be replicated. */
+  readonly effects?: ExternalEffects | undefined;
   /** Whether this node leads. */
   readonly isActive: () => boolean;
 }

@@ -11,7 +11,7 @@ export const events = definePart({
   create: ({ barrier, log, ...context }) =>
     new EventService({ ...context, backend: barrier, log: log.named('core').named('events') }),
   start: (service) => service.start(),
-  activate: (service) => service.webhooks.activate(),
+  resume: (service) => service.webhooks.activate(),
   deactivate: (service) => service.webhooks.deactivate(),
   stop: (service) => service.stop(),
   paths: [subscribePath, ...webhookPaths],

@@ -26,7 +26,7 @@ export const leases = definePart({
       saltedIdOf: (token) => tokens().saltedIdOf(token),
     }),
   start: (service) => service.start(),
-  activate: (service) => service.activate(),
+  resume: (service) => service.activate(),
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.stop(),
   paths: [...leasePaths, importPath, forgetPath],

@@ -1,5 +1,5 @@
 import { withoutEndSlashes } from '@coffer/kernel';
-import { DueIndex, RowForm, encodeJson, isRow, placeOf, placeOfId } from '@coffer/core-api';
+import { DueIndex, RowForm, encodeJson, isRecordOf, isRow, placeOf, placeOfId } from '@coffer/core-api';
 import type { LeaseEntry, TokenLease } from '@coffer/core-api';
 
 /*
@@ -36,6 +36,9 @@ export const leasesOfToken = (saltedTokenId: string): string =>
   `${placeOfId(saltedTokenId)}${TOKEN_KEYS}${saltedTokenId}/`;
 
 export const idKey = (namespaceId: string, id: string): string => leasesOf(namespaceId) + id;
+/** The id of the lease that a storage key holds; undefined for other keys. */
+export const leaseIdOfKey = (key: string): string | undefined =>
+  isRecordOf(key, ID_KEYS) ? key.slice(key.indexOf('/', key.indexOf(ID_KEYS) + ID_KEYS.length) + 1) : undefined;
 export const dueKey = (ms: number, namespaceId: string, id: string): string =>
   DUE_INDEX.key(ms, `${namespaceId}/${id}`);
 export const tokenKey = (saltedTokenId: string, namespaceId: string, id: string): string =>

@@ -121,12 +121,23 @@ export class MountService implements Mounts {
   async activate(): Promise<void> {
     await this.#createBuiltIn();
     await this.hold.report();
-    this.#rounds.start();
+    if (!this.#deps.effects?.pause()) this.#rounds.start();
     this.#running.lead();
     // Not waited for: this node may still be in the middle of another change.
     this.#mover
       .settleInterrupted()
       .catch((error: unknown) => this.#deps.log.error('failed to recover interrupted remounts', { error }));
+  }
+
+  /** Begins what `activate` left out during a pause. */
+  resume(): void {
+    this.#rounds.start();
+    this.#running.resume();
+  }
+
+  /** The instance of a mount on this node, if its namespace is loaded. */
+  live(uuid: string): LiveMount | undefined {
+    return this.#running.get(uuid);
   }
 
   deactivate(): void {
@@ -387,6 +398,11 @@ export class MountService implements Mounts {
     throw badRequest(
       'plugin_version: a mount of an external plugin cannot change to a built-in one, whose data differs',
     );
+  }
+
+  /** Whether the instance of a mount could not be made on this node. */
+  get hasUnavailable(): boolean {
+    return this.#running.all().some(({ unavailable }) => unavailable !== undefined);
   }
 
   get failingTasks(): number {

@@ -1,4 +1,4 @@
-import { ROOT_NAMESPACE } from '@coffer/sdk';
+import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
 import type { SystemView } from '@coffer/sdk';
 import {
   MountView,
@@ -41,15 +41,20 @@ export const mounts = definePart({
     }),
   start: (service) => service.start(),
   activate: (service) => service.activate(),
+  resume: (service) => service.resume(),
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.stop(),
   paths: importHoldPaths,
 });
 
+const DRILL =
+  'this cluster is in a disaster recovery drill, so secrets engines cannot connect to other servers: ' +
+  'sys/replication/dr/resume ends the drill';
+
 const ALL_ADDRESSES = ['0.0.0.0/0', '::/0'];
 
 function systemView(
-  { barrier, settings, clusterId, apiAddress, isActive }: PartContext,
+  { barrier, settings, clusterId, apiAddress, isActive, effects }: PartContext,
   entry: () => MountEntry,
   { passwords, router, identity }: { passwords: Passwords; router: Router; identity: Identity },
 ): SystemView {
@@ -69,6 +74,7 @@ function systemView(
     connectionRefusal: () => {
       // An auth method needs its provider to check a login, which changes nothing there.
       const { heldFor, table } = entry();
+      if (table === 'secret' && effects?.pause() === 'drill') return badRequest(DRILL);
       return heldFor !== undefined && table === 'secret' ? heldError(entry(), 'connect to other servers') : undefined;
     },
     tenant: () => tenantOf(entry().namespace),

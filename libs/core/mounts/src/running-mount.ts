@@ -189,6 +189,11 @@ export class RunningMount {
     this.#attend();
   }
 
+  /** A pause of background work has ended. */
+  resume(): void {
+    this.#attend();
+  }
+
   /** This node no longer leads. */
   resign(): void {
     this.#leads = false;

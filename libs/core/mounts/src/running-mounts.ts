@@ -6,6 +6,7 @@ import type {
   FailingTask,
   BuiltInMount,
   EventSender,
+  ExternalEffects,
   ExternalPlugins,
   LiveMount,
   Meter,
@@ -36,6 +37,7 @@ export interface RunningMountsDeps {
   readonly log: Log;
   readonly meter?: Meter;
   readonly offLoop: OffLoop;
+  readonly effects?: ExternalEffects | undefined;
   readonly systemViewOf: (entry: () => MountEntry) => SystemView;
   readonly sendEvent: EventSender['send'];
 }
@@ -161,6 +163,10 @@ export class RunningMounts {
   lead(): void {
     this.#leads = true;
     for (const running of this.#running.values()) running.lead();
+  }
+
+  resume(): void {
+    for (const running of this.#running.values()) running.resume();
   }
 
   resign(): void {

@@ -30,12 +30,19 @@ export class PartSequence {
     }
   }
 
-  /** The node leads. @throws what a part throws */
-  async activate(): Promise<void> {
+  /** The node leads. @param isPaused `resume` follows later @throws what a part throws */
+  async activate(isPaused = false): Promise<void> {
     for (const part of this.#parts) {
       const active = part.activate();
       if (isPromise(active)) await active;
+      const resumed = isPaused ? undefined : part.resume?.();
+      if (isPromise(resumed)) await resumed;
     }
+  }
+
+  /** The pause that `activate` began with is over. @throws what a part throws */
+  async resume(): Promise<void> {
+    for (const part of this.#parts) await part.resume?.();
   }
 
   /** It does not, or no longer. */

@@ -21,6 +21,7 @@ import { locate, refuseWriteToFolder, tryTypeFields } from './stages/locate.stag
 import { refuseClosedNamespace } from './stages/namespace.stage.ts';
 import { limitRate } from './stages/rate-limit.stage.ts';
 import { recall } from './stages/recall.stage.ts';
+import { restrictSecondary, serveReplicated } from './stages/replication.stage.ts';
 import { checkNodePath, serveSealed } from './stages/sealed.stage.ts';
 import { serveRequest } from './stages/serve-request.stage.ts';
 import { awaitState } from './stages/state.stage.ts';
@@ -66,6 +67,7 @@ async function admit(received: Run, context: StageContext): Promise<Outcome | Fo
     // 6 state
     const behind = await awaitState(run, context);
     if (behind) return behind;
+    if (context.node.replicationGate?.()?.isSecondary) restrictSecondary(run);
     // 7 recall
     const former = await recall(run, context);
     if (former) return former;
@@ -122,7 +124,8 @@ async function serveCaller(
   try {
     // 13 unknown
     // 14 serve
-    outcome = await serveRequest(run, context);
+    const gate = context.node.replicationGate?.();
+    outcome = await (gate ? serveReplicated(run, gate, () => serveRequest(run, context)) : serveRequest(run, context));
   } catch (error) {
     throw await auditFailure(run, await confirmedFailure(run, error), context);
   }

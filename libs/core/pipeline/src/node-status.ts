@@ -14,12 +14,13 @@ import type {
   Quotas,
   Receipts,
   Router,
+  TokenEntry,
   TokenStore,
   Wrapping,
 } from '@coffer/core-api';
 import type { Barrier } from '@coffer/barrier';
 import type { Transactor } from '@coffer/storage';
-import type { MaybePromise } from '@coffer/kernel';
+import type { MaybePromise, Secret } from '@coffer/kernel';
 import type { StateTokens } from './state-tokens.ts';
 
 /** The services of an unsealed node; made at unsealing, dropped at sealing. */
@@ -47,6 +48,25 @@ export interface CoreServices {
   readonly offLoop: OffLoop;
 }
 
+/** What a request may have changed, for the decision whether its response waits for a secondary. */
+export type RequestEffect = 'nothing' | 'write' | 'revocation';
+
+/** Disaster recovery replication, as far as serving a request is concerned. */
+export interface ReplicationGate {
+  readonly isSecondary: boolean;
+  /** What stands for an operation token of this secondary; undefined for any other text. */
+  operationToken(token: Secret<string>): TokenEntry | undefined;
+  /** @throws RequestError if the response would have to wait, and no secondary is connected in strict mode */
+  admit(effect: RequestEffect): void;
+  /**
+   * Waits until a secondary has what the response depends on.
+   *
+   * @returns a warning if it does not
+   * @throws RequestError instead, in strict mode
+   */
+  confirm(effect: RequestEffect, mountUuid: string): Promise<string | undefined> | undefined;
+}
+
 /** What a node is, as far as serving a request is concerned. */
 export interface NodeStatus {
   readonly initialized: () => MaybePromise<boolean>;
@@ -57,6 +77,8 @@ export interface NodeStatus {
   /** Routes `sys/` alone; all that a sealed node knows. */
   readonly sealedRouter: Router;
   readonly ha: () => HaState;
+  /** Undefined unless replication is enabled. */
+  readonly replicationGate?: () => ReplicationGate | undefined;
   /** Whether this node may say by its clock that a token has ended; otherwise the active one does. */
   readonly knowsTime?: () => boolean;
   /** Resolves when the HA state may have changed, at the latest after `waitMs` milliseconds. */

@@ -46,6 +46,7 @@ export interface CatalogEntry {
 }
 
 const PREFIX = 'core/plugins/';
+export { PREFIX as CATALOG_PREFIX };
 const records = collection<CatalogEntry>('catalog/');
 
 /** The catalog within a transaction. It is the same in every namespace. */

@@ -16,7 +16,6 @@ const open = { unauthenticated: true } as const;
  * `vault debug` ask for these, and give up on a 404.
  */
 export const absentFeaturePaths: readonly PathDeclaration<unknown>[] = [
-  statusPath('replication/status', 'Reports that replication is disabled.', open, { data: { mode: 'disabled' } }),
   statusPath('experiments', 'Lists the experimental features: none.', {}, { data: { available: [], enabled: [] } }),
   statusPath(
     'internal/ui/feature-flags',

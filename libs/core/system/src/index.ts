@@ -47,3 +47,4 @@ export * from './monitoring/version-history.ts';
 export * from './absent-features.path.ts';
 export * from './mounts/plugin-runtimes.path.ts';
 export * from './mounts/routing.path.ts';
+export * from './cluster/operation-token-field.ts';

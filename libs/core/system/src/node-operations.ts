@@ -99,6 +99,8 @@ export interface NodeOperations {
   ending(): boolean;
   /** Whether it was unsealed, and does not serve yet. */
   starting(): boolean;
+  /** The role of this cluster in disaster recovery replication, as far as an unsealed node knows. */
+  replicationMode?(): 'disabled' | 'primary' | 'secondary';
   leader(): LeaderStatus;
   haNodes(): readonly HaNode[];
   /** What key holders do together. */

@@ -163,6 +163,26 @@ export class AesGcmBarrier implements Barrier {
     return this.#keys.sealedFor(state, key, plaintext);
   }
 
+  /** The keyring in plaintext, for a replication secondary. The caller wipes it. @throws BarrierError `sealed` */
+  exportKeyring(): Uint8Array {
+    return this.#keys.open().keyring.serialize();
+  }
+
+  /** See `KeyHolder.adoptKeyring`. @throws BarrierError `sealed`, `corrupt`; StorageError */
+  adoptKeyring(serialized: Uint8Array): Promise<boolean> {
+    return this.#keys.adoptKeyring(serialized);
+  }
+
+  /**
+   * The records with which this cluster's root key opens a state of another keyring. Writes nothing.
+   *
+   * @param values more that the other keyring is to encrypt, by storage key
+   * @throws BarrierError `sealed`, `corrupt`
+   */
+  opsUnderKeyring(serialized: Uint8Array, values: ReadonlyMap<string, Uint8Array>): WriteOp[] {
+    return this.#keys.opsUnderKeyring(serialized, values);
+  }
+
   derive(purpose: string, length: number): Secret<Uint8Array> {
     return this.#keys.derive(purpose, length);
   }

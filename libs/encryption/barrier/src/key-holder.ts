@@ -211,6 +211,40 @@ export class KeyHolder {
     });
   }
 
+  /**
+   * Stores the keyring of another cluster under this one's root key, if it has all keys of the present one.
+   *
+   * @returns whether it has
+   */
+  adoptKeyring(serialized: Uint8Array): Promise<boolean> {
+    return this.#turns.take(async () => {
+      const { keyring, rootKey } = this.open();
+      const other = Keyring.parse(serialized);
+      try {
+        if (!other.includes(keyring)) return false;
+        if (!keyring.includes(other)) await this.#write([keyringOp(other, rootKey, this.#deps.random)]);
+        return true;
+      } finally {
+        other.wipe();
+      }
+    });
+  }
+
+  /** See `AesGcmBarrier.opsUnderKeyring`. */
+  opsUnderKeyring(serialized: Uint8Array, values: ReadonlyMap<string, Uint8Array>): WriteOp[] {
+    const { rootKey } = this.open();
+    const other = Keyring.parse(serialized);
+    try {
+      return [
+        keyringOp(other, rootKey, this.#deps.random),
+        this.#sealedOp(other, ROOT_KEY_COPY_KEY, rootKey),
+        ...[...values].map(([key, value]) => this.#sealedOp(other, key, value)),
+      ];
+    } finally {
+      other.wipe();
+    }
+  }
+
   derive(purpose: string, length: number): Secret<Uint8Array> {
     const { derivationKey } = this.open();
     return new Secret(
@@ -273,6 +307,7 @@ export class KeyHolder {
     if (!this.#opened) return;
     if (isNewKeyring || isNewUsage)
       this.#waitFor(this.#guarded(() => this.#followKeys(isNewKeyring, isNewUsage), batch.everything));
+    if (batch.everything) this.#waitFor(this.#guarded(() => this.#reloadDerivationKey(), true));
     for (const key of this.#watched.keys()) {
       if (batch.everything || batch.keys.includes(key)) this.#guarded(() => this.tell(key));
     }
@@ -340,6 +375,18 @@ export class KeyHolder {
     } catch (error) {
       failed(error);
     }
+  }
+
+  /** The state of a replication primary brings its own: what was derived before would find none of its tokens. */
+  #reloadDerivationKey(): MaybePromise<void> {
+    return whenReady(this.#reloading, () =>
+      whenReady(this.#stored(DERIVATION_KEY), (stored) => {
+        const opened = this.#opened;
+        if (!opened || !stored) return;
+        this.#opened = { ...opened, derivationKey: decrypt(opened.keyring, DERIVATION_KEY, stored) };
+        wipe(opened.derivationKey);
+      }),
+    );
   }
 
   #learnUsage(): MaybePromise<void> {

@@ -1,6 +1,6 @@
 import { createSecretKey } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
-import { assert, wipe } from '@coffer/kernel';
+import { assert, equalInConstantTime, wipe } from '@coffer/kernel';
 import { BarrierError } from './barrier.ts';
 import { keyFromText, keyToText } from './key-text.ts';
 
@@ -60,6 +60,14 @@ export class Keyring {
 
   with(key: DataKey): Keyring {
     return new Keyring([...this.#keys.values(), key]);
+  }
+
+  /** Whether it has every key of another keyring. */
+  includes(other: Keyring): boolean {
+    return other.#keys.values().every(({ term, key }) => {
+      const own = this.key(term);
+      return own !== undefined && equalInConstantTime(own.key, key);
+    });
   }
 
   serialize(): Uint8Array {

@@ -203,6 +203,45 @@ export class SealWrap implements ValueWrap {
     return { id, wrapped };
   }
 
+  /** Of all keys, in their order. */
+  get ids(): readonly string[] {
+    return (this.#records ?? []).map(({ id }) => id);
+  }
+
+  /** Whether this node holds all keys. */
+  get isOpen(): boolean {
+    return this.ids.every((id) => this.#opened.has(id));
+  }
+
+  /** The keys in plaintext, for a replication secondary. The caller wipes them. @throws BarrierError `guard-away` */
+  async export(): Promise<Uint8Array> {
+    await this.open();
+    return encodeWrapKeys(this.ids.map((id) => ({ id, wrapped: [], key: this.#held(id).reveal() })));
+  }
+
+  /**
+   * Adds the keys that another cluster exported, guarded by this cluster's key services if it has any.
+   *
+   * @returns what is to be stored; undefined if all are known
+   * @throws BarrierError `guard-away`, `corrupt`
+   */
+  async imported(exported: Uint8Array): Promise<Uint8Array | undefined> {
+    const { guard } = this.#deps;
+    const added: WrapKeyRecord[] = [];
+    const records = decodeWrapKeys(exported);
+    try {
+      for (const { id, key } of records) {
+        if (!key || this.ids.includes(id)) continue;
+        added.push(
+          guard?.type === undefined ? { id, wrapped: [], key } : { id, wrapped: await guard.wrap(new Secret(key)) },
+        );
+      }
+      return added.length === 0 ? undefined : encodeWrapKeys([...(this.#records ?? []), ...added]);
+    } finally {
+      for (const { key } of records) wipe(key);
+    }
+  }
+
   /** Forgets and overwrites all keys. */
   wipe(): void {
     for (const key of this.#opened.values()) wipe(key.reveal());

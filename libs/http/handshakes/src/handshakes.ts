@@ -44,7 +44,7 @@ function refuse(socket: Socket, begun: Buffer): void {
  * been waited for longest gives way to the next.
  */
 export class Handshakes {
-  readonly #serve: (socket: Socket) => void;
+  readonly #serve: (socket: Socket, serverName: string | undefined) => void;
   readonly #turns: HandshakeTurns;
   readonly #helloTimeoutMs: number;
   readonly #admits: (serverName: string | undefined, remoteAddress: string) => boolean;
@@ -58,7 +58,7 @@ export class Handshakes {
    * @param admits whether there is a handshake for who asks for this name; others are told that it is unknown
    */
   constructor(
-    serve: (socket: Socket) => void,
+    serve: (socket: Socket, serverName: string | undefined) => void,
     turns: HandshakeTurns,
     helloTimeoutMs: number,
     admits: (serverName: string | undefined, remoteAddress: string) => boolean = () => true,
@@ -117,6 +117,6 @@ export class Handshakes {
     place.take(1);
     socket.pause();
     socket.unshift(hello);
-    this.#serve(socket);
+    this.#serve(socket, serverNameIn(hello));
   }
 }

@@ -4,7 +4,7 @@ import type { SealKey, SealManager } from '@coffer/barrier';
 import { JoinClient, JoinError } from '@coffer/cluster';
 import type { JoinChallenge, JoinGrant, JoinTarget, JoinTargets, RaftNode } from '@coffer/cluster';
 import { told } from './cluster-errors.ts';
-import { DATA_FORMAT } from '../version.ts';
+import { REPLICATION_FORMAT } from '../version.ts';
 
 const ASK_MS_MAX = 10_000;
 /** How long unsealing a joining node waits for the state to arrive, in milliseconds. */
@@ -234,7 +234,12 @@ export class ClusterSeeker {
     for (const target of [found, ...(await targets.now())]) {
       const signal = AbortSignal.any([this.#ended.signal, AbortSignal.timeout(ASK_MS_MAX)]);
       try {
-        const joiner = { address: raft.self, nonVoter, format: DATA_FORMAT, returns: raft.clusterId() !== undefined };
+        const joiner = {
+          address: raft.self,
+          nonVoter,
+          format: REPLICATION_FORMAT,
+          returns: raft.clusterId() !== undefined,
+        };
         return await this.#client.join(target, joiner, key, signal);
       } catch (error) {
         failure = asJoinError(error);

@@ -16,7 +16,7 @@ const whileSealed = (): Promise<Uint8Array> => Promise.reject(new RequestError('
 
 /** Calls of a part of the core to itself on other nodes, over the cluster port. One for the life of the node. */
 export class PartCalls implements ActiveNode, OtherNodes {
-  readonly #ha: HaCoordinator;
+  readonly #ha: Pick<HaCoordinator, 'state' | 'self'>;
   readonly #channel: ForwardChannel | undefined;
   readonly #cluster: Pick<ClusterPart, 'standbys'> | undefined;
   readonly #clock: Clock;
@@ -24,7 +24,7 @@ export class PartCalls implements ActiveNode, OtherNodes {
 
   /** @param channel undefined where there can be no standbys, as `cluster` */
   constructor(
-    ha: HaCoordinator,
+    ha: Pick<HaCoordinator, 'state' | 'self'>,
     channel: ForwardChannel | undefined,
     cluster: Pick<ClusterPart, 'standbys'> | undefined,
     clock: Clock,

@@ -8,6 +8,7 @@ import { describeInFlight } from './in-flight.ts';
 import { nodeReadings } from './node-readings.ts';
 import type { NodeParts } from '../node-parts.ts';
 import { processReadings } from './process-readings.ts';
+import { replicationReadings } from '../replication/replication-readings.ts';
 import type { NodeSeal } from '../seals/node-seal.ts';
 import type { ServiceLifecycle } from '../service-lifecycle.ts';
 import type { NodeSnapshots } from '../snapshots/cluster-snapshots.ts';
@@ -65,10 +66,11 @@ export class NodeIntrospection implements Introspection {
   /** All that the node measures, sealed or not. */
   figures(): Figures {
     const { cluster, inFlight, clock, meter, clusterName, certificates } = this.#parts;
-    const services = this.#life.current;
+    const { current: services, replication } = this.#life;
     const own = nodeReadings({
       unsealed: services !== undefined,
       active: services !== undefined && this.#life.ha().role === 'active',
+      replicationMode: replication?.mode,
       inFlight: inFlight.size,
       cache: this.#barrier.cacheFigures,
       audit: services?.audit.figures,
@@ -79,6 +81,7 @@ export class NodeIntrospection implements Introspection {
     const readings = [
       ...own,
       ...this.#seal.readings(),
+      ...(replication ? replicationReadings(replication) : []),
       ...processReadings(clock.nowMs()),
       ...(cluster?.readings?.() ?? []),
       ...(certificates?.() ?? []),

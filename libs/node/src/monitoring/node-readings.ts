@@ -8,6 +8,7 @@ import type { ScheduleFigures } from '../snapshots/snapshot-scheduler.ts';
 export interface NodeState {
   readonly unsealed: boolean;
   readonly active: boolean;
+  readonly replicationMode?: string | undefined;
   readonly inFlight: number;
   readonly cache: CacheFigures;
   /** Of an unsealed node. */
@@ -31,9 +32,9 @@ export function nodeReadings(state: NodeState): readonly Reading[] {
     gauge('events.subscriptions', state.subscriptions),
     gauge('events.webhooks_failing', state.webhooks?.failing ?? 0),
     gauge('events.webhooks_waiting', state.webhooks?.waiting ?? 0),
-    // Vault's dashboards ask for these: there is no replication between clusters.
-    gauge('core.replication.dr.primary', 0),
-    gauge('core.replication.dr.secondary', 0),
+    gauge('core.replication.dr.primary', Number(state.replicationMode === 'primary')),
+    gauge('core.replication.dr.secondary', Number(state.replicationMode === 'secondary')),
+    // Vault's dashboards ask for these.
     gauge('core.replication.performance.primary', 0),
     gauge('core.replication.performance.secondary', 0),
     total('cache.hit', cache.hits),

@@ -16,7 +16,7 @@ import type { StateLayout } from '@coffer/snapshot';
 import { StorageError } from '@coffer/storage';
 import type { FormatKeeper } from '../format-keeper.ts';
 import type { Restore } from './restoring.ts';
-import { DATA_FORMAT } from '../version.ts';
+import { REPLICATION_FORMAT } from '../version.ts';
 import { LocalStore } from './local-store.ts';
 import { asFrames, encodeEntries, recordsOf } from './state-layouts.ts';
 import { withFirstChunk } from './with-first-chunk.ts';
@@ -31,6 +31,8 @@ export interface RestorableNode {
   readonly restoring: (state: StoredKeys | undefined, restore: Restore) => Promise<void>;
   /** The id of the cluster whose state is served: another one than the node's after a restore of its snapshot. */
   readonly stateCluster: () => string | undefined;
+  /** See `ReplicationSet.ownerId`; undefined unless the cluster has been replicated. */
+  readonly ownerId?: () => string | undefined;
   readonly formats: Pick<FormatKeeper, 'current' | 'allowRestore'>;
   /** A value as it was stored under a key. @throws BarrierError */
   readonly decrypt: (key: string, envelope: Uint8Array) => Promise<Uint8Array>;
@@ -88,7 +90,7 @@ export class ClusterSnapshots implements NodeSnapshots {
         const { S3Store } = await import('./s3-store.ts');
         return new S3Store(target, pathPrefix);
       },
-      cluster: () => deps.raft.clusterId() ?? '',
+      cluster: () => deps.ownerId?.() ?? deps.raft.clusterId() ?? '',
       stateCluster: deps.stateCluster,
     });
   }
@@ -250,10 +252,11 @@ async function keysIn(contents: AsyncIterable<Uint8Array>): Promise<StoredKeys |
 
 /** The data format that an archive's `Format` names. @throws RequestError for one that this program does not read */
 function knownFormat(format: string): number {
-  for (let known = FIRST_DATA_FORMAT; known <= DATA_FORMAT; known++) if (format === stateFormat(known)) return known;
+  for (let known = FIRST_DATA_FORMAT; known <= REPLICATION_FORMAT; known++)
+    if (format === stateFormat(known)) return known;
   const ours = format.startsWith('coffer-snapshot/');
   const made = ours ? `has the format ${JSON.stringify(format.slice(0, 40))}` : 'was not created by Coffer';
-  throw badRequest(`the snapshot ${made}; expected ${stateFormat(DATA_FORMAT)} or an earlier one`);
+  throw badRequest(`the snapshot ${made}; expected ${stateFormat(REPLICATION_FORMAT)} or an earlier one`);
 }
 
 /** What is wrong with an archive is the client's to know; all else goes on as it is. */

@@ -167,6 +167,11 @@ export interface EngineType<E = unknown> {
   readonly intentTypes?: readonly IntentType<E>[];
   /** Kinds of work that is done at a time: `defineTask`. */
   readonly taskTypes?: readonly TaskType<E>[];
+  /**
+   * Storage prefixes of key material that cannot be made again. With disaster recovery replication, the mount's
+   * responses wait after a write there until a secondary has it.
+   */
+  readonly keyPrefixes?: readonly string[];
   /** Of a type that keeps secrets by path: the core finds, copies and moves them by it. */
   readonly secrets?: SecretTree;
   /** Types whose paths depend on a mount's options (KV's versions): the type that serves these. */

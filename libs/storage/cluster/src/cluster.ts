@@ -1,5 +1,6 @@
+import type { Server as TlsServer } from 'node:tls';
 import type { Secret } from '@coffer/kernel';
-import type { Backend, HaCoordinator, NodeAddress, WriteResult } from '@coffer/storage';
+import type { Backend, HaCoordinator, NodeAddress, WriteOp, WriteResult } from '@coffer/storage';
 import type { Message, PeerId, RaftStatus, SnapshotMeta } from 'raft-ts';
 import type { StateRecord } from './disk/restore.codec.ts';
 import type { ClusterMembership } from './membership.ts';
@@ -186,12 +187,50 @@ export interface Transport {
   readonly forward: ForwardChannel;
 }
 
+/** A TLS server that shares the cluster port. Its clients get none of the rights of a member. */
+export interface SharedPortServer {
+  /** The name by which its clients ask for it (SNI). */
+  readonly serverName: string;
+  /** It requires client certificates, and never listens itself. */
+  readonly server: TlsServer;
+}
+
+/** Keeps entries that Raft itself no longer needs. */
+export interface LogRetention {
+  /** Entries after this index stay. */
+  readonly after: number;
+  /** Unless the log is then larger than this. */
+  readonly bytesMax: number;
+}
+
+/** An applied entry of the log. One that is no batch has no operations. */
+export interface CommittedEntry {
+  readonly index: number;
+  readonly ops: readonly WriteOp[];
+}
+
+/** The applied part of a node's log, for readers outside of the cluster. */
+export interface CommittedLog {
+  /**
+   * The entries after an index, up to `upTo` and about `bytesMax`; at least one if there are any.
+   *
+   * @returns undefined if the log no longer has them, or a restore replaced the state among them
+   */
+  read(after: number, upTo: number, bytesMax: number): readonly CommittedEntry[] | undefined;
+  bytesAfter(index: number): number;
+  /** Replaces the former retention. */
+  retain(retention: LogRetention | undefined): void;
+  /** The retention in effect: its size is lowered where the disk is short of space. */
+  retention(): LogRetention | undefined;
+}
+
 /**
  * One node's replicated store: raft on LevelDB, driven by a clock and a transport. A sealed node can read its own disk
  * (seal configuration, keyring) but takes no part: its TLS identity is behind the barrier.
  */
 export interface RaftNode extends Backend, HaCoordinator {
   readonly forward: ForwardChannel;
+  readonly committed: CommittedLog;
   /** Opens the disk. @throws StorageError `corrupt`, or `disk` where the folder belongs to another node or process */
   open(): Promise<void>;
   /** The cluster that this node's disk belongs to, if any. */

@@ -14,3 +14,4 @@ export * from './join/index.ts';
 export * from './membership.ts';
 export * from './open-raft-node.ts';
 export * from './transport/index.ts';
+export { decodePayload, encodeBatch } from './disk/payload.codec.ts';

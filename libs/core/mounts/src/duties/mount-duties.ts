@@ -49,7 +49,7 @@ export class MountDuties {
     for (const queue of this.#shift?.queues ?? []) queue.stop();
     this.#shift = undefined;
     this.tasks.failing.clear();
-    if (live) this.#begin(live);
+    if (live && !this.#deps.effects?.pause()) this.#begin(live);
   }
 
   #begin(live: LiveMount): void {

@@ -14,7 +14,7 @@ import {
   currentIntents,
   workForCore,
 } from '@coffer/core-api';
-import type { LiveMount, ParsingReader } from '@coffer/core-api';
+import type { ExternalEffects, LiveMount, ParsingReader } from '@coffer/core-api';
 import type { Intents, StorageView } from '@coffer/sdk';
 import type { Transactor } from '@coffer/storage';
 import { dutiesPrefixOf } from './duty-keys.ts';
@@ -33,6 +33,7 @@ export interface DutyDeps {
   readonly transactor: Transactor;
   readonly clock: Clock;
   readonly log: Log;
+  readonly effects?: ExternalEffects | undefined;
 }
 
 /**
@@ -81,6 +82,8 @@ export class MountIntents implements Intents {
   }
 
   async record(kind: string, data: Readonly<Record<string, unknown>>): Promise<string> {
+    const { effects } = this.#deps;
+    effects?.admit();
     const id = randomUUID();
     const begun = currentIntents();
     begun?.add(id);
@@ -89,6 +92,8 @@ export class MountIntents implements Intents {
       transaction.put(this.#records + id, encodeJson({ kind, data } satisfies StoredIntent));
     });
     if (!begun) workForCore(() => this.#deps.clock.after(BEGUN_MS_MAX, () => void this.abandonUnsettled([id], true)));
+    // A site that takes over must know of the effect, to undo or finish it.
+    await effects?.confirm();
     return id;
   }
 
@@ -224,6 +229,8 @@ export class MountIntents implements Intents {
     const type = mount.type.intentTypes?.find((candidate) => candidate.kind === kind);
     const settle = type?.undo ?? type?.resume;
     if (!settle) throw new Error(`the engine has no rollback handler of type ${kind}`);
+    // Finishing an intent is its effect, too.
+    if (!type?.undo) await this.#deps.effects?.confirm();
     const call = { hook: 'undo', limitMs: UNDO_MS_MAX, until };
     await callEngine(mount, this.#deps.clock, call, (signal) => settle(mount.engine, data, signal));
   }

@@ -6,11 +6,13 @@ import type { Forward, StageContext } from '../stage.ts';
 import { isRecorded } from './audit.stage.ts';
 import { goHome } from './home.ts';
 import { unlessOpened } from './opened-path.stage.ts';
+import { identifyOnSecondary } from './replication.stage.ts';
 import { usesAreCountedElsewhere } from './use.stage.ts';
 
 /** As `identify`; what counts the uses of its token goes where writes are ordered. */
 export async function identifyCaller(run: CallerRun, { node }: StageContext): Promise<Forward | undefined> {
-  await unlessOpened(run, identify);
+  const gate = node.replicationGate?.();
+  await (gate?.isSecondary ? identifyOnSecondary(run, gate) : unlessOpened(run, identify));
   if (run.token === undefined || run.token.numUses === 0 || node.ha().role === 'active') return undefined;
   if (run.declared?.runs === 'local') {
     run.isUseSettled = true;

@@ -8,6 +8,7 @@ import type {
   AutopilotUpgrade,
   AutopilotVersions,
 } from '@coffer/storage';
+import { operationTokenField } from './operation-token-field.ts';
 
 /** What `sys/storage/raft/autopilot/` asks of the active node. */
 export interface AutopilotOperations {
@@ -27,7 +28,7 @@ const DEAD_THRESHOLD_LOWEST_SECONDS = 60;
 export function autopilotPaths(raft: AutopilotOperations): readonly PathDeclaration<unknown>[] {
   return [
     definePath('storage/raft/autopilot/state', {
-      fields: {},
+      fields: operationTokenField,
       help: { synopsis: 'Returns the health of the Raft cluster, as seen by the active node.' },
       read: {
         summary: 'Read the autopilot state',

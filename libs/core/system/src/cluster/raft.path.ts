@@ -1,6 +1,7 @@
 import { JudgedTurns } from '@coffer/core-api';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
+import { operationTokenField } from './operation-token-field.ts';
 
 /** What `sys/storage/raft/` asks of the node; only where the store is raft. */
 export interface RaftOperations {
@@ -81,7 +82,7 @@ function configurationPath(raft: RaftOperations): PathDeclaration<unknown> {
     },
   } as const;
   return definePath('storage/raft/configuration', {
-    fields: {},
+    fields: operationTokenField,
     help: { synopsis: 'Lists the servers in the Raft cluster.' },
     read: members,
     // As in Vault, a POST reads, too.
@@ -228,7 +229,7 @@ function changePath(
   change: (serverId: string) => Promise<void>,
 ): PathDeclaration<unknown> {
   return definePath(`storage/raft/${name}`, {
-    fields: { server_id: field.string('ID of the node.', { default: '' }) },
+    fields: { server_id: field.string('ID of the node.', { default: '' }), ...operationTokenField },
     help: { synopsis },
     sudo: true,
     update: {

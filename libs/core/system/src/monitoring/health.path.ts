@@ -45,6 +45,7 @@ function healthOf(node: NodeOperations): OperationDeclaration<unknown, typeof co
         standby: codeOf(fields.standbycode, 429),
         sealed: codeOf(fields.sealedcode, 503),
         uninitialized: codeOf(fields.uninitcode, 501),
+        secondary: codeOf(fields.drsecondarycode, 472),
         removed: codeOf(fields.removedcode, 530),
         unhealthy: codeOf(fields.haunhealthycode, 474),
       };
@@ -61,9 +62,11 @@ function healthOf(node: NodeOperations): OperationDeclaration<unknown, typeof co
               ? expected.unhealthy
               : node.starting()
                 ? expected.sealed
-                : standby && !isSaid(fields.standbyok) && !isSaid(fields.perfstandbyok)
-                  ? expected.standby
-                  : expected.active;
+                : node.replicationMode?.() === 'secondary'
+                  ? expected.secondary
+                  : standby && !isSaid(fields.standbyok) && !isSaid(fields.perfstandbyok)
+                    ? expected.standby
+                    : expected.active;
       return { bare: true, status: answerable(code), data: healthData(node, status, standby, nowMs) };
     },
   };
@@ -149,7 +152,7 @@ function healthData(
     standby: standby || status.sealed || !status.initialized,
     performance_standby: false,
     replication_performance_mode: status.sealed ? 'unknown' : 'disabled',
-    replication_dr_mode: status.sealed ? 'unknown' : 'disabled',
+    replication_dr_mode: status.sealed ? 'unknown' : (node.replicationMode?.() ?? 'disabled'),
     server_time_utc: Math.floor(nowMs / 1000),
     version: node.version,
     enterprise: false,

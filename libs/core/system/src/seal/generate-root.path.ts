@@ -133,6 +133,22 @@ export function recoveryTokenPaths(deps: GenerateRootPathDeps): readonly PathDec
   ];
 }
 
+/** `sys/replication/dr/secondary/generate-operation-token/…`. */
+export function operationTokenPaths(deps: GenerateRootPathDeps): readonly PathDeclaration<unknown>[] {
+  const traits = { enabledByListener: 'unauthenticated-generate-root', neverWrapped: true } as const;
+  const below = 'replication/dr/secondary/generate-operation-token';
+  return [
+    {
+      ...attemptPath(`${below}/attempt`, deps, traits, OLDER),
+      help: { synopsis: 'Starts, reads or cancels the generation of a DR operation token.' },
+    },
+    {
+      ...updatePath(`${below}/update`, deps, traits, OLDER),
+      help: { synopsis: "Submits one of the secondary's own key shares for a DR operation token." },
+    },
+  ];
+}
+
 /** `sys/generate-root/…`, the same as `sys/generate-root-token/…`, and `sys/decode-token`. */
 export function generateRootPaths(deps: GenerateRootPathDeps): readonly PathDeclaration<unknown>[] {
   const sudo = { sudo: true } as const;

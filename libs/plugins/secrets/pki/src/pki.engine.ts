@@ -72,6 +72,7 @@ export class PkiEngine implements EngineType<Pki> {
     ...estPaths,
   ];
   readonly secretTypes = [certificateSecret];
+  readonly keyPrefixes = ['key/', 'issuer/'];
   readonly taskTypes = [renewingLists, signingLongLists, tidying, publishingCounts, orderingByEnd, ...acmeTasks];
   protected readonly environment: Readonly<Record<string, string | undefined>> = process.env;
 

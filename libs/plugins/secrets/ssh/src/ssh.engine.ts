@@ -44,6 +44,7 @@ export class SshEngine implements EngineType<Ssh> {
     openRolesPath,
     dynamicKeysPath,
   ];
+  readonly keyPrefixes = ['issuer/'];
   readonly secretTypes = [otpSecret, importedOtpSecret];
 
   protected readonly rsaBits: number = 4096;

@@ -55,6 +55,7 @@ export class TransitEngine implements EngineType<Transit> {
     ...restorePaths,
     ...byteToolPaths('', systemRandom),
   ];
+  readonly keyPrefixes = ['key/'];
   readonly taskTypes = [rotation.task];
 
   create(mount: MountContext): Transit {

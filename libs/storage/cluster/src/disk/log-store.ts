@@ -162,12 +162,24 @@ export class LogStore implements LogReader {
     return bytes;
   }
 
-  /** Up to where the front has to go so that at most so many entries and bytes are left. */
-  cutTarget(entriesMax: number, bytesMax: number): LogIndex {
+  /** The size of the chunks that hold entries after an index. */
+  bytesAfter(index: LogIndex): number {
+    let bytes = 0;
+    for (let at = this.#chunks.length - 1; at >= 0; at--) {
+      const chunk = this.#chunks[at] as Chunk;
+      if (chunk.last <= index) break;
+      bytes += chunk.bytes;
+    }
+    return bytes;
+  }
+
+  /** Up to where the front has to go so that at most so many entries and bytes are left; never beyond `upTo`. */
+  cutTarget(entriesMax: number, bytesMax: number, upTo = Infinity): LogIndex {
     let bytes = this.#bytes;
     let target = this.#cut;
     for (const chunk of this.#chunks) {
       if (bytes <= bytesMax && this.lastIndex() - target <= entriesMax) break;
+      if (chunk.last > upTo) break;
       bytes -= chunk.bytes;
       target = chunk.last;
     }

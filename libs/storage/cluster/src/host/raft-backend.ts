@@ -12,6 +12,7 @@ import {
 import type { PeerId } from 'raft-ts';
 import type {
   ClusterTls,
+  CommittedLog,
   ForwardChannel,
   JoinGrant,
   NumberedPeer,
@@ -27,6 +28,7 @@ import type { ClusterMembership } from '../membership.ts';
 import { Belonging } from './members/belonging.ts';
 import { ClusterLinks } from './cluster-links.ts';
 import { Conditions } from './conditions.ts';
+import { RetainedLog } from './storage/retained-log.ts';
 import { DiskKeeper } from './storage/disk-keeper.ts';
 import { NO_SIZES } from './storage/disk-sizes.ts';
 import { HaRole } from './leadership/ha-role.ts';
@@ -51,6 +53,11 @@ export class RaftBackend implements RaftNode {
   readonly forward: ForwardChannel;
   readonly refuseSize: RaftNode['refuseSize'] = (ops) => this.#proposals.refuseSize(ops);
   readonly epochForWrite = (): number | undefined => this.#proposals.epochForWrite();
+  readonly #retained = new RetainedLog(
+    () => this.#opened(),
+    () => this.#keeper.sizes,
+  );
+  readonly committed: CommittedLog = this.#retained;
   readonly #parts: RaftNodeParts;
   readonly #timing: Timing;
   readonly #log: Log;
@@ -356,6 +363,7 @@ export class RaftBackend implements RaftNode {
       figures: this.#figures,
       appliedListeners: this.#appliedListeners,
       stateBytes: () => this.#keeper.sizes?.stateBytes,
+      retention: () => this.#retained.retention(),
       knowsTime: () => this.#upkeep.clocks.knowsTime,
       isCutOff: () => this.#upkeep.contact.isCutOff,
       removed: () => this.#belonging.removed(),

@@ -1,7 +1,7 @@
 import { assert, type Clock, type Log, type Random } from '@coffer/kernel';
 import { StorageError, type AppliedListener, type NodeAddress, type WriteOp } from '@coffer/storage';
 import type { CreateRaft, Entry, LogIndex, MembershipStep, PeerId, Raft } from 'raft-ts';
-import type { Transport } from '../cluster.ts';
+import type { LogRetention, Transport } from '../cluster.ts';
 import type { LevelDisk } from '../disk/level-disk.ts';
 import { isOnly } from '../disk/members.ts';
 import type { ClusterLinks } from './cluster-links.ts';
@@ -53,6 +53,7 @@ export interface SessionHost {
   diverged(): void;
   /** How large the state is on disk, in bytes; undefined while that is not known. */
   stateBytes(): number | undefined;
+  retention(): LogRetention | undefined;
   /** Whether this node's clock agrees with others: it is not active before. */
   knowsTime(): boolean;
   /** See `LeaderContact`. */
@@ -119,6 +120,7 @@ export class RaftSession {
       entriesMax: config.logEntriesMax,
       bytesMax: config.logBytesMax,
       stateBytes: () => host.stateBytes(),
+      retention: () => host.retention(),
     };
     const driver = new RaftDriver({ raft, disk, clock, log, hooks: this.#hooks(), limits, figures, watch });
     this.driver = driver;

@@ -89,15 +89,26 @@ export async function issueNodeCertificate(
   random: Random,
   lifeMs = LEAF_LIFE_MS,
 ): Promise<NodeCertificate> {
-  const name = nodeName(nodeId);
+  const nowMs = clock.nowMs();
+  return issueLeaf(tls, nodeName(nodeId), random, { notBeforeMs: nowMs - BACKDATE_MS, notAfterMs: nowMs + lifeMs });
+}
+
+/** As `issueNodeCertificate`, but valid at any time: for peers that must be able to report a wrong clock. */
+export const issueLastingCertificate = (tls: ClusterTls, name: string, random: Random): Promise<NodeCertificate> =>
+  issueLeaf(tls, nodeName(name), random, EVER);
+
+async function issueLeaf(
+  tls: ClusterTls,
+  name: string,
+  random: Random,
+  { notBeforeMs, notAfterMs }: typeof EVER,
+): Promise<NodeCertificate> {
   const authority = new X509Certificate(certificatesOf(tls.caCertificate)[0] ?? '');
   const { publicKey, privateKey } = await newKeys('ec', { namedCurve: 'P-256' });
-  const nowMs = clock.nowMs();
-  const notAfterMs = nowMs + lifeMs;
   const certificate = signedCertificate(createPrivateKey(tls.caKey.reveal()), random, {
     issuer: authorityName(commonNameOf(authority)),
     subject: der.sequence(),
-    notBeforeMs: nowMs - BACKDATE_MS,
+    notBeforeMs,
     notAfterMs,
     publicKey,
     extensions: [

@@ -4,10 +4,12 @@ export {
   createClusterTls,
   fingerprintOf,
   issueNodeCertificate,
+  issueLastingCertificate,
   LEAF_LIFE_MS,
 } from './cluster-ca.ts';
 export type { NodeCertificate } from './cluster-ca.ts';
 export { CLUSTER_DOMAIN, doorName, isNodeId } from './node-name.ts';
+export { endpointOf } from './endpoint.ts';
 export { ForwardPort } from './forward-port.ts';
 export { SnapshotTransferError } from './snapshot-frames.ts';
 export { TlsTransport } from './tls-transport.ts';

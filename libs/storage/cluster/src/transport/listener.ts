@@ -7,6 +7,7 @@ import { CertificateGate, EvenTurns, Handshakes, ONE_PIECE } from '@coffer/hands
 import { LogGate, listenHost } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import type { NodeAddress } from '@coffer/storage';
+import type { SharedPortServer } from '../cluster.ts';
 import { ConnectionLimits } from './connection-limits.ts';
 import { Connection } from './connection.ts';
 import { ownHello } from './dial.ts';
@@ -38,6 +39,7 @@ export interface ListenerPolicy {
   isMember(nodeId: string): boolean;
   /** The handler must be handed over before this returns. */
   onCaller(connection: Connection, caller: Caller): void;
+  shared?(): SharedPortServer | undefined;
 }
 
 /** The cluster port: TLS 1.3 with certificates of the cluster's authority at both ends. */
@@ -54,6 +56,7 @@ export class ClusterListener {
   readonly #raw = new Set<{ destroy(): void }>();
   readonly #pending: PendingConnections;
   readonly #limits = new ConnectionLimits();
+  readonly #sharedServers = new WeakSet<TlsServer>();
 
   constructor(means: DialMeans, policy: ListenerPolicy, log: Log) {
     this.#means = means;
@@ -73,7 +76,7 @@ export class ClusterListener {
     const certificates = new CertificateGate(turns);
     certificates.open(this.#server, true);
     this.#handshakes = new Handshakes(
-      (socket) => certificates.shakeHands(socket, this.#server),
+      (socket, name) => certificates.shakeHands(socket, this.#sharedServer(name, certificates) ?? this.#server),
       turns,
       connectTimeoutMs,
       (name, remote) => this.#admits(name, remote),
@@ -134,9 +137,24 @@ export class ClusterListener {
 
   readonly #nodes = new WeakMap<Connection, string>();
 
+  /** Its handshakes have the same limits as those of members. */
+  #sharedServer(name: string | undefined, certificates: CertificateGate): TlsServer | undefined {
+    const shared = this.#policy.shared?.();
+    if (!shared || shared.serverName !== name) return undefined;
+    const { server } = shared;
+    if (this.#sharedServers.has(server)) return server;
+    this.#sharedServers.add(server);
+    certificates.open(server, true);
+    return server.on('secureConnection', (socket) => {
+      this.#handshakes.finish(socket);
+      this.#pending.leave(socket.remoteAddress ?? '', socket.remotePort ?? 0);
+    });
+  }
+
   /** Before anything is computed for a handshake. */
   #admits(name: string | undefined, remote: string): boolean {
     if (this.#means.identity.opensTo(name)) return true;
+    if (name !== undefined && name === this.#policy.shared?.()?.serverName) return true;
     if (this.#gate.opens(remote)) {
       this.#log.warn('a peer on the cluster port does not trust this cluster’s CA: it may belong to another cluster', {
         remote,

@@ -116,6 +116,7 @@ export class TlsTransport implements Transport {
         refuses: (hello, protocol) => this.#refuses(hello, protocol),
         isMember: (nodeId) => this.#peers.isMember(nodeId),
         onCaller: (connection, caller) => this.#onCaller(connection, caller),
+        shared: () => this.#options.shared?.(),
       },
       this.#log,
     );

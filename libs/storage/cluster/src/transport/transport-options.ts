@@ -1,6 +1,7 @@
 import type { Clock, Log, Random } from '@coffer/kernel';
 import type { NodeAddress } from '@coffer/storage';
 import type { Message } from 'raft-ts';
+import type { SharedPortServer } from '../cluster.ts';
 
 /** Raft messages as bytes; `encodeMessage`, `decodeMessage` and `MESSAGE_FORM` of raft-ts. */
 export interface MessageCodec {
@@ -72,4 +73,6 @@ export interface TransportOptions {
   readonly limits?: Partial<TransportLimits>;
   /** How long this node's certificates are good for, in milliseconds; 48 hours where it is not given, and at most. */
   readonly leafLifeMs?: number;
+  /** The server for other clusters, while there is one. */
+  readonly shared?: () => SharedPortServer | undefined;
 }

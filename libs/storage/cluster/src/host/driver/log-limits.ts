@@ -1,4 +1,5 @@
 import type { LogIndex } from 'raft-ts';
+import type { LogRetention } from '../../cluster.ts';
 import type { LevelDisk } from '../../disk/level-disk.ts';
 
 export interface LogLimits {
@@ -6,6 +7,8 @@ export interface LogLimits {
   readonly bytesMax: number;
   /** How large the state is, in bytes; undefined while that is not known. */
   readonly stateBytes?: () => number | undefined;
+  /** What is kept beyond these limits. */
+  readonly retention?: () => LogRetention | undefined;
 }
 
 /** A cut leaves this part of the limits, so that not each batch has to cut. */
@@ -30,10 +33,18 @@ export function cutUpTo(disk: LevelDisk, limits: LogLimits, neededFrom: () => Lo
   const { entriesMax } = limits;
   const bytesMax = bytesBound(limits);
   if (log.count <= entriesMax && log.bytes <= bytesMax) return undefined;
-  const wanted = log.cutTarget(entriesMax * KEPT, bytesMax * KEPT);
-  const forced = log.cutTarget(entriesMax * HELD * KEPT, limits.bytesMax * HELD * KEPT);
+  const upTo = unretained(disk, limits.retention?.());
+  const wanted = log.cutTarget(entriesMax * KEPT, bytesMax * KEPT, upTo);
+  const forced = log.cutTarget(entriesMax * HELD * KEPT, limits.bytesMax * HELD * KEPT, upTo);
   const target = Math.min(disk.applied, Math.max(forced, Math.min(wanted, neededFrom() - 1)));
   return target > log.cut ? target : undefined;
+}
+
+/** The last index that retention lets go. */
+function unretained({ log }: LevelDisk, retention: LogRetention | undefined): LogIndex {
+  if (!retention) return Infinity;
+  const { after, bytesMax } = retention;
+  return log.bytes > bytesMax ? Math.max(after, log.cutTarget(Infinity, bytesMax * KEPT)) : after;
 }
 
 function bytesBound({ bytesMax, stateBytes }: LogLimits): number {

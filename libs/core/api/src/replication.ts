@@ -1,0 +1,12 @@
+/** What disaster recovery replication asks of work that has effects outside of the cluster. */
+export interface ExternalEffects {
+  /**
+   * Why background work with such effects waits, if it does. `drill`: the state is a copy whose credentials are in use
+   * elsewhere. `unverified`: another site may have been promoted while this one was down.
+   */
+  pause(): 'drill' | 'unverified' | undefined;
+  /** Before an intent is recorded. @throws RequestError in a drill, and in strict mode while no secondary is connected */
+  admit(): void;
+  /** Waits until a secondary has all that was written so far. @throws RequestError in strict mode, if none confirms */
+  confirm(): Promise<void>;
+}

@@ -1,0 +1,86 @@
+import { Secret } from '@coffer/kernel';
+import { ROOT_NAMESPACE, RequestError, badRequest } from '@coffer/sdk';
+import type { ReplicationGate, RequestEffect } from '../node-status.ts';
+import type { Outcome } from '../outcome.ts';
+import type { CallerRun, UnsealedRun } from '../run.ts';
+import { isRead, runsWhere } from '../runs-where.ts';
+import { unlessOpened } from './opened-path.stage.ts';
+
+/** What a secondary serves below `sys/`, beside the paths of a sealed node: all of it is about the site itself. */
+const ON_SECONDARY = new RegExp(
+  `^sys/(?:${[
+    'replication/.+',
+    'storage/raft/(?:configuration|status|remove-peer|promote|demote|autopilot/.+|bootstrap/.+)',
+    '(?:rekey|rekey-recovery-key)/(?:init|update|verify)',
+    'seal|step-down|ha-status|seal-backend-status|decode-token',
+    'metrics|monitor|loggers(?:/.+)?|host-info|in-flight-req|pprof(?:/.*)?',
+    'internal/ui/unauthenticated-messages',
+  ].join('|')})$`,
+);
+const SNAPSHOT = 'sys/storage/raft/snapshot';
+
+/** They must work while no secondary does. */
+const NEVER_WAITS = /^sys\/(?:replication\/|storage\/raft\/|step-down$|seal$)/;
+/** Patterns of paths, by the names that Vault's API gives to revocations. */
+const REVOKES = /(?:^|\/)revoke[a-z-]*(?:\/|$)|secret-id(?:-accessor)?\/destroy$/;
+
+/**
+ * On a secondary: rejects all but its own paths, and takes `dr_operation_token` for the request's token. It follows
+ * the read barrier, so no node serves a read once its site has been demoted.
+ *
+ * @throws RequestError `bad-request`
+ */
+export function restrictSecondary(run: UnsealedRun): void {
+  const { request } = run;
+  const { path, operation, namespace } = request;
+  const isServed = ON_SECONDARY.test(path) || (path === SNAPSHOT && isRead(operation));
+  if (!run.aboutNode && !(isServed && namespace.id === ROOT_NAMESPACE.id))
+    throw badRequest('path disabled in replication DR secondary mode');
+  if (request.wrapTtlSeconds !== undefined && !run.path?.neverWrapped)
+    throw badRequest('a DR secondary cannot wrap responses');
+  const { dr_operation_token: token, ...data } = request.data;
+  if (typeof token === 'string' && token !== '') run.request = { ...request, data, token: new Secret(token) };
+}
+
+/**
+ * Authenticates on a secondary, by an operation token or by the copy of the primary's tokens. Writes nothing.
+ *
+ * @throws RequestError as `Authorizer.authenticate`
+ */
+export async function identifyOnSecondary(run: CallerRun, gate: ReplicationGate): Promise<void> {
+  const { request, path, services } = run;
+  if (path?.unauthenticated) return;
+  await unlessOpened(run, async () => {
+    const own = request.token && gate.operationToken(request.token);
+    const token = own ?? (await services.authorizer.authenticate({ request }));
+    run.isUseSettled = true;
+    if (token.numUses !== 0)
+      throw new RequestError('permission-denied', 'a DR secondary cannot count the uses of a token: use another one');
+    run.token = token;
+    run.acl = (await services.authorizer.principalOf(token, request)).acl;
+  });
+}
+
+function effectOf({ request, path, declared }: CallerRun): RequestEffect {
+  if (!path || !declared || NEVER_WAITS.test(request.path)) return 'nothing';
+  if (runsWhere(declared.runs, request.operation) !== 'active') return 'nothing';
+  return !isRead(request.operation) && REVOKES.test(path.pattern) ? 'revocation' : 'write';
+}
+
+/**
+ * Serves a request, and holds its response back until a secondary has what must not be lost.
+ *
+ * @throws RequestError as `serve`, and as the gate in strict mode
+ */
+export async function serveReplicated(
+  run: CallerRun,
+  gate: ReplicationGate,
+  serve: () => Promise<Outcome>,
+): Promise<Outcome> {
+  const effect = effectOf(run);
+  gate.admit(effect);
+  const outcome = await serve();
+  const warning = await gate.confirm(effect, run.route?.mount.entry.uuid ?? '');
+  if (warning === undefined || outcome.kind !== 'answered') return outcome;
+  return { ...outcome, warnings: [...outcome.warnings, warning] };
+}

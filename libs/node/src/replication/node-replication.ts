@@ -1,0 +1,322 @@
+import type { StoredKeys } from '@coffer/barrier';
+import type { StateRecord } from '@coffer/cluster';
+import { DATA_FORMAT_RECORD, EMPTY, encodeDataFormat, encodeJson, workForCore } from '@coffer/core-api';
+import type { ReplicationGate } from '@coffer/core-pipeline';
+import { GenerateRoot } from '@coffer/core-system';
+import { AssertionFailure, isPromise } from '@coffer/kernel';
+import {
+  LinkClient,
+  POSITION_KEY,
+  ReplicationError,
+  SET_KEY,
+  SITE_KEY,
+  Site,
+  enabledSite,
+  isSiteLocal,
+  newIdentity,
+  otherSites,
+  restored,
+} from '@coffer/replication';
+import type { Records } from '@coffer/replication';
+import { RequestError, badRequest } from '@coffer/sdk';
+import { StorageError } from '@coffer/storage';
+import type { AppliedBatch, HaState, WriteBatch, WriteResult } from '@coffer/storage';
+import type { Restore } from '../snapshots/restoring.ts';
+import { REPLICATION_FORMAT } from '../version.ts';
+import { addOperationToken, findOperationToken } from './operation-tokens.ts';
+import { Outages } from './outages.ts';
+import { PluginCheck } from './plugin-check.ts';
+import { RaftSiteStore } from './raft-site-store.ts';
+import type { StoreHost } from './raft-site-store.ts';
+import type { ReplicationDeps } from './replication-deps.ts';
+import { ReplicationFolder } from './replication-folder.ts';
+import { SiteKeys } from './site-keys.ts';
+import { SitePort } from './site-port.ts';
+import { NO_RECORDS, isRecordKey, readRecords } from './stored-records.ts';
+import { WriteWaits } from './write-waits.ts';
+
+const STANDBY: HaState = { role: 'standby' };
+
+/** One term of this node as the leader of its site. */
+interface Term {
+  readonly epoch: number;
+  readonly site: Site;
+  isStarted: boolean;
+  /** See `SiteStore.allowWrites`. */
+  allowsWrites: boolean;
+  attempts?: GenerateRoot;
+}
+
+/** A node's part in disaster recovery replication. Every node follows the records; the Raft leader runs the `Site`. */
+export class NodeReplication {
+  readonly deps: ReplicationDeps;
+  readonly waits: WriteWaits;
+  readonly plugins: PluginCheck;
+  readonly #keys: SiteKeys;
+  readonly #folder: ReplicationFolder;
+  readonly #port: SitePort;
+  readonly #outages: Outages;
+  #records: Records = NO_RECORDS;
+  #gate: ReplicationGate | undefined;
+  #term: Term | undefined;
+  #isReplacing = false;
+  #diskMarked: Promise<void> | undefined;
+
+  constructor(deps: ReplicationDeps) {
+    const [records, leader] = [(): Records => this.#records, (): Site | undefined => this.leader];
+    this.deps = deps;
+    this.waits = new WriteWaits(deps, records, leader);
+    this.plugins = new PluginCheck(deps);
+    this.#keys = new SiteKeys(deps.barrier, deps.seal);
+    this.#folder = new ReplicationFolder(deps.folder, deps);
+    this.#port = new SitePort(deps, records, leader);
+    this.#outages = new Outages(deps.raft, deps.clock);
+    deps.barrier.subscribe((batch) => this.#applied(batch));
+  }
+
+  get records(): Records {
+    return this.#records;
+  }
+
+  get mode(): 'disabled' | 'primary' | 'secondary' {
+    return this.#records.site?.mode ?? 'disabled';
+  }
+
+  /** Undefined unless replication is enabled. */
+  get gate(): ReplicationGate | undefined {
+    return this.#gate;
+  }
+
+  /** Undefined unless this node leads. */
+  get leader(): Site | undefined {
+    return this.#term?.isStarted ? this.#term.site : undefined;
+  }
+
+  /** See `ReplicationSet.ownerId`. */
+  get ownerId(): string | undefined {
+    const { site, set } = this.#records;
+    return site?.mode === 'disabled' ? site.ownerId : set?.ownerId;
+  }
+
+  /** Whether the services may write, if this node leads. */
+  get isWritable(): boolean {
+    return this.mode === 'disabled' || (this.mode === 'primary' && this.#term?.allowsWrites === true);
+  }
+
+  pause(): ReturnType<WriteWaits['pause']> {
+    return this.waits.pause();
+  }
+
+  /** What this node is to its services. */
+  restricted(state: HaState): HaState {
+    return state.role === 'active' && !this.isWritable ? STANDBY : state;
+  }
+
+  /** The secondaries that have not said that they read a data format. */
+  olderSites(format: number): readonly string[] {
+    const { leader } = this;
+    const reads = (id: string): boolean => (leader?.shipper.acknowledgements.of(id)?.info.format ?? 0) >= format;
+    return leader ? otherSites(leader.context).flatMap(({ id }) => (reads(id) ? [] : [`site ${id}`])) : [];
+  }
+
+  // ---- the node's life
+
+  /** After unsealing. @throws if the records cannot be read */
+  async load(): Promise<void> {
+    this.#use(await readRecords(this.deps.raft, this.deps.barrier));
+    await this.#diskMarked;
+  }
+
+  /** Before services start on a state. */
+  async loadMarkers(): Promise<void> {
+    if (this.#gate) await this.waits.markers.load();
+  }
+
+  /** The node was sealed. */
+  forget(): void {
+    this.resign();
+    this.#use(NO_RECORDS);
+  }
+
+  /** This node leads; does nothing if it has begun that term already. @throws StorageError */
+  async lead(epoch: number): Promise<void> {
+    if (this.#term?.epoch === epoch) return;
+    this.resign();
+    const { clock, random, log, formats } = this.deps;
+    const format = await formats().current();
+    const allowWrites = (isAllowed: boolean): void => {
+      term.allowsWrites = isAllowed;
+      if (term.isStarted) this.#follow();
+    };
+    const site = new Site({
+      store: new RaftSiteStore({ ...this.#storeHost(), allowWrites }, epoch, format),
+      connect: (self, peer) => new LinkClient(self, peer, { clock, random }),
+      newIdentity: () => newIdentity(random),
+      clock,
+      random,
+      log,
+    });
+    const term: Term = { epoch, site, isStarted: false, allowsWrites: false };
+    this.#term = term;
+    try {
+      await workForCore(() => site.start(this.#outages.wasDown));
+    } catch (error) {
+      if (this.#term === term) this.resign();
+      throw error;
+    }
+    term.isStarted = true;
+    this.waits.release();
+  }
+
+  #storeHost(): Omit<StoreHost, 'allowWrites'> {
+    return {
+      deps: this.deps,
+      keys: this.#keys,
+      folder: this.#folder,
+      records: () => this.#records,
+      isReplacing: () => this.#isReplacing,
+      whileReplacing: (work) => this.#whileReplacing(work),
+    };
+  }
+
+  resign(): void {
+    this.#term?.site.stop();
+    this.#term = undefined;
+  }
+
+  /** Runs an operator's request on the leader, and returns once the services fit the site's role. */
+  async operate<T>(work: (site: Site) => Promise<T>): Promise<T> {
+    const { leader } = this;
+    if (!leader) throw new RequestError('standby', undefined, { retryAfterSeconds: 1 });
+    try {
+      const result = await workForCore(() => work(leader));
+      await workForCore(() => Promise.all([this.deps.follow(), this.#port.update()]));
+      return result;
+    } catch (error) {
+      if (!(error instanceof ReplicationError)) throw error;
+      if (error.code === 'rejected') throw badRequest(error.message);
+      throw new RequestError('standby', error.message, { cause: error });
+    }
+  }
+
+  /** The attempt at an operation token; it ends with this node's leadership. @throws RequestError */
+  operationTokenAttempts(): GenerateRoot {
+    const term = this.#term;
+    if (this.mode !== 'secondary') throw badRequest('this cluster is not a DR secondary');
+    if (!term) throw new RequestError('standby');
+    const { seal, random, clock } = this.deps;
+    const createRootToken = (token: string): Promise<void> => this.operate((site) => addOperationToken(site, token));
+    return (term.attempts ??= new GenerateRoot({ seal, random, clock, createRootToken }));
+  }
+
+  // ---- writes
+
+  /** Every write of the barrier: the second guard of a secondary. @returns undefined to let it pass as it is */
+  write({ ops, epoch }: WriteBatch): Promise<WriteResult> | undefined {
+    if (!this.#gate) return undefined;
+    const isOwn = (): boolean => ops.every(({ key }) => isSiteLocal(key));
+    if (!this.isWritable && !isOwn())
+      return Promise.reject(new StorageError('not-active', 'this cluster is not a DR primary; nothing was written'));
+    if (this.#isReplacing && this.mode === 'secondary')
+      return Promise.reject(new StorageError('conflict', 'a snapshot of the DR primary is being installed'));
+    try {
+      const markers = this.waits.markerOps(ops);
+      return markers.length === 0 ? undefined : this.deps.raft.write({ ops: [...ops, ...markers], epoch });
+    } catch (error) {
+      return Promise.reject(error as Error);
+    }
+  }
+
+  /** A restore that leaves the site's role as it is. A primary leaves its history, so secondaries keep their copy. */
+  keepingRole(state: StoredKeys | undefined, restore: Restore): Restore {
+    if (!this.#records.site) return restore;
+    return (kept) =>
+      this.#whileReplacing(async () => {
+        if (!this.isWritable) throw badRequest('this cluster is no longer a DR primary');
+        await restore([...kept, ...this.#keptRecords(state)]);
+      });
+  }
+
+  #keptRecords(state: StoredKeys | undefined): readonly StateRecord[] {
+    const { barrier, raft, random } = this.deps;
+    const { site, set } = this.#records;
+    const values: [string, Uint8Array][] = [
+      [SITE_KEY, encodeJson(site?.mode === 'primary' ? { ...site, followers: [], epoch: undefined } : site)],
+    ];
+    if (set) {
+      const moment = { timelineId: random.uuid(), index: raft.appliedIndex() };
+      values.push(
+        [SET_KEY, encodeJson(restored(set, moment))],
+        [DATA_FORMAT_RECORD, encodeDataFormat(REPLICATION_FORMAT)],
+      );
+    }
+    const sealed = values.flatMap(([key, value]): StateRecord[] => {
+      const envelope = state && barrier.sealedFor(state, key, value);
+      return envelope ? [[key, envelope]] : [];
+    });
+    // Without the snapshot's keys, replication ends: the role that the snapshot holds must not come back.
+    return [[POSITION_KEY, EMPTY], ...(sealed.length > 0 ? sealed : [[SITE_KEY, EMPTY] as const])];
+  }
+
+  async #whileReplacing(work: () => Promise<unknown>): Promise<void> {
+    if (this.#isReplacing) throw new StorageError('conflict', 'another restore is in progress');
+    this.#isReplacing = true;
+    try {
+      await work();
+    } finally {
+      this.#isReplacing = false;
+    }
+  }
+
+  // ---- following the records
+
+  /** In the turn in which a batch becomes visible, so that no request sees the state with an older role. */
+  #applied(batch: AppliedBatch): void {
+    if (batch.everything) this.resign();
+    if (this.#gate && this.waits.markers.applied(batch)) this.waits.release();
+    if (!batch.everything && !(this.#gate ? batch.keys.some(isRecordKey) : batch.keys.includes(SITE_KEY))) return;
+    try {
+      const records = readRecords(this.deps.raft, this.deps.barrier);
+      if (isPromise(records)) this.#inBackground(records.then((read) => this.#use(read)));
+      else this.#use(records);
+    } catch (error) {
+      // The disk has failed. When it is open again, everything is read anew.
+      if (!(error instanceof StorageError)) throw error;
+    }
+  }
+
+  #use(records: Records): void {
+    const before = this.#records;
+    this.#records = records;
+    if (records.site === before.site && records.set === before.set) return;
+    const { raft, refuseOlderReleases } = this.deps;
+    const site = enabledSite(records);
+    const indexes = site?.followers.map(({ index }) => index) ?? [];
+    const bytesMax = records.set?.config.spoolBytesMax ?? 0;
+    raft.committed.retain(indexes.length === 0 ? undefined : { after: Math.min(...indexes), bytesMax });
+    this.#gate = site && {
+      isSecondary: site.mode === 'secondary',
+      operationToken: (token) => findOperationToken(site, token),
+      admit: (effect) => this.waits.admitRequest(effect),
+      confirm: (effect, mountUuid) => this.waits.confirmRequest(effect, mountUuid),
+    };
+    if (site && !this.#diskMarked) {
+      this.#diskMarked = refuseOlderReleases();
+      this.#inBackground(this.#diskMarked, () => (this.#diskMarked = undefined));
+    }
+    this.#inBackground(this.#port.update());
+    if (this.leader) this.#follow();
+  }
+
+  #follow(): void {
+    this.#inBackground(workForCore(() => this.deps.follow()));
+  }
+
+  #inBackground(work: Promise<void>, failed?: () => void): void {
+    void work.catch((error: unknown) => {
+      if (error instanceof AssertionFailure) throw error;
+      failed?.();
+      this.deps.log.error("failed to follow the cluster's replication role", { error });
+    });
+  }
+}

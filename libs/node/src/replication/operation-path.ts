@@ -1,0 +1,73 @@
+import { endpointOf } from '@coffer/cluster';
+import type { Site } from '@coffer/replication';
+import { badRequest, definePath } from '@coffer/sdk';
+import type { FieldValues, Fields, FollowUp, PathDeclaration, PathTraits, RequestContext, Response } from '@coffer/sdk';
+import { REPLICATION_FORMAT } from '../version.ts';
+import type { NodeReplication } from './node-replication.ts';
+
+const ADDRESS_LENGTH_MAX = 300;
+
+/** @throws RequestError `bad-request` where the storage cannot be replicated */
+export function supported(replication: NodeReplication | undefined): NodeReplication {
+  if (!replication) throw badRequest("replication needs Raft storage; with a database, use the database's replication");
+  return replication;
+}
+
+/** @throws RequestError `bad-request` unless all nodes of this cluster know replication */
+export const requireUpgradedNodes = ({ deps }: NodeReplication): Promise<void> =>
+  deps.formats().allowFeature('replication', REPLICATION_FORMAT);
+
+/** @returns it with its scheme; undefined for an empty one @throws RequestError `bad-request` */
+export function clusterAddress(name: string, address: string | undefined): string | undefined {
+  if (!address) return undefined;
+  const whole = address.includes('://') ? address : `https://${address}`;
+  try {
+    endpointOf(whole);
+    if (whole.length <= ADDRESS_LENGTH_MAX && /^https:\/\/[^/?#@\s]+\/?$/.test(whole)) return whole;
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+  }
+  throw badRequest(`${name}: expected a cluster address such as https://10.0.0.1:8201`);
+}
+
+/** What an operation works with. */
+export interface Operating {
+  readonly replication: NodeReplication;
+  readonly site: Site;
+  readonly context: RequestContext;
+}
+
+export interface OperationSpec<F extends Fields> extends PathTraits {
+  readonly synopsis: string;
+  readonly fields: F;
+  readonly run: (fields: FieldValues<F>, operating: Operating) => Promise<FollowUp | void>;
+}
+
+/** After the request's transaction, which may run twice. */
+export const operate = (
+  replication: NodeReplication | undefined,
+  run: (site: Site, replication: NodeReplication) => Promise<FollowUp | void>,
+): Response => ({
+  afterCommit: async () =>
+    (await supported(replication).operate((site) => run(site, supported(replication)))) ?? undefined,
+});
+
+/** A path below `sys/replication/` that changes a site. */
+export function operationPath<const F extends Fields>(
+  available: NodeReplication | undefined,
+  name: string,
+  { synopsis, fields, run, ...traits }: OperationSpec<F>,
+): PathDeclaration<unknown> {
+  return definePath(`replication/${name}`, {
+    fields,
+    help: { synopsis },
+    // The site may be a secondary by then, which stores no response.
+    neverWrapped: true,
+    ...traits,
+    update: {
+      summary: synopsis.replace(/\.$/, ''),
+      handler: (_: unknown, values, context): Response =>
+        operate(available, (site, replication) => run(values, { replication, site, context })),
+    },
+  });
+}

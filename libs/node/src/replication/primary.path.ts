@@ -1,0 +1,134 @@
+import { DEFAULT_CONFIG, encodeActivationToken } from '@coffer/replication';
+import type { ReplicationConfig } from '@coffer/replication';
+import { badRequest, definePath, field } from '@coffer/sdk';
+import type { PathDeclaration, Response } from '@coffer/sdk';
+import type { NodeReplication } from './node-replication.ts';
+import { clusterAddress, operate, operationPath, requireUpgradedNodes, supported } from './operation-path.ts';
+import { lastWal } from './site-report.ts';
+
+type Available = NodeReplication | undefined;
+
+const SITE_ID = /^[\w.-]{1,64}$/;
+const WAITS: readonly ReplicationConfig['wait'][] = ['none', 'keys', 'all'];
+const DAY_SECONDS = 86_400;
+
+/** @throws RequestError `bad-request` */
+function inRange(name: string, value: number, least: number, most: number, unit = 'seconds'): number {
+  if (value >= least && value <= most) return value;
+  throw badRequest(`${name}: expected ${String(least)} to ${String(most)} ${unit}`);
+}
+
+function siteId(id: string): string {
+  if (!SITE_ID.test(id)) throw badRequest('id: expected 1 to 64 letters, digits, "_", "-" and "."');
+  return id;
+}
+
+const idField = { id: field.string('Name of the secondary.', { default: '' }) };
+
+const tokenPath = (available: Available): PathDeclaration<unknown> =>
+  operationPath(available, 'dr/primary/secondary-token', {
+    synopsis: 'Generates the token that activates a secondary, once.',
+    sudo: true,
+    secretAnswer: true,
+    fields: {
+      ...idField,
+      ttl: field.duration('How long the token is valid.', { default: 1800 }),
+      secondary_public_key: field.string('Encrypts the token for the cluster that generated this key.'),
+    },
+    async run({ id, ttl, secondary_public_key: publicKey }, { site, context }) {
+      const expiresMs = context.nowMs + inRange('ttl', ttl, 1, 30 * DAY_SECONDS) * 1000;
+      const token = await site.invite(siteId(id), expiresMs, (invitation) =>
+        encodeActivationToken(invitation, expiresMs, publicKey || undefined),
+      );
+      const creationTime = new Date(context.nowMs).toISOString();
+      return { wrapInfo: { token, accessor: '', ttlSeconds: ttl, creationTime, creationPath: context.request.path } };
+    },
+  });
+
+const demotePath = (available: Available): PathDeclaration<unknown> =>
+  operationPath(available, 'dr/primary/demote', {
+    synopsis: 'Stops all writes, hands the last one to the secondaries, and makes this cluster a secondary.',
+    fields: { timeout: field.duration('How long to wait for a secondary.', { default: 30 }) },
+    async run({ timeout }, { site, replication }) {
+      const ids = await site.demote(inRange('timeout', timeout, 0, 80) * 1000);
+      const warning =
+        'no secondary has the last write yet. This cluster goes on serving it to them: promote one when its status ' +
+        'says primary_demoted, or promote this cluster again';
+      return {
+        data: { last_wal: lastWal(replication), handed_over: ids.length > 0, acknowledged_by: ids },
+        ...(ids.length === 0 && { warnings: [warning] }),
+      };
+    },
+  });
+
+const configPath = (available: Available): PathDeclaration<unknown> =>
+  definePath('replication/dr/config', {
+    fields: {
+      wait: field.string('Which writes wait for a secondary: none, keys (those that cannot be repeated) or all.'),
+      strict: field.bool('Fail a write that no secondary confirms, instead of warning.'),
+      wait_timeout: field.duration('How long a write waits for a secondary.'),
+      spool_max_bytes: field.int('How much Raft log is retained for a secondary that is behind.'),
+      verify_interval: field.duration('How often the sites compare hashes of their data.'),
+    },
+    help: { synopsis: 'Configures disaster recovery replication for all sites.' },
+    neverWrapped: true,
+    read: {
+      summary: 'Read the replication settings',
+      handler: (): Response => {
+        const config = supported(available).records.set?.config ?? DEFAULT_CONFIG;
+        const { wait, strict, waitTimeoutMs, spoolBytesMax, verifyIntervalMs } = config;
+        const times = { wait_timeout: waitTimeoutMs / 1000, verify_interval: verifyIntervalMs / 1000 };
+        return { data: { wait, strict, spool_max_bytes: spoolBytesMax, ...times } };
+      },
+    },
+    update: {
+      summary: 'Change the replication settings',
+      handler: (_: unknown, fields): Response => {
+        const { strict, wait_timeout: timeout, spool_max_bytes: bytes, verify_interval: interval } = fields;
+        const wait = WAITS.find((known) => known === fields.wait);
+        if (fields.wait !== undefined && !wait) throw badRequest('wait: expected none, keys or all');
+        const change: Partial<ReplicationConfig> = {
+          ...(wait && { wait }),
+          ...(strict !== undefined && { strict }),
+          ...(timeout !== undefined && { waitTimeoutMs: inRange('wait_timeout', timeout, 1, 60) * 1000 }),
+          ...(bytes !== undefined && { spoolBytesMax: inRange('spool_max_bytes', bytes, 0, 2 ** 34, 'bytes') }),
+          ...(interval !== undefined && {
+            verifyIntervalMs: inRange('verify_interval', interval, 1, 30 * DAY_SECONDS) * 1000,
+          }),
+        };
+        return operate(available, (site) => site.configure(change));
+      },
+    },
+  });
+
+/** `sys/replication/dr/primary/…`, and the settings. */
+export const primaryPaths = (available: Available): readonly PathDeclaration<unknown>[] => [
+  operationPath(available, 'dr/primary/enable', {
+    synopsis: 'Makes this cluster a disaster recovery primary.',
+    fields: { primary_cluster_addr: field.string("The address that secondaries use in place of the nodes' own.") },
+    async run(fields, { site, replication }) {
+      const advertised = clusterAddress('primary_cluster_addr', fields.primary_cluster_addr);
+      await requireUpgradedNodes(replication);
+      await site.enablePrimary(advertised);
+    },
+  }),
+  tokenPath(available),
+  operationPath(available, 'dr/primary/revoke-secondary', {
+    synopsis: 'Disconnects a secondary for good. It keeps its copy.',
+    fields: idField,
+    run: ({ id }, { site }) => site.revoke(siteId(id)),
+  }),
+  demotePath(available),
+  operationPath(available, 'dr/primary/disable', {
+    synopsis: 'Ends replication on the primary. Secondaries keep their copies.',
+    fields: {},
+    run: (_, { site }) => site.disablePrimary(),
+  }),
+  operationPath(available, 'dr/resume', {
+    synopsis: 'Resumes lease expiry, rotations and webhooks after a drill, or without word from a secondary.',
+    sudo: true,
+    fields: {},
+    run: (_, { site }) => site.resume(),
+  }),
+  configPath(available),
+];

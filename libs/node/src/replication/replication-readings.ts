@@ -1,0 +1,53 @@
+import { gauge } from '@coffer/metrics';
+import type { Reading } from '@coffer/metrics';
+import { enabledSite } from '@coffer/replication';
+import type { NodeReplication } from './node-replication.ts';
+import {
+  hasDiverged,
+  isCorrupted,
+  lastWal,
+  notReadyReasons,
+  primaryReport,
+  secondaryReports,
+  spoolOf,
+} from './site-report.ts';
+import type { PeerReport } from './site-report.ts';
+
+const peerReadings = ({ id: peer, isConnected, lagMs, lagBytes }: PeerReport): readonly Reading[] => [
+  gauge('replication.dr.connected', Number(isConnected), { peer }),
+  gauge('replication.dr.lag_seconds', lagMs / 1000, { peer }),
+  ...(lagBytes === undefined ? [] : [gauge('replication.dr.lag_bytes', lagBytes, { peer })]),
+];
+
+/** Those of the active node; none in a cluster that has never been replicated. */
+export function replicationReadings(replication: NodeReplication): readonly Reading[] {
+  if (!replication.leader || !replication.records.site) return [];
+  const paused = gauge('replication.dr.paused', Number(replication.pause() !== undefined));
+  const site = enabledSite(replication.records);
+  if (!site) return [paused];
+  const common = [
+    paused,
+    gauge('replication.wal.last_wal', lastWal(replication)),
+    gauge('replication.dr.corrupted', Number(isCorrupted(replication, site))),
+  ];
+  if (site.mode === 'primary') {
+    const [secondaries, spool] = [secondaryReports(replication), spoolOf(replication)];
+    return [
+      ...common,
+      ...secondaries.flatMap(peerReadings),
+      gauge('replication.wal.last_dr_wal', Math.max(0, ...secondaries.map(({ wal }) => wal))),
+      gauge('replication.dr.spool_bytes', spool.bytes),
+      gauge('replication.dr.spool_limit_bytes', spool.bytesMax),
+    ];
+  }
+  // For the next reading.
+  void replication.plugins.refresh();
+  const primary = primaryReport(replication);
+  return [
+    ...common,
+    ...(primary ? peerReadings(primary) : []),
+    gauge('replication.fsm.last_remote_wal', lastWal(replication)),
+    gauge('replication.dr.ready_to_promote', Number(notReadyReasons(replication, site).length === 0)),
+    gauge('replication.dr.diverged', Number(hasDiverged(replication, site))),
+  ];
+}

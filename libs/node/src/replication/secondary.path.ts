@@ -1,0 +1,221 @@
+import { parseFrozen } from '@coffer/core-api';
+import { operationTokenField, operationTokenPaths } from '@coffer/core-system';
+import {
+  LOST_WRITES_KEY,
+  asSecondary,
+  decodeActivationToken,
+  enabledSite,
+  newActivationKey,
+  publicActivationKey,
+} from '@coffer/replication';
+import type { Invitation, LostWrites, PrimaryUpdate } from '@coffer/replication';
+import { ROOT_NAMESPACE, RequestError, badRequest, definePath, field } from '@coffer/sdk';
+import type { PathDeclaration, Response } from '@coffer/sdk';
+import type { NodeServices } from '../services.ts';
+import type { NodeReplication } from './node-replication.ts';
+import { clusterAddress, operationPath, requireUpgradedNodes, supported } from './operation-path.ts';
+import { deleteOperationToken } from './operation-tokens.ts';
+import { notReadyReasons, primaryReport } from './site-report.ts';
+
+type Available = NodeReplication | undefined;
+
+const ADDRESSES_MAX = 32;
+/** Within the default `max_request_duration`. */
+const CHECK_MS_MAX = 80_000;
+
+/** Vault unwraps its token at the primary's API. */
+const apiFields = {
+  primary_api_addr: field.string('Has no effect: sites use the cluster port alone.'),
+  ca_file: field.string("Has no effect: the token holds the primary's CA certificate."),
+  ca_path: field.string("Has no effect: the token holds the primary's CA certificate."),
+};
+
+const apiWarnings = (fields: { readonly [Name in keyof typeof apiFields]: string | undefined }): readonly string[] =>
+  fields.primary_api_addr || fields.ca_file || fields.ca_path
+    ? ["primary_api_addr, ca_file and ca_path have no effect: the token holds the primary's cluster address and CA"]
+    : [];
+
+function invitationOf({ records: { site } }: NodeReplication, token: string): Invitation {
+  return decodeActivationToken(token, site?.activationKey);
+}
+
+/** Whether anybody has used the cluster beyond initializing it. */
+async function holdsData({ mounts, policies, namespaces }: NodeServices): Promise<boolean> {
+  const entries = [...mounts.list('secret', ROOT_NAMESPACE), ...mounts.list('auth', ROOT_NAMESPACE)];
+  if (entries.some((entry) => !mounts.traitsOf(entry).isBuiltIn && !mounts.traitsOf(entry).isFixed)) return true;
+  const names = await policies.list(ROOT_NAMESPACE);
+  if (names.some((name) => name !== 'root' && !name.startsWith('default'))) return true;
+  return (await namespaces.childNames(ROOT_NAMESPACE)).length > 0;
+}
+
+const enablePath = (available: Available): PathDeclaration<unknown> =>
+  operationPath(available, 'dr/secondary/enable', {
+    synopsis: "Makes this cluster a disaster recovery secondary. The primary's data replaces its own.",
+    sudo: true,
+    fields: {
+      token: field.string('The activation token of the primary.', { default: '', secret: true }),
+      cluster_addr: field.string("The address that other sites use in place of the nodes' own."),
+      force: field.bool('Replace the data that this cluster holds. A snapshot is saved first.', { default: false }),
+      ...apiFields,
+    },
+    async run(fields, { site, replication }) {
+      if (replication.mode !== 'disabled') throw badRequest(`this cluster is already a DR ${replication.mode}`);
+      const invitation = invitationOf(replication, fields.token);
+      const advertised = clusterAddress('cluster_addr', fields.cluster_addr);
+      const services = replication.deps.services();
+      if (!services) throw new RequestError('sealed');
+      if (!fields.force && (await holdsData(services)))
+        throw badRequest(
+          'this cluster has mounts, policies or namespaces, which the copy would replace: use force=true',
+        );
+      await requireUpgradedNodes(replication);
+      await site.enableSecondary(invitation, advertised);
+      const warning =
+        "This cluster is copying the primary's data, after which only the primary's tokens work here. Keep this " +
+        "cluster's own unseal or recovery keys: they stay the same, and the primary's do not unseal it";
+      return { warnings: [warning, ...apiWarnings(fields)] };
+    },
+  });
+
+const promotePath = (available: Available): PathDeclaration<unknown> =>
+  operationPath(available, 'dr/secondary/promote', {
+    synopsis: 'Makes this secondary the primary.',
+    fields: {
+      ...operationTokenField,
+      primary_cluster_addr: field.string("The address that secondaries use in place of the nodes' own."),
+      force: field.bool('Promote even if the primary still leads, or the copy is in doubt.', { default: false }),
+    },
+    async run(fields, { site, replication }) {
+      const advertised = clusterAddress('primary_cluster_addr', fields.primary_cluster_addr);
+      await replication.plugins.refresh();
+      const reasons = notReadyReasons(replication, asSecondary(replication.records));
+      const lagMs = primaryReport(replication)?.lagMs ?? 0;
+      const { wal, isFinal, generation } = await site.promote(fields.force, advertised);
+      const ageMs = isFinal ? 0 : lagMs;
+      const time = new Date(replication.deps.clock.nowMs() - ageMs).toISOString();
+      const lost = `the former primary did not hand over: what it wrote after ${time} (WAL ${String(wal)}) may be lost`;
+      const warnings = [...(isFinal ? [] : [lost]), ...reasons.map((reason) => `the cluster was not ready: ${reason}`)];
+      const age = { last_remote_time: time, data_age_seconds: Math.round(ageMs) / 1000 };
+      return { data: { lossless: isFinal, last_remote_wal: wal, ...age, generation }, warnings };
+    },
+  });
+
+const updatePrimaryPath = (available: Available): PathDeclaration<unknown> =>
+  operationPath(available, 'dr/secondary/update-primary', {
+    synopsis: 'Points this secondary, or a former primary, at the present primary.',
+    fields: {
+      ...operationTokenField,
+      token: field.string('An activation token of the primary. Empty: follow no primary.', { secret: true }),
+      update_primary_addrs: field.strings("Cluster addresses of the primary's nodes."),
+      ...apiFields,
+    },
+    async run(fields, { site, replication }) {
+      const { token, update_primary_addrs: given = [] } = fields;
+      const clusterAddresses = given.flatMap((address) => clusterAddress('update_primary_addrs', address) ?? []);
+      if (token && given.length > 0) throw badRequest('token and update_primary_addrs cannot both be set');
+      if (given.length > ADDRESSES_MAX)
+        throw badRequest(`update_primary_addrs: expected at most ${String(ADDRESSES_MAX)} addresses`);
+      let change: PrimaryUpdate = { kind: token === '' ? 'forget' : 'known' };
+      if (clusterAddresses.length > 0) change = { kind: 'addresses', clusterAddresses };
+      if (token) change = { kind: 'token', invitation: invitationOf(replication, token) };
+      await site.updatePrimary(change);
+      const warnings = apiWarnings(fields);
+      return warnings.length > 0 ? { warnings } : undefined;
+    },
+  });
+
+const publicKeyPath = (available: Available): PathDeclaration<unknown> =>
+  operationPath(available, 'dr/secondary/generate-public-key', {
+    synopsis: 'Returns the key for which the primary can encrypt an activation token.',
+    fields: operationTokenField,
+    async run(_, { site: { context }, replication }) {
+      const fresh = replication.records.site?.activationKey ?? (await newActivationKey());
+      let activationKey = fresh;
+      await context.update(({ site = { clusterId: context.store.clusterId, mode: 'disabled' } }) => {
+        activationKey = site.activationKey ?? fresh;
+        return { site: { ...site, activationKey } };
+      });
+      return { data: { secondary_public_key: publicActivationKey(activationKey) } };
+    },
+  });
+
+function lostWritesPath(available: Available): PathDeclaration<unknown> {
+  const report = {
+    summary: 'Read the lost writes',
+    runs: 'any',
+    handler: async (): Promise<Response> => {
+      const { records, deps } = supported(available);
+      const lost =
+        records.site && ((await deps.barrier.getParsed(LOST_WRITES_KEY, parseFrozen)) as LostWrites | undefined);
+      if (!lost) throw new RequestError('not-found');
+      return {
+        data: {
+          time: new Date(lost.timeMs).toISOString(),
+          snapshot_path: lost.snapshotPath,
+          node_id: lost.nodeId,
+          fork_wal: lost.forkWal,
+          complete: lost.isComplete,
+          mounts: lost.mounts,
+          leases_to_revoke: lost.leasesToRevoke,
+          revocations_to_repeat: lost.revocationsToRepeat,
+        },
+      };
+    },
+  } as const;
+  return definePath('replication/dr/secondary/lost-writes', {
+    fields: operationTokenField,
+    help: { synopsis: 'Reports what this cluster had written that the primary which replaced it never got.' },
+    read: report,
+    update: report,
+  });
+}
+
+const checkPath = (available: Available): PathDeclaration<unknown> =>
+  operationPath(available, 'dr/secondary/merkle-check', {
+    synopsis: 'Compares a hash of the copy with one of the primary, at the same position.',
+    fields: operationTokenField,
+    async run(_, { site, replication }) {
+      asSecondary(replication.records);
+      if (!primaryReport(replication)?.isConnected) throw badRequest('this secondary is not connected to a primary');
+      const result = await site.replica?.verify(CHECK_MS_MAX);
+      if (!result) throw new RequestError('standby', 'the comparison has not finished: see merkle_root in the status');
+      return { data: { merkle_root: result.hash, wal: result.wal, corrupted_merkle_tree: !result.isEqual } };
+    },
+  });
+
+const resyncPath = (available: Available, name: string): PathDeclaration<unknown> =>
+  operationPath(available, name, {
+    synopsis: "Replaces a secondary's copy with a new snapshot of the primary.",
+    fields: operationTokenField,
+    async run(_, { site, replication }) {
+      if (enabledSite(replication.records)?.mode !== 'primary') return site.resync();
+      return { warnings: ['nothing was done: a primary keeps no index. Call this on the secondary'] };
+    },
+  });
+
+/** `sys/replication/dr/secondary/…`, `recover` and `reindex`. */
+export const secondaryPaths = (available: Available): readonly PathDeclaration<unknown>[] => [
+  enablePath(available),
+  promotePath(available),
+  updatePrimaryPath(available),
+  publicKeyPath(available),
+  lostWritesPath(available),
+  checkPath(available),
+  ...['recover', 'reindex', 'dr/secondary/recover', 'dr/secondary/reindex'].map((name) => resyncPath(available, name)),
+  operationPath(available, 'dr/secondary/disable', {
+    synopsis: 'Makes this secondary a cluster of its own, for a drill: it changes nothing outside until it is resumed.',
+    fields: operationTokenField,
+    run: (_, { site }) => site.disableSecondary(),
+  }),
+  operationPath(available, 'dr/secondary/operation-token/delete', {
+    synopsis: 'Deletes the operation token that this request is made with.',
+    fields: operationTokenField,
+    async run(_, { site, replication, context: { request } }) {
+      asSecondary(replication.records);
+      if (!request.token || !replication.gate?.operationToken(request.token))
+        throw badRequest('dr_operation_token: expected an operation token; revoke other tokens on the primary');
+      await deleteOperationToken(site, request.token.reveal());
+    },
+  }),
+  ...operationTokenPaths({ generateRoot: () => supported(available).operationTokenAttempts() }),
+];

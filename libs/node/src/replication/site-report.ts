@@ -1,0 +1,104 @@
+import { CLOCK_SKEW_MS_MAX, SILENCE_MS_MAX, currentTimeline, enabledSite } from '@coffer/replication';
+import type { Peer, SiteRecord } from '@coffer/replication';
+import type { NodeReplication } from './node-replication.ts';
+
+/** Another site, as the active node sees it. Durations in milliseconds. */
+export interface PeerReport extends Peer {
+  readonly isConnected: boolean;
+  /** Wall-clock time; undefined if this node has not heard it. */
+  readonly heardMs: number | undefined;
+  readonly roundTripMs: number;
+  readonly skewMs: number;
+  /** How far the secondary of the two has got. */
+  readonly wal: number;
+  readonly lagMs: number;
+  readonly lagBytes?: number;
+}
+
+/** The newest WAL number of this site. */
+export function lastWal({ records: { set, position }, mode, deps }: NodeReplication): number {
+  return mode === 'primary' && set
+    ? deps.raft.appliedIndex() + currentTimeline(set.history).offset
+    : (position?.wal ?? 0);
+}
+
+/** On a primary. */
+export function secondaryReports(replication: NodeReplication): readonly PeerReport[] {
+  const { records, leader, deps } = replication;
+  const [site, { set }] = [enabledSite(records), records];
+  if (!site || !set) return [];
+  const acknowledgements = leader?.shipper.acknowledgements;
+  const [head, nowMs] = [lastWal(replication), deps.clock.monotonicMs()];
+  const { offset } = currentTimeline(set.history);
+  return set.sites.flatMap((peer) => {
+    if (peer.id === site.id) return [];
+    const progress = acknowledgements?.of(peer.id);
+    const isConnected = acknowledgements?.isConnected(peer.id) === true;
+    const stored = site.followers.find(({ id }) => id === peer.id);
+    const wal = progress?.wal || (stored?.isStreaming ? stored.index + offset : 0);
+    return {
+      ...peer,
+      isConnected,
+      heardMs: progress && deps.clock.nowMs() - (nowMs - progress.heardMs),
+      roundTripMs: progress?.roundTripMs ?? 0,
+      skewMs: progress?.skewMs ?? 0,
+      wal,
+      lagMs: isConnected && wal >= head ? 0 : nowMs - (progress?.currentMs ?? acknowledgements?.sinceMs ?? nowMs),
+      lagBytes: deps.raft.committed.bytesAfter(wal - offset),
+    };
+  });
+}
+
+/** On a secondary; undefined while it follows none. */
+export function primaryReport({ records, leader, deps: { clock } }: NodeReplication): PeerReport | undefined {
+  const { primary, isDetached } = enabledSite(records) ?? {};
+  if (!primary || isDetached) return undefined;
+  const { contact, phase } = leader?.replica ?? {};
+  const silentMs = contact ? clock.monotonicMs() - contact.heardMs : Infinity;
+  const isConnected = phase === 'snapshot' || (phase === 'streaming' && silentMs < SILENCE_MS_MAX);
+  const { roundTripMs = 0, skewMs = 0, currentMs = records.position?.timeMs } = contact ?? {};
+  const ageMs = currentMs === undefined ? 0 : Math.max(0, clock.nowMs() + skewMs - currentMs);
+  return {
+    ...primary,
+    isConnected,
+    heardMs: contact && clock.nowMs() - silentMs,
+    roundTripMs,
+    skewMs,
+    wal: records.position?.wal ?? 0,
+    lagMs: isConnected && contact?.isCurrent ? 0 : ageMs,
+  };
+}
+
+/** The log that a primary keeps for its secondaries, and the most that it will, in bytes. */
+export function spoolOf({ deps: { raft }, records }: NodeReplication): { bytes: number; bytesMax: number } {
+  const retention = raft.committed.retention();
+  if (!retention) return { bytes: 0, bytesMax: records.set?.config.spoolBytesMax ?? 0 };
+  return { bytes: raft.committed.bytesAfter(retention.after), bytesMax: retention.bytesMax };
+}
+
+export const hasDiverged = ({ leader }: NodeReplication, { formerPrimary }: SiteRecord): boolean =>
+  formerPrimary === 'fenced' || leader?.replica?.phase === 'diverged';
+
+/** Whether the last comparison with any other site found a difference. */
+export function isCorrupted({ leader, records }: NodeReplication, site: SiteRecord): boolean {
+  const differs = ({ id }: Peer): boolean => leader?.shipper.verifications.get(id)?.isEqual === false;
+  return site.mode === 'primary' ? (records.set?.sites.some(differs) ?? false) : site.isCorrupted === true;
+}
+
+/** What speaks against promoting this secondary. For clients without a token, so it names no path and no file. */
+export function notReadyReasons(replication: NodeReplication, site: SiteRecord): readonly string[] {
+  const { records, leader, deps } = replication;
+  if (!records.position) return ['it has no copy yet'];
+  const skewMs = Math.abs(leader?.replica?.contact?.skewMs ?? 0);
+  const reasons: readonly [boolean, string][] = [
+    [!leader, 'it has no active node'],
+    [site.formerPrimary === 'fenced', 'another site has replaced it as the primary'],
+    [site.isCorrupted === true, 'its copy had another hash than the primary'],
+    [skewMs > CLOCK_SKEW_MS_MAX, `its clock differs from the primary's by ${String(Math.round(skewMs / 1000))} s`],
+    [deps.auditFault() !== undefined, 'none of the audit devices of the primary works here'],
+    [!deps.seal.wrap.isOpen, 'its seal cannot decrypt the seal wrap keys'],
+    [deps.services()?.mounts.hasUnavailable === true, 'a mount cannot be loaded here'],
+    [replication.plugins.lacksFiles, 'the file of an external plugin is missing'],
+  ];
+  return reasons.flatMap(([holds, reason]) => (holds ? [reason] : []));
+}

@@ -1,0 +1,135 @@
+import { LOST_WRITES_KEY, currentTimeline, enabledSite } from '@coffer/replication';
+import type { SiteRecord } from '@coffer/replication';
+import { definePath } from '@coffer/sdk';
+import type { PathDeclaration, Response } from '@coffer/sdk';
+import { StorageError } from '@coffer/storage';
+import type { NodeReplication } from './node-replication.ts';
+import {
+  hasDiverged,
+  isCorrupted,
+  lastWal,
+  notReadyReasons,
+  primaryReport,
+  secondaryReports,
+  spoolOf,
+} from './site-report.ts';
+import type { PeerReport } from './site-report.ts';
+
+type Data = Readonly<Record<string, unknown>>;
+
+const DISABLED = { mode: 'disabled' } as const;
+const STATES = {
+  connecting: 'connecting',
+  snapshot: 'merkle-sync',
+  streaming: 'stream-wals',
+  diverged: 'idle',
+} as const;
+
+const seconds = (ms: number): number => Math.round(ms) / 1000;
+/** Vault sends these numbers as strings. */
+const text = (ms: number): string => String(Math.round(ms));
+
+const peerData = (peer: PeerReport): Data => ({
+  node_id: peer.id,
+  api_address: peer.apiAddress,
+  cluster_address: peer.clusterAddresses[0] ?? '',
+  connection_status: peer.isConnected ? 'connected' : 'disconnected',
+  last_heartbeat: peer.heardMs === undefined ? '' : new Date(peer.heardMs).toISOString(),
+  last_heartbeat_duration_ms: text(peer.roundTripMs),
+  clock_skew_ms: text(peer.skewMs),
+  replication_primary_canary_age_ms: text(peer.lagMs),
+});
+
+function primaryData(replication: NodeReplication): Data {
+  const [secondaries, spool] = [secondaryReports(replication), spoolOf(replication)];
+  const verified = [...(replication.leader?.shipper.verifications.values() ?? [])].sort((a, b) => b.wal - a.wal);
+  return {
+    state: 'running',
+    merkle_root: verified[0]?.hash ?? '',
+    last_dr_wal: Math.max(0, ...secondaries.map(({ wal }) => wal)),
+    known_secondaries: secondaries.map(({ id }) => id),
+    secondaries: secondaries.map((peer) => ({
+      ...peerData(peer),
+      last_remote_wal: peer.wal,
+      lag_seconds: seconds(peer.lagMs),
+      lag_bytes: peer.lagBytes,
+    })),
+    paused: replication.pause() ?? '',
+    spool_bytes: spool.bytes,
+    spool_limit_bytes: spool.bytesMax,
+  };
+}
+
+function secondaryData(replication: NodeReplication, site: SiteRecord): Data {
+  const replica = replication.leader?.replica;
+  const primary = primaryReport(replication);
+  const reasons = notReadyReasons(replication, site);
+  const trying = replica?.error ? 'transient_failure' : 'connecting';
+  return {
+    state: replica ? STATES[replica.phase] : 'idle',
+    connection_state: primary?.isConnected ? 'ready' : replica ? trying : 'idle',
+    merkle_root: replica?.verification?.hash ?? '',
+    secondary_id: site.id,
+    last_remote_wal: lastWal(replication),
+    lag_seconds: seconds(primary?.lagMs ?? 0),
+    known_primary_cluster_addrs: primary?.clusterAddresses ?? [],
+    primaries: primary ? [peerData(primary)] : [],
+    last_error: replica?.error ?? '',
+    ready_to_promote: reasons.length === 0,
+    not_ready_reasons: reasons,
+    demoted: site.formerPrimary === 'demoted',
+    primary_demoted: replication.records.position?.isFinal === true && !site.formerPrimary,
+    fenced: site.formerPrimary === 'fenced',
+    diverged: hasDiverged(replication, site),
+    has_lost_writes: replication.deps.raft.get(LOST_WRITES_KEY) !== undefined,
+  };
+}
+
+/** @throws StorageError `not-active`, so that the request is forwarded: only the active node talks to other sites */
+async function drStatus(replication: NodeReplication | undefined): Promise<Data> {
+  if (replication?.mode === 'secondary') await replication.plugins.refresh();
+  const site = replication && enabledSite(replication.records);
+  if (!site) return replication?.pause() ? { ...DISABLED, paused: replication.pause() } : DISABLED;
+  const state = replication.deps.raft.state();
+  if (state.role === 'standby' && state.leader) throw new StorageError('not-active', 'the active node has the status');
+  const { set } = replication.records;
+  return {
+    mode: site.mode,
+    cluster_id: site.setId,
+    site_id: site.id,
+    generation: Math.max(set ? currentTimeline(set.history).generation : 0, site.primary?.rank.generation ?? 0),
+    corrupted_merkle_tree: isCorrupted(replication, site),
+    last_wal: lastWal(replication),
+    primary_cluster_addr: site.advertised ?? '',
+    wait: set?.config.wait ?? '',
+    strict: set?.config.strict ?? false,
+    ...(site.mode === 'primary' ? primaryData(replication) : secondaryData(replication, site)),
+  };
+}
+
+const statusPath = (name: string, synopsis: string, data: () => Data | Promise<Data>): PathDeclaration<unknown> =>
+  definePath(`replication/${name}`, {
+    fields: {},
+    help: { synopsis },
+    unauthenticated: true,
+    // It says that no audit device works.
+    serveDespiteAuditFailure: true,
+    read: {
+      summary: synopsis.replace(/\.$/, ''),
+      runs: 'local',
+      handler: async (): Promise<Response> => ({ data: await data() }),
+    },
+  });
+
+/** `sys/replication/status` and its parts. @param replication undefined where the storage cannot be replicated */
+export const replicationStatusPaths = (
+  replication: NodeReplication | undefined,
+): readonly PathDeclaration<unknown>[] => [
+  statusPath('status', 'Returns the status of all kinds of replication.', async () => {
+    const dr = await drStatus(replication);
+    // As Vault Community answers.
+    return dr === DISABLED ? dr : { dr, performance: DISABLED };
+  }),
+  statusPath('dr/status', 'Returns the status of disaster recovery replication.', () => drStatus(replication)),
+  statusPath('performance/status', 'Reports that performance replication is disabled.', () => DISABLED),
+];

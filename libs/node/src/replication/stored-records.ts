@@ -1,0 +1,32 @@
+import type { AesGcmBarrier } from '@coffer/barrier';
+import type { RaftNode } from '@coffer/cluster';
+import { parseFrozen } from '@coffer/core-api';
+import { whenReady } from '@coffer/kernel';
+import type { MaybePromise } from '@coffer/kernel';
+import { POSITION_KEY, SET_KEY, SITE_KEY } from '@coffer/replication';
+import type { Position, Records, ReplicationSet } from '@coffer/replication';
+
+export const NO_RECORDS: Records = { site: undefined, set: undefined, position: undefined };
+
+/** Whether a storage key is one of those that `readRecords` reads. */
+export const isRecordKey = (key: string): boolean => key === SITE_KEY || key === SET_KEY || key === POSITION_KEY;
+
+/** The replication records of this cluster; at once, unless the disk has just failed. @throws as the barrier */
+export function readRecords(raft: Pick<RaftNode, 'get' | 'clusterId'>, barrier: AesGcmBarrier): MaybePromise<Records> {
+  if (barrier.sealed) return NO_RECORDS;
+  // Empty after the restore of a snapshot with other keys.
+  return whenReady(raft.get(SITE_KEY), (stored) =>
+    whenReady(stored?.length ? barrier.getParsed(SITE_KEY, parseFrozen) : undefined, (parsed) => {
+      const site = parsed as Records['site'];
+      if (!site || site.clusterId !== raft.clusterId()) return NO_RECORDS;
+      if (site.mode === 'disabled') return { ...NO_RECORDS, site };
+      return whenReady(barrier.getParsed(SET_KEY, parseFrozen), (set) =>
+        whenReady(raft.get(POSITION_KEY), (position) => ({
+          site,
+          set: set as ReplicationSet | undefined,
+          position: position?.length ? (parseFrozen(position) as Position) : undefined,
+        })),
+      );
+    }),
+  );
+}

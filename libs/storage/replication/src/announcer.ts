@@ -1,0 +1,49 @@
+import { within } from '@coffer/kernel';
+import { currentTimeline, rankOf } from './history.ts';
+import type { Announcement } from './messages.ts';
+import { enabledSite } from './records.ts';
+import type { Peer } from './records.ts';
+import { ReplicationError } from './replication-error.ts';
+import { ownAddresses } from './site-context.ts';
+import type { SiteContext } from './site-context.ts';
+
+/** Who is the primary, as far as this site knows. */
+export function ownAnnouncement(context: SiteContext): Announcement {
+  const records = context.store.records();
+  const site = enabledSite(records);
+  if (site?.mode !== 'primary' || !records.set) return { primary: site?.primary, isSelf: false };
+  const rank = rankOf(currentTimeline(records.set.history));
+  const addresses = ownAddresses(context, site.advertised);
+  return { primary: { id: site.id, certificate: site.identity.certificate, ...addresses, rank }, isSelf: true };
+}
+
+/** The other sites of the set. */
+export function otherSites({ store }: SiteContext): readonly Peer[] {
+  const records = store.records();
+  const site = enabledSite(records);
+  if (!site) return [];
+  const listed = (records.set?.sites ?? []).filter(({ id }) => id !== site.id && id !== site.primary?.id);
+  return site.primary ? [site.primary, ...listed] : listed;
+}
+
+/** Trades announcements with another site. @returns undefined if it gives none in time */
+export async function announceTo(
+  context: SiteContext,
+  peer: Peer,
+  withinMs: number,
+): Promise<Announcement | undefined> {
+  const { store, clock, log, connect } = context;
+  const site = enabledSite(store.records());
+  if (!site) return undefined;
+  const link = connect(site, () => peer);
+  try {
+    const late = new ReplicationError('unreachable', 'the other site did not answer in time');
+    return await within(clock, withinMs, late, (signal) => link.announce(ownAnnouncement(context), signal));
+  } catch (error) {
+    if (!(error instanceof ReplicationError)) throw error;
+    log.debug('another site does not answer', { site: peer.id, error });
+    return undefined;
+  } finally {
+    link.close();
+  }
+}

@@ -1,0 +1,65 @@
+import type { StateRecord } from '@coffer/cluster';
+import { LostWritesSurvey } from './lost-writes.ts';
+import type { Copy, SecondaryInfo, SiteCalls } from './messages.ts';
+import type { InstalledRecords, StagedCopy } from './ports.ts';
+import { isSiteLocal } from './records.ts';
+import type { Timeline } from './records.ts';
+import { rejected } from './replication-error.ts';
+import { asSecondary } from './site-context.ts';
+import type { SiteContext } from './site-context.ts';
+import { following } from './transitions.ts';
+
+/** @throws ReplicationError: the primary must not be able to change this site's seal or role */
+export function requireCopied(key: string): void {
+  if (isSiteLocal(key)) throw rejected('the primary sent a record that each site keeps for itself');
+}
+
+async function* checked({ pages }: Copy, survey: LostWritesSurvey | undefined): AsyncIterable<readonly StateRecord[]> {
+  for await (const page of pages) {
+    for (const [key] of page) {
+      requireCopied(key);
+      survey?.found(key);
+    }
+    yield page;
+  }
+}
+
+/**
+ * Replaces a secondary's state with a snapshot of the primary. Until the switch, the former copy stays whole. A state
+ * that may hold anything that the primary lacks is saved first.
+ *
+ * @param divergedFrom the primary's history, if this site has left it
+ */
+export async function bootstrap(
+  { store, clock, log }: SiteContext,
+  primary: SiteCalls,
+  { info, divergedFrom }: { readonly info: SecondaryInfo; readonly divergedFrom?: readonly Timeline[] | undefined },
+  signal: AbortSignal,
+): Promise<void> {
+  const survey = divergedFrom && (await LostWritesSurvey.of(store, divergedFrom));
+  const timeMs = clock.nowMs();
+  const download = new AbortController();
+  let copy: Copy;
+  let staged: StagedCopy;
+  try {
+    copy = await primary.snapshot(info, AbortSignal.any([signal, download.signal]));
+    log.info('downloading a snapshot from the DR primary', { wal: copy.wal });
+    staged = await store.stage(checked(copy, survey));
+  } finally {
+    download.abort(new Error('the download has ended'));
+  }
+  try {
+    const keys = await primary.keys({ timelineId: copy.timelineId }, signal);
+    const snapshotPath = survey || !store.records().position ? await store.backUp() : undefined;
+    if (snapshotPath) log.warn('saved the state of this cluster before replacing it', { path: snapshotPath });
+    const records = (): InstalledRecords => ({
+      site: { ...following(asSecondary(store.records())), isCorrupted: undefined },
+      position: { wal: copy.wal, timeMs, isFinal: false, keyVersion: keys.version },
+      lostWrites: snapshotPath ? survey?.report({ timeMs, snapshotPath, nodeId: store.nodeId }) : undefined,
+    });
+    await staged.install(keys, records, signal);
+    log.info('installed a snapshot from the DR primary', { wal: copy.wal });
+  } finally {
+    await staged.discard();
+  }
+}

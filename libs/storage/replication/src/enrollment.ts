@@ -1,0 +1,68 @@
+/* How a primary admits secondaries and removes them, as pure functions from its records to one batch. */
+import { CLOCK_SKEW_MS_MAX } from './messages.ts';
+import type { ActivateRequest } from './messages.ts';
+import type { Change } from './ports.ts';
+import type { Activation, Records } from './records.ts';
+import { rejected } from './replication-error.ts';
+import { addressesOf, asPrimary } from './site-context.ts';
+
+const SITES_MAX = 16;
+/** Used and expired tokens are remembered, so that their holders hear why they fail. */
+const ACTIVATIONS_MAX = 32;
+
+const revoked = (activations: readonly Activation[], id: string): readonly Activation[] =>
+  activations.map((one) => (one.id === id && one.usedBy === undefined ? { ...one, isRevoked: true } : one));
+
+/** Notes a new activation token; an unused one of the same id is revoked. @throws ReplicationError */
+export function invited(records: Records, activation: Activation, nowMs: number): Change {
+  const { set } = asPrimary(records);
+  if (set.sites.some(({ id }) => id === activation.id))
+    throw rejected(`id: the site "${activation.id}" exists: revoke it first, or choose another id`);
+  const before = revoked(set.activations, activation.id);
+  const open = before.filter((one) => !one.isRevoked && one.usedBy === undefined && one.expiresMs > nowMs);
+  if (set.sites.length + open.length >= SITES_MAX)
+    throw rejected(`expected at most ${String(SITES_MAX)} sites and unused activation tokens: revoke one first`);
+  const ended = before.filter((one) => !open.includes(one)).slice(open.length + 1 - ACTIVATIONS_MAX);
+  return { set: { ...set, activations: [...ended, ...open, activation] } };
+}
+
+/** Admits the holder of an activation token. @param certificate that of the token @throws ReplicationError */
+export function activated(records: Records, certificate: string, request: ActivateRequest, nowMs: number): Change {
+  const { site, set } = asPrimary(records);
+  const activation = set.activations.find((one) => one.certificate === certificate);
+  if (!activation || activation.isRevoked)
+    throw rejected('the activation token was revoked, or replaced by a newer one');
+  const { id, usedBy } = activation;
+  const { clusterId } = request;
+  // The same cluster may try again if the reply was lost.
+  const isRetry = set.sites.some((one) => one.id === id && one.clusterId === clusterId) && usedBy === clusterId;
+  if (usedBy !== undefined && (!isRetry || site.followers.some((follower) => follower.id === id)))
+    throw rejected('the activation token has been used: generate another one');
+  if (activation.expiresMs <= nowMs) throw rejected('the activation token has expired: generate another one');
+  if (clusterId === site.clusterId) throw rejected('a cluster cannot be its own secondary');
+  const skewSeconds = Math.round(Math.abs(request.nowMs - nowMs) / 1000);
+  if (skewSeconds * 1000 > CLOCK_SKEW_MS_MAX)
+    throw rejected(
+      `the clocks of the two clusters differ by ${String(skewSeconds)} s: expected at most ${String(CLOCK_SKEW_MS_MAX / 1000)} s`,
+    );
+  // A former primary that comes back under a new id replaces its old entry.
+  const others = set.sites.filter((one) => one.id !== id && one.clusterId !== clusterId);
+  return {
+    site: { ...site, followers: site.followers.filter((follower) => others.some((one) => one.id === follower.id)) },
+    set: {
+      ...set,
+      sites: [...others, { id, clusterId, certificate: request.certificate, ...addressesOf(request) }],
+      activations: set.activations.map((one) => (one === activation ? { ...one, usedBy: clusterId } : one)),
+    },
+  };
+}
+
+/** Removes a secondary and its unused token. Does nothing for an unknown id. @throws ReplicationError */
+export function dismissed(records: Records, id: string): Change {
+  const { site, set } = asPrimary(records);
+  if (id === site.id) throw rejected('id: expected a secondary, not the primary itself');
+  return {
+    site: { ...site, followers: site.followers.filter((follower) => follower.id !== id) },
+    set: { ...set, sites: set.sites.filter((one) => one.id !== id), activations: revoked(set.activations, id) },
+  };
+}

@@ -1,0 +1,17 @@
+export type { Acknowledgements } from './acknowledgements.ts';
+export * from './activation-token.ts';
+export { otherSites } from './announcer.ts';
+export type { Verification } from './checksum.ts';
+export { Conditions } from './conditions.ts';
+export { currentTimeline } from './history.ts';
+export { newIdentity } from './link/credentials.ts';
+export { LinkClient } from './link/link-client.ts';
+export { LinkServer } from './link/link-server.ts';
+export { CLOCK_SKEW_MS_MAX, SILENCE_MS_MAX } from './messages.ts';
+export type { Capacity, SharedKeys } from './messages.ts';
+export type * from './ports.ts';
+export * from './records.ts';
+export * from './replication-error.ts';
+export { asSecondary } from './site-context.ts';
+export * from './site.ts';
+export { restored } from './transitions.ts';

@@ -1,0 +1,155 @@
+import { once } from 'node:events';
+import type { IncomingMessage } from 'node:http';
+import { Agent, request } from 'node:https';
+import { createSecureContext } from 'node:tls';
+import { decodeSnapshot, endpointOf } from '@coffer/cluster';
+import type { StateRecord } from '@coffer/cluster';
+import { messageOf, refuseUpgrade } from '@coffer/kernel';
+import type { Clock, Random } from '@coffer/kernel';
+import { SILENCE_MS_MAX } from '../messages.ts';
+import type { Copy, SiteCalls } from '../messages.ts';
+import type { SiteLink } from '../ports.ts';
+import type { Peer, SiteRecord } from '../records.ts';
+import { ReplicationError, rejected } from '../replication-error.ts';
+import { credentialsOf } from './credentials.ts';
+import { MISDIRECTED, PATH_PREFIX, REJECTED, decodeReply, parseObject, readBody } from './wire.ts';
+import type { CallName, Failure } from './wire.ts';
+
+/** The largest batch, and some more. */
+const REPLY_BYTES_MAX = 80 << 20;
+/** How long the other site may be silent, in milliseconds. It may hash all of its data before it replies. */
+const SILENCE_MS: Partial<Record<CallName, number>> = { snapshot: 60_000, checksum: 30 * 60_000 };
+const CONNECT_MS_MAX = 3000;
+
+const EXPLAINED: Readonly<Record<string, string>> = {
+  ERR_SSL_TLSV1_UNRECOGNIZED_NAME: 'the cluster there is not part of this replication set',
+  ECONNREFUSED: 'connection refused; the node may be down or sealed',
+  ECONNRESET: 'the connection was reset; this site may have been revoked',
+};
+
+function explain(error: unknown): string {
+  const { code = '' } = error as { readonly code?: string };
+  const text = messageOf(error);
+  return EXPLAINED[text.includes('unrecognized name') ? 'ERR_SSL_TLSV1_UNRECOGNIZED_NAME' : code] ?? (code || text);
+}
+
+type Self = Pick<SiteRecord, 'identity' | 'serverName'>;
+type Call<Name extends CallName> = SiteCalls[Name];
+
+/** Calls the active node of another site, on its cluster port and never through a proxy. */
+export class LinkClient implements SiteLink {
+  readonly #self: Self;
+  readonly #peer: () => Peer;
+  readonly #means: { readonly clock: Clock; readonly random: Random };
+  #agent: Promise<Agent> | undefined;
+  /** The address that answered last. */
+  #active: string | undefined;
+  #isClosed = false;
+
+  readonly activate: Call<'activate'> = (body, signal) => this.#call('activate', body, signal);
+  readonly pull: Call<'pull'> = (body, signal) => this.#call('pull', body, signal);
+  readonly keys: Call<'keys'> = (body, signal) => this.#call('keys', body, signal);
+  readonly checksum: Call<'checksum'> = (body, signal) => this.#call('checksum', body, signal);
+  readonly announce: Call<'announce'> = (body, signal) => this.#call('announce', body, signal);
+
+  constructor(self: Self, peer: () => Peer, means: { readonly clock: Clock; readonly random: Random }) {
+    this.#self = self;
+    this.#peer = peer;
+    this.#means = means;
+  }
+
+  readonly snapshot: Call<'snapshot'> = async (body, signal): Promise<Copy> => {
+    const parts = decodeSnapshot(received(await this.#send('snapshot', body, signal)));
+    const first = await parts.next();
+    if (first.done || first.value.kind !== 'header') throw rejected('the other cluster sent a malformed snapshot');
+    async function* pages(): AsyncIterable<readonly StateRecord[]> {
+      for await (const part of parts) if (part.kind === 'records') yield part.records;
+    }
+    return { timelineId: first.value.header.clusterId, wal: first.value.header.index, pages: pages() };
+  };
+
+  close(): void {
+    this.#isClosed = true;
+    // An agent that could not be made has failed its call.
+    void this.#agent?.then(
+      (agent) => agent.destroy(),
+      () => undefined,
+    );
+  }
+
+  async #call<Reply>(name: CallName, body: object, signal: AbortSignal): Promise<Reply> {
+    const response = await this.#send(name, body, signal);
+    return decodeReply(await readBody(received(response), REPLY_BYTES_MAX)) as Reply;
+  }
+
+  /** Tries each address once, and the active node first where a standby names it. */
+  async #send(name: CallName, body: object, signal: AbortSignal): Promise<IncomingMessage> {
+    const { id, clusterAddresses } = this.#peer();
+    const addresses = new Set([...(this.#active === undefined ? [] : [this.#active]), ...clusterAddresses]);
+    const waiting = [...addresses];
+    const reasons: string[] = [];
+    for (let address = waiting.shift(); address !== undefined && !this.#isClosed; address = waiting.shift()) {
+      try {
+        const response = await this.#post(address, name, JSON.stringify(body), signal);
+        if (response.statusCode === 200) {
+          this.#active = address;
+          return response;
+        }
+        const { message, activeAddress } = parseObject((await readBody(response, 1 << 16)).toString()) as Failure;
+        if (response.statusCode === REJECTED) throw rejected(message);
+        reasons.push(`${address}: ${message}`);
+        if (response.statusCode !== MISDIRECTED || !activeAddress || addresses.has(activeAddress)) continue;
+        addresses.add(activeAddress);
+        waiting.unshift(activeAddress);
+      } catch (error) {
+        signal.throwIfAborted();
+        if (error instanceof ReplicationError) throw error;
+        reasons.push(`${address}: ${explain(error)}`);
+      }
+    }
+    this.#active = undefined;
+    throw new ReplicationError('unreachable', `cannot reach the site "${id}" (${reasons.sort().join('; ')})`);
+  }
+
+  async #post(address: string, name: CallName, body: string, signal: AbortSignal): Promise<IncomingMessage> {
+    const agent = await (this.#agent ??= this.#newAgent());
+    signal.throwIfAborted();
+    const timeout = SILENCE_MS[name] ?? SILENCE_MS_MAX;
+    const sent = request({ ...endpointOf(address), agent, method: 'POST', path: PATH_PREFIX + name, signal, timeout });
+    const giveUp = (): void => void sent.destroy(new Error('timed out'));
+    const cancel = this.#means.clock.after(CONNECT_MS_MAX, () => {
+      if (sent.socket?.connecting) giveUp();
+    });
+    // Once there is a response, its reader gets the error.
+    refuseUpgrade(sent).on('timeout', giveUp).on('error', cancel).end(body);
+    try {
+      const [response] = (await once(sent, 'response')) as [IncomingMessage];
+      return response;
+    } finally {
+      cancel();
+    }
+  }
+
+  async #newAgent(): Promise<Agent> {
+    const { identity, serverName } = this.#self;
+    const credentials = await credentialsOf(identity, this.#means.random);
+    return new Agent({
+      keepAlive: true,
+      maxCachedSessions: 0,
+      servername: serverName,
+      secureContext: createSecureContext({ ...credentials, ca: this.#peer().certificate }),
+      rejectUnauthorized: true,
+      // The site's authority signs for that site alone, so the chain says all.
+      checkServerIdentity: () => undefined,
+    });
+  }
+}
+
+/** A body whose failures are those of the link. */
+async function* received(response: IncomingMessage): AsyncIterable<Uint8Array> {
+  try {
+    yield* response as AsyncIterable<Uint8Array>;
+  } catch (cause) {
+    throw new ReplicationError('unreachable', 'the connection to the other site broke off', { cause });
+  }
+}

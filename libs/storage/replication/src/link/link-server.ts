@@ -1,0 +1,120 @@
+import { X509Certificate } from 'node:crypto';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { createServer } from 'node:https';
+import type { Server } from 'node:https';
+import { pipeline } from 'node:stream/promises';
+import type { SecureContextOptions, TLSSocket } from 'node:tls';
+import { NO_MEMBERS, encodeSnapshot } from '@coffer/cluster';
+import type { SharedPortServer } from '@coffer/cluster';
+import { AssertionFailure, LogGate } from '@coffer/kernel';
+import type { Clock, Log, Random } from '@coffer/kernel';
+import type { SiteCalls } from '../messages.ts';
+import type { SiteRecord } from '../records.ts';
+import { ReplicationError, rejected } from '../replication-error.ts';
+import { credentialsOf } from './credentials.ts';
+import { MISDIRECTED, PATH_PREFIX, REJECTED, encodeReply, parseObject, readBody } from './wire.ts';
+import type { CallName, Failure } from './wire.ts';
+
+const REQUEST_BYTES_MAX = 1 << 16;
+const HANDSHAKE_MS_MAX = 5000;
+/** A peer that neither sends nor reads for so long is cut off: it may hold a snapshot open. */
+const IDLE_MS_MAX = 30 * 60_000;
+const CALLS: readonly CallName[] = ['activate', 'pull', 'snapshot', 'keys', 'checksum', 'announce'];
+
+export interface LinkServerDeps {
+  /** What the holder of a certificate may call; undefined unless this node leads its site. */
+  readonly callsOf: (certificate: string) => SiteCalls | undefined;
+  /** The cluster address of the site's active node. */
+  readonly activeAddress: () => string | undefined;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Log;
+}
+
+/** Serves other sites on the cluster port of one node, for one identity. */
+export class LinkServer implements SharedPortServer {
+  readonly serverName: string;
+  readonly server: Server;
+  readonly #deps: LinkServerDeps;
+  readonly #credentials: SecureContextOptions;
+  readonly #gate: LogGate;
+  /** The authority that signed for each open connection. */
+  readonly #callers = new Map<TLSSocket, string>();
+  #trusted: readonly string[] = [];
+
+  static async create(site: Pick<SiteRecord, 'identity' | 'serverName'>, deps: LinkServerDeps): Promise<LinkServer> {
+    return new LinkServer(site.serverName, await credentialsOf(site.identity, deps.random), deps);
+  }
+
+  private constructor(serverName: string, credentials: SecureContextOptions, deps: LinkServerDeps) {
+    this.serverName = serverName;
+    this.#deps = deps;
+    this.#credentials = credentials;
+    this.#gate = new LogGate(deps.clock);
+    const tls = { ...credentials, ca: [], requestCert: true, rejectUnauthorized: true };
+    this.server = createServer({ ...tls, handshakeTimeout: HANDSHAKE_MS_MAX }, (request, response) => {
+      void this.#serve(request, response);
+    });
+    this.server.setTimeout(IDLE_MS_MAX);
+    this.server.prependListener('secureConnection', (socket: TLSSocket) => this.#identify(socket));
+  }
+
+  /** @param certificates the authorities of the other sites, and of activation tokens */
+  trust(certificates: readonly string[]): void {
+    if (certificates.join() === this.#trusted.join()) return;
+    this.#trusted = certificates;
+    this.server.setSecureContext({ ...this.#credentials, ca: [...certificates] });
+    for (const [socket, certificate] of this.#callers) if (!certificates.includes(certificate)) socket.destroy();
+  }
+
+  close(): void {
+    this.trust([]);
+  }
+
+  #identify(socket: TLSSocket): void {
+    const leaf = socket.getPeerX509Certificate();
+    const certificate = this.#trusted.find((authority) => leaf?.verify(new X509Certificate(authority).publicKey));
+    if (certificate === undefined) return void socket.destroy();
+    this.#callers.set(socket, certificate);
+    socket.once('close', () => this.#callers.delete(socket));
+  }
+
+  async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const ended = new AbortController();
+    response.once('close', () => ended.abort(new ReplicationError('unreachable', 'the connection was closed')));
+    // Behind a load balancer, only another connection reaches another node.
+    const fail = (status: number, failure: Failure): void =>
+      void response.writeHead(status, { connection: 'close' }).end(JSON.stringify(failure));
+    try {
+      const body = parseObject((await readBody(request, REQUEST_BYTES_MAX)).toString());
+      const name = CALLS.find((call) => request.url === PATH_PREFIX + call);
+      if (!name) throw rejected('the other cluster does not support this call: it may run an older version');
+      const calls = this.#deps.callsOf(this.#callers.get(request.socket as TLSSocket) ?? '');
+      if (!calls)
+        return fail(MISDIRECTED, { message: 'not the active node', activeAddress: this.#deps.activeAddress() });
+      // A site of the set sent it, or the holder of a token that is about to become one.
+      await reply(calls, name, body as never, response, ended.signal);
+    } catch (error) {
+      if (error instanceof AssertionFailure) throw error;
+      const isExpected = error instanceof ReplicationError;
+      if (!isExpected && !ended.signal.aborted && this.#gate.opens('failed'))
+        this.#deps.log.warn('failed to serve another site', { error });
+      if (response.headersSent) response.destroy();
+      else if (isExpected) fail(error.code === 'rejected' ? REJECTED : 503, { message: error.message });
+      else fail(503, { message: 'the request failed there; see its log' });
+    }
+  }
+}
+
+async function reply(
+  calls: SiteCalls,
+  name: CallName,
+  body: never,
+  response: ServerResponse,
+  signal: AbortSignal,
+): Promise<void> {
+  if (name !== 'snapshot') return void response.end(encodeReply(await calls[name](body, signal)));
+  const { timelineId, wal, pages } = await calls.snapshot(body, signal);
+  const header = { clusterId: timelineId, index: wal, term: 0, leaderTerm: 0, members: NO_MEMBERS };
+  await pipeline(encodeSnapshot(header, pages), response);
+}

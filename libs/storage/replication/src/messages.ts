@@ -1,0 +1,99 @@
+import type { StateRecord } from '@coffer/cluster';
+import type { WriteOp } from '@coffer/storage';
+import type { Addresses, KnownPrimary, Timeline } from './records.ts';
+
+/** The most that the clocks of two sites may differ, in milliseconds: leases would end early or late. */
+export const CLOCK_SKEW_MS_MAX = 60_000;
+/** How long the primary holds a pull that finds nothing new, in milliseconds. */
+export const HEARTBEAT_MS = 1000;
+/** A peer that was silent for so long counts as disconnected, in milliseconds. */
+export const SILENCE_MS_MAX = 5000;
+
+/** What decides whether a site can store what another one writes. */
+export interface Capacity {
+  /** The newest data format that all of its nodes read. */
+  readonly format: number;
+  /** `max_entry_size`. */
+  readonly entryBytesMax: number;
+}
+
+/** What a secondary says of itself in each request. */
+export interface SecondaryInfo extends Capacity, Addresses {
+  readonly nowMs: number;
+}
+
+/** Trades an activation token for a place in the replication set. */
+export interface ActivateRequest extends SecondaryInfo {
+  readonly clusterId: string;
+  /** Of the identity that the site has from now on. */
+  readonly certificate: string;
+}
+
+/** Asks for the batches after a position, and acknowledges that the secondary has committed all before it. */
+export interface PullRequest extends SecondaryInfo {
+  readonly timelineId: string;
+  readonly wal: number;
+  readonly isFinal: boolean;
+  /** The round-trip time of the last pull, in milliseconds. */
+  readonly roundTripMs: number;
+  /** Asks the primary to hash its state at the end of these batches. */
+  readonly verifies: boolean;
+}
+
+/** Whole batches, in order, as one list of operations. */
+export interface Batches extends Addresses {
+  readonly kind: 'batches';
+  readonly ops: readonly WriteOp[];
+  /** The position after them. */
+  readonly wal: number;
+  /** The primary had nothing more. */
+  readonly isCurrent: boolean;
+  readonly isFinal: boolean;
+  /** The primary hashes its state at `wal`. */
+  readonly isCheckpoint: boolean;
+  readonly keyVersion: string;
+  readonly nowMs: number;
+  /** How long the primary held the request, in milliseconds. */
+  readonly heldMs: number;
+}
+
+export type PullReply =
+  | Batches
+  /** The primary's log no longer reaches back to the position. */
+  | { readonly kind: 'gap' }
+  /** The copy holds writes that the primary's history lacks. */
+  | { readonly kind: 'diverged'; readonly history: readonly Timeline[] };
+
+/** The keys that open the primary's values, in base64. */
+export interface SharedKeys {
+  readonly version: string;
+  readonly keyring: string;
+  readonly wrapKeys: string;
+}
+
+/** Who is the primary, as far as a site knows. */
+export interface Announcement {
+  readonly primary: KnownPrimary | undefined;
+  /** It is the site that says so. */
+  readonly isSelf: boolean;
+}
+
+/** The copied records at one position. */
+export interface Copy {
+  readonly timelineId: string;
+  readonly wal: number;
+  readonly pages: AsyncIterable<readonly StateRecord[]>;
+}
+
+/** The calls between sites. Each rejects with a ReplicationError, or with the reason of its signal. */
+export interface SiteCalls {
+  activate(request: ActivateRequest, signal: AbortSignal): Promise<KnownPrimary>;
+  pull(request: PullRequest, signal: AbortSignal): Promise<PullReply>;
+  /** The primary holds its state open until the signal is aborted. */
+  snapshot(request: SecondaryInfo, signal: AbortSignal): Promise<Copy>;
+  /** @param request the timeline of the values that the keys have to open */
+  keys(request: { readonly timelineId: string }, signal: AbortSignal): Promise<SharedKeys>;
+  /** Trades the hashes of a checkpoint. */
+  checksum(request: { readonly wal: number; readonly hash: string }, signal: AbortSignal): Promise<{ hash: string }>;
+  announce(request: Announcement, signal: AbortSignal): Promise<Announcement>;
+}

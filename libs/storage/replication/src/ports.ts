@@ -1,0 +1,96 @@
+import type { CommittedLog, StateRecord, StateSnapshot } from '@coffer/cluster';
+import type { Clock, Log, Random } from '@coffer/kernel';
+import type { WriteOp } from '@coffer/storage';
+import type { Capacity, SharedKeys, SiteCalls } from './messages.ts';
+import type {
+  Addresses,
+  DisabledRecord,
+  Identity,
+  LostWrites,
+  Peer,
+  Position,
+  Records,
+  ReplicationSet,
+  SiteRecord,
+} from './records.ts';
+
+/** What one batch changes. `null` deletes a record. */
+export interface Change {
+  readonly site?: SiteRecord | DisabledRecord;
+  readonly set?: ReplicationSet | null;
+  readonly position?: Position | null;
+  /** Ciphertext of the primary. */
+  readonly ops?: readonly WriteOp[];
+  /** The site must rotate its encryption key before it writes: another one has used the newest, and may go on. */
+  readonly rotatesKey?: true;
+  /** Releases that do not know replication must stay out of the cluster from now on. */
+  readonly raisesFormat?: true;
+}
+
+/** The site's own records in a state that replaces the present one. */
+export interface InstalledRecords {
+  readonly site: SiteRecord;
+  readonly position: Position;
+  readonly lostWrites: LostWrites | undefined;
+}
+
+/** A downloaded snapshot. */
+export interface StagedCopy {
+  /**
+   * Puts it in place of the state on all nodes, in one step, and keeps the site's seal.
+   *
+   * @param records called once no other write can come before the switch
+   */
+  install(keys: SharedKeys, records: () => InstalledRecords, signal: AbortSignal): Promise<void>;
+  discard(): Promise<void>;
+}
+
+/** A site's storage, on its Raft leader and for one term. Writes reject with a StorageError once that is over. */
+export interface SiteStore {
+  readonly clusterId: string;
+  readonly nodeId: string;
+  /** The Raft term. */
+  readonly epoch: number;
+  readonly log: Pick<CommittedLog, 'read' | 'bytesAfter'>;
+  records(): Records;
+  appliedIndex(): number;
+  /** @returns what ends it */
+  onApplied(listener: () => void): () => void;
+  /** Commits one batch, behind all that were written before. @returns its Raft index */
+  commit(change: Change): Promise<number>;
+  /** Whether a primary's services may write. They may not until this says so. Takes effect at once. */
+  allowWrites(isAllowed: boolean): void;
+  snapshot(): Promise<Pick<StateSnapshot, 'index' | 'pages' | 'close'>>;
+  stage(pages: AsyncIterable<readonly StateRecord[]>): Promise<StagedCopy>;
+  /** Saves the state as a snapshot file. @returns its path */
+  backUp(): Promise<string>;
+  /** Changes whenever there is a new key. */
+  keyVersion(): string;
+  exportKeys(): Promise<SharedKeys>;
+  /** @returns false, and stores nothing, if this site has keys that these lack */
+  importKeys(keys: SharedKeys): Promise<boolean>;
+  /** What this site's nodes can store. */
+  capacity(): Capacity;
+  /** The data format of the state. */
+  format(): number;
+  /** Those of all nodes. */
+  addresses(): Addresses;
+  /** The path of the mount that a storage key belongs to, and the lease that it is the record of, if any. */
+  describe(key: string): Promise<{ readonly mount: string; readonly leaseId?: string }>;
+}
+
+/** Calls to one other site. */
+export interface SiteLink extends SiteCalls {
+  close(): void;
+}
+
+/** All that a site does to the world goes through these, so that a simulation can stand in for them. */
+export interface SiteDeps {
+  readonly store: SiteStore;
+  /** @param peer asked before each call, since its addresses change */
+  readonly connect: (self: Pick<SiteRecord, 'identity' | 'serverName'>, peer: () => Peer) => SiteLink;
+  readonly newIdentity: () => Promise<Identity>;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Log;
+}

@@ -1,0 +1,18 @@
+/**
+ * `rejected`: the request cannot be granted, by this site or the other. `unreachable`: no active node of the other site
+ * answered.
+ */
+export type ReplicationErrorCode = 'rejected' | 'unreachable';
+
+/** An expected failure. The message is for operators, and carries no data. */
+export class ReplicationError extends Error {
+  override readonly name = 'ReplicationError';
+  readonly code: ReplicationErrorCode;
+
+  constructor(code: ReplicationErrorCode, message: string, options?: ErrorOptions) {
+    super(message, options);
+    this.code = code;
+  }
+}
+
+export const rejected = (message: string): ReplicationError => new ReplicationError('rejected', message);

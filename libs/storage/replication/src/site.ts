@@ -1,0 +1,460 @@
+import { AssertionFailure, SerialQueue, assert } from '@coffer/kernel';
+import type { CancelTimer } from '@coffer/kernel';
+import type { Invitation } from './activation-token.ts';
+import { announceTo, otherSites, ownAnnouncement } from './announcer.ts';
+import { activated, dismissed, invited } from './enrollment.ts';
+import { currentTimeline, outranks } from './history.ts';
+import type { Announcement, SiteCalls } from './messages.ts';
+import type { SiteDeps } from './ports.ts';
+import { enabledSite } from './records.ts';
+import type { KnownPrimary, Peer, Position, ReplicationConfig, SiteRecord } from './records.ts';
+import { Replica } from './replica.ts';
+import { ReplicationError, rejected } from './replication-error.ts';
+import { Shipper, requireCapacity } from './shipper.ts';
+import { asPrimary, asSecondary, ownAddresses, siteContext } from './site-context.ts';
+import type { SiteContext } from './site-context.ts';
+import { elected, founded, promoted, redirected, steppedDown } from './transitions.ts';
+import type { Membership, Moment } from './transitions.ts';
+
+/** How often a primary calls the sites that do not pull from it, and how long a site waits for one, in milliseconds. */
+const ANNOUNCE_MS = 2000;
+/** How long a primary that was down, and cannot reach a secondary, holds back its background work. */
+const PAUSE_MS = 15 * 60_000;
+const NAME_LENGTH = 32;
+
+/** Where a secondary is to find its primary: see `Site.updatePrimary`. */
+export type PrimaryUpdate =
+  | { readonly kind: 'token'; readonly invitation: Invitation }
+  | { readonly kind: 'addresses'; readonly clusterAddresses: readonly string[] }
+  | { readonly kind: 'known' | 'forget' };
+
+/** What a promotion began with. */
+export interface Promotion extends Position {
+  readonly generation: number;
+}
+
+/**
+ * One site of a replication set, on its Raft leader and for one term. It keeps nothing that the next leader needs:
+ * each change of role is one batch. Operations reject with a ReplicationError, or as the store does.
+ */
+export class Site {
+  readonly context: SiteContext;
+  readonly #stopping = new AbortController();
+  readonly #operations = new SerialQueue();
+  /** Sites that have agreed, since this node leads, that this one is the primary. */
+  readonly #agreed = new Set<string>();
+  readonly #announcing = new Set<string>();
+  #stopWatching: (() => void) | undefined;
+  #stopAnnouncing: CancelTimer | undefined;
+  shipper: Shipper;
+  replica: Replica | undefined;
+
+  constructor(deps: SiteDeps) {
+    this.context = siteContext(deps, this.#stopping.signal);
+    this.shipper = new Shipper(this.context);
+  }
+
+  /** @param wasDown the cluster has had no leader for a while, so another site may have been promoted */
+  start(wasDown: boolean): Promise<void> {
+    return this.#operation(async () => {
+      const { store, update, clock, log } = this.context;
+      if (this.#record()?.mode !== 'primary') return;
+      const answers = wasDown ? await Promise.all(otherSites(this.context).map((peer) => this.#ask(peer))) : [];
+      for (const answer of answers) await this.#heed(answer?.primary);
+      if (this.#record()?.mode !== 'primary') return;
+      await update((records) => {
+        const { site, set } = asPrimary(records);
+        if (site.epoch === store.epoch) return undefined;
+        const pauses = wasDown && !this.#isAgreed(site);
+        if (pauses) log.warn('a DR secondary does not answer: background work waits for it, for up to 15 minutes');
+        const pausedUntilMs = pauses ? clock.nowMs() + PAUSE_MS : site.pausedUntilMs;
+        return elected({ ...site, pausedUntilMs }, set, this.#moment(site.advertised));
+      });
+      store.allowWrites(true);
+    });
+  }
+
+  /** Takes effect at once: what is under way fails. */
+  stop(): void {
+    this.#stopping.abort(new ReplicationError('unreachable', 'this node is no longer the active node'));
+    this.#stopWatching?.();
+    this.#stopAnnouncing?.();
+  }
+
+  /** The calls of the site, or the holder of the activation token, that has this certificate. */
+  callsOf(certificate: string): SiteCalls {
+    const id = (): string => {
+      const peer = otherSites(this.context).find((one) => one.certificate === certificate);
+      if (!peer) throw rejected('the other cluster does not know this site: it may have been revoked');
+      return peer.id;
+    };
+    return {
+      activate: (request) =>
+        this.#operation(async () => {
+          const { store, update, clock } = this.context;
+          if (this.#record()?.mode !== 'primary') throw rejected('the other cluster is not a DR primary');
+          requireCapacity(store, request);
+          await update((records) => activated(records, certificate, request, clock.nowMs()));
+          return this.#self();
+        }),
+      pull: async (request, signal) => this.shipper.pull(id(), request, signal),
+      snapshot: async (request, signal) => this.shipper.snapshot(id(), request, signal),
+      keys: async (request) => {
+        id();
+        return this.shipper.keys(request);
+      },
+      checksum: async (request) => this.shipper.checksum(id(), request),
+      announce: async ({ primary }) => {
+        id();
+        if (primary && this.#isNews(primary)) await this.#operation(() => this.#heed(primary));
+        return ownAnnouncement(this.context);
+      },
+    };
+  }
+
+  // ---- on a primary
+
+  enablePrimary(advertised: string | undefined): Promise<void> {
+    return this.#operation(async () => {
+      const { store, update, random, newIdentity } = this.context;
+      const before = store.records().site;
+      if (before?.mode === 'secondary') throw rejected('this cluster is a DR secondary: promote or disable it first');
+      if (before?.mode === 'primary') {
+        if (advertised !== undefined) await update((records) => ({ site: { ...asPrimary(records).site, advertised } }));
+        return;
+      }
+      const disabled = before?.mode === 'disabled' ? before : undefined;
+      if (disabled?.isDrill) throw rejected('this cluster is in a drill: call sys/replication/dr/resume first');
+      const site: Membership = {
+        clusterId: store.clusterId,
+        id: `site-${random.uuid().slice(0, 8)}`,
+        setId: random.uuid(),
+        serverName: `${random.base62(NAME_LENGTH).toLowerCase()}.dr.coffer.internal`,
+        identity: await newIdentity(),
+        advertised,
+      };
+      store.allowWrites(true);
+      await update(() => founded(site, disabled?.ownerId ?? store.clusterId, this.#moment(advertised)));
+    });
+  }
+
+  /** @param encode makes the token; if it throws, nothing is stored */
+  invite(id: string, expiresMs: number, encode: (invitation: Invitation) => string): Promise<string> {
+    return this.#operation(async () => {
+      const { store, update, clock, newIdentity } = this.context;
+      const { setId, serverName } = asPrimary(store.records()).site;
+      const identity = await newIdentity();
+      const token = encode({ setId, serverName, id, primary: this.#self(), identity });
+      await update((records) => invited(records, { id, certificate: identity.certificate, expiresMs }, clock.nowMs()));
+      return token;
+    });
+  }
+
+  revoke(id: string): Promise<void> {
+    return this.#operation(() => this.context.update((records) => dismissed(records, id)));
+  }
+
+  configure(change: Partial<ReplicationConfig>): Promise<void> {
+    return this.#operation(() =>
+      this.context.update((records) => {
+        const { set } = asPrimary(records);
+        return { set: { ...set, config: { ...set.config, ...change } } };
+      }),
+    );
+  }
+
+  /** Stops all writes, and waits for the secondaries. @returns those that have the last write */
+  async demote(withinMs: number): Promise<readonly string[]> {
+    await this.#operation(async () => {
+      if (this.#record()?.formerPrimary !== 'demoted') await this.#stepDown(undefined);
+    });
+    const { acknowledgements } = this.shipper;
+    return acknowledgements.handedOver(this.#record()?.followers.length ? withinMs : 0);
+  }
+
+  disablePrimary(): Promise<void> {
+    return this.#operation(() =>
+      this.context.update((records) => {
+        if (!enabledSite(records)) return undefined;
+        const { site, set } = asPrimary(records);
+        return { site: { clusterId: site.clusterId, mode: 'disabled', ownerId: set.ownerId }, set: null };
+      }),
+    );
+  }
+
+  /** Lets background work begin, after a drill or without the word of a secondary. */
+  resume(): Promise<void> {
+    return this.context.update(({ site }) => {
+      if (site?.mode === 'disabled') return site.isDrill ? { site: { ...site, isDrill: undefined } } : undefined;
+      return site?.pausedUntilMs === undefined ? undefined : { site: { ...site, pausedUntilMs: undefined } };
+    });
+  }
+
+  // ---- on a secondary
+
+  enableSecondary(invitation: Invitation, advertised: string | undefined): Promise<void> {
+    return this.#operation(async () => {
+      const mode = this.#record()?.mode;
+      if (mode) throw rejected(`this cluster is already a DR ${mode}`);
+      const site = await this.#activate(invitation, advertised);
+      await this.context.update(() => ({ site, set: null, position: null, raisesFormat: true }));
+    });
+  }
+
+  /** A former primary, and a site that gets a token, gives up writes that the primary lacks: see `bootstrap`. */
+  updatePrimary(change: PrimaryUpdate): Promise<void> {
+    return this.#changeSecondary(async (before) => {
+      if (change.kind === 'forget') return { isDetached: true };
+      if (change.kind === 'token') {
+        if (change.invitation.setId !== before.setId)
+          throw rejected('token: it is of another replication set. To join that, disable this secondary first');
+        const { id, identity, primary } = await this.#activate(change.invitation, before.advertised);
+        return { id, identity, primary, primaryAddresses: undefined, isDetached: false, resync: 'if-diverged' };
+      }
+      const primary = change.kind === 'addresses' ? await this.#primaryAt(change.clusterAddresses) : before.primary;
+      if (!primary) throw rejected('no primary is known: give token or update_primary_addrs');
+      const primaryAddresses = change.kind === 'addresses' ? change.clusterAddresses : before.primaryAddresses;
+      const resync = before.formerPrimary ? 'if-diverged' : before.resync;
+      return { primary, primaryAddresses, isDetached: false, resync };
+    });
+  }
+
+  /** Replaces the copy with a new snapshot, even if it has diverged. */
+  resync(): Promise<void> {
+    return this.#changeSecondary(({ primary }) => {
+      if (!primary) throw rejected('no primary is known: call update-primary first');
+      return { resync: 'now', isDetached: false };
+    });
+  }
+
+  promote(force: boolean, advertised: string | undefined): Promise<Promotion> {
+    return this.#operation(async () => {
+      const { store, update, log } = this.context;
+      const before = asSecondary(store.records());
+      if (!store.records().position) throw rejected('this secondary has no copy yet: wait for its first snapshot');
+      if (!force) await this.#refuseUnsafePromotion(before);
+      await this.#stopReplica();
+      const { position } = store.records();
+      assert(position !== undefined, 'a secondary keeps its copy');
+      await update((records) => {
+        const site = { ...asSecondary(records), advertised: advertised ?? before.advertised };
+        assert(records.set !== undefined, 'a copy holds the replication set');
+        return promoted(site, records.set, position, this.#moment(site.advertised));
+      });
+      this.shipper = new Shipper(this.context);
+      store.allowWrites(true);
+      const { generation } = this.#self().rank;
+      log.warn('this cluster was promoted to DR primary', {
+        generation,
+        wal: position.wal,
+        lossless: position.isFinal,
+      });
+      return { ...position, generation };
+    });
+  }
+
+  /** Leaves the set. With a copy, that begins a drill. */
+  disableSecondary(): Promise<void> {
+    return this.#operation(async () => {
+      if (!this.#record()) return;
+      asSecondary(this.context.store.records());
+      await this.#stopReplica();
+      await this.context.update((records) => {
+        const { clusterId, wasDrill } = asSecondary(records);
+        const isDrill = records.position !== undefined || wasDrill;
+        return { site: { clusterId, mode: 'disabled', isDrill }, set: null, position: null, rotatesKey: true };
+      });
+    });
+  }
+
+  async #refuseUnsafePromotion({ isCorrupted, formerPrimary }: SiteRecord): Promise<void> {
+    if (isCorrupted) throw rejected('the copy differs from the primary: reindex it, or promote it with force=true');
+    if (formerPrimary === 'fenced')
+      throw rejected('another site has replaced this one: call update-primary, or promote it with force=true');
+    const isFinal = this.context.store.records().position?.isFinal === true;
+    // After a handover only the sites that took part are asked: one that is down must not prolong the pause of writes.
+    const peers = otherSites(this.context).slice(0, isFinal && !formerPrimary ? 1 : undefined);
+    const answers = await Promise.all(peers.map((peer) => announceTo(this.context, peer, ANNOUNCE_MS)));
+    const leading = answers.find((answer) => answer?.isSelf)?.primary;
+    if (leading) throw rejected(`the site "${leading.id}" is still the primary: demote it first, or use force=true`);
+  }
+
+  async #changeSecondary(
+    change: (before: SiteRecord) => Partial<SiteRecord> | Promise<Partial<SiteRecord>>,
+  ): Promise<void> {
+    await this.#operation(async () => {
+      const changed = await change(asSecondary(this.context.store.records()));
+      await this.#stopReplica();
+      await this.context.update((records) => ({ site: { ...asSecondary(records), ...changed } }));
+    });
+  }
+
+  async #activate(invitation: Invitation, advertised: string | undefined): Promise<SiteRecord> {
+    const { store, clock, connect, newIdentity, signal } = this.context;
+    const { setId, serverName, id } = invitation;
+    const { clusterId } = store;
+    const identity = await newIdentity();
+    const link = connect(invitation, () => invitation.primary);
+    try {
+      const info = { ...store.capacity(), ...ownAddresses(this.context, advertised), nowMs: clock.nowMs() };
+      const primary = await link.activate({ ...info, clusterId, certificate: identity.certificate }, signal);
+      const before = store.records().site;
+      const wasDrill = before?.mode === 'disabled' && before.isDrill;
+      return {
+        clusterId,
+        mode: 'secondary',
+        id,
+        setId,
+        serverName,
+        identity,
+        advertised,
+        followers: [],
+        primary,
+        wasDrill,
+      };
+    } finally {
+      link.close();
+    }
+  }
+
+  /** Finds out which of the known sites is at these addresses. */
+  async #primaryAt(clusterAddresses: readonly string[]): Promise<KnownPrimary> {
+    const peers = otherSites(this.context).map((peer) => ({ ...peer, clusterAddresses }));
+    const answers = await Promise.all(peers.map((peer) => announceTo(this.context, peer, 2 * ANNOUNCE_MS)));
+    const primary = answers.find((answer) => answer?.isSelf)?.primary;
+    if (!primary) throw rejected('update_primary_addrs: no primary of this replication set answers there');
+    return { ...primary, clusterAddresses };
+  }
+
+  // ---- fencing
+
+  async #ask(peer: Peer): Promise<Announcement | undefined> {
+    const answer = await announceTo(this.context, peer, ANNOUNCE_MS);
+    if (answer && !(answer.primary && this.#isNews(answer.primary))) this.#agreed.add(peer.id);
+    return answer;
+  }
+
+  #isAgreed({ followers }: SiteRecord): boolean {
+    return followers.every(({ id }) => this.#agreed.has(id) || this.shipper.acknowledgements.isConnected(id));
+  }
+
+  #isNews(primary: KnownPrimary): boolean {
+    const site = this.#record();
+    const { set } = this.context.store.records();
+    if (site?.mode === 'primary' && set) return outranks(primary.rank, currentTimeline(set.history));
+    return site !== undefined && redirected(site, set, primary) !== undefined;
+  }
+
+  /** A primary that is outranked stops; a secondary follows the primary of the highest rank. */
+  async #heed(primary: KnownPrimary | undefined): Promise<void> {
+    if (!primary || !this.#isNews(primary)) return;
+    if (this.#record()?.mode === 'primary') return this.#stepDown(primary);
+    await this.#stopReplica();
+    await this.context.update((records) => redirected(asSecondary(records), records.set, primary));
+    this.context.log.info('another site has become the DR primary', { site: primary.id });
+  }
+
+  async #stepDown(successor: KnownPrimary | undefined): Promise<void> {
+    const { store, update, clock, log } = this.context;
+    asPrimary(store.records());
+    store.allowWrites(false);
+    try {
+      await update(async (records) => {
+        const { site, set } = asPrimary(records);
+        // Batches take effect in order: all that were under way lie before this empty one.
+        const index = await store.commit({});
+        return steppedDown(site, set, { index, nowMs: clock.nowMs() }, successor);
+      });
+    } catch (error) {
+      // A leader that knows of a successor writes no more, even if it could not store that.
+      if (!successor && !this.context.signal.aborted) store.allowWrites(true);
+      throw error;
+    }
+    if (successor) log.error('another site was promoted: this cluster is fenced', { site: successor.id });
+    else log.warn('this cluster was demoted to DR secondary');
+  }
+
+  #announce(): void {
+    const { clock } = this.context;
+    const site = this.#record();
+    if (site?.mode !== 'primary') return;
+    const { pausedUntilMs } = site;
+    // More than the whole pause: the clock was ahead when it began.
+    const leftMs = (pausedUntilMs ?? NaN) - clock.nowMs();
+    if (pausedUntilMs !== undefined && (leftMs <= 0 || leftMs > PAUSE_MS || this.#isAgreed(site)))
+      this.#inBackground(this.resume());
+    for (const peer of otherSites(this.context)) {
+      if (this.#announcing.has(peer.id) || this.shipper.acknowledgements.isConnected(peer.id)) continue;
+      this.#announcing.add(peer.id);
+      const heard = this.#ask(peer).then(async (answer) => {
+        if (answer?.primary && this.#isNews(answer.primary)) await this.#operation(() => this.#heed(answer.primary));
+      });
+      this.#inBackground(heard.finally(() => this.#announcing.delete(peer.id)));
+    }
+  }
+
+  // ---- running
+
+  #inBackground(work: Promise<void>): void {
+    void work.catch((error: unknown) => {
+      if (error instanceof AssertionFailure) throw error;
+      if (!this.context.signal.aborted) this.context.log.warn('a replication task failed; retrying', { error });
+    });
+  }
+
+  /** Runs one operation at a time. After each, what runs in the background fits the records again. */
+  #operation<T>(work: () => Promise<T>): Promise<T> {
+    return this.#operations.take(async () => {
+      this.context.signal.throwIfAborted();
+      try {
+        return await work();
+      } finally {
+        if (!this.context.signal.aborted) this.#reconcile();
+      }
+    });
+  }
+
+  #reconcile(): void {
+    const { store, clock } = this.context;
+    const site = this.#record();
+    if (site) this.#stopWatching ??= store.onApplied(() => this.shipper.wake());
+    if (site?.mode === 'primary' && !this.#stopAnnouncing) {
+      this.#stopAnnouncing = clock.every(ANNOUNCE_MS, () => this.#announce());
+      this.#announce();
+    } else if (site?.mode !== 'primary') {
+      this.#stopAnnouncing?.();
+      this.#stopAnnouncing = undefined;
+      this.#agreed.clear();
+    }
+    const waitsForOperator = site?.isDetached === true || (site?.formerPrimary === 'fenced' && !site.resync);
+    if (site?.mode === 'secondary' && site.primary && !waitsForOperator)
+      this.replica ??= new Replica(this.context, site.primary);
+  }
+
+  async #stopReplica(): Promise<void> {
+    await this.replica?.stop();
+    this.replica = undefined;
+  }
+
+  #record(): SiteRecord | undefined {
+    return enabledSite(this.context.store.records());
+  }
+
+  #self(): KnownPrimary {
+    const { primary, isSelf } = ownAnnouncement(this.context);
+    assert(isSelf && primary !== undefined, 'this site is the primary');
+    return primary;
+  }
+
+  #moment(advertised: string | undefined): Moment {
+    const { store, random, clock } = this.context;
+    const addresses = ownAddresses(this.context, advertised);
+    return {
+      timelineId: random.uuid(),
+      index: store.appliedIndex(),
+      epoch: store.epoch,
+      nowMs: clock.nowMs(),
+      addresses,
+    };
+  }
+}
