@@ -5,7 +5,7 @@ export interface ExternalEffects {
    * elsewhere. `unverified`: another site may have been promoted while this one was down.
    */
   pause(): 'drill' | 'unverified' | undefined;
-  /** Before an intent is recorded. @throws RequestError in a drill, and in strict mode while no secondary is connected */
+  /** Before an intent. @throws RequestError in a drill, and in strict mode while no secondary is connected */
   admit(): void;
   /** Waits until a secondary has all that was written so far. @throws RequestError in strict mode, if none confirms */
   confirm(): Promise<void>;

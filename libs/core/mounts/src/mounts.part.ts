@@ -77,6 +77,7 @@ function systemView(
       if (table === 'secret' && effects?.pause() === 'drill') return badRequest(DRILL);
       return heldFor !== undefined && table === 'secret' ? heldError(entry(), 'connect to other servers') : undefined;
     },
+    replicated: async () => effects?.confirm(),
     tenant: () => tenantOf(entry().namespace),
     openedAddresses: async () => {
       if (entry().namespace.id === ROOT_NAMESPACE.id) return ALL_ADDRESSES;

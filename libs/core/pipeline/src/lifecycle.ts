@@ -67,7 +67,7 @@ async function admit(received: Run, context: StageContext): Promise<Outcome | Fo
     // 6 state
     const behind = await awaitState(run, context);
     if (behind) return behind;
-    if (context.node.replicationGate?.()?.isSecondary) restrictSecondary(run);
+    restrictSecondary(run, context);
     // 7 recall
     const former = await recall(run, context);
     if (former) return former;

@@ -22,7 +22,7 @@ import type {
   TokenAuth,
 } from '@coffer/sdk';
 import type { AssumedLead } from './assumed-lead.ts';
-import type { CoreServices } from './node-status.ts';
+import type { CoreServices, ReplicationGate } from './node-status.ts';
 import type { WorkDone } from './work-done.ts';
 
 /*
@@ -72,6 +72,8 @@ export interface UnsealedRun extends LocatedRun {
   assumedLead?: AssumedLead | undefined;
   /** The idempotency record of a request that can be sent again. */
   receipt?: Receipt | undefined;
+  /** Set once a replication secondary has found the path to be one of its own. */
+  onSecondary?: ReplicationGate | undefined;
   /** See `AuditEvent.notes`. */
   auditNotes?: unknown[];
 }

@@ -50,6 +50,13 @@ export interface SystemView {
   readonly identityToken?: (audience: string, ttlSeconds: number) => Promise<string>;
   /** Why the mount may not connect to other servers at present, if so. `connectOutside` enforces it. */
   readonly connectionRefusal?: () => Error | undefined;
+  /**
+   * Waits until a disaster recovery secondary has all that was committed so far. Call it between storing a credential
+   * and making the former one useless.
+   *
+   * @throws RequestError in strict mode, if no secondary confirms
+   */
+  readonly replicated?: () => Promise<void>;
   /** The top-level namespace of the mount, '' for the root: shared limits count its mounts together. */
   readonly tenant?: () => string;
   /** Blocks within which the mount may allow private addresses: all, in the root namespace. See `openedOf`. */

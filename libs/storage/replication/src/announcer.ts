@@ -7,14 +7,19 @@ import { ReplicationError } from './replication-error.ts';
 import { ownAddresses } from './site-context.ts';
 import type { SiteContext } from './site-context.ts';
 
-/** Who is the primary, as far as this site knows. */
+/** The primary, as far as this site knows. */
 export function ownAnnouncement(context: SiteContext): Announcement {
   const records = context.store.records();
   const site = enabledSite(records);
-  if (site?.mode !== 'primary' || !records.set) return { primary: site?.primary, isSelf: false };
+  // A demoted site that has no successor yet still has the newest history.
+  const isLast = site?.mode === 'primary' || (site?.formerPrimary === 'demoted' && !site.primary);
+  if (!isLast || !records.set) return { primary: site?.primary, isSelf: false };
   const rank = rankOf(currentTimeline(records.set.history));
   const addresses = ownAddresses(context, site.advertised);
-  return { primary: { id: site.id, certificate: site.identity.certificate, ...addresses, rank }, isSelf: true };
+  return {
+    primary: { id: site.id, certificate: site.identity.certificate, ...addresses, rank },
+    isSelf: site.mode === 'primary',
+  };
 }
 
 /** The other sites of the set. */

@@ -49,7 +49,7 @@ export async function bootstrap(
     download.abort(new Error('the download has ended'));
   }
   try {
-    const keys = await primary.keys({ timelineId: copy.timelineId }, signal);
+    const keys = await primary.keys({ timelineId: copy.timelineId, wal: copy.wal }, signal);
     const snapshotPath = survey || !store.records().position ? await store.backUp() : undefined;
     if (snapshotPath) log.warn('saved the state of this cluster before replacing it', { path: snapshotPath });
     const records = (): InstalledRecords => ({

@@ -44,6 +44,8 @@ export interface PullRequest extends SecondaryInfo {
 export interface Batches extends Addresses {
   readonly kind: 'batches';
   readonly ops: readonly WriteOp[];
+  /** The primary's newest. */
+  readonly timelineId: string;
   /** The position after them. */
   readonly wal: number;
   /** The primary had nothing more. */
@@ -71,10 +73,10 @@ export interface SharedKeys {
   readonly wrapKeys: string;
 }
 
-/** Who is the primary, as far as a site knows. */
+/** The primary, as far as a site knows. */
 export interface Announcement {
   readonly primary: KnownPrimary | undefined;
-  /** It is the site that says so. */
+  /** It is the site that says so, and takes writes. */
   readonly isSelf: boolean;
 }
 
@@ -91,8 +93,8 @@ export interface SiteCalls {
   pull(request: PullRequest, signal: AbortSignal): Promise<PullReply>;
   /** The primary holds its state open until the signal is aborted. */
   snapshot(request: SecondaryInfo, signal: AbortSignal): Promise<Copy>;
-  /** @param request the timeline of the values that the keys have to open */
-  keys(request: { readonly timelineId: string }, signal: AbortSignal): Promise<SharedKeys>;
+  /** @param request the position of the values that the keys have to open */
+  keys(request: Pick<Copy, 'timelineId' | 'wal'>, signal: AbortSignal): Promise<SharedKeys>;
   /** Trades the hashes of a checkpoint. */
   checksum(request: { readonly wal: number; readonly hash: string }, signal: AbortSignal): Promise<{ hash: string }>;
   announce(request: Announcement, signal: AbortSignal): Promise<Announcement>;

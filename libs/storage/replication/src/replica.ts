@@ -134,7 +134,7 @@ export class Replica {
     const heardMs = clock.monotonicMs();
     const roundTripMs = Math.max(0, heardMs - sentMs - reply.heldMs);
     const skewMs = reply.nowMs + roundTripMs / 2 - clock.nowMs();
-    if (!(await this.#apply(reply, set, position))) return this.#bootstrap();
+    if (!(await this.#apply(reply, position))) return this.#bootstrap();
     const currentMs = reply.isCurrent ? reply.nowMs : (this.contact?.currentMs ?? position.timeMs);
     this.contact = { heardMs, roundTripMs, skewMs, isCurrent: reply.isCurrent, currentMs };
     this.phase = 'streaming';
@@ -142,13 +142,13 @@ export class Replica {
   }
 
   /** Commits the batches and the new position as one entry. @returns false if the keys do not fit this copy */
-  async #apply(reply: Batches, set: ReplicationSet, before: Position): Promise<boolean> {
+  async #apply(reply: Batches, before: Position): Promise<boolean> {
     const { store, update } = this.#context;
     const { ops, wal, isFinal, isCurrent, nowMs } = reply;
     for (const { key } of ops) requireCopied(key);
     let { keyVersion } = before;
     if (reply.keyVersion !== keyVersion) {
-      const keys = await this.#link.keys({ timelineId: currentTimeline(set.history).id }, this.#signal);
+      const keys = await this.#link.keys({ timelineId: reply.timelineId, wal }, this.#signal);
       if (!(await store.importKeys(keys))) return false;
       keyVersion = keys.version;
     }

@@ -86,13 +86,13 @@ export class Shipper {
     requireCapacity(store, request);
     const diverged = this.#diverged(request);
     if (diverged) return diverged;
-    const { set, isFinal } = this.#requireSource();
+    const { set, head, isFinal } = this.#requireSource();
     const index = indexOf(set.history, request.wal);
     if (index === undefined) return { kind: 'gap' };
     const begunMs = clock.monotonicMs();
     const progress = this.acknowledgements.heard(id, request);
     progress.roundTripMs = request.roundTripMs;
-    this.acknowledgements.acknowledge(progress, request.wal, isFinal && request.isFinal);
+    this.acknowledgements.acknowledge(progress, request.wal, isFinal && request.isFinal && request.wal === head);
     await this.#storeProgress({ id, index, isStreaming: true }, request);
     if (!request.verifies && !this.#hasNews(request)) {
       await this.#applied.until(() => this.#hasNews(request), HEARTBEAT_MS, signal);
@@ -125,7 +125,7 @@ export class Shipper {
     const snapshot = request.verifies ? await store.snapshot() : undefined;
     let isCheckpoint = false;
     try {
-      const { site, head, offset, isFinal } = this.#requireSource();
+      const { site, set, head, offset, isFinal } = this.#requireSource();
       const end = Math.min(head - offset, Math.max(index, snapshot?.index ?? Infinity));
       const read = this.#read(index, end);
       if (!read) return { kind: 'gap' };
@@ -140,6 +140,7 @@ export class Shipper {
       return {
         kind: 'batches',
         ops: read.ops,
+        timelineId: currentTimeline(set.history).id,
         wal,
         isCurrent: wal === head,
         isFinal: isFinal && wal === head,
@@ -227,9 +228,9 @@ export class Shipper {
     return { timelineId, wal: Math.min(snapshot.index + offset, now.head), pages: copiedPages(snapshot.pages()) };
   }
 
-  keys({ timelineId }: { readonly timelineId: string }): Promise<SharedKeys> {
-    const isKnown = this.#requireSource().set.history.some(({ id }) => id === timelineId);
-    if (!isKnown) throw rejected('the history of the primary has changed');
+  keys({ timelineId, wal }: Pick<Copy, 'timelineId' | 'wal'>): Promise<SharedKeys> {
+    const { set, head } = this.#requireSource();
+    if (!passedThrough(set.history, head, timelineId, wal)) throw rejected('the history of the primary has changed');
     return this.#context.store.exportKeys();
   }
 

@@ -60,17 +60,17 @@ export class Site {
       const { store, update, clock, log } = this.context;
       if (this.#record()?.mode !== 'primary') return;
       const answers = wasDown ? await Promise.all(otherSites(this.context).map((peer) => this.#ask(peer))) : [];
-      for (const answer of answers) await this.#heed(answer?.primary);
-      if (this.#record()?.mode !== 'primary') return;
+      // Also before it is fenced: its log may have gone back, and its position must not pass for an earlier one.
       await update((records) => {
         const { site, set } = asPrimary(records);
         if (site.epoch === store.epoch) return undefined;
-        const pauses = wasDown && !this.#isAgreed(site);
+        const pauses = wasDown && answers.includes(undefined) && !this.#isAgreed(site);
         if (pauses) log.warn('a DR secondary does not answer: background work waits for it, for up to 15 minutes');
         const pausedUntilMs = pauses ? clock.nowMs() + PAUSE_MS : site.pausedUntilMs;
         return elected({ ...site, pausedUntilMs }, set, this.#moment(site.advertised));
       });
-      store.allowWrites(true);
+      for (const answer of answers) await this.#heed(answer?.primary);
+      store.allowWrites(this.#record()?.mode === 'primary');
     });
   }
 
@@ -277,6 +277,8 @@ export class Site {
     const answers = await Promise.all(peers.map((peer) => announceTo(this.context, peer, ANNOUNCE_MS)));
     const leading = answers.find((answer) => answer?.isSelf)?.primary;
     if (leading) throw rejected(`the site "${leading.id}" is still the primary: demote it first, or use force=true`);
+    const later = answers.find((answer) => answer?.primary && this.#isNews(answer.primary))?.primary;
+    if (later) throw rejected(`the site "${later.id}" has been promoted since: follow it first, or use force=true`);
   }
 
   async #changeSecondary(
@@ -340,9 +342,9 @@ export class Site {
 
   #isNews(primary: KnownPrimary): boolean {
     const site = this.#record();
-    const { set } = this.context.store.records();
-    if (site?.mode === 'primary' && set) return outranks(primary.rank, currentTimeline(set.history));
-    return site !== undefined && redirected(site, set, primary) !== undefined;
+    const records = this.context.store.records();
+    if (site?.mode === 'primary' && records.set) return outranks(primary.rank, currentTimeline(records.set.history));
+    return site !== undefined && redirected(site, records, primary) !== undefined;
   }
 
   /** A primary that is outranked stops; a secondary follows the primary of the highest rank. */
@@ -350,7 +352,7 @@ export class Site {
     if (!primary || !this.#isNews(primary)) return;
     if (this.#record()?.mode === 'primary') return this.#stepDown(primary);
     await this.#stopReplica();
-    await this.context.update((records) => redirected(asSecondary(records), records.set, primary));
+    await this.context.update((records) => redirected(asSecondary(records), records, primary));
     this.context.log.info('another site has become the DR primary', { site: primary.id });
   }
 

@@ -2,7 +2,7 @@
 import { currentTimeline, outranks, rankOf, withTimeline } from './history.ts';
 import type { Change } from './ports.ts';
 import { DEFAULT_CONFIG } from './records.ts';
-import type { Addresses, KnownPrimary, Position, ReplicationSet, SiteRecord } from './records.ts';
+import type { Addresses, KnownPrimary, Position, Records, ReplicationSet, SiteRecord } from './records.ts';
 
 /** The moment at which a timeline begins. */
 export interface Moment {
@@ -58,7 +58,7 @@ export function elected(site: SiteRecord, set: ReplicationSet, moment: Moment): 
   };
 }
 
-/** The set of a primary that restores a snapshot. It shares no timeline with the secondaries, so they keep their copy. */
+/** The set of a primary after a restore. It shares no timeline with the secondaries, so they keep their copy. */
 export function restored(
   set: ReplicationSet,
   { timelineId, index }: Pick<Moment, 'timelineId' | 'index'>,
@@ -115,14 +115,12 @@ export function promoted(site: SiteRecord, set: ReplicationSet, position: Positi
 }
 
 /** A secondary hears of a primary. @returns undefined unless that one outranks all that it knew */
-export function redirected(
-  site: SiteRecord,
-  set: ReplicationSet | undefined,
-  primary: KnownPrimary,
-): Change | undefined {
+export function redirected(site: SiteRecord, { set, position }: Records, primary: KnownPrimary): Change | undefined {
   const known = [site.primary?.rank, set && rankOf(currentTimeline(set.history))];
   if (primary.id === site.id || known.some((rank) => rank && !outranks(primary.rank, rank))) return undefined;
-  return { site: { ...site, primary, primaryAddresses: undefined } };
+  // More follows the position now.
+  const moved = position && { position: { ...position, isFinal: false } };
+  return { site: { ...site, primary, primaryAddresses: undefined }, ...moved };
 }
 
 /** A secondary's record once its copy is a state of its primary's history. */

@@ -229,8 +229,6 @@ export class MountIntents implements Intents {
     const type = mount.type.intentTypes?.find((candidate) => candidate.kind === kind);
     const settle = type?.undo ?? type?.resume;
     if (!settle) throw new Error(`the engine has no rollback handler of type ${kind}`);
-    // Finishing an intent is its effect, too.
-    if (!type?.undo) await this.#deps.effects?.confirm();
     const call = { hook: 'undo', limitMs: UNDO_MS_MAX, until };
     await callEngine(mount, this.#deps.clock, call, (signal) => settle(mount.engine, data, signal));
   }

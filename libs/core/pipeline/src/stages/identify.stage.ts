@@ -11,8 +11,7 @@ import { usesAreCountedElsewhere } from './use.stage.ts';
 
 /** As `identify`; what counts the uses of its token goes where writes are ordered. */
 export async function identifyCaller(run: CallerRun, { node }: StageContext): Promise<Forward | undefined> {
-  const gate = node.replicationGate?.();
-  await (gate?.isSecondary ? identifyOnSecondary(run, gate) : unlessOpened(run, identify));
+  await (run.onSecondary ? identifyOnSecondary(run, run.onSecondary) : unlessOpened(run, identify));
   if (run.token === undefined || run.token.numUses === 0 || node.ha().role === 'active') return undefined;
   if (run.declared?.runs === 'local') {
     run.isUseSettled = true;

@@ -4,6 +4,7 @@ import type { ReplicationGate, RequestEffect } from '../node-status.ts';
 import type { Outcome } from '../outcome.ts';
 import type { CallerRun, UnsealedRun } from '../run.ts';
 import { isRead, runsWhere } from '../runs-where.ts';
+import type { StageContext } from '../stage.ts';
 import { unlessOpened } from './opened-path.stage.ts';
 
 /** What a secondary serves below `sys/`, beside the paths of a sealed node: all of it is about the site itself. */
@@ -30,7 +31,9 @@ const REVOKES = /(?:^|\/)revoke[a-z-]*(?:\/|$)|secret-id(?:-accessor)?\/destroy$
  *
  * @throws RequestError `bad-request`
  */
-export function restrictSecondary(run: UnsealedRun): void {
+export function restrictSecondary(run: UnsealedRun, { node }: StageContext): void {
+  const gate = node.replicationGate?.();
+  if (!gate?.isSecondary) return;
   const { request } = run;
   const { path, operation, namespace } = request;
   const isServed = ON_SECONDARY.test(path) || (path === SNAPSHOT && isRead(operation));
@@ -38,6 +41,7 @@ export function restrictSecondary(run: UnsealedRun): void {
     throw badRequest('path disabled in replication DR secondary mode');
   if (request.wrapTtlSeconds !== undefined && !run.path?.neverWrapped)
     throw badRequest('a DR secondary cannot wrap responses');
+  run.onSecondary = gate;
   const { dr_operation_token: token, ...data } = request.data;
   if (typeof token === 'string' && token !== '') run.request = { ...request, data, token: new Secret(token) };
 }

@@ -23,6 +23,7 @@ export const removingFormerKey = defineTask('former-key', {
     const [id = '', username = ''] = name.split('/');
     // An operator may have configured it again meanwhile.
     if ((await clientConfig.get(aws.mount.view))?.accessKey === id) return;
+    await aws.mount.system.replicated?.();
     await deleteAccessKey(await aws.ownAccount(aws.mount.view), username, id, signal);
   },
 });

@@ -39,6 +39,7 @@ export const switchingSecret = defineTask('switch-secret', {
     // Fails, and is retried, until the new secret works.
     await application.read();
     if (!(await store({ clientSecret, secretKeyId: nextKeyId, rotation: { nextKeyId, formerKeyId } }))) return;
+    await mount.system.replicated?.();
     await application.removeSecrets(({ keyId }) => keyId === formerKeyId);
     await store({ rotation: undefined });
   },

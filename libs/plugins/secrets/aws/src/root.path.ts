@@ -124,6 +124,7 @@ function checkEndpoints({ iamEndpoint, stsEndpoint, stsFallbackEndpoints = [], s
 export const removingFormerKey = defineTask('former-key', {
   run: async (aws: Aws, name: string, { signal }) => {
     const [id = '', username = ''] = name.split('/');
+    await aws.mount.system.replicated?.();
     // An operator may have configured it again meanwhile.
     if ((await root.get(aws.mount.view))?.accessKey !== id) await deleteAccessKey(aws, username, id, signal);
   },

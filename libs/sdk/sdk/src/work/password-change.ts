@@ -100,6 +100,7 @@ export function definePasswordChange<E extends { readonly mount: MountContext },
     if (begun === undefined && !isWanted(former)) return;
     const password = begun ?? (await make(engine, former));
     if (begun === undefined) await edit(engine, name, (record) => ({ ...record, nextPassword: password }));
+    await engine.mount.system.replicated?.();
     // One that was begun before may have been taken then.
     const isDone = begun !== undefined && (await isSet(engine, former, { name, password, signal }));
     try {

@@ -1,0 +1,151 @@
+import { decodeActivationToken, encodeActivationToken } from '../activation-token.ts';
+import type { Invitation } from '../activation-token.ts';
+import { activated } from '../enrollment.ts';
+import { LOST_WRITES_KEY, enabledSite } from '../records.ts';
+import { copiedOf, decode } from './sim-cluster.fixture.ts';
+import type { SimCluster } from './sim-cluster.fixture.ts';
+import { SimWorld } from './sim-world.fixture.ts';
+
+let world: SimWorld;
+let [a, b, c] = [] as unknown as [SimCluster, SimCluster, SimCluster];
+
+beforeEach(async () => {
+  world = new SimWorld(1);
+  [a, b, c] = world.clusters;
+  await world.link([b]);
+  await world.clock.advance(3000);
+});
+afterEach(() => expect(world.violations).toEqual([]));
+
+const enable = (cluster: SimCluster, invitation: Invitation): Promise<void> =>
+  world.operate(cluster, (site) => site.enableSecondary(invitation, undefined));
+
+async function write(cluster: SimCluster, count: number): Promise<void> {
+  for (let at = 0; at < count; at++) await world.clock.finish(cluster.write({ [`kv/${String(at % 5)}`]: String(at) }));
+}
+
+describe('an activation', () => {
+  it.each([
+    [{ format: 3 }, /supports only formats up to 3/],
+    [{ entryBytesMax: 1000 }, /max_entry_size is 1000/],
+  ])('is rejected for a secondary with %j, which does not use the token up', async (less, text) => {
+    const [invitation, { capacity }] = [await world.invite(a, 'c'), c];
+    c.capacity = { ...capacity, ...less };
+    await expect(enable(c, invitation)).rejects.toThrow(text);
+    expect(c.records.site).toBeUndefined();
+    c.capacity = capacity;
+    await enable(c, invitation);
+  });
+
+  it('is rejected for a wrong clock, and for a token that another cluster has used', async () => {
+    const invitation = await world.invite(a, 'c');
+    const nowMs = world.clock.nowMs();
+    const request = { ...c.capacity, clusterAddresses: [], apiAddress: '', clusterId: 'd', certificate: 'd', nowMs };
+    const activate = (more: object): unknown =>
+      activated(a.records, invitation.identity.certificate, { ...request, ...more }, nowMs);
+    expect(() => activate({ nowMs: nowMs - 3_600_000 })).toThrow(/clocks of the two clusters differ by 3600 s/);
+    await enable(c, invitation);
+    expect(() => activate({})).toThrow(/has been used/);
+  });
+
+  it('gives the holder of a token no data', async () => {
+    const { identity } = await world.invite(a, 'c');
+    const calls = a.site?.callsOf(identity.certificate);
+    await expect(calls?.keys({ timelineId: '', wal: 0 }, new AbortController().signal)).rejects.toThrow(
+      /does not know this site/,
+    );
+  });
+
+  it.each(['', 'a.b.c', 'a.bnVsbA.', `a.${btoa('{"type":"coffer-dr-activation","invitation":{"id":1}}')}.`])(
+    'takes no token %j',
+    (token) => expect(() => decodeActivationToken(token, undefined)).toThrow(/^token: expected an activation token/),
+  );
+
+  it('has its token read back as it was written', async () => {
+    const invitation = await world.invite(a, 'c');
+    expect(decodeActivationToken(encodeActivationToken(invitation, 0), undefined)).toEqual(invitation);
+  });
+});
+
+describe('a secondary', () => {
+  it('keeps its copy and says why while its disk is too full for a snapshot', async () => {
+    const before = copiedOf(b.state);
+    b.isDiskFull = true;
+    world.isolated.add(b);
+    await world.clock.advance(2000);
+    await write(a, 100);
+    world.isolated.clear();
+    await world.clock.advance(3000);
+    expect([b.site?.replica?.error, copiedOf(b.state)]).toEqual(['the disk is full', before]);
+    b.isDiskFull = false;
+    await world.clock.advance(10_000);
+    expect(copiedOf(b.state)).toBe(copiedOf(a.state));
+  });
+
+  it('keeps its copy when the disks of the primary go back, however much that writes afterwards', async () => {
+    const rollBack = a.image();
+    await write(a, 5);
+    await world.clock.advance(1000);
+    const before = copiedOf(b.state);
+    world.isolated.add(b);
+    rollBack();
+    await world.clock.advance(5000);
+    await write(a, 100);
+    world.isolated.clear();
+    await world.clock.advance(5000);
+    expect([b.site?.replica?.phase, copiedOf(b.state)]).toEqual(['diverged', before]);
+  });
+
+  it('finds a damaged copy by its hash, is not promoted with it, and is mended by a snapshot', async () => {
+    await write(a, 5);
+    await world.clock.advance(1000);
+    b.state.delete('kv/1');
+    expect(await world.operate(b, async (site) => site.replica?.verify(10_000))).toMatchObject({ isEqual: false });
+    expect(a.site?.shipper.verifications.get('b')?.isEqual).toBe(false);
+    await expect(world.operate(b, (site) => site.promote(false, undefined))).rejects.toThrow(/the copy differs/);
+    await world.operate(b, (site) => site.resync());
+    await world.clock.advance(3000);
+    expect([b.site?.replica?.verification?.isEqual, copiedOf(b.state)]).toEqual([true, copiedOf(a.state)]);
+    // The simulation has seen the damage, too.
+    world.violations.length = 0;
+  });
+});
+
+describe('a primary that was down', () => {
+  const restart = (): Promise<void> => {
+    world.down.add(a);
+    return world.clock.finish(a.elect(true));
+  };
+
+  it('is fenced before it takes a write, and reports what was lost', async () => {
+    world.isolated.add(a);
+    await world.clock.advance(2000);
+    await write(a, 3);
+    world.down.add(a);
+    a.crash();
+    await world.operate(b, (site) => site.promote(false, undefined));
+    world.isolated.clear();
+    await restart();
+    expect([a.allowsWrites, enabledSite(a.records)?.formerPrimary]).toEqual([false, 'fenced']);
+    await world.operate(a, (site) => site.updatePrimary({ kind: 'known' }));
+    await world.clock.advance(3000);
+    expect(decode(a.state.get(LOST_WRITES_KEY))).toMatchObject({
+      isComplete: true,
+      mounts: [{ path: 'kv/', writes: 3 }],
+    });
+    expect(a.backups[0]?.has('kv/2')).toBe(true);
+  });
+
+  it.each([
+    ['its secondary answers', 5000, true],
+    ['15 minutes have passed', 15 * 60_000, false],
+  ])('holds background work back until %s', async (_, waitMs, heals) => {
+    world.isolated.add(b);
+    await restart();
+    await world.clock.advance(10_000);
+    expect([a.isWritable, enabledSite(a.records)?.pausedUntilMs]).toEqual([true, expect.any(Number)]);
+    if (heals) world.isolated.clear();
+    await world.clock.advance(waitMs);
+    expect(enabledSite(a.records)?.pausedUntilMs).toBeUndefined();
+  });
+});

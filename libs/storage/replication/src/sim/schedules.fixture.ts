@@ -1,0 +1,145 @@
+import { sleep } from '@coffer/kernel';
+import { enabledSite } from '../records.ts';
+import { copiedOf, decode } from './sim-cluster.fixture.ts';
+import type { SimCluster, State, Surroundings } from './sim-cluster.fixture.ts';
+import { SimWorld } from './sim-world.fixture.ts';
+
+const STEPS = 40;
+
+/** One run of random faults, operations and writes. */
+class Schedule {
+  readonly world: SimWorld;
+  /** Whether operators promote without a handover, restore, and put disks back. */
+  readonly #hasDisasters: boolean;
+  /** Keys that are written once. */
+  readonly #acknowledged: string[] = [];
+  #count = 0;
+  #isWriting = true;
+  #backup: { readonly cluster: SimCluster; readonly state: State; readonly rollBack: () => void } | undefined;
+
+  constructor(world: SimWorld, hasDisasters: boolean) {
+    this.world = world;
+    this.#hasDisasters = hasDisasters;
+  }
+
+  #any(): SimCluster {
+    return this.world.clusters[this.world.random.below(3)] as SimCluster;
+  }
+
+  #primaries(): readonly SimCluster[] {
+    return this.world.clusters.filter(({ records }) => records.site?.mode === 'primary');
+  }
+
+  /** The site that was promoted last, whatever its role is now. */
+  #lastPrimary(): SimCluster {
+    const generationOf = ({ name, records }: SimCluster): number => {
+      const id = records.set?.sites.find(({ clusterId }) => clusterId === name)?.id;
+      return records.set?.history.findLast(({ siteId }) => siteId === id)?.generation ?? 0;
+    };
+    return this.world.clusters.reduce((last, cluster) => (generationOf(cluster) > generationOf(last) ? cluster : last));
+  }
+
+  async #write(): Promise<void> {
+    const { world } = this;
+    while (this.#isWriting) {
+      await sleep(world.clock, world.random.below(150));
+      const writable = world.clusters.filter(({ isWritable }) => isWritable);
+      if (!this.#hasDisasters && writable.length > 1) world.violations.push('two sites take writes');
+      for (const cluster of writable) {
+        if (!cluster.isWritable) continue;
+        const [key, { site }] = [`once/${String(this.#count++)}`, cluster];
+        const hot = { [`hot/${String(world.random.below(3))}`]: world.random.below(4) === 0 ? null : key };
+        const isOnce = world.random.below(4) === 0;
+        const index = await world.attempt(cluster.write(isOnce ? { ...hot, [key]: key } : hot));
+        if (index === undefined || !isOnce) continue;
+        this.#acknowledged.push(key);
+        void site?.shipper.acknowledgements.confirm(index, 500).then((isConfirmed) => {
+          if (!isConfirmed) return;
+          const isElsewhere = world.clusters.some((other) => other !== cluster && other.state.has(key));
+          if (!isElsewhere) world.violations.push('a confirmed write is on no other site');
+        });
+      }
+    }
+  }
+
+  /** As an operator would: promotes only a site that has the last write. */
+  async #switchOver(): Promise<void> {
+    const { world } = this;
+    const from = this.#lastPrimary();
+    const ids = await world.attempt(from.site?.demote(3000));
+    const to = world.clusters.find(({ records }) => ids?.includes(enabledSite(records)?.id ?? ''));
+    if (this.#primaries().length === 0) await world.attempt(to?.site?.promote(false, undefined));
+  }
+
+  #disaster(cluster: SimCluster): Promise<unknown> | undefined {
+    const { random } = this.world;
+    const backup = this.#backup;
+    const kind = random.below(6);
+    if (kind === 0) return cluster.site?.promote(true, undefined);
+    if (kind === 1) return cluster.site?.updatePrimary({ kind: 'known' });
+    if (kind === 2) return cluster.site?.resync();
+    if (kind === 3 && backup?.cluster.isWritable) return backup.cluster.restore(backup.state);
+    if (kind === 4 && backup?.cluster.isWritable) backup.rollBack();
+    const [primary] = this.#primaries();
+    if (primary) this.#backup = { cluster: primary, state: new Map(primary.state), rollBack: primary.image() };
+    return undefined;
+  }
+
+  async run(): Promise<void> {
+    const { world } = this;
+    const { clock, random, isolated } = world;
+    await world.link();
+    const writers = Promise.all([this.#write(), this.#write(), this.#write()]);
+    let operation: Promise<unknown> | undefined;
+    const operate = (work: () => Promise<unknown> | undefined): void => {
+      operation ??= world.attempt(work()).finally(() => (operation = undefined));
+    };
+    for (let step = 0; step < STEPS; step++) {
+      const [kind, cluster] = [random.below(12), this.#any()];
+      if (kind < 3) cluster.crash();
+      else if (kind === 3) isolated.add(cluster);
+      else if (kind < 6) isolated.clear();
+      else if (kind === 6) world.lossRate = random.below(2) * 100;
+      else if (kind === 7 && cluster.isWritable) void world.attempt(cluster.rotate());
+      else if (kind === 8 || !this.#hasDisasters) operate(() => this.#switchOver());
+      else operate(() => this.#disaster(cluster));
+      await clock.advance(random.below(3) === 0 ? random.below(1500) : random.below(60));
+    }
+    this.#isWriting = false;
+    await clock.finish(Promise.all([writers, operation]));
+    await this.#recover();
+  }
+
+  /** Without faults, and with the operator's help where a site asks for it, all sites must come to one state. */
+  async #recover(): Promise<void> {
+    const { world } = this;
+    world.isolated.clear();
+    world.lossRate = 0;
+    await world.clock.advance(8000);
+    if (this.#primaries().length === 0) await world.clock.finish(this.#switchOver());
+    if (this.#primaries().length === 0)
+      await world.operate(this.#lastPrimary(), (site) => site.promote(true, undefined));
+    await world.clock.advance(8000);
+    for (const cluster of world.clusters) {
+      const waits =
+        cluster.site?.replica?.phase === 'diverged' || enabledSite(cluster.records)?.formerPrimary === 'fenced';
+      if (waits && !this.#hasDisasters) world.violations.push(`${cluster.name} has diverged without a disaster`);
+      if (waits) await world.operate(cluster, (site) => site.resync());
+    }
+    await world.clock.advance(8000);
+    const [primary, ...more] = this.#primaries();
+    if (!primary || more.length > 0) return void world.violations.push('there is not exactly one primary');
+    if (world.clusters.some(({ state }) => copiedOf(state) !== copiedOf(primary.state)))
+      world.violations.push('the sites do not come to one state');
+    const isLost = (key: string): boolean =>
+      (decode(primary.state.get(key)) as { value?: string } | undefined)?.value !== key;
+    if (!this.#hasDisasters && this.#acknowledged.some(isLost)) world.violations.push('an acknowledged write is lost');
+  }
+}
+
+/** @returns what went wrong; odd seeds have disasters */
+export async function runSchedule(seed: number, decorate?: Surroundings['decorate']): Promise<readonly string[]> {
+  const schedule = new Schedule(new SimWorld(seed, decorate), seed % 2 === 1);
+  await schedule.run();
+  return [...new Set(schedule.world.violations)];
+}

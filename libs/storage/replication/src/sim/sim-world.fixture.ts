@@ -1,0 +1,143 @@
+import { AssertionFailure, sleep } from '@coffer/kernel';
+import { StorageError } from '@coffer/storage';
+import { SeededRandom } from '@coffer/testing';
+import type { Invitation } from '../activation-token.ts';
+import { currentTimeline } from '../history.ts';
+import type { SiteCalls } from '../messages.ts';
+import type { SiteDeps, SiteLink } from '../ports.ts';
+import { SET_KEY, enabledSite, isSiteLocal } from '../records.ts';
+import { ReplicationError } from '../replication-error.ts';
+import type { Site } from '../site.ts';
+import { SimClock } from './sim-clock.fixture.ts';
+import { SimCluster, copiedOf, decode } from './sim-cluster.fixture.ts';
+import type { Surroundings } from './sim-cluster.fixture.ts';
+
+const unreachable = (): ReplicationError => new ReplicationError('unreachable', 'no answer');
+
+/** Sites on a network that delays and loses messages, with the checks that must hold after every entry. */
+export class SimWorld {
+  readonly clock = new SimClock();
+  readonly random: SeededRandom;
+  readonly clusters: readonly [SimCluster, SimCluster, SimCluster];
+  /** Sites that reach no other. */
+  readonly isolated = new Set<SimCluster>();
+  /** Of a thousand messages. */
+  lossRate = 0;
+  readonly violations: string[] = [];
+  /** The states that primaries had, by timeline and WAL number. */
+  readonly #states = new Map<string, string>();
+  readonly #positions = new Map<SimCluster, { readonly wal: number; readonly backups: number }>();
+  readonly #electing = new Set<SimCluster>();
+  /** Sites that stay without a leader. */
+  readonly down = new Set<SimCluster>();
+
+  constructor(seed: number, decorate: Surroundings['decorate'] = (store) => store) {
+    this.random = new SeededRandom(seed);
+    const world: Surroundings = {
+      clock: this.clock,
+      random: this.random,
+      connect: (from) => this.#connect(from),
+      decorate,
+      check: (cluster) => this.#check(cluster),
+    };
+    this.clusters = [new SimCluster('a', world), new SimCluster('b', world), new SimCluster('c', world)];
+    this.clock.every(100, () => this.#elect());
+  }
+
+  #elect(): void {
+    for (const cluster of this.clusters) {
+      if (cluster.site || this.#electing.has(cluster) || this.down.has(cluster)) continue;
+      this.#electing.add(cluster);
+      void this.attempt(cluster.elect(this.random.below(3) === 0)).then(() => this.#electing.delete(cluster));
+    }
+  }
+
+  /** @returns undefined for work that fails as faults let it; any other failure is a violation */
+  async attempt<T>(work: Promise<T> | undefined): Promise<T | undefined> {
+    try {
+      return await work;
+    } catch (error) {
+      if (!(error instanceof ReplicationError || error instanceof StorageError)) this.violations.push(String(error));
+      return undefined;
+    }
+  }
+
+  /** Runs an operation on a site, once it has a leader. */
+  async operate<T>(cluster: SimCluster, work: (site: Site) => Promise<T>): Promise<T> {
+    await this.clock.advance(60_000, () => cluster.site !== undefined);
+    if (!cluster.site) throw new Error(`${cluster.name} has no leader`);
+    return this.clock.finish(work(cluster.site));
+  }
+
+  async invite(primary: SimCluster, id: string): Promise<Invitation> {
+    const expiresMs = this.clock.nowMs() + 60_000;
+    return JSON.parse(await this.operate(primary, (site) => site.invite(id, expiresMs, JSON.stringify))) as Invitation;
+  }
+
+  /** Makes the first site a primary, and the others its secondaries. Their bootstrap has only begun. */
+  async link(secondaries = this.clusters.slice(1)): Promise<void> {
+    const [primary] = this.clusters;
+    await this.operate(primary, (site) => site.enablePrimary(undefined));
+    for (const cluster of secondaries) {
+      const invitation = await this.invite(primary, cluster.name);
+      await this.operate(cluster, (site) => site.enableSecondary(invitation, undefined));
+    }
+  }
+
+  #connect(from: SimCluster): SiteDeps['connect'] {
+    return (self, peer): SiteLink => {
+      const travel = async (to: SimCluster | undefined, signal: AbortSignal): Promise<void> => {
+        const isLost =
+          !to || this.isolated.has(from) || this.isolated.has(to) || this.random.below(1000) < this.lossRate;
+        await sleep(this.clock, isLost ? 500 : 1 + this.random.below(40), signal);
+        if (isLost) throw unreachable();
+      };
+      const call =
+        (name: keyof SiteCalls) =>
+        async (request: unknown, signal: AbortSignal): Promise<never> => {
+          const to = this.clusters.find((cluster) => peer().clusterAddresses.includes(cluster.name));
+          await travel(to, signal);
+          const site = to?.site;
+          if (!site || enabledSite(to.records)?.identity.certificate !== peer().certificate) throw unreachable();
+          const reply = await site
+            .callsOf(self.identity.certificate)
+            [name](request as never, signal)
+            .catch((error: unknown) => {
+              if (error instanceof AssertionFailure) this.violations.push(String(error));
+              throw error instanceof ReplicationError ? error : unreachable();
+            });
+          await travel(to, signal);
+          return reply as never;
+        };
+      const [activate, pull, snapshot] = [call('activate'), call('pull'), call('snapshot')];
+      const [keys, checksum, announce] = [call('keys'), call('checksum'), call('announce')];
+      return { activate, pull, snapshot, keys, checksum, announce, close: () => undefined };
+    };
+  }
+
+  #check(cluster: SimCluster): void {
+    const { site, set, position } = cluster.records;
+    if (!set || !site || site.mode === 'disabled') return;
+    const timeline = currentTimeline(set.history);
+    const copy = copiedOf(cluster.state);
+    const fail = (text: string): void => void this.violations.push(`${cluster.name}: ${text}`);
+    for (const [key, value] of cluster.state) {
+      if (isSiteLocal(key) || key === SET_KEY) continue;
+      if (!cluster.keyring.includes((decode(value) as { key: string }).key)) fail('a value cannot be decrypted');
+    }
+    if (site.mode === 'primary' || !position) {
+      const name = `${timeline.id}/${String(cluster.index + timeline.offset)}`;
+      // Entries of a new leader before its timeline are no position: nobody is served meanwhile.
+      if (site.epoch !== undefined && (cluster.isWritable || !this.#states.has(name))) this.#states.set(name, copy);
+      this.#positions.delete(cluster);
+      return;
+    }
+    if (this.#states.get(`${timeline.id}/${String(position.wal)}`) !== copy)
+      fail('the copy is not the state that the primary had at its position');
+    if (site.isCorrupted) fail('the hashes differ');
+    const before = this.#positions.get(cluster);
+    if (before && before.backups === cluster.backups.length && position.wal < before.wal)
+      fail('the position went back');
+    this.#positions.set(cluster, { wal: position.wal, backups: cluster.backups.length });
+  }
+}
