@@ -12,7 +12,7 @@ const ON_SECONDARY = new RegExp(
   `^sys/(?:${[
     'replication/.+',
     'storage/raft/(?:configuration|status|remove-peer|promote|demote|autopilot/.+|bootstrap/.+)',
-    '(?:rekey|rekey-recovery-key)/(?:init|update|verify)',
+    '(?:rekey|rekey-recovery-key|rotate/root|rotate/recovery)/(?:init|update|verify)',
     'seal|step-down|ha-status|seal-backend-status|decode-token',
     'metrics|monitor|loggers(?:/.+)?|host-info|in-flight-req|pprof(?:/.*)?',
     'internal/ui/unauthenticated-messages',
