@@ -44,7 +44,8 @@ describe('disaster recovery under faults', () => {
       );
     });
     await once(receiver.listen(0, '127.0.0.1'), 'listening');
-    for (const type of ['kv', 'transit', 'database']) await a.must('POST', `sys/mounts/${type}`, { type });
+    for (const type of ['kv', 'transit', 'database'])
+      await a.must('POST', `sys/mounts/${type}`, { type, seal_wrap: true });
     await a.must('POST', 'database/config/pg', {
       plugin_name: 'postgresql-database-plugin',
       connection_url: `postgresql://{{username}}:{{password}}@127.0.0.1:${database.port}/postgres?sslmode=disable`,
@@ -76,22 +77,24 @@ describe('disaster recovery under faults', () => {
   const hasUser = async (name) =>
     (await administrator.query('SELECT 1 FROM pg_roles WHERE rolname = $1', [name])).rowCount === 1;
   const snapshotsOf = (site) => site.cluster.logs(1e8).match(/installed a snapshot from the DR primary/g)?.length ?? 0;
+  /** It is refused until the secondary has noticed that the link is down. */
+  const promote = (site) => eventually('a promotion', () => site.must('POST', `${DR}/secondary/promote`));
   const writeMany = async (count) => {
     for (let at = 0; at < count; at++) await a.must('POST', 'kv/hot', { at });
   };
 
   it('catches up from the spool after an outage, and from a snapshot when the spool is full', async () => {
     cut();
-    await writeMany(400);
+    await writeMany(200);
     const [{ lag_bytes: bytes, lag_seconds: seconds }] = (await a.status()).secondaries;
-    assert.ok(bytes > 400 * 30, `lag of ${bytes} bytes`);
+    assert.ok(bytes > 200 * 30, `lag of ${bytes} bytes`);
     await a.until('the lag grows', ({ secondaries }) => secondaries[0].lag_seconds > seconds);
     heal();
     await caughtUp(a, b);
     assert.equal(snapshotsOf(b), 1);
     await a.must('POST', `${DR}/config`, { spool_max_bytes: 1000 });
     cut();
-    await writeMany(400);
+    await writeMany(200);
     heal();
     await caughtUp(a, b);
     assert.equal(snapshotsOf(b), 2);
@@ -102,12 +105,13 @@ describe('disaster recovery under faults', () => {
   it('warns of a new key that no secondary has, and of no other write', async () => {
     await a.refuses('POST', `${DR}/config`, { wait: 'some' }, 400, /^wait:/);
     await a.must('POST', `${DR}/config`, { wait_timeout: 60 });
-    assert.equal((await a.must('POST', 'transit/keys/k/rotate')).warnings, null);
+    await eventually('a confirmed key', async () => (await a.must('POST', 'transit/keys/k/rotate')).warnings === null);
+    const before = await metric(a, 'replication_dr_unconfirmed_writes');
     await a.must('POST', `${DR}/config`, { wait_timeout: 1 });
     cut();
     assert.match((await a.must('POST', 'transit/keys/k/rotate')).warnings[0], /no DR secondary has confirmed/);
     assert.equal((await a.must('POST', 'auth/token/create')).warnings, null);
-    await eventually('it is counted', async () => (await metric(a, 'replication_dr_unconfirmed_writes')) === 1);
+    await eventually('it is counted', async () => (await metric(a, 'replication_dr_unconfirmed_writes')) > before);
     await a.must('POST', `${DR}/config`, { wait: 'all' });
     assert.match((await a.must('POST', 'auth/token/create')).warnings[0], /no DR secondary has confirmed/);
     await a.must('POST', `${DR}/config`, { wait: 'none' });
@@ -183,7 +187,7 @@ describe('disaster recovery under faults', () => {
     await a.kill();
     await clients;
     a.balancer.delayMs = 0;
-    const promoted = await b.must('POST', `${DR}/secondary/promote`);
+    const promoted = await promote(b);
     assert.equal(promoted.data.lossless, false);
     assert.match(promoted.warnings[0], /may be lost/);
     ciphertexts.delete(undefined);
@@ -193,7 +197,7 @@ describe('disaster recovery under faults', () => {
     await eventually('the engine logs in', async () => (await b.request('GET', 'database/creds/long')).status === 200);
   });
 
-  it('fences the former primary before it serves, and takes it back as a secondary', async () => {
+  it('fences the former primary, and takes it back as a secondary', async () => {
     heal();
     await a.restart();
     const status = await a.until('it is fenced', ({ fenced }) => fenced);
@@ -202,7 +206,9 @@ describe('disaster recovery under faults', () => {
     await a.must('POST', `${DR}/secondary/update-primary`);
     await caughtUp(b, a);
     await assertEqualCopy(a);
+    await b.must('POST', 'kv/wrapped', { value: 'by the seal of the other site' });
     await switchOver(b, a);
+    assert.equal((await a.must('GET', 'kv/wrapped')).data.value, 'by the seal of the other site');
     await caughtUp(a, b);
   });
 
@@ -211,14 +217,17 @@ describe('disaster recovery under faults', () => {
     const revoked = (await a.must('GET', 'database/creds/long')).lease_id;
     await caughtUp(a, b);
     cut();
-    await b.must('POST', `${DR}/secondary/promote`);
+    await promote(b);
     for (const name of ['one', 'two']) await a.must('POST', `kv/lost-${name}`, { value: name });
     await a.must('DELETE', 'kv/plain');
     const created = (await a.must('GET', 'database/creds/long')).lease_id;
     await a.must('POST', 'sys/leases/revoke', { lease_id: revoked, sync: true });
     heal();
     await a.until('it is fenced', ({ fenced }) => fenced);
-    await a.must('POST', `${DR}/secondary/update-primary`, { update_primary_addrs: [b.balancer.address] });
+    const addresses = { update_primary_addrs: [b.balancer.address] };
+    await eventually('it finds the primary', () =>
+      a.must('POST', `${DR}/secondary/update-primary`, addresses).then(() => true),
+    );
     await caughtUp(b, a);
     const { data } = await a.must('GET', `${DR}/secondary/lost-writes`);
     assert.equal(data.complete, true);

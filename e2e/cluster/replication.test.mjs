@@ -115,7 +115,7 @@ describe('disaster recovery replication', () => {
         token: '',
       });
     await b.refuses('POST', `${DR}/secondary/promote`, {}, 403, /cannot count the uses/, { token: counted });
-    await b.refuses('POST', `${DR}/secondary/promote`, {}, 400, /is still the primary/);
+    await b.refuses('POST', `${DR}/secondary/promote`, {}, 400, /demote (it|that) first/);
   });
 
   it("makes an operation token from the secondary's own shares", async () => {
@@ -146,7 +146,7 @@ describe('disaster recovery replication', () => {
     await b.restart();
     await caughtUp(a, b);
     await assertEqualCopy(b);
-    assert.equal(b.cluster.logs(1e7).match(/downloading a snapshot/g).length, 1);
+    assert.equal(b.cluster.logs(1e7).match(/installed a snapshot from the DR primary/g).length, 1);
   });
 
   it('switches over and back under load, and loses no acknowledged write', async () => {

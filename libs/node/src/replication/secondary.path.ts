@@ -44,7 +44,7 @@ async function holdsData({ mounts, policies, namespaces }: NodeServices): Promis
   const entries = [...mounts.list('secret', ROOT_NAMESPACE), ...mounts.list('auth', ROOT_NAMESPACE)];
   if (entries.some((entry) => !mounts.traitsOf(entry).isBuiltIn && !mounts.traitsOf(entry).isFixed)) return true;
   const names = await policies.list(ROOT_NAMESPACE);
-  if (names.some((name) => name !== 'root' && !name.startsWith('default'))) return true;
+  if (names.some((name) => name !== 'root' && name !== 'default')) return true;
   return (await namespaces.childNames(ROOT_NAMESPACE)).length > 0;
 }
 

@@ -218,6 +218,8 @@ export interface CommittedLog {
    */
   read(after: number, upTo: number, bytesMax: number): readonly CommittedEntry[] | undefined;
   bytesAfter(index: number): number;
+  /** The last applied index of a Raft term, or of an earlier one; where the log is cut, if it holds none. */
+  endOfTerm(term: number): number;
   /** Replaces the former retention. */
   retain(retention: LogRetention | undefined): void;
   /** The retention in effect: its size is lowered where the disk is short of space. */

@@ -51,7 +51,7 @@ export interface SiteStore {
   readonly nodeId: string;
   /** The Raft term. */
   readonly epoch: number;
-  readonly log: Pick<CommittedLog, 'read' | 'bytesAfter'>;
+  readonly log: Pick<CommittedLog, 'read' | 'bytesAfter' | 'endOfTerm'>;
   records(): Records;
   appliedIndex(): number;
   /** @returns what ends it */

@@ -41,11 +41,12 @@ export class Site {
   readonly context: SiteContext;
   readonly #stopping = new AbortController();
   readonly #operations = new SerialQueue();
-  /** Sites that have agreed, since this node leads, that this one is the primary. */
+  /** Sites that have answered since this node leads, and know of no later primary. */
   readonly #agreed = new Set<string>();
   readonly #announcing = new Set<string>();
   #stopWatching: (() => void) | undefined;
   #stopAnnouncing: CancelTimer | undefined;
+  #announcingAs: SiteRecord['mode'] | undefined;
   shipper: Shipper;
   replica: Replica | undefined;
 
@@ -67,7 +68,9 @@ export class Site {
         const pauses = wasDown && answers.includes(undefined) && !this.#isAgreed(site);
         if (pauses) log.warn('a DR secondary does not answer: background work waits for it, for up to 15 minutes');
         const pausedUntilMs = pauses ? clock.nowMs() + PAUSE_MS : site.pausedUntilMs;
-        return elected({ ...site, pausedUntilMs }, set, this.#moment(site.advertised));
+        // Entries of later leaders may stand where a log that went back once had writes.
+        const index = store.log.endOfTerm(site.epoch ?? store.epoch);
+        return elected({ ...site, pausedUntilMs }, set, { ...this.#moment(site.advertised), index });
       });
       for (const answer of answers) await this.#heed(answer?.primary);
       store.allowWrites(this.#record()?.mode === 'primary');
@@ -279,6 +282,8 @@ export class Site {
     if (leading) throw rejected(`the site "${leading.id}" is still the primary: demote it first, or use force=true`);
     const later = answers.find((answer) => answer?.primary && this.#isNews(answer.primary))?.primary;
     if (later) throw rejected(`the site "${later.id}" has been promoted since: follow it first, or use force=true`);
+    if (this.replica?.phase === 'streaming' && !this.context.store.records().position?.isFinal)
+      throw rejected('this secondary still receives from its primary: demote that first, or use force=true');
   }
 
   async #changeSecondary(
@@ -379,20 +384,26 @@ export class Site {
   #announce(): void {
     const { clock } = this.context;
     const site = this.#record();
-    if (site?.mode !== 'primary') return;
+    if (!site) return;
     const { pausedUntilMs } = site;
     // More than the whole pause: the clock was ahead when it began.
     const leftMs = (pausedUntilMs ?? NaN) - clock.nowMs();
     if (pausedUntilMs !== undefined && (leftMs <= 0 || leftMs > PAUSE_MS || this.#isAgreed(site)))
       this.#inBackground(this.resume());
-    for (const peer of otherSites(this.context)) {
-      if (this.#announcing.has(peer.id) || this.shipper.acknowledgements.isConnected(peer.id)) continue;
+    for (const peer of this.#silentSites(site)) {
+      if (this.#announcing.has(peer.id)) continue;
       this.#announcing.add(peer.id);
       const heard = this.#ask(peer).then(async (answer) => {
         if (answer?.primary && this.#isNews(answer.primary)) await this.#operation(() => this.#heed(answer.primary));
       });
       this.#inBackground(heard.finally(() => this.#announcing.delete(peer.id)));
     }
+  }
+
+  /** A secondary asks its former primary for the next one: without a copy, it knows no other site. */
+  #silentSites({ mode, primary }: SiteRecord): readonly Peer[] {
+    if (mode === 'secondary') return primary && this.replica?.error ? [primary] : [];
+    return otherSites(this.context).filter(({ id }) => !this.shipper.acknowledgements.isConnected(id));
   }
 
   // ---- running
@@ -420,13 +431,11 @@ export class Site {
     const { store, clock } = this.context;
     const site = this.#record();
     if (site) this.#stopWatching ??= store.onApplied(() => this.shipper.wake());
-    if (site?.mode === 'primary' && !this.#stopAnnouncing) {
-      this.#stopAnnouncing = clock.every(ANNOUNCE_MS, () => this.#announce());
-      this.#announce();
-    } else if (site?.mode !== 'primary') {
+    if (site?.mode !== this.#announcingAs) {
+      this.#announcingAs = site?.mode;
       this.#stopAnnouncing?.();
-      this.#stopAnnouncing = undefined;
-      this.#agreed.clear();
+      this.#stopAnnouncing = site && clock.every(ANNOUNCE_MS, () => this.#announce());
+      this.#announce();
     }
     const waitsForOperator = site?.isDetached === true || (site?.formerPrimary === 'fenced' && !site.resync);
     if (site?.mode === 'secondary' && site.primary && !waitsForOperator)

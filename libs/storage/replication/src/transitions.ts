@@ -7,7 +7,7 @@ import type { Addresses, KnownPrimary, Position, Records, ReplicationSet, SiteRe
 /** The moment at which a timeline begins. */
 export interface Moment {
   readonly timelineId: string;
-  /** The applied Raft index. No copied record may be written between it and the batch. */
+  /** A Raft index. No copied record may be written between it and the batch. */
   readonly index: number;
   readonly epoch: number;
   readonly nowMs: number;

@@ -8,7 +8,7 @@ import { NO_MEMBERS, encodeSnapshot } from '@coffer/cluster';
 import type { SharedPortServer } from '@coffer/cluster';
 import { AssertionFailure, LogGate } from '@coffer/kernel';
 import type { Clock, Log, Random } from '@coffer/kernel';
-import type { SiteCalls } from '../messages.ts';
+import type { ActivateRequest, SiteCalls } from '../messages.ts';
 import type { SiteRecord } from '../records.ts';
 import { ReplicationError, rejected } from '../replication-error.ts';
 import { credentialsOf } from './credentials.ts';
@@ -19,6 +19,8 @@ const REQUEST_BYTES_MAX = 1 << 16;
 const HANDSHAKE_MS_MAX = 5000;
 /** A peer that neither sends nor reads for so long is cut off: it may hold a snapshot open. */
 const IDLE_MS_MAX = 30 * 60_000;
+/** Of one site or token. One more ends its oldest: the port has to keep room for the cluster's members. */
+const CONNECTIONS_MAX = 8;
 const CALLS: readonly CallName[] = ['activate', 'pull', 'snapshot', 'keys', 'checksum', 'announce'];
 
 export interface LinkServerDeps {
@@ -75,6 +77,8 @@ export class LinkServer implements SharedPortServer {
     const leaf = socket.getPeerX509Certificate();
     const certificate = this.#trusted.find((authority) => leaf?.verify(new X509Certificate(authority).publicKey));
     if (certificate === undefined) return void socket.destroy();
+    const others = [...this.#callers].filter(([, known]) => known === certificate);
+    for (const [oldest] of others.slice(0, 1 - CONNECTIONS_MAX)) oldest.destroy();
     this.#callers.set(socket, certificate);
     socket.once('close', () => this.#callers.delete(socket));
   }
@@ -92,7 +96,8 @@ export class LinkServer implements SharedPortServer {
       const calls = this.#deps.callsOf(this.#callers.get(request.socket as TLSSocket) ?? '');
       if (!calls)
         return fail(MISDIRECTED, { message: 'not the active node', activeAddress: this.#deps.activeAddress() });
-      // A site of the set sent it, or the holder of a token that is about to become one.
+      if (name === 'activate') checkActivation(body);
+      // All other calls are served to sites of the set alone, which are trusted.
       await reply(calls, name, body as never, response, ended.signal);
     } catch (error) {
       if (error instanceof AssertionFailure) throw error;
@@ -104,6 +109,21 @@ export class LinkServer implements SharedPortServer {
       else fail(503, { message: 'the request failed there; see its log' });
     }
   }
+}
+
+/** What it says is stored, and every site's port depends on that. @throws ReplicationError */
+function checkActivation(request: { readonly [Member in keyof ActivateRequest]?: unknown }): void {
+  const { certificate, clusterId, apiAddress, clusterAddresses, format, entryBytesMax, nowMs } = request;
+  const addresses: readonly unknown[] = Array.isArray(clusterAddresses) ? clusterAddresses : [null];
+  const isTyped =
+    [certificate, clusterId, apiAddress, ...addresses].every((text) => typeof text === 'string') &&
+    [format, entryBytesMax, nowMs].every((number) => Number.isFinite(number));
+  try {
+    if (isTyped && new X509Certificate(certificate as string).ca) return;
+  } catch (cause) {
+    throw new ReplicationError('rejected', 'the activation has a malformed certificate', { cause });
+  }
+  throw rejected('the activation is malformed');
 }
 
 async function reply(

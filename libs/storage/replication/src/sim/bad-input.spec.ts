@@ -96,6 +96,15 @@ describe('a secondary', () => {
     expect([b.site?.replica?.phase, copiedOf(b.state)]).toEqual(['diverged', before]);
   });
 
+  it("keeps its copy when the primary's disks lose a single write, whose place the next leader takes", async () => {
+    const rollBack = a.image();
+    await write(a, 1);
+    await world.clock.advance(1000);
+    rollBack();
+    await world.clock.advance(5000);
+    expect([b.site?.replica?.phase, b.state.has('kv/0')]).toEqual(['diverged', true]);
+  });
+
   it('finds a damaged copy by its hash, is not promoted with it, and is mended by a snapshot', async () => {
     await write(a, 5);
     await world.clock.advance(1000);

@@ -1,5 +1,7 @@
 import { sleep } from '@coffer/kernel';
+import { outranks } from '../history.ts';
 import { enabledSite } from '../records.ts';
+import type { Rank } from '../records.ts';
 import { copiedOf, decode } from './sim-cluster.fixture.ts';
 import type { SimCluster, State, Surroundings } from './sim-cluster.fixture.ts';
 import { SimWorld } from './sim-world.fixture.ts';
@@ -32,11 +34,13 @@ class Schedule {
 
   /** The site that was promoted last, whatever its role is now. */
   #lastPrimary(): SimCluster {
-    const generationOf = ({ name, records }: SimCluster): number => {
+    const rankOf = ({ name, records }: SimCluster): Rank => {
       const id = records.set?.sites.find(({ clusterId }) => clusterId === name)?.id;
-      return records.set?.history.findLast(({ siteId }) => siteId === id)?.generation ?? 0;
+      return (
+        records.set?.history.findLast(({ siteId }) => siteId === id) ?? { generation: 0, promotedMs: 0, siteId: '' }
+      );
     };
-    return this.world.clusters.reduce((last, cluster) => (generationOf(cluster) > generationOf(last) ? cluster : last));
+    return this.world.clusters.reduce((last, cluster) => (outranks(rankOf(cluster), rankOf(last)) ? cluster : last));
   }
 
   async #write(): Promise<void> {
@@ -110,6 +114,22 @@ class Schedule {
     await this.#recover();
   }
 
+  /** A copy may be older than another site's activation. Once it is promoted, that site needs a new token. */
+  async #enrollUnknown(): Promise<void> {
+    const { world } = this;
+    const primary = this.#lastPrimary();
+    const knows = (one: SimCluster, other: SimCluster): boolean =>
+      one.records.set?.sites.some(({ clusterId }) => clusterId === other.name) ?? true;
+    for (const cluster of world.clusters) {
+      if (!this.#hasDisasters || (knows(primary, cluster) && knows(cluster, primary))) continue;
+      if (this.#primaries().includes(cluster)) await world.operate(cluster, (site) => site.demote(0));
+      if (!this.#primaries().includes(primary)) await world.operate(primary, (site) => site.promote(true, undefined));
+      await world.operate(primary, (site) => site.revoke(cluster.name));
+      const invitation = await world.invite(primary, cluster.name);
+      await world.operate(cluster, (site) => site.updatePrimary({ kind: 'token', invitation }));
+    }
+  }
+
   /** Without faults, and with the operator's help where a site asks for it, all sites must come to one state. */
   async #recover(): Promise<void> {
     const { world } = this;
@@ -120,6 +140,7 @@ class Schedule {
     if (this.#primaries().length === 0)
       await world.operate(this.#lastPrimary(), (site) => site.promote(true, undefined));
     await world.clock.advance(8000);
+    await this.#enrollUnknown();
     for (const cluster of world.clusters) {
       const waits =
         cluster.site?.replica?.phase === 'diverged' || enabledSite(cluster.records)?.formerPrimary === 'fenced';

@@ -46,8 +46,10 @@ export class SimCluster {
   readonly name: string;
   readonly #world: Surroundings;
   readonly #listeners = new Set<() => void>();
-  #log: (CommittedEntry & { readonly isRestore?: true })[] = [];
+  #log: (CommittedEntry & { readonly epoch: number; readonly isRestore?: true })[] = [];
   #epoch = 0;
+  /** Of the last leader whose first entry is in the log. */
+  #logEpoch = 0;
   #queue: Promise<unknown> = Promise.resolve();
   #term: Site | undefined;
   state: State;
@@ -93,7 +95,10 @@ export class SimCluster {
     const epoch = this.#epoch;
     const { clock, random, connect, decorate } = this.#world;
     const newIdentity: SiteDeps['newIdentity'] = () => Promise.resolve({ certificate: random.uuid(), key: '' });
-    await this.#enter(epoch, () => this.#append([]));
+    await this.#enter(epoch, () => {
+      this.#logEpoch = epoch;
+      return this.#append([]);
+    });
     const store = decorate(this.#store(epoch), this);
     const site = new Site({ store, connect: connect(this), newIdentity, clock, random, log: silentLog });
     this.#term = site;
@@ -146,7 +151,7 @@ export class SimCluster {
   #replace(state: State): number {
     this.state = state;
     this.#generation++;
-    this.#log.push({ index: ++this.index, ops: [], isRestore: true });
+    this.#log.push({ index: ++this.index, ops: [], epoch: this.#logEpoch, isRestore: true });
     this.crash();
     this.#world.check(this);
     return this.index;
@@ -172,7 +177,7 @@ export class SimCluster {
       if (op.kind === 'put') this.state.set(op.key, op.value);
       else this.state.delete(op.key);
     }
-    this.#log.push({ index: ++this.index, ops });
+    this.#log.push({ index: ++this.index, ops, epoch: this.#logEpoch });
     const needed = Math.min(...(enabledSite(this.records)?.followers.map(({ index }) => index) ?? []));
     const cut = Math.max(this.index - LOG_ENTRIES.retained, Math.min(needed, this.index - LOG_ENTRIES.kept));
     while ((this.#log[0]?.index ?? Infinity) <= cut) this.#log.shift();
@@ -232,7 +237,11 @@ export class SimCluster {
       clusterId: this.name,
       nodeId: this.name,
       epoch,
-      log: { read: (after, upTo) => this.#read(after, upTo), bytesAfter: (index) => (this.index - index) * 500_000 },
+      log: {
+        endOfTerm: (term) => this.#log.findLast((entry) => entry.epoch <= term)?.index ?? this.index - this.#log.length,
+        read: (after, upTo) => this.#read(after, upTo),
+        bytesAfter: (index) => (this.index - index) * 500_000,
+      },
       records: () => this.records,
       appliedIndex: () => this.index,
       onApplied: (listener) => {

@@ -12,7 +12,8 @@ function logOf(entries: readonly Uint8Array[], diskFreeBytes = 2 ** 40) {
   const chunks = new Map<string, Uint8Array>();
   const batch = { put: chunks.set.bind(chunks), del: chunks.delete.bind(chunks) };
   const log = new LogStore((key) => chunks.get(key), 0, 0);
-  for (const [at, data] of entries.entries()) log.append([{ kind: 'data', index: at + 1, term: 1, data }], batch);
+  for (const [at, data] of entries.entries())
+    log.append([{ kind: 'data', index: at + 1, term: 1 + Math.floor(at / 10), data }], batch);
   const disk = { log, applied: entries.length } as LevelDisk;
   const retained = new RetainedLog(
     () => disk,
@@ -51,6 +52,11 @@ describe('a retained log', () => {
     cut();
     expect(retained.bytesAfter(0)).toBeGreaterThan(40_000);
     expect(retained.bytesAfter(0)).toBeLessThanOrEqual(51_000);
+  });
+
+  it('finds the end of a term', () => {
+    const { retained } = logOf(hundred);
+    expect([3, 99].map((term) => retained.endOfTerm(term))).toEqual([30, 100]);
   });
 
   it('is not read across a restore', () => {

@@ -36,6 +36,13 @@ export class RetainedLog implements CommittedLog {
     return this.#disk().log.bytesAfter(index);
   }
 
+  endOfTerm(term: number): number {
+    const { log, applied } = this.#disk();
+    let index = applied;
+    while (index > log.cut && (log.term(index) ?? 0) > term) index--;
+    return index;
+  }
+
   retain(retention: LogRetention | undefined): void {
     this.#wanted = retention;
   }
