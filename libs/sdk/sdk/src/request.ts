@@ -22,6 +22,7 @@ export const ROOT_NAMESPACE: NamespaceRef = { id: 'root', path: '' };
 export type ListenerOpening =
   | 'unauthenticated-rekey'
   | 'unauthenticated-generate-root'
+  | 'unauthenticated-operation-token'
   | 'unauthenticated-metrics'
   | 'unauthenticated-in-flight-requests';
 

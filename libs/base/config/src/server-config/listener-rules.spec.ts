@@ -49,7 +49,7 @@ describe('server settings', () => {
       /decoders must be among/,
     ],
     ['listener "unix" { tls_cert_file = "c.pem" }', /has no TLS/],
-    [`${TCP} enable_unauthenticated_access = ["generate-operation-token"]`, /generate-operation-token/],
+    [`${TCP} enable_unauthenticated_access = ["unseal"]`, /for "unseal"/],
     [`${TCP} remove_irrevocable_lease_after = "1h"`, /minimum/],
   ])('are noted where they cannot work: %s', (text, reason) => {
     const { notes, listeners, irrevocableLeaseSecondsMax } = parsed(text);

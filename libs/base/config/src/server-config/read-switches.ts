@@ -5,6 +5,7 @@ import type { ListenerOpening, ServerConfig } from './server-config.ts';
 const OPENINGS: ReadonlyMap<string, ListenerOpening> = new Map([
   ['rekey', 'unauthenticated-rekey'],
   ['generate-root', 'unauthenticated-generate-root'],
+  ['generate-operation-token', 'unauthenticated-operation-token'],
 ]);
 /** Vault's minimum: a service that is away over a weekend must not lose track of its credentials. */
 const IRREVOCABLE_SECONDS_MIN = 48 * 3600;
@@ -16,7 +17,7 @@ export function readSwitches(reader: BlockReader): Switches {
   const notes: ConfigNote[] = [];
   const families = reader.texts('enable_unauthenticated_access');
   for (const family of families?.filter((name) => !OPENINGS.has(name)) ?? []) {
-    const reason = `for "${family}"; only ${[...OPENINGS.keys()].join(' and ')} are supported`;
+    const reason = `for "${family}"; only ${[...OPENINGS.keys()].join(', ')} are supported`;
     notes.push(...reader.withoutEffect('enable_unauthenticated_access', reason));
   }
   const seconds = reader.duration('remove_irrevocable_lease_after') ?? 0;

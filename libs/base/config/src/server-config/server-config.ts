@@ -20,6 +20,7 @@ export interface ListenerTls {
 export type ListenerOpening =
   | 'unauthenticated-rekey'
   | 'unauthenticated-generate-root'
+  | 'unauthenticated-operation-token'
   | 'unauthenticated-metrics'
   | 'unauthenticated-in-flight-requests';
 

@@ -47,7 +47,7 @@ const TOP: Settings = {
   ],
   enable_unauthenticated_access: [
     'list',
-    'Endpoints that need no token: `rekey`, `generate-root`. Reloaded on SIGHUP.',
+    'Endpoints that need no token: `rekey`, `generate-root`, `generate-operation-token`. Reloaded on SIGHUP.',
   ],
   enable_response_header_hostname: ['bool', 'Adds `X-Vault-Hostname` to responses.', 'false'],
   enable_response_header_raft_node_id: ['bool', 'Adds `X-Vault-Raft-Node-ID` to responses.', 'false'],

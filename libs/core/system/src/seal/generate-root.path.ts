@@ -135,7 +135,7 @@ export function recoveryTokenPaths(deps: GenerateRootPathDeps): readonly PathDec
 
 /** `sys/replication/dr/secondary/generate-operation-token/…`. */
 export function operationTokenPaths(deps: GenerateRootPathDeps): readonly PathDeclaration<unknown>[] {
-  const traits = { enabledByListener: 'unauthenticated-generate-root', neverWrapped: true } as const;
+  const traits = { enabledByListener: 'unauthenticated-operation-token', neverWrapped: true } as const;
   const below = 'replication/dr/secondary/generate-operation-token';
   return [
     {
