@@ -39,6 +39,8 @@ import { mountCommands } from './mounts.ts';
 import { operatorCommands } from './operator/operator.ts';
 import { operatorRaftCommands } from './operator/operator-raft.ts';
 import { raftStatusCommand } from './operator/operator-raft-status.ts';
+import { replicationStatusCommand } from './operator/replication-status.ts';
+import { replicationSwitchCommand } from './operator/replication-switch.ts';
 import { policyCommands } from './policy/policy.ts';
 import { sshCommands } from './ssh.ts';
 import { statusCommands } from './status.ts';
@@ -87,6 +89,8 @@ export const COMMANDS: readonly Command[] = [
   ...operatorUsageCommands,
   ...operatorRaftCommands,
   raftStatusCommand,
+  replicationStatusCommand,
+  replicationSwitchCommand,
   ...policyCommands,
   ...sshCommands,
   ...statusCommands,
@@ -116,6 +120,7 @@ export const GROUPS: readonly CommandGroup[] = [
   group('operator raft', 'Interact with the Raft storage'),
   group('operator raft snapshot', 'Restores and saves snapshots of the Raft storage'),
   group('operator raft autopilot', 'Interact with autopilot'),
+  group('operator replication', 'Interact with DR replication'),
   group('pki', 'Interact with PKI secrets engines'),
   group('plugin', 'Interact with the plugin catalog'),
   group('plugin runtime', 'Interact with the catalog of plugin runtimes'),

@@ -17,6 +17,11 @@ export const trialClusterCommand: Command = {
       kind: 'uint',
       help: 'First API port, 8200 by default. The nodes use N, N+10 and N+20, and the port above each.',
     },
+    {
+      name: 'dr-secondary',
+      kind: 'bool',
+      help: 'Also start a second cluster as a DR secondary, on ports 100 higher. Later starts include it.',
+    },
     { name: 'unseal-key', kind: 'texts', help: 'A new key share, after a rekey. Repeat it for each required share.' },
     { name: 'exit-when-ready', kind: 'bool', help: 'Stop as soon as the cluster serves requests.' },
     { name: 'program', kind: 'text', help: 'How the printed examples call this program.', hidden: true },

@@ -11,6 +11,8 @@ import type { TrialNode } from './trial-node.ts';
 
 const TIMEOUT_SECONDS = 60;
 const POLL_MS = 100;
+/** What `sys/health` returns on each node of a DR secondary. */
+const DR_SECONDARY = 472;
 
 /** What to start. */
 export interface Trial {
@@ -18,7 +20,15 @@ export interface Trial {
   readonly data: string;
   /** Key shares to use instead of those in `init.json`. */
   readonly unsealKeys: readonly string[];
+  /** Whether a new cluster gets a KV engine at `secret/`. */
+  readonly mountsSecret: boolean;
   readonly warn: (text: string) => void;
+}
+
+/** A cluster that is unsealed and has an active node. */
+export interface RunningTrial extends Trial {
+  readonly token: string;
+  readonly active: TrialNode;
 }
 
 interface SealStatus {
@@ -31,7 +41,11 @@ const sealStatus = async (node: TrialNode): Promise<Partial<SealStatus>> =>
   (await node.request<SealStatus>({ method: 'GET', path: 'sys/seal-status' })).body;
 
 /** Repeats an attempt until it has a result. @throws StartError after a timeout, or when a node exits */
-async function waitFor<T>(what: string, { nodes }: Trial, attempt: () => Promise<T | false | undefined>): Promise<T> {
+export async function waitFor<T>(
+  what: string,
+  { nodes }: Trial,
+  attempt: () => Promise<T | false | undefined>,
+): Promise<T> {
   const endMs = systemClock.monotonicMs() + TIMEOUT_SECONDS * 1000;
   let last = '';
   while (systemClock.monotonicMs() < endMs) {
@@ -86,28 +100,38 @@ async function unseal(node: TrialNode, trial: Trial, shares: readonly string[]):
   });
 }
 
+async function isActive(node: TrialNode): Promise<boolean> {
+  return (await node.request<{ is_self: boolean }>({ method: 'GET', path: 'sys/leader' })).body.is_self === true;
+}
+
 /** Waits until one node is active, and the others are its standbys and serve requests. @returns the active node */
 async function ready(trial: Trial, token: string): Promise<TrialNode> {
   const { nodes } = trial;
-  const active = await waitFor('an active node and two standbys', trial, async () => {
+  const { active, isSecondary } = await waitFor('an active node and two standbys', trial, async () => {
     const states = await Promise.all(
       nodes.map(async (node) => ({
         node,
         ...(await node.request<{ cluster_id: string }>({ method: 'GET', path: 'sys/health' })),
       })),
     );
+    if (states.every(({ status }) => status === DR_SECONDARY)) {
+      for (const node of nodes) if (await isActive(node)) return { active: node, isSecondary: true };
+      return undefined;
+    }
     const leader = states.find(({ status }) => status === 200);
     if (!leader || states.some((state) => state !== leader && state.status !== 429)) return undefined;
     const id = leader.body.cluster_id;
     const foreign = states.find(({ body }) => (body.cluster_id ?? id) !== id)?.node;
     if (foreign) throw new StartError(`the data of ${foreign.id} in ${short(foreign.folder)} is of another cluster.`);
-    return leader.node;
+    return { active: leader.node, isSecondary: false };
   });
+  if (isSecondary) return active;
   for (const node of nodes) {
     await waitFor(`${node.id} to serve requests`, trial, async () => {
       const { status, errors } = await node.request({ method: 'GET', path: 'auth/token/lookup-self', token });
       if (status === 403 && node === active) trial.warn(`The root token in init.json is no longer valid (${errors}).`);
-      return status === 200 || status === 403;
+      // A former primary may find out only now that it was replaced.
+      return status === 200 || status === 403 || errors.includes('DR secondary');
     });
   }
   return active;
@@ -120,7 +144,7 @@ async function mountSecret(active: TrialNode, token: string): Promise<void> {
 }
 
 /** Starts the nodes, initializes a new cluster, and unseals it. @throws StartError */
-export async function bringUp(trial: Trial): Promise<{ readonly token: string; readonly active: TrialNode }> {
+export async function bringUp(trial: Trial): Promise<RunningTrial> {
   const { nodes, data, unsealKeys } = trial;
   const keysFile = join(data, 'init.json');
   const saved = readKeys(keysFile);
@@ -150,6 +174,6 @@ export async function bringUp(trial: Trial): Promise<{ readonly token: string; r
     writeKeys(keysFile, { ...keys, keys_base64: shares, former_keys_base64: former });
   }
   const active = await ready(trial, keys.root_token);
-  if (!saved) await mountSecret(active, keys.root_token);
-  return { token: keys.root_token, active };
+  if (!saved && trial.mountsSecret) await mountSecret(active, keys.root_token);
+  return { ...trial, token: keys.root_token, active };
 }

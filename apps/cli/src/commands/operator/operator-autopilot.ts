@@ -4,6 +4,7 @@ import { UsageError, durationText } from '../../flags.ts';
 import { titledTable } from '../../output/table.ts';
 import { goValue } from '../../output/go-value.ts';
 import { orMissing } from '../generic.ts';
+import { drTokenField, drTokenFlag, drTokenHeader } from './dr-token.ts';
 
 const PATH = 'sys/storage/raft/autopilot';
 
@@ -14,12 +15,13 @@ const state: Command = {
   help: 'Shows the health of each member of the Raft cluster.\n\n    $ vault operator raft autopilot state',
   http: true,
   output: 'format',
+  flags: [drTokenFlag],
   arguments: { min: 0, max: 0 },
-  async run({ client, print }) {
+  async run({ client, flags, print }) {
     // a server without Raft has no autopilot to tell of
     const answer = await withErrorPrefix(
       'Error checking autopilot state',
-      orMissing(client.send({ method: 'GET', path: `${PATH}/state` })),
+      orMissing(client.send({ method: 'GET', path: `${PATH}/state`, ...drTokenHeader(flags) })),
     );
     const data = answer?.data;
     if (!data) return 0;
@@ -182,11 +184,12 @@ const getConfig: Command = {
   help: 'Shows the autopilot configuration.\n\n    $ vault operator raft autopilot get-config',
   http: true,
   output: 'format',
+  flags: [drTokenFlag],
   arguments: { min: 0, max: 0 },
-  async run({ client, print }) {
+  async run({ client, flags, print }) {
     const answer = await withErrorPrefix(
       'Error reading the autopilot configuration',
-      orMissing(client.send({ method: 'GET', path: `${PATH}/configuration` })),
+      orMissing(client.send({ method: 'GET', path: `${PATH}/configuration`, ...drTokenHeader(flags) })),
     );
     const data = answer?.data;
     if (!data) return 0;
@@ -233,6 +236,7 @@ const setConfig: Command = {
       value: 'bool',
       help: 'Do not transfer votes to servers with a newer version automatically.',
     },
+    drTokenFlag,
   ],
   arguments: { min: 0, max: 0 },
   async run({ client, flags, print }) {
@@ -251,6 +255,7 @@ const setConfig: Command = {
       ...Object.fromEntries(switches),
       ...Object.fromEntries(counts.map((name) => [field(name), flags.int(name)])),
       ...Object.fromEntries(times.map((name) => [field(name), durationText(flags.text(name))])),
+      ...drTokenField(flags),
     };
     const answer = await withErrorPrefix(
       'Error setting the autopilot configuration',

@@ -5,6 +5,7 @@ import { UsageError } from '../../flags.ts';
 import { readText } from '../../key-values.ts';
 import { titledTable } from '../../output/table.ts';
 import { orMissing } from '../generic.ts';
+import { drTokenField, drTokenFlag } from './dr-token.ts';
 
 const listPeers: Command = {
   name: 'operator raft list-peers',
@@ -13,11 +14,13 @@ const listPeers: Command = {
   help: 'Lists the members of the Raft cluster.\n\n    $ vault operator raft list-peers',
   http: true,
   output: 'format',
+  flags: [drTokenFlag],
   arguments: { min: 0, max: Number.POSITIVE_INFINITY },
-  async run({ client, print }) {
+  async run({ client, flags, print }) {
+    const [path, body] = ['sys/storage/raft/configuration', drTokenField(flags)];
     const answer = await withErrorPrefix(
       'Error reading the raft cluster configuration',
-      orMissing(client.send({ method: 'GET', path: 'sys/storage/raft/configuration' })),
+      orMissing(client.send(body.dr_operation_token ? { method: 'PUT', path, body } : { method: 'GET', path })),
     );
     const config = answer?.data?.config as
       { readonly servers?: readonly Readonly<Record<string, unknown>>[] } | undefined;
@@ -103,9 +106,10 @@ function change(
     help: `${texts.synopsis}.\n\n    $ vault operator raft ${verb} node1`,
     http: true,
     output: 'format',
+    flags: verb === 'remove-peer' ? [drTokenFlag] : [],
     arguments: { min: 1, max: 1 },
-    async run({ client, args, print }) {
-      const body = { server_id: (args[0] ?? '').trim() };
+    async run({ client, flags, args, print }) {
+      const body = { server_id: (args[0] ?? '').trim(), ...drTokenField(flags) };
       if (body.server_id === '') throw new UsageError('Server id is required');
       await withErrorPrefix(texts.failed, client.send({ method: 'PUT', path: `sys/storage/raft/${verb}`, body }));
       print.line(texts.done);

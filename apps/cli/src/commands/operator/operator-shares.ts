@@ -27,6 +27,10 @@ async function sendRoot(
   step: string,
   request: Omit<ApiRequest, 'path'>,
 ): Promise<Fields> {
+  if (flags.bool('dr-token'))
+    return fieldsOf(
+      await client.send({ ...request, path: `sys/replication/dr/secondary/generate-operation-token/${step}` }),
+    );
   if (flags.bool('recovery-token'))
     return fieldsOf(await client.send({ ...request, path: `sys/generate-recovery-token/${step}` }));
   try {
@@ -51,6 +55,7 @@ const generateRoot: Command = {
   flags: [
     ...attemptFlags,
     { name: 'decode', kind: 'text', help: 'Decode an encoded token, or "-" for standard input; with -otp.' },
+    { name: 'dr-token', kind: 'bool', help: 'Generate a DR operation token on a DR secondary.' },
     { name: 'generate-otp', kind: 'bool', help: 'Print a one-time password.' },
     { name: 'otp', kind: 'text', help: 'One-time password.' },
     { name: 'pgp-key', kind: 'text', help: 'File of a PGP public key for the token.' },
@@ -60,6 +65,8 @@ const generateRoot: Command = {
   arguments: { min: 0, max: 1, text: '0-1' },
   async run(context) {
     const { flags, print } = context;
+    if (flags.bool('dr-token') && flags.bool('recovery-token'))
+      throw new UsageError('Both -recovery-token and -dr-token flags are set');
     if (flags.bool('generate-otp')) return generateOtp(context);
     if (flags.has('decode')) return decode(context, flags.text('decode') ?? '');
     if (flags.bool('cancel')) {

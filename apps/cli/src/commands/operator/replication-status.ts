@@ -1,0 +1,107 @@
+import type { ApiClient } from '@coffer/api-client';
+import type { Command } from '../../command.ts';
+import { CommandError, withErrorPrefix } from '../../command-error.ts';
+import { goValue } from '../../output/go-value.ts';
+import { titledTable } from '../../output/table.ts';
+import { bytesText } from './operator-raft-status.ts';
+
+export const DR = 'sys/replication/dr';
+
+/** Another cluster, as this one sees it. */
+interface Peer {
+  readonly node_id: string;
+  readonly cluster_address: string;
+  readonly connection_status: string;
+  readonly lag_seconds?: number;
+  readonly lag_bytes?: number;
+}
+
+/** What the CLI uses of `sys/replication/dr/status`. */
+export interface ReplicationStatus {
+  readonly mode: 'disabled' | 'primary' | 'secondary';
+  readonly cluster_id?: string;
+  readonly state?: string;
+  readonly paused?: string;
+  readonly secondaries?: readonly Peer[];
+  readonly primaries?: readonly Peer[];
+  readonly secondary_id?: string;
+  readonly connection_state?: string;
+  readonly lag_seconds?: number;
+  readonly ready_to_promote?: boolean;
+  readonly not_ready_reasons?: readonly string[];
+  readonly demoted?: boolean;
+  readonly primary_demoted?: boolean;
+}
+
+/** @throws CommandError */
+export async function readStatus(client: ApiClient): Promise<ReplicationStatus> {
+  const what = `Error reading the replication status of ${client.settings.address}`;
+  const response = await withErrorPrefix(what, client.send({ method: 'GET', path: `${DR}/status` }));
+  if (typeof response?.data?.mode !== 'string') throw new CommandError(`${what}: the response has no mode`);
+  return response.data as unknown as ReplicationStatus;
+}
+
+const ROWS: readonly (readonly [string, string])[] = [
+  ['Mode', 'mode'],
+  ['State', 'state'],
+  ['Paused', 'paused'],
+  ['Cluster ID', 'cluster_id'],
+  ['Secondary ID', 'secondary_id'],
+  ['Generation', 'generation'],
+  ['Connection', 'connection_state'],
+  ['Last WAL', 'last_wal'],
+  ['Last Remote WAL', 'last_remote_wal'],
+  ['Lag', 'lag_seconds'],
+  ['Last Error', 'last_error'],
+  ['Ready to Promote', 'ready_to_promote'],
+];
+
+/** Rows that appear only when they are true. */
+const ALARMS: readonly (readonly [string, string])[] = [
+  ['Demoted', 'demoted'],
+  ['Fenced', 'fenced'],
+  ['Diverged', 'diverged'],
+  ['Verification Failed', 'corrupted_merkle_tree'],
+  ['Has Lost Writes', 'has_lost_writes'],
+];
+
+const secondsText = (seconds: number | undefined): string => (seconds === undefined ? 'n/a' : `${seconds.toFixed(1)}s`);
+
+function statusText(status: ReplicationStatus): string {
+  const fields = new Map<string, unknown>(Object.entries(status));
+  if (status.lag_seconds !== undefined) fields.set('lag_seconds', secondsText(status.lag_seconds));
+  const shown = [
+    ...ROWS.filter(([, field]) => (fields.get(field) ?? '') !== ''),
+    ...ALARMS.filter(([, field]) => fields.get(field) === true),
+  ];
+  const rows = [
+    ...shown.map(([title, field]) => [title, goValue(fields.get(field))]),
+    ...(status.not_ready_reasons ?? []).map((reason) => ['Not Ready Because', reason]),
+  ];
+  const secondaries = (status.secondaries ?? []).map((peer) => [
+    peer.node_id,
+    peer.cluster_address || 'n/a',
+    peer.connection_status,
+    secondsText(peer.lag_seconds),
+    peer.lag_bytes === undefined ? 'n/a' : bytesText(peer.lag_bytes),
+  ]);
+  const tables = [titledTable(['Key', 'Value'], rows)];
+  if (secondaries.length > 0)
+    tables.push(titledTable(['Secondary', 'Address', 'Connection', 'Lag', 'Unreplicated'], secondaries));
+  return tables.join('\n\n');
+}
+
+export const replicationStatusCommand: Command = {
+  name: 'operator replication status',
+  synopsis: 'Shows the role, lag and readiness of a cluster in DR replication',
+  usage: '[options]',
+  help: 'Shows the DR replication status. It needs no token.\n\n    $ vault operator replication status',
+  http: true,
+  output: 'format',
+  arguments: { min: 0, max: 0 },
+  async run({ client, print }) {
+    const status = await readStatus(client);
+    if (!print.value(status)) print.line(statusText(status));
+    return 0;
+  },
+};

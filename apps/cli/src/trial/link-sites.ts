@@ -1,0 +1,38 @@
+import { join } from 'node:path';
+import type { ReplicationStatus } from '../commands/operator/replication-status.ts';
+import { waitFor } from './bring-up.ts';
+import type { RunningTrial } from './bring-up.ts';
+import { readKeys, writeKeys } from './keys-file.ts';
+import { StartError } from './start-error.ts';
+
+const DR = 'sys/replication/dr';
+
+/** Empty while the cluster cannot tell. */
+export async function statusOf({ active }: RunningTrial): Promise<Partial<ReplicationStatus>> {
+  return (await active.request<{ data: ReplicationStatus }>({ method: 'GET', path: `${DR}/status` })).body.data ?? {};
+}
+
+function write<T>(site: RunningTrial, path: string, body: object = {}): Promise<Partial<T>> {
+  const { active, token } = site;
+  return waitFor(`the nodes to accept ${path}`, site, async () => {
+    const response = await active.request<T>({ method: 'POST', path: `${DR}/${path}`, token, body });
+    // A new leader first has to learn the versions of its members.
+    if (response.errors.includes('may not support replication')) return undefined;
+    if (response.status >= 300) throw new StartError(`${DR}/${path} failed on ${active.id}: ${response.errors}`);
+    return response.body;
+  });
+}
+
+/** Makes the second cluster a DR secondary of the first, unless it has or had a role already. @throws StartError */
+export async function linkSites(primary: RunningTrial, secondary: RunningTrial): Promise<void> {
+  const { mode, paused } = await statusOf(secondary);
+  if (mode !== 'disabled' || paused) return;
+  await write(primary, 'primary/enable');
+  const activation = await write<{ wrap_info: { token: string } }>(primary, 'primary/secondary-token', { id: 'dr' });
+  await write(secondary, 'secondary/enable', { token: activation.wrap_info?.token });
+  // A secondary keeps its own unseal key, and has the primary's tokens.
+  const file = join(secondary.data, 'init.json');
+  const keys = readKeys(file);
+  if (keys) writeKeys(file, { ...keys, root_token: primary.token });
+  await waitFor('the secondary to catch up', secondary, async () => (await statusOf(secondary)).ready_to_promote);
+}
