@@ -8,6 +8,7 @@ import admin from './areas/admin.mjs';
 import identity from './areas/identity.mjs';
 import incident from './areas/incident.mjs';
 import overview from './areas/overview.mjs';
+import replication from './areas/replication.mjs';
 import setup from './areas/setup.mjs';
 
-export const AREAS = [identity, setup, admin, incident, overview];
+export const AREAS = [identity, setup, admin, incident, overview, replication];

@@ -4,6 +4,7 @@ import { root, text, under } from './root-route.tsx';
 import { adminRoutes } from './screens/admin/routes.ts';
 import { identityRoutes } from './screens/identity/routes.ts';
 import { incidentRoutes } from './screens/incident/routes.ts';
+import { replicationRoutes } from './screens/replication/routes.ts';
 import { setupRoutes } from './screens/setup/routes.ts';
 import { NotThere } from './shell/not-there.tsx';
 
@@ -113,6 +114,7 @@ const routes = root.addChildren([
   ...setupRoutes,
   ...adminRoutes,
   ...incidentRoutes,
+  ...replicationRoutes,
 ]);
 
 export const router = createRouter({

@@ -56,6 +56,7 @@ export interface Requests {
   'GET sys/quotas/config': Record<string, never>;
   'GET sys/quotas/lease-count/{name}': { name: string };
   'GET sys/quotas/rate-limit/{name}': { name: string };
+  'GET sys/replication/dr/status': Record<string, never>;
   'GET sys/seal-status': Record<string, never>;
   'GET sys/secrets/search': {
     text?: string;
@@ -64,7 +65,7 @@ export interface Requests {
     after?: string;
     limit?: number;
   };
-  'GET sys/storage/raft/autopilot/state': Record<string, never>;
+  'GET sys/storage/raft/autopilot/state': { dr_operation_token?: string };
   'GET sys/storage/raft/snapshot-auto/config/{name}': { name: string };
   'GET sys/storage/raft/snapshot-auto/status/{name}': { name: string };
   'GET sys/tasks/failing': Record<string, never>;
@@ -435,6 +436,27 @@ export interface Requests {
     block_interval?: string | number;
     group_by?: 'ip' | 'none' | 'entity_then_ip' | 'entity_then_none';
     secondary_rate?: number;
+  };
+  'POST sys/replication/dr/primary/enable': { primary_cluster_addr?: string };
+  'POST sys/replication/dr/primary/revoke-secondary': { id?: string };
+  'POST sys/replication/dr/primary/secondary-token': {
+    id?: string;
+    ttl?: string | number;
+    secondary_public_key?: string;
+  };
+  'POST sys/replication/dr/resume': Record<string, never>;
+  'POST sys/replication/dr/secondary/enable': {
+    token?: string;
+    cluster_addr?: string;
+    force?: boolean;
+    primary_api_addr?: string;
+    ca_file?: string;
+    ca_path?: string;
+  };
+  'POST sys/replication/dr/secondary/promote': {
+    dr_operation_token?: string;
+    primary_cluster_addr?: string;
+    force?: boolean;
   };
   'POST sys/unseal': { key?: string; reset?: boolean; migrate?: boolean };
   'POST {database}/rotate-role/{name}': { database: string; name: string };

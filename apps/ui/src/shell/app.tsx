@@ -6,6 +6,8 @@ import { Gate } from '../screens/gate/gate.tsx';
 import { NewCluster } from '../screens/gate/new-cluster.tsx';
 import { SignIn } from '../screens/gate/sign-in.tsx';
 import { Unseal } from '../screens/gate/unseal.tsx';
+import { useReplication } from '../screens/replication/replication-api.ts';
+import { SecondaryGate } from '../screens/replication/secondary-gate.tsx';
 import { useSeal } from '../session/cluster.ts';
 import type { SealStatus } from '../session/cluster.ts';
 import { endSession, isEnding, onEnding } from '../session/ending.ts';
@@ -24,6 +26,7 @@ export function App(): ReactElement {
   const queries = useQueryClient();
   const { data: seal, isError: isAway } = useSeal();
   const session = useSession(seal?.sealed !== true);
+  const { data: replication } = useReplication(seal?.storage_type === 'raft' && !seal.sealed);
   useRefusals();
   const [isLocked, setLocked] = useState(isEnding);
   const [person, setPerson] = useState<string>();
@@ -69,6 +72,8 @@ export function App(): ReactElement {
   const gate =
     seal && isNew ? (
       <NewCluster seal={seal} goOn={() => setNew(false)} />
+    ) : replication?.mode === 'secondary' && seal?.sealed === false ? (
+      <SecondaryGate status={replication} />
     ) : (
       gateOf(seal, isAway, session.isPending, isOutside, signedIn)
     );

@@ -40,6 +40,8 @@ const PATHS = {
   auditSearch: AUDIT_SEARCH,
   importJob: IMPORT_JOB,
   incidentReport: 'sys/incidents/report',
+  replicationPrimary: 'sys/replication/dr/primary/enable',
+  replicationToken: 'sys/replication/dr/primary/secondary-token',
 };
 
 const SCREENS: readonly Screen[] = [
@@ -133,6 +135,16 @@ const SCREENS: readonly Screen[] = [
     icon: 'plugins',
     name: 'Plugins',
     isShown: ({ may }) => may(PATHS.catalog, 'read'),
+  },
+  {
+    group: 'Administration',
+    to: '/replication',
+    icon: 'replication',
+    name: 'Replication',
+    isShown: ({ may, hasRaft, isRootNamespace }) =>
+      isRootNamespace &&
+      hasRaft &&
+      [PATHS.replicationPrimary, PATHS.replicationToken].some((path) => may(path, 'update')),
   },
   {
     group: 'Administration',

@@ -1,0 +1,95 @@
+import { useState } from 'react';
+import type { ReactElement } from 'react';
+import { useQueryClient } from '@tanstack/react-query';
+import { ask } from '../../api/ask.ts';
+import { useCapabilities } from '../../api/capabilities.ts';
+import { ActForm } from '../../parts/act-form.tsx';
+import { Question } from '../../parts/question.tsx';
+import { say } from '../../parts/said.tsx';
+import { DR } from './replication-api.ts';
+
+const PRIMARY = `${DR}/primary/enable`;
+const SECONDARY = `${DR}/secondary/enable`;
+
+interface FormProps {
+  readonly done: () => Promise<void>;
+}
+
+function AddressField(props: { readonly value: string; readonly set: (value: string) => void }): ReactElement {
+  return (
+    <label className="field">
+      Address of a load balancer for the cluster port (optional)
+      <input placeholder="https://host:8201" value={props.value} onChange={(event) => props.set(event.target.value)} />
+    </label>
+  );
+}
+
+function EnablePrimary({ done }: FormProps): ReactElement {
+  const [address, setAddress] = useState('');
+  const enable = async (): Promise<void> => {
+    await ask('POST sys/replication/dr/primary/enable', { primary_cluster_addr: address.trim() });
+    say('This cluster is the DR primary.');
+    await done();
+  };
+  return (
+    <section aria-label="Primary">
+      <h2>Make this cluster the primary</h2>
+      <p className="read">It keeps serving clients. Older releases cannot open its data afterwards.</p>
+      <ActForm action="Enable as primary" act={enable}>
+        <AddressField value={address} set={setAddress} />
+      </ActForm>
+    </section>
+  );
+}
+
+function EnableSecondary({ done }: FormProps): ReactElement {
+  const [token, setToken] = useState('');
+  const [address, setAddress] = useState('');
+  const [force, setForce] = useState(false);
+  const [isAsking, setAsking] = useState(false);
+  const enable = async (): Promise<void> => {
+    await ask('POST sys/replication/dr/secondary/enable', { token: token.trim(), cluster_addr: address.trim(), force });
+    await done();
+  };
+  return (
+    <section aria-label="Secondary">
+      <h2>Make this cluster a secondary</h2>
+      <p className="read">Its data is replaced by the primary&apos;s. It keeps its own seal and key shares.</p>
+      <ActForm action="Enable as secondary" isReady={token.trim() !== ''} act={() => Promise.resolve(setAsking(true))}>
+        <label className="field">
+          Activation token from the primary
+          <input type="password" autoComplete="off" value={token} onChange={(event) => setToken(event.target.value)} />
+        </label>
+        <AddressField value={address} set={setAddress} />
+        <label className="check">
+          <input type="checkbox" checked={force} onChange={(event) => setForce(event.target.checked)} />
+          Force: this cluster holds data. A snapshot of it is saved first
+        </label>
+      </ActForm>
+      {isAsking && (
+        <Question
+          title="Replace all data of this cluster?"
+          action="Replace"
+          takesAway
+          act={enable}
+          close={() => setAsking(false)}
+        >
+          <p>The cluster stops serving clients, and its tokens stop working.</p>
+        </Question>
+      )}
+    </section>
+  );
+}
+
+/** The two roles that a cluster without replication can take. */
+export function EnableReplication(): ReactElement {
+  const queries = useQueryClient();
+  const { may } = useCapabilities([PRIMARY, SECONDARY]);
+  const done = (): Promise<void> => queries.invalidateQueries({ queryKey: ['replication'] });
+  return (
+    <>
+      {may(PRIMARY, 'update') && <EnablePrimary done={done} />}
+      {may(SECONDARY, 'sudo') && <EnableSecondary done={done} />}
+    </>
+  );
+}

@@ -1,0 +1,55 @@
+import type { ReactElement } from 'react';
+import { useQueryClient } from '@tanstack/react-query';
+import { ask } from '../../api/ask.ts';
+import { useCapabilities } from '../../api/capabilities.ts';
+import { ActForm } from '../../parts/act-form.tsx';
+import { Failure } from '../../parts/failure.tsx';
+import { PageHead } from '../../parts/page-head.tsx';
+import { say } from '../../parts/said.tsx';
+import { EnableReplication } from './enable-replication.tsx';
+import { DR, useReplication } from './replication-api.ts';
+import { Secondaries } from './secondaries.tsx';
+
+const RESUME = `${DR}/resume`;
+
+const SUMMARIES = {
+  disabled: 'DR replication keeps a copy of all data on a second cluster, which can take over. It is not enabled.',
+  primary: 'This cluster is the DR primary.',
+  secondary: 'This cluster is a DR secondary.',
+} as const;
+
+function Paused({ reason }: { readonly reason: string }): ReactElement {
+  const queries = useQueryClient();
+  const { may } = useCapabilities([RESUME]);
+  const resume = async (): Promise<void> => {
+    await ask('POST sys/replication/dr/resume');
+    say('Resumed.');
+    await queries.invalidateQueries({ queryKey: ['replication'] });
+  };
+  return (
+    <section className="frame">
+      <h2>Lease expiry, rotations and webhooks are paused</h2>
+      <p>
+        {reason === 'drill'
+          ? 'This cluster is a drill copy with the credentials of production.'
+          : 'This cluster has restarted and cannot reach a secondary, which may have been promoted.'}{' '}
+        Resume only if no other cluster is the primary.
+      </p>
+      {may(RESUME, 'sudo') && <ActForm action="Resume" act={resume} />}
+    </section>
+  );
+}
+
+/** DR replication on a cluster that serves clients. A secondary shows `SecondaryGate` instead. */
+export function Replication(): ReactElement {
+  const { data: status, error, refetch } = useReplication();
+  return (
+    <>
+      <PageHead title="Replication">{status && <p>{SUMMARIES[status.mode]}</p>}</PageHead>
+      {error && <Failure error={error} path={`${DR}/status`} retry={refetch} />}
+      {status?.paused ? <Paused reason={status.paused} /> : undefined}
+      {status?.mode === 'disabled' && <EnableReplication />}
+      {status?.mode === 'primary' && <Secondaries status={status} />}
+    </>
+  );
+}

@@ -1,0 +1,142 @@
+import { useState } from 'react';
+import type { ReactElement } from 'react';
+import { useQueryClient } from '@tanstack/react-query';
+import { ask } from '../../api/ask.ts';
+import { useCapabilities } from '../../api/capabilities.ts';
+import { ActForm } from '../../parts/act-form.tsx';
+import { Question } from '../../parts/question.tsx';
+import { say } from '../../parts/said.tsx';
+import { Well } from '../../parts/well.tsx';
+import { sizeOf } from '../../words/size.ts';
+import { DR, lagText } from './replication-api.ts';
+import type { Peer, ReplicationStatus } from './replication-api.ts';
+
+const ADD = `${DR}/primary/secondary-token`;
+const REVOKE = `${DR}/primary/revoke-secondary`;
+
+function waitText({ wait, strict }: ReplicationStatus): string {
+  if (wait === 'none') return 'No write waits for a secondary.';
+  const what = wait === 'all' ? 'All writes' : 'New keys, rotated passwords and revocations';
+  return `${what} wait for a secondary, and ${strict === true ? 'fail' : 'succeed with a warning'} if none confirms.`;
+}
+
+function AddSecondary({ done }: { readonly done: () => Promise<void> }): ReactElement {
+  const [id, setId] = useState('');
+  const [issued, setIssued] = useState<{ readonly id: string; readonly token: string }>();
+  const add = async (): Promise<void> => {
+    const response = await ask(
+      'POST sys/replication/dr/primary/secondary-token',
+      { id: id.trim() },
+      { isWrapped: true },
+    );
+    setIssued({ id: id.trim(), token: response.wrap_info.token });
+    setId('');
+    await done();
+  };
+  return (
+    <section>
+      <h2>Add a secondary</h2>
+      <ActForm action="Create activation token" isReady={id.trim() !== ''} act={add}>
+        <label className="field">
+          Secondary ID
+          <input value={id} onChange={(event) => setId(event.target.value)} />
+        </label>
+      </ActForm>
+      {issued && (
+        <>
+          <p className="read" role="status">
+            Enter this token on the Replication page of {issued.id} within 30 minutes. It works once, and gives its
+            holder a copy of all data.
+          </p>
+          <Well key={issued.token} label="activation token" read={() => Promise.resolve(issued.token)} />
+        </>
+      )}
+    </section>
+  );
+}
+
+interface RowProps {
+  readonly peer: Peer;
+  readonly revoke: (() => void) | undefined;
+}
+
+const Row = ({ peer, revoke }: RowProps): ReactElement => (
+  <tr>
+    <th scope="row">{peer.node_id}</th>
+    <td className="wide">{peer.cluster_address}</td>
+    <td className={peer.connection_status === 'connected' ? '' : 'warn'}>{peer.connection_status}</td>
+    <td>{lagText(peer.lag_seconds)}</td>
+    <td className="wide">{peer.lag_bytes === undefined ? 'unknown' : sizeOf(peer.lag_bytes)}</td>
+    <td className="n">
+      {revoke && (
+        <button type="button" className="link danger" aria-label={`Revoke ${peer.node_id}`} onClick={revoke}>
+          Revoke
+        </button>
+      )}
+    </td>
+  </tr>
+);
+
+/** The secondaries of a primary, with their lag. */
+export function Secondaries({ status }: { readonly status: ReplicationStatus }): ReactElement {
+  const queries = useQueryClient();
+  const { may } = useCapabilities([ADD, REVOKE]);
+  const [leaving, setLeaving] = useState<string>();
+  const { secondaries = [], spool_bytes: spool = 0, spool_limit_bytes: limit = 0 } = status;
+  const refresh = (): Promise<void> => queries.invalidateQueries({ queryKey: ['replication'] });
+  const revoke = async (id: string): Promise<void> => {
+    await ask('POST sys/replication/dr/primary/revoke-secondary', { id });
+    say(`Revoked ${id}.`);
+    await refresh();
+  };
+  return (
+    <>
+      <section>
+        <h2>Secondaries</h2>
+        {secondaries.length === 0 ? (
+          <p className="read">There is no secondary yet.</p>
+        ) : (
+          <table>
+            <thead>
+              <tr>
+                <th>Secondary</th>
+                <th className="wide">Address</th>
+                <th>Connection</th>
+                <th>Lag</th>
+                <th className="wide">Unreplicated</th>
+                <th>
+                  <span className="hide">Action</span>
+                </th>
+              </tr>
+            </thead>
+            <tbody>
+              {secondaries.map((peer) => (
+                <Row
+                  key={peer.node_id}
+                  peer={peer}
+                  revoke={may(REVOKE, 'update') ? () => setLeaving(peer.node_id) : undefined}
+                />
+              ))}
+            </tbody>
+          </table>
+        )}
+        <p className="read">
+          {waitText(status)} The spool holds {sizeOf(spool)} of at most {sizeOf(limit)}. For a planned switchover, run{' '}
+          <code>coffer operator replication switch</code>.
+        </p>
+      </section>
+      {may(ADD, 'sudo') && <AddSecondary done={refresh} />}
+      {leaving !== undefined && (
+        <Question
+          title={`Revoke the secondary ${leaving}?`}
+          action="Revoke"
+          takesAway
+          act={() => revoke(leaving)}
+          close={() => setLeaving(undefined)}
+        >
+          <p>It receives no more data, and keeps the copy that it has. Adding it again needs a new activation token.</p>
+        </Question>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,101 @@
+import { useState } from 'react';
+import type { ReactElement } from 'react';
+import { useQueryClient } from '@tanstack/react-query';
+import { ask } from '../../api/ask.ts';
+import { ActForm } from '../../parts/act-form.tsx';
+import { Question } from '../../parts/question.tsx';
+import { say } from '../../parts/said.tsx';
+import { Gate } from '../gate/gate.tsx';
+import { lagText } from './replication-api.ts';
+import type { ReplicationStatus } from './replication-api.ts';
+
+function stateText({ state = '', fenced, diverged }: ReplicationStatus): string {
+  if (fenced === true) return 'fenced: another cluster was promoted';
+  if (diverged === true) return 'diverged from the primary';
+  return { 'stream-wals': 'streaming', 'merkle-sync': 'copying a snapshot' }[state] ?? state;
+}
+
+function Promote(): ReactElement {
+  const queries = useQueryClient();
+  const [token, setToken] = useState('');
+  const [force, setForce] = useState(false);
+  const [isAsking, setAsking] = useState(false);
+  const promote = async (): Promise<void> => {
+    const { data } = await ask(
+      'POST sys/replication/dr/secondary/promote',
+      {
+        dr_operation_token: token.trim(),
+        force,
+      },
+      { namespace: '' },
+    );
+    const loss = data.lossless
+      ? 'No write was lost.'
+      : `Writes of the last ${lagText(data.data_age_seconds)} may be lost.`;
+    say(`This cluster is the primary. ${loss}`);
+    await queries.invalidateQueries();
+  };
+  return (
+    <details>
+      <summary>Promote after a disaster</summary>
+      <ActForm action="Promote" isReady={token.trim() !== ''} act={() => Promise.resolve(setAsking(true))}>
+        <label className="field">
+          DR operation token, or a token of the primary
+          <input type="password" autoComplete="off" value={token} onChange={(event) => setToken(event.target.value)} />
+        </label>
+        <label className="check">
+          <input type="checkbox" checked={force} onChange={(event) => setForce(event.target.checked)} />
+          Force: promote although the primary responds
+        </label>
+      </ActForm>
+      {isAsking && (
+        <Question
+          title="Make this cluster the primary?"
+          action="Promote"
+          takesAway
+          act={promote}
+          close={() => setAsking(false)}
+        >
+          <p>
+            Writes that have not arrived here are lost. If the primary is only cut off, both clusters accept writes
+            until they reach each other.
+          </p>
+        </Question>
+      )}
+    </details>
+  );
+}
+
+/** All that a DR secondary shows: nobody can sign in to it. */
+export function SecondaryGate({ status }: { readonly status: ReplicationStatus }): ReactElement {
+  const rows = [
+    ['State', stateText(status)],
+    [
+      'Primary',
+      (status.primaries ?? []).map((peer) => `${peer.cluster_address} (${peer.connection_status})`).join(', '),
+    ],
+    ['Lag', lagText(status.lag_seconds)],
+    ['Last error', status.last_error ?? ''],
+    [
+      'Ready to promote',
+      status.ready_to_promote === true ? 'yes' : `no: ${status.not_ready_reasons?.join('; ') ?? ''}`,
+    ],
+  ].filter(([, value]) => value !== '');
+  return (
+    <Gate title="This cluster is a DR secondary">
+      <p>It holds a copy of the primary&apos;s data, and serves no clients. Sign in on the primary.</p>
+      <table>
+        <caption className="hide">Replication status</caption>
+        <tbody>
+          {rows.map(([name, value]) => (
+            <tr key={name}>
+              <th scope="row">{name}</th>
+              <td>{value}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      <Promote />
+    </Gate>
+  );
+}

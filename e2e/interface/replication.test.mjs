@@ -1,0 +1,120 @@
+/** DR replication in the web UI: two clusters are linked, and the secondary is promoted. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { after, before, describe, it } from 'node:test';
+import { openChromium } from '../chromium.mjs';
+import { Cluster, must } from '../cluster.mjs';
+import { HANDS } from './hands.mjs';
+import { signInByToken } from './person.mjs';
+
+const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
+
+async function assertAccessible(page, name) {
+  const folder = process.env.COFFER_PICTURES;
+  if (folder) await page.screenshot({ path: join(folder, `replication-${name}.png`), fullPage: true });
+  assert.deepEqual(
+    await page.evaluate(`${AXE}; axe.run().then(({ violations }) => violations.map(({ id }) => id))`),
+    [],
+  );
+}
+
+describe('the Replication page', () => {
+  const sites = [];
+  let browser, a, b;
+
+  async function open(cluster) {
+    const [{ url }] = cluster.nodes;
+    const page = await (await browser.newContext()).newPage();
+    const signIn = (token) => signInByToken(page, `${url}/ui/replication`, token);
+    await signIn(cluster.token);
+    return { url, page, signIn, keyboard: HANDS.keyboard(page), mouse: HANDS.mouse(page) };
+  }
+
+  async function activationToken() {
+    await a.mouse.type('Secondary ID', 'dr');
+    const created = a.page.waitForResponse('**/secondary-token');
+    await a.keyboard.press('Create activation token');
+    const { token } = (await (await created).json()).wrap_info;
+    await a.page.getByRole('button', { name: 'Reveal activation token' }).waitFor();
+    await a.keyboard.press('Reveal activation token');
+    assert.equal(await a.page.getByLabel('Value of activation token').textContent(), token);
+    return token;
+  }
+
+  async function enableSecondary(token) {
+    await b.page.getByLabel('Activation token from the primary').fill(token);
+    await b.keyboard.press('Enable as secondary');
+    await b.page.getByRole('dialog').waitFor();
+    await b.keyboard.press('Replace');
+  }
+
+  const isReady = () => b.page.getByRole('row', { name: 'Ready to promote yes' }).waitFor();
+
+  before(async () => {
+    browser = await openChromium();
+    const settings = 'ui = true\nenable_unauthenticated_access = ["generate-operation-token"]\n';
+    for (let site = 0; site < 2; site++) sites.push(await Cluster.start({ nodes: 1, settings }));
+    [a, b] = [await open(sites[0]), await open(sites[1])];
+  });
+  after(async () => {
+    await browser?.close();
+    for (const site of sites) await site.stop();
+  });
+
+  it('links two clusters', async () => {
+    await a.page.getByRole('button', { name: 'Enable as primary' }).waitFor();
+    await assertAccessible(a.page, 'disabled');
+    await a.keyboard.press('Enable as primary');
+    await a.page.getByText('There is no secondary yet.').waitFor();
+    await enableSecondary('<b>wrong</b>');
+    await b.page
+      .getByRole('dialog')
+      .getByText(/Nothing was changed.*token/)
+      .waitFor();
+    await b.keyboard.press('Cancel');
+    await enableSecondary(await activationToken());
+    await isReady();
+    await a.page.getByRole('row', { name: /^dr .* connected/ }).waitFor();
+    await assertAccessible(a.page, 'primary');
+  });
+
+  it('shows a drill, revokes its secondary, and links it again', async () => {
+    const { token } = sites[0];
+    await must({ url: b.url, token }, 'POST', 'sys/replication/dr/secondary/disable', {});
+    await b.page.context().clearCookies();
+    await b.signIn(token);
+    await b.page.getByText('This cluster is a drill copy').waitFor();
+    await b.mouse.press('Resume');
+    await b.page.getByText('This cluster is a drill copy').waitFor({ state: 'detached' });
+    await a.mouse.press('Revoke dr');
+    await a.mouse.press('Revoke');
+    await a.page.getByText('There is no secondary yet.').waitFor();
+    await a.page.reload();
+    await b.mouse.press(/^Force/);
+    await enableSecondary(await activationToken());
+    await isReady();
+  });
+
+  it("promotes the secondary with its key holders' operation token", async () => {
+    await sites[0].kill(sites[0].nodes[0]);
+    const generate = (step, body) =>
+      must(b, 'POST', `sys/replication/dr/secondary/generate-operation-token/${step}`, body);
+    const { nonce, otp } = await generate('attempt', {});
+    const { encoded_token: encoded } = await generate('update', { nonce, key: sites[1].keys[0] });
+    const { token } = (await must(b, 'POST', 'sys/decode-token', { encoded_token: encoded, otp })).data;
+    await b.page.context().clearCookies();
+    await b.page.reload();
+    await isReady();
+    await b.keyboard.press('Promote after a disaster');
+    await b.keyboard.type('DR operation token, or a token of the primary', token);
+    await assertAccessible(b.page, 'secondary');
+    await b.keyboard.press('Promote');
+    await b.page.getByRole('dialog').waitFor();
+    await b.keyboard.press('Promote');
+    await b.page.getByRole('button', { name: 'Sign in', exact: true }).waitFor();
+    await b.signIn(sites[0].token);
+    await b.page.getByText('This cluster is the DR primary.').waitFor();
+  });
+});
