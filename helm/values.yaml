@@ -113,7 +113,7 @@ server:
   # A node is ready if it serves requests, directly or by forwarding. Liveness fails only if it does not respond.
   readinessProbe:
     enabled: true
-    path: /v1/sys/health?standbyok=true&perfstandbyok=true
+    path: /v1/sys/health?standbyok=true&perfstandbyok=true&drsecondarycode=204
     port: 8200
     failureThreshold: 2
     initialDelaySeconds: 5
@@ -123,7 +123,7 @@ server:
   livenessProbe:
     enabled: false
     execCommand: []
-    path: /v1/sys/health?standbyok=true&perfstandbyok=true&sealedcode=204&uninitcode=204&haunhealthycode=204
+    path: /v1/sys/health?standbyok=true&perfstandbyok=true&sealedcode=204&uninitcode=204&haunhealthycode=204&drsecondarycode=204
     port: 8200
     failureThreshold: 2
     initialDelaySeconds: 60
@@ -158,6 +158,14 @@ server:
       annotations: {}
     standby:
       enabled: true
+      annotations: {}
+  replication: # DR replication: a service for the active node's cluster port alone, which the other cluster connects to
+    service:
+      enabled: false
+      type: LoadBalancer
+      port: 8201
+      nodePort: null
+      loadBalancerSourceRanges: []
       annotations: {}
   ingress:
     enabled: false

@@ -273,3 +273,74 @@ tests:
             exp_annotations:
               summary: 2 snapshot schedules are paused after a restore
               runbook: docs/operations/runbooks.md#restore-a-lost-cluster
+
+  - name: DR replication
+    interval: 1m
+    input_series:
+      - { series: 'vault_replication_dr_connected{instance="a",peer="dr"}', values: 0x10 }
+      - { series: 'vault_replication_dr_connected{instance="a",peer="far"}', values: 1x10 }
+      - { series: 'vault_replication_dr_lag_seconds{instance="a",peer="dr"}', values: 90x10 }
+      - { series: 'vault_replication_dr_lag_seconds{instance="a",peer="far"}', values: 1x10 }
+      - { series: 'vault_replication_dr_spool_bytes{instance="a"}', values: 90x10 }
+      - { series: 'vault_replication_dr_spool_limit_bytes{instance="a"}', values: 100x10 }
+      - { series: 'vault_replication_dr_spool_bytes{instance="b"}', values: 10x10 }
+      - { series: 'vault_replication_dr_spool_limit_bytes{instance="b"}', values: 100x10 }
+      - { series: 'vault_replication_dr_unconfirmed_writes{instance="a"}', values: 0x5 3x5 }
+      - { series: 'vault_replication_dr_unconfirmed_writes{instance="b"}', values: 3x10 }
+      - { series: 'vault_replication_dr_ready_to_promote{instance="a"}', values: 0x10 }
+      - { series: 'vault_replication_dr_ready_to_promote{instance="b"}', values: 1x10 }
+      - { series: 'vault_replication_dr_diverged{instance="a"}', values: 0x10 }
+      - { series: 'vault_replication_dr_corrupted{instance="a"}', values: 1x10 }
+      - { series: 'vault_replication_dr_diverged{instance="b"}', values: 0x10 }
+      - { series: 'vault_replication_dr_paused{instance="a"}', values: 1x10 }
+      - { series: 'vault_replication_dr_paused{instance="b"}', values: 0x10 }
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: CofferReplicationDisconnected
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: a, peer: dr }
+            exp_annotations:
+              summary: a has no connection to the cluster dr
+              runbook: docs/operations/replication.md#a-secondary-lags-or-is-disconnected
+      - eval_time: 10m
+        alertname: CofferReplicationLag
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a, peer: dr }
+            exp_annotations:
+              summary: Replication between a and the cluster dr lags by more than 30 seconds
+              runbook: docs/operations/replication.md#a-secondary-lags-or-is-disconnected
+      - eval_time: 10m
+        alertname: CofferReplicationSpoolFull
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations:
+              summary: The spool of a is nearly full, so a secondary will need a snapshot
+              runbook: docs/operations/replication.md#a-secondary-lags-or-is-disconnected
+      - eval_time: 10m
+        alertname: CofferReplicationUnconfirmedWrites
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations:
+              summary: a acknowledged keys or revocations that no secondary has confirmed
+              runbook: docs/operations/replication.md#writes-that-wait-for-the-secondary
+      - eval_time: 10m
+        alertname: CofferSecondaryNotReady
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations:
+              summary: The secondary a is not ready to be promoted
+              runbook: docs/operations/replication.md#a-secondary-is-not-ready
+      - eval_time: 10m
+        alertname: CofferReplicationDiverged
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: a }
+            exp_annotations:
+              summary: The data of a differs from that of the primary
+              runbook: docs/operations/replication.md#a-secondary-has-diverged
+      - eval_time: 10m
+        alertname: CofferReplicationPaused
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations:
+              summary: Lease expiry and rotations are paused on a
+              runbook: docs/operations/replication.md#a-cluster-is-paused

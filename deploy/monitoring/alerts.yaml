@@ -191,3 +191,57 @@ groups:
         annotations:
           summary: '{{ $value }} rotations or other mount tasks are failing. The log of {{ $labels.instance }} names them'
           runbook: docs/operations/runbooks.md#an-external-service-is-unavailable
+
+      - alert: CofferReplicationDisconnected
+        expr: vault_replication_dr_connected == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} has no connection to the cluster {{ $labels.peer }}'
+          runbook: docs/operations/replication.md#a-secondary-lags-or-is-disconnected
+
+      - alert: CofferReplicationLag
+        expr: vault_replication_dr_lag_seconds > 30
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: Replication between {{ $labels.instance }} and the cluster {{ $labels.peer }} lags by more than 30 seconds
+          runbook: docs/operations/replication.md#a-secondary-lags-or-is-disconnected
+
+      - alert: CofferReplicationSpoolFull
+        expr: vault_replication_dr_spool_bytes > 0.8 * vault_replication_dr_spool_limit_bytes
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The spool of {{ $labels.instance }} is nearly full, so a secondary will need a snapshot
+          runbook: docs/operations/replication.md#a-secondary-lags-or-is-disconnected
+
+      - alert: CofferReplicationUnconfirmedWrites
+        expr: increase(vault_replication_dr_unconfirmed_writes[10m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} acknowledged keys or revocations that no secondary has confirmed'
+          runbook: docs/operations/replication.md#writes-that-wait-for-the-secondary
+
+      - alert: CofferSecondaryNotReady
+        expr: vault_replication_dr_ready_to_promote == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The secondary {{ $labels.instance }} is not ready to be promoted
+          runbook: docs/operations/replication.md#a-secondary-is-not-ready
+
+      - alert: CofferReplicationDiverged
+        expr: vault_replication_dr_diverged == 1 or vault_replication_dr_corrupted == 1
+        labels: { severity: critical }
+        annotations:
+          summary: The data of {{ $labels.instance }} differs from that of the primary
+          runbook: docs/operations/replication.md#a-secondary-has-diverged
+
+      - alert: CofferReplicationPaused
+        expr: vault_replication_dr_paused == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Lease expiry and rotations are paused on {{ $labels.instance }}
+          runbook: docs/operations/replication.md#a-cluster-is-paused

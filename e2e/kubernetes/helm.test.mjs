@@ -87,6 +87,21 @@ describe('the chart', { skip: whyNoKubernetes() }, () => {
       }
     });
 
+  it('exposes only the cluster port of the active node to another cluster, and needs Raft for it', async () => {
+    const values = ['server.replication.service.enabled=true'];
+    values.push('server.replication.service.loadBalancerSourceRanges={192.0.2.0/24}');
+    const render = (mode) => {
+      const only = ['--show-only', 'templates/server-replication-service.yaml'];
+      return release.helm('template', 'vault', CHART, ...only, '--set', [...MODES[mode], ...values].join(','));
+    };
+    const { spec } = parse((await render('raft')).stdout);
+    assert.equal(spec.type, 'LoadBalancer');
+    assert.deepEqual(spec.ports, [{ name: 'https-internal', port: 8201, targetPort: 8201 }]);
+    assert.deepEqual(spec.loadBalancerSourceRanges, ['192.0.2.0/24']);
+    assert.equal(spec.selector['vault-active'], 'true');
+    assert.match((await render('dev')).stderr, /server\.replication\.service needs server\.ha\.raft\.enabled/);
+  });
+
   it('lets injectors change no webhook but their own, and read no Secret', async () => {
     const rights = await release.succeeds(
       ...['template', 'vault', CHART, '--set', 'injector.replicas=2'],

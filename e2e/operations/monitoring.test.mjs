@@ -106,8 +106,8 @@ describe('a cluster that Prometheus watches', { skip: !isInstalled && 'needs pro
     const queries = panels
       .flatMap(({ targets = [] }) => targets.map(({ expr }) => expr))
       .map((text) => text.replace(/\$(job|instance)/g, '.*').replaceAll('$__rate_interval', '1m'))
-      // one listener without TLS, and no rate limit
-      .filter((text) => !/certificate_expiration|rate_limit_violation/.test(text));
+      // one listener without TLS, no rate limit, and no second cluster
+      .filter((text) => !/certificate_expiration|rate_limit_violation|replication_dr/.test(text));
     assert.ok(queries.length > 20);
     await eventually('all queries', async () => {
       for (const text of queries)
