@@ -11,7 +11,7 @@ import { refuseLongTexts } from './long-texts.ts';
 import { refuseStaticUser } from './own-user.ts';
 import { rootRotation } from './root-rotation.ts';
 import { statementsField } from './statements-field.ts';
-import { keepPasswordHere, keepRolePasswordsHere } from './stored-password.ts';
+import { keepPasswordHere, keepRolePasswordsHere, keepUrlPasswordHere } from './stored-password.ts';
 import { tell } from './tell.ts';
 import { statementWarnings } from './unused-statements.ts';
 import { newUserName } from './user-name.ts';
@@ -222,7 +222,7 @@ function warningsOf(connection: Connection): readonly string[] {
     ),
     ...(type.warningsOf?.(settingsOf(connection)) ?? []),
   ];
-  if (type.withoutPassword(url) === url) return unused;
+  if (type.unusedFields.includes('connection_url') || type.withoutPassword(url) === url) return unused;
   return [
     'Password found in connection_url, use a templated url to enable root rotation and prevent read access to password information.',
     'Without username and password the root credentials cannot be rotated.',
@@ -253,6 +253,7 @@ export async function writeConnection(
   const { data, signal } = context.request;
   const external = await externalOf(database, fields, before);
   const wanted = connectionOf(fields, data, before, external);
+  if (before && !before.external) keepUrlPasswordHere(before, wanted, fields.connection_url);
   if (before && external) keepSecretsHere(before, wanted, data);
   const untried = before && !external && fields.password === undefined ? keepPasswordHere(before, wanted) : wanted;
   await keepRolePasswordsHere(view, name, before, untried);

@@ -3,6 +3,7 @@ import type { ConnectionSettings, DatabaseDriver } from './driver/database-drive
 import { badRequest } from '@coffer/sdk';
 import * as byHost from './driver/host-address.ts';
 import { withoutUrlPassword } from './driver/url-credentials.ts';
+import { MASK } from './masked-value.ts';
 import { bundledTls } from './influxdb/pem-bundle.ts';
 import type { PemFields } from './influxdb/pem-bundle.ts';
 import * as mongodb from './mongodb/deployment.ts';
@@ -107,7 +108,8 @@ const mysqlType = (pluginName: string, usernameTemplate: string, usernameBytesMa
 /** Databases that are named by `host` and `port`, and know passwords alone. */
 const BY_HOST = {
   takesKeys: false,
-  withoutPassword: (url) => url,
+  // They read no `connection_url`, so its syntax is unknown.
+  withoutPassword: (url) => url && MASK,
   loginOf: ({ username, connectionUrl }) => ({ user: username, server: connectionUrl }),
   leadsElsewhere: byHost.leadsElsewhere,
 } satisfies Partial<DriverType>;

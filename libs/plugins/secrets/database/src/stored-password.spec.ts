@@ -77,3 +77,38 @@ describe('the password of a static role', () => {
     await engine.close();
   });
 });
+
+describe.each([
+  ['mongodb', 'mongodb://u:hunter2@db/admin'],
+  ['mssql', 'server=db;user id=u;pwd=hunter2'],
+  ['mysql', 'u:hunter2@tcp(db:3306)/'],
+  ['postgresql', 'host=db user=u password=hunter2'],
+])('a password in the connection_url of %s', (type, url) => {
+  let engine: OpenEngine;
+  const host = { host: 'db', port: 1, username: 'a', password: 'b' };
+  const write = (to: string, fields: object) =>
+    engine.update('config/db', { plugin_name: `${to}-database-plugin`, verify_connection: false, ...fields });
+  const read = async () => (await engine.read('config/db'))?.data?.connection_details as object;
+  beforeEach(async () => {
+    engine = await openEngine(new DatabaseEngine());
+    await write(type, { connection_url: url });
+  });
+  afterEach(() => engine.close());
+
+  it('is not kept for another driver', async () => {
+    for (const to of ['mongodb', 'mssql', 'mysql', 'postgresql', 'redis', 'influxdb'].filter((each) => each !== type))
+      await expect(write(to, host)).rejects.toThrow('connection_url must be sent again');
+    await write('redis', { ...host, connection_url: '' });
+    expect((await engine.stored()).get('config/db')).not.toContain('hunter2');
+  });
+
+  it('is not shown by a driver that reads no URL', async () => {
+    await write('redis', { ...host, connection_url: url });
+    expect(await read()).toMatchObject({ connection_url: 'xxxxx' });
+  });
+
+  it('is not replaced by its mask', async () => {
+    await expect(write(type, await read())).rejects.toThrow('connection_url: the value is masked');
+    expect((await engine.stored()).get('config/db')).toContain('hunter2');
+  });
+});

@@ -4,6 +4,7 @@ import { driverTypeOf, settingsOf } from './connection.ts';
 import type { Connection } from './connection.ts';
 import { DatabaseFailure } from './driver/database-driver.ts';
 import { externalLeadsElsewhere } from './external/external-connection.ts';
+import { refuseMasked } from './masked-value.ts';
 import { allStaticRoles } from './static-role.ts';
 
 /**
@@ -24,7 +25,26 @@ export function keepPasswordHere(before: Connection, after: Connection): Connect
 }
 
 /**
- * The same for static roles that log in by themselves, with the passwords that they keep.
+ * Only the driver that a `connection_url` was written for can find the password in it. Another would show it.
+ *
+ * @param before a connection of a built-in driver
+ * @param sent the `connection_url` of the request
+ * @throws RequestError if a URL with a password is kept for another driver, or is sent with the password masked
+ */
+export function keepUrlPasswordHere(before: Connection, after: Connection, sent: string | undefined): void {
+  const { withoutPassword } = driverTypeOf(before);
+  const stored = before.details.connection_url ?? '';
+  const shown = withoutPassword(stored);
+  refuseMasked('connection_url', { stored, shown, sent });
+  if (sent !== undefined || shown === stored) return;
+  if (after.external || driverTypeOf(after).withoutPassword !== withoutPassword)
+    throw badRequest(
+      'connection_url must be sent again when plugin_name changes, since it may contain a password. Send an empty value to remove it',
+    );
+}
+
+/**
+ * As `keepPasswordHere`, for static roles that log in by themselves, with the passwords that they keep.
  *
  * @throws RequestError where a connection that is `self_managed` is new, or is to lead elsewhere, and has such roles
  */

@@ -6,7 +6,10 @@ const connection = (details: object, pluginName = 'plugin'): Connection => ({ pl
 it.each([
   ['mongodb://admin:p@ss@host/db', 'mongodb://admin:xxxxx@host/db'],
   ['admin:pass@account/db', 'admin:xxxxx@account/db'],
-  ['server=host;Password=pass;database=a', 'server=host;Password=xxxxx;database=a'],
+  ['server=host;Password=pass;database=a', 'server=host;Password=xxxxx'],
+  ['scott/tiger@host:1521/a?sig=b&c=d', 'scott/xxxxx@host:1521/a?sig=xxxxx'],
+  ['{{username}}/{{password}}@host:1521/a', '{{username}}/{{password}}@host:1521/a'],
+  ['host=a password={{password}} port=1', 'host=a password={{password}} port=1'],
   ['db://{{username}}:{{password}}@host:1/a', 'db://{{username}}:{{password}}@host:1/a'],
   ['db://admin@host:1/a', 'db://admin@host:1/a'],
 ])('shows %s without its password', (url, shown) => {

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { badRequest } from '@coffer/sdk';
 import type { JsonObject } from '@coffer/sdk';
 import type { Connection } from '../connection.ts';
+import { refuseMasked } from '../masked-value.ts';
 import type { ExternalSettings } from './external.driver.ts';
 import { secretsIn, withoutSecretSettings } from './secret-settings.ts';
 
@@ -49,11 +50,14 @@ export function externalLeadsElsewhere(before: Connection, after: Connection): b
  * Keeps stored secrets from callers who may change a connection, and could have them sent to a server of their own.
  *
  * @param sent the fields of the request
- * @throws RequestError unless each setting with a secret is among them
+ * @throws RequestError unless each setting with a secret is among them; for one that is sent masked
  */
 export function keepSecretsHere(before: Connection, after: Connection, sent: JsonObject): void {
+  const config = configOf(before);
+  for (const [name, shown] of Object.entries(shownConfig(before)))
+    refuseMasked(name, { stored: config[name], shown, sent: sent[name] });
   if (!externalLeadsElsewhere(before, after)) return;
-  const missing = Object.entries(configOf(before))
+  const missing = Object.entries(config)
     .filter(([name, value]) => (sent[name] ?? null) === null && secretsIn({ [name]: value }).length > 0)
     .map(([name]) => name);
   if (missing.length === 0) return;

@@ -1,5 +1,6 @@
 import { jsonObjectIn } from '@coffer/kernel';
 import type { JsonObject } from '@coffer/sdk';
+import { maskedText } from './masked-text.ts';
 
 /* Only a plugin knows which of its settings are secret, and it does not say: so this goes by names and forms. */
 
@@ -17,38 +18,29 @@ function isSecret(name: string, value: unknown): boolean {
   return typeof value !== 'boolean' && SECRET_NAME.test(words) && !PLAIN_NAME.test(words);
 }
 
-/** `user:password@host`, with or without a scheme. */
-const USER_INFO = /^((?:(?:[\w+.-]+:)+\/\/)?[^:@/]*:(?!\/\/|\w+:\/\/))(.*)(?=@)/s;
-const PARAMETER = /((?:passw(?:or)?d|passphrase|pwd|secret|token|key) ?= ?)('[^']*'|"[^"]*"|[^=;&\s][^;&\s]*)/gi;
-
 /** A copy of a value without its secrets, which are added to `found`. */
-function redacted(value: unknown, found: unknown[]): unknown {
-  if (typeof value === 'string') return redactedText(value, found);
+function redacted(value: unknown, found: unknown[], setting = ''): unknown {
+  if (typeof value === 'string') return redactedText(value, found, setting);
   if (Array.isArray(value)) return value.map((item) => redacted(item, found));
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(
     Object.entries(value).flatMap(([name, member]: [string, unknown]) => {
       if (!isSecret(name, member))
-        return [[name, /^username(_template)?$/.test(name) ? member : redacted(member, found)]];
+        return [[name, /^username(_template)?$/.test(name) ? member : redacted(member, found, name)]];
       if (member !== '' && member !== null) found.push(member);
       return [];
     }),
   );
 }
 
-function redactedText(text: string, found: unknown[]): string {
+function redactedText(text: string, found: unknown[], name: string): string {
   // The command line sends an object as text.
   const object = text.trimStart().startsWith('{') ? jsonObjectIn(text) : undefined;
   if (object) {
     const shown = JSON.stringify(redacted(object, found));
     return shown === JSON.stringify(object) ? text : shown;
   }
-  const hide = (all: string, before: string, secret: string): string => {
-    if (/^(|['"]?\{\{password\}\}['"]?)$/.test(secret)) return all;
-    found.push(secret);
-    return `${before}xxxxx`;
-  };
-  return text.replace(USER_INFO, hide).replace(PARAMETER, hide);
+  return maskedText(text, name === 'connection_url', found);
 }
 
 /** A plugin's configuration as it may be read. */

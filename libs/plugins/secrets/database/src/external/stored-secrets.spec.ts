@@ -30,12 +30,38 @@ describe.each<JsonObject>([
   { url: 'https://admin:hunter2@db/' },
   { urls: ['https://db/?a=b&api_key=hunter2'] },
   { connection_url: 'server=db;Password="a;hunter2"' },
+  { connection_url: 'scott/hunter2' },
+  ...[
+    'scott/hunter2@h:1521/x',
+    'jdbc:oracle:thin:scott/hunter2@//h:1521/x',
+    'Data Source=scott/hunter2@h',
+    'https://h/?pass=hunter2',
+    'https://h/?sig=hunter2',
+    'https://h/?unheard_of=a@hunter2',
+    'https://u:a=b@hunter2@h/',
+    'Server=h;Password={x;hunter2}',
+    'Server=h;Password=a hunter2',
+    'Server=h;Password=a;host=hunter2',
+    'Password==hunter2',
+    'password={{password}}hunter2',
+    "host=h password='a\\'hunter2'",
+    '-----BEGIN PRIVATE KEY-----hunter2',
+    '[{"password":"hunter2"}]',
+  ].map((dsn) => ({ dsn })),
 ])('the secret in %j', (secret) => {
   beforeEach(() => write({ endpoint: 'first', ...secret }));
 
   it('is not shown', async () => {
     expect(await read()).toMatchObject({ endpoint: 'first' });
     expect(JSON.stringify(await read())).not.toContain('hunter2');
+  });
+
+  it('is not lost if what was read is written back', async () => {
+    const shown = (await read()) as JsonObject;
+    const [name = ''] = Object.keys(secret);
+    if (name in shown) await expect(write(shown)).rejects.toThrow(`${name}: the value is masked`);
+    else await write(shown);
+    expect((await engine.stored()).get('config/db')).toContain('hunter2');
   });
 
   it('goes to another address only if it is sent again', async () => {
@@ -59,7 +85,17 @@ it('shows settings that only resemble secrets, and does not ask for them again',
 });
 
 it("removes secrets from the plugin's errors", async () => {
-  const failure = await write({ fails: true, api_key: 'hunter2', more: { token: 'hunter3' } }).catch(String);
+  const failure = await write({
+    fails: true,
+    api_key: 'hunter2',
+    more: { token: 'hunter3' },
+    dsn: 'a=b;c=hunter4',
+  }).catch(String);
   expect(failure).toContain('api_key');
   expect(failure).not.toContain('hunter');
+});
+
+it('rejects a mask in a value that was edited', async () => {
+  await write({ url: 'https://u:hunter2@first/' });
+  await expect(write({ url: 'https://u:xxxxx@second/' })).rejects.toThrow('url: the value is masked');
 });

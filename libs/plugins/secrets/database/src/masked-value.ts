@@ -1,0 +1,23 @@
+import { isDeepStrictEqual } from 'node:util';
+import { badRequest } from '@coffer/sdk';
+
+/** What a read shows in place of a secret. */
+export const MASK = 'xxxxx';
+
+const hasMask = (value: unknown): boolean => new RegExp(`\\b${MASK}\\b`).test(JSON.stringify(value));
+
+/**
+ * Keeps a client that writes back what it has read, edited or not, from replacing a secret with its mask.
+ *
+ * @throws RequestError
+ */
+export function refuseMasked(
+  name: string,
+  { stored, shown, sent }: Record<'stored' | 'shown' | 'sent', unknown>,
+): void {
+  if (sent === undefined || isDeepStrictEqual(stored, shown) || isDeepStrictEqual(stored, sent)) return;
+  if (isDeepStrictEqual(sent, shown) || hasMask(sent))
+    throw badRequest(
+      `${name}: the value is masked, as a read returns it: send it with its secrets, or leave it out to keep the stored one`,
+    );
+}
