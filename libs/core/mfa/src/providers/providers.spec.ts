@@ -118,6 +118,25 @@ describe('a verification that gets no response', () => {
     verifier.close();
   });
 
+  it('counts as one of the five attempts of its login, also if the client hangs up', async () => {
+    const { deadline, verifier, method, ended } = await begin('a-login');
+    deadline.abort();
+    await ended;
+    const attempt = async (waitingId: string): Promise<unknown> => {
+      const client = new AbortController();
+      const request = { connection: { remoteAddress: '10.0.0.7', remotePort: 2 }, signal: client.signal };
+      const { wait } = await mustWait(() => verifier.check({ request, waitingId }, method, ANN, ''));
+      const failed = wait().catch(String);
+      const result = await Promise.race([failed, once(server, 'request').then(() => 'pushed')]);
+      client.abort();
+      await failed;
+      return result;
+    };
+    for (let count = 2; count <= 5; count++) expect(await attempt('a-login')).toBe('pushed');
+    expect(await attempt('a-login')).toContain('too many attempts');
+    expect(await attempt('another-login')).toBe('pushed');
+  });
+
   it("ends at the request's deadline", async () => {
     const { deadline, ended } = await begin();
     deadline.abort();

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { MustWait, namespaceIdOf } from '@coffer/core-api';
+import { MustWait, TenantCache, namespaceIdOf } from '@coffer/core-api';
 import type { FactorRequest, ShownFactors } from '@coffer/core-api';
 import { httpClient } from '@coffer/http-client';
 import { within } from '@coffer/kernel';
@@ -29,6 +29,9 @@ const UNDER_WAY_MAX = 256;
 const QUEUE_SECONDS = 10;
 /** Of one verification, unless the request's deadline comes first. */
 const LIMIT_MS = 5 * 60_000;
+/** Verifications of one pending login by one method, and how many such counts are kept. */
+const ATTEMPTS_MAX = 5;
+const COUNTS_MAX = 65_536;
 
 /** Has Duo, Okta or PingID verify users: once for each request and method, and outside of any transaction. */
 export class Verifier {
@@ -39,6 +42,8 @@ export class Verifier {
   readonly #turns = new Map<string, FairTurns>();
   /** IDs of the pending logins that have a verification under way. */
   readonly #validating = new Set<string>();
+  /** By pending login and method. In memory, since the transaction of a failed validation is not committed. */
+  readonly #attempts = new TenantCache<number>(COUNTS_MAX);
   readonly #closing = new AbortController();
 
   constructor(clock: Clock, log: Log) {
@@ -64,7 +69,7 @@ export class Verifier {
     const verdict = verdicts.get(method.id);
     if (!verdict)
       throw new MustWait(async () => {
-        const reason = await this.#alone(waitingId, () => this.#ask(request, method, username, passcode));
+        const reason = await this.#limited(waitingId, method, () => this.#ask(request, method, username, passcode));
         verdicts.set(method.id, { subject: { method, username, isNew }, reason });
       });
     const { subject } = verdict;
@@ -79,14 +84,19 @@ export class Verifier {
   }
 
   /**
-   * One verification at a time for a pending login: its ID alone must not let anybody flood the user with pushes.
+   * A pending login gets one verification at a time, and few in all, however they end: its ID alone must not let
+   * anybody flood the user with pushes.
    *
-   * @throws RequestError `bad-request` while another is under way
+   * @throws RequestError `bad-request` while another is under way, and after the last attempt
    */
-  async #alone<T>(waitingId: string | undefined, verify: () => Promise<T>): Promise<T> {
+  async #limited<T>(waitingId: string | undefined, { id }: ProviderMethod, verify: () => Promise<T>): Promise<T> {
     if (waitingId === undefined) return verify();
     if (this.#validating.has(waitingId))
       throw badRequest('mfa_request_id: this login is already being validated; wait for the result, or log in again');
+    const [tenant, key] = [namespaceIdOf(id), `${waitingId}/${id}`];
+    const attempts = this.#attempts.get(tenant, key) ?? 0;
+    if (attempts >= ATTEMPTS_MAX) throw badRequest('mfa_request_id: too many attempts for this login; log in again');
+    this.#attempts.set(tenant, key, attempts + 1);
     this.#validating.add(waitingId);
     try {
       return await verify();
