@@ -101,7 +101,7 @@ function applyFields(engine: AppRole, fields: RoleFields, before: Role | undefin
       {
         ...fields,
         token_policies: fields.token_policies ?? (fields.policies && policyNames(fields.policies)),
-        token_period: fields.token_period ?? fields.period,
+        token_period: restrictionOf(fields.token_period, fields.period),
       },
       before?.parameters,
     ),

@@ -54,8 +54,8 @@ export const withNewerNames = (sent: Sent): FieldValues<typeof tokenFields> => (
   ...sent,
   token_policies: sent.token_policies ?? (sent.policies && policyNames(sent.policies)),
   token_num_uses: restrictionOf(sent.token_num_uses, sent.num_uses),
-  token_ttl: sent.token_ttl ?? sent.ttl,
+  token_ttl: restrictionOf(sent.token_ttl, sent.ttl),
   token_max_ttl: restrictionOf(sent.token_max_ttl, sent.max_ttl),
-  token_period: sent.token_period ?? sent.period,
+  token_period: restrictionOf(sent.token_period, sent.period),
   token_bound_cidrs: restrictionOf(sent.token_bound_cidrs, sent.bound_cidrs),
 });
