@@ -54,6 +54,8 @@ export interface Identity {
    * @throws RequestError `bad-request` if the mount's key is missing or does not allow the audience
    */
   pluginToken(mount: MountEntry, wanted: { audience: string; ttlSeconds: number; apiAddress: string }): Promise<string>;
+  /** @throws RequestError `bad-request` unless the namespace has this key for plugin identity tokens */
+  requireTokenKey(namespace: NamespaceRef, name: string): Promise<void>;
   /** Removes, soon after the transaction, all aliases on a mount that is gone. */
   forgetMount(tx: Transaction, mountAccessor: string, namespace: NamespaceRef): void;
   /**

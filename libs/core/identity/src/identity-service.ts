@@ -40,7 +40,7 @@ import { membershipOf } from './group/membership.ts';
 import type { StoredGroup } from './group/records.ts';
 import { KnownRecords } from './known-records.ts';
 import { KeyRotation } from './oidc/key-rotation.ts';
-import { pluginToken } from './oidc/plugin-tokens.ts';
+import { pluginToken, requireTokenKey } from './oidc/plugin-tokens.ts';
 import { oidcClients } from './oidc/provider/records.ts';
 import type { KnownClient, OidcClient } from './oidc/provider/records.ts';
 import { oidcRoles } from './oidc/records.ts';
@@ -198,6 +198,10 @@ export class IdentityService implements Identity {
 
   pluginToken(mount: MountEntry, wanted: Parameters<Identity['pluginToken']>[1]): Promise<string> {
     return pluginToken(this.#deps, mount, wanted);
+  }
+
+  requireTokenKey(namespace: NamespaceRef, name: string): Promise<void> {
+    return requireTokenKey(this.#deps, namespace, name);
   }
 
   forgetMount(tx: Transaction, mountAccessor: string, namespace: NamespaceRef): void {

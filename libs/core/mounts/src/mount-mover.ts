@@ -16,6 +16,8 @@ export interface MountMoverDeps {
   readonly log: Log;
   readonly builtIn: readonly BuiltInMount[];
   readonly externalPlugins?: ExternalPlugins;
+  /** See `Identity.requireTokenKey`. */
+  readonly requireTokenKey: (namespace: NamespaceRef, name: string) => Promise<void>;
   readonly list: (table: MountEntry['table'], namespace: NamespaceRef) => readonly MountEntry[];
   readonly entry: (uuid: string) => MountEntry | undefined;
   /** Changes an entry in a turn of the tables, unless `check` throws then. */
@@ -64,6 +66,8 @@ export class MountMover {
     if (from.table !== to.table) throw badRequest('cannot move between secrets engines and auth methods');
     refuseOverlap(list(to.table, to.namespace), target);
     await this.#deps.externalPlugins?.checkMove(source, to.namespace);
+    const key = source.tuning.identityTokenKey;
+    if (key && from.namespace.id !== to.namespace.id) await this.#deps.requireTokenKey(to.namespace, key);
     const record: MoveRecord = {
       id: random.uuid(),
       sourceMount: from.namespace.path + prefixOf(source),

@@ -48,6 +48,8 @@ export interface MountServiceDeps extends RunningMountsDeps {
   readonly resumeLeases: () => void;
   /** Takes away what logins of an auth method left, with the method itself. */
   readonly forgetLogins: (transaction: Transaction, accessor: string, namespace: NamespaceRef) => void;
+  /** See `Identity.requireTokenKey`. */
+  readonly requireTokenKey: (namespace: NamespaceRef, name: string) => Promise<void>;
   /** Takes the quotas of a mount along into the namespace that it has now. */
   readonly moveQuotas: (transaction: Transaction, entry: MountEntry) => MaybePromise<void>;
   /** As the transaction sees it. */
@@ -361,6 +363,10 @@ export class MountService implements Mounts {
     if (!isStillAt(current, entry)) throw badRequest(`no matching mount at "${prefixOf(entry)}"`);
     const merged = changedTuning(current.tuning, tuning);
     checkTuning(merged, this.#deps.systemTtl.maxSeconds, false);
+    const key = merged.identityTokenKey;
+    // An import brings the keys after the mounts that it holds.
+    if (key && key !== current.tuning.identityTokenKey && current.heldFor === undefined)
+      await this.#deps.requireTokenKey(current.namespace, key);
     const { optionsNull, ...kept } = current;
     const next: MountEntry = {
       ...kept,

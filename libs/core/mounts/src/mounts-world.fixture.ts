@@ -169,6 +169,7 @@ export function world() {
       systemTtl: { defaultSeconds: 3600, maxSeconds: 7200 },
       sendEvent: () => undefined,
       systemViewOf: () => ({}) as SystemView,
+      requireTokenKey: () => Promise.resolve(),
       forgetLogins: (_, accessor) => void log.push(`forget ${accessor.replace(/_[^_]*$/, '')}`),
       moveQuotas: () => undefined,
       hasNamespace: () => false,

@@ -31,6 +31,7 @@ export const mounts = definePart({
         ...systemView(context, entry, { passwords, router, identity }),
         databasePlugins: context.externalPlugins.databasesFor(entry),
       }),
+      requireTokenKey: (namespace, name) => identity.requireTokenKey(namespace, name),
       forgetLogins: (transaction, accessor, namespace) => identity.forgetMount(transaction, accessor, namespace),
       moveQuotas: (transaction, { accessor, namespace }) => quotas().followMount(transaction, accessor, namespace.path),
       hasNamespace: (transaction, parent, name) => namespaces().hasChild(transaction, parent, name),

@@ -1,11 +1,12 @@
 import type { MountEntry, OffLoop } from '@coffer/core-api';
 import type { Clock, Random } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
+import type { NamespaceRef, RequestError } from '@coffer/sdk';
 import { signClaims } from '@coffer/signed-claims';
 import type { Transactor } from '@coffer/storage';
 import { NamedRecords } from '../named-records.ts';
 import { issuerOf } from './issuer.ts';
-import { DEFAULT_KEY, newNamedKey, usableKey } from './named-key-store.ts';
+import { DEFAULT_KEY, keySettings, newNamedKey, usableKey } from './named-key-store.ts';
 
 /** The child issuer of plugin identity tokens: a cloud that trusts it trusts no token of an entity. */
 export const PLUGIN_ISSUER = 'plugins';
@@ -20,6 +21,16 @@ interface Deps {
   readonly offLoop: OffLoop;
 }
 
+const missingKey = (name: string, { path }: NamespaceRef): RequestError =>
+  badRequest(
+    `identity_token_key: key "${name}" not found: create ${path}identity/oidc/key/${name}, or tune the mount to another key`,
+  );
+
+/** See `Identity.requireTokenKey`. */
+export async function requireTokenKey({ transactor }: Deps, namespace: NamespaceRef, name: string): Promise<void> {
+  if (!(await transactor.run((tx) => keySettings(tx, namespace.id, name)))) throw missingKey(name, namespace);
+}
+
 /** See `Identity.pluginToken`. */
 export async function pluginToken(
   { transactor, clock, random, offLoop }: Deps,
@@ -32,7 +43,7 @@ export async function pluginToken(
     const found = await usableKey(tx, namespace.id, name, (settings) =>
       newNamedKey(settings, { nowMs, offLoop: (work, ...args) => offLoop.run(work, args) }, () => random.uuid()),
     );
-    if (!found) throw badRequest(`identity_token_key: key "${name}" not found`);
+    if (!found) throw missingKey(name, namespace);
     if (!found.allowedClientIds.includes('*') && !found.allowedClientIds.includes(audience))
       throw badRequest(`identity_token_audience is not among the allowed_client_ids of the key "${name}"`);
     if (!(await pluginKeys.get(tx, namespace.id, name))) pluginKeys.put(tx, namespace.id, name, {});
