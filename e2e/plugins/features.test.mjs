@@ -4,11 +4,13 @@ import { execFileSync } from 'node:child_process';
 import { X509Certificate, createPublicKey } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { get } from 'node:https';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import { createLocalJWKSet, jwtVerify } from 'jose';
+import { codeOf } from '../authenticator.mjs';
 import { Cluster, call, must } from '../cluster.mjs';
 import { eventually, freePort } from '../program.mjs';
 import { buildPlugins, pluginDirectory, register, skipWithoutGo } from './programs.mjs';
@@ -61,6 +63,23 @@ describe('external plugins', { skip: skipWithoutGo }, () => {
     assert.match((await ask('POST', 'app/identity', { audience: 'cloud' })).body.errors[0], /allowed_client_ids/);
   });
 
+  it('keep an identity token key that exists, when they are tuned or moved', async () => {
+    const errorOf = async (path, body) => {
+      const response = await ask('POST', path, body);
+      return `${response.status} ${response.body?.errors}`;
+    };
+    await must(server, 'POST', 'sys/namespaces/keys', {});
+    await register(server, directory, 'secret', 'signing', 'secrets', { allowed_namespaces: 'keys' });
+    await must(server, 'POST', 'sys/mounts/signing', { type: 'signing' });
+    const [tune, move] = [{ identity_token_key: 'own' }, { from: 'signing', to: 'keys/signing' }];
+    assert.match(await errorOf('sys/mounts/signing/tune', tune), /^400 identity_token_key: key "own" not found/);
+    await must(server, 'POST', 'identity/oidc/key/own', {});
+    await must(server, 'POST', 'sys/mounts/signing/tune', tune);
+    assert.match(await errorOf('sys/remount', move), /^400 .*create keys\/identity\/oidc\/key\/own/);
+    await must(server, 'POST', 'keys/identity/oidc/key/own', {});
+    await must(server, 'POST', 'sys/remount', move);
+  });
+
   it("get the client's certificate if they are auth methods", async () => {
     const names = async (identity) => {
       const options = { ca: cert, headers: { 'X-Vault-Token': server.token }, agent: false, ...identity };
@@ -90,6 +109,58 @@ describe('external plugins', { skip: skipWithoutGo }, () => {
     assert.deepEqual(pathsIn(open), ['/auth/people/login']);
     assert.deepEqual(open.paths['/auth/people/login'].post.security, []);
     assert.doesNotMatch(JSON.stringify(open), /token_bound_cidrs/);
+  });
+
+  it('stop in a namespace that a new registration leaves out, after the old one was deleted', async () => {
+    await must(server, 'POST', 'sys/namespaces/team', {});
+    await register(server, directory, 'secret', 'shared', 'secrets', { allowed_namespaces: 'team' });
+    await must(server, 'POST', 'team/sys/mounts/app', { type: 'shared' });
+    await must(server, 'DELETE', 'sys/plugins/catalog/secret/shared');
+    await must(server, 'GET', 'team/app/echo');
+    const registered = await register(server, directory, 'secret', 'shared', 'secrets');
+    assert.equal((await ask('GET', 'team/app/echo')).status, 500);
+    assert.match(registered.warnings.join(), /no longer includes team\//);
+  });
+
+  it('end logins that wait for MFA when their mount is written to', async () => {
+    await must(server, 'POST', 'sys/auth/guarded', { type: 'people' });
+    const write = (more) => must(server, 'POST', 'auth/guarded/users/ann', { password: 'a', ...more });
+    const logIn = () => must(server, 'POST', 'auth/guarded/login', { name: 'ann', password: 'a' });
+    await write();
+    const { entity_id } = (await logIn()).auth;
+    const { method_id } = (await must(server, 'POST', 'identity/mfa/method/totp', { issuer: 'Coffer' })).data;
+    const key = await must(server, 'POST', 'identity/mfa/method/totp/admin-generate', { method_id, entity_id });
+    const enforcement = { mfa_method_ids: method_id, identity_entity_ids: entity_id };
+    await must(server, 'POST', 'identity/mfa/login-enforcement/ann', enforcement);
+    const validateAfter = async (change) => {
+      await write();
+      const { mfa_request_id } = (await logIn()).auth.mfa_requirement;
+      await change();
+      return ask('POST', 'sys/mfa/validate', { mfa_request_id, mfa_payload: { [method_id]: [codeOf(key.data.url)] } });
+    };
+    for (const change of [() => must(server, 'DELETE', 'auth/guarded/users/ann'), () => write({ password: 'b' })])
+      assert.deepEqual((await validateAfter(change)).body.errors, ['the login is no longer valid: log in again']);
+    const noChange = () => Promise.all([logIn(), must(server, 'GET', 'auth/guarded/certificates')]);
+    assert.ok((await validateAfter(noChange)).body.auth.client_token);
+  });
+
+  it('end a single-phase login whose user is deleted while an MFA provider decides', async (t) => {
+    const provider = createServer().listen(0, '127.0.0.1');
+    t.after(() => provider.close());
+    await once(provider, 'listening');
+    const settings = `use_base64_key=a2V5\ntoken=t\norg_alias=o\nidp_url=http://127.0.0.1:${provider.address().port}`;
+    const method = await must(server, 'POST', 'identity/mfa/method/pingid', { settings_file_base64: btoa(settings) });
+    await must(server, 'POST', 'sys/auth/pushed', { type: 'people' });
+    await must(server, 'POST', 'auth/pushed/users/ann', { password: 'a' });
+    const { accessor } = (await must(server, 'GET', 'sys/auth/pushed')).data;
+    const enforcement = { mfa_method_ids: method.data.method_id, auth_method_accessors: accessor };
+    await must(server, 'POST', 'identity/mfa/login-enforcement/pushed', enforcement);
+    const options = { body: { name: 'ann', password: 'a' }, headers: { 'X-Vault-MFA': method.data.method_id } };
+    const login = call(server.url, 'POST', 'auth/pushed/login', options);
+    const [, response] = await once(provider, 'request');
+    await must(server, 'DELETE', 'auth/pushed/users/ann');
+    response.end();
+    assert.deepEqual((await login).body.errors, ['the login is no longer valid: log in again']);
   });
 
   describe('of databases', () => {

@@ -27,6 +27,8 @@ export interface CoreRequestContext extends RequestContext {
   /** The caller's token and rules; undefined on unauthenticated paths. */
   readonly token?: TokenEntry | undefined;
   readonly acl?: Acl | undefined;
+  /** The request has `X-Vault-MFA`, which engines do not see. */
+  readonly hasMfaHeader?: boolean;
   /** See `reauthorize`; undefined where no client asks. */
   readonly reauthorize?: () => Promise<Authorized>;
   /**

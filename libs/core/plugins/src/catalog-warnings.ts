@@ -75,8 +75,8 @@ export function unpinWarnings(service: PluginService, plugin: Listed): readonly 
 }
 
 /** A registration replaces the earlier one as a whole, so leaving `allowed_namespaces` out withdraws them all. */
-export function withdrawalWarnings(before: Registration | undefined, after: Registration): readonly string[] {
-  const withdrawn = (before?.allowedNamespaces ?? []).filter(
+export function withdrawalWarnings(before: readonly string[], after: Registration): readonly string[] {
+  const withdrawn = before.filter(
     (path) => !after.allowedNamespaces.some((allowed) => allowed === '*' || path.startsWith(allowed)),
   );
   if (withdrawn.length === 0) return [];

@@ -65,9 +65,14 @@ async function register(
   const view = catalogView(context);
   const before = findVersion(await readEntry(view, kind, name), registration.version);
   await putRegistration(view, kind, name, registration);
-  const warnings = withdrawalWarnings(before, registration);
-  if (warnings.length === 0) return undefined;
-  return { warnings, afterCommit: () => service.stopDisallowed({ ...registration, kind, name }) };
+  return {
+    // Processes outlive a deregistration, so there may be some to stop without an earlier registration.
+    afterCommit: async () => {
+      const stopped = await service.stopDisallowed({ ...registration, kind, name });
+      const warnings = withdrawalWarnings(before?.allowedNamespaces ?? stopped, registration);
+      return warnings.length > 0 ? { warnings } : undefined;
+    },
+  };
 }
 
 async function deregister(

@@ -58,8 +58,8 @@ export class PluginService implements ExternalPlugins {
   }
 
   /** See `ProcessPool.stopDisallowed`. */
-  async stopDisallowed(registered: ChosenPlugin): Promise<undefined> {
-    await this.#host?.processes.stopDisallowed(registered);
+  async stopDisallowed(registered: ChosenPlugin): Promise<readonly string[]> {
+    return (await this.#host?.processes.stopDisallowed(registered)) ?? [];
   }
 
   /** For a development server: registers every plugin in the plugin directory. @throws Error */

@@ -48,6 +48,7 @@ export function contextFor(run: AtLeast<RoutedRun>, transaction: Transaction, wa
     token,
     caller: token && callerOf(run, token, mount),
     acl,
+    hasMfaHeader: run.request.headers['x-vault-mfa'] !== undefined,
     reauthorize: () => reauthorize(run),
     confirmWrite: () => refuseOtherWrite(run, contextFor(run, transaction, warnings)),
     release: (held) => {

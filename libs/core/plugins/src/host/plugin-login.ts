@@ -1,11 +1,13 @@
+import { coreContext } from '@coffer/core-api';
 import { within } from '@coffer/kernel';
 import { BACKEND, TOKEN_TYPES } from '@coffer/plugin-protocol';
 import type { Received, auth } from '@coffer/plugin-protocol';
-import { RequestError } from '@coffer/sdk';
+import { RequestError, badRequest } from '@coffer/sdk';
 import type { JsonObject, LoginAuth, LoginRenewal, LoginToRenew, RequestContext, TokenParameters } from '@coffer/sdk';
 import { malformed, replyOf } from './plugin-errors.ts';
 import type { PluginMount } from './plugin-mount.ts';
 import { bareRequest } from './plugin-request.ts';
+import { notActive } from './process-pool.ts';
 
 type Auth = Received<typeof auth>;
 
@@ -15,6 +17,8 @@ interface Kept {
   /** Of the login, below the mount. */
   readonly path: string;
   readonly issuedMs: number;
+  /** Of the mount, when the plugin got the login. */
+  readonly revision?: string;
 }
 
 const ROLE_MS_MAX = 10_000;
@@ -34,7 +38,11 @@ function parametersOf(auth: Auth): TokenParameters {
 const groupsOf = ({ groupAliases }: Auth): readonly string[] => groupAliases.map(({ name }) => name);
 
 /** The entity and the token are the core's to choose: what the plugin says of them is not read. @throws RequestError */
-export function loginOf(auth: Auth, { relativePath, nowMs }: RequestContext): LoginAuth {
+export function loginOf(mount: PluginMount, auth: Auth, revision: string, context: RequestContext): LoginAuth {
+  const { relativePath, nowMs } = context;
+  // After waiting for an MFA provider, the handler runs again with the plugin's first response.
+  if (coreContext(context).hasMfaHeader && revision !== mount.revision)
+    throw badRequest('the login is no longer valid: log in again');
   const { alias, displayName, policies, metadata, lease } = auth;
   if (alias?.name === '') throw malformed('missing name in alias');
   return {
@@ -45,7 +53,7 @@ export function loginOf(auth: Auth, { relativePath, nowMs }: RequestContext): Lo
     groupAliases: groupsOf(auth),
     parameters: parametersOf(auth),
     renewable: lease?.renewable ?? false,
-    internal: { auth, path: relativePath, issuedMs: nowMs } satisfies Kept,
+    internal: { auth, path: relativePath, issuedMs: nowMs, revision } satisfies Kept,
   };
 }
 
@@ -54,10 +62,13 @@ export async function renewLogin(
   login: LoginToRenew,
   context: RequestContext,
 ): Promise<LoginRenewal | undefined> {
-  const { auth, path = '', issuedMs = 0 } = (login.internal ?? {}) as Partial<Kept>;
+  const { auth, path = '', issuedMs = 0, revision } = (login.internal ?? {}) as Partial<Kept>;
   if (!auth) return undefined;
-  // Vault does not ask a plugin again after MFA, and one whose tokens cannot be renewed would reject the login.
-  if (login.isWaiting) return { parameters: parametersOf(auth) };
+  // The plugin cannot tell: a login must not run twice, and a renewal may be unsupported or ignore the password.
+  if (login.isWaiting) {
+    if (!mount.leads) throw notActive();
+    return revision === mount.revision ? { parameters: parametersOf(auth) } : undefined;
+  }
   const { policies } = login;
   const { remoteAddress, remotePort } = context.request.connection;
   const request = {

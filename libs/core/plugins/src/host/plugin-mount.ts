@@ -43,6 +43,7 @@ export class PluginMount {
   #retryMs = 0;
   #inFlight = 0;
   #progressMs = 0;
+  #revision = '';
 
   constructor(deps: HostDeps, processes: ProcessPool, context: MountContext) {
     this.#deps = deps;
@@ -61,9 +62,25 @@ export class PluginMount {
     return !this.#lead.aborted;
   }
 
+  /** Of an auth method: differs once a user or role may have changed, on this node or under another leader. */
+  get revision(): string {
+    return this.#revision;
+  }
+
+  /** Runs a request that may change users or roles. A login during it may have seen either state. */
+  async revising<T>(work: () => Promise<T>): Promise<T> {
+    this.#revision = this.#deps.random.uuid();
+    try {
+      return await work();
+    } finally {
+      this.#revision = this.#deps.random.uuid();
+    }
+  }
+
   /** Starts the plugin in the background. It stops with the signal. */
   lead(signal: AbortSignal): void {
     this.#lead = signal;
+    this.#revision = this.#deps.random.uuid();
     this.#failures = 0;
     signal.addEventListener('abort', () => void this.close(), { once: true });
     this.restart();

@@ -120,7 +120,11 @@ async function handleLocked(
 interface Handled {
   readonly reply: Reply | undefined;
   readonly issued?: Issued;
+  /** Of the mount, before the plugin got the request. */
+  readonly revision: string;
 }
+
+const WRITES: ReadonlySet<string> = new Set(['create', 'update', 'patch', 'delete']);
 
 async function handle(
   mount: PluginMount,
@@ -130,7 +134,8 @@ async function handle(
 ): Promise<Response | undefined> {
   const { relativePath: path } = context;
   const operation = await operationOf(mount, access, fields, context);
-  const { reply, issued } = await mount.use((backend) =>
+  const revises = access !== 'unauthenticated' && WRITES.has(operation) && mount.entry.table === 'auth';
+  const { reply, issued, revision } = await mount.use((backend) =>
     // The transaction around this handler may run again; `outside` then has the first result.
     context.outside(issuing, async (begin, signal): Promise<Handled> => {
       // Another version may have started since the request was authorized.
@@ -138,14 +143,16 @@ async function handle(
         throw new RequestError('standby', `the plugin of ${mount.context.path()} has just changed; try again`);
       const request = clientRequest(mount.context, operation, context);
       sent.add(fields);
-      const handled = await backend.call(BACKEND.HandleRequest, { request }, signal);
+      const { revision } = mount;
+      const call = () => backend.call(BACKEND.HandleRequest, { request }, signal);
+      const handled = await (revises ? mount.revising(call) : call());
       const reply = replyOf(handled, access === 'unauthenticated');
-      if (!reply?.secret) return { reply };
+      if (!reply?.secret) return { reply, revision };
       const issued = { kept: keptOf(reply.secret, context.nowMs), path, data: reply.data ?? {} };
       // `begin` stores nothing for a request that has ended, and the secret exists all the same.
       if (signal.aborted) (await issuing.record(mount.context, issued)).abandon();
       await begin(issued);
-      return { reply, issued };
+      return { reply, issued, revision };
     }),
   );
   if (!reply || isEmptyList(operation, reply)) return undefined;
@@ -155,7 +162,7 @@ async function handle(
   if (issued) return { ...response, secret: grantOf(issued) };
   if (!reply.auth) return response;
   if (mount.entry.table !== 'auth' || access !== 'unauthenticated') throw malformed('only a login can return a token');
-  return { ...response, login: loginOf(reply.auth, context) };
+  return { ...response, login: loginOf(mount, reply.auth, revision, context) };
 }
 
 function isEmptyList(operation: string, { data, warnings }: Reply): boolean {

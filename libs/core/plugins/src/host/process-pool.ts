@@ -113,13 +113,19 @@ export class ProcessPool {
     await this.#stop([...this.#pooled]);
   }
 
-  /** Stops the processes of this version in the namespaces that it does not allow. Resolves as `stopAll`. */
-  stopDisallowed(registered: ChosenPlugin): Promise<void> {
+  /**
+   * Stops the processes of this version in the namespaces that it does not allow. Resolves as `stopAll`.
+   *
+   * @returns the paths of those namespaces
+   */
+  async stopDisallowed(registered: ChosenPlugin): Promise<readonly string[]> {
     const { kind, name, version } = registered;
     const ofVersion = [...this.#pooled].filter(
       ({ plugin }) => plugin.kind === kind && plugin.name === name && plugin.version === version,
     );
-    return this.#stop(ofVersion.filter(({ namespace }) => !isAllowedIn(registered, namespace)));
+    const disallowed = ofVersion.filter(({ namespace }) => !isAllowedIn(registered, namespace));
+    await this.#stop(disallowed);
+    return [...new Set(disallowed.map(({ namespace }) => namespace.path))];
   }
 
   async #stop(all: readonly Pooled[]): Promise<void> {
