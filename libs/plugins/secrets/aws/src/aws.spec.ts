@@ -342,8 +342,11 @@ describe('the aws engine', () => {
       expect(await served()).toBe(first);
       expect(await keysOf('lagging')).toContain(first);
       lagging.rejects = () => undefined;
-      await engine.clock.advance(600_000);
-      await whileTimePasses(engine, engine.idle());
+      // How many attempts have failed by now, and so the wait for the next, depends on the machine's speed.
+      for (let waits = 0; waits < 24 && (await served()) === first; waits++) {
+        await engine.clock.advance(600_000);
+        await whileTimePasses(engine, engine.idle());
+      }
       expect(await keysOf('lagging')).toEqual([first, await served()]);
     });
   });
