@@ -14,6 +14,7 @@ import { missedEvent } from './notice.ts';
 import { Subscribers } from './subscribers.ts';
 import type { Asker, SubscribersDeps } from './subscribers.ts';
 import { WebhookService } from './webhooks/webhook-service.ts';
+import type { WebhookServiceDeps } from './webhooks/webhook-service.ts';
 
 export interface EventServiceDeps extends SubscribersDeps {
   readonly backend: ParsingBackend;
@@ -25,6 +26,7 @@ export interface EventServiceDeps extends SubscribersDeps {
   readonly clusterId: () => string;
   /** See `PartContext`. */
   readonly ownClusterId: () => string | undefined;
+  readonly effects?: WebhookServiceDeps['effects'];
   /** See `PartContext.stateToken`. */
   readonly stateToken: (index: number) => string;
 }

@@ -1,4 +1,5 @@
 import { tenantOf } from '@coffer/core-api';
+import type { ExternalEffects } from '@coffer/core-api';
 import { SerialQueue } from '@coffer/kernel';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
@@ -23,6 +24,7 @@ export interface WebhookServiceDeps {
   readonly liveEvent: (event: EventRecord) => LiveEvent;
   /** See `PartContext`. */
   readonly ownClusterId: () => string | undefined;
+  readonly effects?: Pick<ExternalEffects, 'pause'> | undefined;
 }
 
 /** Shown as an error: nobody should take its silence for success. */
@@ -179,7 +181,9 @@ export class WebhookService {
 
   /** Sends a message that says nothing. @returns why it was not taken; undefined where it was */
   async test(webhook: Webhook, signal: AbortSignal): Promise<string | undefined> {
-    const { backend, clock, random, liveEvent } = this.#deps;
+    const { backend, clock, random, liveEvent, effects } = this.#deps;
+    if (effects?.pause() === 'drill')
+      throw badRequest('this cluster is in a disaster recovery drill, so it sends no webhook');
     const { allowedAddresses } = await readListeners(backend);
     const client = new WebhookClient(webhook, allowedAddresses, clock);
     const event = missedEvent(random.uuid(), clock.nowMs(), webhook.namespace, 0);
