@@ -190,6 +190,8 @@ describe('disaster recovery under faults', () => {
     const promoted = await promote(b);
     assert.equal(promoted.data.lossless, false);
     assert.match(promoted.warnings[0], /may be lost/);
+    assert.match(promoted.warnings[1], /strict is now false/);
+    assert.equal((await b.status()).strict, false);
     ciphertexts.delete(undefined);
     const batch = [...ciphertexts].map((ciphertext) => ({ ciphertext }));
     const { data } = await b.must('POST', 'transit/decrypt/k', { batch_input: batch });
@@ -266,6 +268,7 @@ describe('disaster recovery under faults', () => {
     await a.must('POST', `${DR}/secondary/disable`);
     await a.refuses('GET', 'database/creds/long', undefined, 400, /drill/);
     await a.refuses('POST', 'database/rotate-root/pg', {}, 400, /drill/);
+    await a.refuses('POST', 'sys/events/webhooks/hook/test', {}, 400, /drill/);
     await assertUntouched();
     await b.must('POST', `${DR}/resume`);
     await eventually('the lease is revoked', async () => !(await hasUser(username)));

@@ -218,15 +218,21 @@ describe('disaster recovery replication', () => {
   });
 
   it('cuts a revoked secondary off, and takes it back with a new token', async () => {
+    await b.must('POST', 'sys/mounts/strict', { type: 'transit' });
+    await b.must('POST', `${DR}/config`, { strict: true });
     await b.must('POST', `${DR}/primary/revoke-secondary`, { id: 'a' });
     await b.must('POST', 'kv/secret', { value: 'after the revocation' });
-    const cut = await a.until('the link fails', (status) => /revoked/.test(status.last_error));
-    assert.deepEqual([cut.connection_state, cut.ready_to_promote], ['transient_failure', true]);
+    await b.refuses('POST', 'strict/keys/k', {}, 503, /strict and no DR secondary is connected/);
+    const cut = await a.until('it is not ready', ({ not_ready_reasons: reasons }) => /rejects/.test(reasons.join()));
+    assert.deepEqual([cut.connection_state, cut.ready_to_promote], ['transient_failure', false]);
+    assert.match(cut.last_error, /revoked/);
+    await a.refuses('POST', `${DR}/secondary/promote`, {}, 400, /responds, but rejects this site/);
     await a.must('POST', `${DR}/secondary/update-primary`, { token: '' });
     assert.equal((await a.status()).state, 'idle');
     await a.must('POST', `${DR}/secondary/update-primary`, { token: await invite(b, 'back') });
     await caughtUp(b, a);
     await assertEqualCopy(a);
+    await eventually('a key', () => b.must('POST', 'strict/keys/k').then(() => true));
   });
 
   it('ends on the primary, whose next set does not take the old secondary', async () => {

@@ -90,11 +90,16 @@ const promotePath = (available: Available): PathDeclaration<unknown> =>
       await replication.plugins.refresh();
       const reasons = notReadyReasons(replication, asSecondary(replication.records));
       const lagMs = primaryReport(replication)?.lagMs ?? 0;
+      const wasStrict = replication.records.set?.config.strict === true;
       const { wal, isFinal, generation } = await site.promote(fields.force, advertised);
       const ageMs = isFinal ? 0 : lagMs;
       const time = new Date(replication.deps.clock.nowMs() - ageMs).toISOString();
       const lost = `the former primary did not hand over: what it wrote after ${time} (WAL ${String(wal)}) may be lost`;
-      const warnings = [...(isFinal ? [] : [lost]), ...reasons.map((reason) => `the cluster was not ready: ${reason}`)];
+      const relaxed = wasStrict ? ['strict is now false: set it again once this cluster has a secondary'] : [];
+      const warnings = [
+        ...(isFinal ? [] : [lost, ...relaxed]),
+        ...reasons.map((reason) => `the cluster was not ready: ${reason}`),
+      ];
       const age = { last_remote_time: time, data_age_seconds: Math.round(ageMs) / 1000 };
       return { data: { lossless: isFinal, last_remote_wal: wal, ...age, generation }, warnings };
     },

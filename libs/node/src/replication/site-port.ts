@@ -34,9 +34,9 @@ export class SitePort {
           activeAddress: () => this.#activeAddress(),
         }),
       };
-      const { sites = [], activations = [] } = this.#records().set ?? {};
+      const { sites = [], activations = [], revoked } = this.#records().set ?? {};
       const trusted = [...sites, ...activations, ...(site.primary ? [site.primary] : [])];
-      this.#open.server.trust([...new Set(trusted.map(({ certificate }) => certificate))]);
+      this.#open.server.trust([...new Set(trusted.map(({ certificate }) => certificate))], revoked);
       this.#deps.sharePort(this.#open.server);
     });
   }

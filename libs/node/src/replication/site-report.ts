@@ -93,6 +93,7 @@ export function notReadyReasons(replication: NodeReplication, site: SiteRecord):
   const reasons: readonly [boolean, string][] = [
     [!leader, 'it has no active node'],
     [site.formerPrimary === 'fenced', 'another site has replaced it as the primary'],
+    [leader?.replica?.isRejected === true, 'the primary rejects it, so its copy is getting stale'],
     [site.isCorrupted === true, 'its copy had another hash than the primary'],
     [skewMs > CLOCK_SKEW_MS_MAX, `its clock differs from the primary's by ${String(Math.round(skewMs / 1000))} s`],
     [deps.auditFault() !== undefined, 'none of the audit devices of the primary works here'],

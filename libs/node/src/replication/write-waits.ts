@@ -40,11 +40,13 @@ export class WriteWaits implements ExternalEffects {
     return site?.pausedUntilMs === undefined ? undefined : 'unverified';
   }
 
-  /** Undefined while nothing waits: by the settings, or since no secondary has finished its bootstrap. */
+  /** Undefined while nothing waits: by the settings, or since no secondary has a copy and `strict` is off. */
   #config(): ReplicationConfig | undefined {
     const records = this.#records();
     const config = records.set?.config;
-    const isExpected = enabledSite(records)?.followers.some(({ isStreaming }) => isStreaming);
+    const site = enabledSite(records);
+    const isExpected =
+      site?.followers.some(({ isStreaming }) => isStreaming) || (site?.mode === 'primary' && config?.strict);
     return isExpected && config?.wait !== 'none' ? config : undefined;
   }
 

@@ -37,6 +37,16 @@ export async function announceTo(
   peer: Peer,
   withinMs: number,
 ): Promise<Announcement | undefined> {
+  const answer = await answerOf(context, peer, withinMs);
+  return answer === 'rejected' ? undefined : answer;
+}
+
+/** As `announceTo`, but tells a site that rejects this one from a site that is down. */
+export async function answerOf(
+  context: SiteContext,
+  peer: Peer,
+  withinMs: number,
+): Promise<Announcement | 'rejected' | undefined> {
   const { store, clock, log, connect } = context;
   const site = enabledSite(store.records());
   if (!site) return undefined;
@@ -47,7 +57,7 @@ export async function announceTo(
   } catch (error) {
     if (!(error instanceof ReplicationError)) throw error;
     log.debug('another site does not answer', { site: peer.id, error });
-    return undefined;
+    return error.code === 'rejected' ? 'rejected' : undefined;
   } finally {
     link.close();
   }

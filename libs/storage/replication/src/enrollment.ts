@@ -61,8 +61,14 @@ export function activated(records: Records, certificate: string, request: Activa
 export function dismissed(records: Records, id: string): Change {
   const { site, set } = asPrimary(records);
   if (id === site.id) throw rejected('id: expected a secondary, not the primary itself');
+  const certificates = set.sites.filter((one) => one.id === id).map(({ certificate }) => certificate);
   return {
     site: { ...site, followers: site.followers.filter((follower) => follower.id !== id) },
-    set: { ...set, sites: set.sites.filter((one) => one.id !== id), activations: revoked(set.activations, id) },
+    set: {
+      ...set,
+      sites: set.sites.filter((one) => one.id !== id),
+      activations: revoked(set.activations, id),
+      revoked: [...(set.revoked ?? []), ...certificates].slice(-SITES_MAX),
+    },
   };
 }

@@ -103,6 +103,8 @@ export interface ReplicationSet {
   /** With the primary. `clusterId` is that of the site's Raft cluster. */
   readonly sites: readonly (Peer & { readonly clusterId: string })[];
   readonly activations: readonly Activation[];
+  /** The certificates of the last revoked sites, which are told so: silence would look like a disaster. */
+  readonly revoked?: readonly string[];
   readonly config: ReplicationConfig;
 }
 

@@ -47,6 +47,8 @@ export class Replica {
   phase: 'connecting' | 'snapshot' | 'streaming' | 'diverged' = 'connecting';
   /** Why the last attempt failed; empty after one that succeeded. */
   error = '';
+  /** The primary responded to the last attempt, and rejected it. */
+  isRejected = false;
   contact: Contact | undefined;
   verification: Verification | undefined;
 
@@ -83,6 +85,7 @@ export class Replica {
       try {
         await this.#step();
         this.error = '';
+        this.isRejected = false;
         pauseMs = RETRY_MS.first;
       } catch (error) {
         if (error instanceof AssertionFailure) throw error;
@@ -100,6 +103,7 @@ export class Replica {
     const text = messageOf(error);
     if (text !== this.error) this.#context.log.warn('replication from the DR primary is interrupted', { reason: text });
     this.error = text;
+    this.isRejected = this.phase !== 'diverged' && error instanceof ReplicationError && error.code === 'rejected';
     if (this.phase !== 'diverged') this.phase = 'connecting';
   }
 

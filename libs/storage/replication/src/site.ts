@@ -1,7 +1,7 @@
 import { AssertionFailure, SerialQueue, assert } from '@coffer/kernel';
 import type { CancelTimer } from '@coffer/kernel';
 import type { Invitation } from './activation-token.ts';
-import { announceTo, otherSites, ownAnnouncement } from './announcer.ts';
+import { announceTo, answerOf, otherSites, ownAnnouncement } from './announcer.ts';
 import { activated, dismissed, invited } from './enrollment.ts';
 import { currentTimeline, outranks } from './history.ts';
 import type { Announcement, SiteCalls } from './messages.ts';
@@ -270,14 +270,20 @@ export class Site {
     });
   }
 
-  async #refuseUnsafePromotion({ isCorrupted, formerPrimary }: SiteRecord): Promise<void> {
+  async #refuseUnsafePromotion({ isCorrupted, formerPrimary, primary }: SiteRecord): Promise<void> {
     if (isCorrupted) throw rejected('the copy differs from the primary: reindex it, or promote it with force=true');
     if (formerPrimary === 'fenced')
       throw rejected('another site has replaced this one: call update-primary, or promote it with force=true');
     const isFinal = this.context.store.records().position?.isFinal === true;
     // After a handover only the sites that took part are asked: one that is down must not prolong the pause of writes.
     const peers = otherSites(this.context).slice(0, isFinal && !formerPrimary ? 1 : undefined);
-    const answers = await Promise.all(peers.map((peer) => announceTo(this.context, peer, ANNOUNCE_MS)));
+    const outcomes = await Promise.all(peers.map((peer) => answerOf(this.context, peer, ANNOUNCE_MS)));
+    if (primary && outcomes[0] === 'rejected')
+      throw rejected(
+        `the site "${primary.id}" responds, but rejects this site, which it has probably revoked. With force=true ` +
+          'both would stay primaries: neither can fence the other',
+      );
+    const answers = outcomes.filter((answer) => answer !== 'rejected');
     const leading = answers.find((answer) => answer?.isSelf)?.primary;
     if (leading) throw rejected(`the site "${leading.id}" is still the primary: demote it first, or use force=true`);
     const later = answers.find((answer) => answer?.primary && this.#isNews(answer.primary))?.primary;

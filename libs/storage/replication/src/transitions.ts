@@ -106,9 +106,11 @@ export function promoted(site: SiteRecord, set: ReplicationSet, position: Positi
   // After a handover the former primary follows in a moment, and writes wait for it from the first one on.
   const isHandover = position.isFinal && before.siteId !== site.id;
   const followers = isHandover ? [{ id: before.siteId, index, isStreaming: true }] : [];
+  // After a disaster there may be no secondary to wait for, and the site has to serve.
+  const config = { ...set.config, strict: set.config.strict && position.isFinal };
   return {
     site: { ...membershipOf(site), mode: 'primary', followers, epoch },
-    set: withSelf({ ...set, history: withTimeline(set.history, timeline) }, site, addresses),
+    set: withSelf({ ...set, config, history: withTimeline(set.history, timeline) }, site, addresses),
     position: null,
     rotatesKey: true,
   };

@@ -43,6 +43,7 @@ export class LinkServer implements SharedPortServer {
   /** The authority that signed for each open connection. */
   readonly #callers = new Map<TLSSocket, string>();
   #trusted: readonly string[] = [];
+  #trustVersion = '';
 
   static async create(site: Pick<SiteRecord, 'identity' | 'serverName'>, deps: LinkServerDeps): Promise<LinkServer> {
     return new LinkServer(site.serverName, await credentialsOf(site.identity, deps.random), deps);
@@ -61,11 +62,16 @@ export class LinkServer implements SharedPortServer {
     this.server.prependListener('secureConnection', (socket: TLSSocket) => this.#identify(socket));
   }
 
-  /** @param certificates the authorities of the other sites, and of activation tokens */
-  trust(certificates: readonly string[]): void {
-    if (certificates.join() === this.#trusted.join()) return;
-    this.#trusted = certificates;
-    this.server.setSecureContext({ ...this.#credentials, ca: [...certificates] });
+  /**
+   * @param certificates the authorities of the other sites, and of activation tokens
+   * @param revoked those of revoked sites: their calls under way end, and new ones get as far as their rejection
+   */
+  trust(certificates: readonly string[], revoked: readonly string[] = []): void {
+    const version = JSON.stringify([certificates, revoked]);
+    if (version === this.#trustVersion) return;
+    this.#trustVersion = version;
+    this.#trusted = [...new Set([...certificates, ...revoked])];
+    this.server.setSecureContext({ ...this.#credentials, ca: [...this.#trusted] });
     for (const [socket, certificate] of this.#callers) if (!certificates.includes(certificate)) socket.destroy();
   }
 
