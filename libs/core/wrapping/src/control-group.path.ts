@@ -3,6 +3,7 @@ import type { Authorization, TokenEntry, TokenStore } from '@coffer/core-api';
 import { parseDurationSeconds } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { describePeople } from './describe-people.ts';
 import { HOLDING_LIMIT, parseHoldingLimit } from './holding-time.ts';
 import { approverOf, loginsOf, requesterOf, validApprovals } from './valid-approvals.ts';
 import type { ApprovalDeps } from './valid-approvals.ts';
@@ -70,15 +71,14 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
         const { wrapping, tokens } = deps;
         const holder = await holderOf(tokens, accessor, context);
         const { held } = (await wrapping.heldBy(coreContext(context).transaction, holder)).wrapped;
-        const { entityId, entityName, operation, path, namespace } = held;
+        const { operation, path, namespace } = held;
         const authorizations = await validApprovals(deps, held);
         return {
           data: {
             approved: isApproved(held.controlGroup, authorizations),
             request_operation: operation,
             request_path: namespace.path + path,
-            request_entity: { id: entityId, name: entityName },
-            authorizations: authorizations.map((one) => ({ entity_id: one.entityId, entity_name: one.entityName })),
+            ...(await describePeople(deps, held, authorizations)),
           },
         };
       },

@@ -3,6 +3,7 @@ import type { NamespaceTree, TokenEntry, TokenStore } from '@coffer/core-api';
 import { RequestError, definePath, listResponse, pageFields, pageOf } from '@coffer/sdk';
 import type { EntityView, NamespaceRef, PathDeclaration, Response } from '@coffer/sdk';
 import type { ParsingBackend } from '@coffer/storage';
+import { describePeople } from './describe-people.ts';
 import { approverOf, loginsOf, requesterOf, validApprovals } from './valid-approvals.ts';
 import type { ApprovalDeps } from './valid-approvals.ts';
 import { heldRequestsIn } from './wrapping-service.ts';
@@ -65,8 +66,7 @@ async function describe(deps: ApprovalDeps, { held, createdMs, ttlSeconds }: Wra
     request_operation: held.operation,
     request_path: held.namespace.path + held.path,
     namespace_path: held.namespace.path,
-    request_entity: { id: held.entityId, name: held.entityName },
-    authorizations: approvals.map(({ entityId, entityName }) => ({ entity_id: entityId, entity_name: entityName })),
+    ...(await describePeople(deps, held, approvals)),
     factors: held.controlGroup.factors.map((factor) => ({
       name: factor.name,
       group_names: factor.groupNames,
