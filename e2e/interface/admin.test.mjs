@@ -416,7 +416,7 @@ describe('the administration screens', () => {
     assert.equal(await page.getByRole('main').getByRole('button').count(), 0);
     for (const route of ['approvals', 'webhooks', 'plugins', 'audit-devices']) {
       await visit(route);
-      await see('You do not have permission');
+      await see(route === 'approvals' ? 'The inbox needs the list capability' : 'You do not have permission');
     }
     await visit('namespaces');
     await button('Switch to shop').waitFor();

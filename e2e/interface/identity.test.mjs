@@ -58,9 +58,9 @@ function userAt(page, hands) {
       await (await role('combobox', label)).waitFor();
       await hand.select(label, option);
     },
-    pick: async (label, name) => {
+    pick: async (label, name, shown = name) => {
       await type(label, name);
-      await press(name, 'checkbox');
+      await press(shown, 'checkbox');
     },
     /** Submits the dialog, and waits until it has closed. */
     submit: async (action) => {
@@ -157,7 +157,7 @@ const TASKS = {
     await create('entity', { id: source, name: own, policies: 'legacy' });
     await go(`identity?entity=${target}`);
     await press('Merge');
-    await pick('Entity to merge', own);
+    await pick('Entity to merge', own, `${own} (b-${own})`);
     await page.getByText('Policies that are not carried over: legacy').waitFor();
     await select('Alias to keep at auth/userpass/', `b-${own}`);
     await submit('Merge entities');

@@ -149,7 +149,6 @@ describe('the overview and the secret pages', () => {
     assert.deepEqual((await preview())[0], [MARKUP, '3 characters', 'New']);
     await assertNowhere(page, 'zoë');
     await hand.type('Path in secret/', 'mouse/a b/app');
-    await hand.press('Create');
     await see('A secret already exists');
     await hand.type('Path in secret/', 'windows');
     await hand.press('Create');
@@ -240,7 +239,7 @@ describe('the overview and the secret pages', () => {
     const requested = [];
     narrow.on('request', (request) => requested.push(request.url()));
     await signInByToken(narrow, `${server.url}/ui/`, auth.client_token);
-    await narrow.getByRole('heading', { name: 'Serving. Nothing needs attention.' }).waitFor();
+    await narrow.getByRole('heading', { name: 'Serving. Some checks were skipped.' }).waitFor();
     assert.equal(await narrow.getByText('Last hour').count(), 0);
     await api('POST', 'secret/data/readable', { data: { port: 1 } });
     await narrow.goto(`${server.url}/ui/secret/secret/readable`);

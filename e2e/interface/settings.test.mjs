@@ -72,7 +72,7 @@ describe('an operator at the web interface', () => {
 
     await page.getByRole('button', { name: 'Enable an auth method' }).click();
     await dialog.getByLabel('Type').selectOption('userpass');
-    await dialog.getByLabel('listing_visibility').fill('unauth');
+    assert.ok(await dialog.getByLabel('Show on the sign-in page').isChecked());
     await dialog.getByRole('button', { name: 'Enable' }).click();
     await said('Enabled userpass at userpass/.');
     assert.equal((await ask('GET', 'sys/auth'))['userpass/'].config.listing_visibility, 'unauth');

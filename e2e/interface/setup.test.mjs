@@ -177,7 +177,7 @@ const TASKS = {
     });
     await press('Create both CAs');
     await fill({ Name: 'web', 'Allowed domains': 'example.com', 'Key type': 'ec' });
-    await see(/^Warning: The maximum path length is zero/);
+    assert.deepEqual(await page.getByText(/^Warning:/).allTextContents(), []);
     await save();
     await assertChain(`int-${own}`, `root-${own}`, 'CN=Issuing');
   },

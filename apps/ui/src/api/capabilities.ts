@@ -55,9 +55,13 @@ export async function isGranted(
  *
  * @returns `known` is false until the server has said it; nothing is allowed until then
  */
-export function useCapabilities(paths: readonly string[]): { readonly may: May; readonly known: boolean } {
-  const { data } = useQuery({ ...capabilitiesQuery(paths), enabled: paths.length > 0 });
-  if (!data) return { may: NOTHING, known: false };
+export function useCapabilities(paths: readonly string[]): {
+  readonly may: May;
+  readonly known: boolean;
+  readonly error?: Error | null;
+} {
+  const { data, error } = useQuery({ ...capabilitiesQuery(paths), enabled: paths.length > 0 });
+  if (!data) return { may: NOTHING, known: false, error };
   return {
     known: true,
     may: (path, ...any) => {

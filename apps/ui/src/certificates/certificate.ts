@@ -60,25 +60,32 @@ function commonName(bytes: Uint8Array, name: Value): string {
   return '';
 }
 
-function alternativeName(bytes: Uint8Array, extensions: Value | undefined): string {
+/** The members of the sequence that an extension holds; none if the certificate does not have it. */
+function extensionOf(bytes: Uint8Array, extensions: Value | undefined, oid: string): readonly Value[] {
   const list = extensions && within(bytes, extensions)[0];
   for (const extension of list ? within(bytes, list) : []) {
     const [id, ...rest] = within(bytes, extension);
     const octets = rest.at(-1);
-    if (!id || !octets || hexOf(bytes, id) !== ALTERNATIVE_NAMES) continue;
-    const names = within(bytes, valueAt(bytes, octets.from));
-    const first = names.find(({ tag }) => TEXT_NAMES.has(tag));
-    if (first) return textOf(bytes, first);
+    if (id && octets && hexOf(bytes, id) === oid) return within(bytes, valueAt(bytes, octets.from));
   }
-  return '';
+  return [];
+}
+
+function alternativeName(bytes: Uint8Array, extensions: Value | undefined): string {
+  const first = extensionOf(bytes, extensions, ALTERNATIVE_NAMES).find(({ tag }) => TEXT_NAMES.has(tag));
+  return first ? textOf(bytes, first) : '';
+}
+
+function parse(pem: string): { readonly bytes: Uint8Array; readonly parts: readonly Value[] } {
+  const bytes = Uint8Array.from(atob(pem.replaceAll(/-----[^-]+-----|\s/g, '')), (letter) => letter.charCodeAt(0));
+  const body = within(bytes, valueAt(bytes, 0))[0];
+  if (!body) throw new RangeError('expected a certificate');
+  return { bytes, parts: within(bytes, body).filter(({ tag }) => tag !== CONTEXT_0) };
 }
 
 /** @throws RangeError, or TypeError, for what is no certificate */
 export function factsOf(pem: string): CertificateFacts {
-  const bytes = Uint8Array.from(atob(pem.replaceAll(/-----[^-]+-----|\s/g, '')), (letter) => letter.charCodeAt(0));
-  const body = within(bytes, valueAt(bytes, 0))[0];
-  if (!body) throw new RangeError('expected a certificate');
-  const parts = within(bytes, body).filter(({ tag }) => tag !== CONTEXT_0);
+  const { bytes, parts } = parse(pem);
   const [, , issuer, validity, subject] = parts;
   const [from, to] = validity ? within(bytes, validity) : [];
   if (!issuer || !subject || !from || !to) throw new RangeError('expected a certificate');
@@ -89,4 +96,56 @@ export function factsOf(pem: string): CertificateFacts {
     fromMs: timeOf(bytes, from),
     toMs: timeOf(bytes, to),
   };
+}
+
+/** What a CA may certify. */
+export interface Constraints {
+  /** By the field of `sign-intermediate` that sets them. */
+  readonly names: Readonly<Record<string, readonly string[]>>;
+  /** -1 for no limit. */
+  readonly pathLength: number;
+  /** It has name constraints that no such field can express, such as directory names. */
+  readonly hasOthers: boolean;
+}
+
+/** 2.5.29.19 and 2.5.29.30 */
+const [BASIC_CONSTRAINTS, NAME_CONSTRAINTS] = ['551d13', '551d1e'];
+const [INTEGER, IP_ADDRESS] = [0x02, 0x87];
+const NAME_KINDS: Readonly<Record<number, string>> = {
+  0x81: 'email_addresses',
+  0x82: 'dns_domains',
+  0x86: 'uri_domains',
+  [IP_ADDRESS]: 'ip_ranges',
+};
+
+/** An address followed by its mask, in CIDR notation; '' if the mask is no prefix. */
+function cidrOf(bytes: Uint8Array, { from, to }: Value): string {
+  const middle = (from + to) / 2;
+  const mask = Array.from(bytes.subarray(middle, to), (byte) => byte.toString(2).padStart(8, '0')).join('');
+  const prefix = /^(1*)0*$/.exec(mask)?.[1];
+  if (prefix === undefined || ![32, 128].includes(mask.length)) return '';
+  const groups = hexOf(bytes, { tag: IP_ADDRESS, from, to: middle }).match(/.{4}/g) ?? [];
+  const address =
+    mask.length === 32
+      ? bytes.subarray(from, middle).join('.')
+      : new URL(`http://[${groups.join(':')}]`).hostname.slice(1, -1);
+  return `${address}/${String(prefix.length)}`;
+}
+
+/** @throws as `factsOf` */
+export function constraintsOf(pem: string): Constraints {
+  const { bytes, parts } = parse(pem);
+  const extensions = parts.find(({ tag }) => tag === CONTEXT_3);
+  const names: Record<string, string[]> = {};
+  let hasOthers = false;
+  for (const subtrees of extensionOf(bytes, extensions, NAME_CONSTRAINTS))
+    for (const subtree of within(bytes, subtrees)) {
+      const [base] = within(bytes, subtree);
+      const kind = base && NAME_KINDS[base.tag];
+      const text = base && (base.tag === IP_ADDRESS ? cidrOf : textOf)(bytes, base);
+      if (kind && text) (names[`${subtrees.tag === CONTEXT_0 ? 'permitted' : 'excluded'}_${kind}`] ??= []).push(text);
+      else hasOthers = true;
+    }
+  const limit = extensionOf(bytes, extensions, BASIC_CONSTRAINTS).find(({ tag }) => tag === INTEGER);
+  return { names, pathLength: limit ? Number.parseInt(hexOf(bytes, limit), 16) : -1, hasOthers };
 }

@@ -1,3 +1,5 @@
+import { listItems } from './list-items.ts';
+
 /** The server's own OpenAPI document, as far as forms are made from it. */
 export interface ApiDocument {
   readonly paths: Readonly<Record<string, PathItem>>;
@@ -124,16 +126,7 @@ export function bodyOf(
     if (text === undefined || text === '') return [];
     if (schema.type === 'boolean') return [[name, text === 'true']];
     if (schema.type === 'integer' || schema.type === 'number') return [[name, Number(text)]];
-    if (isOnePerLine(schema))
-      return [
-        [
-          name,
-          text
-            .split(/[\n,]/)
-            .map((one) => one.trim())
-            .filter(Boolean),
-        ],
-      ];
+    if (isOnePerLine(schema)) return [[name, listItems(name, text)]];
     return [[name, schema.type === 'object' ? JSON.parse(text) : text]];
   });
   return Object.fromEntries(given);

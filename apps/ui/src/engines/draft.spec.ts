@@ -44,7 +44,7 @@ describe('a draft', () => {
     expect(written({ port: '1', token_ttl: '', uris: ' a,b \n\nc', statements: `x${BLOCK_END}z${BLOCK_END}` })).toEqual(
       {
         token_ttl: 0,
-        uris: ['a,b', 'c'],
+        uris: ['a', 'b', 'c'],
         statements: ['x', 'z'],
       },
     );
@@ -56,6 +56,12 @@ describe('a draft', () => {
     expect(writeOf(draft({ port: '2' }), settings, replacing, true)).toEqual({
       ...{ token_ttl, uris, statements, port: 2, old: 2, keep_stored_secrets: true },
     });
+  });
+
+  it('keeps a DN as one item, and previews it as one', () => {
+    const edits = { uris: 'a, b\ncn=ops,dc=example' };
+    expect(written(edits)).toEqual({ uris: ['a', 'b', 'cn=ops,dc=example'] });
+    expect(changesOf(draft(edits), settings)).toMatchObject([{ after: 'a, b, "cn=ops,dc=example"' }]);
   });
 
   it('names the setting that cannot be read', () => {

@@ -28,6 +28,9 @@ const changed = (draft: Draft, settings: readonly Setting[]): readonly Setting[]
     setting.isSecret ? draft.edits.has(setting.name) : draftText(draft, setting) !== storedText(draft, setting),
   );
 
+const draftValue = (draft: Draft, setting: Setting): unknown =>
+  valueOf(setting, draftText(draft, setting), storedText(draft, setting));
+
 /** The preview of a save. It contains no secret. */
 export const changesOf = (draft: Draft, settings: readonly Setting[]): readonly Change[] =>
   changed(draft, settings).map((setting) => {
@@ -37,7 +40,7 @@ export const changesOf = (draft: Draft, settings: readonly Setting[]): readonly 
       : {
           label: setting.label,
           before: displayOf(setting, storedText(draft, setting)),
-          after: displayOf(setting, text),
+          after: displayOf(setting, setting.format === 'lines' ? textOf(setting, draftValue(draft, setting)) : text),
         };
   });
 
@@ -49,7 +52,7 @@ export function writeOf(draft: Draft, settings: readonly Setting[], kind: Object
   );
   const edited = changed(draft, settings).map((setting): [string, unknown] => [
     setting.name,
-    valueOf(setting, draftText(draft, setting)),
+    draftValue(draft, setting),
   ]);
   return { ...Object.fromEntries([...resent, ...edited]), ...(canKeepSecrets && { [KEEP_SECRETS]: true }) };
 }

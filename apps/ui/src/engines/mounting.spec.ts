@@ -22,7 +22,7 @@ describe('a new mount', () => {
   it('is asked for the declared settings that people set first', () => {
     expect(namesFor('secret', 'pki')).toEqual(['description', 'max_lease_ttl']);
     expect(namesFor('secret', 'kv')).toEqual(['version', 'description', 'max_lease_ttl']);
-    expect(namesFor('auth', 'userpass')).toEqual(['description', 'listing_visibility', 'max_lease_ttl']);
+    expect(namesFor('auth', 'userpass')).toEqual(['description', 'max_lease_ttl']);
   });
 
   it('is sent its settings where the API takes them', () => {

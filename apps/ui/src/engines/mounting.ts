@@ -46,7 +46,7 @@ export const useMountable = (kind: MountKind, isOn: boolean): UseQueryResult<rea
 /** What people set when they begin; all else is tuned later. */
 const SET_FIRST: Readonly<Record<MountKind, readonly string[]>> = {
   secret: ['description', 'default_lease_ttl', 'max_lease_ttl'],
-  auth: ['description', 'listing_visibility', 'default_lease_ttl', 'max_lease_ttl'],
+  auth: ['description', 'default_lease_ttl', 'max_lease_ttl'],
 };
 
 /** Engines of type `kv` keep versions only if they are told to. */
@@ -76,6 +76,8 @@ export interface NewMount {
   readonly path: string;
   readonly fields: readonly FormField[];
   readonly typed: ReadonlyMap<string, string>;
+  /** The sign-in page offers it. */
+  readonly isListed?: boolean;
 }
 
 /** The fields that make a mount. */
@@ -84,13 +86,14 @@ export function mountBody({
   type,
   fields,
   typed,
+  isListed,
 }: Omit<NewMount, 'path'>): Omit<Requests['POST sys/mounts/{path}'], 'path'> {
   const { description, version = '2', ...config } = bodyOf(fields, typed);
   return {
     type,
     ...(description === undefined ? {} : { description: String(description) }),
     ...(kind === 'secret' && type === 'kv' ? { options: { version: String(version) } } : {}),
-    config,
+    config: isListed ? { ...config, listing_visibility: 'unauth' } : config,
   };
 }
 

@@ -35,6 +35,10 @@ export interface Intermediate {
 const write = async (path: string, body: Values): Promise<readonly string[]> =>
   (await send('POST', path, body)).warnings ?? [];
 
+/** Omits the warnings of what a plan intends: an issuing CA signs no CAs, and a root needs no issuer or CRL URLs. */
+const unexpected = (warnings: readonly string[]): readonly string[] =>
+  warnings.filter((text) => !/maximum path length is zero|template unsuitable for root generation/.test(text));
+
 export function enableStep(mount: string, ttl: string, uses: readonly string[]): PlanStep {
   const path = `sys/mounts/${mount.slice(0, -1)}`;
   const run = (): Promise<readonly string[]> => write(path, { type: 'pki', config: { max_lease_ttl: ttl } });
@@ -61,8 +65,8 @@ export const urlsStep = (mount: string, api: string): PlanStep => ({
 
 export function rootStep({ mount, commonName, ttl, keyType }: Omit<Intermediate, 'constraints'>): PlanStep {
   const path = `${mount}root/generate/internal`;
-  const run = (): Promise<readonly string[]> =>
-    write(path, { common_name: commonName, ttl, key_type: keyType, exclude_cn_from_sans: true });
+  const run = async (): Promise<readonly string[]> =>
+    unexpected(await write(path, { common_name: commonName, ttl, key_type: keyType, exclude_cn_from_sans: true }));
   return { title: `Generate the root CA in ${mount}`, uses: ['rootName', 'keyType'], paths: [path], run };
 }
 
@@ -85,9 +89,9 @@ export function signStep({ commonName, ttl, constraints }: Intermediate, signer:
     const { data, warnings } = await send<{ certificate: string; ca_chain: readonly string[] }>('POST', path, body);
     if (!data) throw new ApiError(500, `${path} returned no certificate`);
     made.bundle = [...new Set([data.certificate, ...data.ca_chain])].join('\n');
-    return warnings ?? [];
+    return unexpected(warnings ?? []);
   };
-  const uses = ['signer', 'ttl', 'domains', 'pathLength'];
+  const uses = ['signer', 'ttl', 'domains', ...Object.keys(constraints)];
   return { title: `Sign the CSR with the default issuer of ${signer}`, uses, paths: [path], run };
 }
 

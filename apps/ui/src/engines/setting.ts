@@ -4,6 +4,7 @@ import type { ApiDocument, FieldSchema, FormField } from './api-document.ts';
 import { labelOf } from './labels.ts';
 import { isList } from './layouts/object-kind.ts';
 import type { ObjectKind } from './layouts/object-kind.ts';
+import { listItems } from './list-items.ts';
 
 /** `lines` is a list with one item per line; `blocks` a list of multi-line texts, such as SQL statements. */
 type Format = 'text' | 'multiline' | 'boolean' | 'number' | 'duration' | 'lines' | 'blocks' | 'json';
@@ -117,14 +118,10 @@ export function textOf({ format }: Pick<Setting, 'format'>, value: unknown): str
 }
 
 /** Typed text as the API takes it. @throws ApiError 400 that names the setting */
-export function valueOf({ format, label, empty }: Setting, text: string): unknown {
+export function valueOf({ name, format, label, empty }: Setting, text: string, storedText = ''): unknown {
   if (text === '') return empty;
   if (format === 'boolean') return text === 'true';
-  if (format === 'lines')
-    return text
-      .split('\n')
-      .map((line) => line.trim())
-      .filter(Boolean);
+  if (format === 'lines') return listItems(name, text, storedText.split('\n'));
   if (format === 'blocks') return text.split(BLOCK_END).filter((block) => block.trim() !== '');
   if (format === 'number') {
     if (!/^\s*-?\d+(\.\d+)?\s*$/.test(text)) throw new ApiError(400, `${label}: expected a number`);
@@ -141,5 +138,11 @@ export function valueOf({ format, label, empty }: Setting, text: string): unknow
 /** A text of the form, for reading. */
 export function displayOf({ format }: Setting, text: string): string {
   if (format === 'boolean' && text !== '') return text === 'true' ? 'Yes' : 'No';
-  return format === 'lines' ? text.trim().replaceAll(/\n+/g, ', ') : text.replaceAll(BLOCK_END, '\n\n');
+  if (format !== 'lines') return text.replaceAll(BLOCK_END, '\n\n');
+  // Quotes tell one item with a comma from two items.
+  return text
+    .split('\n')
+    .filter(Boolean)
+    .map((item) => (item.includes(',') ? `"${item}"` : item))
+    .join(', ');
 }

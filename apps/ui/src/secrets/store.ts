@@ -182,6 +182,8 @@ export async function makeSecret(place: Place, data: string): Promise<void> {
     await writeSecret(place, data, 0);
   } catch (error) {
     // With `cas` 0 the server refuses to write over what is there.
+    if (error instanceof ApiError && /check-and-set parameter did not match/.test(error.message))
+      throw new ApiError(400, taken);
     if (error instanceof ApiError && error.status === 400)
       throw new ApiError(400, `${taken}, or the server rejected the write: ${error.message}`);
     throw error;

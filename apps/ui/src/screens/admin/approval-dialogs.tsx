@@ -2,6 +2,7 @@ import type { ReactElement } from 'react';
 import { ApiError } from '../../api/api-error.ts';
 import { ask, askText } from '../../api/ask.ts';
 import { Question } from '../../parts/question.tsx';
+import { entityLabel } from '../../words/entity.ts';
 import { Facts } from './table.tsx';
 import { useDone } from './use-done.ts';
 
@@ -10,8 +11,12 @@ export interface RequestStatus {
   readonly approved: boolean;
   readonly request_operation: string;
   readonly request_path: string;
-  readonly request_entity: { readonly id: string; readonly name: string };
-  readonly authorizations: readonly { readonly entity_id: string; readonly entity_name: string }[];
+  readonly request_entity: { readonly id: string; readonly name: string; readonly aliases?: readonly string[] };
+  readonly authorizations: readonly {
+    readonly entity_id: string;
+    readonly entity_name: string;
+    readonly entity_aliases?: readonly string[];
+  }[];
 }
 
 declare module '../../api/ask.ts' {
@@ -29,13 +34,17 @@ interface DialogProps {
   readonly close: () => void;
 }
 
+export const requesterOf = ({ request_entity: { name, aliases } }: RequestStatus): string => entityLabel(name, aliases);
+
 export const RequestFacts = ({ request }: { readonly request: RequestStatus }): ReactElement => (
   <Facts
     facts={{
-      Requester: request.request_entity.name,
+      Requester: requesterOf(request),
       Operation: request.request_operation,
       Path: <code>{request.request_path}</code>,
-      'Approved by': request.authorizations.map(({ entity_name: name }) => name).join(', ') || 'Nobody yet',
+      'Approved by':
+        request.authorizations.map((one) => entityLabel(one.entity_name, one.entity_aliases)).join(', ') ||
+        'Nobody yet',
     }}
   />
 );

@@ -7,13 +7,14 @@ import { namespace } from '../../api/namespace.ts';
 import { nowMs } from '../../clock.ts';
 import { ActForm } from '../../parts/act-form.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
+import { Wait } from '../../parts/wait.tsx';
 import { useSession } from '../../session/session.ts';
 import { ago, lasts } from '../../words/time.ts';
 import { RowAction, useDialog } from './actions.tsx';
 import type { Open } from './actions.tsx';
-import { Approve, Reject, RequestFacts } from './approval-dialogs.tsx';
+import { Approve, Reject, RequestFacts, requesterOf } from './approval-dialogs.tsx';
 import type { RequestStatus } from './approval-dialogs.tsx';
-import { Loaded, Permitted } from './loaded.tsx';
+import { Loaded } from './loaded.tsx';
 import { usePages } from './pages.tsx';
 import type { Listing } from './pages.tsx';
 import { ADMIN_PATHS } from './paths.ts';
@@ -52,16 +53,29 @@ interface SectionProps {
 
 /** The requests that control groups hold. */
 export function Approvals(): ReactElement {
-  const { may } = useCapabilities([AUTHORIZE, STATUS]);
+  const { may, known } = useCapabilities([PENDING, AUTHORIZE, STATUS]);
   const [dialog, open] = useDialog();
   return (
     <>
       <PageHead title="Approvals">
         <p>Requests that a control group in a policy holds until other people approve them.</p>
       </PageHead>
-      <Permitted path={PENDING}>
+      {!known ? (
+        <Wait />
+      ) : may(PENDING, 'list') ? (
         <Inbox may={may} open={open} />
-      </Permitted>
+      ) : (
+        <p className="read">
+          The inbox needs the <code>list</code> capability on <code>{PENDING}</code>, which your token does not have.{' '}
+          {may(STATUS, 'update') ? (
+            'Ask the requester for the accessor of the wrapping token, and enter it below.'
+          ) : (
+            <>
+              Finding a request by its accessor needs <code>update</code> on <code>{STATUS}</code>.
+            </>
+          )}
+        </p>
+      )}
       {may(STATUS, 'update') && <Lookup may={may} open={open} />}
       {dialog}
     </>
@@ -95,7 +109,7 @@ const COLUMNS: readonly Column<InboxRow>[] = [
     title: 'Requester',
     cell: (row) => (
       <>
-        {row.caller_role === 'requester' ? 'You' : row.request_entity.name}
+        {row.caller_role === 'requester' ? 'You' : requesterOf(row)}
         <small>{ago(row.creation_time)}</small>
       </>
     ),

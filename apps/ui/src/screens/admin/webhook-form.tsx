@@ -1,5 +1,7 @@
 import type { ReactElement } from 'react';
+import { ApiError } from '../../api/api-error.ts';
 import { ask, askData } from '../../api/ask.ts';
+import { namespace } from '../../api/namespace.ts';
 import { FormDialog } from './form-dialog.tsx';
 import type { Field } from './form-field.tsx';
 import { itemsOf, segmentOf, unlessMissing } from './form-values.ts';
@@ -56,6 +58,13 @@ async function read({ name }: WebhookValues): Promise<WebhookValues | undefined>
   return webhook && valuesOf(webhook);
 }
 
+/** The server names the API field that allows private addresses; this page has an input for it. */
+function nameSetting(error: unknown): never {
+  if (!(error instanceof ApiError)) throw error;
+  const setting = `"Allowed private addresses", under "Webhook settings" on this page${namespace() === '' ? '' : ' in the root namespace'}`;
+  throw new ApiError(error.status, error.message.replace('allowed_internal_addresses of sys/events/config', setting));
+}
+
 interface WebhookFormProps {
   /** Undefined for a new one. */
   readonly webhook?: Webhook;
@@ -75,7 +84,7 @@ export function WebhookForm({ webhook, show, close }: WebhookFormProps): ReactEl
       filter: values.filter,
       secret: values.secret.trim(),
       ca_pem: values.caPem,
-    });
+    }).catch(nameSetting);
     if (response?.data) show({ label: 'signing secret', of: name, value: response.data.secret });
     done(`Saved the webhook ${name}.`);
   };

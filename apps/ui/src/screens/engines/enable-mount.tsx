@@ -6,27 +6,34 @@ import type { MountKind } from '../../engines/mounting.ts';
 import { useApiDocument } from '../../engines/use-api-document.ts';
 import { Question } from '../../parts/question.tsx';
 import { say } from '../../parts/said.tsx';
+import { canSignInWith } from '../gate/offered.ts';
 import { FieldInput } from './field-input.tsx';
+import { ListingOption } from './listing-option.tsx';
 import './engines.css';
 
 interface EnableMountProps {
   readonly kind: MountKind;
   /** Undefined: the session may not read the catalog, and the type is typed. */
   readonly types: readonly string[] | undefined;
+  readonly initial?: { readonly type: string; readonly path: string };
   readonly close: () => void;
 }
 
 /** Asks for the type, the path and the first settings of a new engine or login. */
-export function EnableMount({ kind, types, close }: EnableMountProps): ReactElement {
+export function EnableMount({ kind, types, initial, close }: EnableMountProps): ReactElement {
   const queries = useQueryClient();
   const { data: document } = useApiDocument();
-  const [type, setType] = useState('');
-  const [typedPath, setTypedPath] = useState<string>();
+  const [type, setType] = useState(initial?.type ?? '');
+  const [typedPath, setTypedPath] = useState(initial?.path);
+  const [listing, setListing] = useState<boolean>();
+  const canList = kind === 'auth' && canSignInWith(type);
+  // Mostly machines log in with JWTs and certificates.
+  const isListed = canList && (listing ?? !['jwt', 'cert'].includes(type));
   const [typed, setTyped] = useState<ReadonlyMap<string, string>>(new Map());
   const path = (typedPath ?? type).trim().replaceAll(/^\/+|\/+$/g, '');
   const fields = document && type !== '' ? firstSettings(document, kind, type) : [];
   const enable = async (): Promise<void> => {
-    await enableMount({ kind, type, path, fields, typed });
+    await enableMount({ kind, type, path, fields, typed, isListed });
     say(`Enabled ${type} at ${path}/.`);
     await queries.invalidateQueries();
   };
@@ -53,6 +60,7 @@ export function EnableMount({ kind, types, close }: EnableMountProps): ReactElem
           value={typedPath ?? type}
           type={setTypedPath}
         />
+        {canList && <ListingOption isListed={isListed} set={setListing} />}
         {fields.map((field) => (
           <FieldInput
             key={field.name}

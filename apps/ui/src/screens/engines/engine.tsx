@@ -1,6 +1,6 @@
 import { Suspense } from 'react';
 import type { ReactElement } from 'react';
-import { Link, useParams, useSearch } from '@tanstack/react-router';
+import { Link, Navigate, useParams, useSearch } from '@tanstack/react-router';
 import { layoutOf } from '../../engines/layouts/index.ts';
 import { canTryLogin } from '../../engines/trial.ts';
 import { useAllMounts } from '../../engines/use-api-document.ts';
@@ -27,6 +27,7 @@ export function Engine(): ReactElement {
   const special = mount.startsWith('auth/') ? undefined : OWN_PAGES[type];
   const Own = special ?? (layoutOf(mount, type).length > 0 ? SettingsPage : undefined);
   const isOwn = Own !== undefined && at === undefined;
+  if (mount === 'identity/' && at === undefined) return <Navigate to="/identity" replace />;
   return (
     <>
       <nav className="crumbs" aria-label="Breadcrumb">

@@ -76,7 +76,7 @@ export function LoginForm({ offered, isAlone, isBusy, run, place, enter }: Login
             }}
           >
             <Options label="Enabled" ways={ways.filter(isEnabled)} />
-            <Options label="May not be enabled" ways={ways.filter((other) => !isEnabled(other))} />
+            <Options label="Other methods" ways={ways.filter((other) => !isEnabled(other))} />
           </select>
         </label>
         <Inputs way={way} typed={typed} type={type} />

@@ -23,6 +23,9 @@ const KINDS: Readonly<Record<string, LoginKind>> = {
   github: 'github',
 };
 
+/** Whether the sign-in page has a form for this type of auth method. */
+export const canSignInWith = (type: string): boolean => Object.hasOwn(KINDS, type);
+
 /** Where logins usually are: for methods that strangers are not told of. */
 export const USUAL: readonly LoginWay[] = [
   { kind: 'password', mount: 'userpass', label: 'Password' },

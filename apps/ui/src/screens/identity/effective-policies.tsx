@@ -1,7 +1,7 @@
 import type { ReactElement } from 'react';
 import { Link } from '@tanstack/react-router';
 import { useCapabilities } from '../../api/capabilities.ts';
-import { policyPath } from '../../policies/policy-api.ts';
+import { policyPath, usePolicyNames } from '../../policies/policy-api.ts';
 import type { Access, Kind, Permitted } from './identity-api.ts';
 import { Commas, Section, Status, Table, useLinks } from './layout.tsx';
 
@@ -15,7 +15,8 @@ interface EffectivePoliciesProps {
 export function EffectivePolicies({ kind, id, access }: EffectivePoliciesProps): ReactElement {
   const { policies, groups = [] } = access.query.data ?? {};
   const link = useLinks('group', groups);
-  const { may } = useCapabilities(policies?.map(({ name }) => policyPath(name)) ?? []);
+  const { may } = useCapabilities(['', ...(policies ?? []).map(({ name }) => name)].map(policyPath));
+  const { data: existing } = usePolicyNames(may(policyPath(''), 'list'));
   return (
     <Section title="Effective policies">
       <Status of={access} />
@@ -31,6 +32,9 @@ export function EffectivePolicies({ kind, id, access }: EffectivePoliciesProps):
                     </Link>
                   ) : (
                     name
+                  )}{' '}
+                  {existing?.includes(name.toLowerCase()) === false && (
+                    <span className="status warn">Does not exist</span>
                   )}
                 </th>
                 <td>

@@ -9,6 +9,7 @@ import type { Entity } from './identity-api.ts';
 import { Status } from './layout.tsx';
 import { Picker } from './picker.tsx';
 import { aliasText, mountOf } from './record-list.tsx';
+import { labelOf } from './search-api.ts';
 
 declare module '../../api/ask.ts' {
   interface Answers {
@@ -56,7 +57,7 @@ export function MergeEntity({ target: opened }: { readonly target: Entity }): Re
   };
   return (
     <Dialog
-      title={`Merge an entity into ${target.name}`}
+      title={`Merge an entity into ${labelOf(target)}`}
       action="Merge entities"
       takesAway
       isReady={Boolean(source)}
@@ -98,8 +99,8 @@ function Preview({ target, source }: { readonly target: Entity; readonly source:
   return (
     <>
       <p>
-        <b>{source.name}</b> is deleted. Its tokens, groups and aliases go to <b>{target.name}</b>. This cannot be
-        undone.
+        <b>{labelOf(source)}</b> is deleted. Its tokens, groups and aliases go to <b>{labelOf(target)}</b>. This cannot
+        be undone.
       </p>
       {source.aliases.length > 0 && <p>Its aliases: {source.aliases.map(aliasText).join(', ')}</p>}
       {policies.length > 0 && <p className="warn">Policies that are not carried over: {policies.join(', ')}</p>}

@@ -5,7 +5,7 @@ import { useCapabilities } from '../../api/capabilities.ts';
 import { useSettled } from '../../parts/use-settled.ts';
 import { CheckField, TextField, toggled } from './fields.tsx';
 import type { Kind } from './identity-api.ts';
-import { NAMES_MAX, PLURAL, listPath, useNames, useRows } from './search-api.ts';
+import { NAMES_MAX, PLURAL, labelOf, listPath, useNames, useRows } from './search-api.ts';
 import type { Row } from './search-api.ts';
 import type { Bound } from './use-draft.ts';
 
@@ -43,8 +43,13 @@ export function Picker({ kind, label, accepts = () => true, value, set }: Picker
       ) : (
         <TextField label={label} hint="Search by name, alias or ID." value={text} set={setText} />
       )}
-      {matches?.map(({ id, name }) => (
-        <CheckField key={id} label={name} value={value.includes(id)} set={(on) => set(toggled(value, id, on))} />
+      {matches?.map((row) => (
+        <CheckField
+          key={row.id}
+          label={labelOf(row)}
+          value={value.includes(row.id)}
+          set={(on) => set(toggled(value, row.id, on))}
+        />
       ))}
       <p className="hint" role="status">
         {error && sentenceOf(error)}

@@ -2,6 +2,7 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import type { UseQueryResult } from '@tanstack/react-query';
 import { askList } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
+import { entityLabel } from '../../words/entity.ts';
 import { recordPath } from './identity-api.ts';
 import type { Alias, Kind, Named } from './identity-api.ts';
 
@@ -40,6 +41,12 @@ interface Query {
   readonly ids?: readonly string[];
 }
 
+export const labelOf = ({ name, aliases }: Pick<Row, 'name' | 'aliases'>): string =>
+  entityLabel(
+    name,
+    aliases?.map((alias) => alias.name),
+  );
+
 /** More IDs would make the URL too long. */
 export const NAMES_MAX = 100;
 
@@ -70,8 +77,8 @@ export function useRows(source: Source, query: Query, enabled = true): UseQueryR
   });
 }
 
-/** Looks up the first `NAMES_MAX` IDs in one request. @returns the name of an ID, or the ID if it has none */
+/** Looks up the first `NAMES_MAX` IDs in one request. @returns the label of an ID, or the ID if it has none */
 export function useNames(kind: Kind, ids: readonly string[]): (id: string) => string {
   const { data = [] } = useRows({ kind }, { ids: [...new Set(ids)].slice(0, NAMES_MAX) }, ids.length > 0);
-  return (id) => data.find((row) => row.id === id)?.name ?? id;
+  return (id) => labelOf(data.find((row) => row.id === id) ?? { name: id });
 }

@@ -1,9 +1,10 @@
 import { commandOf } from '../../api/copies.ts';
+import type { Authority } from '../../certificates/authorities.ts';
 import { LISTED_MAX, isEnding } from '../../certificates/use-certificates.ts';
 import type { Certificate } from '../../certificates/use-certificates.ts';
 import type { RaftState, SealStatus } from '../../session/cluster.ts';
 import type { SnapshotStatus } from '../../snapshots/schedules.ts';
-import { count, lasts } from '../../words/time.ts';
+import { count, lasts, listed } from '../../words/time.ts';
 
 /** Something that a person has to do. */
 export interface Need {
@@ -119,19 +120,40 @@ export function needsOfCertificates(certificates: readonly Certificate[], nowMs:
   ];
 }
 
+const CA_NOTICE_MS = 30 * 86_400_000;
+
+/** CAs that expire within 30 days, whatever their lifetime, except former ones that have a successor. */
+export function needsOfAuthorities(all: readonly Authority[], nowMs: number): readonly Need[] {
+  const isInUse = ({ isDefault, mount, name, toMs }: Authority): boolean =>
+    isDefault ||
+    (toMs > nowMs && !all.some((other) => other.mount === mount && other.name === name && other.toMs > toMs));
+  const ending = all.filter((one) => one.toMs - nowMs < CA_NOTICE_MS && isInUse(one));
+  // A root is also imported into the mounts of its intermediates.
+  return [...Map.groupBy(ending, ({ certificate }) => certificate).values()]
+    .flatMap((copies) => copies.find(({ isDefault }) => isDefault) ?? copies.slice(0, 1))
+    .map(({ mount, name, id, toMs }) => ({
+      subject: `CA certificate ${name || id} in ${mount}`,
+      text: toMs > nowMs ? `expires in ${lasts((toMs - nowMs) / 1000)}.` : 'has expired.',
+      link: { label: 'View CAs', to: `/engine/${mount}` },
+    }));
+}
+
 const HIDDEN = 'This node is responding. Your policies do not allow viewing the other nodes.';
 
-/** The answer to "is it well?". */
+/** The answer to "is it well?". @param skipped what the token may not check */
 export function verdictOf(
   raft: RaftState | null,
   needs: readonly Need[],
   storage = 'raft',
+  skipped: readonly string[] = [],
 ): { readonly title: string; readonly evidence: string } {
-  const title = `Serving. ${needs.length === 0 ? 'Nothing needs attention.' : `${words(needs.length)} ${needs.length === 1 ? 'issue needs' : 'issues need'} attention.`}`;
+  const none = skipped.length === 0 ? 'Nothing needs attention.' : 'Some checks were skipped.';
+  const note = skipped.length === 0 ? '' : ` Not checked with this token: ${listed(skipped)}.`;
+  const title = `Serving. ${needs.length === 0 ? none : `${words(needs.length)} ${needs.length === 1 ? 'issue needs' : 'issues need'} attention.`}`;
   if (!raft)
     return {
       title,
-      evidence: storage === 'raft' ? HIDDEN : `This node is responding. Its storage backend is ${storage}.`,
+      evidence: (storage === 'raft' ? HIDDEN : `This node is responding. Its storage backend is ${storage}.`) + note,
     };
   const servers = Object.values(raft.servers);
   const well = servers.filter(({ healthy }) => healthy).length;
@@ -145,7 +167,7 @@ export function verdictOf(
     raft.failure_tolerance === 0
       ? 'It cannot tolerate a node failure'
       : `${words(raft.failure_tolerance)} can fail without losing quorum`;
-  return { title, evidence: `${together}. ${spare}.` };
+  return { title, evidence: `${together}. ${spare}.${note}` };
 }
 
 const words = (number: number): string =>

@@ -2,6 +2,7 @@ import type { ReactElement } from 'react';
 import { Link } from '@tanstack/react-router';
 import { keepsVersions, useMounts } from '../../api/mounts.ts';
 import { copiesOf } from '../../api/copies.ts';
+import { namespace } from '../../api/namespace.ts';
 import { copy } from '../../parts/copy.ts';
 import { Icon } from '../../parts/icon.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
@@ -25,7 +26,7 @@ export function Overview(): ReactElement {
   const { data: seal } = useSeal();
   const { data: raft, isPending, dataUpdatedAt } = useRaft();
   const { data: snapshots, isPending: isAsking } = useSnapshots();
-  const { warnings, isPending: isChecking } = useWarnings();
+  const { warnings, skipped, isPending: isChecking } = useWarnings();
   if (isPending || isAsking) return <Wait />;
   const storage = seal?.storage_type ?? 'raft';
   const needs = [
@@ -33,7 +34,12 @@ export function Overview(): ReactElement {
     ...needsOfSeal(seal),
     ...warnings,
   ];
-  const { title, evidence } = verdictOf(raft ?? null, needs, storage);
+  const hasCluster = storage === 'raft' && namespace() === '';
+  const { title, evidence } = verdictOf(raft ?? null, needs, storage, [
+    ...(hasCluster && !raft ? ['nodes'] : []),
+    ...(hasCluster && !snapshots ? ['snapshots'] : []),
+    ...skipped,
+  ]);
   return (
     <>
       <PageHead
@@ -59,7 +65,7 @@ export function Overview(): ReactElement {
 const Needs = ({ needs }: { readonly needs: readonly Need[] }): ReactElement => (
   <ul className="needs">
     {needs.map(({ subject, text, command, link }) => (
-      <li key={subject}>
+      <li key={subject + text}>
         <Icon name="warn" />
         <p>
           <b>{subject}</b> {text}

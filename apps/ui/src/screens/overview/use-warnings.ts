@@ -3,10 +3,12 @@ import { sentenceOf } from '../../api/api-error.ts';
 import { askData } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { useMounts } from '../../api/mounts.ts';
+import { namespace } from '../../api/namespace.ts';
+import { authoritiesQuery } from '../../certificates/authorities.ts';
 import { listPath, renewalsQuery } from '../../certificates/use-certificates.ts';
 import { nowMs } from '../../clock.ts';
 import { EXPOSED } from '../incident/incident-api.ts';
-import { needsOfAudit, needsOfCertificates, needsOfTasks } from './needs.ts';
+import { needsOfAudit, needsOfAuthorities, needsOfCertificates, needsOfTasks } from './needs.ts';
 import type { FailingTasks, Need } from './needs.ts';
 import { readIfGranted, readInRoot } from './read-if-granted.ts';
 
@@ -26,8 +28,18 @@ const EXPOSED_NEED: Need = {
 const unchecked = (subject: string, error: Error | null): readonly Need[] =>
   error ? [{ subject, text: `could not be checked. ${sentenceOf(error)}` }] : [];
 
+/** A token does not see every mount, so only a rule for any mount shows that all certificates were checked. */
+const ANY_MOUNT = '*/';
+
+interface Warnings {
+  readonly warnings: readonly Need[];
+  /** What the token may not check. */
+  readonly skipped: readonly string[];
+  readonly isPending: boolean;
+}
+
 /** Warnings about exposed secrets, audit devices, tasks and certificates, as far as the token may read them. */
-export function useWarnings(): { readonly warnings: readonly Need[]; readonly isPending: boolean } {
+export function useWarnings(): Warnings {
   const audit = useQuery({
     queryKey: ['overview', 'audit devices'],
     queryFn: ({ client, signal }) =>
@@ -52,23 +64,34 @@ export function useWarnings(): { readonly warnings: readonly Need[]; readonly is
   });
   const mounts = useMounts();
   const pki = (mounts.data ?? []).filter(({ type }) => type === 'pki').map(({ path }) => path);
-  const { may, known } = useCapabilities(pki.map(listPath));
+  const { may, known, error } = useCapabilities([ANY_MOUNT, ...pki].map(listPath));
   const lists = useQueries({ queries: pki.filter((path) => may(listPath(path), 'list')).map(renewalsQuery) });
+  // The issuers of a mount are public.
+  const issuers = useQueries({ queries: pki.map(authoritiesQuery) });
+  const authorities = issuers.flatMap(({ data = [] }) => data);
+  const certificates = lists
+    .flatMap(({ data = [] }) => data)
+    .filter(({ serial }) => !authorities.some((authority) => authority.serial === serial));
+  const seesAll = [ANY_MOUNT, ...pki].every((path) => may(listPath(path), 'list'));
   return {
+    skipped: [
+      ...(exposed.data === null ? ['exposed secrets'] : []),
+      ...(audit.data === null && namespace() === '' ? ['audit devices'] : []),
+      ...(tasks.data === null ? ['rotations'] : []),
+      ...(seesAll || !(known || error) ? [] : [lists.length > 0 ? 'certificates of other mounts' : 'certificates']),
+    ],
     warnings: [
       ...(exposed.data?.keys.length ? [EXPOSED_NEED] : []),
       ...needsOfAudit(audit.data ?? null),
       ...needsOfTasks(tasks.data ?? null),
-      ...needsOfCertificates(
-        lists.flatMap(({ data = [] }) => data),
-        nowMs(),
-      ),
+      ...needsOfAuthorities(authorities, nowMs()),
+      ...needsOfCertificates(certificates, nowMs()),
       ...unchecked('Exposed secrets', exposed.error),
       ...unchecked('Audit devices', audit.error),
       ...unchecked('Rotations', tasks.error),
-      ...unchecked('Certificates', [mounts, ...lists].find(({ error }) => error)?.error ?? null),
+      ...unchecked('Certificates', [mounts, ...lists, ...issuers].find((query) => query.error)?.error ?? null),
     ],
     isPending:
-      [audit, tasks, exposed, mounts, ...lists].some(({ isPending }) => isPending) || (pki.length > 0 && !known),
+      [audit, tasks, exposed, mounts, ...lists, ...issuers].some(({ isPending }) => isPending) || !(known || error),
   };
 }

@@ -74,6 +74,12 @@ function Writing({ policy }: { readonly policy: Policy }): ReactElement {
     <>
       <div>
         {isNamed ? <h2>{name}</h2> : <NameInput value={typedName} type={setTypedName} />}
+        {isNamed && saved.version === -1 && (
+          <p className="read warn">
+            This policy does not exist, so it grants nothing. The text below is an example
+            {mayWrite && ': saving creates the policy'}.
+          </p>
+        )}
         <RuleTable text={text} change={mayWrite ? setText : undefined} />
         <PolicyText name={name} text={text} saved={saved.policy} change={mayWrite ? setText : undefined} />
         {mayWrite && (

@@ -37,7 +37,10 @@ function parse({ text, fileName, failure }: Source, format: Format): Parsed {
  *
  * @param stored the values that the keys are merged into
  */
-export function useImportFields(stored: Values): { values: Values | undefined; fields: ReactElement } {
+export function useImportFields(
+  stored: Values,
+  hasPreview = true,
+): { values: Values | undefined; fields: ReactElement } {
   const [source, setSource] = useState<Source>({ text: '' });
   const [chosen, setChosen] = useState<Format>();
   const fileInput = useRef<HTMLInputElement>(null);
@@ -85,7 +88,7 @@ export function useImportFields(stored: Values): { values: Values | undefined; f
         {failure !== undefined && <span className="refused">{failure}</span>}
         {values && `${count(Object.keys(values).length, 'key')}, read as ${format}.`}
       </p>
-      {values && <Preview values={values} stored={stored} format={format} />}
+      {values && hasPreview && <Preview values={values} stored={stored} format={format} />}
     </>
   );
   return { values, fields };

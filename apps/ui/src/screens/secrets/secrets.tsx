@@ -20,6 +20,7 @@ import { useOpenStore } from '../../secrets/use-open-store.ts';
 import { count } from '../../words/time.ts';
 import { Crumbs, folderSearch } from './crumbs.tsx';
 import { NewSecret } from './new-secret.tsx';
+import { NoStore } from './no-store.tsx';
 import { SecretGrid } from './secret-grid.tsx';
 import { SecretsActions } from './secrets-actions.tsx';
 import './secrets.css';
@@ -42,17 +43,7 @@ export function Secrets(): ReactElement {
     if (linkedStore) void navigate({ to: '/secrets' });
   };
   if (isPending || (!store && open.isPending)) return <Wait />;
-  if (!store)
-    return (
-      <>
-        <PageHead title="Secrets" />
-        <div className="frame">
-          <p className="title">There is no KV mount that you have access to</p>
-          <p>A user who may enable secrets engines can create one with the CLI:</p>
-          <pre className="snippet">{commandOf('secrets enable', ['-path=secret'], 'kv-v2')}</pre>
-        </div>
-      </>
-    );
+  if (!store) return <NoStore />;
   return <Store key={store.path + folder} store={store} folder={folder} stores={stores} choose={choose} />;
 }
 

@@ -20,6 +20,8 @@ export interface NewSecretProps {
 interface NewSecretForm {
   readonly pathField: ReactElement;
   readonly hasPath: boolean;
+  /** Within the mount, once typing pauses. */
+  readonly settledPath: string;
   /** Writes the secret unless one exists, and opens its page. @throws ApiError */
   readonly create: (values: Values) => Promise<void>;
 }
@@ -36,6 +38,7 @@ export function useNewSecret(store: Mount, initialPath: string): NewSecretForm {
   const isDenied = settled !== '' && known && !may(apiPath, 'create', 'update');
   return {
     hasPath: place.path !== '' && !isDenied,
+    settledPath: settled,
     create: async (values) => {
       await makeSecret(place, JSON.stringify(values));
       say(`Created the secret${keepsVersions(store) ? ', as version 1' : ''}.`);

@@ -5,6 +5,7 @@ import { MOUNTING } from '../../engines/mounting.ts';
 import { send } from '../../engines/stored-object.ts';
 import { useAllMounts } from '../../engines/use-api-document.ts';
 import { ActForm } from '../../parts/act-form.tsx';
+import { ListingOption } from '../engines/listing-option.tsx';
 import { SettingInput } from '../engines/settings/setting-input.tsx';
 import { guideSetting } from './guide-setting.ts';
 import type { Guide } from './guides.ts';
@@ -19,11 +20,12 @@ interface EnableStepProps {
 }
 
 /** Enables the mount, or continues with one of the same type, so that an interrupted guide can be resumed. */
-export function EnableStep({ guide: { kind, type, isListed }, done }: EnableStepProps): ReactElement {
+export function EnableStep({ guide: { kind, type, isListed: canList = false }, done }: EnableStepProps): ReactElement {
   const queries = useQueryClient();
   const { data: mounts } = useAllMounts();
   const [typed, setTyped] = useState<string>(type);
   const [description, setDescription] = useState('');
+  const [isListed, setListed] = useState(canList);
   const path = mountPathOf(typed);
   const mount = kind === 'auth' ? `auth/${path}` : path;
   const exists = mounts?.some((each) => each.path === mount && each.type === type) ?? false;
@@ -44,7 +46,7 @@ export function EnableStep({ guide: { kind, type, isListed }, done }: EnableStep
       ) : (
         <>
           <SettingInput setting={DESCRIPTION} text={description} type={setDescription} />
-          {isListed && <p className="read">The sign-in page will offer this method, and show its description.</p>}
+          {canList && <ListingOption isListed={isListed} set={setListed} />}
         </>
       )}
     </ActForm>

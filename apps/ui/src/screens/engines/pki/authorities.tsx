@@ -1,53 +1,16 @@
 import type { ReactElement } from 'react';
 import { Link } from '@tanstack/react-router';
-import { queryOptions, useQuery } from '@tanstack/react-query';
-import { askData, askList } from '../../../api/ask.ts';
+import { useQuery } from '@tanstack/react-query';
 import { useCapabilities } from '../../../api/capabilities.ts';
-import { factsOf } from '../../../certificates/certificate.ts';
-import type { CertificateFacts } from '../../../certificates/certificate.ts';
+import { authoritiesQuery } from '../../../certificates/authorities.ts';
 import { nowMs } from '../../../clock.ts';
 import { Failure } from '../../../parts/failure.tsx';
 import { saveFile } from '../../../parts/save-file.ts';
 import { Wait } from '../../../parts/wait.tsx';
 import { lasts } from '../../../words/time.ts';
 
-interface Authority extends CertificateFacts {
-  readonly id: string;
-  /** As people call it here; it may be empty. */
-  readonly ownName: string;
-  readonly isDefault: boolean;
-  readonly serial: string;
-  readonly certificate: string;
-}
-
-interface Listed {
-  readonly keys: readonly string[];
-  readonly key_info: Readonly<
-    Record<string, { readonly issuer_name: string; readonly is_default: boolean; readonly serial_number: string }>
-  >;
-}
-
-declare module '../../../api/ask.ts' {
-  interface Answers {
-    'LIST {pki}/issuers': { readonly data: Listed };
-    'GET {pki}/issuer/{issuer_ref}/json': { readonly data: { readonly certificate: string } };
-  }
-}
-
-async function readAuthorities(pki: string, signal: AbortSignal): Promise<readonly Authority[]> {
-  const { keys = [], key_info: info = {} } = await askList('LIST {pki}/issuers', { pki }, { signal });
-  return Promise.all(
-    keys.map(async (id) => {
-      const asked = { pki, issuer_ref: id };
-      const { certificate } = await askData('GET {pki}/issuer/{issuer_ref}/json', asked, { signal });
-      const { issuer_name: ownName = '', is_default: isDefault = false, serial_number: serial = '' } = info[id] ?? {};
-      return { ...factsOf(certificate), id, ownName, isDefault, serial, certificate };
-    }),
-  );
-}
-
-export const authoritiesQuery = (mount: string) =>
-  queryOptions({ queryKey: ['authorities', mount], queryFn: ({ signal }) => readAuthorities(mount, signal) });
+/** Four bytes tell CAs of one name apart. */
+const SERIAL_SHOWN = 11;
 
 /** The authorities of a mount. Anybody may see them. */
 export function Authorities({ mount }: { readonly mount: string }): ReactElement {
@@ -81,6 +44,7 @@ export function Authorities({ mount }: { readonly mount: string }): ReactElement
           <thead>
             <tr>
               <th>Name</th>
+              <th>Serial number</th>
               <th className="wide">Issued by</th>
               <th className="n">Expires in</th>
               <th>
@@ -89,11 +53,14 @@ export function Authorities({ mount }: { readonly mount: string }): ReactElement
             </tr>
           </thead>
           <tbody>
-            {data.map(({ id, name, ownName, issuer, toMs, isDefault, certificate }) => (
+            {data.map(({ id, name, ownName, issuer, toMs, isDefault, serial, certificate }) => (
               <tr key={id}>
                 <th scope="row">
                   {name || id} <small>{[ownName, isDefault ? 'default issuer' : ''].filter(Boolean).join(', ')}</small>
                 </th>
+                <td title={serial}>
+                  <code>{serial.length > SERIAL_SHOWN ? `${serial.slice(0, SERIAL_SHOWN)}…` : serial}</code>
+                </td>
                 <td className="wide">{issuer === name ? 'self-signed' : issuer}</td>
                 <td className="n">{toMs > nowMs() ? lasts((toMs - nowMs()) / 1000) : 'expired'}</td>
                 <td className="n">

@@ -3,13 +3,13 @@ import type { ReactElement } from 'react';
 import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { ask } from '../../../api/ask.ts';
 import { useCapabilities } from '../../../api/capabilities.ts';
+import { authoritiesQuery } from '../../../certificates/authorities.ts';
 import { LISTED_MAX, certificatesQuery, listPath } from '../../../certificates/use-certificates.ts';
 import { LongTable } from '../../../parts/long-table.tsx';
 import { Question } from '../../../parts/question.tsx';
 import { say } from '../../../parts/said.tsx';
 import { moment } from '../../../words/time.ts';
 import { Named } from '../named.tsx';
-import { authoritiesQuery } from './authorities.tsx';
 
 declare module '../../../api/ask.ts' {
   interface Answers {

@@ -1,5 +1,6 @@
 import { useId } from 'react';
 import type { ReactElement } from 'react';
+import { splitsAtCommas } from '../../../engines/list-items.ts';
 import { BLOCK_END, displayOf } from '../../../engines/setting.ts';
 import type { Setting } from '../../../engines/setting.ts';
 import './settings.css';
@@ -26,13 +27,13 @@ const rowsOf = (text: string): number => Math.min(Math.max(text.split('\n').leng
 export function SettingInput(props: SettingInputProps): ReactElement {
   const { label, description, format, name, isRequired } = props.setting;
   const id = useId();
+  const hint = format === 'lines' && splitsAtCommas(name) ? 'One per line, or comma-separated.' : HINTS[format];
   return (
     <div className="field">
       <label htmlFor={id}>{label}</label>
       <Control {...props} id={id} />
       <small id={`${id}-hint`}>
-        {[isRequired && 'Required.', description, HINTS[format]].filter(Boolean).join(' ')}{' '}
-        {name !== '' && <code>{name}</code>}
+        {[isRequired && 'Required.', description, hint].filter(Boolean).join(' ')} {name !== '' && <code>{name}</code>}
       </small>
     </div>
   );

@@ -4,29 +4,30 @@ import { Link } from '@tanstack/react-router';
 import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { ApiError } from '../../../api/api-error.ts';
 import { copiesOf } from '../../../api/copies.ts';
+import { authoritiesQuery } from '../../../certificates/authorities.ts';
+import type { Authority } from '../../../certificates/authorities.ts';
+import { constraintsOf } from '../../../certificates/certificate.ts';
 import { csrStep, defaultIssuerStep, importStep, signStep } from '../../../engines/pki-plans.ts';
 import type { Made } from '../../../engines/pki-plans.ts';
-import { valueOf } from '../../../engines/setting.ts';
 import { useAllMounts } from '../../../engines/use-api-document.ts';
 import { Failure } from '../../../parts/failure.tsx';
 import { PageHead } from '../../../parts/page-head.tsx';
 import { Told } from '../../../parts/told.tsx';
 import { Wait } from '../../../parts/wait.tsx';
 import { NotThere } from '../../../shell/not-there.tsx';
-import { authoritiesQuery } from '../../engines/pki/authorities.tsx';
 import { SettingInput } from '../../engines/settings/setting-input.tsx';
 import { Warnings } from '../../engines/settings/warnings.tsx';
 import { Crumbs } from '../crumbs.tsx';
 import { guideSetting } from '../guide-setting.ts';
-import { DOMAINS, INTERMEDIATE_TTL, KEY_TYPE } from './ca-settings.ts';
+import { INTERMEDIATE_TTL, KEY_TYPE } from './ca-settings.ts';
+import { CONSTRAINTS, constraintTexts, constraintValues, describeConstraints } from './constraints.ts';
 import { PlanForm } from './plan-form.tsx';
 
 const EXTERNAL = 'External CA';
 const NAME = guideSetting('Common name', {});
 const TTL = guideSetting('Lifetime', { format: 'duration', description: "It must end before the signing CA's." });
-const PATH_LENGTH = guideSetting('Maximum path length', {
-  description: '0 forbids further CAs below it; -1 sets no limit.',
-});
+const UNSUPPORTED =
+  'The current certificate has name constraints that Coffer cannot issue, such as directory names. Choose External CA to keep them';
 const CERTIFICATE = guideSetting('Signed certificate', {
   description: 'In PEM, followed by its chain. Keep this page open until you have it.',
   'x-vault-displayAttrs': { editType: 'textarea' },
@@ -75,7 +76,7 @@ interface RotationFormProps {
   readonly mount: string;
   readonly signers: readonly string[];
   /** The default issuer. */
-  readonly current: { readonly id: string; readonly name: string } | undefined;
+  readonly current: Authority | undefined;
   readonly done: (warnings: readonly string[]) => void;
 }
 
@@ -84,21 +85,29 @@ function RotationForm({ mount, signers, current, done }: RotationFormProps): Rea
   const [replacedId, setReplacedId] = useState(current?.id);
   const [texts, setTexts] = useState({
     ...{ signer: '', name: current?.name ?? '', keyType: 'ec', certificate: '' },
-    ...{ ttl: INTERMEDIATE_TTL, domains: '', pathLength: '0' },
+    ttl: INTERMEDIATE_TTL,
   });
-  const type = (name: string, text: string): void => setTexts({ ...texts, [name]: text });
+  const [limits, setLimits] = useState(() => constraintTexts(current?.certificate));
+  const type = (name: string, text: string): void =>
+    name in CONSTRAINTS ? setLimits({ ...limits, [name]: text }) : setTexts({ ...texts, [name]: text });
   const isExternal = texts.signer === EXTERNAL;
-  const constraints = { max_path_length: texts.pathLength, permitted_dns_domains: valueOf(DOMAINS, texts.domains) };
+  const constraints = constraintValues(limits);
   const intermediate = { mount, commonName: texts.name, ttl: texts.ttl, keyType: texts.keyType, constraints };
   const signer = guideSetting('Signed by', {
     enum: [...signers, EXTERNAL],
     description: 'The mount of the parent CA.',
   });
   const validate = async (): Promise<void> => {
-    const id = (await queries.fetchQuery(authoritiesQuery(mount))).find(({ isDefault }) => isDefault)?.id;
-    setReplacedId(id);
-    if (id !== replacedId)
-      throw new ApiError(409, 'Somebody else changed the default issuer. Submit again to replace that one');
+    const latest = (await queries.fetchQuery(authoritiesQuery(mount))).find(({ isDefault }) => isDefault);
+    if (latest?.id !== replacedId) {
+      setReplacedId(latest?.id);
+      setLimits(constraintTexts(latest?.certificate));
+      throw new ApiError(
+        409,
+        'Somebody else changed the default issuer. Check its constraints, and submit again to replace it',
+      );
+    }
+    if (!isExternal && latest && constraintsOf(latest.certificate).hasOthers) throw new ApiError(400, UNSUPPORTED);
   };
   const show = ({ csr = '' }: Made): ReactElement => (
     <>
@@ -107,24 +116,28 @@ function RotationForm({ mount, signers, current, done }: RotationFormProps): Rea
     </>
   );
   const csr = csrStep(intermediate);
+  const sign = signStep(intermediate, texts.signer || 'the parent CA');
   const signing = isExternal
     ? [{ ...csr, uses: [...csr.uses, 'signer'] }, importStep(mount, texts.certificate)]
-    : [csr, signStep(intermediate, texts.signer || 'the parent CA'), importStep(mount)];
+    : [csr, { ...sign, title: `${sign.title}. ${describeConstraints(limits)}` }, importStep(mount)];
   return (
     <>
       {current && (
         <p className="read">
           It replaces <b>{current.name}</b> as the default issuer. That CA stays: its certificates remain valid, it
-          keeps publishing its CRL, and roles that name it keep using it. Its constraints and other subject fields are
-          not copied.
+          keeps publishing its CRL, and roles that name it keep using it. Its name constraints and path length are
+          {isExternal
+            ? ` not part of the CSR, so have the external CA set them. ${describeConstraints(constraintTexts(current.certificate))}.`
+            : ' filled in below.'}{' '}
+          Other extensions and subject fields are not copied.
         </p>
       )}
-      <PlanForm
+      <PlanForm<string>
         groups={{
           'Intermediate CA': { signer, name: NAME, keyType: KEY_TYPE },
-          ...(!isExternal && { Limits: { ttl: TTL, domains: DOMAINS, pathLength: PATH_LENGTH } }),
+          ...(!isExternal && { Limits: { ttl: TTL, ...CONSTRAINTS } }),
         }}
-        texts={texts}
+        texts={{ ...texts, ...limits }}
         type={type}
         steps={[...signing, defaultIssuerStep(mount)]}
         action={isExternal ? 'Generate CSR' : current ? 'Rotate' : 'Create'}

@@ -1,0 +1,44 @@
+import { queryOptions } from '@tanstack/react-query';
+import { askData, askList } from '../api/ask.ts';
+import { factsOf } from './certificate.ts';
+import type { CertificateFacts } from './certificate.ts';
+
+/** An issuer of a PKI mount. */
+export interface Authority extends CertificateFacts {
+  readonly mount: string;
+  readonly id: string;
+  /** As people call it here; it may be empty. */
+  readonly ownName: string;
+  readonly isDefault: boolean;
+  readonly serial: string;
+  readonly certificate: string;
+}
+
+interface Listed {
+  readonly keys: readonly string[];
+  readonly key_info: Readonly<
+    Record<string, { readonly issuer_name: string; readonly is_default: boolean; readonly serial_number: string }>
+  >;
+}
+
+declare module '../api/ask.ts' {
+  interface Answers {
+    'LIST {pki}/issuers': { readonly data: Listed };
+    'GET {pki}/issuer/{issuer_ref}/json': { readonly data: { readonly certificate: string } };
+  }
+}
+
+async function readAuthorities(pki: string, signal: AbortSignal): Promise<readonly Authority[]> {
+  const { keys = [], key_info: info = {} } = await askList('LIST {pki}/issuers', { pki }, { signal });
+  return Promise.all(
+    keys.map(async (id) => {
+      const asked = { pki, issuer_ref: id };
+      const { certificate } = await askData('GET {pki}/issuer/{issuer_ref}/json', asked, { signal });
+      const { issuer_name: ownName = '', is_default: isDefault = false, serial_number: serial = '' } = info[id] ?? {};
+      return { ...factsOf(certificate), mount: pki, id, ownName, isDefault, serial, certificate };
+    }),
+  );
+}
+
+export const authoritiesQuery = (mount: string) =>
+  queryOptions({ queryKey: ['authorities', mount], queryFn: ({ signal }) => readAuthorities(mount, signal) });
