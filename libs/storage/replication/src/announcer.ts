@@ -1,5 +1,5 @@
 import { within } from '@coffer/kernel';
-import { currentTimeline, rankOf } from './history.ts';
+import { currentTimeline, passedThrough, rankOf } from './history.ts';
 import type { Announcement } from './messages.ts';
 import { enabledSite } from './records.ts';
 import type { Peer } from './records.ts';
@@ -11,15 +11,28 @@ import type { SiteContext } from './site-context.ts';
 export function ownAnnouncement(context: SiteContext): Announcement {
   const records = context.store.records();
   const site = enabledSite(records);
+  const position = records.set &&
+    records.position && { timelineId: currentTimeline(records.set.history).id, wal: records.position.wal };
   // A demoted site that has no successor yet still has the newest history.
   const isLast = site?.mode === 'primary' || (site?.formerPrimary === 'demoted' && !site.primary);
-  if (!isLast || !records.set) return { primary: site?.primary, isSelf: false };
+  if (!isLast || !records.set) return { primary: site?.primary, isSelf: false, position };
   const rank = rankOf(currentTimeline(records.set.history));
   const addresses = ownAddresses(context, site.advertised);
   return {
     primary: { id: site.id, certificate: site.identity.certificate, ...addresses, rank },
     isSelf: site.mode === 'primary',
+    position,
   };
+}
+
+/** The reply to another site's announcement. Only the site that is ahead has the history that shows it. */
+export function replyTo(context: SiteContext, { position: theirs }: Announcement): Announcement {
+  const records = context.store.records();
+  const { set, position } = records;
+  const own = ownAnnouncement(context);
+  if (!set || !position || !theirs || enabledSite(records)?.isCorrupted) return own;
+  const isAhead = position.wal > theirs.wal && passedThrough(set.history, position.wal, theirs.timelineId, theirs.wal);
+  return { ...own, isAhead };
 }
 
 /** The other sites of the set. */

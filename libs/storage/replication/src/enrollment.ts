@@ -1,8 +1,9 @@
 /* How a primary admits secondaries and removes them, as pure functions from its records to one batch. */
+import { currentTimeline } from './history.ts';
 import { CLOCK_SKEW_MS_MAX } from './messages.ts';
 import type { ActivateRequest } from './messages.ts';
 import type { Change } from './ports.ts';
-import type { Activation, Records } from './records.ts';
+import type { Activation, Peer, Records, ReplicationSet } from './records.ts';
 import { rejected } from './replication-error.ts';
 import { addressesOf, asPrimary } from './site-context.ts';
 
@@ -12,6 +13,31 @@ const ACTIVATIONS_MAX = 32;
 
 const revoked = (activations: readonly Activation[], id: string): readonly Activation[] =>
   activations.map((one) => (one.id === id && one.usedBy === undefined ? { ...one, isRevoked: true } : one));
+
+/**
+ * The secondaries that would not learn of a new site now. The primary that this one replaced in a disaster is no
+ * secondary until it has pulled: were it revoked to make room, it could no longer be fenced.
+ */
+export function disconnectedSecondaries(
+  records: Records,
+  isConnected: (id: string) => boolean,
+): ReplicationSet['sites'] {
+  const { site, set } = asPrimary(records);
+  const { generation } = currentTimeline(set.history);
+  const predecessor = set.history.findLast((timeline) => timeline.generation < generation)?.siteId;
+  const isSecondary = (id: string): boolean =>
+    id !== site.id && (id !== predecessor || site.followers.some((follower) => follower.id === id));
+  return set.sites.filter(({ id }) => isSecondary(id) && !isConnected(id));
+}
+
+/** @throws ReplicationError if there is any: two sites that do not know each other cannot fence each other */
+export function refuseDisconnected([secondary]: readonly Peer[]): void {
+  if (secondary)
+    throw rejected(
+      `the secondary "${secondary.id}" is not connected, so it would not learn of the new site, and both could be ` +
+        'promoted: reconnect or revoke it first',
+    );
+}
 
 /** Notes a new activation token; an unused one of the same id is revoked. @throws ReplicationError */
 export function invited(records: Records, activation: Activation, nowMs: number): Change {

@@ -78,6 +78,10 @@ export interface Announcement {
   readonly primary: KnownPrimary | undefined;
   /** It is the site that says so, and takes writes. */
   readonly isSelf: boolean;
+  /** How far its copy reaches; undefined on a primary, and before the bootstrap. */
+  readonly position?: Pick<Copy, 'timelineId' | 'wal'> | undefined;
+  /** In a reply: its copy holds all of the caller's, and more. */
+  readonly isAhead?: boolean;
 }
 
 /** The copied records at one position. */

@@ -1,13 +1,13 @@
 import { AssertionFailure, SerialQueue, assert } from '@coffer/kernel';
 import type { CancelTimer } from '@coffer/kernel';
 import type { Invitation } from './activation-token.ts';
-import { announceTo, answerOf, otherSites, ownAnnouncement } from './announcer.ts';
-import { activated, dismissed, invited } from './enrollment.ts';
+import { announceTo, answerOf, otherSites, ownAnnouncement, replyTo } from './announcer.ts';
+import { activated, disconnectedSecondaries, dismissed, invited, refuseDisconnected } from './enrollment.ts';
 import { currentTimeline, outranks } from './history.ts';
 import type { Announcement, SiteCalls } from './messages.ts';
 import type { SiteDeps } from './ports.ts';
 import { enabledSite } from './records.ts';
-import type { KnownPrimary, Peer, Position, ReplicationConfig, SiteRecord } from './records.ts';
+import type { KnownPrimary, Peer, Position, ReplicationConfig, ReplicationSet, SiteRecord } from './records.ts';
 import { Replica } from './replica.ts';
 import { ReplicationError, rejected } from './replication-error.ts';
 import { Shipper, requireCapacity } from './shipper.ts';
@@ -97,7 +97,11 @@ export class Site {
           const { store, update, clock } = this.context;
           if (this.#record()?.mode !== 'primary') throw rejected('the other cluster is not a DR primary');
           requireCapacity(store, request);
-          await update((records) => activated(records, certificate, request, clock.nowMs()));
+          await update((records) => {
+            const change = activated(records, certificate, request, clock.nowMs());
+            refuseDisconnected(this.#disconnected().filter(({ clusterId }) => clusterId !== request.clusterId));
+            return change;
+          });
           return this.#self();
         }),
       pull: async (request, signal) => this.shipper.pull(id(), request, signal),
@@ -107,10 +111,11 @@ export class Site {
         return this.shipper.keys(request);
       },
       checksum: async (request) => this.shipper.checksum(id(), request),
-      announce: async ({ primary }) => {
+      announce: async (request) => {
         id();
+        const { primary } = request;
         if (primary && this.#isNews(primary)) await this.#operation(() => this.#heed(primary));
-        return ownAnnouncement(this.context);
+        return replyTo(this.context, request);
       },
     };
   }
@@ -146,11 +151,19 @@ export class Site {
     return this.#operation(async () => {
       const { store, update, clock, newIdentity } = this.context;
       const { setId, serverName } = asPrimary(store.records()).site;
+      // A site that responds may be the one that the token is for, which only the activation shows.
+      const others = this.#disconnected().filter((peer) => peer.id !== id);
+      const answers = await Promise.all(others.map((peer) => answerOf(this.context, peer, ANNOUNCE_MS)));
+      refuseDisconnected(others.filter((_, at) => answers[at] === undefined));
       const identity = await newIdentity();
       const token = encode({ setId, serverName, id, primary: this.#self(), identity });
       await update((records) => invited(records, { id, certificate: identity.certificate, expiresMs }, clock.nowMs()));
       return token;
     });
+  }
+
+  #disconnected(): ReplicationSet['sites'] {
+    return disconnectedSecondaries(this.context.store.records(), (id) => this.shipper.acknowledgements.isConnected(id));
   }
 
   revoke(id: string): Promise<void> {
@@ -290,6 +303,19 @@ export class Site {
     if (later) throw rejected(`the site "${later.id}" has been promoted since: follow it first, or use force=true`);
     if (this.replica?.phase === 'streaming' && !this.context.store.records().position?.isFinal)
       throw rejected('this secondary still receives from its primary: demote that first, or use force=true');
+    this.#refuseIfBehind(peers, outcomes);
+  }
+
+  #refuseIfBehind(peers: readonly Peer[], outcomes: readonly (Announcement | 'rejected' | undefined)[]): void {
+    const own = this.context.store.records().position?.wal ?? 0;
+    const wals = outcomes.map((one) => (one !== 'rejected' && one?.isAhead ? (one.position?.wal ?? 0) : 0));
+    const newest = Math.max(own, ...wals);
+    const ahead = peers[wals.indexOf(newest)];
+    if (ahead && newest > own)
+      throw rejected(
+        `the site "${ahead.id}" has a newer copy (WAL ${String(newest)}; this site has ${String(own)}): promote ` +
+          'that site, or use force=true and lose the writes in between',
+      );
   }
 
   async #changeSecondary(

@@ -24,7 +24,7 @@ const CONNECT_MS_MAX = 3000;
 const EXPLAINED: Readonly<Record<string, string>> = {
   ERR_SSL_TLSV1_UNRECOGNIZED_NAME: 'the cluster there is not part of this replication set',
   ECONNREFUSED: 'connection refused; the node may be down or sealed',
-  ECONNRESET: 'the connection was reset; this site may have been revoked',
+  ECONNRESET: 'the connection was reset; the node may be down or sealed, or a proxy may have closed it',
 };
 
 function explain(error: unknown): string {

@@ -48,6 +48,42 @@ describe('an activation', () => {
     expect(() => activate({})).toThrow(/has been used/);
   });
 
+  it('is rejected, like its token, until a secondary that is down is connected or revoked', async () => {
+    const invitation = await world.invite(a, 'c');
+    world.isolated.add(b);
+    await world.clock.advance(7000);
+    const text = /the secondary "b" is not connected.*reconnect or revoke it first/;
+    await expect(world.invite(a, 'd')).rejects.toThrow(text);
+    await expect(enable(c, invitation)).rejects.toThrow(text);
+    await world.operate(a, (site) => site.revoke('b'));
+    await enable(c, invitation);
+  });
+
+  it('takes a disconnected secondary back under a new id, and no other cluster in its place', async () => {
+    await world.operate(b, (site) => site.updatePrimary({ kind: 'forget' }));
+    await world.clock.advance(7000);
+    const invitation = await world.invite(a, 'again');
+    await expect(enable(c, invitation)).rejects.toThrow(/the secondary "b" is not connected/);
+    await world.operate(b, (site) => site.updatePrimary({ kind: 'token', invitation }));
+    await write(a, 1);
+    await world.clock.advance(3000);
+    expect([enabledSite(b.records)?.id, copiedOf(b.state)]).toEqual(['again', copiedOf(a.state)]);
+  });
+
+  it('does not wait for the primary that a disaster took, which is still fenced and enrolled again', async () => {
+    world.isolated.add(a);
+    await world.clock.advance(3000);
+    await world.operate(b, (site) => site.promote(false, undefined));
+    await enable(c, await world.invite(b, 'c'));
+    world.isolated.clear();
+    await world.clock.advance(5000);
+    expect(enabledSite(a.records)?.formerPrimary).toBe('fenced');
+    const invitation = await world.invite(b, 'a');
+    await world.operate(a, (site) => site.updatePrimary({ kind: 'token', invitation }));
+    await world.clock.advance(3000);
+    expect(copiedOf(a.state)).toBe(copiedOf(b.state));
+  });
+
   it('gives the holder of a token no data', async () => {
     const { identity } = await world.invite(a, 'c');
     const calls = a.site?.callsOf(identity.certificate);
@@ -117,6 +153,41 @@ describe('a secondary', () => {
     expect([b.site?.replica?.verification?.isEqual, copiedOf(b.state)]).toEqual([true, copiedOf(a.state)]);
     // The simulation has seen the damage, too.
     world.violations.length = 0;
+  });
+});
+
+describe('of two secondaries, the one that is behind', () => {
+  const promote = (cluster: SimCluster, force = false): Promise<unknown> =>
+    world.operate(cluster, (site) => site.promote(force, undefined));
+
+  beforeEach(async () => {
+    await enable(c, await world.invite(a, 'c'));
+    await world.clock.advance(3000);
+    world.isolated.add(b);
+    await world.clock.advance(2000);
+    // The newer copy has a timeline that the other lacks.
+    a.crash();
+    await world.clock.advance(3000);
+    await write(a, 3);
+    await world.clock.advance(1000);
+    world.isolated.add(a).delete(b);
+    await world.clock.advance(3000);
+  });
+
+  it('is not promoted, and names the other, which is', async () => {
+    await expect(promote(b)).rejects.toThrow(/the site "c" has a newer copy/);
+    await promote(c);
+    await world.clock.advance(5000);
+    expect([b.state.has('kv/2'), copiedOf(b.state)]).toEqual([true, copiedOf(c.state)]);
+  });
+
+  it.each([
+    ['with force', true],
+    ['when the other is unreachable', false],
+  ])('is promoted %s', async (_, force) => {
+    if (!force) world.isolated.add(c);
+    await promote(b, force);
+    expect(b.records.site?.mode).toBe('primary');
   });
 });
 

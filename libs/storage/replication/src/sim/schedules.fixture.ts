@@ -120,11 +120,16 @@ class Schedule {
     const primary = this.#lastPrimary();
     const knows = (one: SimCluster, other: SimCluster): boolean =>
       one.records.set?.sites.some(({ clusterId }) => clusterId === other.name) ?? true;
-    for (const cluster of world.clusters) {
-      if (!this.#hasDisasters || (knows(primary, cluster) && knows(cluster, primary))) continue;
+    const others = world.clusters.filter((cluster) => cluster !== primary);
+    if (!this.#hasDisasters || others.every((cluster) => knows(primary, cluster) && knows(cluster, primary))) return;
+    for (const cluster of others)
       if (this.#primaries().includes(cluster)) await world.operate(cluster, (site) => site.demote(0));
-      if (!this.#primaries().includes(primary)) await world.operate(primary, (site) => site.promote(true, undefined));
-      await world.operate(primary, (site) => site.revoke(cluster.name));
+    if (!this.#primaries().includes(primary)) await world.operate(primary, (site) => site.promote(true, undefined));
+    // A site that is not connected would block the activation of the other, so both enroll again.
+    for (const { id, clusterId } of primary.records.set?.sites ?? [])
+      if (clusterId !== primary.name) await world.operate(primary, (site) => site.revoke(id));
+    for (const cluster of others) {
+      await world.connected(primary);
       const invitation = await world.invite(primary, cluster.name);
       await world.operate(cluster, (site) => site.updatePrimary({ kind: 'token', invitation }));
     }

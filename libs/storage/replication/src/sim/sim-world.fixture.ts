@@ -74,11 +74,19 @@ export class SimWorld {
     return JSON.parse(await this.operate(primary, (site) => site.invite(id, expiresMs, JSON.stringify))) as Invitation;
   }
 
-  /** Makes the first site a primary, and the others its secondaries. Their bootstrap has only begun. */
+  /** Waits until all secondaries are connected, as the next activation requires. */
+  async connected(primary: SimCluster): Promise<void> {
+    const isThere = ({ id, clusterId }: { id: string; clusterId: string }): boolean =>
+      clusterId === primary.name || primary.site?.shipper.acknowledgements.isConnected(id) === true;
+    await this.clock.advance(10_000, () => primary.records.set?.sites.every(isThere) === true);
+  }
+
+  /** Makes the first site a primary, and the others its secondaries. The last one's bootstrap has only begun. */
   async link(secondaries = this.clusters.slice(1)): Promise<void> {
     const [primary] = this.clusters;
     await this.operate(primary, (site) => site.enablePrimary(undefined));
     for (const cluster of secondaries) {
+      await this.connected(primary);
       const invitation = await this.invite(primary, cluster.name);
       await this.operate(cluster, (site) => site.enableSecondary(invitation, undefined));
     }
