@@ -1,7 +1,7 @@
 /** Two sites behind load balancers, beside a real PostgreSQL and a webhook: outages, waiting writes and fencing. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -153,7 +153,9 @@ describe('disaster recovery under faults', () => {
     await b.must('POST', 'sys/replication/recover');
     await caughtUp(a, b);
     await assertEqualCopy(b);
-    assert.ok(existsSync((await b.must('GET', `${DR}/secondary/lost-writes`)).data.snapshot_path));
+    const { data, warnings } = await b.must('GET', `${DR}/secondary/lost-writes`);
+    assert.deepEqual([existsSync(data.snapshot_path), data.complete], [true, false]);
+    assert.match(warnings[0], /incomplete.*snapshot_path/);
   });
 
   it('loses no key and no root password when the primary is killed in strict mode', async () => {
@@ -217,9 +219,13 @@ describe('disaster recovery under faults', () => {
   it('reports the writes that a partition and a promotion have cost', async () => {
     await a.must('POST', `${DR}/config`, { wait: 'none', strict: false });
     const revoked = (await a.must('GET', 'database/creds/long')).lease_id;
+    const token = (await a.must('POST', 'auth/token/create', { policies: ['default'], ttl: '1h' })).auth.client_token;
     await caughtUp(a, b);
     cut();
     await promote(b);
+    // Both sites now have a key of this term.
+    await a.must('POST', 'sys/rotate');
+    await a.must('POST', 'auth/token/revoke', { token });
     for (const name of ['one', 'two']) await a.must('POST', `kv/lost-${name}`, { value: name });
     await a.must('DELETE', 'kv/plain');
     const created = (await a.must('GET', 'database/creds/long')).lease_id;
@@ -231,15 +237,36 @@ describe('disaster recovery under faults', () => {
       a.must('POST', `${DR}/secondary/update-primary`, addresses).then(() => true),
     );
     await caughtUp(b, a);
-    const { data } = await a.must('GET', `${DR}/secondary/lost-writes`);
-    assert.equal(data.complete, true);
+    const { data, warnings } = await a.must('GET', `${DR}/secondary/lost-writes`);
+    assert.deepEqual([data.complete, warnings], [true, null]);
     assert.deepEqual(
       data.mounts.find(({ path }) => path === 'kv/'),
       { path: 'kv/', writes: 2, deletes: 1 },
     );
-    assert.deepEqual([data.leases_to_revoke, data.revocations_to_repeat], [[created], [revoked]]);
+    const [tokenLease, ...others] = data.revocations_to_repeat.toSorted();
+    assert.deepEqual([data.leases_to_revoke, others], [[created], [revoked]]);
+    await b.must('GET', 'auth/token/lookup-self', undefined, { token });
+    await b.must('POST', 'sys/leases/revoke', { lease_id: tokenLease, sync: true });
+    await b.refuses('GET', 'auth/token/lookup-self', undefined, 403, /permission denied/, { token });
     assert.ok(existsSync(data.snapshot_path));
     assert.equal((await b.request('GET', 'kv/lost-one')).status, 404);
+  });
+
+  it('restores a lost secret on the site that wrote it, though its encryption key was lost too', async () => {
+    const body = readFileSync((await a.must('GET', `${DR}/secondary/lost-writes`)).data.snapshot_path);
+    const recover = async (site) => {
+      const url = `${(await site.leader()).url}/v1/sys/secrets/recover?path=kv/lost-one`;
+      const response = await fetch(url, { method: 'POST', headers: { 'X-Vault-Token': site.cluster.token }, body });
+      return `${response.status} ${await response.text()}`;
+    };
+    const refusal = await recover(b);
+    assert.match(refusal, /^400 .*on the cluster that saved it/);
+    assert.doesNotMatch(refusal, /force/);
+    await switchOver(b, a);
+    assert.match(await recover(a), /^200 /);
+    await caughtUp(a, b);
+    await switchOver(a, b);
+    assert.equal((await b.must('GET', 'kv/lost-one')).data.value, 'one');
   });
 
   it('does nothing outside as a secondary, in a drill, or after a restart without word from its secondary', async () => {
@@ -273,5 +300,7 @@ describe('disaster recovery under faults', () => {
     await b.must('POST', `${DR}/resume`);
     await eventually('the lease is revoked', async () => !(await hasUser(username)));
     await eventually('the event is delivered', async () => delivered.some((text) => text.includes('kv/event')));
+    assert.match((await a.must('POST', `${DR}/resume`)).warnings[0], /cannot fence the former primary/);
+    await eventually('200', async () => (await a.request('GET', 'sys/health?standbyok=true')).status === 200);
   });
 });

@@ -203,10 +203,11 @@ describe('disaster recovery replication', () => {
 
   it('runs a drill that leaves the primary alone, and joins again with a new token', async () => {
     const { secondary_id: id } = await a.status();
-    await a.must('POST', `${DR}/secondary/disable`);
+    assert.match((await a.must('POST', `${DR}/secondary/disable`)).warnings[0], /writes to it are discarded/);
     assert.deepEqual(await a.status(), { mode: 'disabled', paused: 'drill' });
     assert.equal(await valueAt(a, 'again'), 'promoted again');
     await a.must('POST', 'kv/drill', { value: 'only here' });
+    await eventually('472', async () => (await healthOf(a, '?standbyok=true')).every((status) => status === 472));
     await a.refuses('POST', `${DR}/primary/enable`, {}, 400, /in a drill/);
     await b.refuses('POST', `${DR}/primary/secondary-token`, { id }, 400, /exists: revoke it first/);
     await b.must('POST', `${DR}/primary/revoke-secondary`, { id });

@@ -170,7 +170,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
       formats: this.#life.formats,
       stateCluster: () => this.#life.info?.id,
       ownerId: () => this.#replication?.ownerId,
-      decrypt: async (key, envelope) => this.#barrier.openElsewhere(key, envelope),
+      decrypt: (state, records) => this.#barrier.openRecordsOf(state, records),
     };
   }
 
@@ -237,6 +237,10 @@ export class CofferNode implements NodeOperations, NodeStatus {
 
   replicationMode(): 'disabled' | 'primary' | 'secondary' {
     return this.#replication?.mode ?? 'disabled';
+  }
+
+  isDrill(): boolean {
+    return this.#replication?.pause() === 'drill';
   }
 
   leader(): LeaderStatus {

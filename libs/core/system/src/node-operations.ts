@@ -101,6 +101,8 @@ export interface NodeOperations {
   starting(): boolean;
   /** The role of this cluster in disaster recovery replication, as far as an unsealed node knows. */
   replicationMode?(): 'disabled' | 'primary' | 'secondary';
+  /** Whether this cluster is a former secondary in a drill, to which load balancers must send no clients. */
+  isDrill?(): boolean;
   leader(): LeaderStatus;
   haNodes(): readonly HaNode[];
   /** What key holders do together. */

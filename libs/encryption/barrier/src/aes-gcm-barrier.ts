@@ -220,6 +220,25 @@ export class AesGcmBarrier implements Barrier {
     return isWrappedEnvelope(envelope) ? this.#unwrapped(key, plaintext) : plaintext;
   }
 
+  /**
+   * Decrypts records of another state of this cluster with that state's own keyring: after a failover or a restore,
+   * the present one may have other keys for the same terms.
+   *
+   * @throws BarrierError `corrupt`, `unopened`, `sealed`
+   */
+  async openRecordsOf(
+    state: StoredKeys | undefined,
+    records: ReadonlyMap<string, Uint8Array>,
+  ): Promise<ReadonlyMap<string, Uint8Array>> {
+    const decrypted = this.#keys.withKeyringOf(state, (keyring) =>
+      [...records].map(([key, envelope]) => ({ key, envelope, value: decrypt(keyring, key, envelope) })),
+    );
+    const opened = new Map<string, Uint8Array>();
+    for (const { key, envelope, value } of decrypted)
+      opened.set(key, isWrappedEnvelope(envelope) ? await this.#unwrapped(key, value) : value);
+    return opened;
+  }
+
   #unwrapped(key: string, wrapped: Uint8Array): MaybePromise<Uint8Array> {
     if (!this.#wrap)
       throw new BarrierError('unopened', `the value of "${key}" is seal-wrapped by a seal that is not configured`);

@@ -270,6 +270,16 @@ export class KeyHolder {
     }
   }
 
+  /** Runs `work` with the keyring of another state of this cluster; with the present one if that cannot be opened. */
+  withKeyringOf<T>(state: StoredKeys | undefined, work: (keyring: Keyring) => T): T {
+    const keyring = state && this.#keyringOf(state);
+    try {
+      return work(keyring ?? this.open().keyring);
+    } finally {
+      keyring?.wipe();
+    }
+  }
+
   #keyringOf({ keyring: stored, rootKeyCopy }: StoredKeys): Keyring | undefined {
     const { rootKey, keyring } = this.open();
     try {

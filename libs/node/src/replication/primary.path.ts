@@ -128,7 +128,14 @@ export const primaryPaths = (available: Available): readonly PathDeclaration<unk
     synopsis: 'Resumes lease expiry, rotations and webhooks after a drill, or without word from a secondary.',
     sudo: true,
     fields: {},
-    run: (_, { site }) => site.resume(),
+    async run(_, { site, replication }) {
+      const wasDrill = replication.pause() === 'drill';
+      await site.resume();
+      const warning =
+        'the drill has ended, and this cluster is no part of its former replication set: it cannot fence the former ' +
+        'primary. Keep that cluster and its other secondaries stopped, empty them, and link them as new secondaries';
+      return wasDrill ? { warnings: [warning] } : undefined;
+    },
   }),
   configPath(available),
 ];

@@ -153,7 +153,11 @@ function lostWritesPath(available: Available): PathDeclaration<unknown> {
       const lost =
         records.site && ((await deps.barrier.getParsed(LOST_WRITES_KEY, parseFrozen)) as LostWrites | undefined);
       if (!lost) throw new RequestError('not-found');
+      const incomplete =
+        'this report is incomplete: secrets, keys, leases and revocations may have been lost that it does not list. ' +
+        `The former state is in the snapshot at snapshot_path, on the node "${lost.nodeId}"`;
       return {
+        ...(!lost.isComplete && { warnings: [incomplete] }),
         data: {
           time: new Date(lost.timeMs).toISOString(),
           snapshot_path: lost.snapshotPath,
@@ -210,7 +214,13 @@ export const secondaryPaths = (available: Available): readonly PathDeclaration<u
   operationPath(available, 'dr/secondary/disable', {
     synopsis: 'Makes this secondary a cluster of its own, for a drill: it changes nothing outside until it is resumed.',
     fields: operationTokenField,
-    run: (_, { site }) => site.disableSecondary(),
+    async run(_, { site, replication }) {
+      await site.disableSecondary();
+      const warning =
+        'this cluster is now in a drill: writes to it are discarded when it is linked again. Its sys/health returns ' +
+        '472, so that load balancers send it no clients';
+      return replication.pause() === 'drill' ? { warnings: [warning] } : undefined;
+    },
   }),
   operationPath(available, 'dr/secondary/operation-token/delete', {
     synopsis: 'Deletes the operation token that this request is made with.',

@@ -34,8 +34,11 @@ export interface RestorableNode {
   /** See `ReplicationSet.ownerId`; undefined unless the cluster has been replicated. */
   readonly ownerId?: () => string | undefined;
   readonly formats: Pick<FormatKeeper, 'current' | 'allowRestore'>;
-  /** A value as it was stored under a key. @throws BarrierError */
-  readonly decrypt: (key: string, envelope: Uint8Array) => Promise<Uint8Array>;
+  /** The values of records of a state with these keys. @throws BarrierError */
+  readonly decrypt: (
+    state: StoredKeys | undefined,
+    records: ReadonlyMap<string, Uint8Array>,
+  ) => Promise<ReadonlyMap<string, Uint8Array>>;
 }
 
 export interface ClusterSnapshotsDeps extends RestorableNode {
@@ -152,6 +155,8 @@ export class ClusterSnapshots implements NodeSnapshots {
   ): Promise<ReadonlyMap<string, Uint8Array>> {
     const sealKey = this.#sealKey();
     const stored = new Map<string, Uint8Array>();
+    let keyring: Uint8Array | undefined;
+    let rootKeyCopy: Uint8Array | undefined;
     let bytes = 0;
     try {
       await readArchive(archive, {
@@ -160,6 +165,8 @@ export class ClusterSnapshots implements NodeSnapshots {
           knownFormat(meta.Format);
           for await (const page of recordsOf(contents, meta)) {
             for (const [key, value] of page) {
+              if (key === KEYRING_KEY) keyring = value;
+              if (key === ROOT_KEY_COPY_KEY) rootKeyCopy = value;
               if (!isWanted(key)) continue;
               const recordBytes = key.length + value.length;
               bytes += recordBytes;
@@ -175,10 +182,9 @@ export class ClusterSnapshots implements NodeSnapshots {
         },
         unseal: (sealed) => sealKey.decrypt(sealed),
       });
-      for (const [key, value] of stored) stored.set(key, await this.#deps.decrypt(key, value));
-      return stored;
+      return await this.#deps.decrypt(keyring && { keyring, rootKeyCopy }, stored);
     } catch (error) {
-      throw told(error);
+      throw recoveryError(error);
     }
   }
 
@@ -257,6 +263,20 @@ function knownFormat(format: string): number {
   const ours = format.startsWith('coffer-snapshot/');
   const made = ours ? `has the format ${JSON.stringify(format.slice(0, 40))}` : 'was not created by Coffer';
   throw badRequest(`the snapshot ${made}; expected ${stateFormat(REPLICATION_FORMAT)} or an earlier one`);
+}
+
+/** For reading single secrets. It must not advise a forced restore, which would replace all data of the cluster. */
+function recoveryError(cause: unknown): unknown {
+  const refused = (text: string): RequestError => new RequestError('bad-request', text, { cause });
+  if (cause instanceof BarrierError && cause.code === 'corrupt')
+    return refused('the secrets in the snapshot cannot be decrypted with the keys of this cluster');
+  const isSealed = cause instanceof Error && cause.cause instanceof BarrierError && cause.cause.code === 'sealed';
+  if (cause instanceof ArchiveError && cause.code === 'other-keys' && !isSealed)
+    return refused(
+      'the snapshot was saved with a different set of unseal keys: restore secrets on the cluster that saved it, ' +
+        'from a snapshot taken after its last rekey',
+    );
+  return told(cause);
 }
 
 /** What is wrong with an archive is the client's to know; all else goes on as it is. */

@@ -62,7 +62,7 @@ function healthOf(node: NodeOperations): OperationDeclaration<unknown, typeof co
               ? expected.unhealthy
               : node.starting()
                 ? expected.sealed
-                : node.replicationMode?.() === 'secondary'
+                : node.replicationMode?.() === 'secondary' || node.isDrill?.()
                   ? expected.secondary
                   : standby && !isSaid(fields.standbyok) && !isSaid(fields.perfstandbyok)
                     ? expected.standby
