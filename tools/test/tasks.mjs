@@ -46,6 +46,7 @@ const FIRST = [
   'conformance/commands',
   'document',
   'vault/terraform',
+  'interface/looks',
   'cluster/snapshot',
   'cluster/membership',
   'chaos/rounds',
@@ -71,6 +72,7 @@ const LIMITS = {
   unit: 3600,
   'conformance/commands': 1800,
   document: 1800,
+  'interface/looks': 1800,
   'operations/containers': 1800,
   'vault/terraform': 1800,
   // Whichever begins first compiles the test plugins, and the others wait for it.
