@@ -34,6 +34,8 @@ describe('a webhook', () => {
       request.resume();
       response.writeHead(status).end(() => heard());
     });
+    // A reset connection would make the sender wait for the manual clock.
+    receiver.keepAliveTimeout = 0;
     await new Promise<void>((resolve) => receiver.listen(0, '127.0.0.1', resolve));
   });
   afterEach(() => {

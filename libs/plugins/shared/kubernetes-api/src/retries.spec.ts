@@ -20,6 +20,8 @@ const server = createServer((request, response) => {
   const headers = { 'content-type': 'application/json', 'retry-after': retryAfter };
   request.resume().on('end', () => response.writeHead(statuses.shift() ?? 200, headers).end('{}'));
 });
+// On a busy machine, it would close a connection just as the client uses it again.
+server.keepAliveTimeout = 0;
 
 beforeAll(async () => {
   await once(server.listen(0, '127.0.0.1'), 'listening');
