@@ -202,6 +202,9 @@ describe('disaster recovery under faults', () => {
   });
 
   it('fences the former primary, and takes it back as a secondary', async () => {
+    const [former] = (await b.status()).known_secondaries;
+    const { warnings } = await b.must('POST', `${DR}/primary/secondary-token`, { id: 'new' });
+    assert.match(String(warnings), new RegExp(`former primary "${former}".*cannot fence it`));
     heal();
     await a.restart();
     const status = await a.until('it is fenced', ({ fenced }) => fenced);

@@ -210,7 +210,9 @@ describe('disaster recovery replication', () => {
     await eventually('472', async () => (await healthOf(a, '?standbyok=true')).every((status) => status === 472));
     await a.refuses('POST', `${DR}/primary/enable`, {}, 400, /in a drill/);
     await b.refuses('POST', `${DR}/primary/secondary-token`, { id }, 400, /exists: revoke it first/);
-    await b.must('POST', `${DR}/primary/revoke-secondary`, { id });
+    const { warnings } = await b.must('POST', `${DR}/primary/revoke-secondary`, { id: 'a' });
+    assert.match(warnings[0], new RegExp(`nothing was revoked.*"a".*"${id}"`));
+    assert.equal((await b.request('POST', `${DR}/primary/revoke-secondary`, { id })).status, 204);
     const token = await invite(b, 'a');
     await link(b, a, 'a', { token, force: true });
     await a.refuses('POST', `${DR}/secondary/update-primary`, { token }, 400, /has been used/);

@@ -1,4 +1,4 @@
-import { DEFAULT_CONFIG, encodeActivationToken } from '@coffer/replication';
+import { DEFAULT_CONFIG, encodeActivationToken, otherSites } from '@coffer/replication';
 import type { ReplicationConfig } from '@coffer/replication';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
@@ -25,6 +25,11 @@ function siteId(id: string): string {
 
 const idField = { id: field.string('Name of the secondary.', { default: '' }) };
 
+const unfencedWarning = (id: string): string =>
+  `the former primary "${id}" has not confirmed that it is fenced. It does not know the new secondary, which cannot ` +
+  'fence it: if it starts while this cluster is unreachable, it serves as a primary. Empty it, or keep it stopped ' +
+  'until it can reach this cluster';
+
 const tokenPath = (available: Available): PathDeclaration<unknown> =>
   operationPath(available, 'dr/primary/secondary-token', {
     synopsis: 'Generates the token that activates a secondary, once.',
@@ -37,11 +42,17 @@ const tokenPath = (available: Available): PathDeclaration<unknown> =>
     },
     async run({ id, ttl, secondary_public_key: publicKey }, { site, context }) {
       const expiresMs = context.nowMs + inRange('ttl', ttl, 1, 30 * DAY_SECONDS) * 1000;
-      const token = await site.invite(siteId(id), expiresMs, (invitation) =>
-        encodeActivationToken(invitation, expiresMs, publicKey || undefined),
-      );
+      const [token, unfenced] = await Promise.all([
+        site.invite(siteId(id), expiresMs, (invitation) =>
+          encodeActivationToken(invitation, expiresMs, publicKey || undefined),
+        ),
+        site.unfencedPrimary(),
+      ]);
       const creationTime = new Date(context.nowMs).toISOString();
-      return { wrapInfo: { token, accessor: '', ttlSeconds: ttl, creationTime, creationPath: context.request.path } };
+      return {
+        wrapInfo: { token, accessor: '', ttlSeconds: ttl, creationTime, creationPath: context.request.path },
+        ...(unfenced !== undefined && { warnings: [unfencedWarning(unfenced)] }),
+      };
     },
   });
 
@@ -116,7 +127,14 @@ export const primaryPaths = (available: Available): readonly PathDeclaration<unk
   operationPath(available, 'dr/primary/revoke-secondary', {
     synopsis: 'Disconnects a secondary for good. It keeps its copy.',
     fields: idField,
-    run: ({ id }, { site }) => site.revoke(siteId(id)),
+    async run({ id }, { site }) {
+      if (await site.revoke(siteId(id))) return undefined;
+      const known = otherSites(site.context)
+        .map((peer) => `"${peer.id}"`)
+        .join(', ');
+      const warning = `nothing was revoked: no secondary or unused token has the ID "${id}". Known IDs: ${known || 'none'}`;
+      return { warnings: [warning] };
+    },
   }),
   demotePath(available),
   operationPath(available, 'dr/primary/disable', {

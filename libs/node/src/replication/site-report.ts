@@ -90,12 +90,17 @@ export function notReadyReasons(replication: NodeReplication, site: SiteRecord):
   const { records, leader, deps } = replication;
   if (!records.position) return ['it has no copy yet'];
   const skewMs = Math.abs(leader?.replica?.contact?.skewMs ?? 0);
+  // After a restart, and on a standby, only the stored flag is left of the last measurement.
+  const isMeasured = skewMs > CLOCK_SKEW_MS_MAX;
+  const skew = isMeasured
+    ? `differs from the primary's by ${String(Math.round(skewMs / 1000))} s`
+    : `differed from the primary's by more than ${String(CLOCK_SKEW_MS_MAX / 1000)} s when it was last measured`;
   const reasons: readonly [boolean, string][] = [
     [!leader, 'it has no active node'],
     [site.formerPrimary === 'fenced', 'another site has replaced it as the primary'],
     [leader?.replica?.isRejected === true, 'the primary rejects it, so its copy is getting stale'],
     [site.isCorrupted === true, 'its copy had another hash than the primary'],
-    [skewMs > CLOCK_SKEW_MS_MAX, `its clock differs from the primary's by ${String(Math.round(skewMs / 1000))} s`],
+    [isMeasured || site.isClockSkewed === true, `its clock ${skew}`],
     [deps.auditFault() !== undefined, 'none of the audit devices of the primary works here'],
     [!deps.seal.wrap.isOpen, 'its seal cannot decrypt the seal wrap keys'],
     [deps.services()?.mounts.hasUnavailable === true, 'a mount cannot be loaded here'],

@@ -90,6 +90,13 @@ export class Acknowledgements {
     return this.#conditions.until(() => this.covers(index), this.mayCome ? withinMs : 0, this.#context.signal);
   }
 
+  /** Waits until each of these secondaries has committed all up to a WAL number. @returns those that have not */
+  async lacking(ids: readonly string[], wal: number, withinMs: number): Promise<readonly string[]> {
+    const behind = (): readonly string[] => ids.filter((id) => (this.of(id)?.wal ?? 0) < wal);
+    await this.#conditions.until(() => behind().length === 0, withinMs, this.#context.signal);
+    return behind();
+  }
+
   /** Waits until all connected secondaries, and at least one, have the last write of a demoted site. @returns those */
   async handedOver(withinMs: number): Promise<readonly string[]> {
     const done = (): string[] => [...this.#progress].filter(([, { isFinal }]) => isFinal).map(([id]) => id);

@@ -14,20 +14,23 @@ const ACTIVATIONS_MAX = 32;
 const revoked = (activations: readonly Activation[], id: string): readonly Activation[] =>
   activations.map((one) => (one.id === id && one.usedBy === undefined ? { ...one, isRevoked: true } : one));
 
-/**
- * The secondaries that would not learn of a new site now. The primary that this one replaced in a disaster is no
- * secondary until it has pulled: were it revoked to make room, it could no longer be fenced.
- */
-export function disconnectedSecondaries(
-  records: Records,
-  isConnected: (id: string) => boolean,
-): ReplicationSet['sites'] {
+/** The primary that this one replaced in a disaster, until it has pulled. */
+export function replacedPrimary(records: Records): Peer | undefined {
   const { site, set } = asPrimary(records);
   const { generation } = currentTimeline(set.history);
   const predecessor = set.history.findLast((timeline) => timeline.generation < generation)?.siteId;
-  const isSecondary = (id: string): boolean =>
-    id !== site.id && (id !== predecessor || site.followers.some((follower) => follower.id === id));
-  return set.sites.filter(({ id }) => isSecondary(id) && !isConnected(id));
+  if (predecessor === site.id || site.followers.some(({ id }) => id === predecessor)) return undefined;
+  return set.sites.find(({ id }) => id === predecessor);
+}
+
+/**
+ * The sites that must learn of a new one. A replaced primary is none of them: were it revoked to make room, it could
+ * no longer be fenced.
+ */
+export function secondariesOf(records: Records): ReplicationSet['sites'] {
+  const { site, set } = asPrimary(records);
+  const replaced = replacedPrimary(records);
+  return set.sites.filter(({ id }) => id !== site.id && id !== replaced?.id);
 }
 
 /** @throws ReplicationError if there is any: two sites that do not know each other cannot fence each other */
@@ -82,6 +85,18 @@ export function activated(records: Records, certificate: string, request: Activa
     },
   };
 }
+
+/** Takes an activation back: the token is unused again, and a cluster that was enrolled keeps its former id. */
+export function activationUndone(records: Records, before: Records): Change {
+  const [{ site }, former] = [asPrimary(records), asPrimary(before)];
+  const removed = former.site.followers.filter(({ id }) => !site.followers.some((follower) => follower.id === id));
+  return { site: { ...site, followers: [...site.followers, ...removed] }, set: former.set };
+}
+
+/** Whether a site or an unused token has this id. */
+export const isRevocable = ({ sites, activations }: ReplicationSet, id: string): boolean =>
+  sites.some((one) => one.id === id) ||
+  activations.some((one) => one.id === id && one.usedBy === undefined && !one.isRevoked);
 
 /** Removes a secondary and its unused token. Does nothing for an unknown id. @throws ReplicationError */
 export function dismissed(records: Records, id: string): Change {

@@ -150,6 +150,8 @@ export interface SiteRecord {
   readonly resync?: 'now' | 'if-diverged' | undefined;
   /** Its copy had another hash than the primary's state. */
   readonly isCorrupted?: boolean | undefined;
+  /** The clock skew was over the limit when it was last measured, which needs a primary that responds. */
+  readonly isClockSkewed?: boolean | undefined;
   /** It was in a drill when it was enabled, and still holds that copy until its bootstrap. */
   readonly wasDrill?: boolean | undefined;
   /** See `DisabledRecord`. */

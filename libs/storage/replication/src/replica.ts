@@ -4,6 +4,7 @@ import { checksumOf } from './checksum.ts';
 import type { Verification } from './checksum.ts';
 import { Conditions } from './conditions.ts';
 import { currentTimeline } from './history.ts';
+import { CLOCK_SKEW_MS_MAX } from './messages.ts';
 import type { Batches, SecondaryInfo } from './messages.ts';
 import type { SiteLink } from './ports.ts';
 import type { KnownPrimary, Position, ReplicationSet, Timeline } from './records.ts';
@@ -138,11 +139,21 @@ export class Replica {
     const heardMs = clock.monotonicMs();
     const roundTripMs = Math.max(0, heardMs - sentMs - reply.heldMs);
     const skewMs = reply.nowMs + roundTripMs / 2 - clock.nowMs();
+    await this.#storeSkew(Math.abs(skewMs) > CLOCK_SKEW_MS_MAX);
     if (!(await this.#apply(reply, position))) return this.#bootstrap();
     const currentMs = reply.isCurrent ? reply.nowMs : (this.contact?.currentMs ?? position.timeMs);
     this.contact = { heardMs, roundTripMs, skewMs, isCurrent: reply.isCurrent, currentMs };
     this.phase = 'streaming';
     if (reply.isCheckpoint) await this.#beginComparison(reply.wal, set);
+  }
+
+  /** A restart after the loss of the primary must not hide a wrong clock. */
+  #storeSkew(isClockSkewed: boolean): Promise<void> {
+    return this.#context.update((records) => {
+      this.#signal.throwIfAborted();
+      const site = asSecondary(records);
+      return isClockSkewed === (site.isClockSkewed ?? false) ? undefined : { site: { ...site, isClockSkewed } };
+    });
   }
 
   /** Commits the batches and the new position as one entry. @returns false if the keys do not fit this copy */

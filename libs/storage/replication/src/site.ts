@@ -2,9 +2,19 @@ import { AssertionFailure, SerialQueue, assert } from '@coffer/kernel';
 import type { CancelTimer } from '@coffer/kernel';
 import type { Invitation } from './activation-token.ts';
 import { announceTo, answerOf, otherSites, ownAnnouncement, replyTo } from './announcer.ts';
-import { activated, disconnectedSecondaries, dismissed, invited, refuseDisconnected } from './enrollment.ts';
+import {
+  activated,
+  activationUndone,
+  dismissed,
+  invited,
+  isRevocable,
+  refuseDisconnected,
+  replacedPrimary,
+  secondariesOf,
+} from './enrollment.ts';
 import { currentTimeline, outranks } from './history.ts';
-import type { Announcement, SiteCalls } from './messages.ts';
+import { CLOCK_SKEW_MS_MAX, SILENCE_MS_MAX } from './messages.ts';
+import type { ActivateRequest, Announcement, SiteCalls } from './messages.ts';
 import type { SiteDeps } from './ports.ts';
 import { enabledSite } from './records.ts';
 import type { KnownPrimary, Peer, Position, ReplicationConfig, ReplicationSet, SiteRecord } from './records.ts';
@@ -92,18 +102,7 @@ export class Site {
       return peer.id;
     };
     return {
-      activate: (request) =>
-        this.#operation(async () => {
-          const { store, update, clock } = this.context;
-          if (this.#record()?.mode !== 'primary') throw rejected('the other cluster is not a DR primary');
-          requireCapacity(store, request);
-          await update((records) => {
-            const change = activated(records, certificate, request, clock.nowMs());
-            refuseDisconnected(this.#disconnected().filter(({ clusterId }) => clusterId !== request.clusterId));
-            return change;
-          });
-          return this.#self();
-        }),
+      activate: (request) => this.#operation(() => this.#admit(certificate, request)),
       pull: async (request, signal) => this.shipper.pull(id(), request, signal),
       snapshot: async (request, signal) => this.shipper.snapshot(id(), request, signal),
       keys: async (request) => {
@@ -162,12 +161,53 @@ export class Site {
     });
   }
 
-  #disconnected(): ReplicationSet['sites'] {
-    return disconnectedSecondaries(this.context.store.records(), (id) => this.shipper.acknowledgements.isConnected(id));
+  /** The new site gets its reply, and so its identity, only once all other secondaries have stored its certificate. */
+  async #admit(certificate: string, request: ActivateRequest): Promise<KnownPrimary> {
+    const { store, update, clock } = this.context;
+    if (this.#record()?.mode !== 'primary') throw rejected('the other cluster is not a DR primary');
+    requireCapacity(store, request);
+    const before = store.records();
+    const isOther = ({ clusterId }: { readonly clusterId: string }): boolean => clusterId !== request.clusterId;
+    await update((records) => {
+      const change = activated(records, certificate, request, clock.nowMs());
+      refuseDisconnected(this.#disconnected().filter(isOther));
+      return change;
+    });
+    // A secondary that has just failed still counts as connected.
+    const ids = secondariesOf(before)
+      .filter(isOther)
+      .map(({ id }) => id);
+    const wal = store.appliedIndex() + currentTimeline(asPrimary(before).set.history).offset;
+    const [lacking] = await this.shipper.acknowledgements.lacking(ids, wal, SILENCE_MS_MAX);
+    if (lacking === undefined) return this.#self();
+    await update((records) => activationUndone(records, before));
+    throw rejected(
+      `the secondary "${lacking}" has not acknowledged the new site, so both could be promoted: try again when it ` +
+        'is connected and has caught up, or revoke it first',
+    );
   }
 
-  revoke(id: string): Promise<void> {
-    return this.#operation(() => this.context.update((records) => dismissed(records, id)));
+  #disconnected(): ReplicationSet['sites'] {
+    return secondariesOf(this.context.store.records()).filter(
+      ({ id }) => !this.shipper.acknowledgements.isConnected(id),
+    );
+  }
+
+  /** Calls the primary that this one replaced, which fences it. @returns its id unless it confirms that */
+  async unfencedPrimary(): Promise<string | undefined> {
+    const replaced = replacedPrimary(this.context.store.records());
+    if (!replaced) return undefined;
+    const answer = await announceTo(this.context, replaced, ANNOUNCE_MS);
+    return answer && !answer.isSelf ? undefined : replaced.id;
+  }
+
+  /** @returns whether a site or an unused token had this id */
+  revoke(id: string): Promise<boolean> {
+    return this.#operation(async () => {
+      const isFound = isRevocable(asPrimary(this.context.store.records()).set, id);
+      if (isFound) await this.context.update((records) => dismissed(records, id));
+      return isFound;
+    });
   }
 
   configure(change: Partial<ReplicationConfig>): Promise<void> {
@@ -283,10 +323,15 @@ export class Site {
     });
   }
 
-  async #refuseUnsafePromotion({ isCorrupted, formerPrimary, primary }: SiteRecord): Promise<void> {
+  async #refuseUnsafePromotion({ isCorrupted, isClockSkewed, formerPrimary, primary }: SiteRecord): Promise<void> {
     if (isCorrupted) throw rejected('the copy differs from the primary: reindex it, or promote it with force=true');
     if (formerPrimary === 'fenced')
       throw rejected('another site has replaced this one: call update-primary, or promote it with force=true');
+    if (isClockSkewed)
+      throw rejected(
+        `the clock of this cluster differed from the primary's by more than ${String(CLOCK_SKEW_MS_MAX / 1000)} s, so ` +
+          'tokens and leases may expire early or late: check the clock on every node, then promote it with force=true',
+      );
     const isFinal = this.context.store.records().position?.isFinal === true;
     // After a handover only the sites that took part are asked: one that is down must not prolong the pause of writes.
     const peers = otherSites(this.context).slice(0, isFinal && !formerPrimary ? 1 : undefined);

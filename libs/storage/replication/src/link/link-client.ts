@@ -17,8 +17,12 @@ import type { CallName, Failure } from './wire.ts';
 
 /** The largest batch, and some more. */
 const REPLY_BYTES_MAX = 80 << 20;
-/** How long the other site may be silent, in milliseconds. It may hash all of its data before it replies. */
-const SILENCE_MS: Partial<Record<CallName, number>> = { snapshot: 60_000, checksum: 30 * 60_000 };
+/** How long the other site may be silent, in milliseconds. It may wait for its secondaries, or hash all of its data. */
+const SILENCE_MS: Partial<Record<CallName, number>> = {
+  activate: 3 * SILENCE_MS_MAX,
+  snapshot: 60_000,
+  checksum: 30 * 60_000,
+};
 const CONNECT_MS_MAX = 3000;
 
 const EXPLAINED: Readonly<Record<string, string>> = {

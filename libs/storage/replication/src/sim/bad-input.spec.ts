@@ -59,6 +59,32 @@ describe('an activation', () => {
     await enable(c, invitation);
   });
 
+  it('is rejected while a secondary that has just failed still counts as connected, and changes nothing', async () => {
+    const invitation = await world.invite(a, 'c');
+    const before = a.records.set;
+    world.isolated.add(b);
+    expect(a.site?.shipper.acknowledgements.isConnected('b')).toBe(true);
+    await expect(enable(c, invitation)).rejects.toThrow(/the secondary "b" has not acknowledged the new site/);
+    expect([c.records.site, a.records.set]).toEqual([undefined, before]);
+    world.isolated.clear();
+    await world.connected(a);
+    await enable(c, invitation);
+    expect(b.records.set?.sites.map(({ id }) => id)).toContain('c');
+  });
+
+  it('leaves a secondary its former id when another one does not acknowledge the new id', async () => {
+    await enable(c, await world.invite(a, 'c'));
+    await world.clock.advance(3000);
+    const invitation = await world.invite(a, 'again');
+    world.isolated.add(b);
+    await expect(world.operate(c, (site) => site.updatePrimary({ kind: 'token', invitation }))).rejects.toThrow(
+      /"b" has not acknowledged/,
+    );
+    await write(a, 1);
+    await world.clock.advance(3000);
+    expect([enabledSite(c.records)?.id, copiedOf(c.state)]).toEqual(['c', copiedOf(a.state)]);
+  });
+
   it('takes a disconnected secondary back under a new id, and no other cluster in its place', async () => {
     await world.operate(b, (site) => site.updatePrimary({ kind: 'forget' }));
     await world.clock.advance(7000);
@@ -103,7 +129,51 @@ describe('an activation', () => {
   });
 });
 
+describe('a primary', () => {
+  it('names the primary that it replaced until that is fenced', async () => {
+    const unfenced = (cluster: SimCluster): Promise<unknown> =>
+      world.operate(cluster, (site) => site.unfencedPrimary());
+    expect(await unfenced(a)).toBeUndefined();
+    world.isolated.add(a);
+    await world.clock.advance(3000);
+    await world.operate(b, (site) => site.promote(false, undefined));
+    expect(await unfenced(b)).toBe(enabledSite(a.records)?.id);
+    world.isolated.clear();
+    expect([await unfenced(b), enabledSite(a.records)?.formerPrimary]).toEqual([undefined, 'fenced']);
+  });
+
+  it('tells whether a revocation found a site or an unused token', async () => {
+    await world.invite(a, 'c');
+    const found = [];
+    for (const id of ['unknown', 'b', 'b', 'c', 'c']) found.push(await world.operate(a, (site) => site.revoke(id)));
+    expect(found).toEqual([false, true, false, true, false]);
+  });
+});
+
 describe('a secondary', () => {
+  it.each([7_200_000, -7_200_000])('needs force after a restart if its clock was off by %d ms', async (skewMs) => {
+    b.skewMs = skewMs;
+    await world.clock.advance(3000);
+    world.isolated.add(a);
+    b.crash();
+    await expect(world.operate(b, (site) => site.promote(false, undefined))).rejects.toThrow(/clock.*force=true/);
+    await world.operate(b, (site) => site.promote(true, undefined));
+    expect(b.records.site?.mode).toBe('primary');
+  });
+
+  it('writes once when its clock goes wrong, and once when it is right again', async () => {
+    const { index } = b;
+    b.skewMs = 7_200_000;
+    await world.clock.advance(10_000);
+    expect(b.index).toBe(index + 1);
+    b.skewMs = 0;
+    await world.clock.advance(10_000);
+    expect(b.index).toBe(index + 2);
+    world.isolated.add(a);
+    b.crash();
+    await world.operate(b, (site) => site.promote(false, undefined));
+  });
+
   it('keeps its copy and says why while its disk is too full for a snapshot', async () => {
     const before = copiedOf(b.state);
     b.isDiskFull = true;

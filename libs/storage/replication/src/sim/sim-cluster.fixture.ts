@@ -1,6 +1,6 @@
 import type { CommittedEntry, StateRecord } from '@coffer/cluster';
 import { silentLog, sleep } from '@coffer/kernel';
-import type { Random } from '@coffer/kernel';
+import type { Clock, Random } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
 import type { WriteOp } from '@coffer/storage';
 import type { Capacity, SharedKeys } from '../messages.ts';
@@ -59,6 +59,8 @@ export class SimCluster {
   allowsWrites = false;
   capacity: Capacity = { format: 4, entryBytesMax: 1 << 20 };
   isDiskFull = false;
+  /** How far its wall clock is ahead, in milliseconds. */
+  skewMs = 0;
   readonly backups: State[] = [];
   installs = 0;
 
@@ -93,7 +95,13 @@ export class SimCluster {
   async elect(wasDown = false): Promise<void> {
     this.crash();
     const epoch = this.#epoch;
-    const { clock, random, connect, decorate } = this.#world;
+    const { clock: shared, random, connect, decorate } = this.#world;
+    const clock: Clock = {
+      nowMs: () => shared.nowMs() + this.skewMs,
+      monotonicMs: () => shared.monotonicMs(),
+      after: (delayMs, run) => shared.after(delayMs, run),
+      every: (periodMs, run) => shared.every(periodMs, run),
+    };
     const newIdentity: SiteDeps['newIdentity'] = () => Promise.resolve({ certificate: random.uuid(), key: '' });
     await this.#enter(epoch, () => {
       this.#logEpoch = epoch;
