@@ -116,5 +116,8 @@ describe('the Replication page', () => {
     await b.page.getByRole('button', { name: 'Sign in', exact: true }).waitFor();
     await b.signIn(sites[0].token);
     await b.page.getByText('This cluster is the DR primary.').waitFor();
+    await b.mouse.type('Secondary ID', 'new');
+    await b.mouse.press('Create activation token');
+    await b.page.getByRole('alert').getByText(/fence/).waitFor();
   });
 });

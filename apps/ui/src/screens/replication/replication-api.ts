@@ -37,7 +37,10 @@ declare module '../../api/ask.ts' {
   interface Answers {
     'GET sys/replication/dr/status': { readonly data: ReplicationStatus };
     'POST sys/replication/dr/primary/enable': undefined;
-    'POST sys/replication/dr/primary/secondary-token': { readonly wrap_info: { readonly token: string } };
+    'POST sys/replication/dr/primary/secondary-token': {
+      readonly wrap_info: { readonly token: string };
+      readonly warnings: readonly string[] | null;
+    };
     'POST sys/replication/dr/primary/revoke-secondary': undefined;
     'POST sys/replication/dr/secondary/enable': { readonly warnings: readonly string[] | null };
     'POST sys/replication/dr/secondary/promote': {

@@ -20,16 +20,22 @@ function waitText({ wait, strict }: ReplicationStatus): string {
   return `${what} wait for a secondary, and ${strict === true ? 'fail' : 'succeed with a warning'} if none confirms.`;
 }
 
+interface Issued {
+  readonly id: string;
+  readonly token: string;
+  readonly warnings: readonly string[];
+}
+
 function AddSecondary({ done }: { readonly done: () => Promise<void> }): ReactElement {
   const [id, setId] = useState('');
-  const [issued, setIssued] = useState<{ readonly id: string; readonly token: string }>();
+  const [issued, setIssued] = useState<Issued>();
   const add = async (): Promise<void> => {
     const response = await ask(
       'POST sys/replication/dr/primary/secondary-token',
       { id: id.trim() },
       { isWrapped: true },
     );
-    setIssued({ id: id.trim(), token: response.wrap_info.token });
+    setIssued({ id: id.trim(), token: response.wrap_info.token, warnings: response.warnings ?? [] });
     setId('');
     await done();
   };
@@ -48,6 +54,11 @@ function AddSecondary({ done }: { readonly done: () => Promise<void> }): ReactEl
             Enter this token on the Replication page of {issued.id} within 30 minutes. It works once, and gives its
             holder a copy of all data.
           </p>
+          {issued.warnings.map((warning) => (
+            <p key={warning} className="read warn" role="alert">
+              {warning}
+            </p>
+          ))}
           <Well key={issued.token} label="activation token" read={() => Promise.resolve(issued.token)} />
         </>
       )}
