@@ -285,7 +285,7 @@ tests:
       - { series: 'vault_replication_dr_spool_limit_bytes{instance="a"}', values: 100x10 }
       - { series: 'vault_replication_dr_spool_bytes{instance="b"}', values: 10x10 }
       - { series: 'vault_replication_dr_spool_limit_bytes{instance="b"}', values: 100x10 }
-      - { series: 'vault_replication_dr_unconfirmed_writes{instance="a"}', values: 0x5 3x5 }
+      - { series: 'vault_replication_dr_unconfirmed_writes{instance="a"}', values: _x5 1x5 }
       - { series: 'vault_replication_dr_unconfirmed_writes{instance="b"}', values: 3x10 }
       - { series: 'vault_replication_dr_ready_to_promote{instance="a"}', values: 0x10 }
       - { series: 'vault_replication_dr_ready_to_promote{instance="b"}', values: 1x10 }

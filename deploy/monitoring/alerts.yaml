@@ -217,7 +217,10 @@ groups:
           runbook: docs/operations/replication.md#a-secondary-lags-or-is-disconnected
 
       - alert: CofferReplicationUnconfirmedWrites
-        expr: increase(vault_replication_dr_unconfirmed_writes[10m]) > 0
+        # The series begins with the first such write, which increase() does not count.
+        expr: >-
+          increase(vault_replication_dr_unconfirmed_writes[10m]) > 0
+          or (vault_replication_dr_unconfirmed_writes unless vault_replication_dr_unconfirmed_writes offset 10m)
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} acknowledged keys or revocations that no secondary has confirmed'
