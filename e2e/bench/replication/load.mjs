@@ -61,7 +61,7 @@ export async function load() {
       primaryAddress: await distant(primary),
       secondaryAddress: await distant(secondary),
     });
-    await compare(servers, { ...LOAD, rounds: 1 });
+    await compare(servers, { ...LOAD, rounds: 3 });
 
     const [without, withSecondary] = await compare(servers, { ...LOAD, rounds: 5 });
     const more = (withSecondary.microseconds / without.microseconds - 1) * 100;
@@ -78,10 +78,10 @@ export async function load() {
     primary.stop();
     secondary.token = primary.token;
     const begunMs = performance.now();
-    await secondary.send('POST', `${DR}/secondary/promote`, {});
+    await eventually('a promotion', () => secondary.send('POST', `${DR}/secondary/promote`, {}));
     await eventually('a write', () => secondary.send('POST', 'secret/data/after', { data: { a: 'b' } }));
     const seconds = (performance.now() - begunMs) / 1000;
-    check(`from the promotion request to the first write: ${seconds.toFixed(1)} s`, seconds < 5);
+    check(`from the loss of the primary to the first write after a promotion: ${seconds.toFixed(1)} s`, seconds < 5);
   } finally {
     stop();
     rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
