@@ -80,6 +80,7 @@ const LIMITS = {
   'plugins/faults': 1800,
   'plugins/features': 1800,
   'plugins/published': 1800,
+  'plugins/replication': 1800,
   'vault/import-plugins': 1800,
   'vault/plugins': 1800,
 };

@@ -6,6 +6,7 @@ import type {
   PathDeclaration,
   Request,
   Response,
+  SystemView,
 } from '@coffer/sdk';
 import type { MountEntry } from './mount-table.ts';
 
@@ -85,6 +86,6 @@ export interface ExternalPlugins {
   checkMove(entry: MountEntry, to: NamespaceRef): Promise<void>;
   /** Loads the plugin host at the first call. */
   mountType(kind: 'secret' | 'auth'): Promise<MountType>;
-  /** @param entry of the mount that uses them */
-  databasesFor(entry: () => MountEntry): DatabasePlugins;
+  /** @param entry of the mount that uses them, as is `system` */
+  databasesFor(entry: () => MountEntry, system: SystemView): DatabasePlugins;
 }

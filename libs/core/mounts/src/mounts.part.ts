@@ -27,10 +27,10 @@ export const mounts = definePart({
       systemTtl: context.settings.systemTtl,
       log: context.log.named('core').named('mounts'),
       sendEvent: (transaction, entry, event) => events().send(transaction, entry, event),
-      systemViewOf: (entry) => ({
-        ...systemView(context, entry, { passwords, router, identity }),
-        databasePlugins: context.externalPlugins.databasesFor(entry),
-      }),
+      systemViewOf: (entry) => {
+        const system = systemView(context, entry, { passwords, router, identity });
+        return { ...system, databasePlugins: context.externalPlugins.databasesFor(entry, system) };
+      },
       requireTokenKey: (namespace, name) => identity.requireTokenKey(namespace, name),
       forgetLogins: (transaction, accessor, namespace) => identity.forgetMount(transaction, accessor, namespace),
       moveQuotas: (transaction, { accessor, namespace }) => quotas().followMount(transaction, accessor, namespace.path),
@@ -49,8 +49,8 @@ export const mounts = definePart({
 });
 
 const DRILL =
-  'this cluster is in a disaster recovery drill, so secrets engines cannot connect to other servers: ' +
-  'sys/replication/dr/resume ends the drill';
+  'this cluster is in a disaster recovery drill, so secrets engines cannot connect to other servers ' +
+  'or run external plugins: sys/replication/dr/resume ends the drill';
 
 const ALL_ADDRESSES = ['0.0.0.0/0', '::/0'];
 

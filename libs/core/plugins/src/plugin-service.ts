@@ -1,6 +1,5 @@
-import { heldError, isHeld } from '@coffer/core-api';
 import type { ExternalPlugins, MountEntry, MountType, PartContext } from '@coffer/core-api';
-import type { DatabasePlugins, NamespaceRef } from '@coffer/sdk';
+import type { DatabasePlugins, NamespaceRef, SystemView } from '@coffer/sdk';
 import { Catalog, DATABASE_KIND } from './catalog.ts';
 import type { ChosenPlugin } from './catalog.ts';
 import type { HostDeps } from './host/host-deps.ts';
@@ -42,11 +41,12 @@ export class PluginService implements ExternalPlugins {
     return (await this.host()).mountTypes[kind];
   }
 
-  databasesFor(entry: () => MountEntry): DatabasePlugins {
+  databasesFor(entry: () => MountEntry, system: SystemView): DatabasePlugins {
     return {
       select: (name, version) => this.catalog.select(DATABASE_KIND, name, version, entry().namespace),
       open: async (name, version) => {
-        if (isHeld({ entry: entry() })) throw heldError(entry(), 'connect to other servers');
+        const refusal = system.connectionRefusal?.();
+        if (refusal) throw refusal;
         return (await this.host()).openDatabase(name, version, entry);
       },
     };

@@ -91,9 +91,17 @@ export class PluginMount {
     return closed(this.#current);
   }
 
-  /** Nothing could keep a plugin from acting on other systems, so none runs for a mount that an import holds. */
+  /** A plugin may do background work of its own. While the cluster's is paused, only a request starts it. */
   restart(): void {
-    if (this.leads && !isHeld(this)) void this.#replace();
+    if (this.leads && !isHeld(this)) void (this.#deps.effects?.pause() ? this.close() : this.#replace());
+  }
+
+  /** Nothing could keep a plugin from acting on other systems, so none runs in a drill or under an import's hold. */
+  #checkMayRun(): void {
+    const refusal = isHeld(this)
+      ? heldError(this.entry, 'start its plugin')
+      : this.context.system.connectionRefusal?.();
+    if (refusal) throw refusal;
   }
 
   /** See `ExternalHooks`, as for the next. */
@@ -103,13 +111,14 @@ export class PluginMount {
   }
 
   async started(): Promise<void> {
-    await this.#current?.catch(forOperators);
+    await (this.#deps.effects?.pause() ? this.reload() : this.#current?.catch(forOperators));
   }
 
   /** The new process starts first: where that fails, the old one goes on serving. */
   async reload(): Promise<void> {
     if (!this.leads) throw notActive();
     if (isHeld(this)) return;
+    this.#checkMayRun();
     const before = await this.#current?.catch(() => undefined);
     before?.backend.session.retire();
     const session = await this.#acquire().catch((error: unknown) => forOperators(this.#failureOf(error)));
@@ -155,7 +164,7 @@ export class PluginMount {
   }
 
   async #backend(): Promise<Backend> {
-    if (isHeld(this)) throw heldError(this.entry, 'start its plugin');
+    this.#checkMayRun();
     for (let hasStarted = false; ;) {
       const current = this.#current;
       const running = await current?.catch(() => undefined);
