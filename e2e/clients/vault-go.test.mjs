@@ -5,13 +5,14 @@ import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { Cluster, cleanEnvironment } from '../cluster.mjs';
+import { Site, link } from '../cluster/sites.mjs';
 
 const here = join(dirname(fileURLToPath(import.meta.url)), 'go');
 const hasGo = spawnSync('go', ['version']).status === 0;
 
-function goTest(environment) {
+function goTest(folder, environment) {
   return new Promise((resolve, reject) => {
-    const child = spawn('go', ['test', '-count=1', '-v', './...'], {
+    const child = spawn('go', ['test', '-count=1', '-v', folder], {
       cwd: here,
       env: { ...cleanEnvironment(), GOFLAGS: '-mod=readonly', ...environment },
     });
@@ -36,7 +37,7 @@ if (!hasGo) {
 
     for (const number of [1, 2, 3]) {
       it(`works through node ${number}`, async () => {
-        const { code, output } = await goTest({
+        const { code, output } = await goTest('.', {
           VAULT_ADDR: cluster.nodes[number - 1].url,
           VAULT_TOKEN: cluster.token,
         });
@@ -44,5 +45,18 @@ if (!hasGo) {
         assert.doesNotMatch(output, /--- SKIP/);
       });
     }
+
+    it('decodes the status of DR replication, and reads its own writes after a switchover', async (t) => {
+      const [a, b] = await Promise.all([Site.start(), Site.start()]);
+      t.after(() => Promise.all([a.stop(), b.stop()]));
+      await a.cluster.mountKv();
+      await link(a, b, 'b');
+      const { code, output } = await goTest('./replication', {
+        VAULT_ADDR: a.nodes[0].url,
+        SECONDARY_ADDR: b.nodes[0].url,
+        VAULT_TOKEN: a.cluster.token,
+      });
+      assert.equal(code, 0, output);
+    });
   });
 }

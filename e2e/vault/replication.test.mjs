@@ -1,0 +1,63 @@
+/** Vault's own CLI sets up DR replication, and promotes the secondary with a DR operation token. */
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { after, before, describe, it } from 'node:test';
+import { promisify } from 'node:util';
+import { DR, Site, caughtUp } from '../cluster/sites.mjs';
+import { environment, skipWithout, vault } from './programs.mjs';
+
+describe("Vault's CLI against two sites", { skip: skipWithout(vault) }, () => {
+  let a;
+  let b;
+  let operationToken;
+  before(async () => {
+    const settings = 'enable_unauthenticated_access = ["generate-operation-token"]\n';
+    [a, b] = await Promise.all([Site.start(), Site.start({ settings })]);
+    await a.cluster.mountKv();
+  });
+  after(() => Promise.all([a?.stop(), b?.stop()]));
+
+  /** @returns {Promise<string>} what it printed; rejects where it fails */
+  async function run({ nodes, cluster }, words, token = cluster.token) {
+    const env = environment({ VAULT_ADDR: nodes[0].url, VAULT_TOKEN: token, HOME: cluster.folder });
+    return (await promisify(execFile)(vault, words.split(' '), { env })).stdout;
+  }
+
+  it('links them, and shows their status', async () => {
+    await run(a, 'write kv/before value=1');
+    await run(a, `write -f ${DR}/primary/enable`);
+    const token = await run(a, `write -field=wrapping_token ${DR}/primary/secondary-token id=b`);
+    await run(b, `write ${DR}/secondary/enable token=${token}`);
+    b.cluster.token = a.cluster.token;
+    await caughtUp(a, b);
+    assert.match(await run(a, `read ${DR}/status`, ''), /known_secondaries +\[b\][^]*mode +primary/);
+    assert.match(await run(b, `read ${DR}/status`, ''), /mode +secondary/);
+    assert.match(await run(b, 'status', ''), /Sealed +false/);
+    await assert.rejects(run(b, 'read kv/before'), /path disabled in replication DR secondary mode/);
+  });
+
+  it('generates a DR operation token, which the Raft commands take', async () => {
+    const generate = async (words) =>
+      JSON.parse(await run(b, `operator generate-root -dr-token -format=json ${words}`, ''));
+    await generate('-init');
+    await run(b, 'operator generate-root -dr-token -cancel');
+    const { nonce, otp } = await generate('-init');
+    assert.equal((await generate('-status')).started, true);
+    const { encoded_token: encoded } = await generate(`-nonce=${nonce} -- ${b.cluster.keys[0]}`);
+    operationToken = (await generate(`-decode=${encoded} -otp=${otp}`)).token;
+    await assert.rejects(run(b, 'operator raft list-peers', ''), /permission denied/);
+    for (const [words, expected] of [
+      ['list-peers', /node-1 .* leader/],
+      ['autopilot state', /Leader: +node-1/],
+      ['autopilot set-config -max-trailing-logs=777', /^$/],
+      ['autopilot get-config', /Max Trailing Logs +777/],
+    ])
+      assert.match(await run(b, `operator raft ${words} -dr-token=${operationToken}`, ''), expected);
+  });
+
+  it('promotes the secondary with it', async () => {
+    await run(a, `write -f ${DR}/primary/demote`);
+    await run(b, `write ${DR}/secondary/promote dr_operation_token=${operationToken}`, '');
+    assert.equal(await run(b, 'read -field=value kv/before'), '1');
+  });
+});
