@@ -89,6 +89,7 @@ export function isCorrupted({ leader, records }: NodeReplication, site: SiteReco
 export function notReadyReasons(replication: NodeReplication, site: SiteRecord): readonly string[] {
   const { records, leader, deps } = replication;
   if (!records.position) return ['it has no copy yet'];
+  const { disk } = deps.raft.health();
   const skewMs = Math.abs(leader?.replica?.contact?.skewMs ?? 0);
   // After a restart, and on a standby, only the stored flag is left of the last measurement.
   const isMeasured = skewMs > CLOCK_SKEW_MS_MAX;
@@ -97,6 +98,8 @@ export function notReadyReasons(replication: NodeReplication, site: SiteRecord):
     : `differed from the primary's by more than ${String(CLOCK_SKEW_MS_MAX / 1000)} s when it was last measured`;
   const reasons: readonly [boolean, string][] = [
     [!leader, 'it has no active node'],
+    [disk === 'full', 'its disk is full'],
+    [disk === 'failed' || disk === 'damaged', 'its disk is failing'],
     [site.formerPrimary === 'fenced', 'another site has replaced it as the primary'],
     [leader?.replica?.isRejected === true, 'the primary rejects it, so its copy is getting stale'],
     [site.isCorrupted === true, 'its copy had another hash than the primary'],
