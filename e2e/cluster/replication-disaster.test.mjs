@@ -8,7 +8,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import pg from 'pg';
 import { runPostgresqlWithPasswords } from '../../libs/testing/dist/databases/index.js';
 import { eventually } from '../program.mjs';
-import { DR, Site, assertEqualCopy, caughtUp, link, metric, switchOver } from './sites.mjs';
+import { DR, Site, assertEqualCopy, caughtUp, link, metric, snapshotsOf, switchOver } from './sites.mjs';
 import { restore, save } from './snapshots.mjs';
 
 const CREATE = `CREATE ROLE "{{name}}" WITH LOGIN PASSWORD '{{password}}'`;
@@ -76,7 +76,6 @@ describe('disaster recovery under faults', () => {
     );
   const hasUser = async (name) =>
     (await administrator.query('SELECT 1 FROM pg_roles WHERE rolname = $1', [name])).rowCount === 1;
-  const snapshotsOf = (site) => site.cluster.logs(1e8).match(/installed a snapshot from the DR primary/g)?.length ?? 0;
   /** It is refused until the secondary has noticed that the link is down. */
   const promote = (site) => eventually('a promotion', () => site.must('POST', `${DR}/secondary/promote`));
   const writeMany = async (count) => {

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { after, before, describe, it } from 'node:test';
 import { eventually } from '../program.mjs';
 import { SmallDisk, noSmallDisks } from '../small-disk.mjs';
-import { DR, Site, assertEqualCopy, caughtUp, link } from './sites.mjs';
+import { DR, Site, assertEqualCopy, caughtUp, link, snapshotsOf } from './sites.mjs';
 
 const MIB = 2 ** 20;
 
@@ -22,7 +22,6 @@ describe('disaster recovery with full disks', { skip: noSmallDisks() }, () => {
   let a;
   let b;
   const acknowledged = new Map();
-  const snapshots = () => b.cluster.logs(1e8).match(/installed a snapshot from the DR primary/g).length;
 
   /** Of 128 KiB each. */
   async function write(count, nameOf) {
@@ -70,10 +69,10 @@ describe('disaster recovery with full disks', { skip: noSmallDisks() }, () => {
     a.balancer.heal();
     b.balancer.heal();
     const status = await b.until('it reports the disk', ({ last_error: error }) => /disk is too full/.test(error));
-    assert.deepEqual([status.last_remote_wal, snapshots()], [wal, 1]);
+    assert.deepEqual([status.last_remote_wal, snapshotsOf(b)], [wal, 1]);
     b.disk.free();
     await caughtUp(a, b);
-    assert.equal(snapshots(), 2);
+    assert.equal(snapshotsOf(b), 2);
     await assertEqualCopy(b);
   });
 

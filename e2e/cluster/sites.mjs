@@ -191,3 +191,7 @@ export async function metric(site, name) {
   const text = await site.must('GET', 'sys/metrics?format=prometheus', undefined, { node: await site.leader() });
   return Number(new RegExp(`^vault_${name}(?:\\{.*\\})? (\\S+)$`, 'm').exec(text)?.[1] ?? 0);
 }
+
+/** How many snapshots of a primary the site has installed. */
+export const snapshotsOf = (site) =>
+  site.cluster.logs(1e8).match(/installed a snapshot from the DR primary/g)?.length ?? 0;

@@ -1,11 +1,10 @@
 import { join } from 'node:path';
+import { DR } from '../commands/operator/replication-status.ts';
 import type { ReplicationStatus } from '../commands/operator/replication-status.ts';
 import { waitFor } from './bring-up.ts';
 import type { RunningTrial } from './bring-up.ts';
 import { readKeys, writeKeys } from './keys-file.ts';
 import { StartError } from './start-error.ts';
-
-const DR = 'sys/replication/dr';
 
 /** Empty while the cluster cannot tell. */
 export async function statusOf({ active }: RunningTrial): Promise<Partial<ReplicationStatus>> {

@@ -45,6 +45,7 @@ export * from './logging/reason-of.ts';
 export * from './network/refuse-upgrade.ts';
 export * from './network/same-origin.ts';
 export * from './text/saved-text.ts';
+export * from './text/short-list.ts';
 export * from './text/slashes.ts';
 export * from './text/text-budget.ts';
 export * from './text/truth.ts';

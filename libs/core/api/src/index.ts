@@ -27,6 +27,7 @@ export * from './client-id.ts';
 export * from './shown-mount.ts';
 export * from './services.ts';
 export * from './tenant-cache.ts';
+export * from './token-likeness.ts';
 export * from './tokens.ts';
 export * from './second-factor.ts';
 export * from './core-context.ts';

@@ -75,8 +75,9 @@ function systemView(
     connectionRefusal: () => {
       // An auth method needs its provider to check a login, which changes nothing there.
       const { heldFor, table } = entry();
-      if (table === 'secret' && effects?.pause() === 'drill') return badRequest(DRILL);
-      return heldFor !== undefined && table === 'secret' ? heldError(entry(), 'connect to other servers') : undefined;
+      if (table !== 'secret') return undefined;
+      if (effects?.pause() === 'drill') return badRequest(DRILL);
+      return heldFor === undefined ? undefined : heldError(entry(), 'connect to other servers');
     },
     replicated: async () => effects?.confirm(),
     tenant: () => tenantOf(entry().namespace),

@@ -1,6 +1,6 @@
 import { prefixOf } from '@coffer/core-api';
 import type { MountEntry } from '@coffer/core-api';
-import { compareVersions } from '@coffer/kernel';
+import { compareVersions, shortList } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { DATABASE_KIND, findVersion } from './catalog.ts';
 import type { CatalogEntry, PluginKind, Registration } from './catalog.ts';
@@ -15,9 +15,7 @@ interface Listed {
 
 const NAMED_MAX = 10;
 
-const listOf = (texts: readonly string[]): string =>
-  texts.slice(0, NAMED_MAX).join(', ') +
-  (texts.length > NAMED_MAX ? ` and ${String(texts.length - NAMED_MAX)} more` : '');
+const listOf = (texts: readonly string[]): string => shortList(texts, NAMED_MAX);
 
 const pathOf = (mount: MountEntry): string => mount.namespace.path + prefixOf(mount);
 

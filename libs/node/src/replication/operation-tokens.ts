@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { tokenLike } from '@coffer/core-api';
 import type { TokenEntry } from '@coffer/core-api';
 import { equalInConstantTime } from '@coffer/kernel';
 import type { Secret } from '@coffer/kernel';
@@ -14,26 +15,11 @@ const hashOf = (token: string): string => createHash('sha256').update(token).dig
 
 /** It may do all that a secondary serves. Like a batch token, it has no record in the token store. */
 const entryOf = (hash: string): TokenEntry => ({
+  ...tokenLike({ policies: ['root'], entityId: '' }, ROOT_NAMESPACE),
   saltedId: hash,
-  accessor: '',
-  parent: '',
-  policies: ['root'],
   path: 'sys/replication/dr/secondary/generate-operation-token',
-  metadata: null,
   displayName: NAME,
-  namespace: ROOT_NAMESPACE,
   type: 'batch',
-  createdMs: 0,
-  lastRenewedMs: 0,
-  ttlSeconds: 0,
-  explicitMaxTtlSeconds: 0,
-  periodSeconds: 0,
-  expiresMs: 0,
-  renewable: false,
-  numUses: 0,
-  boundCidrs: [],
-  role: '',
-  entityId: '',
   noIdentityPolicies: true,
 });
 

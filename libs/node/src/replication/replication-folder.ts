@@ -5,10 +5,9 @@ import { NO_MEMBERS, encodeSnapshot } from '@coffer/cluster';
 import type { StateRecord } from '@coffer/cluster';
 import { makeFolders } from '@coffer/kernel';
 import type { Clock, Random } from '@coffer/kernel';
+import { PART_OF_FREE_SPACE } from '../snapshots/cluster-snapshots.ts';
 
 const TEMPORARY = '.part';
-/** As for a restore: the state takes the same space again beside the present one, and some in the log. */
-const SHARE_OF_FREE_SPACE = 1 / 3;
 const NO_HEADER = { clusterId: '', index: 0, term: 0, leaderTerm: 0, members: NO_MEMBERS };
 
 /** A downloaded snapshot, encrypted as in the store. */
@@ -60,7 +59,7 @@ export class ReplicationFolder {
       throw error;
     }));
     const { bavail, bsize } = await statfs(this.#path);
-    let roomBytes = bavail * bsize * SHARE_OF_FREE_SPACE;
+    let roomBytes = bavail * bsize * PART_OF_FREE_SPACE;
     const path = join(this.#path, this.#means.random.uuid() + TEMPORARY);
     const file = await open(path, 'wx', 0o600);
     try {

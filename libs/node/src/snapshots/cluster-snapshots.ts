@@ -54,7 +54,7 @@ export interface ClusterSnapshotsDeps extends RestorableNode {
  * A restore needs its size on the disk for what was received, once more for the state beside the present one, and some
  * for the log: it takes no state larger than this part of what is free.
  */
-const PART_OF_FREE_SPACE = 1 / 3;
+export const PART_OF_FREE_SPACE = 1 / 3;
 /** What is taken out of a snapshot is held in memory. */
 const RECORDS_BYTES_MAX = 64 << 20;
 

@@ -61,11 +61,6 @@ export class Acknowledgements {
     return progress !== undefined && this.#context.clock.monotonicMs() - progress.heardMs < SILENCE_MS_MAX;
   }
 
-  /** Whether there is a secondary to wait for. */
-  get areExpected(): boolean {
-    return this.#streaming().length > 0;
-  }
-
   /** Whether waiting may succeed. A new leader gives the secondaries time to find it. */
   get mayCome(): boolean {
     const isNew = this.#context.clock.monotonicMs() - this.sinceMs < SILENCE_MS_MAX;

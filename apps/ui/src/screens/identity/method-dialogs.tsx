@@ -13,10 +13,6 @@ import type { Bound } from './use-draft.ts';
 
 export const methodPath = ({ type, id }: Method): string => `${METHODS}${type}/${id}`;
 
-/** Untyped, since the path and the fields depend on the method's type. */
-const send = (...request: Parameters<typeof callText>): Promise<unknown> =>
-  callText(...request).then((text): unknown => (text === '' ? undefined : JSON.parse(text)));
-
 /** Creates an MFA method, or edits `method`. */
 export function MethodDialog({ type, method }: { readonly type: MethodType; readonly method?: Method }): ReactElement {
   const draft = useDraft(valuesOf(type, method));
@@ -27,7 +23,7 @@ export function MethodDialog({ type, method }: { readonly type: MethodType; read
     if (method) draft.check(current && valuesOf(type, current));
     else assertUnchanged(undefined, current);
     const body = bodyOf(type, draft.values, draft.edits);
-    await send('POST', method ? methodPath(method) : METHODS + type, { body });
+    await callText('POST', method ? methodPath(method) : METHODS + type, { body });
   };
   const unread = method ? unreadFields(method) : [];
   return (
@@ -76,7 +72,7 @@ export const DeleteMethod = ({ method }: { readonly method: Method }): ReactElem
     action="Delete method"
     takesAway
     done={`Deleted ${methodName(method)}`}
-    act={() => send('DELETE', methodPath(method))}
+    act={() => callText('DELETE', methodPath(method))}
   >
     <p>
       {method.type === 'totp' ? 'The TOTP secrets of all its users are deleted too.' : 'Its credentials are deleted.'}{' '}

@@ -1,3 +1,4 @@
+import { shortList } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { Findings } from './incident-report.ts';
 import { REQUESTS_MAX } from './investigation.ts';
@@ -9,12 +10,11 @@ const NAMES_MAX = 10;
 
 const present = (texts: readonly (string | false)[]): readonly string[] => texts.filter((text) => text !== false);
 
-function listed(names: readonly string[]): string {
-  const more = names.length - NAMES_MAX;
-  return names.slice(0, NAMES_MAX).join(', ') + (more > 0 ? ` and ${String(more)} more` : '');
-}
-
-const labelsOf = (tokens: readonly Pick<FamilyToken, 'label'>[]): string => listed(tokens.map(({ label }) => label));
+const labelsOf = (tokens: readonly Pick<FamilyToken, 'label'>[]): string =>
+  shortList(
+    tokens.map(({ label }) => label),
+    NAMES_MAX,
+  );
 
 /** Why the report may lack something that is exposed. Any of these makes it incomplete. */
 export function gapsOf(investigation: Investigation, findings: Findings): readonly string[] {
@@ -95,7 +95,7 @@ export function adviceOf(investigation: Investigation, findings: Findings): read
     subject.type === 'entity' && 'the entity can log in again until you disable it or change its credentials',
     subject.type === 'entity' && 'tokens of the entity that ended before the logs begin are not listed',
     foreign.length > 0 &&
-      `responses that other clients wrapped have leaked, from ${listed(foreign)}: ` +
+      `responses that other clients wrapped have leaked, from ${shortList(foreign, NAMES_MAX)}: ` +
         'change any credentials in them that this report does not list',
     tokens.some(({ status }) => status === 'irrevocable') &&
       'batch tokens cannot be revoked: each is valid until it expires, its parent is revoked or its entity is disabled',

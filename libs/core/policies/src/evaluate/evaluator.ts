@@ -1,4 +1,4 @@
-import { decide, isNowhere, needsSudo } from '@coffer/core-api';
+import { decide, isNowhere, needsSudo, tokenLike } from '@coffer/core-api';
 import type {
   Acl,
   Identity,
@@ -13,7 +13,6 @@ import type {
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { JsonObject, Operation } from '@coffer/sdk';
 import { CompiledAcl, capabilityFault, permissionsOf } from '../compiled-acl.ts';
-import { tokenLike } from '../explain/token-likeness.ts';
 
 export interface EvaluatorDeps {
   readonly policies: Pick<PolicyStore, 'aclFor'>;

@@ -1,6 +1,6 @@
 import { PLACEHOLDER, ROOT_NAMESPACE, RequestError, badRequest, isAllowedFrom } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
-import { decide, isWithin, namespaceIdOf, needsSudo, permits } from '@coffer/core-api';
+import { decide, isWithin, namespaceIdOf, needsSudo, permits, tokenLike } from '@coffer/core-api';
 import type {
   Authorizer,
   Located,
@@ -10,6 +10,7 @@ import type {
   SilentRule,
   TokenEntry,
   TokenStore,
+  TokenLikeness,
 } from '@coffer/core-api';
 import type { Clock } from '@coffer/kernel';
 import { CompiledAcl } from '../compiled-acl.ts';
@@ -21,8 +22,6 @@ import { reaches } from './matching-rules.ts';
 import { smallestGrant } from './smallest-grant.ts';
 import type { Grant } from './smallest-grant.ts';
 import { perhapsSecretPlace, secretPlace } from './secret-place.ts';
-import { tokenLike } from './token-likeness.ts';
-import type { TokenLikeness } from './token-likeness.ts';
 
 export interface ExplainerDeps {
   readonly tokens: Pick<TokenStore, 'byAccessor'>;

@@ -35,6 +35,18 @@ function answerable(code: number): number {
 const isSaid = (text: string | undefined): boolean => text !== undefined && text !== 'false' && text !== '0';
 
 /** The answer is in the status, for balancers that ask by HEAD. */
+type Unavailability = 'uninitialized' | 'removed' | 'sealed' | 'unhealthy' | 'secondary';
+
+/** Why the node serves no clients, if so. */
+function unavailability(node: NodeOperations, status: SealStatus): Unavailability | undefined {
+  if (!status.initialized) return 'uninitialized';
+  if (node.removedFromCluster() === true) return 'removed';
+  if (status.sealed || node.ending()) return 'sealed';
+  if (isUnwell(node)) return 'unhealthy';
+  if (node.starting()) return 'sealed';
+  return node.replicationMode?.() === 'secondary' || node.isDrill?.() ? 'secondary' : undefined;
+}
+
 function healthOf(node: NodeOperations): OperationDeclaration<unknown, typeof codes> {
   return {
     summary: 'Read the health of this node',
@@ -52,21 +64,8 @@ function healthOf(node: NodeOperations): OperationDeclaration<unknown, typeof co
       const status = await node.sealStatus();
       const { isSelf, haEnabled } = node.leader();
       const standby = !status.sealed && haEnabled && !isSelf;
-      const code = !status.initialized
-        ? expected.uninitialized
-        : node.removedFromCluster() === true
-          ? expected.removed
-          : status.sealed || node.ending()
-            ? expected.sealed
-            : isUnwell(node)
-              ? expected.unhealthy
-              : node.starting()
-                ? expected.sealed
-                : node.replicationMode?.() === 'secondary' || node.isDrill?.()
-                  ? expected.secondary
-                  : standby && !isSaid(fields.standbyok) && !isSaid(fields.perfstandbyok)
-                    ? expected.standby
-                    : expected.active;
+      const isOk = !standby || isSaid(fields.standbyok) || isSaid(fields.perfstandbyok);
+      const code = expected[unavailability(node, status) ?? (isOk ? 'active' : 'standby')];
       return { bare: true, status: answerable(code), data: healthData(node, status, standby, nowMs) };
     },
   };

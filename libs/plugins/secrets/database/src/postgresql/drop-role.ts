@@ -1,5 +1,6 @@
 import pg from 'pg';
 import type { Client } from 'pg';
+import { shortList } from '@coffer/kernel';
 import { DatabaseFailure } from '../driver/database-driver.ts';
 import { grantsOf, groupsOf, isGranted, otherDatabasesOf, policyRemovals, revocationOf } from './role-grants.ts';
 import { failureOf, isCollision, isRefusal, textOf } from './server-failure.ts';
@@ -88,9 +89,7 @@ async function revokeGrants(client: Client, name: string): Promise<readonly stri
 }
 
 function listed(label: string, items: readonly string[]): readonly string[] {
-  if (items.length === 0) return [];
-  const more = items.length > LISTED_MAX ? ` and ${String(items.length - LISTED_MAX)} more` : '';
-  return [`${label}: ${items.slice(0, LISTED_MAX).join(', ')}${more}`];
+  return items.length === 0 ? [] : [`${label}: ${shortList(items, LISTED_MAX)}`];
 }
 
 /** Runs each statement by itself. */

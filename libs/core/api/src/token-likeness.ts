@@ -1,5 +1,5 @@
-import type { TokenEntry } from '@coffer/core-api';
 import type { NamespaceRef } from '@coffer/sdk';
+import type { TokenEntry } from './tokens.ts';
 
 /** What an audit log tells of a token that rules depend on. */
 export interface TokenLikeness {
