@@ -50,7 +50,7 @@ export const GAUGES = {
   'replication.dr.spool_bytes': { help: "Raft log retained for secondaries, in bytes; on a primary's active node." },
   'replication.dr.spool_limit_bytes': { help: 'The spool size beyond which a secondary needs a snapshot, in bytes.' },
   'replication.dr.ready_to_promote': {
-    help: "1 while nothing speaks against a promotion; on a secondary's active node.",
+    help: "1 while the secondary is ready to be promoted; on a secondary's active node.",
   },
   'replication.dr.diverged': { help: '1 while a secondary has diverged or is fenced, and waits for an operator.' },
   'replication.dr.corrupted': { help: '1 while the last hash comparison of the sites found a difference.' },

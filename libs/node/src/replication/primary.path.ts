@@ -125,7 +125,7 @@ export const primaryPaths = (available: Available): readonly PathDeclaration<unk
   }),
   tokenPath(available),
   operationPath(available, 'dr/primary/revoke-secondary', {
-    synopsis: 'Disconnects a secondary for good. It keeps its copy.',
+    synopsis: 'Revokes a secondary, which stops its replication. It keeps its copy.',
     fields: idField,
     async run({ id }, { site }) {
       if (await site.revoke(siteId(id))) return undefined;
@@ -143,7 +143,7 @@ export const primaryPaths = (available: Available): readonly PathDeclaration<unk
     run: (_, { site }) => site.disablePrimary(),
   }),
   operationPath(available, 'dr/resume', {
-    synopsis: 'Resumes lease expiry, rotations and webhooks after a drill, or without word from a secondary.',
+    synopsis: 'Resumes lease expiry, rotations and webhooks after a drill, or while no secondary responds.',
     sudo: true,
     fields: {},
     async run(_, { site, replication }) {

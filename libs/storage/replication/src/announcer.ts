@@ -65,11 +65,11 @@ export async function answerOf(
   if (!site) return undefined;
   const link = connect(site, () => peer);
   try {
-    const late = new ReplicationError('unreachable', 'the other site did not answer in time');
+    const late = new ReplicationError('unreachable', 'the other site did not respond in time');
     return await within(clock, withinMs, late, (signal) => link.announce(ownAnnouncement(context), signal));
   } catch (error) {
     if (!(error instanceof ReplicationError)) throw error;
-    log.debug('another site does not answer', { site: peer.id, error });
+    log.debug('another site does not respond', { site: peer.id, error });
     return error.code === 'rejected' ? 'rejected' : undefined;
   } finally {
     link.close();

@@ -76,7 +76,7 @@ export class Site {
         const { site, set } = asPrimary(records);
         if (site.epoch === store.epoch) return undefined;
         const pauses = wasDown && answers.includes(undefined) && !this.#isAgreed(site);
-        if (pauses) log.warn('a DR secondary does not answer: background work waits for it, for up to 15 minutes');
+        if (pauses) log.warn('a DR secondary does not respond: background work waits for it, for up to 15 minutes');
         const pausedUntilMs = pauses ? clock.nowMs() + PAUSE_MS : site.pausedUntilMs;
         // Entries of later leaders may stand where a log that went back once had writes.
         const index = store.log.endOfTerm(site.epoch ?? store.epoch);
@@ -406,7 +406,7 @@ export class Site {
     const peers = otherSites(this.context).map((peer) => ({ ...peer, clusterAddresses }));
     const answers = await Promise.all(peers.map((peer) => announceTo(this.context, peer, 2 * ANNOUNCE_MS)));
     const primary = answers.find((answer) => answer?.isSelf)?.primary;
-    if (!primary) throw rejected('update_primary_addrs: no primary of this replication set answers there');
+    if (!primary) throw rejected('update_primary_addrs: no primary of this replication set responds there');
     return { ...primary, clusterAddresses };
   }
 

@@ -1,6 +1,5 @@
 import type { FlagSpec, FlagValues } from '../../flags.ts';
 
-/** A DR secondary accepts no ordinary token. */
 export const drTokenFlag: FlagSpec = {
   name: 'dr-token',
   kind: 'text',

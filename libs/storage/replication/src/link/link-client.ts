@@ -154,6 +154,6 @@ async function* received(response: IncomingMessage): AsyncIterable<Uint8Array> {
   try {
     yield* response as AsyncIterable<Uint8Array>;
   } catch (cause) {
-    throw new ReplicationError('unreachable', 'the connection to the other site broke off', { cause });
+    throw new ReplicationError('unreachable', 'the connection to the other site was lost', { cause });
   }
 }

@@ -60,7 +60,7 @@ export async function readBody(body: AsyncIterable<Uint8Array>, bytesMax: number
   let bytes = 0;
   for await (const piece of body) {
     bytes += piece.length;
-    if (bytes > bytesMax) throw rejected('the other cluster sent too long a message');
+    if (bytes > bytesMax) throw rejected('the other cluster sent a message that is too large');
     pieces.push(piece);
   }
   return Buffer.concat(pieces);
