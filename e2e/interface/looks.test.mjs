@@ -100,6 +100,8 @@ describe('the screens of the web interface', () => {
       await page.getByText(there).or(page.getByLabel(there)).filter({ visible: true }).first().waitFor();
       await open?.(page);
       await page.waitForLoadState('networkidle');
+      // On a busy machine, the network can be idle between two rounds of requests.
+      await page.locator('.wait').first().waitFor({ state: 'detached' });
       await look(name);
     });
 
