@@ -23,6 +23,8 @@ describe('compareServers', () => {
       else if (typeof data === 'number') response.writeHead(data).end('{"errors":["canary"]}');
       else response.end(JSON.stringify({ data }));
     });
+    // On a busy machine, it would close a connection just as the client uses it again.
+    server.keepAliveTimeout = 0;
     servers.push(server);
     await once(server.listen(0, '127.0.0.1'), 'listening');
     const address = `http://127.0.0.1:${String((server.address() as AddressInfo).port)}`;

@@ -136,7 +136,7 @@ describe('a flooded cluster port', () => {
     ['coffer-forward/1', 3],
   ] as const)('keeps the newest connections of a node: for %s, %i', async (protocol, max) => {
     // Only the limit may close a connection here, not its silence. And the real node opens none of its own.
-    const a = await cluster.node('a', { limits: { pingMs: 60_000 } });
+    const a = await cluster.node('a', { limits: { pingMs: 60_000, connectTimeoutMs: 60_000 } });
     const b = await cluster.node('b');
     cluster.introduce(a, b);
     await b.transport.close();
