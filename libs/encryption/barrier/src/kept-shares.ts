@@ -2,7 +2,7 @@ import { Secret, clientNetwork, equalInConstantTime, wipe } from '@coffer/kernel
 import type { CancelTimer, Clock } from '@coffer/kernel';
 import type { SealConfig } from './seal-config.ts';
 import { SHARE_LIFE_MS } from './share-collector.ts';
-import { combine } from './shamir/shamir.ts';
+import { combine, haveValidCoordinates } from './shamir/shamir.ts';
 
 /** How a sealed node can tell right from wrong. */
 export interface ShareJudge {
@@ -105,6 +105,5 @@ function* subsets<T>(items: readonly T[], size: number, from = 0): Generator<rea
 
 /** Undefined for shares that lie at the same place: at most one of them is right. */
 function keyOf(shares: readonly Uint8Array[]): Secret<Uint8Array> | undefined {
-  const places = new Set(shares.map((share) => share.at(-1)));
-  return places.size === shares.length ? new Secret(combine(shares)) : undefined;
+  return haveValidCoordinates(shares) ? new Secret(combine(shares)) : undefined;
 }

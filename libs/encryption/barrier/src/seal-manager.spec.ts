@@ -192,7 +192,7 @@ describe('unsealing', () => {
     const forged = fromHex(keys[0]).reveal();
     forged[0] = (forged[0] ?? 0) ^ 1;
     await node.seal.unseal(fromHex(keys[0]), HERE);
-    await expect(node.seal.unseal(new Secret(forged), HERE)).rejects.toMatchObject({ code: 'invalid-share' });
+    await expect(node.seal.unseal(new Secret(forged), HERE)).rejects.toMatchObject({ code: 'wrong-key' });
     expect(await node.seal.status()).toMatchObject({ progress: 0 });
   });
 

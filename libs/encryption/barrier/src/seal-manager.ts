@@ -25,7 +25,7 @@ import { checkSealConfig, decodeSealConfig } from './seal-config.ts';
 import type { SealConfig, WrappedKey } from './seal-config.ts';
 import { SealWrap } from './seal-wrap.ts';
 import { boundHashes, shareCheck } from './share-checks.ts';
-import { ShareCollector, checkShareLength } from './share-collector.ts';
+import { MISFIT, ShareCollector, checkShareLength } from './share-collector.ts';
 
 export interface SealManagerDeps {
   readonly barrier: AesGcmBarrier;
@@ -40,7 +40,6 @@ export interface SealManagerDeps {
   readonly wrapsNothing?: boolean;
 }
 
-const MISFIT = 'invalid key shares: check that they belong to this cluster, and enter them again';
 /** Of a member that was away, or a node that waits to join, and found nobody to tell it of new shares. */
 const UNTOLD = 'if the cluster was rekeyed while this node was down, this node must be able to reach the active node';
 

@@ -2,11 +2,13 @@ import { Secret, equalInConstantTime, wipe } from '@coffer/kernel';
 import type { CancelTimer, Clock, Random } from '@coffer/kernel';
 import { BarrierError } from './barrier.ts';
 import { KEY_BYTES } from './keyring.ts';
-import { combine } from './shamir/shamir.ts';
+import { combine, haveValidCoordinates } from './shamir/shamir.ts';
 import type { SealConfig } from './seal-config.ts';
 
 /** How long shares stay in memory that nobody adds to, in milliseconds. */
 export const SHARE_LIFE_MS = 3_600_000;
+
+export const MISFIT = 'invalid key shares: check that they belong to this cluster, and enter them again';
 
 /** @throws BarrierError `invalid-share` for bytes that are no share by their length */
 export function checkShareLength(share: Uint8Array, { threshold }: SealConfig): void {
@@ -44,7 +46,7 @@ export class ShareCollector {
    * Takes a share. Giving the same one again changes nothing.
    *
    * @returns the key, as soon as there are enough; the attempt is over then
-   * @throws BarrierError `invalid-share`
+   * @throws BarrierError `invalid-share`; `wrong-key` for shares that cannot belong to one key, which ends the attempt
    */
   add(share: Secret<Uint8Array>, config: SealConfig): Secret<Uint8Array> | undefined {
     const bytes = share.reveal();
@@ -56,7 +58,9 @@ export class ShareCollector {
     this.#cancelEnd = this.#clock.after(SHARE_LIFE_MS, () => this.reset());
     if (this.#shares.length < config.threshold) return undefined;
     try {
-      return new Secret(config.threshold === 1 ? new Uint8Array(bytes) : combine(this.#shares));
+      if (config.threshold === 1) return new Secret(new Uint8Array(bytes));
+      if (!haveValidCoordinates(this.#shares)) throw new BarrierError('wrong-key', MISFIT);
+      return new Secret(combine(this.#shares));
     } finally {
       this.reset();
     }

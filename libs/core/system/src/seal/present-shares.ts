@@ -26,7 +26,7 @@ export async function givePresentShare(
   unfit: () => Error,
 ): Promise<boolean> {
   const { shares, threshold } = await seal.status();
-  const key = collect(collector, share, { type: 'shamir', shares, threshold }, operation);
+  const key = collect(collector, share, { type: 'shamir', shares, threshold }, operation, unfit);
   if (!key) return false;
   try {
     if (!(await seal.verifyKey(key))) throw unfit();
@@ -38,16 +38,22 @@ export async function givePresentShare(
 
 /**
  * Adds a share to an attempt. @returns the key, once there are enough
- * @throws RequestError for one that cannot be a share, or was given before
+ * @throws RequestError for one that cannot be a share, or was given before; `unfit()` for shares of different keys
  */
 export function collect(
   collector: ShareCollector,
   share: Secret<Uint8Array>,
   config: SealConfig,
   operation: string,
+  unfit: () => Error,
 ): Secret<Uint8Array> | undefined {
   const before = collector.progress;
-  const key = asBadRequest(() => collector.add(share, config));
+  let key: Secret<Uint8Array> | undefined;
+  try {
+    key = collector.add(share, config);
+  } catch (error) {
+    throw error instanceof BarrierError && error.code === 'wrong-key' ? unfit() : refusal(error);
+  }
   if (!key && collector.progress === before) {
     throw badRequest(`given key has already been provided during this ${operation}`);
   }

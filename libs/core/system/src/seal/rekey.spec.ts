@@ -93,6 +93,29 @@ describe('sys/rotate/root', () => {
     expect(await outcome(call('read', 'rotate/root/init'))).toMatchObject({ started: false });
   });
 
+  it('reports a foreign share with the same x coordinate as incorrect, not as repeated', async () => {
+    const { call, seal } = world();
+    const foreign = (share: string) => 'ab'.repeat(32) + share.slice(-2);
+    const { nonce } = (await outcome(
+      call('update', 'rotate/root/init', { ...INIT, require_verification: true }),
+    )) as Data;
+    const give = (key: string) => outcome(call('update', 'rotate/root/update', { nonce, key }));
+    await give(seal.share(0));
+    expect(await give(foreign(seal.share(0)))).toEqual([
+      400,
+      'root key verification failed: the key shares are incorrect',
+    ]);
+    await give(seal.share(0));
+    const made = (await give(seal.share(1))) as { keys: [string]; verification_nonce: string };
+    const verify = (key: string) =>
+      outcome(call('update', 'rotate/root/verify', { nonce: made.verification_nonce, key }));
+    await verify(made.keys[0]);
+    expect(await verify(foreign(made.keys[0]))).toEqual([
+      400,
+      'rotation verification failed; incorrect key shares supplied',
+    ]);
+  });
+
   it('waits for new shares to come back where verification is asked for', async () => {
     const { call, seal } = world();
     const before = seal.key;

@@ -223,11 +223,12 @@ export class Rekey {
         const told = by.token ? `; nonce for this verify operation is "${verification.nonce}"` : '';
         throw badRequest(`incorrect nonce supplied${told}`);
       }
-      const key = collect(verification.collector, share, attempt.config, 'verify operation');
+      const unfit = (): Error => badRequest('rotation verification failed; incorrect key shares supplied');
+      const key = collect(verification.collector, share, attempt.config, 'verify operation', unfit);
       if (!key) return undefined;
       const isRight = verification.prepared.fits(key);
       wipe(key.reveal());
-      if (!isRight) throw badRequest('rotation verification failed; incorrect key shares supplied');
+      if (!isRight) throw unfit();
       await verification.prepared.commit();
       delete attempt.verification;
       this.#end();

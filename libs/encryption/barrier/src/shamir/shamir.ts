@@ -48,6 +48,12 @@ function evaluate(coefficients: Uint8Array, x: number): number {
   return value;
 }
 
+/** The x coordinates of one split all differ, and none is 0. Shares of different splits can have the same one. */
+export function haveValidCoordinates(shares: readonly Uint8Array[]): boolean {
+  const xs = new Set(shares.map((share) => share.at(-1)));
+  return xs.size === shares.length && !xs.has(0);
+}
+
 /**
  * Restores a secret by Lagrange's interpolation at 0. Too few or wrong shares give a wrong secret, which only its use
  * can tell.
@@ -59,9 +65,9 @@ export function combine(shares: readonly Uint8Array[]): Uint8Array {
   if (shares.length < 2 || length < 2 || shares.some((share) => share.length !== length)) {
     throw new BarrierError('invalid-share', 'expected at least two shares of equal length');
   }
+  if (!haveValidCoordinates(shares))
+    throw new BarrierError('invalid-share', 'a share was given twice, or the shares belong to different keys');
   const xs = shares.map((share) => share[length - 1] as number);
-  if (new Set(xs).size !== xs.length || xs.includes(0))
-    throw new BarrierError('invalid-share', 'the same share was given twice');
   const weights = xs.map((x, index) =>
     xs.reduce(
       (product, other, position) =>
