@@ -424,6 +424,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
 
   /** A graceful end: hands over, then closes the store. */
   async close(): Promise<void> {
+    this.#ending = true;
     await this.sealServices.keeper.stop();
     await this.#turns.take(async () => {
       if (this.#life.current) await this.#sealNow();
