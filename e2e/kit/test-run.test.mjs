@@ -6,6 +6,7 @@ import { countsOf } from '../../tools/test/counts.mjs';
 import { runInLanes } from '../../tools/test/lanes.mjs';
 import { REQUIREMENTS, packagesFor } from '../../tools/test/requirements.mjs';
 import { mayTryAgain } from '../../tools/test/second-try.mjs';
+import { endToEnd } from '../../tools/test/tasks.mjs';
 import { eventually, pause, root } from '../program.mjs';
 
 test('tasks fill the lanes in their order, and what is to run alone does', async () => {
@@ -90,4 +91,10 @@ test('a test needs the packages of what it and its fixtures start', () => {
   assert.deepEqual(needs('libs/core/pipeline/src/lifecycle.spec.ts'), []);
   assert.ok(needs('libs/plugins/secrets/database/src/driver/driver.spec.ts').includes('redis-server'));
   assert.ok(needs('e2e/interface/looks.test.mjs').includes('chromium'));
+});
+
+test('tests with Vault or a browser get a network of their own', () => {
+  const isIsolated = (name) => endToEnd(`e2e/${name}.test.mjs`)[0].endsWith('isolated.mjs');
+  const names = ['vault/agent', 'interface/tasks', 'clients/passkey', 'kubernetes/load', 'cluster/failover'];
+  assert.deepEqual(names.filter(isIsolated), names.slice(0, 3));
 });

@@ -1,6 +1,7 @@
 /** All that `npm test` runs after the build, each a process of Node. */
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
+import { REQUIREMENTS, packagesFor } from './requirements.mjs';
 
 export const root = join(import.meta.dirname, '../..');
 
@@ -85,9 +86,16 @@ const LIMITS = {
   'vault/plugins': 1800,
 };
 
+/**
+ * Whether a file runs in a network namespace with loopback only. Vault would call metadata addresses. Chromium aborts its requests
+ * when an address of the machine changes, and the Kubernetes tests add one.
+ */
+const isIsolated = (file) =>
+  file.startsWith('e2e/vault/') || packagesFor(join(root, file), REQUIREMENTS).includes('chromium');
+
 /** How a file of end-to-end tests is run; one test has five minutes. The runner needs no process of its own beside that of the file. */
 export const endToEnd = (file) => [
-  ...(file.startsWith('e2e/vault/') ? ['e2e/vault/isolated.mjs'] : []),
+  ...(isIsolated(file) ? ['e2e/vault/isolated.mjs'] : []),
   ...['--test', '--test-isolation=none', '--test-timeout=300000', '--test-reporter=spec'],
   file,
 ];
