@@ -6,7 +6,7 @@
 import { spawnSync } from 'node:child_process';
 import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { REQUIREMENTS, missingOf, packagesFor } from './requirements.mjs';
 import { hasFailedAssertion } from './second-try.mjs';
 import { root } from './tasks.mjs';
@@ -50,13 +50,15 @@ const slowest = results.testResults.map((each) => [each.endTime - each.startTime
 for (const [ms, name] of slowest.slice(0, SLOWEST)) console.log(`${String(ms).padStart(7)} ms ${name}`);
 const failedFiles = failedOf(results);
 failedFiles.forEach(report);
+let stillFailed = failedFiles;
 const counts = countsOf(results);
 let { status } = results;
 const isFinal = failedFiles.some(({ message }) => hasFailedAssertion(message));
 if (failedFiles.length > 0 && failedFiles.length <= TRIED_AGAIN_MAX && !isFinal) {
   const names = failedFiles.map(({ name }) => name);
   const again = specs('--runInBand', '--runTestsByPath', ...names);
-  failedOf(again).forEach(report);
+  stillFailed = failedOf(again);
+  stillFailed.forEach(report);
   // Their tests that passed at once are counted already.
   counts.passed += counts.failed - countsOf(again).failed;
   counts.failed = countsOf(again).failed;
@@ -64,6 +66,11 @@ if (failedFiles.length > 0 && failedFiles.length <= TRIED_AGAIN_MAX && !isFinal)
   if (status === 0) console.log(`passed only one by one, at the second try: ${names.join(', ')}`);
 }
 rmSync(folder, { recursive: true });
+// A CI may keep only the last lines.
+for (const { name, assertionResults } of stillFailed) {
+  const tests = assertionResults.filter((test) => test.status === 'failed').map(({ title }) => title.slice(0, 100));
+  console.log(`failed in ${relative(root, name)}: ${tests.slice(0, 3).join('; ') || 'the file as a whole'}`);
+}
 
 const skipped = counts.skipped + leftOut.length;
 if (process.env.CI && services.length === 0 && skipped > 0) {
