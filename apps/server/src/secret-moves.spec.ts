@@ -1,4 +1,4 @@
-import { SeededRandom } from '@coffer/testing';
+import { ManualClock, SeededRandom } from '@coffer/testing';
 import { askedNode } from './asked-node.fixture.ts';
 
 const { ask, done, tokenWith, close } = await askedNode();
@@ -181,10 +181,17 @@ describe('who moves secrets', () => {
 });
 
 it('take turns, however many are asked for', async () => {
-  const [from, to] = [folder(), folder()];
-  await write(`${from}a`, 'x'.repeat(100_000));
-  const wishes = Array.from({ length: 60 }, (_, at) => take('copy', `${from}a`, `${to}${String(at)}`));
-  expect(await Promise.all(wishes)).toEqual(wishes.map(() => [expect.objectContaining({ versions: 1 })]));
+  // A copy may wait for ten seconds, so the clock stands still.
+  const node = await askedNode(new ManualClock());
+  try {
+    await node.done('sys/mounts/kv', { type: 'kv', options: { version: '2' } });
+    await node.done('kv/data/a', { data: { value: 'x'.repeat(100_000) } });
+    const copies = Array.from({ length: 60 }, (_, at) => ({ from: 'kv/a', to: `kv/copy-${String(at)}` }));
+    const results = await Promise.all(copies.map((copy) => node.done('sys/secrets/copy', copy)));
+    expect(results.map(({ secrets }) => secrets)).toEqual(copies.map((copy) => [{ ...copy, versions: 1 }]));
+  } finally {
+    await node.close();
+  }
 });
 
 /** What there is by the model: the values of all versions, by path. */

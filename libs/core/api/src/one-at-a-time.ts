@@ -1,3 +1,4 @@
+import type { Clock } from '@coffer/kernel';
 import { WaitingLine } from './waiting-line.ts';
 import type { Client } from './waiting-line.ts';
 
@@ -10,8 +11,8 @@ export class OneAtATime {
   #isTaken = false;
 
   /** @param tooMany what a client is told that cannot wait */
-  constructor(tooMany: string) {
-    this.#line = new WaitingLine(LIMITS, tooMany);
+  constructor(tooMany: string, clock?: Clock) {
+    this.#line = new WaitingLine(LIMITS, tooMany, clock);
   }
 
   /** @throws what `work` throws; RequestError 503 where too many wait, 504 where the client went away */

@@ -26,10 +26,10 @@ export class SecretsService {
   readonly metadata: KnownMetadata;
   readonly quotas: SecretsServiceDeps['quotas'];
   readonly #authorizer: Authorizer;
-  readonly transfers = new OneAtATime(TOO_MANY);
+  readonly transfers: OneAtATime;
   readonly archives = new ArchiveRoom();
   /** Transfers out of snapshots whose archives have come in. */
-  readonly recoveries = new OneAtATime(TOO_MANY);
+  readonly recoveries: OneAtATime;
   readonly #backend: SecretsServiceDeps['backend'];
   #unsubscribe: (() => void) | undefined;
 
@@ -41,6 +41,8 @@ export class SecretsService {
     this.quotas = quotas;
     this.transactor = transactor;
     this.metadata = new KnownMetadata(clock);
+    this.transfers = new OneAtATime(TOO_MANY, clock);
+    this.recoveries = new OneAtATime(TOO_MANY, clock);
   }
 
   /**
