@@ -3,6 +3,7 @@ import { createServer } from 'node:http';
 import type { IncomingMessage, Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { NO_IDLE_TIMEOUT } from '../no-idle-timeout.ts';
 
 /** A request to a service, and who signed it for which region. */
 export interface AwsCall {
@@ -34,7 +35,7 @@ export class AwsEndpoints {
   readonly calls: AwsCall[] = [];
   /** KMS rejects a decryption in any other region, if this is set. */
   keyRegion: string | undefined;
-  readonly #server: Server = createServer((request, response) => {
+  readonly #server: Server = createServer(NO_IDLE_TIMEOUT, (request, response) => {
     void text(request).then((body) => {
       const [status, answer] = this.#respond(request, body);
       response.writeHead(status).end(answer);

@@ -4,6 +4,7 @@ import type { IncomingHttpHeaders, Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { createGunzip } from 'node:zlib';
+import { NO_IDLE_TIMEOUT } from '../no-idle-timeout.ts';
 
 /** How a cloud answers: as it should, with a page, that nobody may do it, without end, or not at all. */
 export type CloudMood = 'well' | 'nonsense' | 'refusing' | 'silent';
@@ -28,7 +29,7 @@ export abstract class CloudServer {
   #port = 0;
 
   constructor() {
-    this.#server = createServer((request, response) => {
+    this.#server = createServer(NO_IDLE_TIMEOUT, (request, response) => {
       void (async () => {
         const { method = 'GET', headers } = request;
         const body = await text(headers['content-encoding'] === 'gzip' ? request.pipe(createGunzip()) : request);

@@ -3,6 +3,7 @@ import { createServer } from 'node:http';
 import type { IncomingMessage, OutgoingHttpHeaders, Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
+import { NO_IDLE_TIMEOUT } from '../no-idle-timeout.ts';
 
 type Reply = readonly [status: number, body?: object | undefined, headers?: OutgoingHttpHeaders];
 
@@ -25,7 +26,7 @@ export class GoogleStorage {
   /** @param accepts whether an access token is valid */
   constructor(bucket: string, accepts: (token: string) => boolean) {
     this.#bucket = bucket;
-    this.#server = createServer((request, response) => {
+    this.#server = createServer(NO_IDLE_TIMEOUT, (request, response) => {
       const token = request.headers.authorization?.replace(/^Bearer /, '') ?? '';
       buffer(request)
         .then((sent) => {

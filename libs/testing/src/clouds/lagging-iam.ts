@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer, request as forward } from 'node:http';
 import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { NO_IDLE_TIMEOUT } from '../no-idle-timeout.ts';
 
 /** Stands before moto, which accepts every key, and rejects new keys as IAM does until they have propagated. */
 export class LaggingIam {
@@ -10,7 +11,7 @@ export class LaggingIam {
   readonly #server: Server;
 
   constructor(motoUrl: string) {
-    this.#server = createServer((request, response) => {
+    this.#server = createServer(NO_IDLE_TIMEOUT, (request, response) => {
       const { method, headers, url = '/' } = request;
       const code = this.rejects(/Credential=(\w+)/.exec(headers.authorization ?? '')?.[1] ?? '');
       if (code !== undefined) {

@@ -4,6 +4,7 @@ import type { RequestListener, Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import Provider from 'oidc-provider';
 import type { Configuration } from 'oidc-provider';
+import { NO_IDLE_TIMEOUT } from '../no-idle-timeout.ts';
 
 export const CLIENT = { id: 'vault', secret: 'secret-of-the-client' } as const;
 
@@ -28,7 +29,7 @@ export class OpenIdProvider {
   }
 
   static async open(options: OpenIdProviderOptions): Promise<OpenIdProvider> {
-    const server = createServer();
+    const server = createServer(NO_IDLE_TIMEOUT);
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const provider = new OpenIdProvider(server, options);
     server.on('request', (request, response) => provider.#listener?.(request, response));

@@ -3,6 +3,7 @@ import type { KeyObject } from 'node:crypto';
 import { createServer } from 'node:http';
 import type { Server, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { NO_IDLE_TIMEOUT } from '../no-idle-timeout.ts';
 
 /** A key pair of the issuer. */
 export interface IssuerKey {
@@ -32,7 +33,7 @@ export class TestIssuer {
   }
 
   static async open(): Promise<TestIssuer> {
-    const server = createServer();
+    const server = createServer(NO_IDLE_TIMEOUT);
     const issuer = new TestIssuer(server, [issuerKey('first')]);
     server.on('request', ({ url = '' }, response) => issuer.#answer(url, response));
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));

@@ -115,8 +115,10 @@ describe('OCSP', () => {
     const url = new URL(await answering(root));
     let hangsUp = 0;
     const front = createServer((client) => {
-      if (hangsUp-- > 0) client.destroy();
-      else client.pipe(connect(Number(url.port), '127.0.0.1')).pipe(client);
+      if (hangsUp-- > 0) return void client.destroy();
+      const responder = connect(Number(url.port), '127.0.0.1');
+      client.on('error', () => responder.destroy()).pipe(responder);
+      responder.on('error', () => client.destroy()).pipe(client);
     });
     await new Promise<void>((resolve) => front.listen(0, '127.0.0.1', resolve));
     const through = `http://127.0.0.1:${String((front.address() as AddressInfo).port)}/`;

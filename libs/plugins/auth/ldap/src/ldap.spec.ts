@@ -146,7 +146,8 @@ describe('a login by LDAP', () => {
     // The directory of the specs finds entries by their names only.
     const front = createServer((socket) => {
       const behind = connect(slapd.port, '127.0.0.1');
-      behind.pipe(socket).on('close', () => behind.destroy());
+      behind.on('error', () => socket.destroy()).pipe(socket);
+      socket.on('error', () => behind.destroy()).on('close', () => behind.destroy());
       socket.on('data', (bytes) => behind.write(bytes.toString('latin1').replace(SID.base, SID.dn), 'latin1'));
     }).listen(0, '127.0.0.1');
     await once(front, 'listening');

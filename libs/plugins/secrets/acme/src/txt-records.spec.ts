@@ -93,6 +93,8 @@ describe('a record', () => {
     const sockets: Socket[] = [];
     const between = createServer((socket) => {
       const server = connect(Number(knot.address.split(':')[1]), '127.0.0.1');
+      server.on('error', () => socket.destroy());
+      socket.on('error', () => server.destroy());
       socket.on('close', () => server.destroy()).pipe(server);
       if (sockets.push(socket) !== 2) server.pipe(socket);
     });

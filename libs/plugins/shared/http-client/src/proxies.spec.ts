@@ -37,6 +37,13 @@ async function listen(server: Server): Promise<string> {
   return String((server.address() as AddressInfo).port);
 }
 
+/** Connects two sockets. A client that closes one while the other still sends is no failure. */
+function relay(front: Socket, back: Socket): void {
+  sockets.push(back);
+  front.on('error', () => back.destroy()).pipe(back);
+  back.on('error', () => front.destroy()).pipe(front);
+}
+
 async function keyPair(host: string): Promise<{ cert: Buffer; key: Buffer }> {
   const { certFile, keyFile } = await ca.issue('server', host);
   return { cert: readFileSync(certFile), key: readFileSync(keyFile) };
@@ -134,14 +141,9 @@ describe('through a forward proxy', () => {
   });
 
   it('speaks TLS to an https:// proxy', async () => {
-    const front = createTlsServer(await keyPair('127.0.0.1'), (socket) => {
-      const back = connect(Number(new URL(proxy.url).port), '127.0.0.1');
-      sockets.push(back);
-      socket
-        .on('error', () => back.destroy())
-        .pipe(back)
-        .pipe(socket);
-    });
+    const front = createTlsServer(await keyPair('127.0.0.1'), (socket) =>
+      relay(socket, connect(Number(new URL(proxy.url).port), '127.0.0.1')),
+    );
     const settings = fixedProxy(`https://ann:pass-word@127.0.0.1:${await listen(front)}`, 'the proxy');
     expect(await getWith({ proxy: settings, proxyCaPem: caPem })).toContain(`"sni":"${HOST}"`);
     await expect(getWith({ proxy: settings })).rejects.toThrow(/^proxy 127.0.0.1:\d+: unable to verify/);
@@ -155,9 +157,8 @@ describe('through a forward proxy', () => {
         socket.once('data', (request: Buffer) => {
           asked = request.subarray(5, -2).toString();
           const back = connect(request.readUInt16BE(request.length - 2), '127.0.0.1');
-          sockets.push(back);
           socket.write(Buffer.of(5, 0, 0, 1, 0, 0, 0, 0, 0, 0));
-          socket.pipe(back).pipe(socket);
+          relay(socket, back);
         });
       });
     });
