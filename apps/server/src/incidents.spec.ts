@@ -71,7 +71,7 @@ beforeAll(async () => {
   for (const name of ['one', 'two']) await server.write(`sys/namespaces/${name}`);
   for (const namespace of ['', 'one/', 'two/']) await server.write(`${namespace}sys/mounts/kv`, { type: 'kv-v2' });
   for (const path of ['kv/data/a', 'kv/data/b', 'one/kv/data/a', 'two/kv/data/a']) await put(path);
-}, 120_000);
+});
 
 afterAll(async () => {
   await server.stop();

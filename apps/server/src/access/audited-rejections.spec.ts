@@ -14,7 +14,7 @@ beforeAll(async () => {
   await server.write('sys/namespaces/open');
   await server.write('sys/namespaces/api-lock/lock/locked');
   token = (await server.write('auth/token/create', { display_name: 'suspect' })).auth.client_token;
-}, 60_000);
+});
 afterAll(() => server.stop());
 
 async function send(call: Call): Promise<{ readonly status: number; readonly entries: readonly AuditEntry[] }> {
@@ -93,7 +93,7 @@ describe('a rejected request', () => {
     const login = (password: string): Call => ({ ...post('auth/userpass/login/ann', { password }), token: '' });
     for (let tries = 0; tries < 5; tries++) await send(login('wrong'));
     expect(await send(login('right'))).toMatchObject({ status: 403, entries: [{}, { error: 'permission denied' }] });
-  }, 30_000);
+  });
 
   it('is not audited on the status paths', async () => {
     expect(await send(post('sys/unseal', '{'))).toEqual({ status: 400, entries: [] });

@@ -58,7 +58,7 @@ beforeAll(async () => {
     await server.write(path.replace(/([^/]+)\/$/, 'sys/namespaces/$1'));
     if (ENDINGS.some(({ namespace }) => namespace === path)) await furnish(path);
   }
-}, 120_000);
+});
 
 afterAll(async () => {
   await server.stop();
@@ -173,29 +173,25 @@ describe('an indirect route', () => {
     expect(await showing()).toEqual(calls.map(({ path }) => path));
     await client.end();
     expect(await showing()).toEqual([]);
-  }, 60_000);
+  });
 });
 
 describe('every route rejects the client, and the audit log says so,', () => {
-  it.each(ENDINGS.map((ending) => [ending.when, ending] as const))(
-    'when %s',
-    async (_, ending) => {
-      const client = await clientFor(ending);
-      const routes = routesOf(server, client.namespace);
-      const isServed = (name: string): boolean =>
-        client.namespace.path === '' || name.startsWith('/ui/') || routes.some((route) => route.name === name);
-      const checks: (readonly [string, () => Promise<void>])[] = [];
-      for (const [name, probe] of Object.entries(PROBES))
-        if (isServed(name)) checks.push([name, await on(name, probe(client))]);
-      await expectAllGranted(client, routes);
+  it.each(ENDINGS.map((ending) => [ending.when, ending] as const))('when %s', async (_, ending) => {
+    const client = await clientFor(ending);
+    const routes = routesOf(server, client.namespace);
+    const isServed = (name: string): boolean =>
+      client.namespace.path === '' || name.startsWith('/ui/') || routes.some((route) => route.name === name);
+    const checks: (readonly [string, () => Promise<void>])[] = [];
+    for (const [name, probe] of Object.entries(PROBES))
+      if (isServed(name)) checks.push([name, await on(name, probe(client))]);
+    await expectAllGranted(client, routes);
 
-      await client.end();
+    await client.end();
 
-      const probed = Promise.allSettled(checks.map(([name, check]) => on(name, check())));
-      const faults = await faultsOf(client, ending, routes);
-      const failed = (await probed).flatMap((result) => (result.status === 'rejected' ? [String(result.reason)] : []));
-      expect([...failed, ...faults]).toEqual([]);
-    },
-    60_000,
-  );
+    const probed = Promise.allSettled(checks.map(([name, check]) => on(name, check())));
+    const faults = await faultsOf(client, ending, routes);
+    const failed = (await probed).flatMap((result) => (result.status === 'rejected' ? [String(result.reason)] : []));
+    expect([...failed, ...faults]).toEqual([]);
+  });
 });

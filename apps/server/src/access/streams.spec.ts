@@ -11,7 +11,7 @@ let policies = 0;
 beforeAll(async () => {
   server = await TestServer.start();
   await server.write('sys/mounts/secret', { type: 'kv' });
-}, 60_000);
+});
 afterAll(() => server.stop());
 
 async function tokenWith(policy: string, more: object = {}): Promise<{ token: string; policyPath: string }> {
@@ -67,14 +67,14 @@ describe('sys/monitor', () => {
       response.destroy();
       return response.statusCode === 200;
     });
-  }, 30_000);
+  });
 
   it('closes at once when it was opened with the last use of a token', async () => {
     const { token } = await tokenWith('path "sys/monitor" { capabilities = ["read"] }', { num_uses: 1 });
     const stream = await server.stream({ path: 'sys/monitor?log_level=trace', token });
     await until('it closes', stream.isClosed);
     expect(stream.received()).toBe('');
-  }, 30_000);
+  });
 });
 
 describe('a snapshot', () => {

@@ -102,8 +102,13 @@ export class TestServer {
       ...{ noStoreToken: true, noKv: true, kvV1: false, kept: { folder, storage: devStorage(data) } },
     };
     const settings = devSettings(options);
-    // A development server opens `sys/metrics` to everyone.
-    const listeners = settings.listeners.map((each) => ({ ...each, handler: { ...each.handler, opens: [] } }));
+    const listeners = settings.listeners.map((each) => ({
+      ...each,
+      // The clients share the event loop that a sealed node blocks while it clears its memory.
+      listener: { ...each.listener, headerTimeoutMs: 300_000 },
+      // A development server opens `sys/metrics` to everyone.
+      handler: { ...each.handler, opens: [] },
+    }));
     const application = await startServer({ ...settings, listeners });
     const server = new TestServer(application, options.port, folder);
     await prepareDevServer(server.node, options);

@@ -6,6 +6,8 @@ import { setLaterOptions } from './later-options.ts';
 const hasCollector = (): boolean => runInNewContext('typeof gc === "function"') as boolean;
 
 describe('options of V8 that the start does without', () => {
+  // Other specs of this process may have set it.
+  beforeEach(() => setFlagsFromString('--no-expose-gc'));
   afterEach(() => setFlagsFromString('--no-expose-gc'));
 
   it('are set some time after it', () => {

@@ -119,27 +119,23 @@ describe('StatsD', () => {
 describe('StatsD over IPv6', () => {
   const hasIpv6 = Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === '::1'));
 
-  (hasIpv6 ? it : it.skip)(
-    'receives datagrams',
-    async () => {
-      const server = createSocket('udp6').bind(0, '::1');
-      await once(server, 'listening');
-      const receiver = {
-        dialect: 'statsd',
-        host: '::1',
-        port: server.address().port,
-        isNamed: false,
-        tags: [],
-      } as const;
-      const { clock, round } = rounds();
-      const sender = new StatsdSender(receiver, metrics, figures, clock, silentLog);
-      ends.push(
-        () => sender.close(),
-        () => server.close(),
-      );
-      round(1000);
-      expect(String(await once(server, 'message'))).toMatch(/^vault\.core\.unsealed\S*:1\|g$/m);
-    },
-    10_000,
-  );
+  (hasIpv6 ? it : it.skip)('receives datagrams', async () => {
+    const server = createSocket('udp6').bind(0, '::1');
+    await once(server, 'listening');
+    const receiver = {
+      dialect: 'statsd',
+      host: '::1',
+      port: server.address().port,
+      isNamed: false,
+      tags: [],
+    } as const;
+    const { clock, round } = rounds();
+    const sender = new StatsdSender(receiver, metrics, figures, clock, silentLog);
+    ends.push(
+      () => sender.close(),
+      () => server.close(),
+    );
+    round(1000);
+    expect(String(await once(server, 'message'))).toMatch(/^vault\.core\.unsealed\S*:1\|g$/m);
+  });
 });

@@ -390,7 +390,7 @@ describe('the ACL of a token with an entity', () => {
     const token = entry({ entityId: 'e7', policies: ['default', 'p'] });
     const paths = ['home/e7/a', 'home/e8/a', 'shared/49/a'];
     expect(await Promise.all(paths.map((path) => can(policies, token, path)))).toEqual([['read'], ['deny'], ['read']]);
-  }, 60_000);
+  });
 
   it('follows a policy that changes while it is being loaded', async () => {
     const { write, policies, store } = world();

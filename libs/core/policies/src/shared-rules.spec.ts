@@ -66,4 +66,4 @@ it('an ACL on a shared base decides as one ACL of all rules, for random policies
     }
   }
   expect(Math.min(counts.allowed, counts.denied)).toBeGreaterThan(200);
-}, 60_000);
+});

@@ -79,13 +79,9 @@ describe('disks that go back', () => {
       'transfer, held: heldBy(core, to)',
       'transfer, held: 0',
     ],
-  ])(
-    'would lose it %s',
-    async (_, file, find, replace) => {
-      const forgetful = await alteredCore([{ file, find, replace }]);
-      const [failure] = runSchedules({ createRaft: forgetful, adjustPlan: known }, 1, 2 * SCHEDULES).failures;
-      expect(failure?.invariant).toBe('leader completeness');
-    },
-    300_000,
-  );
+  ])('would lose it %s', async (_, file, find, replace) => {
+    const forgetful = await alteredCore([{ file, find, replace }]);
+    const [failure] = runSchedules({ createRaft: forgetful, adjustPlan: known }, 1, 2 * SCHEDULES).failures;
+    expect(failure?.invariant).toBe('leader completeness');
+  });
 });

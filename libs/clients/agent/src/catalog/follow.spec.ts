@@ -106,7 +106,7 @@ describe('a blocking query', () => {
     for (const key of ['app/a', 'app/b/c d', 'app/b/']) await change(`kv/${key}`, 'ä');
     await register('n2', 'passing', ['y', 'x']);
     await register('n1', 'warning', ['x']);
-  }, 120_000);
+  });
   afterAll(async () => {
     await consul.program.remove();
     authority.remove();

@@ -89,7 +89,7 @@ it('finds a child and its secret behind more requests than a report lists', asyn
     [expect.stringMatching(/^2 requests beyond/)],
   ]);
   expect([...found.accesses.values()].map(({ path }) => path)).toContain('data/hidden');
-}, 120_000);
+});
 
 it('follows a long chain of tokens that have ended', async () => {
   const names = ['leaked', ...Array.from({ length: 50 }, (_, at) => `t${String(at)}`)];
@@ -97,7 +97,7 @@ it('follows a long chain of tokens that have ended', async () => {
   await logs.append('a.log', ...chain, readBy('t49', 60_000), readBy('other', 60_001));
   const { requests, complete } = await reportAfter(investigation());
   expect([requests.length, requests.at(-1)?.token_label, complete]).toEqual([51, 'token-51', true]);
-}, 120_000);
+});
 
 it('says how far back it came when its time ran out', async () => {
   await logs.append('a.log', ...flood(6000));
@@ -107,7 +107,7 @@ it('says how far back it came when its time ran out', async () => {
   expect([complete, warnings[0]]).toEqual([false, expect.stringContaining('ran out of time')]);
   expect(requests.length).toBeLessThan(6000);
   expect(nodes[0]?.start_time).toBe(requests[0]?.time);
-}, 120_000);
+});
 
 it('adds in a second run what has happened since, and nothing twice', async () => {
   const now = Math.floor((systemClock.nowMs() - Date.parse(timeAt(0))) / 1000);

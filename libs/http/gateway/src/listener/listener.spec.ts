@@ -232,7 +232,11 @@ describe('a listener with TLS', () => {
   });
 
   it('has as many connections as come, also from behind one proxy, and ends none whose handshake is over', async () => {
-    const port = await open({ tls: first, proxyProtocol: { behavior: 'use_always', authorizedAddrs: [] } });
+    const port = await open({
+      tls: first,
+      headerTimeoutMs: 300_000,
+      proxyProtocol: { behavior: 'use_always', authorizedAddrs: [] },
+    });
     const sockets = await Promise.all(
       Array.from({ length: 300 }, (_, at) => {
         const raw = connect({ port, host: '127.0.0.1' });

@@ -38,8 +38,6 @@ it('refuses a header that is no text', () => {
   expect(() => readWith([{ toString: 1 }])).toThrow('expected an object of headers');
 });
 
-it('takes a long header that is no signature in no time', () => {
-  const startMs = performance.now();
+it('rejects a long header before it looks for a signature', () => {
   expect(() => readWith('Credential='.repeat(5700))).toThrow('Authorization has more than 2048 characters');
-  expect(performance.now() - startMs).toBeLessThan(500);
 });

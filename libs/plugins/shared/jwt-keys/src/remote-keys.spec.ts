@@ -10,8 +10,12 @@ import { keysOfSet } from './verification-key.ts';
 import { verifyJwt } from './verify-jwt.ts';
 
 const clock = new ManualClock();
-const client = httpClient({ timeoutMs: 300 });
+const [patient, impatient] = [httpClient({ timeoutMs: 60_000 }), httpClient({ timeoutMs: 300 })];
 let issuer: TestIssuer;
+const client: typeof patient = {
+  ...patient,
+  send: (request) => (issuer.mood === 'silent' ? impatient : patient).send(request),
+};
 let source: KeySource;
 
 const login = () => verifyJwt(issuer.token({ sub: 'ann' }, clock.nowMs()), source);

@@ -22,7 +22,7 @@ const isSilent: ResolveHost = () => new Promise(() => undefined);
 const fails: ResolveHost = () => Promise.reject(new Error('EAI_AGAIN'));
 
 /** A node `a` that dials `b` by a name; its name server does as `server.does`. */
-async function dialler(server: { does: ResolveHost }) {
+async function dialler(server: { does: ResolveHost }, connectTimeoutMs = 60_000) {
   const [a, b] = [await cluster.node('a'), await cluster.node('b')];
   cluster.introduce(a, b);
   const { log, lines } = recordingLog();
@@ -34,7 +34,7 @@ async function dialler(server: { does: ResolveHost }) {
     lineage: () => undefined,
     clock: systemClock,
     names: new NodeNames(systemClock, log, (host) => server.does(host)),
-    limits: { ...DEFAULT_LIMITS, connectTimeoutMs: 1500 },
+    limits: { ...DEFAULT_LIMITS, connectTimeoutMs },
   };
   const named = { ...b.address, clusterAddress: b.address.clusterAddress.replace('127.0.0.1', 'b.example') };
   const meet = (): Promise<string> =>
@@ -83,7 +83,7 @@ describe('a name that has no answer', () => {
   });
 
   it('is said to be why a node that was never met is out of reach', async () => {
-    const { meet } = await dialler({ does: isSilent });
+    const { meet } = await dialler({ does: isSilent }, 50);
     expect(await meet()).toBe('timed out resolving the host name');
   });
 });

@@ -107,7 +107,8 @@ export class TestCluster {
       clock: options.clock ?? systemClock,
       random: systemRandom,
       log,
-      limits: options.limits ?? {},
+      // On a busy machine a handshake can take longer than the default allows.
+      limits: { connectTimeoutMs: 60_000, ...options.limits },
     });
     const node: TestNode = { transport, address, got: [], unreachable: [], lines };
     transport.onMessage((message) => node.got.push(message));

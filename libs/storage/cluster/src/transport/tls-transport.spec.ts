@@ -3,7 +3,7 @@ import { createServer } from 'node:tls';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { systemClock, systemRandom } from '@coffer/kernel';
-import { freePort } from '@coffer/testing';
+import { ManualClock, freePort } from '@coffer/testing';
 import { createClusterTls, issueNodeCertificate } from './cluster-ca.ts';
 import { FrameReader, FrameType } from './frame.ts';
 import { decodeRefusal, encodeHello } from './hello.ts';
@@ -26,6 +26,13 @@ const collectGarbage = runInNewContext('gc') as () => void;
 
 const portOf = ({ address }: TestNode): number => Number(new URL(address.clusterAddress).port);
 const rounds = ({ got }: TestNode): number[] => got.flatMap((m) => (m.kind === 'heartbeat' ? [m.round] : []));
+
+/** A clock with the machine's date, for certificates, whose timers run only when it is advanced. */
+async function stoppedClock(): Promise<ManualClock> {
+  const clock = new ManualClock();
+  await clock.advance(Date.now() - clock.nowMs());
+  return clock;
+}
 
 describe('TlsTransport', () => {
   let cluster: TestCluster;
@@ -201,7 +208,7 @@ describe('TlsTransport, against what is not TLS or not the protocol', () => {
   let b: TestNode;
   beforeEach(async () => {
     cluster = await TestCluster.create();
-    [a, b] = [await cluster.node('a'), await cluster.node('b', { limits: { connectTimeoutMs: 300 } })];
+    [a, b] = [await cluster.node('a'), await cluster.node('b')];
     cluster.introduce(a, b);
   });
   afterEach(async () => {
@@ -214,18 +221,30 @@ describe('TlsTransport, against what is not TLS or not the protocol', () => {
   it.each([
     ['noise', Buffer.from(systemRandom.bytes(5000))],
     ['HTTP', Buffer.from('GET /v1/sys/health HTTP/1.1\r\nHost: x\r\n\r\n')],
-    ['nothing', Buffer.alloc(0)],
   ])('closes a bare TCP connection that sends %s', async (_name, bytes) => {
     const socket = connect(portOf(b), '127.0.0.1');
     socket.on('error', () => undefined);
     socket.resume();
-    if (bytes.length > 0) socket.write(bytes);
+    socket.write(bytes);
     await new Promise((resolve) => socket.on('close', resolve));
   });
 
+  it('closes a bare TCP connection that sends nothing', async () => {
+    const impatient = await cluster.node('c', { limits: { connectTimeoutMs: 50 } });
+    const socket = connect(portOf(impatient), '127.0.0.1');
+    socket.on('error', () => undefined).resume();
+    await until(() => socket.closed);
+    expect(socket.bytesRead).toBe(0);
+  });
+
   it('closes a connection that says no hello in time', async () => {
-    const client = await cluster.rawClient(b.address, 'a', 'coffer-raft/1');
-    await until(() => client.closed);
+    const clock = await stoppedClock();
+    const waiting = await cluster.node('c', { clock });
+    const client = await cluster.rawClient(waiting.address, 'a', 'coffer-raft/1');
+    await until(() => {
+      void clock.advance(1000);
+      return client.closed;
+    });
     expect(client.frames).toEqual([]);
   });
 
@@ -322,19 +341,17 @@ describe('TlsTransport, when peers go', () => {
   });
 
   it('gives up a peer that says nothing any more', async () => {
-    const a = await cluster.node('a', { limits: { pingMs: 20, silentPingsMax: 3, connectTimeoutMs: 100 } });
+    const clock = await stoppedClock();
+    const a = await cluster.node('a', { clock, limits: { pingMs: 1000, silentPingsMax: 3 } });
     const b = await cluster.node('b');
     const { tap, port } = await Tap.open(portOf(b));
     cluster.onClose(() => tap.close());
     a.transport.setPeers(new Map([[1, a.address], [2, addressAt('b', port)]])); // prettier-ignore
     b.transport.setPeers(new Map([[2, b.address]]));
-    // Again and again: on a busy machine the first handshakes may take longer than is allowed here.
-    await until(() => {
-      a.transport.send([heartbeat(1, 2, 1)]);
-      return rounds(b).length > 0;
-    });
-    a.unreachable.splice(0);
+    a.transport.send([heartbeat(1, 2, 1)]);
+    await until(() => rounds(b).length > 0);
     tap.stall();
+    await clock.advance(10_000);
     await until(() => a.unreachable.length > 0);
     expect(a.unreachable[0]).toEqual({ peer: 2, how: 'silent' });
   });

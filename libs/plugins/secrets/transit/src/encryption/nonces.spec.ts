@@ -21,7 +21,7 @@ describe('nonces', () => {
         seen.add(ciphertext.slice('vault:v1:'.length).slice(0, 16));
     }
     expect(seen.size).toBe(COUNT);
-  }, 300_000);
+  });
 
   it('of XChaCha20 have 24 bytes (draft-irtf-cfrg-xchacha, section A.3.1)', () => {
     const rising = (from: number, length: number) => Uint8Array.from({ length }, (_, at) => from + at);

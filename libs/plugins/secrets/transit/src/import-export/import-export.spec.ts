@@ -12,7 +12,7 @@ beforeAll(async () => {
   const pem = String((await engine.read('wrapping_key'))?.data?.public_key);
   const to = createPublicKey(pem).export({ format: 'der', type: 'spki' }).toString('base64');
   wrapped = (bytes) => wrapKey(to, 'sha256', bytes).toString('base64');
-}, 60_000);
+});
 afterAll(() => engine.close());
 
 const newPair = () => generateKeyPairSync('ec', { namedCurve: 'P-256' });

@@ -8,7 +8,7 @@ let stoppedAtMs: number | undefined;
 
 beforeEach(async () => {
   stoppedAtMs = undefined;
-  cluster = await TestCluster.create({ performanceMultiplier: 2 });
+  cluster = await TestCluster.create();
   cluster.clock = { ...systemClock, monotonicMs: () => stoppedAtMs ?? systemClock.monotonicMs() };
 });
 
