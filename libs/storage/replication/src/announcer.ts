@@ -1,11 +1,15 @@
-import { within } from '@coffer/kernel';
-import { currentTimeline, passedThrough, rankOf } from './history.ts';
+import { assert, within } from '@coffer/kernel';
+import { currentTimeline, outranks, passedThrough, rankOf } from './history.ts';
 import type { Announcement } from './messages.ts';
 import { enabledSite } from './records.ts';
-import type { Peer } from './records.ts';
-import { ReplicationError } from './replication-error.ts';
+import type { KnownPrimary, Peer } from './records.ts';
+import { ReplicationError, rejected } from './replication-error.ts';
 import { ownAddresses } from './site-context.ts';
 import type { SiteContext } from './site-context.ts';
+import { redirected } from './transitions.ts';
+
+/** How often a primary calls the sites that do not pull from it, and how long a site waits for one, in milliseconds. */
+export const ANNOUNCE_MS = 2000;
 
 /** The primary, as far as this site knows. */
 export function ownAnnouncement(context: SiteContext): Announcement {
@@ -23,6 +27,21 @@ export function ownAnnouncement(context: SiteContext): Announcement {
     isSelf: site.mode === 'primary',
     position,
   };
+}
+
+/** This site, which must be the primary. */
+export function ownPrimary(context: SiteContext): KnownPrimary {
+  const { primary, isSelf } = ownAnnouncement(context);
+  assert(isSelf && primary !== undefined, 'this site is the primary');
+  return primary;
+}
+
+/** Whether this primary outranks the one that this site is or follows. */
+export function isNews(context: SiteContext, primary: KnownPrimary): boolean {
+  const records = context.store.records();
+  const site = enabledSite(records);
+  if (site?.mode === 'primary' && records.set) return outranks(primary.rank, currentTimeline(records.set.history));
+  return site !== undefined && redirected(site, records, primary) !== undefined;
 }
 
 /** The reply to another site's announcement. Only the site that is ahead has the history that shows it. */
@@ -74,4 +93,13 @@ export async function answerOf(
   } finally {
     link.close();
   }
+}
+
+/** Finds out which of the known sites is at these addresses. */
+export async function primaryAt(context: SiteContext, clusterAddresses: readonly string[]): Promise<KnownPrimary> {
+  const peers = otherSites(context).map((peer) => ({ ...peer, clusterAddresses }));
+  const answers = await Promise.all(peers.map((peer) => announceTo(context, peer, 2 * ANNOUNCE_MS)));
+  const primary = answers.find((answer) => answer?.isSelf)?.primary;
+  if (!primary) throw rejected('update_primary_addrs: no primary of this replication set responds there');
+  return { ...primary, clusterAddresses };
 }

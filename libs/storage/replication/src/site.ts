@@ -1,33 +1,22 @@
 import { AssertionFailure, SerialQueue, assert } from '@coffer/kernel';
 import type { CancelTimer } from '@coffer/kernel';
 import type { Invitation } from './activation-token.ts';
-import { announceTo, answerOf, otherSites, ownAnnouncement, replyTo } from './announcer.ts';
-import {
-  activated,
-  activationUndone,
-  dismissed,
-  invited,
-  isRevocable,
-  refuseDisconnected,
-  replacedPrimary,
-  secondariesOf,
-} from './enrollment.ts';
-import { currentTimeline, outranks } from './history.ts';
-import { CLOCK_SKEW_MS_MAX, SILENCE_MS_MAX } from './messages.ts';
-import type { ActivateRequest, Announcement, SiteCalls } from './messages.ts';
+import { activate, admit, invite } from './activation.ts';
+import { ANNOUNCE_MS, announceTo, isNews, otherSites, ownPrimary, primaryAt, replyTo } from './announcer.ts';
+import { dismissed, isRevocable, replacedPrimary } from './enrollment.ts';
+import type { Announcement, SiteCalls } from './messages.ts';
 import type { SiteDeps } from './ports.ts';
+import { refuseUnsafePromotion } from './promotion-checks.ts';
 import { enabledSite } from './records.ts';
-import type { KnownPrimary, Peer, Position, ReplicationConfig, ReplicationSet, SiteRecord } from './records.ts';
+import type { KnownPrimary, Peer, Position, ReplicationConfig, SiteRecord } from './records.ts';
 import { Replica } from './replica.ts';
 import { ReplicationError, rejected } from './replication-error.ts';
-import { Shipper, requireCapacity } from './shipper.ts';
+import { Shipper } from './shipper.ts';
 import { asPrimary, asSecondary, ownAddresses, siteContext } from './site-context.ts';
 import type { SiteContext } from './site-context.ts';
 import { elected, founded, promoted, redirected, steppedDown } from './transitions.ts';
 import type { Membership, Moment } from './transitions.ts';
 
-/** How often a primary calls the sites that do not pull from it, and how long a site waits for one, in milliseconds. */
-const ANNOUNCE_MS = 2000;
 /** How long a primary that was down, and cannot reach a secondary, holds back its background work. */
 const PAUSE_MS = 15 * 60_000;
 const NAME_LENGTH = 32;
@@ -102,7 +91,8 @@ export class Site {
       return peer.id;
     };
     return {
-      activate: (request) => this.#operation(() => this.#admit(certificate, request)),
+      activate: (request) =>
+        this.#operation(() => admit(this.context, this.shipper.acknowledgements, certificate, request)),
       pull: async (request, signal) => this.shipper.pull(id(), request, signal),
       snapshot: async (request, signal) => this.shipper.snapshot(id(), request, signal),
       keys: async (request) => {
@@ -113,7 +103,7 @@ export class Site {
       announce: async (request) => {
         id();
         const { primary } = request;
-        if (primary && this.#isNews(primary)) await this.#operation(() => this.#heed(primary));
+        if (primary && isNews(this.context, primary)) await this.#operation(() => this.#heed(primary));
         return replyTo(this.context, request);
       },
     };
@@ -147,50 +137,7 @@ export class Site {
 
   /** @param encode makes the token; if it throws, nothing is stored */
   invite(id: string, expiresMs: number, encode: (invitation: Invitation) => string): Promise<string> {
-    return this.#operation(async () => {
-      const { store, update, clock, newIdentity } = this.context;
-      const { setId, serverName } = asPrimary(store.records()).site;
-      // A site that responds may be the one that the token is for, which only the activation shows.
-      const others = this.#disconnected().filter((peer) => peer.id !== id);
-      const answers = await Promise.all(others.map((peer) => answerOf(this.context, peer, ANNOUNCE_MS)));
-      refuseDisconnected(others.filter((_, at) => answers[at] === undefined));
-      const identity = await newIdentity();
-      const token = encode({ setId, serverName, id, primary: this.#self(), identity });
-      await update((records) => invited(records, { id, certificate: identity.certificate, expiresMs }, clock.nowMs()));
-      return token;
-    });
-  }
-
-  /** The new site gets its reply, and so its identity, only once all other secondaries have stored its certificate. */
-  async #admit(certificate: string, request: ActivateRequest): Promise<KnownPrimary> {
-    const { store, update, clock } = this.context;
-    if (this.#record()?.mode !== 'primary') throw rejected('the other cluster is not a DR primary');
-    requireCapacity(store, request);
-    const before = store.records();
-    const isOther = ({ clusterId }: { readonly clusterId: string }): boolean => clusterId !== request.clusterId;
-    await update((records) => {
-      const change = activated(records, certificate, request, clock.nowMs());
-      refuseDisconnected(this.#disconnected().filter(isOther));
-      return change;
-    });
-    // A secondary that has just failed still counts as connected.
-    const ids = secondariesOf(before)
-      .filter(isOther)
-      .map(({ id }) => id);
-    const wal = store.appliedIndex() + currentTimeline(asPrimary(before).set.history).offset;
-    const [lacking] = await this.shipper.acknowledgements.lacking(ids, wal, SILENCE_MS_MAX);
-    if (lacking === undefined) return this.#self();
-    await update((records) => activationUndone(records, before));
-    throw rejected(
-      `the secondary "${lacking}" has not acknowledged the new site, so both could be promoted: try again when it ` +
-        'is connected and has caught up, or revoke it first',
-    );
-  }
-
-  #disconnected(): ReplicationSet['sites'] {
-    return secondariesOf(this.context.store.records()).filter(
-      ({ id }) => !this.shipper.acknowledgements.isConnected(id),
-    );
+    return this.#operation(() => invite(this.context, this.shipper.acknowledgements, { id, expiresMs }, encode));
   }
 
   /** Calls the primary that this one replaced, which fences it. @returns its id unless it confirms that */
@@ -252,7 +199,7 @@ export class Site {
     return this.#operation(async () => {
       const mode = this.#record()?.mode;
       if (mode) throw rejected(`this cluster is already a DR ${mode}`);
-      const site = await this.#activate(invitation, advertised);
+      const site = await activate(this.context, invitation, advertised);
       await this.context.update(() => ({ site, set: null, position: null, raisesFormat: true }));
     });
   }
@@ -264,10 +211,11 @@ export class Site {
       if (change.kind === 'token') {
         if (change.invitation.setId !== before.setId)
           throw rejected('token: it is of another replication set. To join that, disable this secondary first');
-        const { id, identity, primary } = await this.#activate(change.invitation, before.advertised);
+        const { id, identity, primary } = await activate(this.context, change.invitation, before.advertised);
         return { id, identity, primary, primaryAddresses: undefined, isDetached: false, resync: 'if-diverged' };
       }
-      const primary = change.kind === 'addresses' ? await this.#primaryAt(change.clusterAddresses) : before.primary;
+      const primary =
+        change.kind === 'addresses' ? await primaryAt(this.context, change.clusterAddresses) : before.primary;
       if (!primary) throw rejected('no primary is known: give token or update_primary_addrs');
       const primaryAddresses = change.kind === 'addresses' ? change.clusterAddresses : before.primaryAddresses;
       const resync = before.formerPrimary ? 'if-diverged' : before.resync;
@@ -288,7 +236,7 @@ export class Site {
       const { store, update, log } = this.context;
       const before = asSecondary(store.records());
       if (!store.records().position) throw rejected('this secondary has no copy yet: wait for its first snapshot');
-      if (!force) await this.#refuseUnsafePromotion(before);
+      if (!force) await refuseUnsafePromotion(this.context, this.replica);
       await this.#stopReplica();
       const { position } = store.records();
       assert(position !== undefined, 'a secondary keeps its copy');
@@ -299,7 +247,7 @@ export class Site {
       });
       this.shipper = new Shipper(this.context);
       store.allowWrites(true);
-      const { generation } = this.#self().rank;
+      const { generation } = ownPrimary(this.context).rank;
       log.warn('this cluster was promoted to DR primary', {
         generation,
         wal: position.wal,
@@ -323,46 +271,6 @@ export class Site {
     });
   }
 
-  async #refuseUnsafePromotion({ isCorrupted, isClockSkewed, formerPrimary, primary }: SiteRecord): Promise<void> {
-    if (isCorrupted) throw rejected('the copy differs from the primary: reindex it, or promote it with force=true');
-    if (formerPrimary === 'fenced')
-      throw rejected('another site has replaced this one: call update-primary, or promote it with force=true');
-    if (isClockSkewed)
-      throw rejected(
-        `the clock of this cluster differed from the primary's by more than ${String(CLOCK_SKEW_MS_MAX / 1000)} s, so ` +
-          'tokens and leases may expire early or late: check the clock on every node, then promote it with force=true',
-      );
-    const isFinal = this.context.store.records().position?.isFinal === true;
-    // After a handover only the sites that took part are asked: one that is down must not prolong the pause of writes.
-    const peers = otherSites(this.context).slice(0, isFinal && !formerPrimary ? 1 : undefined);
-    const outcomes = await Promise.all(peers.map((peer) => answerOf(this.context, peer, ANNOUNCE_MS)));
-    if (primary && outcomes[0] === 'rejected')
-      throw rejected(
-        `the site "${primary.id}" responds, but rejects this site, which it has probably revoked. With force=true ` +
-          'both would stay primaries: neither can fence the other',
-      );
-    const answers = outcomes.filter((answer) => answer !== 'rejected');
-    const leading = answers.find((answer) => answer?.isSelf)?.primary;
-    if (leading) throw rejected(`the site "${leading.id}" is still the primary: demote it first, or use force=true`);
-    const later = answers.find((answer) => answer?.primary && this.#isNews(answer.primary))?.primary;
-    if (later) throw rejected(`the site "${later.id}" has been promoted since: follow it first, or use force=true`);
-    if (this.replica?.phase === 'streaming' && !this.context.store.records().position?.isFinal)
-      throw rejected('this secondary still receives from its primary: demote that first, or use force=true');
-    this.#refuseIfBehind(peers, outcomes);
-  }
-
-  #refuseIfBehind(peers: readonly Peer[], outcomes: readonly (Announcement | 'rejected' | undefined)[]): void {
-    const own = this.context.store.records().position?.wal ?? 0;
-    const wals = outcomes.map((one) => (one !== 'rejected' && one?.isAhead ? (one.position?.wal ?? 0) : 0));
-    const newest = Math.max(own, ...wals);
-    const ahead = peers[wals.indexOf(newest)];
-    if (ahead && newest > own)
-      throw rejected(
-        `the site "${ahead.id}" has a newer copy (WAL ${String(newest)}; this site has ${String(own)}): promote ` +
-          'that site, or use force=true and lose the writes in between',
-      );
-  }
-
   async #changeSecondary(
     change: (before: SiteRecord) => Partial<SiteRecord> | Promise<Partial<SiteRecord>>,
   ): Promise<void> {
@@ -373,48 +281,11 @@ export class Site {
     });
   }
 
-  async #activate(invitation: Invitation, advertised: string | undefined): Promise<SiteRecord> {
-    const { store, clock, connect, newIdentity, signal } = this.context;
-    const { setId, serverName, id } = invitation;
-    const { clusterId } = store;
-    const identity = await newIdentity();
-    const link = connect(invitation, () => invitation.primary);
-    try {
-      const info = { ...store.capacity(), ...ownAddresses(this.context, advertised), nowMs: clock.nowMs() };
-      const primary = await link.activate({ ...info, clusterId, certificate: identity.certificate }, signal);
-      const before = store.records().site;
-      const wasDrill = before?.mode === 'disabled' && before.isDrill;
-      return {
-        clusterId,
-        mode: 'secondary',
-        id,
-        setId,
-        serverName,
-        identity,
-        advertised,
-        followers: [],
-        primary,
-        wasDrill,
-      };
-    } finally {
-      link.close();
-    }
-  }
-
-  /** Finds out which of the known sites is at these addresses. */
-  async #primaryAt(clusterAddresses: readonly string[]): Promise<KnownPrimary> {
-    const peers = otherSites(this.context).map((peer) => ({ ...peer, clusterAddresses }));
-    const answers = await Promise.all(peers.map((peer) => announceTo(this.context, peer, 2 * ANNOUNCE_MS)));
-    const primary = answers.find((answer) => answer?.isSelf)?.primary;
-    if (!primary) throw rejected('update_primary_addrs: no primary of this replication set responds there');
-    return { ...primary, clusterAddresses };
-  }
-
   // ---- fencing
 
   async #ask(peer: Peer): Promise<Announcement | undefined> {
     const answer = await announceTo(this.context, peer, ANNOUNCE_MS);
-    if (answer && !(answer.primary && this.#isNews(answer.primary))) this.#agreed.add(peer.id);
+    if (answer && !(answer.primary && isNews(this.context, answer.primary))) this.#agreed.add(peer.id);
     return answer;
   }
 
@@ -422,16 +293,9 @@ export class Site {
     return followers.every(({ id }) => this.#agreed.has(id) || this.shipper.acknowledgements.isConnected(id));
   }
 
-  #isNews(primary: KnownPrimary): boolean {
-    const site = this.#record();
-    const records = this.context.store.records();
-    if (site?.mode === 'primary' && records.set) return outranks(primary.rank, currentTimeline(records.set.history));
-    return site !== undefined && redirected(site, records, primary) !== undefined;
-  }
-
   /** A primary that is outranked stops; a secondary follows the primary of the highest rank. */
   async #heed(primary: KnownPrimary | undefined): Promise<void> {
-    if (!primary || !this.#isNews(primary)) return;
+    if (!primary || !isNews(this.context, primary)) return;
     if (this.#record()?.mode === 'primary') return this.#stepDown(primary);
     await this.#stopReplica();
     await this.context.update((records) => redirected(asSecondary(records), records, primary));
@@ -471,7 +335,8 @@ export class Site {
       if (this.#announcing.has(peer.id)) continue;
       this.#announcing.add(peer.id);
       const heard = this.#ask(peer).then(async (answer) => {
-        if (answer?.primary && this.#isNews(answer.primary)) await this.#operation(() => this.#heed(answer.primary));
+        if (answer?.primary && isNews(this.context, answer.primary))
+          await this.#operation(() => this.#heed(answer.primary));
       });
       this.#inBackground(heard.finally(() => this.#announcing.delete(peer.id)));
     }
@@ -526,12 +391,6 @@ export class Site {
 
   #record(): SiteRecord | undefined {
     return enabledSite(this.context.store.records());
-  }
-
-  #self(): KnownPrimary {
-    const { primary, isSelf } = ownAnnouncement(this.context);
-    assert(isSelf && primary !== undefined, 'this site is the primary');
-    return primary;
   }
 
   #moment(advertised: string | undefined): Moment {
