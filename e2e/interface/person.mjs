@@ -1,8 +1,9 @@
 /** A person at the web interface, with a mouse or with the keyboard alone. */
 import assert from 'node:assert/strict';
 
-/** How many times somebody presses Tab before giving up. */
+/** Somebody gives up after so many presses of Tab, but not before the element has had time to appear. */
 const TABS_MAX = 120;
+const APPEAR_MS_MAX = 30_000;
 
 /** Signs in by user name and password. @param {import('playwright-core').Page} page */
 export async function signIn(page, url, name, password) {
@@ -43,13 +44,14 @@ const focused = (page) =>
 export async function reach(page, name, key = 'Tab') {
   const seen = [];
   const isIt = (label) => (typeof name === 'string' ? label === name : name.test(label));
-  for (let count = 0; count < TABS_MAX; count++) {
+  const untilMs = performance.now() + APPEAR_MS_MAX;
+  while (seen.length < TABS_MAX || performance.now() < untilMs) {
     const labels = await focused(page);
     if (labels.some(isIt)) return;
     seen.push(labels[0].slice(0, 30));
     await page.keyboard.press(key);
   }
-  assert.fail(`${key} does not lead to "${name}", but to ${seen.join(' | ')}`);
+  assert.fail(`${key} does not lead to "${name}", but to ${seen.slice(-TABS_MAX).join(' | ')}`);
 }
 
 /** Holds the page's next write until `action` is done, so that no background refresh notices its effect first. */
