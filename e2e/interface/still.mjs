@@ -59,4 +59,10 @@ export function hideChance() {
     if (still(currentNode.data) !== currentNode.data) currentNode.data = still(currentNode.data);
   }
   for (const element of document.querySelectorAll('[aria-label]')) element.ariaLabel = still(element.ariaLabel);
+  for (const field of document.querySelectorAll('input, textarea')) {
+    if (still(field.value) === field.value) continue;
+    // As if typed, or React would put its own value back.
+    Reflect.set(Object.getPrototypeOf(field), 'value', still(field.value), field);
+    field.dispatchEvent(new Event('input', { bubbles: true }));
+  }
 }
