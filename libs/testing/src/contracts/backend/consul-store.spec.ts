@@ -107,7 +107,7 @@ if (consulProgram()) {
 
     it('tells its time', async () => {
       const store = await open({ url: server.url, path: 'time/' });
-      expect(Math.abs((await store.nowMs()) - systemClock.nowMs())).toBeLessThan(300_000);
+      expect(Math.abs((await store.nowMs()) - systemClock.nowMs())).toBeLessThan(3000);
     });
   });
 

@@ -126,6 +126,6 @@ describe('an etcd in which somebody else writes', () => {
   });
 
   it('tells its time', async () => {
-    expect(Math.abs((await (await open('/time/')).nowMs()) - systemClock.nowMs())).toBeLessThan(300_000);
+    expect(Math.abs((await (await open('/time/')).nowMs()) - systemClock.nowMs())).toBeLessThan(3000);
   });
 });

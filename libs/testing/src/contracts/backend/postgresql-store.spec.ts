@@ -265,6 +265,6 @@ describe('a database in which somebody else writes', () => {
   it('tells its time, whatever functions there are', async () => {
     const store = await open('times');
     server.run('CREATE FUNCTION clock_timestamp() RETURNS timestamptz LANGUAGE sql AS $$ SELECT to_timestamp(0) $$');
-    expect(Math.abs((await store.nowMs()) - systemClock.nowMs())).toBeLessThan(300_000);
+    expect(Math.abs((await store.nowMs()) - systemClock.nowMs())).toBeLessThan(3000);
   });
 });
