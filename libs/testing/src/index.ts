@@ -5,6 +5,7 @@ export { freePort } from './free-port.ts';
 export { TestNameServer } from './name-server.ts';
 export { recordHello } from './recorded-hello.ts';
 export { RecordWriter } from './record-writer.ts';
+export { relay } from './relay.ts';
 export { SeededRandom } from './sim/seeded-random.ts';
 export { STRANGE_ANSWERS, withStranger } from './stranger-server.ts';
 export { withSwitchingServer } from './switching-server.ts';

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { freePort, openEngine } from '@coffer/testing';
+import { freePort, openEngine, relay } from '@coffer/testing';
 import type { OpenEngine } from '@coffer/testing';
 import { certify } from '@coffer/testing/certificates';
 import type { Certified } from '@coffer/testing/certificates';
@@ -115,10 +115,8 @@ describe('OCSP', () => {
     const url = new URL(await answering(root));
     let hangsUp = 0;
     const front = createServer((client) => {
-      if (hangsUp-- > 0) return void client.destroy();
-      const responder = connect(Number(url.port), '127.0.0.1');
-      client.on('error', () => responder.destroy()).pipe(responder);
-      responder.on('error', () => client.destroy()).pipe(client);
+      if (hangsUp-- > 0) client.destroy();
+      else relay(client, connect(Number(url.port), '127.0.0.1'));
     });
     await new Promise<void>((resolve) => front.listen(0, '127.0.0.1', resolve));
     const through = `http://127.0.0.1:${String((front.address() as AddressInfo).port)}/`;

@@ -35,8 +35,7 @@ describe('credentials other than passwords', () => {
     postgresql = await runPostgresql(undefined, await authority.issue('server'));
     mariadb = await runMariadb(await authority.issue('server'));
     mariadb.run("CREATE USER steward IDENTIFIED BY 'steward-pw'; GRANT ALL ON *.* TO steward WITH GRANT OPTION");
-    const clock = new ManualClock();
-    await clock.advance(Date.now() - clock.nowMs());
+    const clock = new ManualClock(Date.now());
     engine = await openEngine(new DatabaseEngine(), { clock });
     const own = await authority.issue('coffer');
     await engine.update('config/pg', {

@@ -9,7 +9,7 @@ import { createServer as createTlsServer } from 'node:tls';
 import type { TLSSocket } from 'node:tls';
 import { fixedProxy, proxyFromEnvironment, tlsClientOptions } from '@coffer/outbound';
 import type { OutboundAgentOptions } from '@coffer/outbound';
-import { freePort } from '@coffer/testing';
+import { freePort, relay } from '@coffer/testing';
 import { TestAuthority, runProxy } from '@coffer/testing/databases';
 import type { RunningProxy } from '@coffer/testing/databases';
 import { httpClient } from './http-client.ts';
@@ -37,11 +37,10 @@ async function listen(server: Server): Promise<string> {
   return String((server.address() as AddressInfo).port);
 }
 
-/** Connects two sockets. A client that closes one while the other still sends is no failure. */
-function relay(front: Socket, back: Socket): void {
+function relayTo(front: Socket, port: number): void {
+  const back = connect(port, '127.0.0.1');
   sockets.push(back);
-  front.on('error', () => back.destroy()).pipe(back);
-  back.on('error', () => front.destroy()).pipe(front);
+  relay(front, back);
 }
 
 async function keyPair(host: string): Promise<{ cert: Buffer; key: Buffer }> {
@@ -142,7 +141,7 @@ describe('through a forward proxy', () => {
 
   it('speaks TLS to an https:// proxy', async () => {
     const front = createTlsServer(await keyPair('127.0.0.1'), (socket) =>
-      relay(socket, connect(Number(new URL(proxy.url).port), '127.0.0.1')),
+      relayTo(socket, Number(new URL(proxy.url).port)),
     );
     const settings = fixedProxy(`https://ann:pass-word@127.0.0.1:${await listen(front)}`, 'the proxy');
     expect(await getWith({ proxy: settings, proxyCaPem: caPem })).toContain(`"sni":"${HOST}"`);
@@ -156,9 +155,8 @@ describe('through a forward proxy', () => {
         socket.write(Buffer.of(5, 0));
         socket.once('data', (request: Buffer) => {
           asked = request.subarray(5, -2).toString();
-          const back = connect(request.readUInt16BE(request.length - 2), '127.0.0.1');
           socket.write(Buffer.of(5, 0, 0, 1, 0, 0, 0, 0, 0, 0));
-          relay(socket, back);
+          relayTo(socket, request.readUInt16BE(request.length - 2));
         });
       });
     });

@@ -56,7 +56,7 @@ const frameOf = (type: number, ...parts: readonly Uint8Array[]): Buffer => {
 
 describe('a flooded cluster port', () => {
   it('turns out who says nothing when others come, and lets nodes in all the same', async () => {
-    const a = await cluster.node('a', { limits: { unknownMax: 3, connectTimeoutMs: 60_000 } });
+    const a = await cluster.node('a', { limits: { unknownMax: 3 } });
     const first = await bare(a);
     const second = await bare(a);
     const others = [await bare(a), await bare(a), await bare(a)];
@@ -136,7 +136,7 @@ describe('a flooded cluster port', () => {
     ['coffer-forward/1', 3],
   ] as const)('keeps the newest connections of a node: for %s, %i', async (protocol, max) => {
     // Only the limit may close a connection here, not its silence. And the real node opens none of its own.
-    const a = await cluster.node('a', { limits: { pingMs: 60_000, connectTimeoutMs: 60_000 } });
+    const a = await cluster.node('a', { limits: { pingMs: 60_000 } });
     const b = await cluster.node('b');
     cluster.introduce(a, b);
     await b.transport.close();

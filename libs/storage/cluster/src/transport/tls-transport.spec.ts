@@ -27,13 +27,6 @@ const collectGarbage = runInNewContext('gc') as () => void;
 const portOf = ({ address }: TestNode): number => Number(new URL(address.clusterAddress).port);
 const rounds = ({ got }: TestNode): number[] => got.flatMap((m) => (m.kind === 'heartbeat' ? [m.round] : []));
 
-/** A clock with the machine's date, for certificates, whose timers run only when it is advanced. */
-async function stoppedClock(): Promise<ManualClock> {
-  const clock = new ManualClock();
-  await clock.advance(Date.now() - clock.nowMs());
-  return clock;
-}
-
 describe('TlsTransport', () => {
   let cluster: TestCluster;
   beforeEach(async () => {
@@ -238,7 +231,7 @@ describe('TlsTransport, against what is not TLS or not the protocol', () => {
   });
 
   it('closes a connection that says no hello in time', async () => {
-    const clock = await stoppedClock();
+    const clock = new ManualClock(Date.now());
     const waiting = await cluster.node('c', { clock });
     const client = await cluster.rawClient(waiting.address, 'a', 'coffer-raft/1');
     await until(() => {
@@ -341,7 +334,7 @@ describe('TlsTransport, when peers go', () => {
   });
 
   it('gives up a peer that says nothing any more', async () => {
-    const clock = await stoppedClock();
+    const clock = new ManualClock(Date.now());
     const a = await cluster.node('a', { clock, limits: { pingMs: 1000, silentPingsMax: 3 } });
     const b = await cluster.node('b');
     const { tap, port } = await Tap.open(portOf(b));

@@ -22,8 +22,7 @@ afterAll(() => {
 
 async function withRole(role: Data = {}, config: Data = {}): Promise<OpenEngine> {
   // The provider's clock is that of the machine. This one stands still, so it starts ahead.
-  const clock = new ManualClock();
-  await clock.advance(Date.now() + 300_000 - clock.nowMs());
+  const clock = new ManualClock(Date.now() + 300_000);
   const engine = await openJwt({ clock });
   const client = { oidc_client_id: CLIENT.id, oidc_client_secret: CLIENT.secret };
   await engine.update('config', { oidc_discovery_url: provider.url, default_role: 'app', ...client, ...config });
