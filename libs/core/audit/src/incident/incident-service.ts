@@ -31,12 +31,13 @@ export class IncidentService {
   readonly router: Router;
   readonly #deps: IncidentDeps;
   readonly #scans: NodeScans;
-  readonly #turns = new OneAtATime('another incident report is in progress; try again');
+  readonly #turns: OneAtATime;
 
   constructor(deps: IncidentDeps) {
     this.#deps = deps;
     this.router = deps.router;
     this.#scans = new NodeScans(deps, 'audit-trace');
+    this.#turns = new OneAtATime('another incident report is in progress; try again', deps.clock);
   }
 
   start(): void {

@@ -57,11 +57,12 @@ const TOO_MANY = 'too many audit log searches are in progress; try again';
 export class LogSearch {
   readonly #deps: LogSearchDeps;
   readonly #nodes: NodeScans;
-  readonly #turns = new OneAtATime(TOO_MANY);
+  readonly #turns: OneAtATime;
 
   constructor(deps: LogSearchDeps) {
     this.#deps = deps;
     this.#nodes = new NodeScans(deps, KIND);
+    this.#turns = new OneAtATime(TOO_MANY, deps.clock);
   }
 
   start(): void {
