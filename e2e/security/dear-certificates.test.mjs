@@ -16,12 +16,12 @@ import { eventually, freePort, serverCommand } from '../program.mjs';
 
 const run = promisify(execFile);
 
-/** How long OpenSSL takes here to read one key of the kind that strangers show, in milliseconds. */
+/** Processor time that OpenSSL takes here to read one key of the kind that strangers show, in milliseconds. */
 function oneKeyMs() {
   const key = keyWithOwnCurve(true);
-  const beganMs = performance.now();
+  const before = process.cpuUsage();
   createPublicKey({ key, format: 'der', type: 'spki' });
-  return performance.now() - beganMs;
+  return process.cpuUsage(before).user / 1000;
 }
 
 describe('a listener that demands certificates', () => {
@@ -91,11 +91,11 @@ describe('a listener that demands certificates', () => {
       const socket = connect({ port, host: '127.0.0.1', secureContext, rejectUnauthorized: false });
       socket.on('error', () => undefined).resume();
       const closed = new Promise((resolve) => socket.once('close', resolve));
-      const beganMs = performance.now();
+      const beganMs = server.processorMs;
       await closed;
       assert.equal((await call(plain, 'GET', 'sys/seal-status')).status, 200);
       // Each of these takes OpenSSL longer than three such keys.
-      if (secureContext === contexts[0]) assert.ok(performance.now() - beganMs < 2 * keyMs, 'it has read the keys');
+      if (secureContext === contexts[0]) assert.ok(server.processorMs - beganMs < 2 * keyMs, 'it has read the keys');
     }
   });
 
