@@ -2,8 +2,14 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 
 /** The intents that a request or task has begun: it answers for them until it is over. */
 export class BegunIntents {
+  /** Resolves when the request or task can store nothing more. */
+  readonly finished: Promise<void>;
   readonly #ids = new Set<string>();
   #over = false;
+
+  constructor(finished: Promise<void>) {
+    this.finished = finished;
+  }
 
   get ids(): Iterable<string> {
     return this.#ids;

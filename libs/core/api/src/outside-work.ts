@@ -30,6 +30,9 @@ export class OutsideWork {
   readonly #clock: Clock;
   readonly #request: Pick<Request, 'deadlineMs' | 'signal'>;
   readonly #effects: Effect[] = [];
+  readonly #finished = Promise.withResolvers<void>();
+  /** The request and its running effects. An effect may outlast the request, and still store its result. */
+  #running = 1;
   #claimed = new Set<Effect>();
   #settled = new Set<Effect>();
 
@@ -71,18 +74,20 @@ export class OutsideWork {
     };
     const effect: Effect = {
       kind: intent.kind,
-      begun: new BegunIntents(),
+      begun: new BegunIntents(this.#finished.promise),
       state: 'under way',
       result: Promise.resolve(),
     };
     const over = (state: Effect['state']): void => {
       effect.state = state;
       if (effect.begun.over) this.#abandon(effect);
+      this.#oneEnded();
       gate?.leave();
     };
     const act = async (signal: AbortSignal): Promise<T> => {
       // The mount is not taken away while something may still happen in its name.
       gate?.stay();
+      this.#running++;
       try {
         const result = await work((data) => this.#begin(effect, intent, data, signal), signal);
         over('done');
@@ -133,6 +138,11 @@ export class OutsideWork {
       effect.begun.end();
       if (!committed || !this.#settled.has(effect)) this.#abandon(effect);
     }
+    this.#oneEnded();
+  }
+
+  #oneEnded(): void {
+    if (--this.#running === 0) this.#finished.resolve();
   }
 
   /** At the end of the request, and again at the end of what it did not wait for. */

@@ -46,8 +46,13 @@ export function mountContext(deps: MountContextDeps): MountContext {
     intents: {
       record: async (kind, data) => {
         deps.signal.throwIfAborted();
-        refuseUnlisted(deps.engineType(), 'intent', kind);
-        return intents.record(kind, data);
+        const type = deps.engineType();
+        refuseUnlisted(type, 'intent', kind);
+        return intents.record(
+          kind,
+          data,
+          type.intentTypes?.find((each) => each.kind === kind),
+        );
       },
       settle: (view, id) => intents.settle(view, id),
       abandon: (id, options) => intents.abandon(id, options),

@@ -40,6 +40,10 @@ export class ManualClock implements Clock {
     return () => cancel();
   }
 
+  hasTimerWithin(ms: number): boolean {
+    return [...this.#timers].some(({ atMs }) => atMs <= this.#nowMs + ms);
+  }
+
   /** Goes on at once, as after a sleep: each timer that was missed runs once. Weeks take `advance` too long. */
   leap(byMs: number): Promise<void> {
     this.#nowMs += byMs;

@@ -15,10 +15,11 @@ import {
   workForCore,
 } from '@coffer/core-api';
 import type { ExternalEffects, LiveMount, ParsingReader } from '@coffer/core-api';
-import type { Intents, StorageView } from '@coffer/sdk';
+import type { IntentType, Intents, StorageView } from '@coffer/sdk';
 import type { Transactor } from '@coffer/storage';
 import { dutiesPrefixOf } from './duty-keys.ts';
 import { isInterrupted } from './is-interrupted.ts';
+import { ResourceLocks } from './resource-locks.ts';
 
 interface StoredIntent {
   readonly kind: string;
@@ -59,6 +60,10 @@ const AWAY = '/away';
 /** Of those, how many one transaction makes due. */
 const HURRIED_AT_ONCE = 64;
 
+/** In lower case, since many external systems ignore case. */
+const resourceOf = (type: IntentType<never> | undefined, data: StoredIntent['data']): string | undefined =>
+  type?.resource && `${type.kind}/${type.resource(data).toLowerCase()}`;
+
 /**
  * The effects of one mount that were begun and not settled. Each is stored under its id; those that are to be undone
  * are in an index of due times, too: `once/<id>`, or `twice/<id>` where the effect may still happen after the first
@@ -72,6 +77,7 @@ export class MountIntents implements Intents {
   readonly #underWay = new Set<string>();
   /** Ids of those that could not be undone so far. */
   readonly #failing = new Set<string>();
+  readonly #locks = new ResourceLocks();
   /** The id of the one that is tried every few seconds, however many wait for their service. The others follow it. */
   #scout: string | undefined;
 
@@ -81,11 +87,13 @@ export class MountIntents implements Intents {
     this.index = new DueIndex(`${dutiesPrefixOf(deps.uuid)}undo/`);
   }
 
-  async record(kind: string, data: Readonly<Record<string, unknown>>): Promise<string> {
+  async record(kind: string, data: Readonly<Record<string, unknown>>, type?: IntentType<never>): Promise<string> {
+    const begun = currentIntents();
+    const resource = resourceOf(type, data);
+    if (begun && resource !== undefined) await this.#locks.attempt(resource, begun.finished);
     const { effects } = this.#deps;
     effects?.admit();
     const id = randomUUID();
-    const begun = currentIntents();
     begun?.add(id);
     this.#underWay.add(id);
     await this.#deps.transactor.run((transaction) => {
@@ -230,7 +238,11 @@ export class MountIntents implements Intents {
     const settle = type?.undo ?? type?.resume;
     if (!settle) throw new Error(`the engine has no rollback handler of type ${kind}`);
     const call = { hook: 'undo', limitMs: UNDO_MS_MAX, until };
-    await callEngine(mount, this.#deps.clock, call, (signal) => settle(mount.engine, data, signal));
+    const resource = resourceOf(type, data);
+    await callEngine(mount, this.#deps.clock, call, (signal) => {
+      if (resource === undefined) return settle(mount.engine, data, signal);
+      return this.#locks.rollBack(resource, signal, async () => settle(mount.engine, data, signal));
+    });
   }
 
   /** For the last time, before the mount goes. Never rejects: what cannot be undone is logged. */

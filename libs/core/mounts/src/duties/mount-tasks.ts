@@ -169,7 +169,8 @@ export class MountTasks implements Tasks {
     if (!type) throw new Error(`the engine has no task handler of type ${kind}`);
     const name = id.slice(kind.length + 1);
     const run = { dueMs: stored.wantedMs, attempt: stored.failures + 1 };
-    const begun = new BegunIntents();
+    const finished = Promise.withResolvers<void>();
+    const begun = new BegunIntents(finished.promise);
     const call = { hook: 'task', limitMs: TASK_MS_MAX, until };
     // A mount that is changed or removed waits for it.
     mount.gate?.enter();
@@ -177,6 +178,7 @@ export class MountTasks implements Tasks {
     const leave = async (): Promise<void> => {
       isOver = true;
       begun.end();
+      finished.resolve();
       await this.#intents.abandonUnsettled(begun.ids, false);
       mount.gate?.leave();
     };

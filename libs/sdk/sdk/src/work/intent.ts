@@ -14,6 +14,12 @@ export interface IntentType<E> {
    * that failed by any other error than `bad-request`. 10 minutes if left out.
    */
   readonly latestMs?: number;
+  /**
+   * Names what the effect changes, where a later attempt can change the same thing. `undo` then never overlaps a
+   * request or task that has begun an effect of this kind on that resource, so it finds that attempt either stored or
+   * failed. `undo` must not wait for a lock that the engine holds while it begins an effect.
+   */
+  readonly resource?: (data: Readonly<Record<string, unknown>>) => string;
   /** Tolerates that the effect never happened, or was undone already. What fails is tried again. */
   readonly undo?: (engine: E, data: Readonly<Record<string, unknown>>, signal: AbortSignal) => MaybePromise<void>;
   /**
@@ -67,6 +73,7 @@ export function defineIntent<E, D extends object>(
     | {
         readonly undo: (engine: E, data: D, signal: AbortSignal) => MaybePromise<void>;
         readonly latestMs?: number;
+        readonly resource?: (data: D) => string;
       }
     | { readonly resume: (engine: E, data: D, signal: AbortSignal) => MaybePromise<void> },
 ): DefinedIntent<E, D> {
@@ -74,7 +81,7 @@ export function defineIntent<E, D extends object>(
   assert('undo' in spec !== 'resume' in spec, 'an intent is undone or resumed');
   return Object.freeze({
     // What comes back is what `record` took: the type that the store forgets.
-    ...(spec as unknown as Pick<IntentType<E>, 'undo' | 'resume' | 'latestMs'>),
+    ...(spec as unknown as Pick<IntentType<E>, 'undo' | 'resume' | 'latestMs' | 'resource'>),
     kind,
     async record({ intents }: MountContext, data: D): Promise<RecordedIntent> {
       const id = await intents.record(kind, data as Readonly<Record<string, unknown>>);

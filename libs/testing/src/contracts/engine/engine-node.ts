@@ -114,6 +114,8 @@ export class EngineNode {
   readonly end = new AbortController();
   /** Aborted when this node loses the lead. */
   readonly lead = new AbortController();
+  /** Runs between a handler and the commit of its transaction. */
+  beforeCommit: (() => Promise<void>) | undefined;
   readonly #barrier: AesGcmBarrier;
   readonly #passwords: PasswordPolicyService;
   /** Under which this node leads; undefined for a standby. */

@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import { headersFor, leaseEnd, parseFrozen, withAllowedHeaders } from '@coffer/core-api';
 import type { LiveMount } from '@coffer/core-api';
 import { visitMount } from '@coffer/core-mounts';
@@ -256,6 +257,21 @@ export class OpenEngine {
     const { underWay } = this.#node.duties;
     const { clock } = this;
     for (await clock.advance(0); underWay.size > 0; await clock.advance(0)) await Promise.allSettled(underWay);
+  }
+
+  /** Advances the clock, and gives what becomes due half a second to finish: it may be waiting for the caller. */
+  async runDueWithin(ms: number): Promise<void> {
+    await this.clock.advance(ms);
+    await Promise.race([Promise.allSettled(this.#node.duties.underWay), setTimeout(500)]);
+  }
+
+  /** Sends a request whose transaction commits `ms` after its handler has returned. */
+  withSlowCommit<T>(ms: number, request: () => Promise<T>): Promise<T> {
+    this.#node.beforeCommit = (): Promise<void> => {
+      this.#node.beforeCommit = undefined;
+      return this.runDueWithin(ms);
+    };
+    return request();
   }
 
   #leased(answer: Response | undefined): SecretType<unknown> & { readonly secret: SecretGrant } {

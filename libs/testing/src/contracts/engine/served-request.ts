@@ -48,6 +48,7 @@ export async function served(
     const response = await handler(context);
     if (response?.secret) refuseUnlisted(live.type, 'secret', response.secret.type);
     outside.settle(context.view);
+    if (node.beforeCommit) await node.beforeCommit();
     return response;
   };
   const overtaken = async (transaction: Transaction): Promise<Response | undefined> => {
