@@ -3,12 +3,16 @@ import type { BegunKey } from '@coffer/aws-client';
 import { defineIntent } from '@coffer/sdk';
 import type { Aws } from './aws.ts';
 import { root } from './root.ts';
-import { staticRoles } from './static-role.ts';
+import { retiredKeysOf, staticRoles } from './static-role.ts';
 
 /** Removes the key that a change made, if it was not stored. */
 export const makingKey = defineIntent('access-key', {
-  undo: async (aws: Aws, begun: BegunKey, signal: AbortSignal) =>
-    aws.keyChanges.take(async () => removeStrayKeys(aws, begun, await storedKeys(aws), signal)),
+  resource: ({ username }) => username,
+  undo: async (aws: Aws, begun: BegunKey, signal: AbortSignal) => {
+    // In this order, a key that is retired in between is still found.
+    const spared = [...(await storedKeys(aws)), ...(await retiredKeysOf(aws.mount.view, begun.username))];
+    await removeStrayKeys(aws, begun, spared, signal);
+  },
 });
 
 /** Ids of the keys that the mount uses or gives out. */

@@ -21,7 +21,9 @@ import type { EngineOptions, OpenEngine } from '@coffer/testing';
 import { LaggingIam } from '@coffer/testing/clouds';
 import { runMoto } from '@coffer/testing/databases';
 import type { RunningMoto } from '@coffer/testing/databases';
+import { makingKey } from './access-key.ts';
 import { AwsEngine } from './aws.engine.ts';
+import { makingUser } from './iam-user.ts';
 
 const DOCUMENT = '{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"ec2:Describe*","Resource":"*"}]}';
 const READ_ONLY = 'arn:aws:iam::aws:policy/AmazonS3ReadOnlyAccess';
@@ -37,10 +39,11 @@ function before(command: new (input: never) => object, happen: (send: () => Prom
   });
 }
 
-/** Advances the clock of a mount until a request that waits on it has ended. */
+/** Skips the pauses of a request until it has ended. The clock stands still while moto responds. */
 async function whileTimePasses<T>(engine: OpenEngine, request: Promise<T>): Promise<T> {
   const ended = Promise.allSettled([request]).then(() => true);
-  while (!(await Promise.race([ended, setTimeout(20, false)]))) await engine.clock.advance(1000);
+  while (!(await Promise.race([ended, setTimeout(20, false)])))
+    if (engine.clock.hasTimerWithin(1000)) await engine.clock.advance(1000);
   return request;
 }
 
@@ -342,13 +345,125 @@ describe('the aws engine', () => {
       expect(await served()).toBe(first);
       expect(await keysOf('lagging')).toContain(first);
       lagging.rejects = () => undefined;
-      // How many attempts have failed by now, and so the wait for the next, depends on the machine's speed.
-      for (let waits = 0; waits < 24 && (await served()) === first; waits++) {
-        await engine.clock.advance(600_000);
-        await whileTimePasses(engine, engine.idle());
-      }
+      await engine.clock.advance(10_000);
+      await engine.idle();
       expect(await keysOf('lagging')).toEqual([first, await served()]);
     });
+  });
+
+  describe('when an earlier attempt is rolled back during the next one', () => {
+    let engine: OpenEngine;
+    let username: string;
+    const served = async (): Promise<unknown> => (await engine.read('static-creds/racing'))?.data?.access_key;
+    const createRole = () => engine.update('static-roles/racing', { username, rotation_period: 599 });
+    /** Its second rollback is due in ten minutes. */
+    const loseAttempt = async (user: string): Promise<void> => {
+      const begun = await makingKey.record(engine.mount, {
+        username: user,
+        formerIds: (await keysOf(user)) as string[],
+      });
+      begun.abandon({ mayStillHappen: true });
+      await engine.idle();
+    };
+    /** The last second of those passes while the new key is verified. */
+    const rollBackAtVerification = () =>
+      before(GetUserCommand, async () => {
+        if ((await keysOf(username)).length > 1) await engine.runDueWithin(1000);
+      });
+
+    beforeEach(async () => {
+      engine = await open();
+      username = `Racing-${String(stewards)}`;
+      await iam.send(new CreateUserCommand({ UserName: username }));
+    });
+    afterEach(() => jest.restoreAllMocks());
+
+    it('keeps the first key of a static role', async () => {
+      await loseAttempt(username);
+      await engine.clock.advance(599_000);
+      await engine.withSlowCommit(1000, createRole);
+      await engine.idle();
+      expect(await keysOf(username)).toEqual([await served()]);
+    });
+
+    it('keeps the next key of a static role', async () => {
+      await createRole();
+      const first = await served();
+      await loseAttempt(username);
+      rollBackAtVerification();
+      await engine.clock.advance(599_000);
+      await engine.idle();
+      expect(await keysOf(username)).toEqual([first, await served()]);
+    });
+
+    it('keeps the previous key of a static role, and the last key of a deleted one', async () => {
+      await loseAttempt(username);
+      await createRole();
+      const first = await served();
+      await engine.clock.advance(599_000);
+      await engine.idle();
+      const second = await served();
+      await engine.ask('delete', 'static-roles/racing');
+      await engine.clock.advance(1000);
+      await engine.idle();
+      expect(await keysOf(username)).toEqual([first, second]);
+    });
+
+    it('keeps the next root key', async () => {
+      username = `steward-${String(stewards)}`;
+      await loseAttempt(username);
+      await engine.clock.advance(599_000);
+      rollBackAtVerification();
+      const rotated = await engine.update('config/rotate-root');
+      await engine.idle();
+      expect(await keysOf(username)).toEqual([rotated?.data?.access_key]);
+    });
+
+    it('keeps a user whose name the template repeats', async () => {
+      await engine.update('config/root', { username_template: 'repeated' });
+      await engine.update('roles/app', { credential_type: 'iam_user', policy_arns: READ_ONLY });
+      let created: ReturnType<OpenEngine['read']> | undefined;
+      // The rollback has seen that no other user has the name.
+      before(ListAccessKeysCommand, async () => {
+        if (!created) await Promise.race([(created = engine.read('creds/app')), setTimeout(1000)]);
+      });
+      const earlier = { id: 'earlier', username: 'repeated', madeMs: 0, isTagged: true };
+      (await makingUser.record(engine.mount, earlier)).abandon();
+      await engine.idle();
+      const answer = await created;
+      expect(await keysOf('repeated')).toEqual([answer?.data?.access_key]);
+    });
+  });
+
+  it('does not store the key of a former user in a static role that was created again meanwhile', async () => {
+    const engine = await open();
+    for (const UserName of ['former', 'present']) await iam.send(new CreateUserCommand({ UserName }));
+    await engine.update('static-roles/again', { username: 'former', rotation_period: '1h' });
+    const formerKeys = await keysOf('former');
+    const spy = before(GetUserCommand, async () => {
+      spy.mockRestore();
+      await engine.ask('delete', 'static-roles/again');
+      await engine.update('static-roles/again', { username: 'present', rotation_period: '1h' });
+    });
+    await engine.clock.advance(3_600_000);
+    await engine.idle();
+    expect(await keysOf('present')).toEqual([(await engine.read('static-creds/again'))?.data?.access_key]);
+    expect(await keysOf('former')).toEqual(formerKeys);
+  });
+
+  it('serves a key that exists if a static role was created again for its user during a rotation', async () => {
+    const engine = await open();
+    await iam.send(new CreateUserCommand({ UserName: 'same' }));
+    const createRole = () => engine.update('static-roles/again', { username: 'same', rotation_period: '1h' });
+    await createRole();
+    const spy = before(ListAccessKeysCommand, async () => {
+      spy.mockRestore();
+      await engine.ask('delete', 'static-roles/again');
+      await createRole();
+    });
+    await engine.clock.advance(3_600_000);
+    await engine.idle();
+    expect(await keysOf('same')).toContain((await engine.read('static-creds/again'))?.data?.access_key);
   });
 
   it('rotates the root key on a schedule, also on the next leader', async () => {

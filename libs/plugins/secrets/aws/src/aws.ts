@@ -26,7 +26,7 @@ export class Aws implements IamAsker {
    * not know it may be behind.
    */
   readonly absentUsers = new BoundedCache<string, true>(ABSENT_MAX);
-  /** A root rotation or a rollback would delete the key that another rotation is about to store. */
+  /** A root rotation would delete the key that another rotation is about to store. */
   readonly keyChanges = new SerialQueue();
   #open: { readonly config: string; readonly clients: Clients } | undefined;
 

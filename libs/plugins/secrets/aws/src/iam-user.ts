@@ -17,6 +17,7 @@ import { root } from './root.ts';
 import { newName } from './user-name.ts';
 
 export const makingUser = defineIntent('user', {
+  resource: ({ username }) => username,
   undo: (aws: Aws, user: IamUser, signal: AbortSignal) => removeUser(aws, user, signal, { hasLease: false }),
 });
 

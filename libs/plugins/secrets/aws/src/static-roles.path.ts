@@ -5,7 +5,7 @@ import { badRequest, definePath, field, listPath } from '@coffer/sdk';
 import type { RequestContext, Response } from '@coffer/sdk';
 import { makingKey, storedKeys } from './access-key.ts';
 import type { Aws } from './aws.ts';
-import { staticRoles } from './static-role.ts';
+import { retireKey, staticRoles } from './static-role.ts';
 import type { StaticRole } from './static-role.ts';
 import { rotatingKey } from './static-rotation.ts';
 
@@ -66,6 +66,8 @@ export const staticRolePath = definePath('static-roles/:name', {
   delete: {
     summary: 'Delete a static role; its user keeps the current access key',
     handler: async ({ mount }: Aws, { name }, { view }): Promise<undefined> => {
+      const role = await staticRoles.get(view, name);
+      if (role) await retireKey(view, role);
       staticRoles.delete(view, name);
       await rotatingKey.cancel(mount, view, name);
     },

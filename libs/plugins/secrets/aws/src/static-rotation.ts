@@ -3,7 +3,7 @@ import { defineTask } from '@coffer/sdk';
 import type { RecordedIntent } from '@coffer/sdk';
 import { makingKey } from './access-key.ts';
 import type { Aws } from './aws.ts';
-import { staticRoles } from './static-role.ts';
+import { retireKey, staticRoles } from './static-role.ts';
 
 /** Gives a user who stays another key when its time has come. */
 export const rotatingKey = defineTask('static-role', {
@@ -21,7 +21,9 @@ export const rotatingKey = defineTask('static-role', {
     );
     await mount.transact(async (view) => {
       const present = await staticRoles.get(view, name);
-      if (!present) return;
+      // The role may have been deleted and created again for another user.
+      if (present?.username !== role.username) return;
+      await retireKey(view, present);
       const nextMs = mount.clock.nowMs() + present.periodSeconds * 1000;
       staticRoles.put(view, name, { ...present, key, nextMs });
       await rotatingKey.at(mount, view, name, nextMs);

@@ -1,7 +1,10 @@
 import type { OpenEngine } from '@coffer/testing';
 import { connections } from './connection.ts';
+import { LATEST_MS } from './driver/database-driver.ts';
 import { CREATE, EngineWorld, until } from './engine-world.fixture.ts';
 import { staticRoles } from './static-role.ts';
+import { takingOver } from './static-roles.path.ts';
+import { makingUser } from './user.ts';
 
 const wait = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
@@ -52,6 +55,28 @@ describe('the database engine, when something goes wrong', () => {
     await engine.clock.advance(90_000);
     await wait(200);
     expect(await world.rolesLike('fixed-app')).toEqual(['fixed-app']);
+  });
+
+  it('keeps a user whose lease is not yet stored when an earlier attempt of its name is rolled back', async () => {
+    const engine = await world.open();
+    await engine.update('config/pg', { username_template: 'racing' });
+    const earlier = { id: 'earlier', username: 'racing', role: 'app', dbName: 'pg', mayComeAgain: true };
+    const begun = await makingUser.record(engine.mount, {
+      ...earlier,
+      revocationStatements: [],
+      rollbackStatements: [],
+    });
+    begun.abandon({ mayStillHappen: true });
+    await engine.idle();
+    const answer = await engine.withSlowCommit(LATEST_MS + 1000, () => engine.read('creds/app'));
+    await engine.idle();
+    expect(await world.letsIn('racing', answer?.data?.password)).toBe(true);
+  });
+
+  it('does not let a rollback on one connection wait for the same username on another', () => {
+    const user = { username: 'app', dbName: 'one' };
+    for (const { resource } of [makingUser, takingOver])
+      expect(resource?.(user)).not.toBe(resource?.({ ...user, dbName: 'two' }));
   });
 
   it('leaves the next user of a name alone when the lease of the former one ends', async () => {

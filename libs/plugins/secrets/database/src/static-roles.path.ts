@@ -38,6 +38,7 @@ export interface OwnPassword {
 
 /** A user who changes the own password gets the former one back where no role comes of it: nobody else could help. */
 export const takingOver = defineIntent('own-password', {
+  resource: ({ dbName, username }) => `${dbName}/${username}`,
   async undo(database: Database, taken: OwnPassword, signal: AbortSignal): Promise<void> {
     const { dbName, username, rotationStatements, former, next } = taken;
     const connection = await connectionNamed(database.mount.view, dbName);

@@ -53,10 +53,8 @@ async function remove(
   );
 }
 
-/** @throws Error while the same name is being given to somebody else: then it is tried again */
 async function removeBegun(database: Database, user: BegunUser, signal: AbortSignal): Promise<void> {
-  const { mount, users } = database;
-  if (users.isWanted(user)) throw new Error('another user with the same name is being created');
+  const { mount } = database;
   if (user.mayComeAgain && (await namedUsers.has(mount.view, nameKey(user)))) return;
   const { rollbackStatements, revocationStatements } = user;
   const statements = rollbackStatements.length > 0 ? rollbackStatements : revocationStatements;
@@ -79,6 +77,7 @@ async function wasNotMade(database: Database, user: BegunUser, signal: AbortSign
 
 export const makingUser = defineIntent('user', {
   latestMs: LATEST_MS,
+  resource: nameKey,
   async undo(database: Database, user: BegunUser, signal: AbortSignal): Promise<void> {
     if (!(await wasNotMade(database, user, signal))) await removeBegun(database, user, signal);
     database.users.forget(user);

@@ -23,6 +23,8 @@ const LATEST_MS = 60_000;
 
 export const makingAccess = defineIntent('access', {
   latestMs: LATEST_MS,
+  // The first object owns the others.
+  resource: ({ objects }) => objects[0]?.path ?? '',
   async undo(cluster: Cluster, { objects }: Made, signal: AbortSignal): Promise<void> {
     const left: MadeObject[] = [];
     for (const object of objects) if (!(await leased.has(cluster.mount.view, keyOf(object)))) left.push(object);

@@ -220,6 +220,19 @@ describe('accounts that are made for a token', () => {
     expect([...(await engine.stored()).keys()]).toEqual(['config', 'role/made']);
   });
 
+  it('stay where an earlier attempt of their name is rolled back before their lease is stored', async () => {
+    const engine = await open();
+    await engine.update('roles/made', { ...MADE, name_template: 'same' });
+    const create = () => engine.update('creds/made', { kubernetes_namespace: 'apps' });
+    cluster.broken = ['POST /api/v1/namespaces/apps/serviceaccounts'];
+    await expect(create()).rejects.toThrow('etcd is away');
+    await engine.idle();
+    cluster.broken = [];
+    await engine.withSlowCommit(61_000, create);
+    await engine.idle();
+    expect(cluster.kinds).toEqual(['serviceaccounts', 'roles', 'rolebindings', 'serviceaccounts']);
+  });
+
   it('are removed by a second try where the cluster is away', async () => {
     const engine = await open();
     await engine.update('roles/made', MADE);

@@ -117,6 +117,7 @@ const LATEST_MS = 60_000;
 
 export const makingAccount = defineIntent('account', {
   latestMs: LATEST_MS,
+  resource: ({ username = '' }) => username,
   async undo(ldap: Ldap, { id, username = '', ldif }: Begun, signal: AbortSignal): Promise<void> {
     if (ldap.refused.get(id) || (await leasedAccounts.has(ldap.mount.view, accountKey(username)))) return;
     await remove(ldap, ldif, signal);

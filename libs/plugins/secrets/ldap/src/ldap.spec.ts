@@ -4,6 +4,7 @@ import type { EngineOptions, OpenEngine } from '@coffer/testing';
 import { SLAPD_ADMIN, runSlapd } from '@coffer/testing/databases';
 import type { RunningSlapd } from '@coffer/testing/databases';
 import { CONFIG, configOf, configs } from './config.ts';
+import { makingAccount } from './dynamic-account.ts';
 import { LdapEngine } from './ldap.engine.ts';
 import { staticRoles } from './static-role.ts';
 
@@ -185,6 +186,18 @@ describe('accounts that are made', () => {
     expect(await letsIn(dn(username), next?.data?.password)).toBe(true);
     await engine.revoke(next);
     expect([...(await engine.stored()).keys()]).toEqual(['config', 'role/temp']);
+  });
+
+  it('stay where an earlier attempt of their name is rolled back before their lease is stored', async () => {
+    const engine = await open();
+    await engine.update('role/temp', { ...TEMP, username_template: 'racing' });
+    const earlier = { id: 'earlier', username: 'racing', ldif: `dn: ${dn('racing')}\nchangetype: delete\n` };
+    (await makingAccount.record(engine.mount, earlier)).abandon({ mayStillHappen: true });
+    await engine.idle();
+    const answer = await engine.withSlowCommit(61_000, () => engine.read('creds/temp'));
+    await engine.idle();
+    expect(await letsIn(dn('racing'), answer?.data?.password)).toBe(true);
+    await engine.revoke(answer);
   });
 
   it('get no names that mean something to the directory', async () => {
