@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
+import { jest } from '@jest/globals';
 import { freePorts } from './free-port.ts';
 
 /** Another process that takes so many, says which, and lives on. */
@@ -39,4 +40,10 @@ it('gives ports at distances of which each can be used', async () => {
     await once(server, 'listening');
     server.close();
   }
+});
+
+it('draws no port that fetch and browsers block', async () => {
+  const random = jest.spyOn(Math, 'random').mockReturnValueOnce(0);
+  const lowest = await freePorts([0]).finally(() => random.mockRestore());
+  expect(lowest).toBeGreaterThan(10_080);
 });

@@ -3,9 +3,10 @@ import type { Server } from 'node:net';
 
 /**
  * Below the ports that the system gives to clients (from 32,768 on), so that a server that is started again finds its
- * own free: one half for tests, the other one to hold the first.
+ * own free: one half for tests, the other one to hold the first. Above 10,080, the highest port that `fetch` and
+ * browsers block.
  */
-const FIRST_PORT = 10_000;
+const FIRST_PORT = 10_100;
 const PORTS = 11_000;
 
 /** Listens on a port of the loopback address. @returns undefined if somebody else does */
