@@ -11,7 +11,7 @@ export class OneAtATime {
   #isTaken = false;
 
   /** @param tooMany what a client is told that cannot wait */
-  constructor(tooMany: string, clock?: Clock) {
+  constructor(tooMany: string, clock: Clock) {
     this.#line = new WaitingLine(LIMITS, tooMany, clock);
   }
 
