@@ -68,9 +68,8 @@ describe('the aws engine', () => {
     };
   };
   const open = async (options: EngineOptions = {}): Promise<OpenEngine> => {
-    const clock = new ManualClock();
     // AWS's clock judges when sessions end.
-    await clock.advance(Date.now() - clock.nowMs());
+    const clock = new ManualClock(Date.now());
     const engine = await openEngine(new AwsEngine(), { clock, ...options });
     engines.push(engine);
     await engine.update('config/root', await newRoot());

@@ -51,9 +51,8 @@ export class EngineWorld {
   }
 
   async open(options: EngineOptions = {}): Promise<OpenEngine> {
-    const clock = new ManualClock();
     // The server's clock judges when users end.
-    await clock.advance(Date.now() - clock.nowMs());
+    const clock = new ManualClock(Date.now());
     const engine = await openEngine(new DatabaseEngine(), { clock, system: SYSTEM, ...options });
     this.#engines.push(engine);
     await engine.update('config/pg', this.connection);

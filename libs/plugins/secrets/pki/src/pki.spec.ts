@@ -105,9 +105,8 @@ describe('pki, judged by OpenSSL', () => {
   });
 
   const open = async (): Promise<OpenEngine> => {
-    const clock = new ManualClock();
     // OpenSSL judges by the time of the machine.
-    await clock.advance(Date.now() - clock.nowMs());
+    const clock = new ManualClock(Date.now());
     const engine = await openEngine(new PkiEngine(), { clock });
     engines.push(engine);
     return engine;

@@ -19,9 +19,8 @@ describe('authorities of one mount', () => {
     rmSync(folder, { recursive: true });
   });
   beforeEach(async () => {
-    const clock = new ManualClock();
     // OpenSSL judges by the time of the machine.
-    await clock.advance(Date.now() - clock.nowMs());
+    const clock = new ManualClock(Date.now());
     engine = await openEngine(new PkiEngine(), { clock });
   });
   afterEach(() => engine.close());

@@ -31,9 +31,8 @@ export class TestAuthority {
   }
 
   static async open(): Promise<TestAuthority> {
-    const clock = new ManualClock();
     // OpenSSL judges by the time of the machine.
-    await clock.advance(Date.now() - clock.nowMs());
+    const clock = new ManualClock(Date.now());
     const made = new TestAuthority(await openEngine(new PkiEngine(), { clock }));
     made.root = await made.ask('root/generate/exported', { common_name: 'Top', issuer_name: 'top', ...EC });
     await made.ask('roles/any', { allow_any_name: true, ttl: '1h', ...EC });
