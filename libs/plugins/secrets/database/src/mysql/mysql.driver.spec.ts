@@ -2,6 +2,7 @@ import { createServer } from 'node:net';
 import type { AddressInfo, Server } from 'node:net';
 import { systemClock } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
+import { ManualClock } from '@coffer/testing';
 import type { RunningMariadb } from '@coffer/testing/databases';
 import { runMariadb } from '@coffer/testing/databases';
 import type { ConnectionSettings } from '../driver/database-driver.ts';
@@ -105,7 +106,10 @@ describe('a server that answers without end', () => {
   let server: Server;
   afterEach(() => server.close());
 
-  it('is left', async () => {
+  it.each([
+    ['', systemClock, 4000],
+    [', also if its response arrives between two measurements', new ManualClock(), 60_000],
+  ])('is left%s', async (_, clock, limitMs) => {
     const packet = Buffer.concat([Buffer.from([0xff, 0xff, 0xff, 0]), Buffer.alloc(65_536)]);
     server = createServer((socket) => {
       const flood = (): void => {
@@ -117,8 +121,8 @@ describe('a server that answers without end', () => {
     }).listen(0, '127.0.0.1');
     await new Promise((resolve) => server.once('listening', resolve));
     const { port } = server.address() as AddressInfo;
-    const driver = new MysqlDriver(settingsFor(port), { clock: systemClock });
-    await expect(driver.verify(AbortSignal.timeout(4000))).rejects.toThrow('response is larger than 1048576 bytes');
+    const driver = new MysqlDriver(settingsFor(port), { clock });
+    await expect(driver.verify(AbortSignal.timeout(limitMs))).rejects.toThrow('response is larger than 1048576 bytes');
     driver.close();
   });
 });

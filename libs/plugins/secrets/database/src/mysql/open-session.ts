@@ -70,14 +70,19 @@ export class Session {
     let cancel: CancelTimer;
     return new Promise((resolve, reject) => {
       this.#giveUp = reject;
-      const measure = (): void => {
-        cancel = this.#clock.after(MEASURE_MS, measure);
+      const enforceLimit = (): void => {
         if (this.#socket.bytesRead - startBytes <= ANSWER_BYTES_MAX) return;
         reject(new Error(`the server's response is larger than ${String(ANSWER_BYTES_MAX)} bytes`));
         this.close();
       };
+      const measure = (): void => {
+        cancel = this.#clock.after(MEASURE_MS, measure);
+        enforceLimit();
+      };
       measure();
       ask((error, rows) => {
+        // On a fast link, an oversized response can arrive between two measurements.
+        enforceLimit();
         if (error) reject(error);
         else resolve(Array.isArray(rows) ? (rows as Readonly<Record<string, unknown>>[]) : []);
       });
