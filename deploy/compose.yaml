@@ -6,7 +6,7 @@
 name: coffer
 
 x-node: &node
-  image: coffer:0.3.0
+  image: coffer:0.4.0
   command: server
   restart: unless-stopped
   read_only: true

@@ -10,7 +10,7 @@ global:
   # Vault images (hashicorp/vault, hashicorp/vault-k8s …) are replaced by this one, whatever their tag and registry.
   image:
     repository: coffer
-    tag: 0.3.0
+    tag: 0.4.0
   imagePullSecrets: [] # names, or `name: …`
   tlsDisable: true
   externalVaultAddr: '' # address of an external server; if set, no server is deployed

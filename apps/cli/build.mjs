@@ -10,6 +10,7 @@ import { cpSync, existsSync, globSync, readFileSync, rmSync, writeFileSync } fro
 import { readFile } from 'node:fs/promises';
 import { isBuiltin } from 'node:module';
 import { build } from 'esbuild';
+import { buildDate } from '../../tools/build-date.mjs';
 import { stateOf } from '../../tools/state-of.mjs';
 
 const here = dirname(fileURLToPath(import.meta.url));
@@ -165,6 +166,7 @@ const { metafile } = await build({
   format: 'esm',
   target: 'node24',
   conditions: ['@coffer/source'],
+  define: { COFFER_BUILD_DATE: JSON.stringify(buildDate(root)) },
   minifySyntax: true,
   // V8 keeps the text of what runs, in twice the room where one character of a file is not Latin: comments go. Lines stay short enough
   // for a stack trace to say something.

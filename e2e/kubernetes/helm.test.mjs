@@ -4,6 +4,7 @@ import { mkdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { parse } from 'yaml';
+import manifest from '../../package.json' with { type: 'json' };
 import { call } from '../cluster.mjs';
 import { eventually } from '../program.mjs';
 import { commandsUnder, runInCluster } from './guide.mjs';
@@ -147,7 +148,7 @@ describe('the chart', { skip: whyNoKubernetes() }, () => {
       ]
         .map(([, image]) => image)
         .sort();
-    const own = Array(6).fill('coffer:0.3.0');
+    const own = Array(6).fill(`coffer:${manifest.version}`);
     assert.deepEqual(await imagesWith(), own);
     const vaults = {
       'server.image': 'hashicorp/vault',

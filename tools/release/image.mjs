@@ -2,7 +2,7 @@
 /**
  * Builds the container image of a release, from nothing but its archive and a few packages of Debian.
  *
- *   node tools/release/image.mjs ARCHIVE.tar.gz [--tag=coffer:0.3.0] [--builder=docker|podman|buildah] [--save=FILE]
+ *   node tools/release/image.mjs ARCHIVE.tar.gz [--tag=NAME:TAG] [--builder=docker|podman|buildah] [--save=FILE]
  *
  * `--save` (of buildah) writes the image to a file as well, for `podman load` or `docker load`. Needs `apt-get`, with its lists, of the processor that the archive is for.
  */

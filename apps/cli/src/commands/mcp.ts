@@ -1,5 +1,5 @@
+import { COFFER_VERSION } from '@coffer/kernel';
 import type { Command } from '../command.ts';
-import { OWN_VERSION } from './version.ts';
 
 const mcp: Command = {
   name: 'mcp',
@@ -10,7 +10,7 @@ const mcp: Command = {
   arguments: { min: 0, max: 0 },
   async run({ client }) {
     const { serveTools } = await import('../mcp/serve-tools.ts');
-    await serveTools(client, OWN_VERSION);
+    await serveTools(client, COFFER_VERSION);
     return 0;
   },
 };

@@ -1,7 +1,5 @@
+import { API_VERSION, BUILD_DATE, COFFER_VERSION, REPORTED_VERSION } from '@coffer/kernel';
 import type { Command } from '../command.ts';
-
-/** Of this program. */
-export const OWN_VERSION = '0.3.0';
 
 const version: Command = {
   name: 'version',
@@ -11,14 +9,13 @@ const version: Command = {
   flags: 'own',
   arguments: { min: 0, max: Number.POSITIVE_INFINITY },
   run({ print, program, args }) {
-    const api = '1.21.0';
     // Vault knows no format here: what the environment says is for other commands.
     const asked = args.some((word) => /^--?format(=|$)/.test(word));
-    if (!asked || !print.value({ version: OWN_VERSION, api_version: api })) {
+    if (!asked || !print.value({ version: COFFER_VERSION, api_version: API_VERSION })) {
       print.line(
         program === 'vault'
-          ? `Vault v${api}+coffer.${OWN_VERSION} (coffer), built 2026-12-26T00:00:00Z`
-          : `Coffer v${OWN_VERSION} (Vault API ${api})`,
+          ? `Vault v${REPORTED_VERSION} (coffer)${BUILD_DATE && `, built ${BUILD_DATE}`}`
+          : `Coffer v${COFFER_VERSION} (Vault API ${API_VERSION})`,
       );
     }
     return 0;

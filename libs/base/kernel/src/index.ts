@@ -54,3 +54,4 @@ export * from './crypto/uuid.ts';
 export * from './text/versions.ts';
 export * from './text/visible-text.ts';
 export * from './time/iso-time.ts';
+export * from './product-version.ts';
