@@ -56,6 +56,7 @@ elif [ $# -eq 0 ]; then
   install_npm_packages || { wait; fail "npm ci failed"; }
   command -v consul >/dev/null || conda_forge consul consul
   conda_forge vault vault=2.0.1 terraform=1.15 terraform-provider-vault=5.9.0
+  conda_forge actionlint actionlint
   wait "$debian" || fail "Debian packages are missing"
   echo "some tests install more into node_modules/.cache at first use: from PyPI, conda-forge and the Go proxy"
   echo "set-up took $SECONDS s"

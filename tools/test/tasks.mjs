@@ -12,6 +12,7 @@ const FOLDERS = [
   'cluster',
   'kit',
   'storage',
+  'releases',
   'chaos',
   'operations',
   'interface',
