@@ -49,6 +49,8 @@ export interface NodeParts {
   readonly systemTtl: { readonly defaultSeconds: number; readonly maxSeconds: number };
   readonly cacheBytesMax: number;
   readonly rawStorageEndpoint: boolean;
+  /** The setting as configured; undefined: the stored data decides. */
+  readonly compatibility?: '0.3' | 'none' | undefined;
   /** Files of audit devices that requests enable lie below these. */
   readonly auditLogFolders: readonly string[];
   /** And not in these. */

@@ -7,6 +7,7 @@ import { builtInMounts } from './built-in-mounts.ts';
 import type { NodeSnapshots } from './snapshots/cluster-snapshots.ts';
 import { readClusterInfo } from './cluster/cluster-info.ts';
 import type { ClusterInfo } from './cluster/cluster-info.ts';
+import { compatibilityProvider } from './compatibility.ts';
 import { FormatKeeper } from './format-keeper.ts';
 import type { NodeParts } from './node-parts.ts';
 import type { OffLoopPools } from './off-loop-pools.ts';
@@ -172,6 +173,7 @@ export class ServiceLifecycle {
     const builtIn = await builtInMounts(parts.plugins, systemEngine());
     const services = makeServices({
       ...parts,
+      compatibility: compatibilityProvider(parts),
       ha: this.#servicesHa,
       effects: this.replication?.waits,
       builtIn,

@@ -18,7 +18,8 @@ import type { CoreServices } from '@coffer/core-pipeline';
 import { OptimisticTransactor } from '@coffer/storage';
 import type { HaCoordinator } from '@coffer/storage';
 import type { Meter } from '@coffer/metrics';
-import type { ReservedFolder } from '@coffer/sdk';
+import type { IsLegacy, ReservedFolder } from '@coffer/sdk';
+import type { CompatibilityState } from './compatibility.ts';
 import type { OffLoopPools } from './off-loop-pools.ts';
 import { VERSION } from './version.ts';
 
@@ -31,6 +32,7 @@ export interface ServiceDeps {
   readonly plugins: PluginSource;
   /** Mounts that no part of the core declares. */
   readonly builtIn: readonly BuiltInMount[];
+  readonly compatibility: () => CompatibilityState;
   readonly clusterId: () => string;
   /** See `PartContext`. */
   readonly ownClusterId: () => string | undefined;
@@ -55,6 +57,7 @@ export interface ServiceDeps {
 /** The services of an unsealed node: those of the core's parts, and what they stand on. */
 export interface NodeServices extends PartServices, Omit<CoreServices, keyof PartServices> {
   readonly transactor: OptimisticTransactor;
+  readonly compatibility: () => CompatibilityState;
   /** Their life, from starting to ending. */
   readonly sequence: PartSequence;
 }
@@ -63,7 +66,8 @@ const STATE_KEY_BYTES = 32;
 
 /** Makes the services of a node that was just unsealed. Nothing runs yet. */
 export function makeServices(deps: ServiceDeps): NodeServices {
-  const { barrier, ha, offLoop, clusterId } = deps;
+  const { barrier, ha, offLoop, clusterId, compatibility } = deps;
+  const isLegacy: IsLegacy = () => compatibility().enabled;
   const transactor = new OptimisticTransactor(barrier, ha);
   const stateTokens = usingThenWipe(
     barrier.derive('state-index', STATE_KEY_BYTES).reveal(),
@@ -87,6 +91,7 @@ export function makeServices(deps: ServiceDeps): NodeServices {
       othersWrite: deps.othersWrite ?? false,
       externalPlugins: deps.externalPlugins,
     },
+    isLegacy,
     plugins: deps.plugins,
     builtIn: deps.builtIn,
     offLoop: offLoop.mounts,
@@ -107,6 +112,8 @@ export function makeServices(deps: ServiceDeps): NodeServices {
     barrier,
     transactor,
     stateTokens,
+    compatibility,
+    isLegacy,
     offLoop: offLoop.requests,
   };
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { writeAnew } from '../process/private-files.ts';
 import { auditPlaces } from '../settings/audit-places.ts';
+import { compatibilityFrom } from '../settings/compatibility-setting.ts';
 import { pluginSettings } from '../settings/plugin-settings.ts';
 import { lockoutSettings } from '../settings/lockout-settings.ts';
 import { telemetrySettings } from '../settings/telemetry-settings.ts';
@@ -81,6 +82,7 @@ export function devSettings(options: DevOptions): ServerSettings {
     maxLeaseTtlSeconds: DEFAULT_LEASE_TTL_SECONDS,
     cacheBytesMax: DEFAULT_CACHE_BYTES,
     rawStorageEndpoint: true,
+    compatibility: compatibilityFrom(process.env),
     ...auditPlaces({ storage: kept?.storage ?? { kind: 'inmem' }, pluginDirectory }),
     externalPlugins: pluginSettings(pluginDirectory === undefined ? {} : { pluginDirectory }, false),
     userLockout: lockoutSettings(undefined, process.env),

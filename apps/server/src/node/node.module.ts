@@ -88,6 +88,7 @@ function makeNode(
     systemTtl: { defaultSeconds: settings.defaultLeaseTtlSeconds, maxSeconds: settings.maxLeaseTtlSeconds },
     cacheBytesMax: settings.cacheBytesMax,
     rawStorageEndpoint: settings.rawStorageEndpoint,
+    compatibility: settings.compatibility,
     auditLogFolders: settings.auditLogFolders,
     reservedFolders: settings.reservedFolders,
     irrevocableLeaseSecondsMax: settings.irrevocableLeaseSecondsMax,

@@ -2,7 +2,7 @@ import type { Barrier } from '@coffer/barrier';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import type { Meter } from '@coffer/metrics';
 import type { Transactor } from '@coffer/storage';
-import type { ReservedFolder } from '@coffer/sdk';
+import type { IsLegacy, ReservedFolder } from '@coffer/sdk';
 import type { ActiveNode } from './active-node.ts';
 import type { BuiltInMount } from './built-in-mount.ts';
 import type { PluginSettings } from './external-plugins.ts';
@@ -40,6 +40,7 @@ export interface PartContext {
   readonly log: Log;
   readonly meter: Meter;
   readonly settings: PartSettings;
+  readonly isLegacy: IsLegacy;
   readonly plugins: PluginSource;
   /** Mounts that are always there. */
   readonly builtIn: readonly BuiltInMount[];

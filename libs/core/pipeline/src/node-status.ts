@@ -21,6 +21,7 @@ import type {
 import type { Barrier } from '@coffer/barrier';
 import type { Transactor } from '@coffer/storage';
 import type { MaybePromise, Secret } from '@coffer/kernel';
+import type { IsLegacy } from '@coffer/sdk';
 import type { StateTokens } from './state-tokens.ts';
 
 /** The services of an unsealed node; made at unsealing, dropped at sealing. */
@@ -42,6 +43,7 @@ export interface CoreServices {
   readonly receipts: Receipts;
   readonly quotas: Pick<Quotas, 'judgeFoundRole' | 'roleForLease' | 'refuseKnownFull'>;
   readonly stateTokens: StateTokens;
+  readonly isLegacy: IsLegacy;
   /** What parts of the core do with every request. */
   readonly stages: PartStages;
   /** For work that requests need (`RequestContext.offLoop`). */

@@ -166,6 +166,7 @@ export function world() {
   /** For what handlers write beside. */
   const judged = new JudgedTransactor(transactor);
   const services: CoreServices = {
+    isLegacy: () => false,
     authorizer: new Authorizer({
       tokens: () => services.tokens,
       policies: () => services.policies,

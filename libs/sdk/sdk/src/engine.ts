@@ -1,4 +1,5 @@
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
+import type { IsLegacy } from './compatibility.ts';
 import type { DatabasePlugins } from './database-plugin.ts';
 import type { ImportedLogin, LoginRenewal, LoginToRenew } from './login.ts';
 import type { IntentType } from './work/intent.ts';
@@ -27,6 +28,8 @@ export interface SystemView {
    * a record of a later form than the first.
    */
   dataFormat(view: StorageView): MaybePromise<number>;
+  /** The server's `compatibility` setting. Absent in external plugins. */
+  readonly isLegacy?: IsLegacy;
   /** Where clients reach this node: each has an address of its own, so what tells it runs on the active one. */
   readonly apiAddress: () => string;
   /** Whether this node writes (active) or serves reads as a replica. */

@@ -28,6 +28,7 @@ export * from './fields/coerce.ts';
 export { unknownMembers, unknownParameters } from './fields/unused-input.ts';
 export { valueOfNull } from './fields/zero-value.ts';
 export * from './collection.ts';
+export * from './compatibility.ts';
 export * from './work/dear-key.ts';
 export type * from './delegated-login.ts';
 export * from './outbound/opened-addresses.ts';

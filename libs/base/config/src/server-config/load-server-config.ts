@@ -19,6 +19,7 @@ import type { Block, ConfigNote } from './reader.ts';
 import { readHaStorage, refuseContradiction } from './read-remote-storage.ts';
 import { readSwitches } from './read-switches.ts';
 import type { HaStorageConfig, ListenerConfig, SealStanza, ServerConfig, StorageConfig } from './server-config.ts';
+import { COMPATIBILITY_VALUES } from './server-config.ts';
 
 /**
  * Loads files, and of folders all their `.hcl` and `.json` files in the order of their names. They are added up as
@@ -159,6 +160,7 @@ function readTop(reader: BlockReader): Partial<TopLevel> {
     ...optional('cacheDisabled', reader.bool('disable_cache')),
     ...optional('sealWrapDisabled', reader.bool('disable_sealwrap')),
     ...optional('rawStorageEndpoint', reader.bool('raw_storage_endpoint')),
+    ...optional('compatibility', reader.word('compatibility', COMPATIBILITY_VALUES)),
     ...optional('pidFile', reader.text('pid_file')),
     ...optional('pluginDirectory', reader.text('plugin_directory')),
     ...optional('pluginTmpdir', reader.text('plugin_tmpdir')),

@@ -298,6 +298,7 @@ export interface ServerConfig {
   readonly maxRequestDurationSeconds?: number;
   readonly cacheDisabled: boolean;
   readonly rawStorageEndpoint: boolean;
+  readonly compatibility?: (typeof COMPATIBILITY_VALUES)[number];
   readonly pidFile?: string;
   /**
    * `audit_log_folders`: absolute, none of them the root. Files of audit devices that requests enable lie below them.
@@ -334,3 +335,6 @@ export interface UserLockoutStanza {
   readonly durationSeconds?: number;
   readonly counterResetSeconds?: number;
 }
+
+/** The values of the `compatibility` setting. */
+export const COMPATIBILITY_VALUES = ['0.3', 'none'] as const;
