@@ -133,7 +133,7 @@ export async function startDevServer({
 
 /** Nodes with raft storage, or another one. Make it with `Cluster.start`. */
 export class Cluster {
-  /** @type {{id: string, url: string, apiPort: number, clusterPort: number, folder: string, configFile: string, process?: ServerProcess}[]} */
+  /** @type {{id: string, url: string, apiPort: number, clusterPort: number, folder: string, configFile: string, command?: string[], env?: object, process?: ServerProcess}[]} */
   nodes = [];
   keys = [];
   settings = '';
@@ -149,12 +149,13 @@ export class Cluster {
    *
    * @param {object} options
    * @param {number} options.nodes 1 to 3
-   * @param {string[]} options.command another program with the same flags and configuration
+   * @param {string[] | ((node) => string[])} options.command another program with the same flags and configuration. A node's own
+   *   `command` and `env` apply from its next start.
    * @param {(node) => string} options.storage storage blocks of the configuration, in the place of raft's
    * @param {string | ((node) => string)} options.settings more lines of each configuration
    * @param {(node) => string} options.storageLines more lines of raft's storage stanza
-   * @param {number} options.multiplier of raft's timeouts. At 1, as in production, a node that gets no processor for 300 ms
-   *   loses the lead: only for what measures, or judges elections.
+   * @param {number | null} options.multiplier of raft's timeouts. At 1, as in production, a node that gets no processor for 300 ms
+   *   loses the lead: only for what measures, or judges elections. `null` leaves the setting out.
    * @param {(node) => number} options.advertise the cluster port that the node gives to its peers, for a proxy between
    */
   static async start({
@@ -220,9 +221,9 @@ export class Cluster {
   }
 
   /** Starts one more node, which joins; it is unsealed when this returns. */
-  async add(id, { storageLines = '' } = {}) {
+  async add(id, { storageLines = '', command, env } = {}) {
     const node = await this.#place(id);
-    node.storageLines = storageLines;
+    Object.assign(node, { storageLines, command, env });
     this.configure(node);
     await this.launch(node);
     await this.unseal(node);
@@ -231,9 +232,11 @@ export class Cluster {
 
   /** Starts the process of a node and waits until it answers. */
   async launch(node) {
+    const command = node.command ?? (typeof this.command === 'function' ? this.command(node) : this.command);
     node.process = new ServerProcess(
-      [...this.command, `-config=${node.configFile}`],
+      [...command, `-config=${node.configFile}`],
       join(this.folder, `${node.id}.log`),
+      node.env,
     );
     await eventually(`${node.id} answers`, async () => {
       if (!node.process.alive) throw new Hopeless(`it ended: ${node.process.log.slice(-2000)}`);
@@ -322,6 +325,14 @@ export class Cluster {
     await this.unseal(node, withinMs);
   }
 
+  /** Stops a node gracefully, starts it with another program, by default this build, and unseals it. */
+  async upgrade(node, command = serverCommand()) {
+    const exit = await node.process.end();
+    if (exit !== 0) throw new Error(`${node.id} exited with ${exit}: ${node.process.log.slice(-2000)}`);
+    node.command = command;
+    await this.restart(node);
+  }
+
   request(node, method, path, options = {}) {
     return call(node.url, method, path, { token: this.token, ...options });
   }
@@ -360,11 +371,11 @@ function raftStorage(node, { nodes, multiplier }) {
     .filter((other) => other !== node)
     .map((other) => `  retry_join {\n    leader_api_addr = "${other.url}"\n  }\n`)
     .join('');
+  const timing = multiplier === null ? '' : `  performance_multiplier = ${multiplier}\n`;
   return `storage "raft" {
   path    = "${node.folder}"
   node_id = "${node.id}"
-  performance_multiplier = ${multiplier}
-${node.storageLines ?? ''}${joins}}
+${timing}${node.storageLines ?? ''}${joins}}
 `;
 }
 
