@@ -3,6 +3,7 @@ import prettier from 'eslint-config-prettier';
 import reactHooks from 'eslint-plugin-react-hooks';
 import tseslint from 'typescript-eslint';
 import { tidy } from './tools/tidy/config.mjs';
+import { newFileRules } from './tools/tidy/new-files.mjs';
 
 const plugins = ['scope:kernel', 'scope:outbound', 'scope:sdk', 'scope:sdk-nest'];
 const core = ['scope:kernel', 'scope:storage', 'scope:barrier', 'scope:sdk', 'scope:core-api', 'scope:config'];
@@ -232,6 +233,7 @@ export default tseslint.config(
     files: ['libs/base/kernel/src/time/clock.ts'],
     rules: { 'no-restricted-syntax': 'off' },
   },
+  ...newFileRules(import.meta.dirname),
   prettier,
   // after Prettier's, which turns rules about lengths off
   ...tidy,

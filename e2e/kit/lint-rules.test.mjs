@@ -1,0 +1,56 @@
+/** The lint rules that apply only to new files. */
+import assert from 'node:assert/strict';
+import { relative } from 'node:path';
+import { it } from 'node:test';
+import { ESLint } from 'eslint';
+import tseslint from 'typescript-eslint';
+import { git, hasCommit } from '../../tools/git.mjs';
+import { BASELINE, newFileRules } from '../../tools/tidy/new-files.mjs';
+import { root } from '../program.mjs';
+import { ScratchRepository } from './scratch-repository.mjs';
+
+const FLOATING = '@typescript-eslint/no-floating-promises';
+
+it('reports faults in new files, committed or not, and none in old ones', async (t) => {
+  const repository = new ScratchRepository(['tsconfig.base.json', 'apps/ui/tsconfig.json']);
+  t.after(() => repository.remove());
+  repository.write('old.mjs', 'missing();');
+  repository.write('before-move.mjs', 'const unused = 1;');
+  repository.write('old.ts', 'export async function save() {}\nsave();');
+  const baseline = repository.commit();
+  git(repository.root, 'mv', 'before-move.mjs', 'moved.mjs');
+  repository.write('old.mjs', 'missing(); edited();');
+  repository.write('committed.mjs', 'console.log(process.pid, missing);');
+  repository.write('committed.ts', "import { save } from './old.ts';\nsave();\nawait save();");
+  repository.commit();
+  repository.write('untracked.mjs', 'let other;');
+  repository.write('apps/ui/src/untracked.tsx', "navigator.clipboard.writeText('');");
+
+  const overrideConfig = [
+    { ...tseslint.configs.base, files: ['**/*.{ts,tsx}'] },
+    ...newFileRules(repository.root, baseline),
+  ];
+  const results = await new ESLint({ cwd: repository.root, overrideConfigFile: true, overrideConfig }).lintFiles('.');
+  const found = results.map(({ filePath, messages }) => [
+    relative(repository.root, filePath),
+    messages.map(({ ruleId, message }) => ruleId ?? message),
+  ]);
+  assert.deepEqual(Object.fromEntries(found), {
+    'apps/ui/src/untracked.tsx': [FLOATING],
+    'committed.mjs': ['no-undef'],
+    'committed.ts': [FLOATING],
+    'moved.mjs': [],
+    'old.mjs': [],
+    'old.ts': [],
+    'untracked.mjs': ['no-unused-vars'],
+  });
+});
+
+it('is part of this checkout’s configuration', { skip: !hasCommit(root, BASELINE) && 'no git history' }, async () => {
+  const eslint = new ESLint({ cwd: root });
+  const severity = async (file, rule) => (await eslint.calculateConfigForFile(file)).rules[rule]?.[0];
+  assert.equal(await severity('tools/git.mjs', 'no-undef'), 2);
+  assert.equal(await severity('tools/build.mjs', 'no-undef'), undefined);
+  assert.equal(await severity('libs/base/kernel/src/product-version.ts', FLOATING), 2);
+  assert.equal(await severity('libs/base/kernel/src/index.ts', FLOATING), undefined);
+});
