@@ -1,3 +1,4 @@
+import { mountTypeNames } from '@coffer/kernel';
 import type { ListedPlugin } from '@coffer/sdk-nest';
 
 /**
@@ -7,7 +8,7 @@ import type { ListedPlugin } from '@coffer/sdk-nest';
 export const PLUGINS: ListedPlugin[] = [
   {
     kind: 'secret',
-    names: ['kv', 'kv-v1', 'kv-v2', 'generic'],
+    names: mountTypeNames('secret', 'kv'),
     impliedOptions: { 'kv-v1': { version: '1' }, 'kv-v2': { version: '2' } },
     alwaysBuiltIn: true,
     load: async () => (await import('@coffer/engine-kv')).KvModule,
@@ -60,8 +61,16 @@ export const PLUGINS: ListedPlugin[] = [
     names: ['kubernetes'],
     load: async () => (await import('@coffer/engine-kubernetes')).KubernetesModule,
   },
-  { kind: 'secret', names: ['ldap', 'openldap'], load: async () => (await import('@coffer/engine-ldap')).LdapModule },
-  { kind: 'auth', names: ['aws'], load: async () => (await import('@coffer/auth-aws')).AwsAuthModule },
+  {
+    kind: 'secret',
+    names: mountTypeNames('secret', 'ldap'),
+    load: async () => (await import('@coffer/engine-ldap')).LdapModule,
+  },
+  {
+    kind: 'auth',
+    names: mountTypeNames('auth', 'aws'),
+    load: async () => (await import('@coffer/auth-aws')).AwsAuthModule,
+  },
   { kind: 'auth', names: ['azure'], load: async () => (await import('@coffer/auth-azure')).AzureAuthModule },
   { kind: 'auth', names: ['gcp'], load: async () => (await import('@coffer/auth-gcp')).GcpAuthModule },
   { kind: 'auth', names: ['passkey'], load: async () => (await import('@coffer/auth-passkey')).PasskeyAuthModule },

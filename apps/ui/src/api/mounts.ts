@@ -17,7 +17,12 @@ type Mounted = Readonly<Record<'secret' | 'auth', Readonly<Record<string, MountI
 interface MountInfo extends Omit<Mount, 'path'> {
   /** For who has a good token. */
   readonly accessor?: string;
+  /** Where `type` is an alias, such as `generic`. */
+  readonly canonical_type?: string;
 }
+
+/** The type that serves a mount, under whichever name it was enabled. */
+export const servingType = (mount: MountInfo): string => mount.canonical_type ?? mount.type;
 
 declare module './ask.ts' {
   interface Answers {
@@ -29,7 +34,7 @@ export const mountsQuery = queryOptions({
   queryKey: ['mounts'],
   queryFn: async ({ signal }): Promise<readonly Mount[]> => {
     const { secret } = await askData('GET sys/internal/ui/mounts', {}, { signal });
-    return Object.entries(secret).map(([path, mount]) => ({ ...mount, path }));
+    return Object.entries(secret).map(([path, mount]) => ({ ...mount, path, type: servingType(mount) }));
   },
   staleTime: 30_000,
 });

@@ -37,7 +37,8 @@ export const useMountable = (kind: MountKind, isOn: boolean): UseQueryResult<rea
     enabled: isOn,
     queryFn: async ({ signal }) => {
       const catalog = await askData('GET sys/plugins/catalog', {}, { signal });
-      return catalog[kind].filter((type) => !isBuiltIn(type)).sort();
+      // The catalog lists the LDAP engine under its former name, too.
+      return catalog[kind].filter((type) => !isBuiltIn(type) && type !== 'openldap').sort();
     },
     staleTime: 300_000,
     retry: false,

@@ -1,6 +1,7 @@
 import type { UseQueryResult } from '@tanstack/react-query';
 import { queryOptions, useQuery } from '@tanstack/react-query';
 import { ask, askData } from '../api/ask.ts';
+import { servingType } from '../api/mounts.ts';
 import type { ApiDocument } from './api-document.ts';
 
 declare module '../api/ask.ts' {
@@ -32,7 +33,11 @@ export const useAllMounts = (): UseQueryResult<readonly AnyMount[]> =>
     queryFn: async ({ signal }) => {
       const { secret, auth } = await askData('GET sys/internal/ui/mounts', {}, { signal });
       const named = (prefix: string, mounts: typeof auth): AnyMount[] =>
-        Object.entries(mounts).map(([path, { type, description }]) => ({ path: prefix + path, type, description }));
+        Object.entries(mounts).map(([path, mount]) => ({
+          path: prefix + path,
+          type: servingType(mount),
+          description: mount.description,
+        }));
       return [...named('', secret), ...named('auth/', auth)];
     },
   });

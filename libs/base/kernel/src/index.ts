@@ -32,6 +32,7 @@ export * from './system/make-folders.ts';
 export * from './scheduling/maybe-promise.ts';
 export * from './system/memory-limit.ts';
 export * from './crypto/mixed-random.ts';
+export * from './text/mount-types.ts';
 export * from './text/needle.ts';
 export * from './bytes/next-piece.ts';
 export * from './crypto/normalize-pem.ts';

@@ -236,7 +236,8 @@ export class MountService implements Mounts {
     if (request.uuid !== undefined) await this.#refuseUsedUuid(table, request.uuid);
     const options = { ...request.options, ...implied };
     if (version === undefined) (await plugins.engine(table, request.type))?.checkOptions?.(options);
-    const typeName = (version === undefined && plugin?.names[0]) || request.type;
+    // Terraform replaces a mount whose type reads back differently. Only a shorthand for options is expanded.
+    const typeName = (version === undefined && implied && plugin.names[0]) || request.type;
     const external =
       version === undefined ? {} : { external: { version, sha256: '', sudoPaths: [], unauthenticatedPaths: [] } };
     const dataVersion = (await this.#running.typeOf({ namespace, table, type: typeName, options, ...external }))

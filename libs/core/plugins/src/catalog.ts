@@ -1,6 +1,6 @@
 import { MountView, ReadOnlyMountView, coreContext, isBuiltInVersion } from '@coffer/core-api';
 import type { ParsingReader, PluginSource } from '@coffer/core-api';
-import { compareVersions } from '@coffer/kernel';
+import { compareVersions, isCatalogAlias } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest, collection } from '@coffer/sdk';
 import type { NamespaceRef, ReadableView, RequestContext, StorageView } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
@@ -104,7 +104,11 @@ export class Catalog {
     const names =
       kind === DATABASE_KIND
         ? this.#builtIn.list('secret').flatMap(({ databases = [] }) => databases)
-        : this.#builtIn.list(kind).flatMap(({ names, singleton }) => (singleton ? [] : names.slice(0, 1)));
+        : this.#builtIn
+            .list(kind)
+            .flatMap(({ names, singleton }) =>
+              singleton ? [] : names.filter((name, index) => index === 0 || isCatalogAlias(kind, name)),
+            );
     return names.sort();
   }
 

@@ -1,4 +1,4 @@
-import { withEndSlash } from '@coffer/kernel';
+import { canonicalMountType, withEndSlash } from '@coffer/kernel';
 import { RequestError, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 import { coreContext, isNowhere, prefixOf } from '@coffer/core-api';
@@ -108,9 +108,15 @@ function visible(
     const isOpen = entry.tuning.listingVisibility === 'unauth';
     const prefix = prefixOf(entry);
     if (!isOpen && !acl?.touches(namespace, prefix)) continue;
-    shown[entry.path] = acl ? dataOf(entry, deps) : openData(entry);
+    shown[entry.path] = { ...(acl ? dataOf(entry, deps) : openData(entry)), ...aliasData(entry) };
   }
   return shown;
+}
+
+/** Of a mount whose type is an alias: the web UI chooses its screens by the type that serves it. */
+function aliasData({ table, type, external }: MountEntry): Record<string, string> {
+  const canonical = canonicalMountType(table, type);
+  return external || canonical === type ? {} : { canonical_type: canonical };
 }
 
 function dataOf(entry: MountEntry, { mounts, version, systemTtl }: InternalUiDeps): Record<string, unknown> {
