@@ -278,10 +278,10 @@ describe('setting up auth methods and engines in the web UI', () => {
       const { fill, press, test } = user();
       await open('configure/auth/ldap-mouse/?kind=config');
       await fill({ URL: 'ldap://127.0.0.1:1' });
-      await test(/failed\. bindpass: required when url changes/);
+      await test(/failed\. bindpass must be sent again when url changes/);
       await press('Review changes');
       await press('Save');
-      await see(/^Nothing was changed\. bindpass: required/);
+      await see(/^Nothing was changed\. bindpass must be sent again/);
       await assertAccessible();
       await press('Cancel');
       assert.equal(await field('URL').inputValue(), 'ldap://127.0.0.1:1');

@@ -343,7 +343,9 @@ describe('external plugins', { skip: skipWithoutGo }, () => {
     await must(server, 'POST', 'db/config/main', { plugin_name: 'lines', allowed_roles: '*', file, ...secrets });
     assert.doesNotMatch(JSON.stringify(await must(server, 'GET', 'db/config/main')), /hunter2/);
     const moved = { file: `${file}.other`, password: 'another' };
-    assert.match(await errorOf('POST', 'db/config/main', moved), /^400 api_token, connection_url must be sent again/);
+    const { warnings } = await must(server, 'POST', 'db/config/main', moved);
+    assert.match(warnings[0], /^api_token, connection_url is now used with the new server settings/);
+    await must(server, 'POST', 'db/config/main', { file, ...secrets });
     await must(server, 'POST', 'db/roles/app', { db_name: 'main' });
     const { lease_id } = await must(server, 'GET', 'db/creds/app');
     const pid = Number(

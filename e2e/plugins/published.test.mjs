@@ -59,8 +59,11 @@ describe('published plugins', { skip: skipWithoutGo }, () => {
     assert.deepEqual([logsIn(data), logsIn(rotated)], [false, true]);
     await must(server, 'POST', 'sys/leases/revoke', { lease_id, sync: true });
     assert.equal(logsIn(rotated), false);
-    const moved = await call(url, 'POST', 'db/config/cache', { token, body: { host: 'localhost' } });
-    assert.match(moved.body.errors[0], /^password must be sent again/);
+    const moved = await call(url, 'POST', 'db/config/cache', {
+      token,
+      body: { host: 'localhost', verify_connection: false },
+    });
+    assert.match(moved.body.warnings[0], /^password is now used with the new server settings/);
   });
 
   it("a plugin built with OpenBao's SDK writes, and lists in pages", async () => {

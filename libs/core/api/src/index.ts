@@ -36,6 +36,7 @@ export * from './lockout.ts';
 export * from './lease-ttl.ts';
 export * from './mount-view.ts';
 export * from './opened-addresses.ts';
+export * from './credential-moves.ts';
 export * from './namespace-place.ts';
 export * from './namespaces.ts';
 export * from './waiting-line.ts';

@@ -1,4 +1,5 @@
 import { definePart } from '@coffer/core-api';
+import { credentialMovesPath } from './credential-moves.path.ts';
 import { policyPaths } from './policies.path.ts';
 import { PolicyService } from './policy-service.ts';
 
@@ -10,5 +11,5 @@ export const policies = definePart({
     new PolicyService({ backend: barrier, transactor, identity, router, clock, meter }),
   activate: (service) => service.ensureBuiltIn(),
   stop: (service) => service.close(),
-  paths: policyPaths,
+  paths: [...policyPaths, credentialMovesPath],
 });

@@ -1,5 +1,6 @@
 import { encryptFor } from '@coffer/barrier';
 import type { AesGcmBarrier, InitRequest, InitResult, SealManager } from '@coffer/barrier';
+import { setSudoMovesCredentials } from '@coffer/core-api';
 import { isInDoubt } from '@coffer/storage';
 import { writeClusterInfo } from './cluster-info.ts';
 import type { NodeParts } from '../node-parts.ts';
@@ -67,5 +68,9 @@ async function writeFirstRecords(
   const { transactor, tokens } = services;
   if (parts.hasSeeds) await writeSeedProgress(services, []);
   const origin = developmentToken === undefined ? 'root' : 'create';
-  return (await transactor.run((tx) => tokens.createRoot(tx, developmentToken, origin))).token.reveal();
+  const { token } = await transactor.run((tx) => {
+    setSudoMovesCredentials(tx, true);
+    return tokens.createRoot(tx, developmentToken, origin);
+  });
+  return token.reveal();
 }

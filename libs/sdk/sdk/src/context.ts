@@ -48,6 +48,8 @@ export interface RequestContext {
   readonly nowMs: number;
   /** Adds a warning to the answer. */
   warn(text: string): void;
+  /** Whether the caller may send a stored credential to a new address. Engines call `credentialGuard`. */
+  readonly mayMoveCredentials?: () => Promise<boolean>;
   /**
    * Runs on another thread what this request needs and what takes long (the hash of a password). Clients take turns;
    * what a client has given up is not begun; and a handler that runs again gets the former result of the same work.

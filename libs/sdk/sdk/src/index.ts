@@ -1,6 +1,7 @@
 export { isRawJson, isUrl, parseUrl } from '@coffer/kernel';
 export * from './audit-device.ts';
 export * from './outbound/call-deadline.ts';
+export * from './outbound/credential-guard.ts';
 export * from './context.ts';
 export type * from './database-plugin.ts';
 export * from './paths/draft.ts';

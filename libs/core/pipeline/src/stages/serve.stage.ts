@@ -2,7 +2,7 @@ import { RequestError } from '@coffer/sdk';
 import type { Caller, LoginAuth, OffLoopWork, Operation, Request, Response } from '@coffer/sdk';
 import type { CoreRequestContext, LiveMount, LoginOutcome, TokenEntry } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
-import { MountView, MustWait, askEngine, headersFor, withAllowedHeaders } from '@coffer/core-api';
+import { MountView, MustWait, askEngine, headersFor, sudoMovesCredentials, withAllowedHeaders } from '@coffer/core-api';
 import { codesOfHeader } from '@coffer/core-mfa';
 import { stillServes } from '@coffer/core-mounts';
 import { MountVisit } from '../mount-visit.ts';
@@ -35,6 +35,7 @@ export function contextFor(run: AtLeast<RoutedRun>, transaction: Transaction, wa
     relativePath: route.relativePath,
     nowMs: run.nowMs,
     warn: (text) => void warnings.push(text),
+    mayMoveCredentials: () => mayMoveCredentials(run, transaction),
     offLoop: (work, ...args) => offLoop(run, work, args),
     outside: (intent, work) =>
       isServing(run)
@@ -63,6 +64,11 @@ export function contextFor(run: AtLeast<RoutedRun>, transaction: Transaction, wa
       leadToReason(run);
     },
   };
+}
+
+async function mayMoveCredentials({ decision }: AtLeast<RoutedRun>, transaction: Transaction): Promise<boolean> {
+  if (!decision) return false;
+  return decision.root || (decision.sudo && (await sudoMovesCredentials(transaction)));
 }
 
 function offLoop<A extends readonly unknown[], T>(

@@ -1,6 +1,6 @@
 import { withoutEndSlashes } from '@coffer/kernel';
-import { badRequest, definePath, field, listResponse } from '@coffer/sdk';
-import type { FieldValues, PathDeclaration, Response } from '@coffer/sdk';
+import { badRequest, credentialGuard, definePath, field, listResponse } from '@coffer/sdk';
+import type { CredentialGuard, FieldValues, PathDeclaration, Response } from '@coffer/sdk';
 import { AZURE_SETTINGS, azureTarget, describeAzureTarget } from './snapshot-azure-target.ts';
 import { credentialsFor } from './snapshot-credentials.ts';
 import { GOOGLE_SETTINGS, describeGoogleTarget, googleTarget } from './snapshot-google-target.ts';
@@ -87,9 +87,11 @@ export function snapshotAutoPaths(schedules: SnapshotSchedules): readonly PathDe
       },
       update: {
         summary: 'Write',
-        handler: async (_: unknown, { name: key, ...sent }, { view, warn }): Promise<Response> => {
+        handler: async (_: unknown, { name: key, ...sent }, context): Promise<Response> => {
+          const { view, warn } = context;
+          const guard = await credentialGuard(context);
           const before = await view.getJson<SnapshotSchedule>(SCHEDULES + key);
-          const schedule = { ...merged(sent, before), cluster: schedules.cluster() };
+          const schedule = { ...merged(sent, before, guard), cluster: schedules.cluster() };
           checkSchedule(schedule);
           const { kind } = schedule.target;
           for (const unused of unusedFields(sent, kind)) warn(`${unused} has no effect with storage_type=${kind}`);
@@ -131,7 +133,7 @@ function unusedFields(sent: Sent, kind: SnapshotTarget['kind']): readonly string
 }
 
 /** The former schedule, with the fields that were sent in place of its own. @throws RequestError */
-function merged(sent: Sent, before: SnapshotSchedule | undefined): SnapshotSchedule {
+function merged(sent: Sent, before: SnapshotSchedule | undefined, guard: CredentialGuard): SnapshotSchedule {
   const pick = <T>(value: unknown, former: T | undefined, fallback: T): T =>
     (value as T | undefined) ?? former ?? fallback;
   if (sent.interval === undefined && !before) throw badRequest('interval: expected the time between snapshots');
@@ -143,18 +145,18 @@ function merged(sent: Sent, before: SnapshotSchedule | undefined): SnapshotSched
     retain: pick(sent.retain, before?.retain, 1),
     pathPrefix: prefix.slice(0, 1) + withoutEndSlashes(prefix.slice(1)),
     filePrefix: pick(sent.file_prefix, before?.filePrefix, 'vault-snapshot'),
-    target: mergedTarget(sent, before?.target),
+    target: mergedTarget(sent, before?.target, guard),
   };
 }
 
-function mergedTarget(sent: Sent, before: SnapshotTarget | undefined): SnapshotTarget {
+function mergedTarget(sent: Sent, before: SnapshotTarget | undefined, guard: CredentialGuard): SnapshotTarget {
   const kind = sent.storage_type ?? before?.kind;
   if (kind === 'local') {
     const former = before?.kind === 'local' ? before.bytesMax : 0;
     return { kind, bytesMax: sent.local_max_space ?? former };
   }
-  if (kind === 'azure-blob') return azureTarget(sent, before?.kind === kind ? before : undefined);
-  if (kind === 'google-gcs') return googleTarget(sent, before?.kind === kind ? before : undefined);
+  if (kind === 'azure-blob') return azureTarget(sent, before?.kind === kind ? before : undefined, guard);
+  if (kind === 'google-gcs') return googleTarget(sent, before?.kind === kind ? before : undefined, guard);
   if (kind !== 'aws-s3') throw badRequest(`storage_type: expected one of ${STORAGE_TYPES.join(', ')}`);
   const former = before?.kind === 'aws-s3' ? before : undefined;
   const text = (value: unknown, stored: string | undefined): string => (value as string | undefined) ?? stored ?? '';
@@ -166,15 +168,15 @@ function mergedTarget(sent: Sent, before: SnapshotTarget | undefined): SnapshotT
     endpoint: text(sent.aws_s3_endpoint, former?.endpoint),
     disableTls: yes(sent.aws_s3_disable_tls, former?.disableTls),
   };
-  const credentials = credentialsFor(place, former, {
+  const keys = {
     accessKeyId: sent.aws_access_key_id,
     secretAccessKey: sent.aws_secret_access_key,
     sessionToken: sent.aws_session_token,
-  });
+  };
   return {
     kind,
     ...place,
-    ...credentials,
+    ...credentialsFor(place, former, keys, guard),
     forcePathStyle: yes(sent.aws_s3_force_path_style, former?.forcePathStyle),
     serverSideEncryption: yes(sent.aws_s3_server_side_encryption, former?.serverSideEncryption),
     kmsKey: text(sent.aws_s3_kms_key, former?.kmsKey),

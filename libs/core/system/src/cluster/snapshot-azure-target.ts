@@ -1,8 +1,8 @@
 import { AZURE_CLOUD_NAMES, findAzureCloud } from '@coffer/cloud-client/azure-clouds';
 import type { AzureCloud } from '@coffer/cloud-client/azure-clouds';
 import { parseUrl, withoutEndSlashes } from '@coffer/kernel';
-import { badRequest, field } from '@coffer/sdk';
-import type { FieldValues } from '@coffer/sdk';
+import { badRequest, field, strictCredentialGuard } from '@coffer/sdk';
+import type { CredentialGuard, FieldValues } from '@coffer/sdk';
 
 const AUTH_MODES = ['shared', 'managed', 'environment'] as const;
 
@@ -35,7 +35,11 @@ export const AZURE_SETTINGS = {
 };
 
 /** The former target, with the fields that were sent in place of its own. @throws RequestError `bad-request` */
-export function azureTarget(sent: FieldValues<typeof AZURE_SETTINGS>, before: AzureTarget | undefined): AzureTarget {
+export function azureTarget(
+  sent: FieldValues<typeof AZURE_SETTINGS>,
+  before: AzureTarget | undefined,
+  guard: CredentialGuard = strictCredentialGuard,
+): AzureTarget {
   const mode = (sent.azure_auth_mode ?? before?.authMode) || 'shared';
   const authMode = AUTH_MODES.find((known) => known === mode);
   if (!authMode) throw badRequest(`azure_auth_mode: expected one of ${AUTH_MODES.join(', ')}`);
@@ -56,7 +60,7 @@ export function azureTarget(sent: FieldValues<typeof AZURE_SETTINGS>, before: Az
   checkCredentials(target);
   const isMoved = before && containerUrl(before) !== containerUrl(target);
   if (isMoved && target.accountKey !== '' && sent.azure_account_key === undefined)
-    throw badRequest('azure_account_key must be sent again when the account, container or endpoint changes');
+    guard({ credential: 'azure_account_key', change: 'the account, container or endpoint changes' });
   return target;
 }
 

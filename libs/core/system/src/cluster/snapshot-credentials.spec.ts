@@ -15,7 +15,7 @@ describe('credentials of snapshots', () => {
       const elsewhere = { ...place, ...change };
       const before = { ...place, ...keys };
       expect(() => credentialsFor(elsewhere, before, nothing)).toThrow(
-        'aws_secret_access_key and aws_access_key_id must be sent again',
+        'aws_secret_access_key with aws_access_key_id must be sent again',
       );
       const sent = { ...nothing, accessKeyId: 'A2', secretAccessKey: 'S2' };
       expect(credentialsFor(elsewhere, before, sent)).toEqual({

@@ -1,5 +1,6 @@
 import { parseUrl } from '@coffer/kernel';
-import { badRequest } from '@coffer/sdk';
+import { badRequest, strictCredentialGuard } from '@coffer/sdk';
+import type { CredentialGuard } from '@coffer/sdk';
 
 /** Where snapshots go; each part of it can lead them to somebody else. */
 export interface SnapshotPlace {
@@ -22,7 +23,7 @@ const S3_HOST =
 
 /**
  * The credentials for a place: those that were sent, over those that are stored. Who may change a schedule cannot read
- * its credentials, and would have them sent to an address of his own: they are asked for anew when the place changes.
+ * its credentials, and would have them sent to an address of his own: `guard` decides when the place changes.
  * Those of the node's environment go to S3 alone.
  *
  * @throws RequestError `bad-request`
@@ -31,17 +32,20 @@ export function credentialsFor(
   place: SnapshotPlace,
   before: (SnapshotPlace & SnapshotCredentials) | undefined,
   sent: { readonly [K in keyof SnapshotCredentials]: string | undefined },
+  guard: CredentialGuard = strictCredentialGuard,
 ): SnapshotCredentials {
   const isSamePlace =
     before?.bucket === place.bucket &&
     before.region === place.region &&
     before.endpoint === place.endpoint &&
     before.disableTls === place.disableTls;
-  if (before && before.secretAccessKey !== '' && !isSamePlace && sent.secretAccessKey === undefined)
-    throw badRequest(
-      'aws_secret_access_key and aws_access_key_id must be sent again when the bucket, region or endpoint changes',
-    );
-  const stored = isSamePlace ? before : undefined;
+  const isKept = Boolean(before?.secretAccessKey) && sent.secretAccessKey === undefined;
+  if (isKept && !isSamePlace)
+    guard({
+      credential: 'aws_secret_access_key with aws_access_key_id',
+      change: 'the bucket, region or endpoint changes',
+    });
+  const stored = isSamePlace || isKept ? before : undefined;
   const accessKeyId = sent.accessKeyId ?? stored?.accessKeyId ?? '';
   const secretAccessKey = sent.secretAccessKey ?? stored?.secretAccessKey ?? '';
   // A session is that of its key.

@@ -1,6 +1,6 @@
 import { parseUrl } from '@coffer/kernel';
-import { badRequest, field } from '@coffer/sdk';
-import type { FieldValues } from '@coffer/sdk';
+import { badRequest, field, strictCredentialGuard } from '@coffer/sdk';
+import type { CredentialGuard, FieldValues } from '@coffer/sdk';
 
 /** A bucket of Google Cloud Storage. It shares no member name with S3: older releases take any target for that. */
 export interface GoogleTarget {
@@ -32,6 +32,7 @@ const KEY_MEMBERS = ['client_email', 'private_key_id', 'private_key', 'token_uri
 export function googleTarget(
   sent: FieldValues<typeof GOOGLE_SETTINGS>,
   before: GoogleTarget | undefined,
+  guard: CredentialGuard = strictCredentialGuard,
 ): GoogleTarget {
   const target: GoogleTarget = {
     kind: 'google-gcs',
@@ -56,7 +57,7 @@ export function googleTarget(
     );
   const isMoved = before && (before.googleBucket !== target.googleBucket || googleOrigin(before) !== origin);
   if (isMoved && sent.google_service_account_key === undefined)
-    throw badRequest('google_service_account_key must be sent again when the bucket or endpoint changes');
+    guard({ credential: 'google_service_account_key', change: 'the bucket or endpoint changes' });
   return target;
 }
 

@@ -1,6 +1,7 @@
-import { awsEndpoint, checkFederation } from '@coffer/aws-client';
+import { awsEndpoint, checkFederation, guardTokenEndpoints } from '@coffer/aws-client';
+import type { TokenEndpoints } from '@coffer/aws-client';
 import { applyRootRotationFields, describeRootRotation, rootRotationFields } from '@coffer/schedule';
-import { badRequest, definePath, field, identityTokenFields } from '@coffer/sdk';
+import { badRequest, credentialGuard, definePath, field, identityTokenFields } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import type { AwsMount } from './aws-mount.ts';
 import { NO_CLIENT_CONFIG, clientConfig, federationOf, scheduleOf } from './client-config.ts';
@@ -69,7 +70,9 @@ export const clientConfigPath = definePath('config/client', {
   },
   update: {
     summary: 'Update the configuration; omitted fields keep their values',
-    handler: async (aws: AwsMount, sent, { view, warn }): Promise<undefined> => {
+    handler: async (aws: AwsMount, sent, context): Promise<undefined> => {
+      const { view, warn } = context;
+      const guard = await credentialGuard(context);
       const before = (await clientConfig.get(view)) ?? NO_CLIENT_CONFIG;
       const odd = sent.allowed_sts_header_values?.find((name) => !HEADER_NAME.test(name));
       if (odd !== undefined) throw badRequest(`allowed_sts_header_values: "${odd}" is not a valid header name`);
@@ -91,6 +94,7 @@ export const clientConfigPath = definePath('config/client', {
       };
       const federation = federationOf(after);
       checkFederation(federation, { ...after, roleArn: federation.roleArn });
+      guardTokenEndpoints(tokenEndpointsOf(before), tokenEndpointsOf(after), guard);
       for (const name of ['role_arn', 'identity_token_ttl'] as const)
         if (sent[name] && federation.audience === '') warn(`${name} has no effect without identity_token_audience`);
       await rootRotation.reschedule(aws, view, before, after);
@@ -104,6 +108,11 @@ export const clientConfigPath = definePath('config/client', {
       clientConfig.delete(view);
     },
   },
+});
+
+const tokenEndpointsOf = (config: ClientConfig): TokenEndpoints => ({
+  audience: federationOf(config).audience,
+  endpoints: [config.stsEndpoint],
 });
 
 /** `x-amz-user-agent` → `X-Amz-User-Agent`. */

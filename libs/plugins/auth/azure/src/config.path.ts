@@ -2,6 +2,7 @@ import { applyRootRotationFields, describeRootRotation, rootRotationFields } fro
 import {
   applyIdentityTokenFields,
   badRequest,
+  credentialGuard,
   definePath,
   describeIdentityToken,
   field,
@@ -94,16 +95,19 @@ export const configPath = definePath('config', {
   },
   update: {
     summary: 'Update the configuration; omitted fields keep their values',
-    handler: async (azure: AzureMount, sent, { view }): Promise<undefined> => {
+    handler: async (azure: AzureMount, sent, context): Promise<undefined> => {
+      const { view } = context;
+      const guard = await credentialGuard(context);
       const before = await configs.get(view);
       const config = applyFields(sent, before);
       const { environment, clientId, clientSecret, identityToken } = azure.complete(config);
       const cloud = cloudOf(environment);
       const isSecretKept = clientSecret !== '' && sent.client_secret === undefined;
-      if (isSecretKept && cloud !== cloudOf(before?.environment || (azure.environment.AZURE_ENVIRONMENT ?? '')))
-        throw badRequest(
-          'client_secret must be sent again when environment changes: the stored secret is not sent to another cloud',
-        );
+      if (isSecretKept && cloud !== cloudOf(before?.environment || (azure.environment.AZURE_ENVIRONMENT ?? ''))) {
+        if (config.clientSecret === '')
+          throw badRequest("client_secret is required when environment changes: the server's own is not sent there");
+        guard({ credential: 'client_secret', change: 'environment changes' });
+      }
       if (clientSecret !== '' && identityToken.audience !== '')
         throw badRequest("only one of 'client_secret' or 'identity_token_audience' can be set");
       if (identityToken.audience !== '' && clientId === '')

@@ -2,6 +2,7 @@ import { applyRootRotationFields, describeRootRotation, rootRotationFields } fro
 import {
   applyIdentityTokenFields,
   badRequest,
+  credentialGuard,
   definePath,
   describeIdentityToken,
   field,
@@ -14,7 +15,7 @@ import { ENDPOINTS, GCE_METADATA, IAM_METADATA, configOf, configs } from './conf
 import type { Config } from './config.ts';
 import type { GcpMount } from './gcp-mount.ts';
 import { rootRotation } from './rotate-root.path.ts';
-import { foreignApis, requireTrustedEndpoints } from './trusted-endpoints.ts';
+import { guardEndpoints, requireTrustedEndpoints } from './trusted-endpoints.ts';
 
 const IAM_ALIASES = ['role_id', 'unique_id'];
 const GCE_ALIASES = ['role_id', 'instance_id'];
@@ -112,7 +113,9 @@ export const configPath = definePath('config', {
   },
   update: {
     summary: 'Update the configuration; omitted fields keep their values',
-    handler: async (gcp: GcpMount, sent, { view }): Promise<undefined> => {
+    handler: async (gcp: GcpMount, sent, context): Promise<undefined> => {
+      const { view } = context;
+      const guard = await credentialGuard(context);
       const before = await configOf(view);
       const config = applyFields(sent, before);
       if (config.identityToken.audience !== '') {
@@ -121,11 +124,7 @@ export const configPath = definePath('config', {
           throw badRequest('service_account_email is required with identity_token_audience');
       }
       requireTrustedEndpoints(config);
-      const moved = foreignApis(config).find((api) => config.endpoints[api] !== before.endpoints[api]);
-      if (moved && sent.credentials === undefined)
-        throw badRequest(
-          `credentials must be sent again when ${moved} of custom_endpoint changes: an access token of the stored key is not sent to another server`,
-        );
+      if (!sent.credentials) guardEndpoints(before, config, guard);
       await rootRotation.reschedule(gcp, view, before, config);
       configs.put(view, config);
     },

@@ -197,18 +197,21 @@ describe('gcp', () => {
     await at('');
   });
 
-  it.each([{}, { identity_token_audience: 'pool', service_account_email: 'coffer@example.com' }])(
-    'calls only Google without credentials, with %j',
-    async (config) => {
-      await mount({ credentials: '', ...config });
-      google.machine = { account: own, instance: {} };
-      const endpoints = { iam: google.url };
-      const message = 'custom_endpoint: iam must be an https URL under googleapis.com';
-      await expect(engine.update('config', { custom_endpoint: endpoints })).rejects.toThrow(message);
-      await engine.mount.transact(async (view) => configs.put(view, { ...(await configOf(view)), endpoints }));
-      await expect(asAccount()).rejects.toThrow(message);
-    },
-  );
+  it("calls only Google with the server's own identity", async () => {
+    await mount({ credentials: '' });
+    google.machine = { account: own, instance: {} };
+    const endpoints = { iam: google.url };
+    const message = 'custom_endpoint: iam must be an https URL under googleapis.com';
+    await expect(engine.update('config', { custom_endpoint: endpoints })).rejects.toThrow(message);
+    await engine.mount.transact(async (view) => configs.put(view, { ...(await configOf(view)), endpoints }));
+    await expect(asAccount()).rejects.toThrow(message);
+  });
+
+  it('does not send a federated token to the endpoint of a former key', async () => {
+    await mount({ custom_endpoint: { iam: google.url } });
+    const federated = { credentials: '', identity_token_audience: 'pool', service_account_email: 'coffer@example.com' };
+    await expect(engine.update('config', federated)).rejects.toThrow('the federated access token would be sent');
+  });
 
   it("uses the server's identity only where the mount may", async () => {
     let nodeIdentity: NodeIdentity = 'own-places';

@@ -1,4 +1,4 @@
-import { badRequest, definePath } from '@coffer/sdk';
+import { badRequest, definePath, strictCredentialGuard } from '@coffer/sdk';
 import { failureOf, tryConfig } from './check-config.ts';
 import { configFields, configOf } from './config.path.ts';
 import { configs, hasClient } from './config.ts';
@@ -15,7 +15,7 @@ export const checkPath = definePath('check', {
     handler: async ({ mount }: JwtMount, sent, { view, request, warn }): Promise<undefined> => {
       const stored = await configs.get(view);
       const isStored = Object.keys(request.data).length === 0;
-      const tested = isStored ? stored : configOf(sent, stored, mount.random.uuid());
+      const tested = isStored ? stored : configOf(sent, stored, mount.random.uuid(), strictCredentialGuard);
       if (!tested) throw badRequest('the auth method is not configured: write config, or send its fields');
       const failure = await (isStored ? failureOf(mount, tested) : tryConfig(mount, tested, sent));
       if (failure !== undefined) throw badRequest(failure);

@@ -49,7 +49,7 @@ describe('the connection test and stored secrets of the JWT auth method', () => 
     await engine.update('config', { ...settings, ...secret });
     for (const change of [{ oidc_discovery_url: await closedUrl() }, { override_allowed_server_names: 'other' }])
       await expect(engine.update(path, { ...settings, ...keep, ...change })).rejects.toThrow(
-        'oidc_client_secret: required',
+        'oidc_client_secret must be sent again',
       );
   });
 

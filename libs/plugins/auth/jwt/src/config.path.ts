@@ -1,5 +1,5 @@
-import { definePath, field } from '@coffer/sdk';
-import type { FieldValues, Response } from '@coffer/sdk';
+import { credentialGuard, definePath, field } from '@coffer/sdk';
+import type { CredentialGuard, FieldValues, Response } from '@coffer/sdk';
 import { KEYS_MAX, isSigningAlgorithm } from '@coffer/jwt-keys';
 import { tryConfig } from './check-config.ts';
 import { configs } from './config.ts';
@@ -47,7 +47,7 @@ export const configFields = {
   ),
   skip_jwks_validation: field.bool('Stores the configuration even if the keys cannot be fetched now.'),
   keep_stored_secrets: field.bool(
-    'Keeps the stored oidc_client_secret and gsuite_service_account if they are omitted and the provider is the same.',
+    'Keeps the stored oidc_client_secret and gsuite_service_account if they are omitted.',
     { secret: false },
   ),
 };
@@ -55,7 +55,12 @@ export const configFields = {
 export type ConfigFields = FieldValues<typeof configFields>;
 
 /** As it would be stored. @throws RequestError */
-export function configOf(sent: ConfigFields, before: Config | undefined, revision: string): Config {
+export function configOf(
+  sent: ConfigFields,
+  before: Config | undefined,
+  revision: string,
+  guard: CredentialGuard,
+): Config {
   const pairs = pairsIn(sent.jwks_pairs);
   const single: KeySetPlace[] = sent.jwks_url ? [{ url: sent.jwks_url, caPem: sent.jwks_ca_pem ?? '' }] : [];
   const wanted: Config = {
@@ -78,7 +83,7 @@ export function configOf(sent: ConfigFields, before: Config | undefined, revisio
     unusedCaPem: sent.jwks_url ? '' : (sent.jwks_ca_pem ?? ''),
     ignoredExtensions: sent.unsupported_critical_cert_extensions ?? [],
   };
-  return sent.keep_stored_secrets && before ? withStoredSecrets(wanted, sent, before) : wanted;
+  return sent.keep_stored_secrets && before ? withStoredSecrets(wanted, sent, before, guard) : wanted;
 }
 
 /** Without the secret. */
@@ -126,8 +131,10 @@ export const configPath = definePath('config', {
   },
   update: {
     summary: 'Replace the configuration',
-    handler: async (engine: JwtMount, sent, { view, warn }): Promise<undefined> => {
-      const config = configOf(sent, await configs.get(view), engine.mount.random.uuid());
+    handler: async (engine: JwtMount, sent, context): Promise<undefined> => {
+      const { view, warn } = context;
+      const guard = await credentialGuard(context);
+      const config = configOf(sent, await configs.get(view), engine.mount.random.uuid(), guard);
       const failure = await tryConfig(engine.mount, config, sent);
       if (failure !== undefined) warn(failure);
       if (config.unusedCaPem) warn('"jwks_ca_pem" has no effect without jwks_url');

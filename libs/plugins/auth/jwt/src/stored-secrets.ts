@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { badRequest } from '@coffer/sdk';
+import type { CredentialGuard } from '@coffer/sdk';
 import type { ConfigFields } from './config.path.ts';
 import type { Config } from './config.ts';
 
@@ -15,12 +15,11 @@ const serverOf = ({ discoveryUrl, discoveryCaPem, serverNames }: Config): unknow
  *
  * @throws RequestError where one would be used with another provider
  */
-export function withStoredSecrets(wanted: Config, sent: ConfigFields, stored: Config): Config {
+export function withStoredSecrets(wanted: Config, sent: ConfigFields, stored: Config, guard: CredentialGuard): Config {
   const kept = <T>(field: string, secret: T): T => {
-    if (isDeepStrictEqual(serverOf(wanted), serverOf(stored))) return secret;
-    throw badRequest(
-      `${field}: required when oidc_discovery_url or its TLS verification changes: the stored secret is not used with a different provider`,
-    );
+    if (!isDeepStrictEqual(serverOf(wanted), serverOf(stored)))
+      guard({ credential: field, change: 'oidc_discovery_url or its TLS verification changes' });
+    return secret;
   };
   const keepsSecret = sent.oidc_client_secret === undefined && wanted.clientId !== '' && stored.clientSecret !== '';
   const { gsuite_service_account: account } = stored.provider;

@@ -1,5 +1,5 @@
 import { changedPeople, describePeople, peopleFields, withDefaultTimeouts } from '@coffer/ldap-client';
-import { definePath } from '@coffer/sdk';
+import { credentialGuard, definePath } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import { peopleConfig } from './config.ts';
 import type { Kerberos } from './kerberos.ts';
@@ -19,8 +19,10 @@ export const directoryConfigPath = definePath('config/ldap', {
   },
   update: {
     summary: 'Update the configuration',
-    handler: async (_: Kerberos, sent, { view, warn, request }): Promise<undefined> => {
-      const config = changedPeople(withDefaultTimeouts(sent, request.data), await peopleConfig.get(view));
+    handler: async (_: Kerberos, sent, context): Promise<undefined> => {
+      const { view, warn, request } = context;
+      const guard = await credentialGuard(context);
+      const config = changedPeople(withDefaultTimeouts(sent, request.data), await peopleConfig.get(view), guard);
       if (sent.password_policy || (sent.schema && config.schema !== 'openldap'))
         warn('"schema" and "password_policy" have no effect: this auth method does not rotate bindpass');
       peopleConfig.put(view, config);

@@ -1,4 +1,4 @@
-import { RequestError, badRequest, definePath } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, strictCredentialGuard } from '@coffer/sdk';
 import { configFields, configOf } from './config.path.ts';
 import { config } from './config.ts';
 import type { Kubernetes } from './kubernetes.ts';
@@ -19,7 +19,9 @@ export const checkPath = definePath('check', {
     handler: async (kubernetes: Kubernetes, fields, context): Promise<undefined> => {
       const { view, request, warn } = context;
       const isStored = Object.keys(request.data).length === 0;
-      const tested = isStored ? await kubernetes.config(view) : await configOf(kubernetes, fields, context);
+      const tested = isStored
+        ? await kubernetes.config(view)
+        : await configOf(kubernetes, fields, context, strictCredentialGuard);
       const stored = await config.get(view);
       // The pod's token goes only where a stored configuration sends it.
       const withPodToken = stored !== undefined && !stored.tokenReviewerJwt && isSameServer(tested, stored);

@@ -52,7 +52,9 @@ describe('the connection test and stored secrets of the Kubernetes auth method',
 
   it.each(['config', 'check'])('%s does not send the stored token to another address', async (path) => {
     await engine.update('config', { kubernetes_host: 'http://127.0.0.1:1', token_reviewer_jwt: REVIEWER });
-    await expect(engine.update(path, { ...settings, ...keep })).rejects.toThrow('token_reviewer_jwt: required');
+    await expect(engine.update(path, { ...settings, ...keep })).rejects.toThrow(
+      'token_reviewer_jwt must be sent again',
+    );
     expect(server.asked).toEqual([]);
   });
 

@@ -1,7 +1,7 @@
 import type { KeyObject } from 'node:crypto';
 import { isUrl } from '@coffer/kernel';
-import { badRequest, definePath, field, refuseDearKey } from '@coffer/sdk';
-import type { FieldValues, RequestContext, Response } from '@coffer/sdk';
+import { badRequest, credentialGuard, definePath, field, refuseDearKey } from '@coffer/sdk';
+import type { CredentialGuard, FieldValues, RequestContext, Response } from '@coffer/sdk';
 import { KEYS_MAX, publicKeyOf } from '@coffer/jwt-keys';
 import { config } from './config.ts';
 import type { Config } from './config.ts';
@@ -38,10 +38,7 @@ export const configFields = {
     'Whether annotations vault.hashicorp.com/alias-metadata-… of a service account become metadata of its alias.',
     { default: false },
   ),
-  keep_stored_secrets: field.bool(
-    'Keeps the stored token_reviewer_jwt if it is omitted and the API server is the same.',
-    { secret: false },
-  ),
+  keep_stored_secrets: field.bool('Keeps the stored token_reviewer_jwt if it is omitted.', { secret: false }),
 };
 
 /** As it would be stored. @throws RequestError */
@@ -49,6 +46,7 @@ export async function configOf(
   kubernetes: Kubernetes,
   fields: FieldValues<typeof configFields>,
   { view, warn, request }: RequestContext,
+  guard: CredentialGuard,
 ): Promise<Config> {
   const { kubernetes_host: host, kubernetes_ca_cert: caCert, pem_keys: pemKeys } = fields;
   if (!host) throw badRequest('no host provided');
@@ -73,7 +71,7 @@ export async function configOf(
     useAnnotationsAsAliasMetadata: fields.use_annotations_as_alias_metadata,
   };
   const isKept = fields.keep_stored_secrets && request.data.token_reviewer_jwt === undefined;
-  const result = isKept ? withStoredReviewer(wanted, await config.get(view)) : wanted;
+  const result = isKept ? withStoredReviewer(wanted, await config.get(view), guard) : wanted;
   if (result.tokenReviewerJwt === '' && !fields.disable_local_ca_jwt && !kubernetes.sendsPodToken(host))
     warn(
       "token_reviewer_jwt is not set, and mounts in a namespace cannot use the token of the server's pod: each client's service account needs system:auth-delegator to review its own token",
@@ -107,7 +105,7 @@ export const configPath = definePath('config', {
   update: {
     summary: 'Replace the configuration',
     handler: async (kubernetes: Kubernetes, fields, context): Promise<undefined> => {
-      config.put(context.view, await configOf(kubernetes, fields, context));
+      config.put(context.view, await configOf(kubernetes, fields, context, await credentialGuard(context)));
     },
   },
 });

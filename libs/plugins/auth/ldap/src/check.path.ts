@@ -33,7 +33,7 @@ export const checkPath = definePath('check', {
   fields: peopleFields,
   help: {
     synopsis: 'Tests the connection, the bind credentials, userdn and groupdn. Changes nothing.',
-    description: 'Fields take the place of the stored ones for this test, under the same rules as in config.',
+    description: 'Fields take the place of the stored ones for this test. A new address needs bindpass again.',
   },
   update: {
     summary: 'Test the connection',

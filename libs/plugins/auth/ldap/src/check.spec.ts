@@ -39,7 +39,9 @@ describe('the connection test of the LDAP auth method', () => {
   it('does not send the stored password to another address', async () => {
     await engine.update('config', { url, ...account });
     const other = `ldap://127.0.0.1:${String(await freePort())}`;
-    await expect(engine.update('check', { url: other })).rejects.toThrow('bindpass: required when url changes');
+    await expect(engine.update('check', { url: other })).rejects.toThrow(
+      'bindpass must be sent again when url changes',
+    );
   });
 
   it('warns where there is no account to test', async () => {

@@ -1,8 +1,8 @@
 import { changedPeople, describePeople, peopleFields, withDefaultTimeouts } from '@coffer/ldap-client';
 import type { PeopleConfig } from '@coffer/ldap-client';
 import { applyRootRotationFields, describeRootRotation, rootRotationFields } from '@coffer/schedule';
-import { badRequest, definePath, field } from '@coffer/sdk';
-import type { FieldValues, Response } from '@coffer/sdk';
+import { credentialGuard, definePath, field } from '@coffer/sdk';
+import type { CredentialGuard, FieldValues, Response } from '@coffer/sdk';
 import { CONFIG, configOf, configs, scheduleOf } from './config.ts';
 import type { LdapConfig } from './config.ts';
 import type { Ldap } from './ldap.ts';
@@ -23,14 +23,12 @@ const fields = {
 };
 
 /** @throws RequestError `bad-request` */
-function changedConfig(sent: FieldValues<typeof fields>, before: LdapConfig): LdapConfig {
-  const people = changedPeople(sent, before);
+function changedConfig(sent: FieldValues<typeof fields>, before: LdapConfig, guard: CredentialGuard): LdapConfig {
+  const people = changedPeople(sent, before, guard);
   const rotationUrl = sent.rotation_url ?? before.rotationUrl ?? '';
   const isNew = !['', before.rotationUrl, before.directory.url].includes(rotationUrl);
   if (isNew && sent.bindpass === undefined && before.directory.bindPassword !== '')
-    throw badRequest(
-      'bindpass: required when rotation_url changes: the stored password is not sent to a different server',
-    );
+    guard({ credential: 'bindpass', change: 'rotation_url changes' });
   return { ...people, rotationUrl, ...applyRootRotationFields(sent, scheduleOf(before)) };
 }
 
@@ -56,9 +54,11 @@ export const configPath = definePath('config', {
   },
   update: {
     summary: 'Update the configuration',
-    handler: async (ldap: Ldap, sent, { view, request }): Promise<Response | undefined> => {
+    handler: async (ldap: Ldap, sent, context): Promise<Response | undefined> => {
+      const { view, request } = context;
+      const guard = await credentialGuard(context);
       const before = await configOf(view);
-      const config = changedConfig(withDefaultTimeouts(sent, request.data), before);
+      const config = changedConfig(withDefaultTimeouts(sent, request.data), before, guard);
       await rootRotation.reschedule(ldap, view, before, config);
       configs.put(view, CONFIG, config);
       const warnings = warningsOf(config);

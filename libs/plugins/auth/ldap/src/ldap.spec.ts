@@ -331,7 +331,7 @@ describe('the password of binddn', () => {
   it('is rotated at rotation_url, which gets no password that was stored for another server', async () => {
     const dead = `ldap://127.0.0.1:${String(await freePort())}`;
     const engine = await open();
-    await expect(engine.update('config', { rotation_url: dead })).rejects.toThrow('bindpass: required when');
+    await expect(engine.update('config', { rotation_url: dead })).rejects.toThrow('bindpass must be sent again when');
     await engine.update('config', { rotation_url: dead, ...service });
     await expect(engine.update('config/rotate-root')).rejects.toMatchObject({ code: 'outside-failed' });
     expect((await login(engine, 'ann'))?.login?.displayName).toBe('ann');

@@ -1,6 +1,7 @@
 import {
   applyTokenFields,
   badRequest,
+  credentialGuard,
   definePath,
   deprecatedFields,
   describeOlder,
@@ -54,7 +55,9 @@ export const configPath = definePath('config', {
   },
   update: {
     summary: 'Update the configuration; omitted fields keep their values',
-    handler: async (_: Okta, sent, { view }): Promise<undefined> => {
+    handler: async (_: Okta, sent, context): Promise<undefined> => {
+      const { view } = context;
+      const guard = await credentialGuard(context);
       const before = await configs.get(view);
       const organization = sent.org_name || sent.organization || (sent.org_name ?? before?.organization ?? '');
       const apiToken = (sent.api_token || sent.token) ?? sent.api_token;
@@ -75,9 +78,7 @@ export const configPath = definePath('config', {
       };
       const isElsewhere = before && serverOf(before).join('.') !== serverOf(config).join('.');
       if (isElsewhere && before.apiToken !== '' && apiToken === undefined)
-        throw badRequest(
-          'api_token: required when the organization changes: the stored token is not sent to a different one',
-        );
+        guard({ credential: 'api_token', change: 'the organization changes' });
       configs.put(view, config);
     },
   },

@@ -199,7 +199,7 @@ describe('logins with passwords of Okta', () => {
     await engine.update('config', { base_url: '' });
     expect((await engine.read('config'))?.data).not.toHaveProperty('base_url');
     await expect(engine.update('config', { production: false })).rejects.toThrow(
-      'api_token: required when the organization changes',
+      'api_token must be sent again when the organization changes',
     );
     await engine.update('config', { production: false, token: 'other' });
     expect((await engine.read('config'))?.data).toMatchObject({ production: false });
@@ -212,7 +212,7 @@ describe('logins with passwords of Okta', () => {
     const text = 'failed to verify the login with Okta; see the server log for details';
     await expect(login(engine)).rejects.toMatchObject({ code: 'outside-failed', message: text });
     await expect(engine.update('config', { org_name: 'evil' })).rejects.toThrow(
-      'api_token: required when the organization changes',
+      'api_token must be sent again when the organization changes',
     );
     await expect(engine.update('config', { org_name: 'a.evil.example/' })).rejects.toThrow('org_name');
   });

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import {
   applyTokenFields,
   badRequest,
+  credentialGuard,
   definePath,
   describeTokenParameters,
   field,
@@ -74,7 +75,9 @@ export const configPath = definePath('config', {
   },
   update: {
     summary: 'Create or update the configuration',
-    handler: async (_: Radius, sent, { view }): Promise<undefined> => {
+    handler: async (_: Radius, sent, context): Promise<undefined> => {
+      const { view } = context;
+      const guard = await credentialGuard(context);
       const before = await configs.get(view);
       const config = checked({
         host: sent.host ?? before?.host ?? '',
@@ -89,9 +92,7 @@ export const configPath = definePath('config', {
       });
       // Another server could find it out by guessing, from what it is sent.
       if (before && sent.secret === undefined && !isDeepStrictEqual(serverOf(before), serverOf(config)))
-        throw badRequest(
-          'secret: required when host or port changes: the stored secret is not used with a different server',
-        );
+        guard({ credential: 'secret', change: 'host or port changes' });
       configs.put(view, config);
     },
   },

@@ -202,8 +202,8 @@ describe('a renewal', () => {
     other.bind(0, '127.0.0.1');
     await once(other, 'listening');
     const { port } = other.address();
-    await expect(engine.update('config', { port })).rejects.toThrow('secret: required when');
-    await expect(engine.update('config', { host: 'localhost' })).rejects.toThrow('secret: required when');
+    await expect(engine.update('config', { port })).rejects.toThrow('secret must be sent again when');
+    await expect(engine.update('config', { host: 'localhost' })).rejects.toThrow('secret must be sent again when');
     await engine.update('config', { host: '127.0.0.1', nas_port: 11 });
     await engine.renewLogin(answer);
     await engine.update('config', { port, secret: 'known', read_timeout: 1 });

@@ -1,4 +1,5 @@
-import { awsEndpoint, checkFederation, deleteAccessKey, replaceOwnKey } from '@coffer/aws-client';
+import { awsEndpoint, checkFederation, deleteAccessKey, guardTokenEndpoints, replaceOwnKey } from '@coffer/aws-client';
+import type { TokenEndpoints } from '@coffer/aws-client';
 import {
   applyRootRotationFields,
   defineRootRotation,
@@ -9,6 +10,7 @@ import type { RotationContext } from '@coffer/schedule';
 import {
   applyIdentityTokenFields,
   badRequest,
+  credentialGuard,
   definePath,
   defineTask,
   describeIdentityToken,
@@ -73,11 +75,14 @@ export const rootPath = definePath('config/root', {
   },
   update: {
     summary: 'Update the configuration; omitted fields keep their values, except username_template',
-    handler: async (aws: Aws, sent, { view, warn }): Promise<undefined> => {
+    handler: async (aws: Aws, sent, context): Promise<undefined> => {
+      const { view, warn } = context;
+      const guard = await credentialGuard(context);
       const before = (await root.get(view)) ?? NO_ROOT;
       const after = rootOf(sent, before);
       checkEndpoints(after);
       checkFederation(tokenSettingsOf(after), after);
+      guardTokenEndpoints(tokenEndpointsOf(before), tokenEndpointsOf(after), guard);
       if (after.usernameTemplate !== '')
         nameBy(after.usernameTemplate, { Type: 'IAM', DisplayName: '', PolicyName: '' }, aws.mount);
       if (after.accessKey !== '' && after.secretKey === '') warn('secret_key is not set: AWS will reject access_key');
@@ -88,6 +93,11 @@ export const rootPath = definePath('config/root', {
       root.put(view, after);
     },
   },
+});
+
+const tokenEndpointsOf = (config: Root): TokenEndpoints => ({
+  audience: tokenSettingsOf(config).audience,
+  endpoints: [config.stsEndpoint, ...(config.stsFallbackEndpoints ?? [])],
 });
 
 function rootOf(sent: FieldValues<typeof rootFields>, before: Root): Root {

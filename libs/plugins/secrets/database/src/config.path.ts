@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { describeRotation, nextRotationMs, rotationOf } from '@coffer/schedule';
-import { badRequest, definePath, field, listPath, unknownParameters } from '@coffer/sdk';
+import { badRequest, credentialGuard, definePath, field, listPath, unknownParameters } from '@coffer/sdk';
 import type { FieldValues, JsonObject, RequestContext, Response } from '@coffer/sdk';
 import { TLS_VERSIONS, connections, driverTypeOf, rootUserOf, settingsOf, unusedCredentialsOf } from './connection.ts';
 import type { Connection, ConnectionDetails } from './connection.ts';
@@ -254,9 +254,11 @@ export async function writeConnection(
   const external = await externalOf(database, fields, before);
   const wanted = connectionOf(fields, data, before, external);
   if (before && !before.external) keepUrlPasswordHere(before, wanted, fields.connection_url);
-  if (before && external) keepSecretsHere(before, wanted, data);
-  const untried = before && !external && fields.password === undefined ? keepPasswordHere(before, wanted) : wanted;
-  await keepRolePasswordsHere(view, name, before, untried);
+  const guard = await credentialGuard(context);
+  if (before && external) keepSecretsHere(before, wanted, data, guard);
+  const untried =
+    before && !external && fields.password === undefined ? keepPasswordHere(before, wanted, guard) : wanted;
+  await keepRolePasswordsHere(view, name, before, untried, guard);
   if (!external) newUserName(untried, { DisplayName: '', RoleName: '' }, database.mount);
   const tried = isOffline ? { ...untried, verifies: false } : untried;
   // A plugin may connect whatever it is told.

@@ -1,5 +1,5 @@
 import { describeRotation, nextChangeOf, nextRotationMs, rotationOf } from '@coffer/schedule';
-import { badRequest, defineIntent, definePath, field, listPath, statementsOf } from '@coffer/sdk';
+import { badRequest, credentialGuard, defineIntent, definePath, field, listPath, statementsOf } from '@coffer/sdk';
 import type { RequestContext, Response } from '@coffer/sdk';
 import { connectionForRole, connectionNamed, connections } from './connection.ts';
 import { credentialConfigOf, credentialFields, describeCredential, newPassword } from './credential.ts';
@@ -105,10 +105,9 @@ export const staticRolePath = definePath('static-roles/:name', {
       // Forms send empty texts for what nobody wrote.
       const sentPassword = fields.password || fields.self_managed_password || undefined;
       const isMoved = before?.password && before.dbName !== dbName && sentPassword === undefined;
+      const guard = await credentialGuard(context);
       if (isMoved && (await connections.get(view, dbName))?.details.self_managed)
-        throw badRequest(
-          'password must be sent again, because the role would use it to log in to a different database',
-        );
+        guard({ credential: 'password', change: 'db_name changes to a self_managed connection' });
       const credential = credentialConfigOf(fields, before?.credential);
       if ((credential.type ?? 'password') !== 'password')
         throw badRequest(`credential_type "${String(credential.type)}": static roles support only passwords`);

@@ -1,5 +1,5 @@
 import { badRequest } from '@coffer/sdk';
-import type { ReadableView } from '@coffer/sdk';
+import type { CredentialGuard, ReadableView } from '@coffer/sdk';
 import { driverTypeOf, settingsOf } from './connection.ts';
 import type { Connection } from './connection.ts';
 import { DatabaseFailure } from './driver/database-driver.ts';
@@ -12,16 +12,15 @@ import { allStaticRoles } from './static-role.ts';
  * their own.
  *
  * @returns the connection to store: without the password if it leads elsewhere, and never used it
- * @throws RequestError where a connection with a password in use is to lead elsewhere
+ * @throws RequestError as `guard`, where a connection with a password in use is to lead elsewhere
  */
-export function keepPasswordHere(before: Connection, after: Connection): Connection {
+export function keepPasswordHere(before: Connection, after: Connection, guard: CredentialGuard): Connection {
   if (!before.details.password || !leadsElsewhere(before, after)) return after;
   // Were it kept, the next write could put {{password}} into the new URL.
   if (!usesPassword(before) && !usesPassword(after))
     return { ...after, details: { ...after.details, password: '' }, nextPassword: undefined };
-  throw badRequest(
-    'password must be sent again when the host, port, user or TLS verification changes. After rotate-root it is unknown: set a new password in the database, and send that',
-  );
+  guard({ credential: 'password', change: 'the host, port, user or TLS verification changes' });
+  return after;
 }
 
 /**
@@ -53,13 +52,16 @@ export async function keepRolePasswordsHere(
   name: string,
   before: Connection | undefined,
   after: Connection,
+  guard: CredentialGuard,
 ): Promise<void> {
   if (!after.details.self_managed || (before && !leadsElsewhere(before, after))) return;
   for await (const [roleName, { dbName, password }] of allStaticRoles(view))
     if (dbName === name && password !== '')
-      throw badRequest(
-        `self_managed: the password of the static role "${roleName}" would be sent to another server: delete the role first, then recreate it with its password`,
-      );
+      guard({
+        credential: `the password of the static role "${roleName}"`,
+        change: 'a self_managed connection is created or changed',
+        remedy: 'delete the role first, then recreate it with its password',
+      });
 }
 
 /** A connection_url without the placeholder brings credentials of its own. Drivers with a host have no URL. */

@@ -1,5 +1,5 @@
 import { isUrl } from '@coffer/kernel';
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, credentialGuard, definePath, field } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import type { Cluster } from './cluster.ts';
 import { CERTIFICATE, config } from './config.ts';
@@ -42,7 +42,9 @@ export const configPath = definePath('config', {
   },
   update: {
     summary: 'Update the configuration',
-    handler: async (_: Cluster, sent, { view, warn }): Promise<undefined> => {
+    handler: async (_: Cluster, sent, context): Promise<undefined> => {
+      const { view, warn } = context;
+      const guard = await credentialGuard(context);
       const before = (await config.get(view)) ?? NOTHING;
       const after: Config = {
         host: sent.kubernetes_host ?? before.host,
@@ -56,9 +58,7 @@ export const configPath = definePath('config', {
       // The token is hidden from those who write here: they could have it sent to a server of their own.
       const leadsElsewhere = after.host !== before.host || after.caCert !== before.caCert;
       if (before.token !== '' && sent.service_account_jwt === undefined && leadsElsewhere)
-        throw badRequest(
-          'service_account_jwt must be sent again when kubernetes_host or kubernetes_ca_cert changes: the stored token is not sent to another server',
-        );
+        guard({ credential: 'service_account_jwt', change: 'kubernetes_host or kubernetes_ca_cert changes' });
       config.put(view, after);
     },
   },

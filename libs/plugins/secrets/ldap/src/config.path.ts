@@ -10,7 +10,7 @@ import {
 } from '@coffer/ldap-client';
 import type { Schema } from '@coffer/ldap-client';
 import { applyRootRotationFields, describeRootRotation, rootRotationFields } from '@coffer/schedule';
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, credentialGuard, definePath, field } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import { CONFIG, CREDENTIAL_TYPES, configs } from './config.ts';
 import type { Config, CredentialType } from './config.ts';
@@ -88,13 +88,15 @@ export const configPath = definePath('config', {
   },
   update: {
     summary: 'Update the configuration',
-    handler: async (ldap: Ldap, sent, { view, warn, request }): Promise<undefined> => {
+    handler: async (ldap: Ldap, sent, context): Promise<undefined> => {
+      const { view, warn, request } = context;
+      const guard = await credentialGuard(context);
       const before = await configs.get(view, CONFIG);
       const schema = sent.schema === undefined ? (before?.schema ?? 'openldap') : schemaOf(sent.schema);
       const search = searchSettings(sent, before?.search);
       const config: Config = {
         ...before,
-        directory: directorySettings(withDefaultTimeouts(sent, request.data), before?.directory),
+        directory: directorySettings(withDefaultTimeouts(sent, request.data), before?.directory, guard),
         search: before || sent.userattr ? search : { ...search, userattr: USER_ATTRIBUTES[schema] },
         schema,
         credentialType: credentialTypeOf(sent.credential_type ?? before?.credentialType ?? ''),

@@ -1,5 +1,5 @@
 import { isUrl } from '@coffer/kernel';
-import { badRequest, defineIntent, definePath, field } from '@coffer/sdk';
+import { badRequest, credentialGuard, defineIntent, definePath, field } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import { access } from './access.ts';
 import type { Access } from './access.ts';
@@ -37,7 +37,9 @@ export const accessPath = definePath('config/access', {
   },
   update: {
     summary: 'Create or update the configuration',
-    handler: async (_: Nomad, sent, { view, outside, warn }): Promise<undefined> => {
+    handler: async (_: Nomad, sent, context): Promise<undefined> => {
+      const { view, outside, warn } = context;
+      const guard = await credentialGuard(context);
       const before = (await access.get(view)) ?? EMPTY;
       const config: Access = {
         address: sent.address ?? before.address,
@@ -54,9 +56,7 @@ export const accessPath = definePath('config/access', {
         throw badRequest('token: expected the secret ID of a Nomad token, on one line');
       const isOtherServer = config.address !== before.address || config.caCert !== before.caCert;
       if (isOtherServer && sent.token === undefined && before.token !== '')
-        throw badRequest(
-          'token: send it again with another address or ca_cert, or the stored one could go to another server',
-        );
+        guard({ credential: 'token', change: 'address or ca_cert changes' });
       if (config.tokenNameMax < 0) throw badRequest('max_token_name_length must not be negative');
       if ((config.clientCert === '') !== (config.clientKey === ''))
         warn('client_cert and client_key have no effect without each other');

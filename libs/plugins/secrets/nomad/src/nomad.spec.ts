@@ -39,7 +39,7 @@ describe('the nomad engine', () => {
       expect.stringContaining('client_cert is not in PEM format'),
     ]);
     for (const other of [{ address: 'http://127.0.0.1:2' }, { ca_cert: '' }])
-      await expect(engine.update('config/access', other)).rejects.toThrow('token: send it again');
+      await expect(engine.update('config/access', other)).rejects.toThrow('token must be sent again');
     await engine.close();
   });
 

@@ -7,3 +7,5 @@ export { awsClientConfig } from './client-config.ts';
 export type { ClientAccess } from './client-config.ts';
 export { assumeRole, awsSettings, checkFederation, stsClient } from './settings.ts';
 export type { AwsAccess, AwsSettings, MountAccess } from './settings.ts';
+export { guardTokenEndpoints } from './token-endpoints.ts';
+export type { TokenEndpoints } from './token-endpoints.ts';

@@ -49,7 +49,7 @@ describe('how an operator says where a directory is', () => {
       { tls_min_version: 'tls10' },
     ];
     for (const sent of elsewhere) {
-      expect(() => settings(sent, before)).toThrow('bindpass: required when');
+      expect(() => settings(sent, before)).toThrow('bindpass must be sent again when');
       expect(settings({ ...sent, bindpass: 'pw' }, before).bindPassword).toBe('pw');
     }
     expect(settings({ url: 'ldap://b' }, before).bindPassword).toBe('pw');

@@ -1,8 +1,8 @@
 import { X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import { normalizePem } from '@coffer/kernel';
-import { badRequest, field } from '@coffer/sdk';
-import type { FieldValues } from '@coffer/sdk';
+import { badRequest, field, strictCredentialGuard } from '@coffer/sdk';
+import type { CredentialGuard, FieldValues } from '@coffer/sdk';
 
 const TLS_VERSIONS = ['tls10', 'tls11', 'tls12', 'tls13'];
 
@@ -96,6 +96,7 @@ export function withDefaultTimeouts<F extends FieldValues<typeof directoryFields
 export function directorySettings(
   sent: FieldValues<typeof directoryFields>,
   before: DirectorySettings = DEFAULTS,
+  guard: CredentialGuard = strictCredentialGuard,
 ): DirectorySettings {
   const settings: DirectorySettings = {
     url: sent.url ?? before.url,
@@ -120,9 +121,7 @@ export function directorySettings(
   if (settings.tlsMaxVersion < settings.tlsMinVersion)
     throw badRequest("'tls_max_version' must be greater than or equal to 'tls_min_version'");
   if (sent.bindpass === undefined && before.bindPassword !== '' && leadsElsewhere(before, settings))
-    throw badRequest(
-      'bindpass: required when url changes or TLS verification is weakened: the stored password is not sent to a different server',
-    );
+    guard({ credential: 'bindpass', change: 'url changes or TLS verification is weakened' });
   return settings;
 }
 

@@ -6,7 +6,7 @@ import {
   field,
   tokenFields,
 } from '@coffer/sdk';
-import type { FieldValues, TokenParameters } from '@coffer/sdk';
+import type { CredentialGuard, FieldValues, TokenParameters } from '@coffer/sdk';
 import { rotationState } from './bind-password.ts';
 import type { RotatingConfig } from './bind-password.ts';
 import { describeDirectory, directoryFields, directorySettings } from './directory-fields.ts';
@@ -47,8 +47,9 @@ export const DEFAULT_PEOPLE: PeopleConfig = {
 export function changedPeople(
   sent: FieldValues<typeof peopleFields>,
   before: PeopleConfig = DEFAULT_PEOPLE,
+  guard?: CredentialGuard,
 ): PeopleConfig {
-  const directory = directorySettings(sent, before.directory);
+  const directory = directorySettings(sent, before.directory, guard);
   const search = searchSettings(sent, before.search);
   checkFilterTemplate('userfilter', search.userfilter);
   checkFilterTemplate('groupfilter', search.groupfilter);

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { badRequest } from '@coffer/sdk';
-import type { JsonObject } from '@coffer/sdk';
+import type { CredentialGuard, JsonObject } from '@coffer/sdk';
 import type { Connection } from '../connection.ts';
 import { refuseMasked } from '../masked-value.ts';
 import type { ExternalSettings } from './external.driver.ts';
@@ -52,7 +52,7 @@ export function externalLeadsElsewhere(before: Connection, after: Connection): b
  * @param sent the fields of the request
  * @throws RequestError unless each setting with a secret is among them; for one that is sent masked
  */
-export function keepSecretsHere(before: Connection, after: Connection, sent: JsonObject): void {
+export function keepSecretsHere(before: Connection, after: Connection, sent: JsonObject, guard: CredentialGuard): void {
   const config = configOf(before);
   for (const [name, shown] of Object.entries(shownConfig(before)))
     refuseMasked(name, { stored: config[name], shown, sent: sent[name] });
@@ -61,9 +61,7 @@ export function keepSecretsHere(before: Connection, after: Connection, sent: Jso
     .filter(([name, value]) => (sent[name] ?? null) === null && secretsIn({ [name]: value }).length > 0)
     .map(([name]) => name);
   if (missing.length === 0) return;
-  throw badRequest(
-    `${missing.sort().join(', ')} must be sent again when another setting changes, since that may be an address. Send an empty value to remove a secret. After rotate-root, set a new password in the database, and send that`,
-  );
+  guard({ credential: missing.sort().join(', '), change: 'another setting changes, since that may be an address' });
 }
 
 /** Built-in drivers and plugins differ in the types of their settings. @throws RequestError */

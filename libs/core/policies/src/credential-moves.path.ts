@@ -1,0 +1,32 @@
+import { coreContext, needRootToken, setSudoMovesCredentials, sudoMovesCredentials } from '@coffer/core-api';
+import { definePath, field } from '@coffer/sdk';
+import type { Response } from '@coffer/sdk';
+
+/** `sys/config/credential-moves`. */
+export const credentialMovesPath = definePath('config/credential-moves', {
+  fields: {
+    allow_sudo: field.bool('Whether sudo on a configuration path may send its stored credential to a new address.'),
+  },
+  help: {
+    synopsis: 'Configures who may send a stored credential or identity token to a new address.',
+    description: 'allow_sudo is on in clusters initialized by 0.4.0 or later. Only a root token may turn it on.',
+  },
+  sudo: true,
+  rootNamespaceOnly: true,
+  read: {
+    summary: 'Read the configuration',
+    handler: async (_: unknown, _fields, context): Promise<Response> => ({
+      data: { allow_sudo: await sudoMovesCredentials(coreContext(context).transaction) },
+    }),
+  },
+  update: {
+    summary: 'Update the configuration',
+    handler: async (_: unknown, { allow_sudo: allowSudo }, context): Promise<undefined> => {
+      const { transaction } = coreContext(context);
+      if (allowSudo === undefined || allowSudo === (await sudoMovesCredentials(transaction))) return;
+      // An older policy with sudo on sys/config/* must not be able to widen itself.
+      if (allowSudo) needRootToken(context, 'turn allow_sudo on');
+      setSudoMovesCredentials(transaction, allowSudo);
+    },
+  },
+});
