@@ -4,7 +4,7 @@ import { AesGcmBarrier } from '@coffer/barrier';
 import type { InitRequest, SealManager, SealStatus, StoredKeys } from '@coffer/barrier';
 import type { Router } from '@coffer/core-api';
 import { NodeNamespaces } from '@coffer/core-namespaces';
-import type { CoreServices, NodeStatus, ReplicationGate } from '@coffer/core-pipeline';
+import type { CoreServices, FormatGate, NodeStatus, ReplicationGate } from '@coffer/core-pipeline';
 import { MountRouter } from '@coffer/core-router';
 import { CorsSettings, readUiHeaders, systemEngine } from '@coffer/core-system';
 import type { HaNode, LeaderStatus, NodeOperations, StorageTrouble } from '@coffer/core-system';
@@ -203,6 +203,14 @@ export class CofferNode implements NodeOperations, NodeStatus {
 
   replicationGate(): ReplicationGate | undefined {
     return this.#replication?.gate;
+  }
+
+  get formats(): FormatGate {
+    return this.#life.formats;
+  }
+
+  knowsCompatibility(): boolean {
+    return this.#life.compatibility.isDecided;
   }
 
   knowsTime(): boolean {

@@ -1,4 +1,14 @@
+import { RESTORED_KEY } from '@coffer/barrier';
+import type { AesGcmBarrier } from '@coffer/barrier';
+import { encodeJson, parseFrozen } from '@coffer/core-api';
+import { AssertionFailure, SerialQueue } from '@coffer/kernel';
+import type { CancelTimer } from '@coffer/kernel';
+import type { Backend, HaCoordinator } from '@coffer/storage';
 import type { NodeParts } from './node-parts.ts';
+import type { PeerFormats } from './peer-formats.ts';
+import { wasSavedByLegacyRelease } from './snapshots/restoring.ts';
+import { DATA_FORMAT, REPLICATION_FORMAT } from './version.ts';
+import { writeRecord } from './write-record.ts';
 
 /** Whether a node behaves as 0.3 did, and why. */
 export interface CompatibilityState {
@@ -7,11 +17,145 @@ export interface CompatibilityState {
   readonly reason: string;
 }
 
-/** The only source of a node's compatibility state. Requests call the result often, so it must be cheap. */
-export function compatibilityProvider({ compatibility }: Pick<NodeParts, 'compatibility'>): () => CompatibilityState {
-  const state = {
-    enabled: compatibility === '0.3',
-    reason: compatibility ? `compatibility is set to "${compatibility}"` : 'compatibility is not set',
-  };
-  return () => state;
+export interface CompatibilityDeps extends Pick<NodeParts, 'compatibility' | 'clock' | 'log'> {
+  readonly ha: Pick<HaCoordinator, 'state'>;
+  readonly backend: Pick<Backend, 'get'>;
+  readonly barrier: AesGcmBarrier;
+  readonly dataFormat: () => Promise<number>;
+  readonly peers: Pick<PeerFormats, 'refresh' | 'oldestSeen'>;
+}
+
+/** What served the data before 0.4.0. `legacy`: the first release that is called 0.3.0, or an earlier one. */
+type PreviousRelease = 'legacy' | 'current' | 'unknown';
+
+interface CompatibilityRecord {
+  readonly previousRelease: PreviousRelease;
+}
+
+/** Only upgraded clusters have it. It is replicated, and restored with the data that it describes. */
+const RECORD = 'core/cluster/compatibility';
+/** Both releases that are called 0.3.0 write it, and nothing else in their data tells them apart. */
+const AMBIGUOUS_FORMAT = 3;
+const REFRESH_MS = 1000;
+
+const DETECTED: Readonly<Record<PreviousRelease, CompatibilityState>> = {
+  legacy: { enabled: true, reason: 'this data was last served by 0.3.0 (851e0565) or an earlier release' },
+  current: { enabled: false, reason: 'compatibility is not set' },
+  unknown: {
+    enabled: false,
+    reason: 'compatibility is not set, and it is unknown whether 0.3.0 (851e0565) or 0.3.0 (59bc3c2b) served this data',
+  },
+};
+
+const WARNINGS: Readonly<Partial<Record<PreviousRelease, string>>> = {
+  legacy:
+    `compatibility = "0.3" is in effect: ${DETECTED.legacy.reason}. ` +
+    'To turn it off, run "coffer operator upgrade check", then set compatibility = "none" on all nodes',
+  unknown:
+    `${DETECTED.unknown.reason}. After 851e0565, set compatibility = "0.3" on all nodes, or stored policies may ` +
+    'grant more or less than before: see "coffer operator upgrade check". After 59bc3c2b, set compatibility = "none"',
+};
+
+/**
+ * The only source of a node's compatibility state: the setting, or else the release that served the data before.
+ * The evidence for that disappears with the upgrade, so the first upgraded leader stores the result.
+ */
+export class Compatibility {
+  readonly #deps: CompatibilityDeps;
+  readonly #configured: CompatibilityState | undefined;
+  readonly #updates = new SerialQueue();
+  #previous: PreviousRelease | undefined;
+  #stopRefreshing: CancelTimer | undefined;
+
+  constructor(deps: CompatibilityDeps) {
+    const { compatibility } = deps;
+    this.#deps = deps;
+    this.#configured = compatibility && {
+      enabled: compatibility === '0.3',
+      reason: `compatibility is set to "${compatibility}"`,
+    };
+  }
+
+  get state(): CompatibilityState {
+    return this.#configured ?? DETECTED[this.#previous ?? 'unknown'];
+  }
+
+  /** False on a standby that has no evidence yet. It might authorize differently from its leader. */
+  get isDecided(): boolean {
+    return this.#configured !== undefined || this.#previous !== undefined;
+  }
+
+  /** Before services start on a state. Follows the members until the upgrade is complete. @throws StorageError */
+  async start(): Promise<void> {
+    const { dataFormat, peers, clock } = this.#deps;
+    this.stop();
+    this.#previous = undefined;
+    const isUpgrading = (await dataFormat()) < DATA_FORMAT;
+    if (isUpgrading) await peers.refresh();
+    await this.#updates.take(() => this.#detect());
+    if (isUpgrading) this.#stopRefreshing = clock.every(REFRESH_MS, () => void this.#refresh());
+  }
+
+  stop(): void {
+    this.#stopRefreshing?.();
+    this.#stopRefreshing = undefined;
+  }
+
+  /** Examines the evidence; the active node also stores a new result. @throws RequestError `standby`; StorageError */
+  update(): Promise<void> {
+    return this.#updates.take(async () => {
+      const unstored = await this.#detect();
+      if (unstored === undefined || this.#deps.ha.state().role !== 'active') return;
+      await writeRecord(this.#deps, RECORD, encodeJson({ previousRelease: unstored } satisfies CompatibilityRecord));
+    });
+  }
+
+  async #refresh(): Promise<void> {
+    const { dataFormat, peers, log } = this.#deps;
+    const timer = this.#stopRefreshing;
+    try {
+      const isUpgraded = (await dataFormat()) >= DATA_FORMAT;
+      await peers.refresh();
+      if (timer !== this.#stopRefreshing) return;
+      await this.update();
+      if (isUpgraded) timer?.();
+    } catch (error) {
+      if (error instanceof AssertionFailure) throw error;
+      log.debug('failed to update the compatibility state; retrying', { error });
+    }
+  }
+
+  /** @returns the result, if it needs to be stored */
+  async #detect(): Promise<PreviousRelease | undefined> {
+    const { barrier, backend, dataFormat, ha, log } = this.#deps;
+    // The record is read last: the leader writes it before it removes the mark or raises the format.
+    const fromSnapshot = wasSavedByLegacyRelease(await backend.get(RESTORED_KEY));
+    const format = await dataFormat();
+    const stored = ((await barrier.getParsed(RECORD, parseFrozen)) as CompatibilityRecord | undefined)?.previousRelease;
+    const isActive = ha.state().role === 'active';
+    let previous = stored ?? releaseOf(fromSnapshot) ?? releaseByFormat(format, isActive);
+    if ((previous ?? 'unknown') === 'unknown' && format <= AMBIGUOUS_FORMAT)
+      previous = this.#releaseOfPeers() ?? (isActive ? 'unknown' : previous);
+    const warning = previous !== this.#previous && !this.#configured && previous && WARNINGS[previous];
+    if (warning) log.warn(warning);
+    this.#previous = previous;
+    const followsFromFormat = previous === 'current' && format > AMBIGUOUS_FORMAT;
+    return previous === stored || followsFromFormat ? undefined : previous;
+  }
+
+  #releaseOfPeers(): PreviousRelease | undefined {
+    const { oldestSeen } = this.#deps.peers;
+    return oldestSeen > REPLICATION_FORMAT ? undefined : releaseOf(oldestSeen < REPLICATION_FORMAT);
+  }
+}
+
+function releaseOf(isLegacy: boolean | undefined): PreviousRelease | undefined {
+  if (isLegacy === undefined) return undefined;
+  return isLegacy ? 'legacy' : 'current';
+}
+
+function releaseByFormat(format: number, isActive: boolean): PreviousRelease | undefined {
+  if (format > AMBIGUOUS_FORMAT) return 'current';
+  // A standby may see an old format only because it has not caught up.
+  return format < AMBIGUOUS_FORMAT && isActive ? 'legacy' : undefined;
 }

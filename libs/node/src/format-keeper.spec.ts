@@ -21,6 +21,9 @@ class World {
   /** What a write waits for. */
   written: () => Promise<void> = () => Promise.resolve();
   writes = 0;
+  readonly reported = new Map<string, number>();
+  olderSites: readonly string[] = [];
+  beforeRaise = () => Promise.resolve();
   #stored: Uint8Array | undefined;
   readonly keeper = new FormatKeeper({
     ha: { state: () => this.state },
@@ -33,6 +36,12 @@ class World {
         if (op?.kind === 'put') this.#stored = op.value;
       },
     } as unknown as AesGcmBarrier,
+    peers: {
+      members: () => new Map(this.standbys.map(({ peer }) => [peer.nodeId, this.reported.get(peer.nodeId)])),
+      refresh: () => Promise.resolve(),
+    },
+    olderSites: () => this.olderSites,
+    beforeRaise: () => this.beforeRaise(),
     clock: this.clock,
     log: silentLog,
   });
@@ -115,12 +124,40 @@ describe('the data format of a cluster', () => {
     await world.keeper.admit(DATA_FORMAT);
   });
 
-  it('rises by a restore only where all nodes read it; a node that is away hinders no other restore', async () => {
-    await world.keeper.allowRestore(DATA_FORMAT);
+  it('rises at once to the format of a feature, and then admits no older node', async () => {
+    world.standbys = [NEW, standby('previous', { format: 4 })];
+    await world.keeper.require('x', 4);
+    expect(await world.keeper.current()).toBe(4);
+    await expect(world.keeper.admit(3)).rejects.toMatchObject({ status: 400 });
+    await expect(world.keeper.require('y', 5)).rejects.toThrow(/support y, .* format 5: .* remove previous$/);
+  });
+
+  it('counts a member that is down with the format that it last reported, or as old', async () => {
     world.standbys = [NEW, standby('away', undefined)];
-    await expect(world.keeper.allowRestore(DATA_FORMAT)).rejects.toThrow(/upgrade or remove away$/);
-    await world.keeper.allowRestore(1);
-    await world.keeper.raise();
-    await world.keeper.allowRestore(DATA_FORMAT);
+    await world.keeper.require('x', 1);
+    await expect(world.keeper.require('x', 4)).rejects.toThrow(/remove away$/);
+    expect(world.keeper.supported).toBe(1);
+    world.reported.set('away', 4);
+    expect(world.keeper.supported).toBe(4);
+    await world.keeper.require('x', 4);
+  });
+
+  it('rejects a feature for an older secondary, and while an older node joins', async () => {
+    world.olderSites = ['site b'];
+    await expect(world.keeper.require('x', 5)).rejects.toThrow(/remove site b$/);
+    world.olderSites = [];
+    await world.keeper.admit(4);
+    await expect(world.keeper.require('x', 5)).rejects.toThrow(/that is joining$/);
+  });
+
+  it('is not lowered by a concurrent feature of an older format', async () => {
+    await Promise.all([world.keeper.require('x', 5), world.keeper.require('y', 4)]);
+    expect(await world.keeper.current()).toBe(5);
+  });
+
+  it('stays until what depends on the former format is stored', async () => {
+    world.beforeRaise = () => Promise.reject(new Error('disk full'));
+    await expect(world.keeper.require('x', 5)).rejects.toThrow('disk full');
+    expect(await world.formatAfter(40)).toBe(1);
   });
 });

@@ -1,10 +1,12 @@
 import type { AesGcmBarrier } from '@coffer/barrier';
 import { DATA_FORMAT_RECORD, FIRST_DATA_FORMAT, encodeDataFormat, readDataFormat } from '@coffer/core-api';
-import type { CancelTimer, Clock, Log, MaybePromise } from '@coffer/kernel';
+import { SerialQueue, sleep } from '@coffer/kernel';
+import type { CancelTimer, Clock, Log } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { HaCoordinator } from '@coffer/storage';
 import type { ClusterPart } from './cluster/cluster-part.ts';
-import { DATA_FORMAT } from './version.ts';
+import type { PeerFormats } from './peer-formats.ts';
+import { DATA_FORMAT, REPLICATION_FORMAT } from './version.ts';
 import { writeRecord } from './write-record.ts';
 
 export interface FormatKeeperDeps {
@@ -13,6 +15,11 @@ export interface FormatKeeperDeps {
   readonly barrier: AesGcmBarrier;
   readonly clock: Clock;
   readonly log: Log;
+  readonly peers: Pick<PeerFormats, 'members' | 'refresh'>;
+  /** True for database storage, which has no list of members. */
+  readonly othersWrite?: boolean;
+  /** Stores what can be concluded only from the former format. */
+  readonly beforeRaise: () => Promise<void>;
   /** Replication secondaries that may not read a format. */
   readonly olderSites?: (format: number) => readonly string[];
 }
@@ -25,6 +32,10 @@ const LOOK_EVERY_MS = 1000;
 const CLEAR_LOOKS_MIN = 30;
 /** A word of a member counts for so long: another program may have joined under its name since. */
 const WORD_MS_MAX = 10_000;
+/** With database storage, how long a new leader needs to learn of its standbys. */
+const DISCOVERY_MS = 2500;
+/** How long an admitted node may take to appear among the members. */
+const JOIN_MS_MAX = 30_000;
 
 /**
  * Keeps data of this program's format from nodes that cannot read it. The active node raises the cluster's format when
@@ -36,7 +47,12 @@ export class FormatKeeper {
   #clearLooks = 0;
   #raising = false;
   /** A write that has failed may still take effect, until the lead moves. */
-  #mayHaveRisen = false;
+  #attempted = FIRST_DATA_FORMAT;
+  #lastRead = FIRST_DATA_FORMAT;
+  #activeSinceMs = -Infinity;
+  /** When a node of each format was last admitted, by the monotonic clock. */
+  readonly #admittedMs = new Map<number, number>();
+  readonly #raises = new SerialQueue();
   /** The nodes that the log named last. */
   #awaited = '';
 
@@ -45,18 +61,38 @@ export class FormatKeeper {
   }
 
   /** The cluster's format. @throws BarrierError `sealed` */
-  current(): MaybePromise<number> {
-    return readDataFormat(this.#deps.barrier);
+  async current(): Promise<number> {
+    return (this.#lastRead = await readDataFormat(this.#deps.barrier));
   }
 
-  /** For a new cluster, or when all nodes read it. @throws RequestError `standby`; StorageError */
-  raise(): Promise<void> {
+  /** The last result of `current`. Exact on the active node; elsewhere the format may have risen since. */
+  get lastRead(): number {
+    return this.#lastRead;
+  }
+
+  get isUpgrading(): boolean {
+    return this.#lastRead < DATA_FORMAT;
+  }
+
+  /** The newest format that all members of this site are known to support. */
+  get supported(): number {
+    const formats = [...this.#members().values()].map((format) => format ?? FIRST_DATA_FORMAT);
+    return Math.max(this.#lastRead, Math.min(DATA_FORMAT, ...formats));
+  }
+
+  isSupported(format: number): boolean {
+    return format <= this.supported;
+  }
+
+  /** For a new cluster. @throws RequestError `standby`; StorageError */
+  initialize(): Promise<void> {
     return writeRecord(this.#deps, DATA_FORMAT_RECORD, encodeDataFormat(DATA_FORMAT));
   }
 
   /** The node is active. */
   async start(): Promise<void> {
     this.stop();
+    this.#activeSinceMs = this.#deps.clock.monotonicMs();
     if ((await this.current()) >= DATA_FORMAT) return;
     this.#stopLooking = this.#deps.clock.every(LOOK_EVERY_MS, () => void this.#look());
   }
@@ -65,7 +101,7 @@ export class FormatKeeper {
     this.#stopLooking?.();
     this.#stopLooking = undefined;
     this.#clearLooks = 0;
-    this.#mayHaveRisen = false;
+    this.#attempted = FIRST_DATA_FORMAT;
     this.#awaited = '';
   }
 
@@ -73,29 +109,66 @@ export class FormatKeeper {
   async admit(format = FIRST_DATA_FORMAT): Promise<void> {
     // First, since it is in no list yet.
     if (format < DATA_FORMAT) this.#clearLooks = 0;
-    const needed = this.#mayHaveRisen ? DATA_FORMAT : await this.current();
-    if (format >= needed) return;
+    const needed = Math.max(await this.current(), this.#attempted);
+    if (format >= needed) {
+      this.#admittedMs.set(format, this.#deps.clock.monotonicMs());
+      return;
+    }
     throw badRequest(
       `the cluster uses data format ${String(needed)}, but the joining node supports only formats up to ${String(format)}: upgrade it`,
     );
   }
 
-  /** Before a state takes the place of the cluster's. @param format that state's @throws RequestError `bad-request` */
-  async allowRestore(format: number): Promise<void> {
-    const older = format <= (await this.current()) ? [] : this.#olderThan(format);
-    if (older.length === 0) return;
-    throw badRequest(
-      `the snapshot uses data format ${String(format)}, which some nodes may not support: upgrade or remove ${older.join(', ')}`,
-    );
+  /**
+   * Before something of a format is stored or restored. The active node raises the cluster to that format, so that no
+   * older node joins afterwards.
+   *
+   * @param feature names it in the error
+   * @throws RequestError `bad-request` unless all members and replication secondaries support it; StorageError
+   */
+  async require(feature: string, format: number): Promise<void> {
+    if (format <= (await this.current())) return;
+    const { ha, peers, clock, othersWrite } = this.#deps;
+    const discoveryMs = othersWrite ? this.#activeSinceMs + DISCOVERY_MS - clock.monotonicMs() : 0;
+    if (discoveryMs > 0) await sleep(clock, discoveryMs);
+    if (this.#lacking(format).length > 0) await peers.refresh();
+    const lacking = this.#lacking(format);
+    if (lacking.length > 0)
+      throw badRequest(
+        `some nodes are down or may not support ${feature}, which requires data format ${String(format)}: ` +
+          `start, upgrade or remove ${lacking.join(', ')}`,
+      );
+    if (ha.state().role === 'active') await this.#raiseTo(format);
   }
 
-  /** Before a feature raises the format. @throws RequestError `bad-request` unless all members read it */
-  async allowFeature(feature: string, format: number): Promise<void> {
-    const older = format <= (await this.current()) ? [] : this.#olderThan(format);
-    if (older.length > 0)
-      throw badRequest(
-        `some nodes are down or may not support ${feature}: start, upgrade or remove ${older.join(', ')}`,
-      );
+  /** The members and sites that are not known to support a format. */
+  #lacking(format: number): readonly string[] {
+    const nodes = [...this.#members()].filter(([, own = FIRST_DATA_FORMAT]) => own < format).map(([name]) => name);
+    return [...nodes, ...(this.#deps.olderSites?.(format) ?? [])];
+  }
+
+  #members(): ReadonlyMap<string, number | undefined> {
+    const { peers, cluster, clock } = this.#deps;
+    const members = new Map(peers.members());
+    // Only their heartbeats tell the releases before format 3 apart.
+    for (const { peer, echo } of cluster?.standbys() ?? [])
+      if (echo && (members.get(peer.nodeId) ?? 0) < REPLICATION_FORMAT) members.set(peer.nodeId, echo.format);
+    for (const [format, atMs] of this.#admittedMs)
+      if (clock.monotonicMs() - atMs < JOIN_MS_MAX && ![...members.values()].includes(format))
+        members.set(`the node of format ${String(format)} that is joining`, format);
+    return members;
+  }
+
+  #raiseTo(format: number): Promise<void> {
+    this.#attempted = Math.max(this.#attempted, format);
+    return this.#raises.take(async () => {
+      if ((await this.current()) < format) {
+        await this.#deps.beforeRaise();
+        await writeRecord(this.#deps, DATA_FORMAT_RECORD, encodeDataFormat(format));
+        this.#deps.log.info('all nodes support the new data format; it is now in use', { format });
+      }
+      if ((await this.current()) >= DATA_FORMAT) this.#stopLooking?.();
+    });
   }
 
   /** A member that has told nothing lately may be of any age. */
@@ -120,11 +193,9 @@ export class FormatKeeper {
     this.#awaited = nodes;
     this.#clearLooks = nodes === '' ? this.#clearLooks + 1 : 0;
     if (this.#clearLooks < CLEAR_LOOKS_MIN || this.#raising) return;
-    this.#raising = this.#mayHaveRisen = true;
+    this.#raising = true;
     try {
-      await this.raise();
-      this.stop();
-      log.info('all nodes support the new data format; it is now in use', { format: DATA_FORMAT });
+      await this.#raiseTo(DATA_FORMAT);
     } catch (error) {
       log.warn('failed to upgrade the data format', { error });
     } finally {

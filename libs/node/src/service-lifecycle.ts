@@ -7,10 +7,11 @@ import { builtInMounts } from './built-in-mounts.ts';
 import type { NodeSnapshots } from './snapshots/cluster-snapshots.ts';
 import { readClusterInfo } from './cluster/cluster-info.ts';
 import type { ClusterInfo } from './cluster/cluster-info.ts';
-import { compatibilityProvider } from './compatibility.ts';
+import { Compatibility } from './compatibility.ts';
 import { FormatKeeper } from './format-keeper.ts';
 import type { NodeParts } from './node-parts.ts';
 import type { OffLoopPools } from './off-loop-pools.ts';
+import { PeerFormats } from './peer-formats.ts';
 import { PartCalls } from './forwarding/part-calls.ts';
 import type { NodeReplication } from './replication/node-replication.ts';
 import { rotateRestored } from './snapshots/restoring.ts';
@@ -34,6 +35,7 @@ export interface ServiceLifecycleDeps {
  */
 export class ServiceLifecycle {
   readonly formats: FormatKeeper;
+  readonly compatibility: Compatibility;
   readonly replication: NodeReplication | undefined;
   readonly #deps: ServiceLifecycleDeps;
   /** As the services see it: the leader of a secondary is a standby to them. */
@@ -53,9 +55,19 @@ export class ServiceLifecycle {
     this.replication = replication;
     this.#servicesHa = replication ? { self: ha.self, state: () => replication.restricted(ha.state()) } : ha;
     this.#calls = new PartCalls(this.#servicesHa, forward, cluster, clock);
+    const peers = new PeerFormats(deps.parts);
+    this.compatibility = new Compatibility({
+      ...deps.parts,
+      ha: this.#servicesHa,
+      barrier,
+      peers,
+      dataFormat: () => this.formats.current(),
+    });
     this.formats = new FormatKeeper({
       ...deps.parts,
       barrier,
+      peers,
+      beforeRaise: () => this.compatibility.update(),
       olderSites: (format) => replication?.olderSites(format) ?? [],
     });
   }
@@ -153,6 +165,8 @@ export class ServiceLifecycle {
     const { clock, meter, log } = this.#deps.parts;
     const begunMs = clock.monotonicMs();
     try {
+      // First: the rotation removes the mark of the restore.
+      await this.compatibility.update();
       await rotateRestored(this.#deps.barrier, log);
       await services.sequence.activate(isPaused);
       await this.formats.start();
@@ -173,7 +187,7 @@ export class ServiceLifecycle {
     const builtIn = await builtInMounts(parts.plugins, systemEngine());
     const services = makeServices({
       ...parts,
-      compatibility: compatibilityProvider(parts),
+      compatibility: () => this.compatibility.state,
       ha: this.#servicesHa,
       effects: this.replication?.waits,
       builtIn,
@@ -185,6 +199,7 @@ export class ServiceLifecycle {
       ownClusterId: () => this.replication?.ownerId ?? parts.cluster?.clusterId?.(),
     });
     try {
+      await this.compatibility.start();
       await services.sequence.start();
       this.#info = await readClusterInfo(barrier);
     } catch (error) {
@@ -208,6 +223,7 @@ export class ServiceLifecycle {
     this.#deps.resigned();
     this.#deps.snapshots()?.schedules.stop();
     this.formats.stop();
+    this.compatibility.stop();
     await this.#calls.releaseAfter(() => services?.sequence.stop());
     services?.transactor.close();
   }

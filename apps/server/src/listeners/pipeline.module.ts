@@ -5,6 +5,7 @@ import { systemClock, systemRandom } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import { Metrics } from '@coffer/metrics';
 import { BodyStreams, ClusterForwarder, CofferNode, serveForwarded } from '@coffer/node';
+import { FORMAT_FEATURES } from '../format-features.ts';
 import { LOG } from '../logging/logging.module.ts';
 import { NodeModule } from '../node/node.module.ts';
 import { STORE } from '../storage/store.ts';
@@ -43,6 +44,7 @@ function makePipeline(
   const pipeline = new Pipeline({
     node,
     forwarder,
+    features: FORMAT_FEATURES,
     slots: forward && new ForwardSlots(ha.self.nodeId, systemClock, systemRandom),
     inFlight,
     observer,

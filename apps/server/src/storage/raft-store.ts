@@ -5,7 +5,7 @@ import { systemClock, systemRandom } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import type { Meter } from '@coffer/metrics';
 import { ClusterMember, ClusterSnapshots } from '@coffer/node';
-import { REPLICATION_FORMAT, VERSION } from '@coffer/node/version';
+import { VERSION } from '@coffer/node/version';
 import { MESSAGE_FORM, decodeMessage, encodeMessage } from 'raft-ts';
 import { systemDirectories } from '../discovery/directories.ts';
 import { refuseMigrating } from '../migrate/marker.ts';
@@ -111,7 +111,6 @@ export async function openRaftStore(
       folder: join(storage.path, 'replication'),
       entryBytesMax: storage.entryBytesMax,
       sharePort: (server) => void (shared = server),
-      refuseOlderReleases: () => guardVersion(storage.path, { ...PROGRAM, format: REPLICATION_FORMAT }),
     },
   };
 }

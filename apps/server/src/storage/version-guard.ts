@@ -1,24 +1,18 @@
 import { open, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { COFFER_VERSION, DATA_FORMAT, REPLICATION_FORMAT } from '@coffer/node/version';
+import { COFFER_VERSION, DATA_FORMAT } from '@coffer/node/version';
 import { StorageError } from '@coffer/storage';
 
 /** A program, as far as it matters to what it can read. */
 export interface ProgramVersion {
   /** Numbers with dots, `0.1.0`. */
   readonly version: string;
-  /** The newest form of data that it writes in every cluster. */
+  /** The newest form of data that it reads and writes. */
   readonly format: number;
-  /** The newest that it can read, if that is a later one. */
-  readonly readsFormat?: number;
 }
 
 /** This program. */
-export const PROGRAM: ProgramVersion = {
-  version: COFFER_VERSION,
-  format: DATA_FORMAT,
-  readsFormat: REPLICATION_FORMAT,
-};
+export const PROGRAM: ProgramVersion = { version: COFFER_VERSION, format: DATA_FORMAT };
 
 /** Beside the database: the newest program that has used it. */
 export const VERSION_FILE = 'version.json';
@@ -54,12 +48,11 @@ export function refuseDowngrade(
   which: string,
   copy: 'snapshot' | 'backup',
 ): void {
-  const { readsFormat = program.format } = program;
-  if (newest === undefined || newest.format <= readsFormat) return;
+  if (newest === undefined || newest.format <= program.format) return;
   throw new StorageError(
     'disk',
     `the data ${which} by Coffer ${newest.version} (format ${String(newest.format)}), and this is ` +
-      `Coffer ${program.version}, which reads formats up to ${String(readsFormat)}: cannot downgrade. ` +
+      `Coffer ${program.version}, which reads formats up to ${String(program.format)}: cannot downgrade. ` +
       `Start Coffer ${newest.version} or later, or restore a ${copy} of the older version`,
   );
 }

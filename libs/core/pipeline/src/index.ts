@@ -1,4 +1,5 @@
 export * from './classify-error.ts';
+export * from './format-features.ts';
 export * from './forward-failure.ts';
 export * from './forward-slots.ts';
 export * from './node-status.ts';

@@ -13,6 +13,7 @@ import { isOutcome } from './stage.ts';
 import type { Forward, Passage, StageContext } from './stage.ts';
 import { auditFailure, auditOutcome, auditRejection, auditStart, isRecorded } from './stages/audit.stage.ts';
 import { authorizeCaller } from './stages/authorize.stage.ts';
+import { requireDataFormat, requireDataFormatToForward } from './stages/data-format.stage.ts';
 import { logInFor, mayDelegate } from './stages/delegated-login.ts';
 import { auditEarlyRejection, auditUncountedRejection } from './stages/early-rejection.ts';
 import { toActiveNode } from './stages/forward.stage.ts';
@@ -63,7 +64,10 @@ async function admit(received: Run, context: StageContext): Promise<Outcome | Fo
     refuseWriteToFolder(run);
     // 5 forward
     const forwarded = toActiveNode(run, context);
-    if (forwarded) return forwarded;
+    if (forwarded) {
+      await requireDataFormatToForward(run, context);
+      return forwarded;
+    }
     // 6 state
     const behind = await awaitState(run, context);
     if (behind) return behind;
@@ -124,6 +128,7 @@ async function serveCaller(
   try {
     // 13 unknown
     // 14 serve
+    await requireDataFormat(run, context);
     const gate = context.node.replicationGate?.();
     outcome = await (gate ? serveReplicated(run, gate, () => serveRequest(run, context)) : serveRequest(run, context));
   } catch (error) {

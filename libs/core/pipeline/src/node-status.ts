@@ -69,6 +69,16 @@ export interface ReplicationGate {
   confirm(effect: RequestEffect, mountUuid: string): Promise<string | undefined> | undefined;
 }
 
+/** The data formats that the members of the cluster support. */
+export interface FormatGate {
+  /** False once the cluster is known to use this program's format. */
+  readonly isUpgrading: boolean;
+  /** Whether all members are known to support a format, without asking them. */
+  isSupported(format: number): boolean;
+  /** @throws RequestError `bad-request`, which names the feature and the members that do not support its format */
+  require(feature: string, format: number): Promise<void>;
+}
+
 /** What a node is, as far as serving a request is concerned. */
 export interface NodeStatus {
   readonly initialized: () => MaybePromise<boolean>;
@@ -81,6 +91,9 @@ export interface NodeStatus {
   readonly ha: () => HaState;
   /** Undefined unless replication is enabled. */
   readonly replicationGate?: () => ReplicationGate | undefined;
+  readonly formats?: FormatGate;
+  /** False until an upgraded standby has learned which release its cluster ran. */
+  readonly knowsCompatibility?: () => boolean;
   /** Whether this node may say by its clock that a token has ended; otherwise the active one does. */
   readonly knowsTime?: () => boolean;
   /** Resolves when the HA state may have changed, at the latest after `waitMs` milliseconds. */

@@ -1,5 +1,6 @@
 import type { Clock, Log } from '@coffer/kernel';
 import type { Meter } from '@coffer/core-api';
+import type { FormatFeature } from './format-features.ts';
 import type { NodeStatus } from './node-status.ts';
 import type { Outcome } from './outcome.ts';
 
@@ -9,6 +10,8 @@ export interface StageContext {
   readonly clock: Clock;
   readonly log: Log;
   readonly meter?: Meter;
+  /** What a cluster with older members rejects. */
+  readonly features?: readonly FormatFeature[];
 }
 
 /** The active node has to serve the request. */

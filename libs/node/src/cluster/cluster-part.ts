@@ -2,6 +2,7 @@ import type { AesGcmBarrier, SealManager, StoredKeys } from '@coffer/barrier';
 import type { Echo, MemberTraits, PeerInfo } from '@coffer/cluster';
 import type { StorageTrouble } from '@coffer/core-system';
 import type { Reading } from '@coffer/metrics';
+import type { NodeAddress } from '@coffer/storage';
 import type { FormatKeeper } from '../format-keeper.ts';
 import type { Restore } from '../snapshots/restoring.ts';
 
@@ -9,6 +10,11 @@ import type { Restore } from '../snapshots/restoring.ts';
 export interface Standby {
   readonly peer: Pick<PeerInfo, 'nodeId' | 'apiAddress' | 'address'>;
   readonly echo: (Pick<Echo, 'hostname' | 'atMs' | 'format'> & MemberTraits) | undefined;
+}
+
+/** Where to call another node. */
+export function addressOf({ peer: { nodeId, apiAddress, address } }: Standby): NodeAddress {
+  return { nodeId, apiAddress, clusterAddress: `https://${address}` };
 }
 
 /** How a node takes part in its cluster, whatever the storage; called in the order of the node's life. */

@@ -9,7 +9,7 @@ import type { AuthorityDeps } from './cluster-authority.ts';
 import type { AuthorityTimes } from './cluster-tls.ts';
 import { watchRecord } from '../watched-record.ts';
 import { writeRecord } from '../write-record.ts';
-import { REPLICATION_FORMAT } from '../version.ts';
+import { DATA_FORMAT } from '../version.ts';
 
 export interface ClusterRecordsDeps {
   readonly raft: RaftNode;
@@ -68,7 +68,7 @@ export class ClusterRecords {
     });
     raft.membership.echoing(() => ({
       hostname: hostname(),
-      format: REPLICATION_FORMAT,
+      format: DATA_FORMAT,
       readsEntries: true,
       ...this.#authority.trust,
     }));

@@ -4,7 +4,7 @@ import type { SealKey, SealManager } from '@coffer/barrier';
 import { JoinClient, JoinError } from '@coffer/cluster';
 import type { JoinChallenge, JoinGrant, JoinTarget, JoinTargets, RaftNode } from '@coffer/cluster';
 import { told } from './cluster-errors.ts';
-import { REPLICATION_FORMAT } from '../version.ts';
+import { DATA_FORMAT } from '../version.ts';
 
 const ASK_MS_MAX = 10_000;
 /** How long unsealing a joining node waits for the state to arrive, in milliseconds. */
@@ -237,7 +237,7 @@ export class ClusterSeeker {
         const joiner = {
           address: raft.self,
           nonVoter,
-          format: REPLICATION_FORMAT,
+          format: DATA_FORMAT,
           returns: raft.clusterId() !== undefined,
         };
         return await this.#client.join(target, joiner, key, signal);

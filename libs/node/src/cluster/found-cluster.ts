@@ -61,7 +61,7 @@ async function writeFirstRecords(
   const { clusterName, random, ha, cluster } = parts;
   const name = clusterName ?? `vault-cluster-${Buffer.from(random.bytes(4)).toString('hex')}`;
   await writeClusterInfo({ ha, barrier }, { id, name });
-  await life.formats.raise();
+  await life.formats.initialize();
   await cluster?.createTls(barrier);
   await life.start();
   const services = life.unsealed();

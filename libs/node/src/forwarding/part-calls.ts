@@ -4,6 +4,7 @@ import type { ForwardChannel } from '@coffer/cluster';
 import type { Clock } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { HaCoordinator, NodeAddress } from '@coffer/storage';
+import { addressOf } from '../cluster/cluster-part.ts';
 import type { ClusterPart } from '../cluster/cluster-part.ts';
 
 /** Before the kinds of such calls on the channel, which carries clients' requests besides. */
@@ -65,12 +66,7 @@ export class PartCalls implements ActiveNode, OtherNodes {
   }
 
   list(): readonly NodeAddress[] {
-    const standbys = this.#cluster?.standbys() ?? [];
-    return standbys.map(({ peer: { nodeId, apiAddress, address } }) => ({
-      nodeId,
-      apiAddress,
-      clusterAddress: `https://${address}`,
-    }));
+    return (this.#cluster?.standbys() ?? []).map(addressOf);
   }
 
   async askNode(node: NodeAddress, kind: string, told: Uint8Array, signal: AbortSignal): Promise<Uint8Array> {

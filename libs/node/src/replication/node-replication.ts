@@ -22,7 +22,6 @@ import { RequestError, badRequest } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import type { AppliedBatch, HaState, WriteBatch, WriteResult } from '@coffer/storage';
 import type { Restore } from '../snapshots/restoring.ts';
-import { REPLICATION_FORMAT } from '../version.ts';
 import { addOperationToken, findOperationToken } from './operation-tokens.ts';
 import { Outages } from './outages.ts';
 import { PluginCheck } from './plugin-check.ts';
@@ -60,7 +59,6 @@ export class NodeReplication {
   #gate: ReplicationGate | undefined;
   #term: Term | undefined;
   #isReplacing = false;
-  #diskMarked: Promise<void> | undefined;
 
   constructor(deps: ReplicationDeps) {
     const [records, leader] = [(): Records => this.#records, (): Site | undefined => this.leader];
@@ -124,7 +122,6 @@ export class NodeReplication {
   /** After unsealing. @throws if the records cannot be read */
   async load(): Promise<void> {
     this.#use(await readRecords(this.deps.raft, this.deps.barrier));
-    await this.#diskMarked;
   }
 
   /** Before services start on a state. */
@@ -143,13 +140,14 @@ export class NodeReplication {
     if (this.#term?.epoch === epoch) return;
     this.resign();
     const { clock, random, log, formats } = this.deps;
-    const format = await formats().current();
+    // The site uses `lastRead`.
+    await formats().current();
     const allowWrites = (isAllowed: boolean): void => {
       term.allowsWrites = isAllowed;
       if (term.isStarted) this.#follow();
     };
     const site = new Site({
-      store: new RaftSiteStore({ ...this.#storeHost(), allowWrites }, epoch, format),
+      store: new RaftSiteStore({ ...this.#storeHost(), allowWrites }, epoch),
       connect: (self, peer) => new LinkClient(self, peer, { clock, random }),
       newIdentity: () => newIdentity(random),
       clock,
@@ -238,7 +236,7 @@ export class NodeReplication {
   }
 
   #keptRecords(state: StoredKeys | undefined): readonly StateRecord[] {
-    const { barrier, raft, random } = this.deps;
+    const { barrier, raft, random, formats } = this.deps;
     const { site, set } = this.#records;
     const values: [string, Uint8Array][] = [
       [SITE_KEY, encodeJson(site?.mode === 'primary' ? { ...site, followers: [], epoch: undefined } : site)],
@@ -247,7 +245,7 @@ export class NodeReplication {
       const moment = { timelineId: random.uuid(), index: raft.appliedIndex() };
       values.push(
         [SET_KEY, encodeJson(restored(set, moment))],
-        [DATA_FORMAT_RECORD, encodeDataFormat(REPLICATION_FORMAT)],
+        [DATA_FORMAT_RECORD, encodeDataFormat(formats().lastRead)],
       );
     }
     const sealed = values.flatMap(([key, value]): StateRecord[] => {
@@ -289,7 +287,7 @@ export class NodeReplication {
     const before = this.#records;
     this.#records = records;
     if (records.site === before.site && records.set === before.set) return;
-    const { raft, refuseOlderReleases } = this.deps;
+    const { raft } = this.deps;
     const site = enabledSite(records);
     const indexes = site?.followers.map(({ index }) => index) ?? [];
     const bytesMax = records.set?.config.spoolBytesMax ?? 0;
@@ -300,10 +298,6 @@ export class NodeReplication {
       admit: (effect) => this.waits.admitRequest(effect),
       confirm: (effect, mountUuid) => this.waits.confirmRequest(effect, mountUuid),
     };
-    if (site && !this.#diskMarked) {
-      this.#diskMarked = refuseOlderReleases();
-      this.#inBackground(this.#diskMarked, () => (this.#diskMarked = undefined));
-    }
     this.#inBackground(this.#port.update());
     if (this.leader) this.#follow();
   }
@@ -312,10 +306,9 @@ export class NodeReplication {
     this.#inBackground(workForCore(() => this.deps.follow()));
   }
 
-  #inBackground(work: Promise<void>, failed?: () => void): void {
+  #inBackground(work: Promise<void>): void {
     void work.catch((error: unknown) => {
       if (error instanceof AssertionFailure) throw error;
-      failed?.();
       this.deps.log.error("failed to follow the cluster's replication role", { error });
     });
   }

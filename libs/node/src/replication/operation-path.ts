@@ -15,7 +15,7 @@ export function supported(replication: NodeReplication | undefined): NodeReplica
 
 /** @throws RequestError `bad-request` unless all nodes of this cluster know replication */
 export const requireUpgradedNodes = ({ deps }: NodeReplication): Promise<void> =>
-  deps.formats().allowFeature('replication', REPLICATION_FORMAT);
+  deps.formats().require('replication', REPLICATION_FORMAT);
 
 /** @returns it with its scheme; undefined for an empty one @throws RequestError `bad-request` */
 export function clusterAddress(name: string, address: string | undefined): string | undefined {

@@ -34,14 +34,11 @@ export class RaftSiteStore implements SiteStore {
   readonly describe: SiteStore['describe'];
   readonly #host: StoreHost;
   readonly #deps: ReplicationDeps;
-  readonly #format: number;
 
-  /** @param format that of the state when the term began */
-  constructor(host: StoreHost, epoch: number, format: number) {
+  constructor(host: StoreHost, epoch: number) {
     const { raft, services } = host.deps;
     this.#host = host;
     this.#deps = host.deps;
-    this.#format = format;
     this.epoch = epoch;
     this.clusterId = raft.clusterId() ?? '';
     this.nodeId = raft.self.nodeId;
@@ -132,14 +129,12 @@ export class RaftSiteStore implements SiteStore {
   }
 
   capacity(): Capacity {
-    const { raft, entryBytesMax } = this.#deps;
-    // A member that is down is asked for its format again when it joins, or refuses to start.
-    const formats = [...raft.membership.echoes().values()].flatMap(({ format }) => format ?? []);
-    return { format: Math.min(REPLICATION_FORMAT, ...formats), entryBytesMax };
+    const { formats, entryBytesMax } = this.#deps;
+    return { format: formats().supported, entryBytesMax };
   }
 
   format(): number {
-    return Math.max(this.#format, REPLICATION_FORMAT);
+    return Math.max(this.#deps.formats().lastRead, REPLICATION_FORMAT);
   }
 
   addresses(): Addresses {

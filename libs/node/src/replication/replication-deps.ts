@@ -15,8 +15,6 @@ export interface ReplicationParts {
   readonly entryBytesMax: number;
   /** Serves other sites on the cluster port; undefined ends that. */
   readonly sharePort: (server: SharedPortServer | undefined) => void;
-  /** Marks this node's disk, so that releases without replication do not start on it. */
-  readonly refuseOlderReleases: () => Promise<void>;
 }
 
 /** And what it needs of the node. */

@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs';
 import { open, rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { makeFolders } from '@coffer/kernel';
-import { BarrierError, KEYRING_KEY, REQUIRED_BARRIER_KEYS, RESTORED_KEY, ROOT_KEY_COPY_KEY } from '@coffer/barrier';
+import { BarrierError, KEYRING_KEY, REQUIRED_BARRIER_KEYS, ROOT_KEY_COPY_KEY } from '@coffer/barrier';
 import type { SealKey, StoredKeys } from '@coffer/barrier';
 import { decodeSnapshot } from '@coffer/cluster';
 import type { RaftNode } from '@coffer/cluster';
@@ -12,11 +12,12 @@ import type { SnapshotReader } from '@coffer/core-secrets';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
 import { ArchiveError, readArchive, stateFormat, writeArchive } from '@coffer/snapshot';
-import type { StateLayout } from '@coffer/snapshot';
+import type { ArchiveMeta, StateLayout } from '@coffer/snapshot';
 import { StorageError } from '@coffer/storage';
 import type { FormatKeeper } from '../format-keeper.ts';
+import { restoreMark } from './restoring.ts';
 import type { Restore } from './restoring.ts';
-import { REPLICATION_FORMAT } from '../version.ts';
+import { DATA_FORMAT } from '../version.ts';
 import { LocalStore } from './local-store.ts';
 import { asFrames, encodeEntries, recordsOf } from './state-layouts.ts';
 import { withFirstChunk } from './with-first-chunk.ts';
@@ -33,7 +34,7 @@ export interface RestorableNode {
   readonly stateCluster: () => string | undefined;
   /** See `ReplicationSet.ownerId`; undefined unless the cluster has been replicated. */
   readonly ownerId?: () => string | undefined;
-  readonly formats: Pick<FormatKeeper, 'current' | 'allowRestore'>;
+  readonly formats: Pick<FormatKeeper, 'current' | 'require'>;
   /** The values of records of a state with these keys. @throws BarrierError */
   readonly decrypt: (
     state: StoredKeys | undefined,
@@ -196,12 +197,12 @@ export class ClusterSnapshots implements NodeSnapshots {
       await rm(folder, { recursive: true, force: true });
       await makeFolders(folder, 0o700);
       const file = join(folder, `${random.uuid()}.state`);
-      const id = await this.#receive(archive, force, file);
+      const meta = await this.#receive(archive, force, file);
+      const id = meta.ID;
       log.warn('restoring a snapshot', { id, force });
       const contents = (): AsyncIterable<Uint8Array> => createReadStream(file, { highWaterMark: 1 << 20 });
       const keys = await keysIn(contents());
-      const mark = [RESTORED_KEY, Uint8Array.of(1)] as const;
-      await restoring(keys, (kept) => raft.restore(contents, REQUIRED_BARRIER_KEYS, [...kept, mark]));
+      await restoring(keys, (kept) => raft.restore(contents, REQUIRED_BARRIER_KEYS, [...kept, restoreMark(meta)]));
       log.warn('restored a snapshot', { id });
     } catch (error) {
       throw told(error);
@@ -211,21 +212,20 @@ export class ClusterSnapshots implements NodeSnapshots {
     }
   }
 
-  /** Puts the archive's state into a file, once all of it is verified. @returns the snapshot's id */
-  async #receive(archive: AsyncIterable<Uint8Array>, force: boolean, file: string): Promise<string> {
+  /** Puts the archive's state into a file, once all of it is verified. */
+  async #receive(archive: AsyncIterable<Uint8Array>, force: boolean, file: string): Promise<ArchiveMeta> {
     const { bavail, bsize } = await statfs(this.#deps.folder);
     const sealKey = this.#sealKey();
     const handle = await open(file, 'wx', 0o600);
     try {
-      const meta = await readArchive(archive, {
+      return await readArchive(archive, {
         stateBytesMax: Math.floor(bavail * bsize * PART_OF_FREE_SPACE),
         state: async (contents, described) => {
-          await this.#deps.formats.allowRestore(knownFormat(described.Format));
+          await this.#deps.formats.require('the snapshot', knownFormat(described.Format));
           for await (const piece of asFrames(contents, described)) await handle.write(piece);
         },
         ...(force ? {} : { unseal: (sealed: Uint8Array) => sealKey.decrypt(sealed) }),
       });
-      return meta.ID;
     } finally {
       await handle.close();
     }
@@ -258,11 +258,10 @@ async function keysIn(contents: AsyncIterable<Uint8Array>): Promise<StoredKeys |
 
 /** The data format that an archive's `Format` names. @throws RequestError for one that this program does not read */
 function knownFormat(format: string): number {
-  for (let known = FIRST_DATA_FORMAT; known <= REPLICATION_FORMAT; known++)
-    if (format === stateFormat(known)) return known;
+  for (let known = FIRST_DATA_FORMAT; known <= DATA_FORMAT; known++) if (format === stateFormat(known)) return known;
   const ours = format.startsWith('coffer-snapshot/');
   const made = ours ? `has the format ${JSON.stringify(format.slice(0, 40))}` : 'was not created by Coffer';
-  throw badRequest(`the snapshot ${made}; expected ${stateFormat(REPLICATION_FORMAT)} or an earlier one`);
+  throw badRequest(`the snapshot ${made}; expected ${stateFormat(DATA_FORMAT)} or an earlier one`);
 }
 
 /** For reading single secrets. It must not advise a forced restore, which would replace all data of the cluster. */

@@ -1,10 +1,22 @@
+import { RESTORED_KEY } from '@coffer/barrier';
 import type { AesGcmBarrier } from '@coffer/barrier';
 import type { StateRecord } from '@coffer/cluster';
 import { AssertionFailure } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
+import type { ArchiveMeta } from '@coffer/snapshot';
 
 /** Puts another state in the place of the present one, but for some records. */
 export type Restore = (kept: readonly StateRecord[]) => Promise<unknown>;
+
+/** Marks a restored state. Its second byte is 1 if the archive names no layout, as those of 851e0565 and before. */
+export function restoreMark({ Layout }: Pick<ArchiveMeta, 'Layout'>): StateRecord {
+  return [RESTORED_KEY, Uint8Array.of(1, Layout === undefined ? 1 : 0)];
+}
+
+/** Reads the value of `restoreMark`. Undefined without a restore, and after one by a release before 0.4.0. */
+export function wasSavedByLegacyRelease(mark: Uint8Array | undefined): boolean | undefined {
+  return mark?.[1] === undefined ? undefined : mark[1] === 1;
+}
 
 /**
  * On a node that becomes active: adds a new encryption key if the state was restored. That may be long after the

@@ -26,7 +26,7 @@ export * from './fields/basic-pair.ts';
 export * from './fields/cidr.ts';
 export * from './work/fair-turns.ts';
 export * from './fields/coerce.ts';
-export { unknownMembers, unknownParameters } from './fields/unused-input.ts';
+export { isLeftOut, unknownMembers, unknownParameters } from './fields/unused-input.ts';
 export { valueOfNull } from './fields/zero-value.ts';
 export * from './collection.ts';
 export * from './compatibility.ts';

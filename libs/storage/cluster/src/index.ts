@@ -8,7 +8,7 @@ export { ClockWatch } from './host/clocks/clock-watch.ts';
 export { inspectFolder } from './host/recovery/inspect-folder.ts';
 export type { ClockWatchHost } from './host/clocks/clock-watch.ts';
 export type { Echo, EchoFacts } from './host/members/echoes.ts';
-export { PeerReports, Probes } from './host/leadership/probes.ts';
+export { PeerReports, Probes, servesProbes } from './host/leadership/probes.ts';
 export type { RaftWatch } from './host/driver/raft-times.ts';
 export * from './join/index.ts';
 export * from './membership.ts';

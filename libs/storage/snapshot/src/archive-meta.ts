@@ -67,7 +67,7 @@ export function parseMeta(bytes: Uint8Array): ArchiveMeta {
     ConfigurationIndex: 0,
     Size: Size as number,
     Format: typeof Format === 'string' ? Format : '',
-    Layout: Layout === 'entries' || !Format ? 'entries' : 'frames',
+    ...((Layout || !Format) && { Layout: Layout === 'entries' || !Format ? 'entries' : 'frames' }),
     ClusterID: typeof ClusterID === 'string' ? ClusterID : '',
   };
 }

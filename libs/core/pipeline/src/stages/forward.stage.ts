@@ -23,5 +23,6 @@ function reasonToForward({ declared, route, request, services }: UnsealedRun, no
   // A standby that can record nothing would refuse what the active node may serve.
   if (!services.audit.works) return 'no audit device works here';
   if (request.toActive === true) return 'its client wants that';
+  if (node.knowsCompatibility?.() === false) return 'this node has not detected the previous release yet';
   return node.knowsTime?.() === false ? 'this node does not know the time' : undefined;
 }

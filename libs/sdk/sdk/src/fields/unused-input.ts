@@ -97,6 +97,6 @@ function noEffectWarnings({ fields, values }: Input): string[] {
 }
 
 /** Clients send the default or the zero value for what the user left out. Turning a default off is meant. */
-function isLeftOut(value: unknown, usual: unknown): boolean {
+export function isLeftOut(value: unknown, usual: unknown): boolean {
   return JSON.stringify(value) === JSON.stringify(usual) || (isZeroValue(value) && usual !== true);
 }

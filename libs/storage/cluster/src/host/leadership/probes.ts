@@ -65,6 +65,22 @@ export class Probes {
   }
 }
 
+/** Whether a node's release knows probes. @throws ForwardError if it does not respond, or the signal's reason */
+export async function servesProbes(
+  channel: Pick<ForwardChannel, 'call'>,
+  node: NodeAddress,
+  signal: AbortSignal,
+): Promise<boolean> {
+  try {
+    // Without CONNECTED, which could make the other node conclude that it alone has lost its database.
+    await channel.call(node, PROBE, Uint8Array.of(0), signal);
+    return true;
+  } catch (error) {
+    if (error instanceof ForwardError && error.code === 'unserved') return false;
+    throw error;
+  }
+}
+
 interface Report {
   readonly heardAt: number;
   /** Since when the node has reported only that it is connected. */

@@ -1,0 +1,123 @@
+/** This build beside the two releases that are called 0.3.0: what it rejects, and whose behavior it keeps. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { rootCertificates } from 'node:tls';
+import { Cluster } from '../cluster.mjs';
+import { restore, save } from '../cluster/snapshots.mjs';
+import { eventually } from '../program.mjs';
+import { releaseOf, serverCommandOf } from './releases.mjs';
+
+const ROLE = { certificate: rootCertificates[0] };
+const FORMAT_4_FIELD = ['auth/cert/certs/web', { ...ROLE, allowed_organizations: 'bank' }];
+const FORMAT_4_TYPE = ['sys/mounts/nomad', { type: 'nomad' }];
+const FORMAT_5_ROUTE = ['sys/config/credential-moves', { allow_sudo: true }];
+/** Lets a token list `kv/team` only since 59bc3c2b. */
+const POLICY = 'path "kv/*" { capabilities = ["list"] }\npath "kv/team/*" { capabilities = ["read"] }';
+
+async function startRelease(t, commit, nodes) {
+  const command = await serverCommandOf(releaseOf(commit));
+  const cluster = await Cluster.start({ nodes, command });
+  t.after(() => cluster.stop());
+  await cluster.mountKv();
+  await cluster.must('POST', 'kv/team/a', { a: 'b' });
+  await cluster.must('POST', 'sys/auth/cert', { type: 'cert' });
+  await cluster.must('POST', 'sys/policy/team', { policy: POLICY });
+  const token = (await cluster.must('POST', 'auth/token/create', { policies: ['team'] })).auth.client_token;
+  const list = async (node) => (await cluster.request(node, 'LIST', 'kv/team', { token })).status;
+  const write = (node, [path, body], options) => cluster.request(node, 'POST', path, { body, ...options });
+  const upgrade = (node) => cluster.upgrade(node).then(() => cluster.ready());
+  return { cluster, command, token, list, write, upgrade };
+}
+
+function assertRejected({ status, body }, feature, older) {
+  assert.equal(status, 400, JSON.stringify(body));
+  assert.match(body.errors[0], new RegExp(`may not support .*${feature}.* upgrade or remove .*${older.id}`));
+}
+
+const assertAccepted = ({ status, body }) => assert.ok(status < 300, JSON.stringify(body));
+
+const moveLeadershipFrom = (cluster, node) =>
+  eventually('another leader', async () => {
+    if ((await cluster.active()) !== node) return true;
+    await cluster.request(node, 'PUT', 'sys/step-down');
+    return false;
+  });
+
+test('beside 851e0565, newer fields are rejected and stored policies keep their meaning', async (t) => {
+  const { cluster, command, token, list, write, upgrade } = await startRelease(t, '851e0565', 3);
+  const old = await cluster.active();
+  const [first, second] = await cluster.standbys();
+
+  await upgrade(first);
+  assert.equal(await list(first), 403);
+  assertRejected(await write(first, FORMAT_4_FIELD), 'allowed_organizations', old);
+  assertRejected(await write(first, FORMAT_4_TYPE), 'nomad', old);
+  for (const unauthorized of [token, 'invalid', undefined])
+    assert.equal((await write(first, FORMAT_4_FIELD, { token: unauthorized })).status, 403);
+  assertAccepted(await write(first, ['auth/cert/certs/plain', { ...ROLE, allowed_organizations: [] }]));
+  assertAccepted(await write(first, ['kv/config', { alias_metadata: 'the name of a secret' }]));
+  // The standby may not have loaded this namespace and mount yet.
+  await cluster.must('POST', 'sys/namespaces/a');
+  await cluster.must('POST', 'a/sys/auth/x/y', { type: 'cert' });
+  assertRejected(await write(first, ['a/auth/x/y/certs/web', FORMAT_4_FIELD[1]]), 'allowed_organizations', old);
+
+  await upgrade(second);
+  await moveLeadershipFrom(cluster, old);
+  for (const node of cluster.nodes) assertRejected(await write(node, FORMAT_4_FIELD), 'allowed_organizations', old);
+  assert.equal((await cluster.request(first, 'GET', FORMAT_4_FIELD[0])).status, 404);
+
+  await upgrade(old);
+  for (const request of [FORMAT_4_FIELD, FORMAT_4_TYPE, FORMAT_5_ROUTE]) assertAccepted(await write(old, request));
+  assert.deepEqual((await cluster.must('GET', FORMAT_4_FIELD[0])).data.allowed_organizations, ['bank']);
+
+  await cluster.stop({ keepData: true });
+  await Promise.all([first, second].map((node) => cluster.restart(node)));
+  await cluster.ready([first, second]);
+  assert.deepEqual([await list(first), await list(second)], [403, 403]);
+  old.command = command;
+  await assert.rejects(cluster.launch(old), /format 5/);
+});
+
+test('beside 59bc3c2b, its own fields and rules stay, also while its last node is down', async (t) => {
+  const { cluster, command, list, write, upgrade } = await startRelease(t, '59bc3c2b', 3);
+  const old = await cluster.active();
+  const [first, second] = await cluster.standbys();
+
+  await upgrade(first);
+  assert.equal(await list(first), 200);
+  assertAccepted(await write(first, FORMAT_4_FIELD));
+  assertRejected(await write(first, FORMAT_5_ROUTE), 'this endpoint', old);
+
+  await upgrade(second);
+  assertAccepted(await write(second, FORMAT_4_FIELD));
+  await old.process.end();
+  await cluster.ready([first, second]);
+  assertAccepted(await write(first, FORMAT_4_TYPE));
+  assertRejected(await write(second, FORMAT_5_ROUTE), 'this endpoint', old);
+
+  await cluster.restart(old);
+  await cluster.ready();
+  for (const node of cluster.nodes) assert.equal(await list(node), 200);
+  assert.doesNotMatch(first.process.log, /compatibility/);
+  await assert.rejects(cluster.upgrade(first, command), /format 5/);
+});
+
+for (const [commit, status] of [
+  ['851e0565', 403],
+  ['59bc3c2b', 200],
+])
+  test(`a single node of ${commit} warns that its release is unknown, and its snapshot identifies it`, async (t) => {
+    const { cluster, list, upgrade } = await startRelease(t, commit, 1);
+    const [node] = cluster.nodes;
+    const snapshot = await save(cluster, node);
+    await upgrade(node);
+    assert.match(node.process.log, /compatibility is not set, and it is unknown/);
+
+    assert.equal((await restore(cluster, node, snapshot)).status, 204);
+    await cluster.ready();
+    assert.equal(await list(node), status);
+    const logged = node.process.log.length;
+    await upgrade(node);
+    assert.equal(await list(node), status);
+    assert.doesNotMatch(node.process.log.slice(logged), /it is unknown/);
+  });
