@@ -12,6 +12,7 @@ import { extract, releaseOf } from './releases.mjs';
 
 const root = join(import.meta.dirname, '../..');
 const BUNDLER = /^node_modules\/@?esbuild(\/|$)/;
+const NODE = 'node_modules/node';
 
 const lockOf = (directory) =>
   Object.entries(JSON.parse(fs.readFileSync(join(directory, 'package-lock.json'), 'utf8')).packages).filter(([path]) =>
@@ -40,7 +41,7 @@ function linkFile(from, to) {
 /** @returns {boolean} false, with nothing done, if the lock files disagree */
 function reusePackages(tree) {
   const installed = new Map(lockOf(root).map(([path, entry]) => [identify(path, entry), join(root, path)]));
-  const needed = lockOf(tree).filter(([path, { dev }]) => !dev || BUNDLER.test(path));
+  const needed = lockOf(tree).filter(([path, { dev }]) => path !== NODE && (!dev || BUNDLER.test(path)));
   if (needed.some(([path, entry]) => !entry.link && !installed.has(identify(path, entry)))) return false;
   for (const [path, entry] of needed) {
     const [from, to] = [installed.get(identify(path, entry)), join(tree, path)];
@@ -48,7 +49,7 @@ function reusePackages(tree) {
     if (entry.link) fs.symlinkSync(relative(dirname(to), join(tree, entry.resolved)), to);
     else if (!entry.optional || fs.existsSync(from)) linkPackage(from, to);
   }
-  linkPackage(join(root, 'node_modules/node'), join(tree, 'node_modules/node'));
+  linkPackage(join(root, NODE), join(tree, NODE));
   return true;
 }
 
