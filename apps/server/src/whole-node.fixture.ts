@@ -32,6 +32,7 @@ export async function wholeNode(
   backend: InmemBackend,
   cacheBytesMax: number,
   clock: Clock = systemClock,
+  compatibility?: '0.3',
 ): Promise<WholeNode> {
   const application = await NestFactory.createApplicationContext(PluginRegistryModule.forRoot(PLUGINS), {
     logger: false,
@@ -48,6 +49,7 @@ export async function wholeNode(
     systemTtl: { defaultSeconds: 3600, maxSeconds: 3600 },
     cacheBytesMax,
     rawStorageEndpoint: true,
+    compatibility,
     auditLogFolders: [],
     sanitizedConfig: {},
     logLevels: { all: () => new Map(), set: () => false, reset: () => false },

@@ -9,6 +9,7 @@ const IN_EACH_NAMESPACE: readonly string[] = [
   'capabilities',
   'capabilities-accessor',
   'capabilities-self',
+  'compatibility',
   'config/oauth-resource-server',
   'control-group',
   'events/subscribe',

@@ -46,6 +46,7 @@ import { replicationStatusPaths } from './replication/status.path.ts';
 import type { NodeSnapshots } from './snapshots/cluster-snapshots.ts';
 import { forNamespaces } from './namespaced-paths.ts';
 import type { NodeServices } from './services.ts';
+import { compatibilityPath } from './compatibility.path.ts';
 
 /** What `sys/` needs besides the node and its services. */
 export interface SystemParts extends Pick<
@@ -111,6 +112,7 @@ export function systemPaths(
     ...profilingPaths(new ProcessProfiles(parts.clock)),
     ...counterPaths(() => countersOf(services())),
     ...versionHistoryPaths,
+    compatibilityPath(() => services().compatibility()),
     ...activationFlagPaths,
     ...corsPaths,
     ...importPaths,

@@ -3,7 +3,7 @@ import type { EngineType, PathDeclaration, PathTraits, Request, RequestContext, 
 import type { DelegatedLogin } from '@coffer/sdk';
 import { NEVER_ABORTED, RequestError } from '@coffer/sdk';
 import { Secret, systemClock } from '@coffer/kernel';
-import { PROBED_LOGIN, probedNode } from './probed-node.fixture.ts';
+import { PROBED_LOGIN, probedNode, probedNodeWith } from './probed-node.fixture.ts';
 import type { ProbedNode } from './probed-node.fixture.ts';
 
 /** What the last handler got. */
@@ -64,6 +64,7 @@ const type: EngineType<null> = {
     pathWith('opened-by', { enabledByListener: 'unauthenticated-rekey' }),
     pathWith('opened-to-all', { openedToAllBy: 'unauthenticated-rekey' }),
     pathWith('sudo', { sudo: true }),
+    pathWith('legacy-sudo', { legacySudo: { rule: 'sudo-paths' } }),
     pathWith('client-certificates', { clientCertificates: true }),
     loginPath('login', { login: true }),
     loginPath('no-login', {}),
@@ -145,6 +146,19 @@ const PROBES: Readonly<Record<keyof PathTraits, () => Promise<void>>> = {
     expect((await node.ask('GET', 'probe/opened-to-all', undefined, nobody)).status).toBe(403);
     expect((await node.askOpen('GET', 'probe/opened-to-all', undefined, nobody)).status).toBe(200);
     expect((await node.askOpen('GET', 'probe/opened-to-all', undefined, { token: 'old' })).status).toBe(200);
+  },
+  async legacySudo() {
+    const legacy = await probedNodeWith('0.3', [plugin]);
+    try {
+      await legacy.ask('POST', 'sys/mounts/probe', { type: 'probe' });
+      const statusAt = async (own: ProbedNode): Promise<number> => {
+        const token = await own.tokenWith('path "probe/*" { capabilities = ["read"] }');
+        return (await own.ask('GET', 'probe/legacy-sudo', undefined, { token })).status;
+      };
+      expect([await statusAt(node), await statusAt(legacy)]).toEqual([200, 403]);
+    } finally {
+      await legacy.close();
+    }
   },
   async sudo() {
     const token = await node.tokenWith('path "probe/*" { capabilities = ["read"] }');

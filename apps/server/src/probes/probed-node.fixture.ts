@@ -78,7 +78,10 @@ export type ProbedNode = Awaited<ReturnType<typeof probedNode>>;
  * An unsealed node in this process, asked over HTTP: all that a request passes in earnest, and no engines but those of
  * the test.
  */
-export async function probedNode(...types: readonly Plugin[]) {
+export const probedNode = (...types: readonly Plugin[]) => probedNodeWith(undefined, types);
+
+/** The same with a `compatibility` setting. */
+export async function probedNodeWith(compatibility: '0.3' | undefined, types: readonly Plugin[]) {
   const audit = { lines: [] as string[], refuses: (line: string): boolean => line === '' };
   const rounds = new Set<() => void>();
   const clock: Clock = {
@@ -111,6 +114,7 @@ export async function probedNode(...types: readonly Plugin[]) {
     systemTtl: { defaultSeconds: 3600, maxSeconds: 3600 },
     cacheBytesMax: 1 << 20,
     rawStorageEndpoint: true,
+    compatibility,
     auditLogFolders: [],
     sanitizedConfig: {},
     logLevels: { all: () => new Map(), set: () => false, reset: () => false },

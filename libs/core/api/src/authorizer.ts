@@ -9,6 +9,7 @@ import type { Located, NamespaceTree } from './namespaces.ts';
 import { needsSudo } from './needs-sudo.ts';
 import type { Acl, Decision, PolicyStore } from './policies.ts';
 import type { TokenEntry, TokenStore } from './tokens.ts';
+import { ordinaryAccessDenial } from './ordinary-access.ts';
 
 /** The client of a request. A `CoreRequestContext` is one. */
 export interface Credentials {
@@ -79,8 +80,7 @@ export class Authorizer {
   async authorize(credentials: Credentials, access: Access, tx?: Transaction): Promise<Authorized> {
     await this.requireOpen(access);
     const principal = await this.principalOf(await this.authenticate(credentials, tx), credentials.request);
-    const declared = this.#deps.router().route(access.namespace, access.path)?.path;
-    const decision = decide(principal, access, declared !== undefined && needsSudo(declared, access.operation));
+    const decision = decide(principal, access, this.#deps.router());
     if (!isGranted(decision, access)) throw new RequestError('permission-denied');
     return { ...principal, decision };
   }
@@ -137,16 +137,19 @@ export class Authorizer {
 /**
  * What the listener's chroot and the policies say. An allowed decision may still name a control group.
  *
- * @param requiresSudo the path takes `sudo` for this operation
+ * @param router for what the path requires besides: `sudo`, and `actsAs`
+ * @param route the request's route, if it is known already
  */
-export function decide({ acl, connection }: Principal, access: Access, requiresSudo = false): Decision {
+export function decide({ acl, connection }: Principal, access: Access, router?: Pick<Router, 'route' | 'isLegacy'>, route = router?.route(access.namespace, access.path)): Decision {
   const { namespace, path, operation, data = NO_DATA, wrapTtlSeconds } = access;
   const decision = acl.decide(namespace, path, operation, data, wrapTtlSeconds);
   if (!decision.allowed) return decision;
   if (!namespace.path.startsWith(connection.chrootNamespace ?? ''))
     return denied(decision, "the namespace is outside of the listener's chroot_namespace");
-  if (requiresSudo && !decision.sudo && !decision.root) return denied(decision, 'the path needs the capability "sudo"');
-  return decision;
+  if (!router || !route?.path || decision.root) return decision;
+  if (needsSudo(route.path, operation) && !decision.sudo) return denied(decision, 'the path needs the capability "sudo"');
+  const reason = ordinaryAccessDenial(acl, access, route, router);
+  return reason === undefined ? decision : denied(decision, reason);
 }
 
 /**

@@ -55,6 +55,7 @@ export * from './outside-work.ts';
 export * from './begun-intents.ts';
 export * from './must-wait.ts';
 export * from './needs-sudo.ts';
+export * from './ordinary-access.ts';
 export * from './permit.ts';
 export * from './receipts.ts';
 export * from './refuse-unlisted.ts';

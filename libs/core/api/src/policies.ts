@@ -86,7 +86,7 @@ export interface StoredPolicy {
   readonly text: string;
   readonly version: number;
   readonly casRequired: boolean;
-  /** Whether a write has named a `cas`: that client needs `version` in every read. */
+  /** Whether a write has named a `cas`: without it, older nodes omit `version` from reads. */
   readonly usesCas?: boolean;
   /** Whether values of templates may hold `/`, or `*` and `+`; off unless the operator says so. */
   readonly allowSlashes?: boolean;

@@ -150,7 +150,14 @@ async function change(
   return answer(target, alias);
 }
 
-async function save(deps: IdentityPathDeps, sent: Sent, context: RequestContext): Promise<Response | undefined> {
+/** In 0.3, `external_id` was another name for `name`. */
+const inEffect = (sent: Sent, { isLegacy }: RequestContext): Sent =>
+  sent.external_id && isLegacy?.('identity-writes')
+    ? { ...sent, name: sent.external_id, external_id: undefined }
+    : sent;
+
+async function save(deps: IdentityPathDeps, given: Sent, context: RequestContext): Promise<Response | undefined> {
+  const sent = inEffect(given, context);
   const transaction = transactionOf(context);
   const service = deps.service();
   checkCustomMetadata(sent.custom_metadata);

@@ -38,7 +38,7 @@ export function changedEntity(start: StoredEntity, sent: EntityFields, context: 
     ...start,
     name: sent.name ? sent.name : start.name,
     metadata: metadataAfter(start.metadata, sent.metadata, context),
-    ...(sent.policies && storedPolicies(sent.policies)),
+    ...(sent.policies && storedPolicies(sent.policies, context)),
     ...(sent.external_id ? { externalId: sent.external_id } : {}),
     disabled: sent.disabled ?? start.disabled,
     updatedMs: context.nowMs,
@@ -59,6 +59,7 @@ async function save(
   const scim = sent.disabled && entity.scim ? { scim: { ...entity.scim, isInactive: false } } : {};
   await putEntity(transactionOf(context), { ...entity, ...scim }, before);
   if (!before) return { data: { aliases: null, id: entity.id, name: entity.name } };
+  if (context.isLegacy?.('write-statuses')) return undefined;
   // hvac reads the id from a 200. After a write by name Terraform would take it for that of a new entity.
   return sent.id === entity.id ? { data: { id: entity.id } } : { status: 200 };
 }

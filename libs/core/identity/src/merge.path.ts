@@ -62,7 +62,8 @@ export function mergePath({ router, service }: IdentityPathDeps): PathDeclaratio
           refuseOwned(entity, 'the entity to merge from');
           from.push(entity);
         }
-        if (!sent.force) await refuseMfaConflict(service(), [to, ...from], context);
+        if (!sent.force && !context.isLegacy?.('identity-writes'))
+          await refuseMfaConflict(service(), [to, ...from], context);
         await mergeEntities(tx, router(), { to, from, keptAliasIds: kept, nowMs: context.nowMs });
       },
     },

@@ -61,7 +61,7 @@ const SHOWN_ORDER = [
 const JUDGED_BY_PARAMETERS: ReadonlySet<Operation> = new Set(['read', 'create', 'update', 'patch']);
 
 /** What rules ask about paths. */
-export type NameRouter = Pick<Router, 'route' | 'foldsNames'>;
+export type NameRouter = Pick<Router, 'route' | 'foldsNames' | 'isLegacy'>;
 
 /** What folding could change: all else is judged as it is. */
 const MAY_FOLD = /[A-Z\u0080-\uffff]/;
@@ -242,7 +242,7 @@ export class CompiledAcl implements Acl {
     let table = this.#written;
     if (this.#mayBeSpelled || MAY_FOLD.test(path)) [full, table] = this.#spelled(namespace, path);
     const isList = operation === 'list' || operation === 'scan';
-    const own = table.find(full, isList);
+    const own = table.find(full, isList, this.#router.isLegacy);
     return { path: full, own, bare: own && !isList ? table.findBare(full) : undefined, spell: table.spell };
   }
 
@@ -287,7 +287,7 @@ export class CompiledAcl implements Acl {
   capabilities(namespace: NamespaceRef, asked: string): readonly Capability[] {
     this.#refresh();
     const [path, table] = this.#spelled(namespace, asked.startsWith('/') ? asked.slice(1) : asked);
-    const permission = table.find(path, true);
+    const permission = table.find(path, true, this.#router.isLegacy);
     if (!permission || permission.denied || permission.capabilities.size === 0) return ['deny'];
     return [...permission.capabilities].sort();
   }

@@ -19,16 +19,10 @@ const policyFields = {
   allow_wildcards_in_identity_templates: field.bool('Allow wildcards in the values of template parameters.'),
   ttl: field.duration('Time until the policy expires.', { newerName: 'expiration', opaque: true }),
   expiration: field.time('Time at which the policy expires.'),
-  detailed: field.bool('Also return the version, the modification time and the settings.', { inQuery: true }),
+  detailed: field.bool('Not needed: a read always returns the version and the settings.', { inQuery: true }),
 };
 
-/** Whether a policy uses a feature that Vault's policies lack. */
-const isExtended = ({ usesCas, casRequired, expiresMs, allowSlashes, allowWildcards }: StoredPolicy): boolean =>
-  [usesCas, casRequired, expiresMs !== 0, allowSlashes, allowWildcards].includes(true);
-
-function describe(policy: StoredPolicy, textName: 'policy' | 'rules', detailed: boolean): Record<string, unknown> {
-  // Clients of Vault compare the whole object.
-  if (!detailed && !isExtended(policy)) return { name: policy.name, [textName]: policy.text };
+function describe(policy: StoredPolicy, textName: 'policy' | 'rules'): Record<string, unknown> {
   return {
     allow_slashes_in_identity_templates: policy.allowSlashes ?? false,
     allow_wildcards_in_identity_templates: policy.allowWildcards ?? false,
@@ -56,11 +50,10 @@ const read = async (
   context: RequestContext,
   name: string,
   textName: 'policy' | 'rules',
-  detailed = false,
 ): Promise<Response | undefined> => {
   const { namespace } = context.request;
   const policy = foldName(name) === 'root' && namespace.id === 'root' ? ROOT : await policies.get(namespace, name);
-  return policy && { data: describe(policy, textName, detailed) };
+  return policy && { data: describe(policy, textName) };
 };
 
 const write = async (
@@ -151,7 +144,7 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
       handler: async (policies: PolicyService, _fields, context): Promise<Response> => {
         const keys = await policies.list(context.request.namespace);
         const info = await Promise.all(
-          keys.map(async (name) => [name, (await read(policies, context, name, 'policy', true))?.data ?? {}] as const),
+          keys.map(async (name) => [name, (await read(policies, context, name, 'policy'))?.data ?? {}] as const),
         );
         return { data: { keys, key_info: Object.fromEntries(info) } };
       },
@@ -166,7 +159,7 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
         const keys = await below(policies, context, name);
         if (keys.length === 0) return undefined;
         const info = await Promise.all(
-          keys.map(async (key) => [key, (await read(policies, context, key, 'policy', true))?.data ?? {}] as const),
+          keys.map(async (key) => [key, (await read(policies, context, key, 'policy'))?.data ?? {}] as const),
         );
         return { data: { keys, key_info: Object.fromEntries(info) } };
       },
@@ -178,8 +171,8 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
     auditPublicFields: ['name', 'policy'],
     read: {
       summary: 'Read a policy',
-      handler: (policies: PolicyService, { name, detailed }, context) =>
-        read(policies, context, name, 'policy', detailed),
+      handler: (policies: PolicyService, { name }, context) =>
+        read(policies, context, name, 'policy'),
     },
     list: {
       summary: 'List policies under a name prefix',
@@ -236,8 +229,8 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
     auditPublicFields: ['name', 'policy', 'rules'],
     read: {
       summary: 'Read a policy',
-      handler: async (policies: PolicyService, { name, detailed }, context): Promise<Response | undefined> => {
-        const found = await read(policies, context, name, 'rules', detailed);
+      handler: async (policies: PolicyService, { name }, context): Promise<Response | undefined> => {
+        const found = await read(policies, context, name, 'rules');
         return found && { ...found, alsoAtTopLevel: true };
       },
     },

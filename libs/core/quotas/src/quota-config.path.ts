@@ -1,5 +1,5 @@
 import { coreContext } from '@coffer/core-api';
-import { definePath, field } from '@coffer/sdk';
+import { definePath, field, unsetList } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 import type { QuotaService } from './quota-service.ts';
 
@@ -28,9 +28,11 @@ export const quotaConfigPath: PathDeclaration<QuotaService> = definePath('quotas
   help: { synopsis: 'Configures all rate limit quotas.' },
   read: {
     summary: 'Read the configuration',
-    handler: async (quotas: QuotaService, _fields, context): Promise<Response> => ({
-      data: { ...(await quotas.config(coreContext(context).transaction)) },
-    }),
+    handler: async (quotas: QuotaService, _fields, context): Promise<Response> => {
+const config = await quotas.config(coreContext(context).transaction);
+const absolute = config.absolute_rate_limit_exempt_paths ?? unsetList(context.isLegacy);
+return { data: { ...config, absolute_rate_limit_exempt_paths: absolute } };
+},
   },
   update: {
     summary: 'Update the configuration',

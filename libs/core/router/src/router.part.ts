@@ -5,5 +5,5 @@ import { MountRouter } from './mount-router.ts';
 export const router = definePart({
   name: 'router',
   needs: [],
-  create: () => new MountRouter(),
+  create: ({ isLegacy }) => new MountRouter(isLegacy),
 });

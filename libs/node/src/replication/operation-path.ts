@@ -63,6 +63,7 @@ export function operationPath<const F extends Fields>(
     help: { synopsis },
     // The site may be a secondary by then, which stores no response.
     neverWrapped: true,
+    legacySudo: { rule: 'new-paths' },
     ...traits,
     update: {
       summary: synopsis.replace(/\.$/, ''),

@@ -74,6 +74,7 @@ const demotePath = (available: Available): PathDeclaration<unknown> =>
 
 const configPath = (available: Available): PathDeclaration<unknown> =>
   definePath('replication/dr/config', {
+    legacySudo: { rule: 'new-paths', operations: ['update'] },
     fields: {
       wait: field.string('Which writes wait for a secondary: none, keys (those that cannot be repeated) or all.'),
       strict: field.bool('Fail a write that no secondary confirms, instead of warning.'),

@@ -7,7 +7,7 @@ const SUPPORTED = undefined;
 const REMOVE = 'remove it';
 
 /** What to do instead of each trait. The compiler rejects a new trait that is missing here. */
-const TRAITS: Readonly<Record<keyof PathTraits, string | undefined>> = {
+const TRAITS: Readonly<Record<keyof PathTraits | 'actsAs', string | undefined>> = {
   unauthenticated: SUPPORTED,
   sudo: SUPPORTED,
   login: SUPPORTED,
@@ -19,6 +19,8 @@ const TRAITS: Readonly<Record<keyof PathTraits, string | undefined>> = {
   answerHeaders: "tune the mount's allowed_response_headers instead",
   auditPublicFields: "tune the mount's audit_non_hmac_request_keys instead",
   bodyBytesMax: REMOVE,
+  legacySudo: REMOVE,
+  actsAs: REMOVE,
   optionalToken: REMOVE,
   enabledByListener: REMOVE,
   openedToAllBy: REMOVE,
@@ -62,7 +64,7 @@ export function checkPlugin<E>(plugin: Plugin<E>): void {
   for (const path of type.paths) {
     const declares = `path "${path.pattern}" declares`;
     for (const [name, remedy] of Object.entries(TRAITS))
-      if (remedy !== SUPPORTED && path[name as keyof PathTraits])
+      if (remedy !== SUPPORTED && path[name as keyof typeof TRAITS])
         problems.push(`${declares} ${name}, which an external plugin cannot have: ${remedy}`);
     if (path.login && (kind !== 'auth' || !path.unauthenticated))
       problems.push(`${declares} login, which needs unauthenticated and a plugin of the kind auth`);

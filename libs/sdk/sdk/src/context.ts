@@ -5,6 +5,7 @@ import type { DefinedIntent } from './work/intent.ts';
 import type { OffLoopWork } from './work/off-loop-work.ts';
 import type { Request } from './request.ts';
 import type { StorageView } from './storage-view.ts';
+import type { IsLegacy } from './compatibility.ts';
 
 /** The caller, as far as an engine may know. */
 export interface Caller {
@@ -46,6 +47,8 @@ export interface RequestContext {
   readonly relativePath: string;
   /** Wall-clock milliseconds, one moment for the whole run. */
   readonly nowMs: number;
+  /** As `SystemView.isLegacy`, for the handlers of paths. */
+  readonly isLegacy?: IsLegacy | undefined;
   /** Adds a warning to the answer. */
   warn(text: string): void;
   /** Whether the caller may send a stored credential to a new address. Engines call `credentialGuard`. */

@@ -80,7 +80,7 @@ export function fileMode(file: FileReader, reader: BlockReader, name: string): n
   const text = reader.text(name);
   if (text === undefined || reader.isText(name) || /^0\d/.test(text)) return octalMode(reader, name);
   const mode = Number(text);
-  if (!Number.isInteger(mode) || mode < 0 || mode > PERMISSIONS) {
+  if (!Number.isInteger(mode) || mode < 0 || mode > PERMISSIONS || isMeantAsOctal(text)) {
     file.warn(reader, name, `${text} is read as octal, where Vault reads it as decimal: write 0${text}`);
     return octalMode(reader, name);
   }
@@ -91,6 +91,17 @@ export function fileMode(file: FileReader, reader: BlockReader, name: string): n
       `${text} is decimal for 0${mode.toString(8)}, which lets other users write: for octal, write 0${text}`,
     );
   return mode;
+}
+
+/**
+ * Releases up to 0.3 read every mode as octal. `440` stays so: as a decimal it lets other users write, and grants all
+ * that 0440 does. `436` (0664) and `511` (0777) are decimals.
+ */
+function isMeantAsOctal(text: string): boolean {
+  if (!/^[0-7]{3}$/.test(text)) return false;
+  if (process.env.COFFER_COMPATIBILITY === '0.3') return true;
+  const [decimal, octal] = [Number(text), Number.parseInt(text, 8)];
+  return decimal !== PERMISSIONS && (decimal & WRITABLE_BY_OTHERS) !== 0 && (octal & ~decimal) === 0;
 }
 
 /** A duration in seconds, with its fraction: "500ms" is not 0. */

@@ -1,6 +1,6 @@
 import { RequestError } from '@coffer/sdk';
 import type { Operation } from '@coffer/sdk';
-import { decide, needsSudo } from '@coffer/core-api';
+import { decide } from '@coffer/core-api';
 import type { Acl, Decision } from '@coffer/core-api';
 import { isRouted } from '../run.ts';
 import type { CallerRun } from '../run.ts';
@@ -46,10 +46,10 @@ export async function authorize(run: CallerRun): Promise<void> {
 }
 
 function judge(run: CallerRun, acl: Acl, operation: Operation): Decision {
-  const { request, token, path } = run;
+  const { request, token, services, route } = run;
   if (!token) throw denied(run);
   const principal = { token, acl, connection: request.connection };
-  return decide(principal, accessOf(run, operation), path !== undefined && needsSudo(path, operation));
+  return decide(principal, accessOf(run, operation), services.router, route);
 }
 
 /** @throws RequestError `permission-denied` */

@@ -79,6 +79,8 @@ function checkPath({ request, services, route, path }: LocatedRun, router: Route
   if (route && !path && isList) refuseListOfOpenPath(request, router);
   if (path?.rootNamespaceOnly && request.namespace.id !== ROOT_NAMESPACE.id)
     throw badRequest('operation only available in root namespace');
+  const isClosed = path?.enabledByListener && !request.token && !isOpened(path.enabledByListener, request);
+  if (isClosed && path.legacySudo && services?.isLegacy('error-statuses')) throw new RequestError('unsupported-operation');
   // A sealed node has a bound of its own: `sys/init` may bring a PGP key for each share.
   if (path?.unauthenticated && services) refuseLargeForAnybody(request, path.bodyBytesMax);
 }
@@ -100,9 +102,10 @@ export function typeFields(run: LocatedRun): void {
     route.captures,
     request.data,
     path.arbitraryFields ?? path.moreFields ?? false,
+    run.services?.isLegacy,
   );
   run.fields = typed.values;
-  run.dropsInput = typed.dropsInput;
+  run.dropsInput = typed.dropsInput && !run.services?.isLegacy('write-statuses');
   run.warnings.push(...typed.warnings);
 }
 

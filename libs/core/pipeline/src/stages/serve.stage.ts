@@ -34,6 +34,7 @@ export function contextFor(run: AtLeast<RoutedRun>, transaction: Transaction, wa
     view: new MountView(transaction, mount.storagePrefix),
     relativePath: route.relativePath,
     nowMs: run.nowMs,
+    isLegacy: run.services.isLegacy,
     warn: (text) => void warnings.push(text),
     mayMoveCredentials: () => mayMoveCredentials(run, transaction),
     offLoop: (work, ...args) => offLoop(run, work, args),

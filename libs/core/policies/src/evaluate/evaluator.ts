@@ -1,4 +1,4 @@
-import { decide, isNowhere, needsSudo, tokenLike } from '@coffer/core-api';
+import { decide, isNowhere, tokenLike } from '@coffer/core-api';
 import type {
   Acl,
   Identity,
@@ -91,7 +91,7 @@ export class Evaluator {
     const { allowed, reason } = decide(
       { token, acl, connection: {} },
       { ...access, data, wrapTtlSeconds: request.wrapTtlSeconds },
-      route?.path !== undefined && needsSudo(route.path, access.operation),
+      this.#deps.router, route,
     );
     return { decision: allowed ? 'allow' : 'deny', reason };
   }

@@ -1,4 +1,4 @@
-import { needsSudo } from '@coffer/core-api';
+import { needsSudo, ordinaryAccessDenial } from '@coffer/core-api';
 import type { JsonObject, NamespaceRef, Operation } from '@coffer/sdk';
 import { NEEDED, capabilityFault, fieldsAt, permissionsOf } from '../compiled-acl.ts';
 import type { CompiledAcl, Deciding, NameRouter } from '../compiled-acl.ts';
@@ -56,7 +56,8 @@ export function explain(acl: CompiledAcl, asked: Asked, router: NameRouter, nowM
     .map((rule) => fateOf(rule, deciding, asked.address, nowMs))
     .sort((a, b) => Number(b.decides) - Number(a.decides));
   const { allowed, sudo, reason: text, controlGroup } = decide(acl, asked);
-  const declared = router.route(asked.namespace, asked.path)?.path;
+  const route = router.route(asked.namespace, asked.path);
+  const declared = route?.path;
   const places = rules.filter(({ decides }) => decides).map(placeOf);
   const verdict = (reason: Reason, message: string): Explanation => ({
     allowed: reason === 'granted' || reason === 'open',
@@ -67,6 +68,8 @@ export function explain(acl: CompiledAcl, asked: Asked, router: NameRouter, nowM
   if (declared?.unauthenticated) return verdict('open', 'the path is unauthenticated: no policy applies');
   if (allowed && declared && needsSudo(declared, asked.operation) && !sudo)
     return verdict('sudo', `${text}, but the path needs the capability "sudo" as well`);
+  const denial = allowed && route && ordinaryAccessDenial(acl, asked, route, router);
+  if (denial) return verdict('missing-capability', `${text}, but ${denial}`);
   const factors = controlGroup?.factors.map(({ name }) => `"${name}"`).join(', ');
   if (allowed) return verdict('granted', factors ? `${text}, after control group approval: ${factors}` : text);
   const without = (change: (rule: PathRule) => PathRule): boolean =>

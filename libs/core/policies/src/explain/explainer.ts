@@ -1,6 +1,6 @@
 import { PLACEHOLDER, ROOT_NAMESPACE, RequestError, badRequest, isAllowedFrom } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
-import { decide, isWithin, namespaceIdOf, needsSudo, permits, tokenLike } from '@coffer/core-api';
+import { decide, isWithin, namespaceIdOf, permits, tokenLike } from '@coffer/core-api';
 import type {
   Authorizer,
   Located,
@@ -144,9 +144,8 @@ export class Explainer {
     const acl = await policies.aclFor(entry, sent.address);
     if (!(acl instanceof CompiledAcl)) {
       const principal = { token: entry, acl, connection: {} };
-      const declared = router.route(sent.namespace, sent.path)?.path;
       const decisions = operations.map((operation) =>
-        decide(principal, { ...common, operation }, declared !== undefined && needsSudo(declared, operation)),
+        decide(principal, { ...common, operation }, router),
       );
       const decision = decisions.find(({ allowed }) => !allowed) ?? decisions[0];
       if (!decision) throw badRequest('operation: expected one');

@@ -1,4 +1,4 @@
-import { needsSudo } from '@coffer/core-api';
+import { needsSudo, ordinaryAccessDenial } from '@coffer/core-api';
 import type { Capability } from '@coffer/core-api';
 import { withoutEndSlashes } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
@@ -55,6 +55,9 @@ export function smallestGrant(
       advice: 'no rule can match only this path: a trailing "*", "+" and "{{" are wildcards or templates in a rule',
     };
   if (Object.keys(asked.data).length > PARAMETERS_MAX) return { advice: 'a policy cannot list that many parameters' };
+  const route = router.route(namespace, asked.path);
+  const denial = route && acl.touches(namespace, route.mount.prefix) && ordinaryAccessDenial(acl, asked, route, router);
+  if (denial) return { advice: denial };
   const deciding = acl.deciding(namespace, `${bare}/`, 'list');
   const own = deciding.path.slice(0, -1);
   const kept = why.rules

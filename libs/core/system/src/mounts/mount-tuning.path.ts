@@ -67,7 +67,7 @@ export function tunePath(
   pattern: string,
   table: 'secret' | 'auth',
   deps: TuningDeps,
-  rights: Pick<PathTraits, 'sudo'>,
+  rights: Pick<PathTraits, 'sudo' | 'legacySudo'>,
 ): PathDeclaration<unknown> {
   const { mounts } = deps;
   const known = (context: RequestContext, path: string): MountEntry => {

@@ -1,7 +1,7 @@
 import { UUID, asFolder, withEndSlash } from '@coffer/kernel';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, PluginInfo, RequestContext, Response } from '@coffer/sdk';
-import { checkSourceId, hasRootToken, runningVersion } from '@coffer/core-api';
+import { checkSourceId, hasRootToken, hasSudo, runningVersion } from '@coffer/core-api';
 import type { MountEntry, PluginSource } from '@coffer/core-api';
 import { mountData, readTuning, unknownInLockout } from './mount-data.ts';
 import { NOUNS, findMount, tuneFields, tunePath } from './mount-tuning.path.ts';
@@ -72,7 +72,7 @@ export function mountPaths(table: 'secret' | 'auth', deps: MountPathDeps): reado
     mountPath(`${at}/:path+`, table, deps),
     tunePath(`${at}/:path+/tune`, table, deps, table === 'auth' ? { sudo: true } : {}),
     // As in Vault, this is the way to tune auth methods without `sudo`.
-    ...(table === 'secret' ? [tunePath('mounts/auth/:path+/tune', 'auth', deps, {})] : []),
+    ...(table === 'secret' ? [tunePath('mounts/auth/:path+/tune', 'auth', deps, { legacySudo: { rule: 'sudo-paths', operations: ['update'] } })] : []),
   ];
 }
 
@@ -86,7 +86,7 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
       summary: `One ${noun}`,
       handler: (_: unknown, fields, context): Response => {
         const entry =
-          table === 'auth'
+          table === 'auth' || (context.isLegacy?.('sudo-paths') && !hasSudo(context))
             ? findMount(deps.mounts(), table, context, fields.path)
             : servingMount(deps, context, fields.path);
         if (!entry)
@@ -124,7 +124,7 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
           tuning: readTuning(config),
         });
         if (!external) warnings.unshift(...checkMountVersion(version, runningVersion(deps)));
-        return warnings.length === 0 ? undefined : { warnings };
+        return warnings.length === 0 || context.isLegacy?.('write-statuses') ? undefined : { warnings };
       },
     },
     delete: {

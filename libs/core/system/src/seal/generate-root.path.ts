@@ -153,7 +153,7 @@ export function operationTokenPaths(deps: GenerateRootPathDeps): readonly PathDe
 export function generateRootPaths(deps: GenerateRootPathDeps): readonly PathDeclaration<unknown>[] {
   const sudo = { sudo: true } as const;
   const old = {
-    enabledByListener: 'unauthenticated-generate-root',
+legacySudo: { rule: 'sudo-paths' },    enabledByListener: 'unauthenticated-generate-root',
     hidden: true,
     neverWrapped: true,
   } as const satisfies PathTraits;

@@ -305,7 +305,7 @@ function backupPath(pattern: string, { rekey, backupKey }: Target, traits: objec
 }
 
 const OLD_TRAITS = {
-  enabledByListener: 'unauthenticated-rekey',
+legacySudo: { rule: 'sudo-paths' },  enabledByListener: 'unauthenticated-rekey',
   hidden: true,
   neverWrapped: true,
 } as const satisfies PathTraits;

@@ -27,6 +27,7 @@ export const importPath = definePath('role/:role_name/secret-id/import', {
   },
   help: { synopsis: 'Imports a secret ID by its HMAC.', description: 'An existing secret ID is never changed.' },
   sudo: true,
+  actsAs: (sent) => [['update', `role/${sent.role_name}/custom-secret-id`]],
   update: {
     summary: 'Import a secret ID',
     handler: async (engine: AppRole, sent, { view }): Promise<undefined> => {

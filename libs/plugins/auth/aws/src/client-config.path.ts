@@ -1,7 +1,7 @@
 import { awsEndpoint, checkFederation, guardTokenEndpoints } from '@coffer/aws-client';
 import type { TokenEndpoints } from '@coffer/aws-client';
 import { applyRootRotationFields, describeRootRotation, rootRotationFields } from '@coffer/schedule';
-import { badRequest, credentialGuard, definePath, field, identityTokenFields } from '@coffer/sdk';
+import { badRequest, credentialGuard, definePath, field, identityTokenFields, unsetList } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import type { AwsMount } from './aws-mount.ts';
 import { NO_CLIENT_CONFIG, clientConfig, federationOf, scheduleOf } from './client-config.ts';
@@ -44,7 +44,7 @@ export const clientConfigPath = definePath('config/client', {
   exists: async (_: AwsMount, _fields, { view }) => (await clientConfig.get(view)) !== undefined,
   read: {
     summary: 'Read the configuration, without the secret key',
-    handler: async (_: AwsMount, _fields, { view }): Promise<Response | undefined> => {
+    handler: async (_: AwsMount, _fields, { view, isLegacy }): Promise<Response | undefined> => {
       const found = await clientConfig.get(view);
       if (!found) return undefined;
       return {
@@ -56,7 +56,7 @@ export const clientConfigPath = definePath('config/client', {
           sts_region: found.stsRegion,
           use_sts_region_from_client: found.usesRegionOfClient,
           iam_server_id_header_value: found.serverId,
-          allowed_sts_header_values: found.allowedHeaders?.map(asWritten) ?? null,
+          allowed_sts_header_values: found.allowedHeaders?.map(asWritten) ?? unsetList(isLegacy),
           max_retries: found.maxRetries,
           role_arn: '',
           identity_token_audience: '',

@@ -1,4 +1,4 @@
-import { badRequest, definePath, listResponse, pageFields, pageOf } from '@coffer/sdk';
+import { badRequest, definePath, listResponse, pageFields, pageOf, unsetList } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import type { AwsMount } from './aws-mount.ts';
 import { idsOf } from './bound-principals.ts';
@@ -25,9 +25,9 @@ const rolePath = definePath('role/:role', {
   exists: (_: AwsMount, { role }, { view }) => roles.has(view, role),
   read: {
     summary: 'Read a role',
-    handler: async (_: AwsMount, { role: name }, { view }): Promise<Response | undefined> => {
+    handler: async (_: AwsMount, { role: name }, { view, isLegacy }): Promise<Response | undefined> => {
       const role = await roles.get(view, name);
-      return role && { data: describeRole(role) };
+      return role && { data: { ...describeRole(role), bound_ec2_instance_id: role.instance.instanceIds ?? unsetList(isLegacy) } };
     },
   },
   update: {

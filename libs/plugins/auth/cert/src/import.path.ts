@@ -17,6 +17,7 @@ export const importListPath = definePath('import/crls/:name', {
     description: 'Used by "operator import". An existing CRL is never changed.',
   },
   sudo: true,
+  actsAs: ({ name }) => [['create', `crls/${name}`]],
   update: {
     summary: 'Import a CRL',
     handler: async (_: CertLogins, { name, serials, url }, { view }): Promise<undefined> => {

@@ -89,6 +89,7 @@ const importPath = definePath('import/role/:name', {
     description: 'Used by "operator import". An existing role is never changed.',
   },
   sudo: true,
+  actsAs: ({ name }) => [['create', `role/${name}`]],
   update: {
     summary: 'Import a role',
     handler: async (gcp: GcpMount, sent, context): Promise<Response> => {

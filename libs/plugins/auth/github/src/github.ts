@@ -1,7 +1,7 @@
 import { httpClient } from '@coffer/http-client';
 import { AskedOnce, Complaints, PasswordSeal } from '@coffer/outside-login';
-import { FairTurns, badRequest, failedWith } from '@coffer/sdk';
-import type { MountContext, Request, RequestError } from '@coffer/sdk';
+import { FairTurns, RequestError, badRequest, failedWith } from '@coffer/sdk';
+import type { MountContext, Request } from '@coffer/sdk';
 import type { Config } from './config.ts';
 import { GithubApi, GithubRateLimit } from './github-api.ts';
 import type { Member } from './github-api.ts';
@@ -43,7 +43,7 @@ export class Github {
         const { cause } = error as Error;
         throw cause instanceof GithubRateLimit ? cause : error;
       });
-    if (!member) throw refusal();
+    if (!member) throw refusal(this.mount);
     return member;
   }
 
@@ -63,4 +63,7 @@ export class Github {
 }
 
 /** The same for invalid tokens and for people outside the organization. hvac matches both status and text. */
-export const refusal = (): RequestError => failedWith('user is not part of required org, or the token is invalid');
+export function refusal({ system }: MountContext): RequestError {
+  const text = 'user is not part of required org, or the token is invalid';
+  return system.isLegacy?.('error-statuses') ? new RequestError('invalid-credentials', text) : failedWith(text);
+}

@@ -56,9 +56,9 @@ export async function configOf(
     throw badRequest(`kubernetes_ca_cert holds no certificate: expected PEM with ${CERTIFICATE}`);
   pemKeys.forEach(checkKey);
   const needsPodCa = caCert === '' && !fields.disable_local_ca_jwt && !/^http:\/\//i.test(host);
-  if (needsPodCa && !(await kubernetes.hasPodCa()))
-    throw badRequest(
-      "kubernetes_ca_cert is required when the server does not run in a pod; or set disable_local_ca_jwt=true to trust the system's CAs",
+  if (needsPodCa && !(await kubernetes.hasPodCa()) && !kubernetes.mount.system.isLegacy?.('write-statuses'))
+    warn(
+      "kubernetes_ca_cert is not set and the server does not run in a pod, so the system's CAs are trusted: set it, or set disable_local_ca_jwt=true",
     );
   const wanted: Config = {
     host,

@@ -27,7 +27,7 @@ export const loginPath = definePath('login', {
   login: true,
   update: {
     summary: 'Log in',
-    handler: async (engine: Kubernetes, { role: name, jwt }, { view, request, nowMs }): Promise<Response> => {
+    handler: async (engine: Kubernetes, { role: name, jwt }, { view, request, nowMs, isLegacy }): Promise<Response> => {
       if (!name) throw badRequest('missing role');
       if (!jwt) throw badRequest('missing jwt');
       const role = await roles.get(view, name);
@@ -39,7 +39,8 @@ export const loginPath = definePath('login', {
       const door = { role, config, api: await engine.api(config) };
       const token = await readToken(jwt, door, request);
       checkTimes(token[1], nowMs);
-      await reviewToken(engine, jwt, token, door, request.signal).catch(denyUnreviewed);
+const review = reviewToken(engine, jwt, token, door, request.signal);
+await (isLegacy?.('error-statuses') ? review : review.catch(denyUnreviewed));
       const [account] = token;
       await checkNamespaceLabels(engine, account, door, request.signal);
       const metadata = {

@@ -44,11 +44,11 @@ export const configPath = definePath('config', {
   },
   update: {
     summary: 'Update the configuration and reload the bundle; omitted fields keep their values',
-    handler: async (engine: SpiffeMount, sent, { view }): Promise<Response> => {
+    handler: async (engine: SpiffeMount, sent, { view, isLegacy }): Promise<Response | undefined> => {
       const config = configFrom(sent, await configs.get(view), engine.mount.random.uuid());
       if (!sent.defer_bundle_fetch || config.profile === 'static') await engine.tryOut(config);
       configs.put(view, config);
-      return describe(config);
+      return isLegacy?.('write-statuses') ? undefined : describe(config);
     },
   },
 });

@@ -103,6 +103,7 @@ export const importedUserPath = definePath('import/users/:username', {
     description: 'Used by "operator import" to detect a password that was changed in this cluster.',
   },
   sudo: true,
+  actsAs: ({ username }) => [['read', `users/${username}`]],
   read: {
     summary: 'Read a user and its password digest',
     handler: async (_: null, { username }, { view }): Promise<Response | undefined> => {

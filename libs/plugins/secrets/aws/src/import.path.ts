@@ -19,6 +19,7 @@ export const importStaticRolePath = definePath('import/static-roles/:name', {
     description: 'Used by `coffer operator import`. An existing role is never overwritten.',
   },
   sudo: true,
+  actsAs: ({ name }) => [['create', `static-roles/${name}`]],
   update: {
     summary: 'Import a static role',
     handler: async (aws: Aws, sent, { view, nowMs }): Promise<undefined> => {

@@ -35,10 +35,10 @@ export const rolePath = definePath('roles/:name', {
   help: { synopsis: 'Manages roles, which define the credentials to generate.' },
   read: {
     summary: 'A role',
-    handler: async (_: Aws, { name }, { view }): Promise<Response | undefined> => {
+    handler: async (_: Aws, { name }, { view, isLegacy }): Promise<Response | undefined> => {
       const role = await roles.get(view, name);
       if (!role) return undefined;
-      const unset = Object.fromEntries((role.unsetFields ?? []).map((each) => [each, null]));
+      const unset = isLegacy?.('empty-lists') ? {} : Object.fromEntries((role.unsetFields ?? []).map((each) => [each, null]));
       return { data: { credential_type: role.credentialType, ...fieldsOf(role), ...unset } };
     },
   },

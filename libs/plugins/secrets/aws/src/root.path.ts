@@ -79,7 +79,7 @@ export const rootPath = definePath('config/root', {
       const { view, warn } = context;
       const guard = await credentialGuard(context);
       const before = (await root.get(view)) ?? NO_ROOT;
-      const after = rootOf(sent, before);
+      const after = rootOf(sent, aws.mount.system.isLegacy?.('aws-root-config') ? NO_ROOT : before);
       checkEndpoints(after);
       checkFederation(tokenSettingsOf(after), after);
       guardTokenEndpoints(tokenEndpointsOf(before), tokenEndpointsOf(after), guard);

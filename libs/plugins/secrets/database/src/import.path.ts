@@ -18,6 +18,7 @@ const connectionPath = definePath('import/config/:name', {
     description: 'Used by `coffer operator import`. An existing connection is never overwritten.',
   },
   sudo: true,
+  actsAs: ({ name }) => [['create', `config/${name}`]],
   moreFields: true,
   update: {
     summary: 'Import a connection',
@@ -43,6 +44,7 @@ const staticRolePath = definePath('import/static-roles/:name', {
     description: 'Used by `coffer operator import`. An existing role is never overwritten.',
   },
   sudo: true,
+  actsAs: ({ name }) => [['create', `static-roles/${name}`]],
   update: {
     summary: 'Import a static role',
     handler: async ({ mount }: Database, sent, { view, nowMs }): Promise<undefined> => {

@@ -24,12 +24,12 @@ export const rolePath = definePath('roles/:name', {
   help: { synopsis: 'Manages roles, which define the permissions of users.' },
   read: {
     summary: 'A role',
-    handler: async (_: Rabbitmq, { name }, { view }): Promise<Response | undefined> => {
+    handler: async (_: Rabbitmq, { name }, { view, isLegacy }): Promise<Response | undefined> => {
       const role = await roles.get(view, name);
       if (!role) return undefined;
       const { tags, vhosts, vhostTopics, isSharedPerEntity } = role;
       const sharing = isSharedPerEntity ? { share_per_entity: true } : {};
-      return { data: { tags, vhosts, vhost_topics: vhostTopics ?? null, ...sharing } };
+      return { data: { tags, vhosts, vhost_topics: vhostTopics ?? (isLegacy?.('empty-lists') ? {} : null), ...sharing } };
     },
   },
   update: {

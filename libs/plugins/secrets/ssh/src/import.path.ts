@@ -33,6 +33,7 @@ const otpPath = definePath('import/otp/:id', {
     description: 'Used by `coffer operator import`. An ID that was imported before is ignored.',
   },
   sudo: true,
+  actsAs: ({ role }, operation) => (operation === 'delete' ? [] : [['update', `creds/${role}`]]),
   update: {
     summary: 'Import a one-time password',
     handler: async ({ mount }: Ssh, { id, otp, username, ip, role }, { view }): Promise<undefined> => {
@@ -62,6 +63,11 @@ const issuerPath = definePath('import/issuer/:issuer_id', {
     description: 'Used by `coffer operator import`. An existing issuer is never overwritten.',
   },
   sudo: true,
+  actsAs: (sent) => [
+    ['update', 'config/ca'],
+    ['update', sent.issuer_name ? `issuers/import/${sent.issuer_name}` : 'issuers/import'],
+    ['update', `issuer/${sent.issuer_id}`],
+  ],
   update: {
     summary: 'Import an issuer with its ID',
     handler: async (ssh: Ssh, { issuer_id: id, issuer_name: name, ...sent }, context): Promise<Response> => {

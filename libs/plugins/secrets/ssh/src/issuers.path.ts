@@ -60,7 +60,7 @@ export const caPath = definePath('config/ca', {
   fields: keyFields,
   help: {
     synopsis: 'Creates, reads and deletes the SSH CA key.',
-    description: 'A new key becomes the default issuer. The previous one is kept under its ID.',
+    description: 'An existing key is not replaced. To rotate it, write issuers/import with set_default.',
   },
   read: {
     summary: 'The public key of the default issuer',
@@ -75,6 +75,8 @@ export const caPath = definePath('config/ca', {
     summary: 'Generate or import a CA key',
     handler: async (ssh: Ssh, sent, context): Promise<Response> => {
       const before = await lookUpIssuer(context.view, 'default');
+      // Setup scripts that run again rely on this error, and match its text.
+      if (before && !context.isLegacy?.('ssh-ca')) throw badRequest('keys are already configured; delete them before reconfiguring');
       const response = await addIssuer(ssh, sent, context, { name: '', isDefault: true });
       if (before && before.id !== response.data?.issuer_id)
         context.warn(`The new key replaces issuer ${before.id} as the default. To go back, write config/issuers.`);
@@ -83,11 +85,11 @@ export const caPath = definePath('config/ca', {
   },
   delete: {
     summary: 'Delete all issuers',
-    handler: async (_: Ssh, _fields, { view }): Promise<Response | undefined> => {
+    handler: async (_: Ssh, _fields, { view, isLegacy }): Promise<Response | undefined> => {
       const ids = await issuers.list(view);
       for (const id of ids) await removeIssuer(view, id);
       // Vault has one CA at most, and its clients expect 204.
-      if (ids.length <= 1) return undefined;
+      if (ids.length === 0 || (ids.length === 1 && !isLegacy?.('ssh-ca'))) return undefined;
       return { warnings: [`Deleted ${String(ids.length)} issuers, including default issuer if configured.`] };
     },
   },
@@ -204,8 +206,8 @@ export const publicKeyPath = definePath('public_key', {
   unauthenticated: true,
   read: {
     summary: 'The key as a line for TrustedUserCAKeys',
-    handler: async (_: Ssh, _fields, { view }): Promise<Response | undefined> => {
-      const found = await lookUpIssuer(view, 'default');
+    handler: async (_: Ssh, _fields, { view, isLegacy }): Promise<Response | undefined> => {
+      const found = await (isLegacy?.('error-statuses') ? findIssuer : lookUpIssuer)(view, 'default');
       return found && plainKey(found);
     },
   },

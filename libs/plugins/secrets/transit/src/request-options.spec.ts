@@ -52,13 +52,13 @@ describe('padding_scheme=pkcs1v15', () => {
     await expect(ask('encrypt/rsa', of(246))).rejects.toThrow('at most 245 bytes');
   });
 
-  it('rejects a ciphertext with OAEP, which rewrap would otherwise replace by noise', async () => {
+  it('decrypts and rewraps the OAEP ciphertexts that 0.3 returned for this padding', async () => {
     const { ciphertext } = await ask('encrypt/rsa', { plaintext: HELLO });
-    await expect(ask('rewrap/rsa', { ciphertext, decrypt_padding_scheme: 'pkcs1v15' })).rejects.toThrow(
-      'decryption error',
-    );
-    expect(await ask('decrypt/rsa', { batch_input: [{ ciphertext, ...PKCS1 }, { ciphertext }] })).toMatchObject({
-      batch_results: [{ error: expect.stringContaining('decryption error') as string }, { plaintext: HELLO }],
+    const rewrapped = await ask('rewrap/rsa', { ciphertext, decrypt_padding_scheme: 'pkcs1v15' });
+    expect(await ask('decrypt/rsa', { ciphertext, ...PKCS1 })).toEqual({ plaintext: HELLO });
+    const batch = [{ ciphertext, ...PKCS1 }, { ciphertext: rewrapped.ciphertext }];
+    expect(await ask('decrypt/rsa', { batch_input: batch })).toMatchObject({
+      batch_results: [{ plaintext: HELLO }, { plaintext: HELLO }],
     });
   });
 

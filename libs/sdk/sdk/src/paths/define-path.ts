@@ -31,7 +31,7 @@ export function definePath<E, const F extends Fields>(pattern: string, spec: Pat
     // The handler's precise field types are checked where it is declared; the table forgets them.
     if (declared) operations[operation] = declared as unknown as OperationDeclaration<E, Fields>;
   }
-  const { fields, help, exists } = spec;
+  const { fields, help, exists, actsAs } = spec;
   const traits: PathTraits = spec;
   return Object.freeze({
     ...pickTraits(traits),
@@ -40,6 +40,7 @@ export function definePath<E, const F extends Fields>(pattern: string, spec: Pat
     help,
     operations: Object.freeze(operations),
     ...(exists ? { exists: exists as unknown as NonNullable<PathDeclaration<E>['exists']> } : {}),
+    ...(actsAs ? { actsAs: actsAs as unknown as NonNullable<PathDeclaration<E>['actsAs']> } : {}),
   });
 }
 
@@ -51,6 +52,7 @@ const TRAITS: Readonly<Record<keyof PathTraits, true>> = {
   enabledByListener: true,
   openedToAllBy: true,
   sudo: true,
+  legacySudo: true,
   whileSealed: true,
   noopWhileSealed: true,
   clientCertificates: true,

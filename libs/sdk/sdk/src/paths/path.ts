@@ -6,6 +6,7 @@ import type { Fields, FieldValues } from '../fields/field.ts';
 import type { ListenerOpening, Operation, Request } from '../request.ts';
 import type { Response } from '../response.ts';
 import type { ReadableView } from '../storage-view.ts';
+import type { CompatibilityRule } from '../compatibility.ts';
 
 export type Handler<E, F extends Fields> = (
   engine: E,
@@ -54,6 +55,8 @@ export interface PathTraits {
   readonly openedToAllBy?: ListenerOpening;
   /** The policy must grant `sudo` besides. `true`: for all operations. */
   readonly sudo?: boolean | readonly Operation[];
+  /** Replaces `sudo` while a compatibility rule applies. Without `operations`, all of them need it. */
+  readonly legacySudo?: { readonly rule: CompatibilityRule; readonly operations?: readonly Operation[] };
   /**
    * Served while the node is sealed or not initialised. Of `sys/` alone, as the next: a sealed node has no other
    * mounts.
@@ -139,6 +142,9 @@ export type OperationTable<E, F extends Fields> = {
   readonly [O in DeclaredOperation]?: OperationDeclaration<E, F>;
 };
 
+/** An operation on another path of the same mount. `create` means `update` where that path has no `exists`. */
+export type OrdinaryAccess = readonly [operation: Operation, path: string];
+
 export interface PathSpec<E, F extends Fields> extends OperationTable<E, F>, PathTraits {
   readonly fields: F;
   readonly help: { readonly synopsis: string; readonly description?: string };
@@ -148,6 +154,11 @@ export interface PathSpec<E, F extends Fields> extends OperationTable<E, F>, Pat
    * only.
    */
   readonly exists?: (engine: E, fields: FieldValues<F>, context: RequestContext) => MaybePromise<boolean>;
+  /**
+   * For a second route to an object, such as `import/…`: the ordinary requests that have the same effect. The caller's
+   * policies must allow each of them too, so that the object's rules cannot be bypassed.
+   */
+  readonly actsAs?: (fields: FieldValues<F>, operation: Operation) => readonly OrdinaryAccess[];
 }
 
 /**
@@ -162,4 +173,5 @@ export interface PathDeclaration<E = never> extends PathTraits {
   readonly help: { readonly synopsis: string; readonly description?: string };
   readonly operations: Readonly<Partial<Record<Operation, OperationDeclaration<E, Fields>>>>;
   readonly exists?: (engine: E, fields: FieldValues<Fields>, context: RequestContext) => MaybePromise<boolean>;
+  readonly actsAs?: (fields: FieldValues<Fields>, operation: Operation) => readonly OrdinaryAccess[];
 }

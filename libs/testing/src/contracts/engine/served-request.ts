@@ -37,6 +37,7 @@ export async function served(
       request,
       view: new MountView(transaction, live.storagePrefix),
       nowMs,
+      isLegacy: options.system?.isLegacy,
       offLoop: (work, ...args) => runHere(work, args),
       outside: (intent, work) => {
         kinds.push(intent.kind);

@@ -1,12 +1,13 @@
 import { parseIsoTime } from '@coffer/kernel';
 import { badRequest, definePath, field } from '@coffer/sdk';
-import type { StorageView } from '@coffer/sdk';
+import type { OrdinaryAccess, StorageView } from '@coffer/sdk';
 import { checkCustomMetadata } from './custom-metadata.ts';
 import { refuseFolder } from '../refuse-folder.ts';
 import type { Kv2 } from './kv2.ts';
 import { keyRecords } from './records.ts';
 import type { Author, KeyRecord, VersionData, VersionRecord } from './records.ts';
 import { deleteData, getData, putData } from './version-store.ts';
+import { tellNewest, tellSettings } from './tell.ts';
 
 interface SentVersion extends VersionRecord {
   readonly data: VersionData | undefined;
@@ -78,6 +79,16 @@ async function changesData(
   return false;
 }
 
+function ordinaryAccesses(path: string, replaces: boolean, stages: boolean): readonly OrdinaryAccess[] {
+const [data, metadata] = [`data/${path}`, `metadata/${path}`];
+const accesses: OrdinaryAccess[] = [['create', data], ['create', metadata]];
+// Replacing erases the secret's history.
+if (replaces) accesses.push(['update', data], ['update', metadata], ['update', `destroy/${path}`]);
+// The status reveals whether the staged data equals the stored data.
+else if (stages) accesses.push(['read', data]);
+return accesses;
+}
+
 /**
  * A whole secret of another server, with the numbers and times of its versions. `coffer operator import` writes here.
  */
@@ -116,9 +127,10 @@ export const importPath = definePath('import/:path*', {
     description: 'An existing secret is overwritten only with `replace`.',
   },
   sudo: true,
+  actsAs: ({ path, replace, stage }) => ordinaryAccesses(path, replace, stage),
   update: {
     summary: 'Import a secret',
-    handler: async (_: Kv2, sent, { view }): Promise<undefined> => {
+    handler: async (engine: Kv2, sent, { view }): Promise<undefined> => {
       refuseFolder(sent.path);
       const named = Object.entries(sent.versions ?? {}).map(([name, value]) => versionOf(name, value));
       // "1" and "01" are one version: the last counts.
@@ -128,13 +140,16 @@ export const importPath = definePath('import/:path*', {
       if (before && !sent.replace && (!sent.stage || (await changesData(view, sent.path, before, once))))
         throw badRequest(`a secret already exists at ${sent.path}`);
       for (const version of versions) await storeData(view, sent.path, version);
-      if (sent.stage) return;
+      if (sent.stage) {
+if (before && sent.replace) await tellNewest(engine, view, 'data-write', sent.path, before);
+return;
+}
       const newest = versions.at(-1)?.version ?? 0;
       if (newest !== sent.current_version)
         throw badRequest(`current_version: expected ${String(newest)}, the highest number in versions`);
       for (const former of before?.versions ?? []) if (!once.has(former.version)) deleteData(view, sent.path, former);
       const custom = sent.custom_metadata ? checkCustomMetadata(sent.custom_metadata) : {};
-      keyRecords.put(view, sent.path, {
+      const after: KeyRecord = {
         createdMs: sent.created_time,
         updatedMs: sent.updated_time,
         updatedBy: authorIn(sent.last_updated_by, 'last_updated_by'),
@@ -155,7 +170,10 @@ export const importPath = definePath('import/:path*', {
           createdBy,
           deletedBy,
         })),
-      });
+      };
+keyRecords.put(view, sent.path, after);
+await tellNewest(engine, view, 'data-write', sent.path, after);
+if (before) await tellSettings(engine, view, 'metadata-write', `metadata/${sent.path}`);
     },
   },
 });

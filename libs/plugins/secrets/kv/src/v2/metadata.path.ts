@@ -244,6 +244,7 @@ export const detailedMetadataPath = definePath('detailed-metadata/:path*', {
     summary: 'List the secrets at a path, with metadata',
     handler: async (_: Kv2, { path, ...page }, context) => {
       const [folder, { view }] = [folderOf(path), context];
+      if (context.caller?.isDenied?.(`metadata/${folder}`, 'list')) throw new RequestError('permission-denied');
       const names = await keyRecords.list(view, folder, pageOf(page));
       return listResponse(names, await details(view, folder, names, showsDetails(context, folder)));
     },
@@ -252,6 +253,7 @@ export const detailedMetadataPath = definePath('detailed-metadata/:path*', {
     summary: 'List the secrets below a path recursively, with metadata',
     handler: async (_: Kv2, { path, ...page }, context) => {
       const [folder, { view }] = [folderOf(path), context];
+      if (context.caller?.isDenied?.(`metadata/${folder}`, 'scan')) throw new RequestError('permission-denied');
       const names = await scanBelow(view, keyRecords.key(folder), pageOf(page), showsDetails(context, folder));
       return scanResponse(names, isPaged(page), await details(view, folder, names));
     },

@@ -45,6 +45,9 @@ const accountPath = definePath('import/acme-account/:key_id', {
     description: 'Used by `coffer operator import`. An existing account is never changed.',
   },
   sudo: true,
+  actsAs: (sent, operation) => [['update', `acme/mgmt/account/keyid/${sent.key_id}`],
+// An imported account needs no external account binding.
+...(operation === 'delete' ? [] : [['update', `${sent.directory}new-eab`] as const])],
   update: {
     summary: 'Import an ACME account',
     handler: async (_: Pki, sent, { view, nowMs }): Promise<undefined> => {
@@ -97,6 +100,7 @@ const bindingPath = definePath('import/acme-eab', {
     description: 'Used by `coffer operator import`. A key that exists, or was imported before, is ignored.',
   },
   sudo: true,
+  actsAs: (sent) => [['update', `${sent.directory}new-eab`]],
   update: {
     summary: 'Import an EAB key',
     handler: async (_: Pki, { key_id: id, directory: place, key, ...sent }, { view, nowMs }): Promise<undefined> => {

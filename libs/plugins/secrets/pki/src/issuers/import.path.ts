@@ -38,6 +38,7 @@ export const importPath = definePath('certs/import', {
     description: 'An existing certificate is never overwritten, and a revocation is never undone.',
   },
   sudo: true,
+  actsAs: (sent) => (sent.revocation_time ? [['update', 'revoke']] : []),
   update: {
     summary: 'Import a certificate',
     handler: async (_: Pki, sent, { view }): Promise<undefined> => {
@@ -73,6 +74,7 @@ export const tidiedCertificatePath = definePath('import/cert/:serial', {
     description: 'Used by `coffer operator import`. A certificate that has not expired cannot be deleted.',
   },
   sudo: true,
+  actsAs: () => [['update', 'tidy']],
   delete: {
     summary: 'Delete an expired certificate',
     handler: async (_: Pki, { serial }, { view, nowMs }): Promise<undefined> => {

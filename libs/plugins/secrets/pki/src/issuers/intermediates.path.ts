@@ -55,12 +55,13 @@ async function newRequest(
   if (!hasUrls(await urlsOfMount(context.view))) context.warn(NO_URLS_WARNING);
   const csr = sent.format === 'der' ? request : pemOf('CERTIFICATE REQUEST', request);
   if (sent.exported !== 'exported') return { data: { csr, key_id: id } };
+  const format = context.isLegacy?.('pki-formats') ? 'pem' : sent.format;
   const keyFormat = sent.private_key_format === 'pkcs8' ? 'pkcs8' : '';
   return {
     data: {
-      csr: sent.format === 'pem_bundle' ? `${secretPem(key, '')}\n${csr}` : csr,
+      csr: format === 'pem_bundle' ? `${secretPem(key, '')}\n${csr}` : csr,
       key_id: id,
-      private_key: sent.format === 'der' ? secretForm(key, keyFormat).der : secretPem(key, keyFormat),
+      private_key: format === 'der' ? secretForm(key, keyFormat).der : secretPem(key, keyFormat),
       private_key_type: key.type,
     },
   };

@@ -1,5 +1,5 @@
-import { badRequest, definePath, field, listResponse } from '@coffer/sdk';
-import type { ReadableView, RequestContext, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, listResponse, unsetList } from '@coffer/sdk';
+import type { IsLegacy, ReadableView, RequestContext, Response } from '@coffer/sdk';
 import { rawCertificate } from '../inventory/certs.path.ts';
 import { CHAIN_LENGTH_MAX, chainOf } from './issuer-chain.ts';
 import {
@@ -53,13 +53,14 @@ const issuersPath = definePath('issuers', {
 });
 
 /** As in Vault, the unused lists of an issuer that has URLs of its own are null. */
-function describeUrls({ urls }: Issuer): Readonly<Record<string, unknown>> {
+function describeUrls({ urls }: Issuer, isLegacy: IsLegacy | undefined): Readonly<Record<string, unknown>> {
   const own = urls && hasUrls(urls) ? urls : undefined;
-  const lists = URL_LISTS.map((name) => [name, own ? (own[name].length > 0 ? own[name] : null) : []] as const);
+  const unset = (name: string): unknown => (name === 'delta_crl_distribution_points' ? null : unsetList(isLegacy));
+  const lists = URL_LISTS.map((name) => [name, own ? (own[name].length > 0 ? own[name] : unset(name)) : []] as const);
   return { ...Object.fromEntries(lists), enable_aia_url_templating: own?.enable_templating ?? false };
 }
 
-export async function describeIssuer(view: ReadableView, found: FoundIssuer): Promise<Response> {
+export async function describeIssuer({ view, isLegacy }: RequestContext, found: FoundIssuer): Promise<Response> {
   const { id, issuer } = found;
   return {
     data: {
@@ -74,7 +75,7 @@ export async function describeIssuer(view: ReadableView, found: FoundIssuer): Pr
       revocation_signature_algorithm: issuer.signatureAlgorithm,
       revoked: issuer.revokedMs > 0,
       ...(issuer.revokedMs > 0 ? revocationTimes(issuer.revokedMs) : {}),
-      ...describeUrls(issuer),
+      ...describeUrls(issuer, isLegacy),
     },
   };
 }
@@ -175,7 +176,7 @@ async function keepChanged(pki: Pki, found: FoundIssuer, issuer: Issuer, context
   issuers.put(view, found.id, issuer);
   if (issuer.usages.includes('crl-signing') && !found.issuer.usages.includes('crl-signing'))
     await rebuildLists(pki, view, offLoop, nowMs, found.id);
-  return describeIssuer(view, { ...found, issuer });
+  return describeIssuer(context, { ...found, issuer });
 }
 
 function changedUrls({ urls }: Issuer, sent: Sent): Issuer['urls'] {
@@ -207,8 +208,8 @@ const issuerPath = definePath('issuer/:issuer_ref', {
   help: { synopsis: 'Reads, updates and deletes an issuer.' },
   read: {
     summary: 'An issuer',
-    handler: async (_: Pki, { issuer_ref: reference }, { view }) =>
-      describeIssuer(view, await readIssuer(view, reference)),
+    handler: async (_: Pki, { issuer_ref: reference }, context) =>
+      describeIssuer(context, await readIssuer(context, reference)),
   },
   update: {
     summary: 'Replace the settings of an issuer',
@@ -268,10 +269,10 @@ const openForms = (['json', 'pem', 'der'] as const).map((form) =>
     unauthenticated: true,
     read: {
       summary: 'The certificate',
-      handler: async (_: Pki, { issuer_ref: reference }, { view }): Promise<Response> => {
-        const found = await readIssuer(view, reference);
+      handler: async (_: Pki, { issuer_ref: reference }, context): Promise<Response> => {
+        const found = await readIssuer(context, reference);
         if (form !== 'json') return rawCertificate(issuerPem(found.issuer), form);
-        const { certificate, ca_chain, issuer_id, issuer_name } = (await describeIssuer(view, found)).data ?? {};
+        const { certificate, ca_chain, issuer_id, issuer_name } = (await describeIssuer(context, found)).data ?? {};
         return { data: { certificate, ca_chain, issuer_id, issuer_name } };
       },
     },

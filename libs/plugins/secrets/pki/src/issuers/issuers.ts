@@ -1,6 +1,6 @@
 import { onceForEach } from '@coffer/kernel';
-import { badRequest, collection, failedWith, singleton } from '@coffer/sdk';
-import type { ReadableView, StorageView } from '@coffer/sdk';
+import { badRequest, collection, failedOrBadRequest, singleton } from '@coffer/sdk';
+import type { ReadableView, RequestContext, StorageView } from '@coffer/sdk';
 import { extensions, pemOf, readCertificate } from '@coffer/x509';
 import type { Certificate, Signer } from '@coffer/x509';
 import { checkHashBits, checkName, keys, secretOf, wholeSignerOf } from './keys.ts';
@@ -86,10 +86,10 @@ export async function findIssuer(view: ReadableView, reference: string): Promise
 }
 
 /** The same for reads of an issuer: Terraform and hvac know a deleted one by status 500 and these words. */
-export async function readIssuer(view: ReadableView, reference: string): Promise<FoundIssuer> {
+export async function readIssuer({ view, isLegacy }: RequestContext, reference: string): Promise<FoundIssuer> {
   const found = await lookUpIssuer(view, reference);
   if (found) return found;
-  throw failedWith(notFound(reference));
+  throw failedOrBadRequest(isLegacy, notFound(reference));
 }
 
 const notFound = (reference: string): string =>

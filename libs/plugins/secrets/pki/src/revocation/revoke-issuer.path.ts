@@ -13,7 +13,7 @@ export const revokeIssuerPath = definePath('issuer/:issuer_ref/revoke', {
     handler: async (pki: Pki, { issuer_ref: reference }, context): Promise<Response> => {
       const { view, nowMs, warn } = context;
       const found = await findIssuer(view, reference);
-      if (found.issuer.revokedMs > 0) return describeIssuer(view, found);
+      if (found.issuer.revokedMs > 0) return describeIssuer(context, found);
       const revoked = markIssuerRevoked(context, found, nowMs);
       const isListed = await listRevokedIssuer(pki, context, revoked);
       if (isSelfSigned(found.certificate))
@@ -24,7 +24,7 @@ export const revokeIssuerPath = definePath('issuer/:issuer_ref/revoke', {
         warn('No other issuer of this mount signed it, so it appears on no CRL here. Also revoke it at its parent CA.');
       if ((await issuersConfig.get(view))?.defaultId === found.id)
         warn('It is the default issuer: write config/issuers to choose another.');
-      return describeIssuer(view, revoked);
+      return describeIssuer(context, revoked);
     },
   },
 });

@@ -3,7 +3,7 @@ import type { Response } from '@coffer/sdk';
 import { bindingFields, bindingOf, rejectNonce } from './bindings.ts';
 import { encrypt } from './cipher.ts';
 import { usableKey } from '../keys/key.ts';
-import { paddingField, paddingOf } from './padding-scheme.ts';
+import { paddingField, encryptionPadding } from './padding-scheme.ts';
 import type { Transit } from '../transit.ts';
 
 const BITS: readonly number[] = [128, 256, 512];
@@ -27,13 +27,13 @@ export const dataKeyPath = definePath('datakey/:plaintext/:name', {
   update: {
     summary: 'A new data key',
     runs: 'any',
-    handler: async ({ mount }: Transit, sent, { view }): Promise<Response> => {
+    handler: async ({ mount }: Transit, sent, { view, isLegacy, warn }): Promise<Response> => {
       if (sent.plaintext !== 'plaintext' && sent.plaintext !== 'wrapped')
         throw badRequest("Invalid path, must be 'plaintext' or 'wrapped'");
       const key = await usableKey(view, sent.name, 'encryption key not found');
       if (!BITS.includes(sent.bits)) throw badRequest('invalid bit length');
       rejectNonce(sent);
-      const padding = paddingOf(key, sent);
+      const padding = encryptionPadding(key, sent, { isLegacy, warn });
       const plaintext = Buffer.from(mount.random.bytes(sent.bits / 8)).toString('base64');
       const { ciphertext, keyVersion } = encrypt(
         key,

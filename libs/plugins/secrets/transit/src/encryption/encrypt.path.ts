@@ -1,4 +1,4 @@
-import { RequestError, badRequest, definePath, failedWith, field } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, failedOrBadRequest, field } from '@coffer/sdk';
 import type { FieldValues, RequestContext, Response } from '@coffer/sdk';
 import { batchOf, checkContexts, eachOf, keyVersionOf, textOf, warnOfFieldsBesideBatch } from '../batch.ts';
 import type { BatchItem, BatchResult } from '../batch.ts';
@@ -9,7 +9,7 @@ import type { Key } from '../keys/key.ts';
 import { keysConfig } from '../keys/keys-config.path.ts';
 import { keyTypeNamed } from '../keys/key-types.ts';
 import { newKey } from '../keys/new-key.ts';
-import { paddingField, paddingOf } from './padding-scheme.ts';
+import { decryptionPadding, encryptionPadding, paddingField } from './padding-scheme.ts';
 import type { Transit } from '../transit.ts';
 
 const MISSING = 'encryption key not found';
@@ -63,7 +63,7 @@ export const encryptPath = definePath('encrypt/:name', {
         rejectNonce(item);
         const plain = textOf(item, 'plaintext') ?? '';
         const binding = bindingOf(key, item, index);
-        const { ciphertext, keyVersion } = encrypt(key, plain, wanted, binding, mount.random, paddingOf(key, item));
+        const { ciphertext, keyVersion } = encrypt(key, plain, wanted, binding, mount.random, encryptionPadding(key, item, context));
         return { ciphertext, key_version: keyVersion };
       };
       if (!batch) return { data: one(sent, sent.key_version) };
@@ -104,8 +104,8 @@ function ciphertextOf(item: BatchItem): string {
 }
 
 /** Outside a batch, Vault responds with 500 to a ciphertext that RSA cannot decrypt. */
-function asVaultFails(error: unknown): never {
-  throw error instanceof RequestError && error.message === RSA_FAILED ? failedWith(RSA_FAILED) : error;
+function asVaultFails(error: unknown, { isLegacy }: RequestContext): never {
+  throw error instanceof RequestError && error.message === RSA_FAILED ? failedOrBadRequest(isLegacy, RSA_FAILED) : error;
 }
 
 export const decryptPath = definePath('decrypt/:name', {
@@ -131,10 +131,10 @@ export const decryptPath = definePath('decrypt/:name', {
           ciphertextOf(item),
           bindingOf(key, item, index),
           context.offLoop,
-          paddingOf(key, item),
+          decryptionPadding(key, item, context),
         ),
       });
-      if (!batch) return { data: await one(sent).catch(asVaultFails) };
+      if (!batch) return { data: await one(sent).catch((error: unknown) => asVaultFails(error, context)) };
       warnOfFieldsBesideBatch(sent, context.warn);
       return batchAnswer(await eachOf(batch, one, { plaintext: '' }), sent.partial_failure_response_code, context);
     },
@@ -154,7 +154,8 @@ export const rewrapPath = definePath('rewrap/:name', {
   update: {
     summary: 'Rewrap ciphertext',
     runs: 'any',
-    handler: async ({ mount }: Transit, sent, { view, offLoop, warn }): Promise<Response> => {
+    handler: async ({ mount }: Transit, sent, context): Promise<Response> => {
+const { view, offLoop, warn } = context;
       const batch = batchOf(sent.batch_input, warn);
       if (!batch && !sent.ciphertext) throw badRequest('missing ciphertext to decrypt');
       checkContexts(batch ?? []);
@@ -163,14 +164,14 @@ export const rewrapPath = definePath('rewrap/:name', {
         rejectNonce(item);
         const binding = bindingOf(key, item, index);
         const [from, to] = [
-          paddingOf(key, item, 'decrypt_padding_scheme'),
-          paddingOf(key, item, 'encrypt_padding_scheme'),
+          decryptionPadding(key, item, context, 'decrypt_padding_scheme'),
+          encryptionPadding(key, item, context, 'encrypt_padding_scheme'),
         ];
         const plain = await decrypt(key, ciphertextOf(item), binding, offLoop, from);
         const { ciphertext, keyVersion } = encrypt(key, plain, wanted, binding, mount.random, to);
         return { ciphertext, key_version: keyVersion };
       };
-      if (!batch) return { data: await one(sent, sent.key_version).catch(asVaultFails) };
+      if (!batch) return { data: await one(sent, sent.key_version).catch((error: unknown) => asVaultFails(error, context)) };
       warnOfFieldsBesideBatch(sent, warn);
       const { results } = await eachOf(batch, (item, index) => one(item, keyVersionOf(item, sent.key_version), index));
       return { data: { batch_results: results } };

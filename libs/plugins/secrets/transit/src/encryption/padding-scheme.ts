@@ -1,4 +1,5 @@
 import { badRequest, field } from '@coffer/sdk';
+import type { RequestContext } from '@coffer/sdk';
 import { textOf } from '../batch.ts';
 import type { BatchItem } from '../batch.ts';
 import { typeOf } from '../keys/key.ts';
@@ -15,11 +16,26 @@ export const paddingField = field.string('Padding for RSA keys: oaep (the defaul
  * @param name of its field
  * @throws RequestError for an unknown scheme, and for any scheme with a key that is not RSA
  */
-export function paddingOf(key: Key, item: BatchItem, name = 'padding_scheme'): PaddingScheme {
+function paddingOf(key: Key, item: BatchItem, name: string): PaddingScheme {
   const scheme = textOf(item, name);
   if (!scheme) return 'oaep';
   if (scheme !== 'oaep' && scheme !== 'pkcs1v15')
     throw badRequest(`${name}: expected oaep or pkcs1v15, got ${JSON.stringify(scheme)}`);
   if (!typeOf(key).rsaBits) throw badRequest(`${name}: only RSA keys use padding, and this key is ${key.type}`);
   return scheme;
+}
+
+type Context = Pick<RequestContext, 'isLegacy' | 'warn'>;
+
+/** The padding to encrypt with. @throws RequestError as `paddingOf` */
+export function encryptionPadding(key: Key, item: BatchItem, { isLegacy, warn }: Context, name = 'padding_scheme'): PaddingScheme {
+  if (!isLegacy?.('transit-padding')) return paddingOf(key, item, name);
+  if (item[name] && item[name] !== 'oaep') warn(`${name} has no effect with compatibility "0.3": RSA keys use OAEP`);
+  return 'oaep';
+}
+
+/** The padding to decrypt with. No setting makes a ciphertext unreadable. @throws RequestError as `paddingOf` */
+export function decryptionPadding(key: Key, item: BatchItem, { isLegacy }: Context, name = 'padding_scheme'): PaddingScheme {
+  if (!isLegacy?.('transit-padding')) return paddingOf(key, item, name);
+  return item[name] === 'pkcs1v15' ? 'pkcs1v15' : 'oaep';
 }

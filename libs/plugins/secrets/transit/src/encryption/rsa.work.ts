@@ -17,15 +17,17 @@ export function decryptOaep(secret: string, oaepHash: string, text: Uint8Array):
 
 /**
  * OpenSSL rejects bad PKCS #1 v1.5 padding implicitly: it returns pseudo-random bytes, so that it is no
- * padding oracle (Bleichenbacher, Marvin). The likely mistake, a ciphertext with OAEP, is therefore detected first.
+ * padding oracle (Bleichenbacher, Marvin). So OAEP, whose padding can be verified, is tried first: 0.3 encrypted with
+ * it whatever `padding_scheme` said.
  *
  * @param secret PKCS #8 in base64
- * @returns undefined for a ciphertext with OAEP, and for one that does not fit the modulus
+ * @returns undefined for a ciphertext that does not fit the modulus
  */
 export function decryptPkcs1(secret: string, text: Uint8Array): Uint8Array | undefined {
   const key = createPrivateKey({ key: Buffer.from(secret, 'base64'), format: 'der', type: 'pkcs8' });
   if (text.length * 8 !== key.asymmetricKeyDetails?.modulusLength) return undefined;
-  if (decryptOaep(secret, 'sha256', text)) return undefined;
+  const plain = decryptOaep(secret, 'sha256', text);
+  if (plain) return plain;
   try {
     return privateDecrypt({ key, padding: constants.RSA_PKCS1_PADDING }, text);
   } catch (error) {

@@ -1,4 +1,4 @@
-import { badRequest, definePath, failedWith, field } from '@coffer/sdk';
+import { badRequest, definePath, failedOrBadRequest, field } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import { decodeBase64 } from '@coffer/byte-tools';
 import { rotation } from '../keys/auto-rotation.ts';
@@ -14,10 +14,10 @@ export const backupPath = definePath('backup/:name', {
     summary: 'The plaintext backup',
     // It notes when that was.
     runs: 'active',
-    handler: async (_: Transit, { name }, { view, nowMs }): Promise<Response> => {
+    handler: async (_: Transit, { name }, { view, isLegacy, nowMs }): Promise<Response> => {
       const key = await usableKey(view, name, `key ${JSON.stringify(name)} not found`);
-      if (!key.isExportable) throw failedWith('exporting is disallowed on the policy');
-      if (!key.allowsPlaintextBackup) throw failedWith('plaintext backup is disallowed on the policy');
+      if (!key.isExportable) throw failedOrBadRequest(isLegacy, 'exporting is disallowed on the policy');
+      if (!key.allowsPlaintextBackup) throw failedOrBadRequest(isLegacy, 'plaintext backup is disallowed on the policy');
       const noted = { ...key, backup: { timeMs: nowMs, version: key.latestVersion } };
       keys.put(view, name, noted);
       return { data: { backup: await backupOf(name, noted) } };
@@ -36,7 +36,7 @@ const restoreAt = (pattern: 'restore' | 'restore/:name+') =>
     help: { synopsis: 'Restores a key from its backup.' },
     update: {
       summary: 'Restore a key',
-      handler: async ({ mount }: Transit, sent, { view, nowMs, warn }): Promise<undefined> => {
+      handler: async ({ mount }: Transit, sent, { view, isLegacy, nowMs, warn }): Promise<undefined> => {
         if (!sent.backup) throw badRequest("'backup' must be supplied");
         const isPath = (name: string): boolean => name.includes('/');
         if (isPath(sent.name ?? '')) throw badRequest('key names cannot be paths');
@@ -44,7 +44,7 @@ const restoreAt = (pattern: 'restore' | 'restore/:name+') =>
         const { name: former, key } = await readBackup(sent.backup, warn);
         const name = sent.name || former;
         if (isPath(name)) throw badRequest('backup: key names cannot be paths');
-        if (!sent.force && (await keys.has(view, name))) throw failedWith(`key ${JSON.stringify(name)} already exists`);
+        if (!sent.force && (await keys.has(view, name))) throw failedOrBadRequest(isLegacy, `key ${JSON.stringify(name)} already exists`);
         const restored = { ...key, restore: { timeMs: nowMs, version: key.latestVersion } };
         keys.put(view, name, restored);
         await rotation.schedule(mount, view, name, restored, nowMs);
