@@ -5,6 +5,7 @@ export type { Certificate, Extension } from './certificate.ts';
 export { USAGES, findChains, whyUnusable } from './find-chains.ts';
 export type { Chain, ChainRules } from './find-chains.ts';
 export { addressBytes, addressText } from './general-names.ts';
+export { permitsNames } from './name-constraints.ts';
 export { namesIn } from './names-in.ts';
 export { ocspRequest, ocspServersOf, readOcspAnswer } from './ocsp.ts';
 export type { OcspStatus } from './ocsp.ts';

@@ -88,7 +88,7 @@ it('lets no intermediate outlive an issuer with always_enforce_err', async () =>
   await expect(authority.ask('root/sign-intermediate', sent)).rejects.toThrow('beyond the expiration of the CA');
 });
 
-it('keeps CA:FALSE of a CSR that is signed verbatim, and drops CA:TRUE with a warning', async () => {
+it('keeps CA:FALSE of a CSR that is signed verbatim, and rejects CA:TRUE', async () => {
   const signed = async (constraints: string) => {
     const csr = csrOf('/CN=a.example', `basicConstraints=${constraints}`);
     const { certificate } = await authority.ask('sign-verbatim', { csr, ttl: '1h' });
@@ -96,7 +96,7 @@ it('keeps CA:FALSE of a CSR that is signed verbatim, and drops CA:TRUE with a wa
     return [isCa, extensions.has('2.5.29.19'), warnings().includes('basic constraints')];
   };
   expect(await signed('CA:false')).toEqual([false, true, false]);
-  expect(await signed('CA:true')).toEqual([false, false, true]);
+  await expect(signed('CA:true')).rejects.toThrow('use root/sign-intermediate');
 });
 
 it('takes a URL with a space in its path, but not in its host', async () => {
@@ -105,4 +105,13 @@ it('takes a URL with a space in its path, but not in its host', async () => {
   await expect(authority.ask('config/urls', { ocsp_servers: 'http://pki example/ocsp' })).rejects.toThrow(
     'invalid URL',
   );
+});
+
+it('reads back the settings of Vault Enterprise', async () => {
+  await authority.ask('issuer/top', { issuer_name: 'top', disable_name_checks: true });
+  await authority.ask('config/crl', { unified_crl: true });
+  const read = async (path: string) => (await authority.engine.read(path))?.data;
+  expect(await read('issuer/top')).toMatchObject({ disable_name_checks: true, disable_path_length_checks: false });
+  expect(await read('config/crl')).toMatchObject({ unified_crl: true, cross_cluster_revocation: false });
+  expect(await read('config/est')).toMatchObject({ last_updated: '0001-01-01T00:00:00Z' });
 });

@@ -28,7 +28,8 @@ const USUAL: EstConfig = {
   authenticators: {},
   enable_sentinel_parsing: false,
   audit_fields: ['common_name', 'alt_names', 'ip_sans', 'uri_sans'],
-  last_updated: '',
+  // Go's zero time, for "never".
+  last_updated: '0001-01-01T00:00:00Z',
 };
 
 export const estConfig = singleton<EstConfig>('config/est');

@@ -24,6 +24,13 @@ import { urlFields } from './urls.path.ts';
 import { removeIssuer } from './authority.ts';
 import { rebuildLists } from '../revocation/crl.ts';
 
+const CHECKS = [
+  'disable_critical_extension_checks',
+  'disable_path_length_checks',
+  'disable_name_checks',
+  'disable_name_constraint_checks',
+] as const;
+
 const refField = { issuer_ref: field.name('Issuer ID, issuer name, or "default".') };
 
 const issuersPath = definePath('issuers', {
@@ -62,6 +69,7 @@ function describeUrls({ urls }: Issuer, isLegacy: IsLegacy | undefined): Readonl
 
 export async function describeIssuer({ view, isLegacy }: RequestContext, found: FoundIssuer): Promise<Response> {
   const { id, issuer } = found;
+  const { disabledChecks } = issuer;
   return {
     data: {
       issuer_id: id,
@@ -76,13 +84,14 @@ export async function describeIssuer({ view, isLegacy }: RequestContext, found: 
       revoked: issuer.revokedMs > 0,
       ...(issuer.revokedMs > 0 ? revocationTimes(issuer.revokedMs) : {}),
       ...describeUrls(issuer, isLegacy),
+      ...(disabledChecks && Object.fromEntries(CHECKS.map((name) => [name, disabledChecks.includes(name)]))),
     },
   };
 }
 
 const BEHAVIORS = ['err', 'always_enforce_err', 'truncate', 'permit'] as const;
 
-const NO_CHECK = { noEffect: 'issued certificates are never verified against the chain' };
+const NO_CHECK = { noEffect: 'issued certificates are checked only for the name constraints of the chain' };
 
 const settings = {
   issuer_name: field.string('Name of the issuer.'),
@@ -99,10 +108,10 @@ const settings = {
   disable_critical_extension_checks: field.bool('Skip the check of critical extensions on issuance.', NO_CHECK),
   disable_path_length_checks: field.bool('Skip the check of path lengths on issuance.', NO_CHECK),
   disable_name_checks: field.bool('Skip the check of issuer names on issuance.', NO_CHECK),
-  disable_name_constraint_checks: field.bool('Skip the check of name constraints on issuance.', NO_CHECK),
+  disable_name_constraint_checks: field.bool('Skip the check of name constraints on issuance.'),
 };
 
-interface Sent {
+interface Sent extends Readonly<Partial<Record<(typeof CHECKS)[number], boolean | undefined>>> {
   readonly issuer_name?: string | undefined;
   readonly leaf_not_after_behavior?: string | undefined;
   readonly usage?: readonly string[] | undefined;
@@ -148,6 +157,9 @@ async function changed(
         ? start.signatureAlgorithm
         : checkedListAlgorithm(algorithm, certificate.publicKey.asymmetricKeyType),
     urls: changedUrls(start, sent),
+    ...(CHECKS.some((check) => sent[check] !== undefined) && {
+      disabledChecks: CHECKS.filter((check) => sent[check] ?? start.disabledChecks?.includes(check)),
+    }),
   };
 }
 

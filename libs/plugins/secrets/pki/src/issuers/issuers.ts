@@ -27,6 +27,8 @@ export interface Issuer {
   readonly urls: Urls | null;
   /** In wall-clock milliseconds; 0: it is good. */
   readonly revokedMs: number;
+  /** Names of the `disable_…_checks` fields that are true. Left out until one of them is written. */
+  readonly disabledChecks?: readonly string[];
 }
 
 export interface FoundIssuer {

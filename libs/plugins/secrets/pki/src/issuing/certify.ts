@@ -10,6 +10,7 @@ import { chainOf } from '../issuers/issuer-chain.ts';
 import { keyIdOf, signerOf } from '../issuers/issuers.ts';
 import type { FoundIssuer } from '../issuers/issuers.ts';
 import type { Key } from '../issuers/keys.ts';
+import { checkNameConstraints } from '../names/check-constraints.ts';
 import { refuseEndDots } from '../names/name-forms.ts';
 import { toSerialKey } from '../pki.ts';
 import type { Pki } from '../pki.ts';
@@ -123,6 +124,8 @@ export async function signAndKeep(
     offLoop,
   );
   if (isVerbatim) checkReadable(issued.certificate);
+  if (!mount.system.isLegacy?.('pki-unusable-certificates'))
+    await checkNameConstraints(view, issuer, issued.certificate);
   if (!role.no_store)
     keepCertificate(view, toSerialKey(issued.serial), {
       certificate: issued.certificate,

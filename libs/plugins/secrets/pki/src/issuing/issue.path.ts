@@ -225,6 +225,8 @@ const verbatimPath = (place: Place, end: '' | '/:role') =>
         const role = name === undefined ? undefined : await roleNamed(context.view, name);
         const csr = readCsr(sent.csr);
         const constraints = requestedConstraints(csr);
+        if (constraints === 'ca' && !pki.mount.system.isLegacy?.('pki-unusable-certificates'))
+          throw badRequest('csr: its basic constraints ask for a CA certificate: use root/sign-intermediate');
         if (constraints === 'ca')
           context.warn('the basic constraints of the CSR are left out: use sign-intermediate for a CA');
         const issuer = await signingIssuer(context.view, referenceOf(place, sent.issuer_ref, role, context));

@@ -24,7 +24,7 @@ const configFields = {
 
 const ONE_CLUSTER = { noEffect: 'there is no replication between clusters, so the local CRL is complete' };
 
-/** Vault Enterprise's. */
+/** Vault Enterprise's. They are stored so that they read back as written. */
 const crossClusterFields = {
   cross_cluster_revocation: field.bool('Revoke certificates of other clusters.', ONE_CLUSTER),
   unified_crl: field.bool('Build one CRL for all clusters.', ONE_CLUSTER),
@@ -79,9 +79,7 @@ export const crlConfigPath = definePath('config/crl', {
     ): Promise<Response> => {
       if (max < -1) warn('max_crl_entries has no effect: expected a positive number, or -1 for no limit');
       const limit = max > 0 || max === -1 ? { max_crl_entries: max } : {};
-      const given = Object.fromEntries(
-        Object.entries(sent).filter(([name, value]) => value !== undefined && name in configFields),
-      );
+      const given = Object.fromEntries(Object.entries(sent).filter(([, value]) => value !== undefined));
       const usual = sent.expiry === '' ? { expiry: USUAL_CRL_CONFIG.expiry } : {};
       const config = { ...(await crlConfigOf(view)), ...given, ...usual, ...limit };
       checkConfig(config);
