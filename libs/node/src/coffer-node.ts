@@ -41,7 +41,6 @@ import { BUILD_DATE, VERSION } from './version.ts';
 export class CofferNode implements NodeOperations, NodeStatus {
   readonly version = VERSION;
   readonly buildDate = BUILD_DATE;
-  readonly storageType: string;
   readonly namespaces = new NodeNamespaces(() => this.#life.current?.namespaces);
   readonly sealedRouter: Router;
   readonly introspection: NodeIntrospection;
@@ -64,7 +63,6 @@ export class CofferNode implements NodeOperations, NodeStatus {
     const { ha, clock, random, log, meter, cacheBytesMax } = parts;
     const backend = coreBackend(parts.backend, (batch) => this.#replication?.write(batch));
     this.#parts = parts;
-    this.storageType = backend.kind;
     this.#barrier = new AesGcmBarrier({
       backend,
       ha,
@@ -111,6 +109,12 @@ export class CofferNode implements NodeOperations, NodeStatus {
     router.add(sealedSystemMount(this.#systemEngine));
     this.sealedRouter = router;
     this.#unsubscribe = this.#followStore(backend);
+  }
+
+  get storageType(): string {
+    const { backend, compatibility, declaredStorageType = backend.kind } = this.#parts;
+    const isLegacy = this.#life.current?.isLegacy('file-storage-type') ?? compatibility === '0.3';
+    return isLegacy ? backend.kind : declaredStorageType;
   }
 
   /** @returns what ends it */

@@ -45,6 +45,8 @@ export interface NodeParts {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
+  /** The storage type that the configuration names, where the backend is of another kind. */
+  readonly declaredStorageType?: 'file' | undefined;
   readonly clusterName: string | undefined;
   readonly systemTtl: { readonly defaultSeconds: number; readonly maxSeconds: number };
   readonly cacheBytesMax: number;

@@ -84,6 +84,7 @@ function makeNode(
     clock: systemClock,
     random: settings.entropy?.random ?? systemRandom,
     log,
+    declaredStorageType: settings.declaredStorageType,
     clusterName: settings.clusterName,
     systemTtl: { defaultSeconds: settings.defaultLeaseTtlSeconds, maxSeconds: settings.maxLeaseTtlSeconds },
     cacheBytesMax: settings.cacheBytesMax,

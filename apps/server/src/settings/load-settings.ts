@@ -58,6 +58,7 @@ export function loadSettings(flags: LoadFlags, env: Environment = process.env): 
   const seals = sealSettings(config.seals, env, (caution) => cautions.push(caution));
   return {
     storage,
+    declaredStorageType: config.storage.kind === 'raft' ? config.storage.declaredType : undefined,
     ...(config.podRegistration ? { podRegistration: podRegistrationSettings(config.podRegistration, env) } : {}),
     ...(registration ? { registration: registrationSettings(registration, env) } : {}),
     seals,

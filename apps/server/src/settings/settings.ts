@@ -80,6 +80,7 @@ export interface ServerSettings {
   readonly maxLeaseTtlSeconds: number;
   readonly cacheBytesMax: number;
   readonly rawStorageEndpoint: boolean;
+  readonly declaredStorageType?: NodeParts['declaredStorageType'];
   readonly compatibility?: NodeParts['compatibility'];
   /** Files of audit devices that requests enable lie below these. */
   readonly auditLogFolders: readonly string[];

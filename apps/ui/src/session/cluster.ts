@@ -76,3 +76,7 @@ export const useRaft = (): UseQueryResult<RaftState | null> =>
     // A refusal stays one.
     refetchInterval: ({ state }) => (state.data === null ? false : 5000),
   });
+
+/** The storage that runs: the type `file` is Raft with one node. */
+export const storageOf = (seal: { readonly storage_type: string } | undefined): string | undefined =>
+  seal?.storage_type === 'file' ? 'raft' : seal?.storage_type;

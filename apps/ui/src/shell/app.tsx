@@ -8,7 +8,7 @@ import { SignIn } from '../screens/gate/sign-in.tsx';
 import { Unseal } from '../screens/gate/unseal.tsx';
 import { useReplication } from '../screens/replication/replication-api.ts';
 import { SecondaryGate } from '../screens/replication/secondary-gate.tsx';
-import { useSeal } from '../session/cluster.ts';
+import { storageOf, useSeal } from '../session/cluster.ts';
 import type { SealStatus } from '../session/cluster.ts';
 import { endSession, isEnding, onEnding } from '../session/ending.ts';
 import { isPerson, personOf } from '../session/person.ts';
@@ -26,7 +26,7 @@ export function App(): ReactElement {
   const queries = useQueryClient();
   const { data: seal, isError: isAway } = useSeal();
   const session = useSession(seal?.sealed !== true);
-  const { data: replication } = useReplication(seal?.storage_type === 'raft' && !seal.sealed);
+  const { data: replication } = useReplication(storageOf(seal) === 'raft' && !seal?.sealed);
   useRefusals();
   const [isLocked, setLocked] = useState(isEnding);
   const [person, setPerson] = useState<string>();

@@ -8,7 +8,7 @@ import { AUDIT_SEARCH } from '../audit/audit-log.ts';
 import { IMPORT_JOB } from '../import/import-job.ts';
 import type { IconName } from '../parts/icon.tsx';
 import { ADMIN_PATHS } from '../screens/admin/paths.ts';
-import { useSeal } from '../session/cluster.ts';
+import { storageOf, useSeal } from '../session/cluster.ts';
 
 /** What decides whether a screen has anything for the session. */
 interface Situation {
@@ -172,7 +172,7 @@ export function useScreens(): readonly Screen[] {
     may,
     isRootNamespace: namespace() === '',
     hasPki: mounts.some(({ type }) => type === 'pki'),
-    hasRaft: seal?.storage_type === 'raft',
+    hasRaft: storageOf(seal) === 'raft',
   };
   const routes = SCREENS.filter(({ isShown }) => isShown?.(situation) ?? true)
     .map(({ to }) => to)

@@ -8,7 +8,7 @@ import { Icon } from '../../parts/icon.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Wait } from '../../parts/wait.tsx';
 import { useListed } from '../../secrets/use-listed.ts';
-import { useRaft, useSeal } from '../../session/cluster.ts';
+import { storageOf, useRaft, useSeal } from '../../session/cluster.ts';
 import type { RaftState } from '../../session/cluster.ts';
 import { useSnapshots } from '../../snapshots/schedules.ts';
 import type { SnapshotStatus } from '../../snapshots/schedules.ts';
@@ -28,7 +28,7 @@ export function Overview(): ReactElement {
   const { data: snapshots, isPending: isAsking } = useSnapshots();
   const { warnings, skipped, isPending: isChecking } = useWarnings();
   if (isPending || isAsking) return <Wait />;
-  const storage = seal?.storage_type ?? 'raft';
+  const storage = storageOf(seal) ?? 'raft';
   const needs = [
     ...needsOf(raft ?? null, storage === 'raft' ? (snapshots ?? null) : null),
     ...needsOfSeal(seal),

@@ -83,7 +83,14 @@ function readFileStorage(reader: BlockReader): ReturnType<typeof readStorage> {
   if (path === undefined || path === '')
     throw reader.error(reader.at, 'storage "file": expected path, the data directory');
   return {
-    storage: { kind: 'raft', path, performanceMultiplier: 1, retryJoin: [], joinAsNonVoter: false },
+    storage: {
+      kind: 'raft',
+      declaredType: 'file',
+      path,
+      performanceMultiplier: 1,
+      retryJoin: [],
+      joinAsNonVoter: false,
+    },
     notes: reader.rest(),
   };
 }

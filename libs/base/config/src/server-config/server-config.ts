@@ -211,6 +211,8 @@ export type StorageConfig =
   | DatabaseConfig
   | {
       readonly kind: 'raft';
+      /** The type that the stanza names, where it is another. */
+      readonly declaredType?: 'file';
       readonly path: string;
       readonly nodeId?: string;
       /** Vault's: 1 (the tightest) to 10. */
