@@ -107,7 +107,6 @@ describe('AWS with plugin identity tokens', () => {
       for (const [body, message] of [
         [{ access_key: 'a', secret_key: 'b' }, /only one of/],
         [{ role_arn: '' }, /missing required 'role_arn'/],
-        [{ rotation_period: '24h' }, /no credential to rotate/],
       ])
         assert.match((await send(path, body)).body.errors[0], message);
   });

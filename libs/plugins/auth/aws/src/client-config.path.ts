@@ -97,14 +97,14 @@ export const clientConfigPath = definePath('config/client', {
       guardTokenEndpoints(tokenEndpointsOf(before), tokenEndpointsOf(after), guard);
       for (const name of ['role_arn', 'identity_token_ttl'] as const)
         if (sent[name] && federation.audience === '') warn(`${name} has no effect without identity_token_audience`);
-      await rootRotation.reschedule(aws, view, before, after);
+      await rootRotation.reschedule(aws, context, before, after);
       clientConfig.put(view, after);
     },
   },
   delete: {
     summary: 'Delete the configuration',
-    handler: async (aws: AwsMount, _fields, { view }): Promise<undefined> => {
-      await rootRotation.reschedule(aws, view, await clientConfig.get(view), undefined);
+    handler: async (aws: AwsMount, _fields, { view, warn }): Promise<undefined> => {
+      await rootRotation.reschedule(aws, { view, warn }, await clientConfig.get(view), undefined);
       clientConfig.delete(view);
     },
   },

@@ -192,7 +192,6 @@ describe('azure', () => {
     [{ environment: 'moon' }, 'environment: expected'],
     [{ environment: 'AzureChinaCloud' }, 'client_secret must be sent again'],
     [{ identity_token_audience: 'api://AzureADTokenExchange' }, 'only one of'],
-    [{ rotation_period: '1h', client_secret: '' }, 'require client_secret'],
   ])('rejects the configuration %j', async (config, message) => {
     await mount();
     await expect(engine.update('config', config)).rejects.toThrow(message);

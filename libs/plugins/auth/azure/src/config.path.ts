@@ -112,14 +112,14 @@ export const configPath = definePath('config', {
         throw badRequest("only one of 'client_secret' or 'identity_token_audience' can be set");
       if (identityToken.audience !== '' && clientId === '')
         throw badRequest('client_id is required with identity_token_audience');
-      await rootRotation.reschedule(azure, view, before, config);
+      await rootRotation.reschedule(azure, context, before, config);
       configs.put(view, config);
     },
   },
   delete: {
     summary: 'Delete the configuration',
-    handler: async (azure: AzureMount, _fields, { view }): Promise<undefined> => {
-      await rootRotation.reschedule(azure, view, await configs.get(view), undefined);
+    handler: async (azure: AzureMount, _fields, { view, warn }): Promise<undefined> => {
+      await rootRotation.reschedule(azure, { view, warn }, await configs.get(view), undefined);
       configs.delete(view);
     },
   },

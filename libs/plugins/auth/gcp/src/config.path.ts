@@ -125,7 +125,7 @@ export const configPath = definePath('config', {
       }
       requireTrustedEndpoints(config);
       if (!sent.credentials) guardEndpoints(before, config, guard);
-      await rootRotation.reschedule(gcp, view, before, config);
+      await rootRotation.reschedule(gcp, context, before, config);
       configs.put(view, config);
     },
   },

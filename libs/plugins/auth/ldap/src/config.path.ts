@@ -59,7 +59,7 @@ export const configPath = definePath('config', {
       const guard = await credentialGuard(context);
       const before = await configOf(view);
       const config = changedConfig(withDefaultTimeouts(sent, request.data), before, guard);
-      await rootRotation.reschedule(ldap, view, before, config);
+      await rootRotation.reschedule(ldap, context, before, config);
       configs.put(view, CONFIG, config);
       const warnings = warningsOf(config);
       return warnings.length > 0 ? { warnings } : undefined;

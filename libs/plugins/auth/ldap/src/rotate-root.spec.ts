@@ -180,8 +180,17 @@ describe('rotate-root', () => {
       expect(await rotatesWithin(toMidnightMs())).toBe(true);
     });
 
+    it('keeps a schedule without a credential, warns, and starts it once there is one', async () => {
+      engine = await open('dora', { bindpass: '' });
+      await engine.update('config', { rotation_schedule: '0 0 * * *', rotation_window: 10 });
+      expect(String(engine.warnings)).toContain('no effect without binddn and bindpass');
+      expect((await engine.read('config'))?.data).toMatchObject({ rotation_window: 10 });
+      expect((await engine.read('config'))?.data).not.toHaveProperty('next_vault_rotation');
+      await engine.update('config', { bindpass });
+      expect((await engine.read('config'))?.data).toHaveProperty('next_vault_rotation');
+    });
+
     it.each([
-      [{ rotation_period: '1h', bindpass: '' }, 'require binddn and bindpass'],
       [{ rotation_period: '1h', rotation_schedule: '* * * * *' }, 'mutually exclusive'],
       [{ rotation_schedule: 'daily' }, 'could not parse rotation_schedule'],
       [{ rotation_policy: 'retry' }, 'rotation_policy'],

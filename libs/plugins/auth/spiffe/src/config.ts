@@ -27,3 +27,7 @@ export async function configOf(view: ReadableView): Promise<Config> {
   if (!found) throw badRequest('could not load configuration: write trust_domain to config first');
   return found;
 }
+
+/** A bundle in PEM has X.509 authorities only, and no keys for JWT-SVIDs. */
+export const hasPemBundle = ({ profile, bundle }: Config): boolean =>
+  profile === 'static' && bundle.trimStart().startsWith('-----BEGIN CERTIFICATE-----');

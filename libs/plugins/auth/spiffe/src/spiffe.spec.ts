@@ -1,3 +1,4 @@
+import { rootCertificates } from 'node:tls';
 import { describeEngine, openEngine } from '@coffer/testing';
 import type { OpenEngine } from '@coffer/testing';
 import { TestIssuer } from '@coffer/testing/issuer';
@@ -93,6 +94,14 @@ describe('spiffe', () => {
       await expect(login(engine, claims)).rejects.toThrow(reason);
     await engine.update('config', { audience: '' });
     await expect(login(engine)).rejects.toThrow('no audience is configured');
+  });
+
+  it('stores a bundle in PEM with a warning, and rejects logins then', async () => {
+    const engine = await mounted();
+    const pem = rootCertificates[0];
+    expect((await engine.update('config', { bundle: pem }))?.data).toMatchObject({ bundle: pem });
+    expect(String(engine.warnings)).toContain('X.509-SVIDs are not supported');
+    await expect(login(engine)).rejects.toThrow('JWKS format');
   });
 
   it('goes by the keys of the bundle as it was written last', async () => {

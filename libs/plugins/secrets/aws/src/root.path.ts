@@ -89,7 +89,7 @@ export const rootPath = definePath('config/root', {
       if (after.accessKey === '' && after.secretKey !== '') warn('secret_key has no effect without access_key');
       if (sent.identity_token_ttl && !after.identityTokenAudience)
         warn('identity_token_ttl has no effect without identity_token_audience');
-      await rootRotation.reschedule(aws, view, before, after);
+      await rootRotation.reschedule(aws, context, before, after);
       root.put(view, after);
     },
   },

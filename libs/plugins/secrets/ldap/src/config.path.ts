@@ -16,6 +16,7 @@ import { CONFIG, CREDENTIAL_TYPES, configs } from './config.ts';
 import type { Config, CredentialType } from './config.ts';
 import type { Ldap } from './ldap.ts';
 import { rootRotation } from './rotate-root.path.ts';
+import { checkSelfManaged } from './self-managed.ts';
 
 /** Attributes that hold the names of users. */
 const USER_ATTRIBUTES: Readonly<Record<Schema, string>> = { openldap: 'cn', racf: 'racfid', ad: 'userPrincipalName' };
@@ -49,9 +50,9 @@ export const configPath = definePath('config', {
     }),
     ttl: field.duration('Default TTL of passwords.', OF_ROLES),
     max_ttl: field.duration('Maximum TTL of passwords.', OF_ROLES),
-    self_managed: field.bool('Accounts rotate their own passwords.', {
-      rejected: 'all passwords are rotated as binddn',
-    }),
+    self_managed: field.bool(
+      'Use no bind account: the accounts of static roles rotate their own passwords. Cannot be changed later.',
+    ),
     ...rootRotationFields,
     length: field.int('Length of generated passwords.', { deprecated: true }),
     skip_static_role_import_rotation: field.bool('Do not rotate the password when a static role is created.'),
@@ -77,6 +78,7 @@ export const configPath = definePath('config', {
           ...describeRootRotation(config),
           ...(await rootRotation.describeStatus(view)),
           skip_static_role_import_rotation: config.skipsImportRotation,
+          ...(config.isSelfManaged && { self_managed: true }),
           ...(policy === '' ? {} : { password_policy: policy }),
           ...(config.passwordLength === 0 ? {} : { length: config.passwordLength }),
           ...(config.changedMs === undefined
@@ -103,26 +105,28 @@ export const configPath = definePath('config', {
         ...applyRootRotationFields(sent, before),
         passwordLength: sent.length ?? before?.passwordLength ?? 0,
         skipsImportRotation: sent.skip_static_role_import_rotation ?? before?.skipsImportRotation ?? false,
+        isSelfManaged: (sent.self_managed ?? before?.isSelfManaged) || undefined,
         ...rotationState(sent, before),
       };
+      await checkSelfManaged(view, before, config, guard);
       if (config.search.password_policy !== '' && config.passwordLength > 0)
         throw badRequest("cannot set both 'password_policy' and 'length'");
       if (config.passwordLength < 0 || config.passwordLength > 1000)
         throw badRequest(`length: expected 1 to 1000 characters, got ${String(config.passwordLength)}`);
       const { bindDn, bindPassword } = config.directory;
       const { userdn, upndomain } = config.search;
-      if ((bindDn === '' || bindPassword === '') && userdn === '' && upndomain === '')
+      if (!config.isSelfManaged && (bindDn === '' || bindPassword === '') && userdn === '' && upndomain === '')
         throw badRequest('no bind credentials: set binddn and bindpass, or userdn or upndomain');
       if (sent.credential_type === 'phrase' && schema !== 'racf')
         warn('credential_type has no effect unless schema is racf');
-      await rootRotation.reschedule(ldap, view, before, config);
+      await rootRotation.reschedule(ldap, context, before, config);
       configs.put(view, CONFIG, config);
     },
   },
   delete: {
     summary: 'Delete the configuration; password rotation stops until a new one is written',
-    handler: async (ldap: Ldap, _fields, { view }): Promise<undefined> => {
-      await rootRotation.reschedule(ldap, view, await configs.get(view, CONFIG), undefined);
+    handler: async (ldap: Ldap, _fields, { view, warn }): Promise<undefined> => {
+      await rootRotation.reschedule(ldap, { view, warn }, await configs.get(view, CONFIG), undefined);
       configs.delete(view, CONFIG);
     },
   },

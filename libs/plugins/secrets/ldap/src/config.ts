@@ -16,6 +16,8 @@ export interface Config extends RotatingConfig, RootSchedule {
   /** Of passwords that are made here; 0: as the policy says. */
   readonly passwordLength: number;
   readonly skipsImportRotation: boolean;
+  /** There is no bind account: the accounts of static roles change their own passwords. */
+  readonly isSelfManaged?: true | undefined;
 }
 
 export const configs = collection<Config>('');

@@ -1,6 +1,6 @@
 import { BoundedCache } from '@coffer/kernel';
 import { Directory, DirectoryError, DownServers, beforeDeadline, bindPasswords } from '@coffer/ldap-client';
-import { RequestError, deadlineOf } from '@coffer/sdk';
+import { RequestError, badRequest, deadlineOf } from '@coffer/sdk';
 import type { MountContext } from '@coffer/sdk';
 import { bindNameOf, configOf } from './config.ts';
 import type { Config } from './config.ts';
@@ -12,6 +12,8 @@ import type { Config } from './config.ts';
 const PASSING = new Set([3, 11, 51, 52]);
 
 const REFUSED_MAX = 10_000;
+
+type Work<T> = (directory: Directory, config: Config, signal: AbortSignal) => Promise<T>;
 
 /** A mount of the engine: what its paths share. */
 export class Ldap {
@@ -34,17 +36,32 @@ export class Ldap {
    * @param deadlineMs of a request whose own signal this is
    * @throws RequestError `bad-request` where it refuses, `outside-failed` where it is away or does not let binddn in
    */
-  async ask<T>(
+  ask<T>(signal: AbortSignal, work: Work<T>, deadlineMs = deadlineOf(signal)): Promise<T> {
+    return this.#connect(signal, work, deadlineMs, true);
+  }
+
+  /** The same without a bind, for the accounts of a self-managed mount, which bind themselves. */
+  unbound<T>(signal: AbortSignal, work: Work<T>, deadlineMs = deadlineOf(signal)): Promise<T> {
+    return this.#connect(signal, work, deadlineMs, false);
+  }
+
+  async #connect<T>(
     signal: AbortSignal,
-    work: (directory: Directory, config: Config, signal: AbortSignal) => Promise<T>,
-    deadlineMs = deadlineOf(signal),
+    work: Work<T>,
+    deadlineMs: ReturnType<typeof deadlineOf>,
+    binds: boolean,
   ): Promise<T> {
     const config = await configOf(this.mount.view);
+    if (binds && config.isSelfManaged)
+      throw badRequest('the mount is self_managed: it has no bind account, and serves only static roles');
     try {
       return await beforeDeadline(this.mount.clock, { signal, deadlineMs }, async (limited) => {
         const until = AbortSignal.any([limited, this.mount.signal]);
-        const directory = await Directory.connect(config.directory, until, this.#down, (one) =>
-          this.#bind(one, config),
+        const directory = await Directory.connect(
+          config.directory,
+          until,
+          this.#down,
+          binds ? (one) => this.#bind(one, config) : undefined,
         );
         const leave = directory.follow(limited);
         try {

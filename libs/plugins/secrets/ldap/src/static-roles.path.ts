@@ -6,6 +6,7 @@ import { configOf } from './config.ts';
 import type { Ldap } from './ldap.ts';
 import { manage, release } from './managed-accounts.ts';
 import { checkName, listBelow } from './nested-names.ts';
+import { adoptPassword } from './self-managed.ts';
 import { describeChange, staticRoles } from './static-role.ts';
 import type { StaticRole } from './static-role.ts';
 import { staticRotation } from './static-rotation.ts';
@@ -16,6 +17,7 @@ const staticRoleFields = {
   name: field.lowerCaseString('Name of the static role.', { default: '' }),
   username: field.string('Name of the existing account: its value of userattr.'),
   dn: field.string('Distinguished name of the account. Default: found by searching for username.'),
+  password: field.string('Current password of the account, in a self_managed mount.', { secret: true }),
   rotation_period: field.duration('Interval of password rotation; at least 5 seconds.'),
   rotation_schedule: field.string('Cron schedule (UTC) of password rotation, instead of rotation_period.'),
   rotation_window: field.duration('How long after a scheduled time the rotation may still run; at least 1h.'),
@@ -49,7 +51,11 @@ export const staticRolePath = definePath('static-role/:name+', {
       const { view } = context;
       checkName(name);
       const before = await staticRoles.get(view, name);
-      const role = before ? changed(before, fields, context.nowMs) : await created(ldap, fields, context);
+      let role = before ? changed(before, fields, context.nowMs) : await created(ldap, fields, context);
+      if (fields.password && !(await configOf(view)).isSelfManaged)
+        context.warn('password has no effect unless the mount is self_managed');
+      else if (fields.password && before)
+        role = { ...role, password: await adoptPassword(ldap, role, fields.password, context) };
       staticRoles.put(view, name, role);
       await staticRotation.at(ldap.mount, view, name, role.nextChangeMs);
     },
@@ -94,8 +100,14 @@ async function created(ldap: Ldap, fields: Fields, context: RequestContext): Pro
   const config = await configOf(context.view);
   await manage(context.view, username, `static-role/${fields.name}`);
   const skips = fields.skip_import_rotation ?? config.skipsImportRotation;
-  const password = await takeOver(ldap, { username, dn }, context, skips);
   const { nowMs } = context;
+  if (config.isSelfManaged) {
+    // Nobody could reset a lost password, so the role is stored before its first rotation.
+    const password = await adoptPassword(ldap, { username, dn }, fields.password, context);
+    const nextChangeMs = skips ? nextRotationMs(rotation, nowMs) : nowMs;
+    return { username, dn, rotation, password, formerPassword: '', nextChangeMs };
+  }
+  const password = await takeOver(ldap, { username, dn }, context, skips);
   return {
     username,
     dn,

@@ -115,9 +115,10 @@ async function accountDn(directory: Directory, { name, findDn }: BindAccount): P
   return dn;
 }
 
-async function changeOwnPassword(
+/** Changes the password of the account that is bound. @throws DirectoryError */
+export async function changeOwnPassword(
   directory: Directory,
-  { schema, kind }: BindAccount,
+  { schema, kind }: Pick<BindAccount, 'schema' | 'kind'>,
   dn: string,
   { from, to }: { readonly from: string; readonly to: string },
 ): Promise<void> {

@@ -140,7 +140,7 @@ export const directoryServer = (settings: DirectorySettings): readonly string[] 
  * Whether somebody else may get to see what is sent: who may change the settings cannot read the password, and would
  * have it sent to a server of his own.
  */
-function leadsElsewhere(before: DirectorySettings, after: DirectorySettings): boolean {
+export function leadsElsewhere(before: DirectorySettings, after: DirectorySettings): boolean {
   const known = urlsOf(before);
   return (
     urlsOf(after).some((url) => !known.includes(url)) ||

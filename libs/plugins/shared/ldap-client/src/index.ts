@@ -8,6 +8,7 @@ export {
   directoryFields,
   directoryServer,
   directorySettings,
+  leadsElsewhere,
   withDefaultTimeouts,
 } from './directory-fields.ts';
 export type { DirectorySettings } from './directory-fields.ts';
@@ -30,7 +31,13 @@ export {
 } from './find-user.ts';
 export { groupsOf } from './directory-groups.ts';
 export { beforeDeadline } from './before-deadline.ts';
-export { bindPasswords, rotateBindPassword, rotationState, withBindPassword } from './bind-password.ts';
+export {
+  bindPasswords,
+  changeOwnPassword,
+  rotateBindPassword,
+  rotationState,
+  withBindPassword,
+} from './bind-password.ts';
 export type { RotatingConfig } from './bind-password.ts';
 export { SCHEMAS } from './password-changes.ts';
 export type { Schema } from './password-changes.ts';

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { RequestError, badRequest, defineTask, field, singleton } from '@coffer/sdk';
+import { RequestError, defineTask, field, singleton } from '@coffer/sdk';
 import type {
   FieldValues,
   MountContext,
@@ -10,7 +10,7 @@ import type {
   TaskRun,
   TaskType,
 } from '@coffer/sdk';
-import { describeRotation, hasMissedWindow, nextRotationMs, rotationOf } from './rotation.ts';
+import { describeRotation, hasMissedWindow, nextRotationMs, rootRotationOf } from './rotation.ts';
 import type { Rotation } from './rotation.ts';
 
 /** The members of a mount's stored configuration that schedule the rotation of its root credential. */
@@ -35,7 +35,7 @@ export const applyRootRotationFields = (
   sent: FieldValues<typeof rootRotationFields>,
   before: RootSchedule | undefined,
 ): RootSchedule => ({
-  rootRotation: rotationOf(sent, before?.rootRotation),
+  rootRotation: rootRotationOf(sent, before?.rootRotation),
   rotationIsDisabled: sent.disable_automated_rotation ?? before?.rotationIsDisabled ?? false,
 });
 
@@ -57,7 +57,7 @@ export type StoreCredential<T = unknown> = (view: StorageView) => Promise<T>;
 
 export interface RootRotationSpec<E, C extends RootSchedule> {
   readonly configOf: (view: ReadableView) => Promise<C | undefined>;
-  /** The fields that hold the credential, for errors: `binddn and bindpass`. */
+  /** The fields that hold the credential, for warnings: `binddn and bindpass`. */
   readonly credential: string;
   readonly hasCredential: (config: C) => boolean;
   /** Does what `rotate-root` does. @returns the last step, unless it has stored the credential itself */
@@ -71,10 +71,14 @@ export interface RootRotationSpec<E, C extends RootSchedule> {
 export interface RootRotation<E, C> extends TaskType<E> {
   /**
    * Schedules or cancels the next rotation. Call it in each transaction that writes or deletes the configuration.
-   *
-   * @throws RequestError `bad-request` for a schedule without a credential
+   * A schedule without a credential returns a warning, and starts when one is written.
    */
-  reschedule(engine: E, view: StorageView, before: C | undefined, after: C | undefined): Promise<void>;
+  reschedule(
+    engine: E,
+    context: Pick<RequestContext, 'view' | 'warn'>,
+    before: C | undefined,
+    after: C | undefined,
+  ): Promise<void>;
   /** For a read of the configuration: the next time and the last failure. Empty unless a rotation is scheduled. */
   describeStatus(view: ReadableView): Promise<Readonly<Record<string, string>>>;
 }
@@ -118,9 +122,6 @@ async function recordFailure(mount: MountContext, error: unknown): Promise<void>
   }
 }
 
-const activeRotation = (schedule: RootSchedule | undefined): Rotation | undefined =>
-  schedule?.rotationIsDisabled ? undefined : schedule?.rootRotation;
-
 /**
  * Declares the scheduled rotation of a mount's root credential. It is a task, so it survives a failover, waits in an
  * imported mount until the cut-over, and is retried, logged and counted when it fails.
@@ -128,6 +129,9 @@ const activeRotation = (schedule: RootSchedule | undefined): Rotation | undefine
 export function defineRootRotation<E extends { readonly mount: MountContext }, C extends RootSchedule>(
   spec: RootRotationSpec<E, C>,
 ): RootRotation<E, C> {
+  const activeRotation = (config: C | undefined): Rotation | undefined =>
+    config && !config.rotationIsDisabled && spec.hasCredential(config) ? config.rootRotation : undefined;
+
   async function scheduleNext(
     mount: MountContext,
     view: StorageView,
@@ -174,12 +178,10 @@ export function defineRootRotation<E extends { readonly mount: MountContext }, C
   return {
     ...task,
     describeStatus,
-    async reschedule({ mount }, view, before, after): Promise<void> {
+    async reschedule({ mount }, { view, warn }, before, after): Promise<void> {
       const rotation = activeRotation(after);
-      if (after && rotation && !spec.hasCredential(after))
-        throw badRequest(
-          `rotation_period and rotation_schedule require ${spec.credential}: there is no credential to rotate`,
-        );
+      if (after?.rootRotation && !after.rotationIsDisabled && !rotation)
+        warn(`automatic rotation has no effect without ${spec.credential}: there is no credential to rotate`);
       // Otherwise a tool that writes the same configuration every hour would postpone the rotation forever.
       if (!isDeepStrictEqual(rotation, activeRotation(before))) await scheduleNext(mount, view, rotation);
     },

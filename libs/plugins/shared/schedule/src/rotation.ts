@@ -27,7 +27,11 @@ const WINDOW_SECONDS_MIN = 3600;
  * @returns undefined where nothing was said, now or before
  * @throws RequestError for what does not go together
  */
-export function rotationOf(fields: RotationFields, before: Rotation | undefined): Rotation | undefined {
+export function rotationOf(
+  fields: RotationFields,
+  before: Rotation | undefined,
+  windowSecondsMin = WINDOW_SECONDS_MIN,
+): Rotation | undefined {
   const { rotation_period: period = 0, rotation_schedule: schedule = '', rotation_window: window } = fields;
   if (period !== 0 && schedule !== '')
     throw badRequest('rotation_period and rotation_schedule are mutually exclusive: send one of them');
@@ -46,13 +50,17 @@ export function rotationOf(fields: RotationFields, before: Rotation | undefined)
     // A period of 0 takes the rotation away.
     return fields.rotation_period === 0 ? undefined : before;
   }
-  if (window !== undefined && window !== 0 && window < WINDOW_SECONDS_MIN)
-    throw badRequest(`rotation_window must be ${String(WINDOW_SECONDS_MIN)} seconds or more`);
+  if (window !== undefined && window !== 0 && window < windowSecondsMin)
+    throw badRequest(`rotation_window must be ${String(windowSecondsMin)} seconds or more`);
   if (schedule === '' && fields.rotation_schedule === '') return undefined;
   const wanted = schedule === '' ? (former?.schedule ?? '') : schedule;
   scheduleOf(wanted);
   return { schedule: wanted, windowSeconds: window ?? former?.windowSeconds ?? 0 };
 }
+
+/** The same for a root credential, whose window may be shorter than that of a static role. */
+export const rootRotationOf = (fields: RotationFields, before: Rotation | undefined): Rotation | undefined =>
+  rotationOf(fields, before, 1);
 
 function scheduleOf(text: string): Schedule {
   try {

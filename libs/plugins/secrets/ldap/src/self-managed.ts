@@ -1,0 +1,65 @@
+import { changeOwnPassword, leadsElsewhere } from '@coffer/ldap-client';
+import { badRequest } from '@coffer/sdk';
+import type { CredentialGuard, ReadableView, RequestContext } from '@coffer/sdk';
+import { entryOf } from './account-password.ts';
+import type { Account } from './account-password.ts';
+import type { Config } from './config.ts';
+import type { Ldap } from './ldap.ts';
+import { manageEntry } from './managed-accounts.ts';
+import { staticRoles } from './static-role.ts';
+import type { StaticRole } from './static-role.ts';
+
+/** Checks a configuration write against `self_managed`. @throws RequestError `bad-request` */
+export async function checkSelfManaged(
+  view: ReadableView,
+  before: Config | undefined,
+  after: Config,
+  guard: CredentialGuard,
+): Promise<void> {
+  if (before && before.isSelfManaged !== after.isSelfManaged)
+    throw badRequest('self_managed cannot be changed: use another mount');
+  if (!after.isSelfManaged) return;
+  if (after.directory.bindPassword !== '') throw badRequest('self_managed cannot be combined with bindpass');
+  // Roles outlive a deleted configuration.
+  const isMoved = !before || leadsElsewhere(before.directory, after.directory);
+  if (isMoved && (await staticRoles.list(view, '', { limit: 1 })).length > 0)
+    guard({
+      credential: 'the password of each static role',
+      change: 'url changes or TLS verification is weakened',
+      remedy: 'delete the static roles first',
+    });
+}
+
+/**
+ * Verifies the password that a client gives for a self-managed account, and reserves the account's entry.
+ *
+ * @returns the password
+ * @throws RequestError
+ */
+export async function adoptPassword(
+  ldap: Ldap,
+  account: Account,
+  password: string | undefined,
+  { view, request }: RequestContext,
+): Promise<string> {
+  if (account.dn === '' || !password) throw badRequest('dn and password are required: the mount is self_managed');
+  const entry = await ldap.unbound(
+    request.signal,
+    async (directory, config) => {
+      if (!(await directory.letsIn(account.dn, password)))
+        throw badRequest('password: the LDAP server rejects it for this dn');
+      return entryOf(directory, config, account);
+    },
+    request.deadlineMs,
+  );
+  await manageEntry(view, account.username, entry);
+  return password;
+}
+
+/** Changes an account's password, bound as that account. @throws RequestError */
+export function setOwnPassword(ldap: Ldap, role: StaticRole, password: string, signal: AbortSignal): Promise<void> {
+  return ldap.unbound(signal, async (directory, { schema, credentialType: kind = 'password' }) => {
+    await directory.bind(role.dn, role.password);
+    await changeOwnPassword(directory, { schema, kind }, role.dn, { from: role.password, to: password });
+  });
+}
