@@ -10,6 +10,7 @@ const IN_EACH_NAMESPACE: readonly string[] = [
   'capabilities-accessor',
   'capabilities-self',
   'compatibility',
+  'config/control-group',
   'config/oauth-resource-server',
   'control-group',
   'events/subscribe',

@@ -20,7 +20,8 @@ export function newEntry(
     path,
     type,
     uuid: random.uuid(),
-    accessor: `${table === 'auth' ? 'auth_' : ''}${type}_${suffix}`,
+    // Paths such as sys/locked-users take an accessor as one segment.
+    accessor: `${table === 'auth' ? 'auth_' : ''}${type.replaceAll('/', '-')}_${suffix}`,
     tainted: false,
     ...rest,
   });

@@ -130,7 +130,12 @@ export class NamespaceService implements NamespaceTree {
   }
 
   refuseClosed({ namespace, path }: Located): MaybePromise<void> {
-    if (isNowhere(namespace)) throw notFound();
+    // Clients of OpenBao match the first message, and clients of Vault the second.
+    if (isNowhere(namespace))
+      throw new RequestError('no-route', [
+        'namespace not found',
+        `no handler for route "${namespacePathOf(namespace.path)}${path}". route entry not found.`,
+      ]);
     return this.#refuseClosed(ROOT_NAMESPACE, namespace, path);
   }
 

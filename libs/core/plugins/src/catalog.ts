@@ -78,7 +78,12 @@ export async function putRegistration(
 /** By name, sorted. */
 export async function readEntries(view: ReadableView, kind: PluginKind): Promise<ReadonlyMap<string, CatalogEntry>> {
   const entries = new Map<string, CatalogEntry>();
-  for (const name of await records.list(view, `${kind}/`)) entries.set(name, await readEntry(view, kind, name));
+  const readBelow = async (prefix: string): Promise<void> => {
+    for (const name of await records.list(view, `${kind}/${prefix}`))
+      if (name.endsWith('/')) await readBelow(prefix + name);
+      else entries.set(prefix + name, await readEntry(view, kind, prefix + name));
+  };
+  await readBelow('');
   return entries;
 }
 

@@ -168,7 +168,7 @@ async function describe(
   };
 }
 
-const pluginPath = definePath('plugins/catalog/:type/:name', {
+const pluginPath = definePath('plugins/catalog/:type/:name+', {
   fields: { ...pluginFields, ...registrationFields },
   help: { synopsis: 'Registers, reads or deregisters a plugin in the catalog.' },
   sudo: true,

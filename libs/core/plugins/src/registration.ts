@@ -27,7 +27,7 @@ export const registrationFields = {
 type Fields = Partial<FieldValues<typeof registrationFields>> & { readonly command: string; readonly sha256: string };
 
 /** It becomes part of storage keys and of mount accessors. */
-const NAME = /^\w[\w.-]{0,127}$/;
+const NAME = /^(?=.{1,128}$)\w[\w.-]*(\/\w[\w.-]*)*$/;
 
 /** @throws RequestError `bad-request` */
 function registrationOf(name: string, fields: Fields): Registration {
@@ -41,7 +41,8 @@ function registrationOf(name: string, fields: Fields): Registration {
   if (command === '') throw badRequest('missing command value');
   if (!/^(?:[0-9a-fA-F]{2})*$/.test(sha256)) throw badRequest('Could not decode SHA-256 value from Hex');
   if (inCommand.length > 0 && args.length > 0) throw badRequest('must not specify args in command and args field');
-  if (!NAME.test(name)) throw badRequest('name: expected at most 128 letters, digits, "_", "-" and "."');
+  if (!NAME.test(name))
+    throw badRequest('name: expected at most 128 letters, digits, "_", "-" and ".", in segments separated by "/"');
   if (env.some((pair) => !/^[^=\0]+=[^\0]*$/.test(pair))) throw badRequest('env: expected entries as NAME=value');
   if ([fields.command, ...args].some((word) => word.includes('\0')))
     throw badRequest('command and args cannot contain a NUL character');

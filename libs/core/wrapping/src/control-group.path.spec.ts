@@ -5,7 +5,7 @@ import type { CoreRequestContext, HeldRequest, TokenEntry } from '@coffer/core-a
 import { ManualClock, TestStore, askPaths, outcomeOf } from '@coffer/testing';
 import { controlGroupPaths } from './control-group.path.ts';
 import type { ControlGroups } from './control-group.path.ts';
-import { holdingSeconds } from './holding-time.ts';
+import { holdingLimitKey, holdingSeconds } from './holding-time.ts';
 import { plainTokens } from './plain-tokens.fixture.ts';
 import { WrappingService } from './wrapping-service.ts';
 
@@ -28,11 +28,23 @@ function world() {
   );
   const tell = (...args: Parameters<typeof ask>): Promise<unknown> => outcomeOf(ask(...args));
   const seconds = (ttlSeconds?: number): Promise<number> =>
-    transactor.run((tx) => holdingSeconds(tx, { ...FACTORS, ...(ttlSeconds === undefined ? {} : { ttlSeconds }) }));
+    transactor.run((tx) =>
+      holdingSeconds(tx, { ...FACTORS, ...(ttlSeconds === undefined ? {} : { ttlSeconds }) }, ROOT_NAMESPACE),
+    );
   return { tell, seconds };
 }
 
 describe('sys/config/control-group', () => {
+  it.each([
+    [60, 60],
+    [200_000, 86_400],
+  ])('of a namespace with %d s limits its requests to %d s', async (maxTtlSeconds, expected) => {
+    const team = { id: 'team', path: 'team/' };
+    const getParsed = (key: string) => (key === holdingLimitKey(team) ? { maxTtlSeconds } : undefined);
+    expect(await holdingSeconds({ getParsed } as never, FACTORS, team)).toBe(expected);
+    expect(await holdingSeconds({ getParsed } as never, FACTORS, ROOT_NAMESPACE)).toBe(86_400);
+  });
+
   it('limits how long requests wait', async () => {
     const { tell, seconds } = world();
     expect(await tell('read', 'config/control-group')).toBeUndefined();

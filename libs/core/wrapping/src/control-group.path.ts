@@ -4,7 +4,7 @@ import { parseDurationSeconds } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { describePeople } from './describe-people.ts';
-import { HOLDING_LIMIT, parseHoldingLimit } from './holding-time.ts';
+import { holdingLimitKey, parseHoldingLimit } from './holding-time.ts';
 import { approverOf, loginsOf, requesterOf, validApprovals } from './valid-approvals.ts';
 import type { ApprovalDeps } from './valid-approvals.ts';
 import type { WrappingService } from './wrapping-service.ts';
@@ -86,17 +86,23 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
   }),
   definePath('config/control-group', {
     fields: {
-      max_ttl: field.string('Maximum time that a request can wait for approval. Default: 24h.', {
-        spelling: 'duration',
-        asWritten: true,
-      }),
+      max_ttl: field.string(
+        'Maximum time that a request can wait for approval. Default: 24h. A namespace can only shorten the limit of the root namespace.',
+        {
+          spelling: 'duration',
+          asWritten: true,
+        },
+      ),
     },
     help: { synopsis: 'Configures control groups.' },
     sudo: true,
     read: {
       summary: 'Read the configuration',
       handler: async (_: ControlGroups, _fields, context): Promise<Response | undefined> => {
-        const limit = await coreContext(context).transaction.getParsed(HOLDING_LIMIT, parseHoldingLimit);
+        const limit = await coreContext(context).transaction.getParsed(
+          holdingLimitKey(context.request.namespace),
+          parseHoldingLimit,
+        );
         return limit && { alsoAtTopLevel: true, data: { max_ttl: limit.maxTtl } };
       },
     },
@@ -105,13 +111,16 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
       handler: (_: ControlGroups, { max_ttl: maxTtl = '' }, context): undefined => {
         const maxTtlSeconds = parseDurationSeconds(maxTtl);
         if (!maxTtlSeconds || maxTtlSeconds < 0) throw badRequest('max_ttl: expected a duration above 0');
-        coreContext(context).transaction.put(HOLDING_LIMIT, encodeJson({ maxTtl, maxTtlSeconds }));
+        coreContext(context).transaction.put(
+          holdingLimitKey(context.request.namespace),
+          encodeJson({ maxTtl, maxTtlSeconds }),
+        );
       },
     },
     delete: {
       summary: 'Reset the configuration to the default',
       handler: (_: ControlGroups, _fields, context): undefined => {
-        coreContext(context).transaction.delete(HOLDING_LIMIT);
+        coreContext(context).transaction.delete(holdingLimitKey(context.request.namespace));
       },
     },
   }),

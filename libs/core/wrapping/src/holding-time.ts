@@ -1,9 +1,11 @@
-import { parseFrozen } from '@coffer/core-api';
+import { parseFrozen, placeOf } from '@coffer/core-api';
 import type { ControlGroup } from '@coffer/core-api';
+import { ROOT_NAMESPACE } from '@coffer/sdk';
+import type { NamespaceRef } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 
-/** Where the cluster's limit lies. */
-export const HOLDING_LIMIT = 'sys/control-group-config';
+/** The storage key of a namespace's limit. */
+export const holdingLimitKey = ({ id }: NamespaceRef): string => `${placeOf(id)}sys/control-group-config`;
 
 /** As long as nothing else is said, a request waits for a day at most. */
 const SECONDS_BY_DEFAULT = 24 * 3600;
@@ -16,8 +18,14 @@ export interface HoldingLimit {
 
 export const parseHoldingLimit = (bytes: Uint8Array): HoldingLimit => parseFrozen(bytes) as HoldingLimit;
 
-/** How long a request waits for approval, in seconds. */
-export async function holdingSeconds(tx: Transaction, { ttlSeconds }: ControlGroup): Promise<number> {
-  const limit = (await tx.getParsed(HOLDING_LIMIT, parseHoldingLimit))?.maxTtlSeconds ?? SECONDS_BY_DEFAULT;
-  return Math.min(ttlSeconds ?? limit, limit);
+/** How long a request waits for approval, in seconds. A namespace can only shorten the root namespace's limit. */
+export async function holdingSeconds(
+  tx: Transaction,
+  { ttlSeconds }: ControlGroup,
+  namespace: NamespaceRef,
+): Promise<number> {
+  const limitOf = async (of: NamespaceRef): Promise<number | undefined> =>
+    (await tx.getParsed(holdingLimitKey(of), parseHoldingLimit))?.maxTtlSeconds;
+  const limit = (await limitOf(ROOT_NAMESPACE)) ?? SECONDS_BY_DEFAULT;
+  return Math.min(ttlSeconds ?? limit, (await limitOf(namespace)) ?? limit, limit);
 }

@@ -113,7 +113,7 @@ function stateText(data: Data): string {
     ...((data.voters ?? []) as readonly string[]).map((voter) => `   ${voter}`),
     ...(nonVoters.length === 0 ? [] : ['Non Voters:', ...nonVoters.map((nonVoter) => `   ${nonVoter}`)]),
   ];
-  if (data.optimistic_failure_tolerance) {
+  if (data.redundancy_zones && data.optimistic_failure_tolerance) {
     lines.push(row('', 33, 'Optimistic Failure Tolerance', data.optimistic_failure_tolerance));
   }
   lines.push(...zoneLines(data));

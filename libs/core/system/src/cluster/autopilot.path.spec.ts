@@ -194,7 +194,14 @@ describe('sys/storage/raft/autopilot/state', () => {
   it('leaves out non-voters, zones and upgrades where there are none, and is absent where this node does not lead', async () => {
     const state = { healthy: true, failureTolerance: 0, leader: 'a', voters: ['a'], nonVoters: [], servers: [member] };
     const shown = (await outcome(world(state).call('read', PATH))) as object;
-    expect(Object.keys(shown)).toEqual(['failure_tolerance', 'healthy', 'leader', 'servers', 'voters']);
+    expect(Object.keys(shown)).toEqual([
+      'failure_tolerance',
+      'healthy',
+      'leader',
+      'optimistic_failure_tolerance',
+      'servers',
+      'voters',
+    ]);
     expect(await outcome(world().call('read', PATH))).toBeUndefined();
   });
 });

@@ -137,6 +137,7 @@ function stateData(state: AutopilotState): Record<string, unknown> {
     healthy: state.healthy,
     leader: state.leader,
     ...(state.nonVoters.length === 0 ? {} : { non_voters: state.nonVoters }),
+    optimistic_failure_tolerance: redundancy?.optimisticFailureTolerance ?? state.failureTolerance,
     ...(redundancy === undefined ? {} : redundancyData(redundancy)),
     servers: Object.fromEntries(servers),
     ...(upgrade === undefined ? {} : { upgrade_info: upgradeData(upgrade) }),
@@ -150,7 +151,6 @@ function redundancyData(redundancy: NonNullable<AutopilotState['redundancy']>): 
     { servers, voters, failure_tolerance: failureTolerance },
   ]);
   return {
-    optimistic_failure_tolerance: redundancy.optimisticFailureTolerance,
     redundancy_zones: Object.fromEntries(zones) as Record<string, unknown>,
   };
 }

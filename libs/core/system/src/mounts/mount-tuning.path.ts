@@ -1,7 +1,7 @@
 import { asFolder, withEndSlash } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field, sameTokenTypes } from '@coffer/sdk';
 import type { PathDeclaration, PathTraits, RequestContext, Response } from '@coffer/sdk';
-import { hasSudo, runningVersion } from '@coffer/core-api';
+import { coreContext, hasSudo, prefixOf, runningVersion } from '@coffer/core-api';
 import type { MountEntry, Mounts } from '@coffer/core-api';
 import { effectiveTtls, lockoutData, readTuning, tuningData, unknownInLockout } from './mount-data.ts';
 import type { SystemTtl } from './mount-data.ts';
@@ -62,6 +62,31 @@ export function findMount(
   return mounts.list(table, request.namespace).find((entry) => entry.path === clean);
 }
 
+/**
+ * The mount that serves a path, of either table. Clients read auth methods as `sys/mounts/auth/…`, which needs no
+ * `sudo`.
+ */
+export function servingMount(mounts: Mounts, { request }: RequestContext, path: string): MountEntry | undefined {
+  const folder = asFolder(path);
+  const [table, inTable] = folder.startsWith('auth/')
+    ? (['auth', folder.slice('auth/'.length)] as const)
+    : (['secret', folder] as const);
+  return mounts.list(table, request.namespace).find((entry) => inTable.startsWith(entry.path));
+}
+
+/**
+ * A path inside a mount must not bypass the rules for the mount's own tune path: not its parameters, its control group
+ * or a missing `sudo`.
+ *
+ * @throws RequestError `permission-denied`
+ */
+function authorizeAt(ownPath: string, context: RequestContext): void {
+  const { namespace, data, wrapTtlSeconds } = context.request;
+  const own = coreContext(context).acl?.decide(namespace, ownPath, context.operation, data, wrapTtlSeconds);
+  if (!own?.allowed || own.controlGroup || (hasSudo(context) && !own.sudo && !own.root))
+    throw new RequestError('permission-denied', `permission denied: the request also needs access to ${ownPath}`);
+}
+
 /** `…/tune`: the settings of a mount. */
 export function tunePath(
   pattern: string,
@@ -71,9 +96,13 @@ export function tunePath(
 ): PathDeclaration<unknown> {
   const { mounts } = deps;
   const known = (context: RequestContext, path: string): MountEntry => {
-    const entry = findMount(mounts(), table, context, path);
-    const prefix = table === 'auth' ? 'auth/' : '';
-    if (!entry) throw badRequest(`cannot fetch sysview for path "${prefix}${withEndSlash(path)}"`);
+    const exact = findMount(mounts(), table, context, path);
+    if (exact) return exact;
+    // Terraform tunes the Google Cloud auth method by a path inside it.
+    const whole = prefixOf({ table, path: withEndSlash(path) });
+    const entry = servingMount(mounts(), context, whole);
+    if (entry?.table !== table) throw badRequest(`cannot fetch sysview for path "${whole}"`);
+    authorizeAt(`sys/${pattern.replace(':path+/', () => entry.path)}`, context);
     return entry;
   };
   return definePath(pattern, {

@@ -1,10 +1,10 @@
-import { UUID, asFolder, withEndSlash } from '@coffer/kernel';
+import { UUID, withEndSlash } from '@coffer/kernel';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, PluginInfo, RequestContext, Response } from '@coffer/sdk';
 import { checkSourceId, hasRootToken, hasSudo, runningVersion } from '@coffer/core-api';
 import type { MountEntry, PluginSource } from '@coffer/core-api';
 import { mountData, readTuning, unknownInLockout } from './mount-data.ts';
-import { NOUNS, findMount, tuneFields, tunePath } from './mount-tuning.path.ts';
+import { NOUNS, findMount, servingMount, tuneFields, tunePath } from './mount-tuning.path.ts';
 import type { TuningDeps } from './mount-tuning.path.ts';
 import { checkMountVersion } from './plugin-version.ts';
 
@@ -88,7 +88,7 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
         const entry =
           table === 'auth' || (context.isLegacy?.('sudo-paths') && !hasSudo(context))
             ? findMount(deps.mounts(), table, context, fields.path)
-            : servingMount(deps, context, fields.path);
+            : servingMount(deps.mounts(), context, fields.path);
         if (!entry)
           throw badRequest(
             `No ${table === 'auth' ? 'auth engine' : 'secret engine mount'} at ${withEndSlash(fields.path)}`,
@@ -135,20 +135,6 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
       },
     },
   });
-}
-
-/**
- * The mount that serves a path, of either table. Clients read auth methods as `sys/mounts/auth/…`, which needs no
- * `sudo`.
- */
-function servingMount({ mounts }: MountPathDeps, { request }: RequestContext, path: string): MountEntry | undefined {
-  const folder = asFolder(path);
-  const [table, inTable] = folder.startsWith('auth/')
-    ? (['auth', folder.slice('auth/'.length)] as const)
-    : (['secret', folder] as const);
-  return mounts()
-    .list(table, request.namespace)
-    .find((entry) => inTable.startsWith(entry.path));
 }
 
 const shown = (entry: MountEntry, { mounts, version }: MountPathDeps): Record<string, unknown> =>

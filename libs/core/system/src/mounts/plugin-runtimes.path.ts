@@ -1,4 +1,4 @@
-import { RequestError, badRequest, collection, definePath, field } from '@coffer/sdk';
+import { ROOT_NAMESPACE, RequestError, badRequest, collection, definePath, field } from '@coffer/sdk';
 import type { OperationDeclaration, PathDeclaration, Response } from '@coffer/sdk';
 
 /** How the containers of external plugins are to run. */
@@ -33,8 +33,10 @@ const listFields = { type: field.string(`Only runtimes of this type: "${CONTAINE
 
 const listAll: OperationDeclaration<unknown, typeof listFields> = {
   summary: 'List runtimes',
-  handler: async (_: unknown, { type }, { view }): Promise<Response> => {
+  handler: async (_: unknown, { type }, { view, request }): Promise<Response> => {
     if (type !== '' && type !== CONTAINER) throw badRequest(`"${type}" is not a supported plugin runtime type`);
+    // Runtimes belong to the root namespace, and a tenant's policy does not grant reading them.
+    if (request.namespace.id !== ROOT_NAMESPACE.id) return { data: { runtimes: [] } };
     const found = [];
     for (const name of await runtimes.list(view)) {
       const runtime = await runtimes.get(view, name);
@@ -98,7 +100,6 @@ export const pluginRuntimePaths: readonly PathDeclaration<unknown>[] = [
     fields: listFields,
     help: { synopsis: 'Lists the runtimes for containerized plugins.' },
     sudo: ['list'],
-    rootNamespaceOnly: true,
     read: listAll,
     list: listAll,
   }),
