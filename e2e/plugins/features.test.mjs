@@ -45,6 +45,15 @@ describe('external plugins', { skip: skipWithoutGo }, () => {
     rmSync(directory, { recursive: true });
   });
 
+  it('may have a slash in their name', async () => {
+    await register(server, directory, 'secret', 'team/app', 'secrets');
+    const { detailed } = (await must(server, 'GET', 'sys/plugins/catalog')).data;
+    assert.ok(detailed.some(({ name }) => name === 'team/app'));
+    await must(server, 'POST', 'sys/mounts/nested', { type: 'team/app' });
+    assert.equal((await must(server, 'GET', 'nested/about')).mount_type, 'team/app');
+    await must(server, 'DELETE', 'sys/mounts/nested');
+  });
+
   it('get identity tokens that name their mount', async () => {
     const issue = async (body) => (await must(server, 'POST', 'app/identity', { audience: 'cloud', ...body })).data;
     const { token, ttl } = await issue({ ttl: '10m' });

@@ -59,16 +59,16 @@ describe('trim_request_trailing_slashes', () => {
 describe('the plugin version of a mount', () => {
   const RUNNING = 'v1.21.0+builtin.coffer';
 
-  it.each(['v2.0.1+builtin.vault', 'v1.21.0+coffer.0.3.0+builtin.coffer'])(
-    'may be %s, with a warning',
-    async (sent) => {
-      const path = sent.replaceAll(/\W/g, '');
-      expect(String((await mount(path, { plugin_version: sent })).body.warnings)).toContain(RUNNING);
-      await node.ask('POST', `sys/mounts/${path}/tune`, { plugin_version: sent });
-      const { data } = await node.ask('GET', `sys/mounts/${path}`);
-      expect(data).toMatchObject({ plugin_version: RUNNING, running_plugin_version: RUNNING });
-    },
-  );
+  it.each([
+    ['v2.0.1+builtin.vault', 'v2.0.1+builtin.vault'],
+    ['v1.21.0+coffer.0.3.0+builtin.coffer', RUNNING],
+  ])('may be %s, with a warning, and reads back as %s', async (sent, shown) => {
+    const path = sent.replaceAll(/\W/g, '');
+    expect(String((await mount(path, { plugin_version: sent })).body.warnings)).toContain(RUNNING);
+    await node.ask('POST', `sys/mounts/${path}/tune`, { plugin_version: sent });
+    const { data } = await node.ask('GET', `sys/mounts/${path}`);
+    expect(data).toMatchObject({ plugin_version: shown, running_plugin_version: RUNNING });
+  });
 
   it('is no version of an external plugin', async () => {
     expect((await mount('external', { plugin_version: 'v9.0.0' })).status).toBe(400);

@@ -57,8 +57,9 @@ async function rejectedParts(reader: Pick<Transaction, 'keys'>, source: string):
 function refuseIncomplete(source: string, head: ImportHead | undefined, rejected: readonly string[]): void {
   if (head?.finished === false)
     throw badRequest(
-      `the last import from ${source} is running or was interrupted, or has failed, so changes and revocations may be ` +
-        'missing, and none can be imported after the cut-over. Run the import to its end first, or use force',
+      `the last import from ${source} is running or was interrupted, or has failed, or the source changed during it, ` +
+        'so changes and revocations may be missing, and none can be imported after the cut-over. ' +
+        'Run the import to its end first, or use force',
     );
   if (rejected.length > 0)
     throw badRequest(

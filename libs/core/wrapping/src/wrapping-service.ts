@@ -192,7 +192,10 @@ export class WrappingService implements Wrapping, WrappingImport, TokenBelonging
   }
 
   async hold(tx: Transaction, held: HeldRequest, request: Request): Promise<WrapInfo> {
-    const ttlSeconds = Math.min(await holdingSeconds(tx, held.controlGroup, held.namespace), this.#deps.ttlSecondsMax);
+    const ttlSeconds = Math.min(
+      await holdingSeconds(tx, held.controlGroup, request.namespace),
+      this.#deps.ttlSecondsMax,
+    );
     const { laterMakerIds } = (await this.#deps.tokens.inTransaction(tx, held.saltedTokenId)) ?? {};
     const whole = { ...held, ...(laterMakerIds && { laterMakerIds }) };
     return this.#store(tx, request, {

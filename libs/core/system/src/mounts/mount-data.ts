@@ -2,6 +2,7 @@ import { badRequest, coerce, field, isRawJson, unknownMembers } from '@coffer/sd
 import { isOfNamespace, runningVersion, shownType } from '@coffer/core-api';
 import type { MountEntry, MountTuning, TuningChange, UserLockoutTuning } from '@coffer/core-api';
 import { DURATION_SECONDS_MAX, parseDurationSeconds } from '@coffer/kernel';
+import { shownVersion } from './plugin-version.ts';
 
 /** The TTLs of leases where a mount sets none. */
 export interface SystemTtl {
@@ -59,7 +60,7 @@ export function lockoutData({ tuning: { userLockout } }: MountEntry): Record<str
  */
 export function mountData(entry: MountEntry, isBuiltIn: boolean, version: string): Record<string, unknown> {
   const lockout = lockoutData(entry);
-  const { external, pluginVersion } = entry;
+  const { external } = entry;
   return {
     accessor: entry.accessor,
     config: { ...tuningData(entry, isBuiltIn), ...(lockout ? { user_lockout_config: lockout } : {}) },
@@ -68,7 +69,7 @@ export function mountData(entry: MountEntry, isBuiltIn: boolean, version: string
     external_entropy_access: entry.externalEntropyAccess,
     local: entry.local,
     options: entry.optionsNull || (isBuiltIn && Object.keys(entry.options).length === 0) ? null : entry.options,
-    plugin_version: external ? pluginVersion : pluginVersion && runningVersion({ version }),
+    plugin_version: shownVersion(entry, runningVersion({ version })),
     running_plugin_version: external?.version ?? runningVersion({ version }),
     running_sha256: external?.sha256 ?? '',
     seal_wrap: entry.sealWrap,

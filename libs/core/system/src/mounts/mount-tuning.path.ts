@@ -5,7 +5,7 @@ import { coreContext, hasSudo, prefixOf, runningVersion } from '@coffer/core-api
 import type { MountEntry, Mounts } from '@coffer/core-api';
 import { effectiveTtls, lockoutData, readTuning, tuningData, unknownInLockout } from './mount-data.ts';
 import type { SystemTtl } from './mount-data.ts';
-import { checkMountVersion } from './plugin-version.ts';
+import { checkMountVersion, shownVersion } from './plugin-version.ts';
 import { judgeTuning } from './tuning-rules.ts';
 
 export interface TuningDeps {
@@ -135,7 +135,7 @@ export function tunePath(
         await mounts().tune(entry, tuning, {
           ...(fields.description === undefined ? {} : { description: fields.description }),
           ...(fields.options && Object.keys(fields.options).length > 0 ? { options: fields.options } : {}),
-          ...(version === undefined ? {} : { pluginVersion: entry.external ? version : version && running }),
+          ...(version === undefined ? {} : { pluginVersion: version }),
           ...(fields.tainted === false ? { serves: true } : {}),
         });
         return warnings.length === 0 ? undefined : { warnings };
@@ -151,9 +151,7 @@ function settingsData(entry: MountEntry, deps: TuningDeps): Readonly<Record<stri
     description: entry.description,
     ...lockoutData(entry),
     ...(entry.externalEntropyAccess ? { external_entropy_access: true } : {}),
-    ...(entry.pluginVersion === ''
-      ? {}
-      : { plugin_version: entry.external ? entry.pluginVersion : runningVersion(deps) }),
+    ...(entry.pluginVersion === '' ? {} : { plugin_version: shownVersion(entry, runningVersion(deps)) }),
     ...(Object.keys(entry.options).length > 0 ? { options: entry.options } : {}),
   };
 }

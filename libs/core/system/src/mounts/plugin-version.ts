@@ -1,4 +1,5 @@
 import { isBuiltInVersion } from '@coffer/core-api';
+import type { MountEntry } from '@coffer/core-api';
 import { badRequest } from '@coffer/sdk';
 
 /**
@@ -16,3 +17,7 @@ export function checkMountVersion(wanted: string, running: string): readonly str
     );
   return [`plugin_version: the mount runs the built-in plugin of this server, ${running}, instead of ${wanted}`];
 }
+
+/** The `plugin_version` of a mount, as it was tuned. That of an earlier Coffer release reads as the running one. */
+export const shownVersion = ({ external, pluginVersion }: MountEntry, running: string): string =>
+  !external && pluginVersion.endsWith('builtin.coffer') ? running : pluginVersion;

@@ -2,7 +2,7 @@ import type { KeySource, SpiffeId } from '@coffer/jwt-keys';
 import { InvalidJwt, SIGNING_ALGORITHMS, checkClaims, spiffeIdOf, verifyJwt } from '@coffer/jwt-keys';
 import { RequestError, badRequest, definePath, field, isAllowedFrom } from '@coffer/sdk';
 import type { Asker, Response } from '@coffer/sdk';
-import { configOf } from './config.ts';
+import { configOf, hasPemBundle } from './config.ts';
 import type { Config } from './config.ts';
 import { roles } from './roles.path.ts';
 import { matchesWorkload } from './matches-workload.ts';
@@ -63,6 +63,7 @@ async function provenId(
   nowMs: number,
   asker: Asker,
 ): Promise<SpiffeId> {
+  if (hasPemBundle(config)) throw badRequest('the trust bundle has no keys for JWT-SVIDs: write it in JWKS format');
   const { audiences, trustDomain } = config;
   if (audiences.length === 0) throw badRequest('no audience is configured: write audience to config');
   try {
