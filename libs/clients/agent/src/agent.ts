@@ -173,6 +173,11 @@ export class Agent {
 
   #targets({ templates, envTemplates, templateSettings }: AgentConfig): readonly Rendered[] {
     const files = templates.map((template) => new TemplateFile(template, templateSettings, this.#world));
+    const restart = (): Promise<void> => {
+      // The program starts when all variables are there, and anew when one changes.
+      if (this.#areTemplatesDone) this.#child?.startSoon();
+      return Promise.resolve();
+    };
     const variables = envTemplates.map((variable): Rendered => {
       const place = { destination: variable.name, renewalThreshold: templateSettings.renewalThreshold };
       return {
@@ -180,12 +185,8 @@ export class Agent {
         template: new AgentTemplate(variable, place, this.#world),
         waitSeconds: 0,
         waitSecondsMax: 0,
-        take: (text) => {
-          const isOther = this.#child?.set(variable.name, text);
-          // The program starts when all variables are there, and anew when one changes.
-          if (isOther && this.#areTemplatesDone) this.#child?.startSoon();
-          return Promise.resolve();
-        },
+        command: { key: 'exec', run: restart },
+        take: (text) => Promise.resolve(this.#child?.set(variable.name, text) ?? false),
       };
     });
     return [...files, ...variables];
@@ -237,11 +238,14 @@ export class Agent {
     this.#runner.stop();
     await this.#cacheFile?.close(this.#kept);
     this.#cache?.stop();
+    const grace = Promise.withResolvers<undefined>();
     const cancel = this.#world.clock.after(GRACE_MS, () => {
+      grace.resolve(undefined);
       for (const listener of this.#listeners) listener.cut();
       this.#workloads?.cut();
     });
     await Promise.all([
+      Promise.race([this.#runner.drain(), grace.promise]),
       this.#child?.stop(),
       this.#workloads?.close(),
       ...this.#listeners.map((listener) => listener.close()),

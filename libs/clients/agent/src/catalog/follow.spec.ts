@@ -26,7 +26,7 @@ function running(contents: string, env: AgentWorld['env']) {
   });
   const source = { contents, failsOnMissingKey: false, denied: [] };
   const template = new AgentTemplate(source, { destination: '/a', renewalThreshold: 0.9 }, world);
-  const take = (text: string): Promise<void> => Promise.resolve(void texts.push(text));
+  const take = (text: string): Promise<boolean> => Promise.resolve(texts.push(text) > 0);
   runner.use([{ name: 'a', template, waitSeconds: 0, waitSecondsMax: 0, take }]);
   runner.useToken('of-coffer');
   runners.push(runner);

@@ -64,7 +64,7 @@ export class SupervisedChild {
     return true;
   }
 
-  /** Starts the program anew soon: several variables may come from one secret. */
+  /** Starts the program anew soon: several secrets may be written one after the other. */
   startSoon(): void {
     this.#cancelSoon();
     this.#cancelSoon = this.#world.clock.after(SETTLE_MS, () => void this.start());

@@ -34,7 +34,7 @@ const CANNOT_GIVE = ['EPERM', 'EINVAL', 'ENOTSUP', 'ENOSYS'];
  * The owner and the group that a new file takes over; -1 for those that stay the agent's. None are taken over in a
  * folder such as /tmp: anybody could put a file there to get the secret.
  */
-function formerOwner(path: string): readonly [number, number] {
+export function formerOwner(path: string): readonly [number, number] {
   const before = lstatSync(path, { throwIfNoEntry: false });
   if (!before?.isFile() || statSync(dirname(path)).mode & WRITABLE_BY_ALL) return [-1, -1];
   return [before.uid, before.gid];

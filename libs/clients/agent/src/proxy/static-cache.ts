@@ -2,6 +2,7 @@ import { hash } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import { ApiClient } from '@coffer/api-client';
 import { fromBytesText } from '@coffer/go-template';
+import { canonicalMountType } from '@coffer/kernel';
 import type { StaticCacheConfig } from '../config/agent-config.ts';
 import { isExpected } from '../expected-failure.ts';
 import { pause } from '../pause.ts';
@@ -177,7 +178,8 @@ export class StaticCache {
   #entryOf(secret: Secret, { status, headers, body }: CachedAnswer | ServerAnswer): Entry | undefined {
     if (status !== 200 || !Buffer.isBuffer(body)) return undefined;
     const response = parsedAnswer(body);
-    if (response?.mount_type !== 'kv' || response.wrap_info || !isOfKv(response)) return undefined;
+    if (!response || canonicalMountType('secret', response.mount_type ?? '') !== 'kv') return undefined;
+    if (response.wrap_info || !isOfKv(response)) return undefined;
     const { deletion_time: deletion } = (response.data?.metadata ?? {}) as { readonly deletion_time?: unknown };
     const endMs = Date.parse(String(deletion)) || Number.POSITIVE_INFINITY;
     const digest = hash('sha256', body.toString().replace(response.request_id ?? '', ''));

@@ -1,97 +1,106 @@
-import { X509Certificate } from 'node:crypto';
-import { GoStruct, toBytesText } from '@coffer/go-template';
+import type { ApiClient } from '@coffer/api-client';
+import { GoStruct } from '@coffer/go-template';
 import type { Value } from '@coffer/go-template';
-import type { Clock, Random } from '@coffer/kernel';
 import { readOrNone } from '../files/write-file.ts';
+import type { AgentWorld } from '../world.ts';
+import { certificatesIn, keyIn } from './certificate-bundle.ts';
+import type { CertificateBundle, CertificatePart } from './certificate-bundle.ts';
+import type { IssueParameters } from './certificate-match.ts';
 import { MissingSecret } from './query.ts';
-import type { Query } from './query.ts';
+import type { Found, Query } from './query.ts';
+import { reusableCertificate } from './reusable-certificate.ts';
 
-const PEM = /-----BEGIN ([A-Z0-9 ]+)-----[^-]+-----END \1-----/g;
 /** Agents that started together do not renew together. */
 const SPREAD = 0.03;
 
-interface Pair {
+/** The template that asks for a certificate. */
+export interface CertificateUse {
+  readonly destination: string;
+  readonly parts: readonly CertificatePart[];
+  /** The fraction of its lifetime after which a certificate is replaced. */
+  readonly renewalThreshold: number;
+}
+
+interface Current {
   readonly value: Value;
-  readonly hasKey: boolean;
-  readonly certificate: X509Certificate;
+  readonly renewAtMs: number;
+  /** Set if it was read from the destinations, and so may lack parts. */
+  readonly reused?: CertificateBundle;
 }
 
 /**
- * `pkiCert "pki/issue/web" "common_name=…"`: a certificate that is used until it has lived through most of its time.
- * After a start the one in the file of the template goes on, if its key is there, too: an empty `.Key` would
- * replace the key in another file.
- *
- * @param threshold the part of its life after which there is another
+ * `pkiCert "pki/issue/web" "common_name=…"`. Templates with the same call share one certificate. After a start, the one
+ * in their destinations is reused if it matches the request and has every part that they use.
  */
-export function pkiQuery(
-  path: string,
-  data: Readonly<Record<string, string>>,
-  destination: string,
-  threshold: number,
-  { clock, random }: { readonly clock: Clock; readonly random: Random },
-): Query {
-  const clean = path.trim().replace(/^\/+|\/+$/g, '');
-  const leftMs = ({ certificate }: Pair): number => {
+export class PkiQuery implements Query {
+  readonly key: string;
+  readonly #request: { readonly path: string; readonly parameters: IssueParameters };
+  readonly #world: Pick<AgentWorld, 'clock' | 'random'>;
+  readonly #threshold: number;
+  /** By destination. */
+  readonly #parts: Map<string, readonly CertificatePart[]>;
+  #current: Current | undefined;
+
+  constructor(
+    path: string,
+    parameters: IssueParameters,
+    use: CertificateUse,
+    world: Pick<AgentWorld, 'clock' | 'random'>,
+  ) {
+    this.#request = { path: path.trim().replace(/^\/+|\/+$/g, ''), parameters };
+    this.#world = world;
+    this.#threshold = use.renewalThreshold;
+    this.#parts = new Map([[use.destination, use.parts]]);
+    this.key = `certificate ${this.#request.path} ${JSON.stringify(parameters, Object.keys(parameters).sort())}`;
+  }
+
+  merge(other: Query): boolean {
+    if (other instanceof PkiQuery) for (const [destination, parts] of other.#parts) this.#parts.set(destination, parts);
+    if (!this.#current?.reused || this.#isComplete(this.#current.reused)) return true;
+    this.#current = undefined;
+    return false;
+  }
+
+  async ask(client: ApiClient): Promise<Found> {
+    const { clock } = this.#world;
+    this.#current ??= await this.#reuse(client);
+    if (!this.#current || this.#current.renewAtMs <= clock.nowMs()) this.#current = await this.#issue(client);
+    const { value, renewAtMs } = this.#current;
+    return { value, answer: {}, againMs: Math.max(renewAtMs - clock.nowMs(), 1000) };
+  }
+
+  /** The key is needed unless a CSR was sent: without it, nothing shows that the certificate is of any use. */
+  #isComplete(bundle: CertificateBundle): boolean {
+    const hasKey = bundle.Key !== '' || this.#request.parameters.csr !== undefined;
+    return hasKey && [...this.#parts.values()].flat().every((part) => part === 'Key' || bundle[part].length > 0);
+  }
+
+  async #reuse(client: ApiClient): Promise<Current | undefined> {
+    let text = '';
+    // Also visits the destinations that are merged meanwhile.
+    for (const destination of this.#parts.keys()) text += (await readOrNone(destination))?.toString('latin1') ?? '';
+    const reused = await reusableCertificate(text, this.#request, client, this.#world.clock.nowMs());
+    return reused && this.#isComplete(reused) ? { ...this.#currentOf(reused), reused } : undefined;
+  }
+
+  async #issue(client: ApiClient): Promise<Current> {
+    const { path, parameters } = this.#request;
+    const data = (await client.send({ method: 'PUT', path, body: parameters }))?.data ?? {};
+    const text = [data.certificate, data.private_key, data.ca_chain, data.issuing_ca].flat().join('\n');
+    const all = certificatesIn(text);
+    const certificate = all.find(({ ca }) => !ca);
+    if (!certificate) throw new MissingSecret(`${path} returned no certificate`);
+    const chain = all.filter(({ ca }) => ca).map(String);
+    return this.#currentOf({ certificate, Key: keyIn(text, certificate), CA: chain[0] ?? '', CAChain: chain });
+  }
+
+  #currentOf({ certificate, ...parts }: CertificateBundle): Current {
     const [from, to] = [Date.parse(certificate.validFrom), Date.parse(certificate.validTo)];
-    const part = threshold - (random.below(1001) / 1000) * SPREAD;
-    return from + (to - from) * part - clock.nowMs();
-  };
-  let made: Pair | undefined;
-  return {
-    key: `certificate ${clean} ${destination} ${JSON.stringify(data)}`,
-    ask: async (client) => {
-      const written = pairIn((await readOrNone(destination))?.toString('latin1') ?? '');
-      const isUsable = written?.hasKey === true || data.csr !== undefined;
-      const known = made && written?.certificate.raw.equals(made.certificate.raw) ? made : isUsable && written;
-      if (known && leftMs(known) > 0) return { value: known.value, answer: {}, againMs: leftMs(known) };
-      const answer = await client.send({ method: 'PUT', path: clean, body: data });
-      const { certificate, private_key: key, issuing_ca: ca, ca_chain: chain } = answer?.data ?? {};
-      const texts = [certificate, key, ...(Array.isArray(chain) ? chain : []), ca].filter(
-        (text) => typeof text === 'string',
-      );
-      made = pairIn(texts.join('\n'));
-      if (!made) throw new MissingSecret(`${clean} returned no certificate`);
-      return { value: made.value, answer: {}, againMs: Math.max(leftMs(made), 1000) };
-    },
-  };
-}
-
-/** A file that somebody has damaged is as good as none: there is another certificate then. */
-function certificateIn(pem: string): X509Certificate | undefined {
-  try {
-    return new X509Certificate(pem);
-  } catch {
-    return undefined;
+    const fraction = this.#threshold - (this.#world.random.below(1001) / 1000) * SPREAD;
+    const fields = new Map<string, Value>(Object.entries({ Cert: certificate.toString(), ...parts }));
+    // `.Data.Cert` is as good as `.Cert`: templates that used `secret` go on.
+    const plain = new GoStruct('dependency.PemEncoded', fields);
+    const methods = new Map([['Data', { parameters: [], run: () => plain }]]);
+    return { value: new GoStruct('dependency.PemEncoded', fields, methods), renewAtMs: from + (to - from) * fraction };
   }
-}
-
-/** The certificate, its key and its authorities among blocks of PEM. */
-function pairIn(text: string): Pair | undefined {
-  let key = '';
-  let own: { readonly pem: string; readonly certificate: X509Certificate } | undefined;
-  const chain: string[] = [];
-  for (const [block, kind = ''] of text.matchAll(PEM)) {
-    const pem = `${block}\n`;
-    if (kind.endsWith('PRIVATE KEY')) key = pem;
-    if (kind !== 'CERTIFICATE') continue;
-    const certificate = certificateIn(block);
-    if (!certificate) continue;
-    if (!certificate.ca) own = { pem, certificate };
-    else if (!chain.includes(pem)) chain.push(pem);
-  }
-  if (!own) return undefined;
-  const fields = new Map<string, Value>([
-    ['Cert', toBytesText(own.pem)],
-    ['Key', toBytesText(key)],
-    ['CA', chain[0] ?? ''],
-    ['CAChain', chain],
-  ]);
-  // `.Data.Cert` is as good as `.Cert`: templates that used `secret` go on.
-  const plain = new GoStruct('dependency.PemEncoded', fields);
-  const methods = new Map([['Data', { parameters: [], run: () => plain }]]);
-  return {
-    value: new GoStruct('dependency.PemEncoded', fields, methods),
-    hasKey: key !== '',
-    certificate: own.certificate,
-  };
 }

@@ -23,6 +23,8 @@ export interface Query {
   readonly place?: () => string;
   /** It asks another program than the server, so its answers outlast a token. */
   readonly needsNoToken?: boolean;
+  /** Takes on the needs of another query with the same key. @returns false if its last value does not meet them */
+  merge?(other: Query): boolean;
   /** @param signal no template uses it any more @throws ApiError, ConnectionError, MissingSecret */
   ask(client: ApiClient, signal?: AbortSignal): Promise<Found>;
 }

@@ -17,6 +17,8 @@ const RETRY_MS_MAX = 60_000;
 export interface StoreEvents {
   /** A query has a value, the first or another one. */
   readonly changed: (key: string) => void;
+  /** A request has ended, with or without a value. */
+  readonly settled?: () => void;
   /** The server refused the token. */
   readonly refused: (token: string) => void;
   /** A query failed as often as the settings allow. */
@@ -30,6 +32,8 @@ interface Watch {
   found: Found | undefined;
   /** It may have changed since it was last asked for. */
   isStale: boolean;
+  /** A request is in flight, and is no retry. */
+  isFetching: boolean;
   readonly stop: AbortController;
   /** Aborted where the answer is asked for anew before its time. */
   again: AbortController;
@@ -75,17 +79,27 @@ export class SecretStore {
   /** The value of a query; undefined where it is not there yet. It is asked for from now on. */
   look(query: Query): { readonly value: Value } | undefined {
     const known = this.#watches.get(query.key);
+    if (known?.query.merge?.(query) === false) {
+      known.found = undefined;
+      wake(known);
+    }
     if (known) return known.found && { value: known.found.value };
     const watch: Watch = {
       query,
       found: undefined,
       isStale: false,
+      isFetching: false,
       stop: new AbortController(),
       again: new AbortController(),
     };
     this.#watches.set(query.key, watch);
     void this.#run(query, watch);
     return undefined;
+  }
+
+  /** Whether values are about to arrive. Retries and blocking queries do not count: they may never end. */
+  get isFetching(): boolean {
+    return [...this.#watches.values()].some(({ isFetching, query }) => isFetching && !query.needsNoToken);
   }
 
   /** Forgets all queries but those that are still used. */
@@ -104,7 +118,9 @@ export class SecretStore {
   async #run(query: Query, watch: Watch): Promise<void> {
     const { signal } = watch.stop;
     while (!signal.aborted) {
+      watch.isFetching = true;
       const found = await this.#ask(query, watch);
+      this.#settle(watch);
       if (!found || signal.aborted) continue;
       const isSame = watch.found !== undefined && found.value === watch.found.value;
       watch.found = found;
@@ -128,6 +144,7 @@ export class SecretStore {
       } catch (error) {
         if (!isExpected(error) && !(error instanceof MissingSecret)) throw error;
         if (client !== this.#client || watch.stop.signal.aborted) continue;
+        this.#settle(watch);
         const pauseMs = backoff.next();
         const [what = ''] = query.key.split(' {');
         log.warn('failed to fetch a secret; retrying', {
@@ -141,6 +158,11 @@ export class SecretStore {
       }
     }
     return undefined;
+  }
+
+  #settle(watch: Watch): void {
+    watch.isFetching = false;
+    this.#events.settled?.();
   }
 
   #keep(answer: ApiResponse, watch: Watch): Promise<void> {

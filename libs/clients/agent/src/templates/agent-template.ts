@@ -5,6 +5,8 @@ import type { TemplateFunction, Value } from '@coffer/go-template';
 import { readFailureOf } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import type { TemplateSource } from '../config/agent-config.ts';
+import { partsUsedBy } from '../secrets/certificate-bundle.ts';
+import type { CertificateUse } from '../secrets/pki-query.ts';
 import type { Query } from '../secrets/query.ts';
 import type { AgentWorld } from '../world.ts';
 import { GROUPING_FUNCTIONS, catalogFunctions } from './functions/catalog.ts';
@@ -51,7 +53,7 @@ export interface AgentTemplatePlace {
 /** A template of the agent, with all its functions. */
 export class AgentTemplate {
   readonly #source: TemplateSource;
-  readonly #place: AgentTemplatePlace;
+  readonly #place: CertificateUse;
   readonly #world: AgentWorld;
   readonly #name: string;
   readonly #template: GoTemplate;
@@ -59,11 +61,12 @@ export class AgentTemplate {
   /** @throws TemplateError for a mistake, with file, line and column; for a file that cannot be read */
   constructor(source: TemplateSource, place: AgentTemplatePlace, world: AgentWorld) {
     this.#source = source;
-    this.#place = place;
     this.#world = world;
     const { source: file, contents, left, right } = source;
     this.#name = file ?? `contents of ${place.destination}`;
-    this.#template = new GoTemplate(contents ?? bytesOf(file ?? '', world.log), {
+    const text = contents ?? bytesOf(file ?? '', world.log);
+    this.#place = { ...place, parts: partsUsedBy(text.toString()) };
+    this.#template = new GoTemplate(text, {
       name: this.#name,
       functions: Object.keys(
         this.#functions(

@@ -5,6 +5,7 @@ import { idOf } from '../files/owner.ts';
 import { readOrNone, writeWhole } from '../files/write-file.ts';
 import type { AgentWorld } from '../world.ts';
 import { AgentTemplate } from './agent-template.ts';
+import type { Command } from './pending-commands.ts';
 import type { Rendered } from './template-runner.ts';
 
 /** A file that a template makes. */
@@ -16,6 +17,7 @@ export class TemplateFile implements Rendered {
   readonly waitSeconds: number;
   readonly waitSecondsMax: number;
   readonly name: string;
+  readonly command: Command | undefined;
 
   /** @throws TemplateError for a mistake in the template */
   constructor(config: TemplateConfig, settings: TemplateSettings, world: AgentWorld) {
@@ -23,6 +25,8 @@ export class TemplateFile implements Rendered {
     this.#world = world;
     this.#log = world.log.named('template');
     this.name = config.destination;
+    this.command =
+      config.command.length > 0 ? { key: JSON.stringify(config.command), run: () => this.#run() } : undefined;
     this.waitSeconds = config.waitSeconds;
     this.waitSecondsMax = config.waitSecondsMax;
     this.template = new AgentTemplate(
@@ -32,17 +36,21 @@ export class TemplateFile implements Rendered {
     );
   }
 
-  /** Writes the file where it is not so already, and runs the command then. @throws NodeJS.ErrnoException */
-  async take(text: string): Promise<void> {
-    const { destination, mode, user, group, makesFolders, keepsBackup, command, commandTimeoutSeconds } = this.#config;
+  /** Writes the file where it is not so already. @throws NodeJS.ErrnoException */
+  async take(text: string): Promise<boolean> {
+    const { destination, mode, user, group, makesFolders, keepsBackup } = this.#config;
     const bytes = Buffer.from(text, 'latin1');
     const before = await readOrNone(destination);
-    if (before?.equals(bytes)) return;
+    if (before?.equals(bytes)) return false;
     const owner = { owner: idOf('user', user), group: idOf('group', group) };
     await writeWhole(destination, bytes, { mode, ...owner, keepsOwner: true, makesFolders, keepsBackup });
     this.#log.info('rendered', { destination });
-    if (command.length === 0) return;
-    const end = await runCommand(command, commandTimeoutSeconds * 1000, this.#world);
+    return true;
+  }
+
+  async #run(): Promise<void> {
+    const { destination, command, commandTimeoutSeconds } = this.#config;
+    const end = await runCommand(command, commandTimeoutSeconds * 1000, this.#world).catch(String);
     if (end === 'exit 0') this.#log.info('the template command succeeded', { destination });
     else this.#log.error('the template command failed', { destination, end });
   }

@@ -5,6 +5,8 @@ import type { TemplateSettings } from '../config/agent-config.ts';
 import { SecretStore } from '../secrets/secret-store.ts';
 import type { AgentWorld } from '../world.ts';
 import type { AgentTemplate } from './agent-template.ts';
+import { PendingCommands } from './pending-commands.ts';
+import type { Command } from './pending-commands.ts';
 
 /** Something that is made by a template: a file, or a variable. */
 export interface Rendered {
@@ -15,14 +17,15 @@ export interface Rendered {
   readonly waitSeconds: number;
   /** And after the first of them. */
   readonly waitSecondsMax: number;
-  /** Takes another text. Rejects where it cannot be used now: it is tried again. */
-  take(text: string): Promise<void>;
+  readonly command?: Command | undefined;
+  /** Takes another text. Rejects where it cannot be used now: it is tried again. @returns whether it differed */
+  take(text: string): Promise<boolean>;
 }
 
 /** What the runner tells of. */
 export interface RunnerEvents {
   readonly refused: (token: string) => void;
-  /** All templates have been taken once. */
+  /** All templates have been taken once, and their commands have run. */
   readonly allDone: () => void;
   /** A secret, or a template, failed for good as the settings see it. */
   readonly gaveUp: (error: Error) => void;
@@ -32,6 +35,9 @@ interface Entry {
   readonly target: Rendered;
   used: Set<string>;
   isDone: boolean;
+  isCurrent: boolean;
+  /** The next pass renders it. */
+  isDue: boolean;
   readonly mistakes: Backoff;
   /** Ends a wait for further changes. */
   cancel: (() => void) | undefined;
@@ -42,24 +48,32 @@ interface Entry {
 const RETRY_MS = 5000;
 const MISTAKE_RETRY_MS_MAX = 60_000;
 
-/** Renders templates as soon as their secrets are there, and again when one of them changes. */
+/**
+ * Renders templates as soon as their secrets are there, and again when one of them changes. It works in passes: each
+ * renders the templates that are due, writes them all, and then runs each distinct command once.
+ */
 export class TemplateRunner {
   readonly #world: AgentWorld;
   readonly #log: Log;
   readonly #store: SecretStore;
   readonly #events: RunnerEvents;
   readonly #settings: TemplateSettings;
+  readonly #commands: PendingCommands;
   #entries: readonly Entry[] = [];
-  /** One at a time: a command may rely on the files of before. */
+  /** One pass at a time: no file changes while a command runs. */
   #work = Promise.resolve();
+  #cancelPass: (() => void) | undefined;
+  #isStopped = false;
 
   constructor(settings: TemplateSettings, world: AgentWorld, events: RunnerEvents) {
     this.#world = world;
     this.#settings = settings;
     this.#log = world.log.named('template');
     this.#events = events;
+    this.#commands = new PendingCommands(world.clock, this.#log, () => this.#requestPass());
     this.#store = new SecretStore(world, settings, {
       changed: (key) => this.#changed(key),
+      settled: () => this.#requestPass(),
       refused: events.refused,
       gaveUp: (error) => {
         if (settings.exitsOnRetryFailure) events.gaveUp(error);
@@ -75,6 +89,8 @@ export class TemplateRunner {
       target,
       used: new Set(usedBefore.get(target.name)),
       isDone: false,
+      isCurrent: false,
+      isDue: false,
       mistakes: new Backoff(RETRY_MS, MISTAKE_RETRY_MS_MAX, this.#world.random),
       cancel: undefined,
       lastMs: undefined,
@@ -94,7 +110,17 @@ export class TemplateRunner {
 
   stop(): void {
     for (const { cancel } of this.#entries) cancel?.();
+    this.#isStopped = true;
+    this.#cancelPass?.();
+    this.#commands.stop();
     this.#store.stop();
+  }
+
+  /** After `stop`: finishes the pass and its commands, which the next start would skip, finding the files unchanged. */
+  async drain(): Promise<void> {
+    await this.#work;
+    await this.#runCommands();
+    this.#commands.stop();
   }
 
   #changed(key: string): void {
@@ -110,32 +136,71 @@ export class TemplateRunner {
   }
 
   #schedule(entry: Entry, delayMs: number): void {
-    entry.cancel?.();
-    entry.cancel = this.#world.clock.after(delayMs, () => {
+    if (this.#isStopped) return;
+    const makeDue = (): void => {
       entry.cancel = undefined;
       entry.lastMs = undefined;
-      this.#work = this.#work.then(() => this.#render(entry));
+      entry.isDue = true;
+      this.#requestPass();
+    };
+    entry.isCurrent = false;
+    entry.cancel?.();
+    if (delayMs === 0) makeDue();
+    else entry.cancel = this.#world.clock.after(delayMs, makeDue);
+  }
+
+  #requestPass(): void {
+    if (this.#isStopped) return;
+    this.#cancelPass ??= this.#world.clock.after(0, () => {
+      this.#work = this.#work.then(() => this.#pass());
     });
   }
 
-  async #render(entry: Entry): Promise<void> {
-    if (!this.#entries.includes(entry)) return;
-    const { target } = entry;
+  async #pass(): Promise<void> {
+    this.#cancelPass = undefined;
+    if (this.#isStopped) return;
+    // Rendered without a pause, so that all see the same values.
+    const rendered = this.#entries.filter(({ isDue }) => isDue).map((entry) => ({ entry, text: this.#render(entry) }));
+    this.#store.keepOnly(new Set(this.#entries.flatMap(({ used }) => [...used])));
+    for (const { entry, text } of rendered) if (text !== undefined) await this.#write(entry, text);
+    await this.#runCommands();
+    if (this.#commands.isEmpty && this.#entries.every(({ isDone }) => isDone)) this.#events.allDone();
+  }
+
+  /** @returns undefined while a secret is missing, and after a failure */
+  #render(entry: Entry): string | undefined {
+    entry.isDue = false;
     try {
-      const { text, used } = target.template.render((query) => {
+      const { text, used } = entry.target.template.render((query) => {
         // A template that fails is tried again when one of these changes.
         entry.used.add(query.key);
         return this.#store.look(query);
       });
       entry.used = new Set(used);
-      this.#store.keepOnly(new Set(this.#entries.flatMap((one) => [...one.used])));
-      if (text === undefined) return;
-      await target.take(text);
-      entry.isDone = true;
-      entry.mistakes.succeeded();
-      if (this.#entries.every(({ isDone }) => isDone)) this.#events.allDone();
+      return text;
     } catch (error) {
       this.#failed(entry, error);
+      return undefined;
+    }
+  }
+
+  async #write(entry: Entry, text: string): Promise<void> {
+    try {
+      this.#commands.written(entry, await entry.target.take(text), this.#entries);
+      entry.isDone = true;
+      entry.isCurrent = !entry.isDue && !entry.cancel;
+      entry.mistakes.succeeded();
+    } catch (error) {
+      this.#failed(entry, error);
+    }
+  }
+
+  async #runCommands(): Promise<void> {
+    for (;;) {
+      const isBusy = !this.#isStopped && (this.#store.isFetching || this.#entries.some(({ isDue }) => isDue));
+      const command = this.#commands.next(this.#entries, isBusy);
+      if (!command) return;
+      await command.run();
     }
   }
 

@@ -1,4 +1,13 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ApiClient } from '@coffer/api-client';
@@ -38,6 +47,20 @@ describe('files that a template reads and writes', () => {
     render(`{{ $key := "" }}{{ with secret "a" }}{{ $key = .Data.key }}{{ end }}
       {{ $key | writeToFile "${at('key')}" "" "" "0600" }}`);
     expect(readFileSync(at('key'), 'utf8')).toBe('old');
+  });
+
+  it('are replaced only if their text or mode differs', () => {
+    const isReplaced = (mode: string, text: string): boolean => {
+      const before = statSync(at('a')).ino;
+      render(`{{ writeToFile "${at('a')}" "" "" "${mode}" "${text}" }}`);
+      return statSync(at('a')).ino !== before;
+    };
+    writeFileSync(at('a'), 'one', { mode: 0o600 });
+    expect([isReplaced('0600', 'one'), isReplaced('0600', 'two'), isReplaced('0640', 'two')]).toEqual([
+      false,
+      true,
+      true,
+    ]);
   });
 
   it.each(['', 'append'])('get their folder, which is no link: %j', (flags) => {

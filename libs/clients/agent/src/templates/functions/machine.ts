@@ -6,18 +6,20 @@ import {
   fsyncSync,
   lstatSync,
   openSync,
+  readFileSync,
   realpathSync,
   renameSync,
   rmSync,
   writeFileSync,
 } from 'node:fs';
+import type { Stats } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, relative, sep } from 'node:path';
 import { makeFoldersSync } from '@coffer/kernel';
 import { TemplateError, fromBytesText, renderSockaddr, timeInLayout, toBytesText } from '@coffer/go-template';
 import type { Value } from '@coffer/go-template';
 import { idOf } from '../../files/owner.ts';
-import { draftOf, keepOwner } from '../../files/write-file.ts';
+import { draftOf, formerOwner, keepOwner } from '../../files/write-file.ts';
 import type { Query } from '../../secrets/query.ts';
 import { MissingSecret } from '../../secrets/query.ts';
 import type { AgentWorld } from '../../world.ts';
@@ -100,6 +102,7 @@ function writeToFile(given: readonly string[]): Value {
       if (lstatSync(place, { throwIfNoEntry: false })?.isSymbolicLink())
         throw new TemplateError(`${place} is a symbolic link`);
     const [owner, ownGroup] = [idOf('user', user) ?? -1, idOf('group', group) ?? -1];
+    if (!flags.includes('append') && isUnchanged(path, text, { mode, uid: owner, gid: ownGroup })) return '';
     makeFoldersSync(dirname(path));
     const draft = flags.includes('append') ? undefined : draftOf(path);
     if (draft !== undefined) rmSync(draft, { force: true });
@@ -118,5 +121,20 @@ function writeToFile(given: readonly string[]): Value {
   } catch (error) {
     if (error instanceof TemplateError) throw error;
     throw new TemplateError((error as Error).message, '', undefined, { cause: error });
+  }
+}
+
+/** Whether a write would leave the file as it is, and only wake its watchers. IDs are -1 if none is named. */
+function isUnchanged(path: string, text: Buffer, { mode, uid, gid }: Pick<Stats, 'mode' | 'uid' | 'gid'>): boolean {
+  const found = lstatSync(path, { throwIfNoEntry: false });
+  if (!found?.isFile() || found.size !== text.length || (found.mode & 0o7777) !== mode) return false;
+  const owner = [uid, formerOwner(path)[0], process.geteuid?.()].find((id) => id !== -1);
+  if (found.uid !== owner || ![-1, found.gid].includes(gid)) return false;
+  try {
+    return readFileSync(path).equals(text);
+  } catch (error) {
+    // The agent may be able to replace a file that it cannot read.
+    if ((error as NodeJS.ErrnoException).code === 'EACCES') return false;
+    throw error;
   }
 }

@@ -2,7 +2,8 @@ import { TemplateError, fromBytesText } from '@coffer/go-template';
 import type { TemplateFunction, Value } from '@coffer/go-template';
 import type { Query } from '../../secrets/query.ts';
 import { listQuery, readQuery, writeQuery } from '../../secrets/query.ts';
-import { pkiQuery } from '../../secrets/pki-query.ts';
+import { PkiQuery } from '../../secrets/pki-query.ts';
+import type { CertificateUse } from '../../secrets/pki-query.ts';
 import type { AgentWorld } from '../../world.ts';
 import { fileQuery } from './machine.ts';
 import type { Functions } from './define.ts';
@@ -11,9 +12,7 @@ import type { Functions } from './define.ts';
 export type Look = (query: Query) => { readonly value: Value } | undefined;
 
 /** What certificates depend on beside the template itself. */
-export interface Place {
-  readonly destination: string;
-  readonly renewalThreshold: number;
+export interface Place extends CertificateUse {
   readonly sandboxPath: string | undefined;
 }
 
@@ -48,9 +47,7 @@ const asking = (
 /** Functions that ask the server, or the disk. */
 export const secretFunctions = (look: Look, place: Place, world: AgentWorld): Functions => ({
   file: asking(look, '', (path) => fileQuery(path, place.sandboxPath)),
-  pkiCert: asking(look, null, (path, ...pairs) =>
-    pkiQuery(path, pairsOf(pairs), place.destination, place.renewalThreshold, world),
-  ),
+  pkiCert: asking(look, null, (path, ...pairs) => new PkiQuery(path, pairsOf(pairs), place, world)),
   secret: asking(look, null, (path, ...pairs) =>
     pairs.length === 0 ? readQuery(path) : writeQuery(path, pairsOf(pairs)),
   ),
