@@ -13,6 +13,7 @@ import { rotateRolePath, rotateRootPath } from './rotate.path.ts';
 import { staticCredsPath } from './static-creds.path.ts';
 import { staticRolePath, staticRolesPath, takingOver } from './static-roles.path.ts';
 import { staticPassword, staticRotation } from './static-rotation.ts';
+import { warnOfUnusableConnections } from './unusable-connections.ts';
 import { makingUser, sharedUser, userSecret } from './user.ts';
 
 /** Makes users in databases, and changes the passwords of those that are there. */
@@ -51,6 +52,10 @@ export class DatabaseEngine implements EngineType<Database> {
   /** Connections end with the lead: only the active node has some. */
   start(database: Database, signal: AbortSignal): void {
     signal.addEventListener('abort', () => database.forgetAll(), { once: true });
+    // Not awaited: the mount must not wait for a database.
+    warnOfUnusableConnections(database, signal).catch((error: unknown) => {
+      if (!signal.aborted) database.mount.log.error('failed to check the database connections', { error });
+    });
   }
 
   stop(database: Database): void {

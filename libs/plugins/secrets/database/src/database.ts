@@ -3,7 +3,7 @@ import { RequestError, TurnsByName } from '@coffer/sdk';
 import type { MountContext } from '@coffer/sdk';
 import { driverTypeOf, settingsOf } from './connection.ts';
 import type { Connection } from './connection.ts';
-import { DatabaseFailure, LATEST_MS } from './driver/database-driver.ts';
+import { DatabaseFailure, LATEST_MS, isInvalidSetting } from './driver/database-driver.ts';
 import type { ConnectionSettings, DatabaseDriver, PasswordChange } from './driver/database-driver.ts';
 import { timedDriver } from './driver/timed-driver.ts';
 import { externalSettingsOf } from './external/external-connection.ts';
@@ -46,6 +46,30 @@ export class Database {
     work: (driver: Required<DatabaseDriver>, signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
     return this.#limited(signal, async (until) => work(await this.#driver(name, connection), until));
+  }
+
+  /**
+   * As `ask`, to end a user's access. If the stored URL has become invalid, it connects as the release did that accepted
+   * the URL and created the user. The stored text alone decides that, so no server can cause a downgrade.
+   */
+  askToRemove<T>(
+    name: string,
+    connection: Connection,
+    signal: AbortSignal,
+    work: (driver: Required<DatabaseDriver>, signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
+    return this.#limited(signal, async (until) => {
+      const driver = await this.#driver(name, connection).catch(async (error: unknown) => {
+        if (!isInvalidSetting(error)) throw error;
+        const lenient = await this.#driver(name, connection, { skipsLegacyParameters: true });
+        this.mount.log.warn('ignoring an invalid connection parameter to remove a user', {
+          connection: name,
+          reason: error.message,
+        });
+        return lenient;
+      });
+      return work(driver, until);
+    });
   }
 
   /**
@@ -151,11 +175,17 @@ export class Database {
     for (const name of this.#open.keys()) this.forget(name);
   }
 
-  async #driver(name: string, connection: Connection): Promise<Required<DatabaseDriver>> {
-    const settings = JSON.stringify(externalSettingsOf(connection) ?? this.#settingsOf(connection));
+  async #driver(
+    name: string,
+    connection: Connection,
+    overrides: Partial<ConnectionSettings> = {},
+  ): Promise<Required<DatabaseDriver>> {
+    const settings = JSON.stringify(
+      externalSettingsOf(connection) ?? { ...this.#settingsOf(connection), ...overrides },
+    );
     const open = this.#open.get(name);
     if (open?.settings === settings) return open.driver;
-    const driver = await this.#make(connection);
+    const driver = await this.#make(connection, overrides);
     const meanwhile = this.#open.get(name);
     if (meanwhile?.settings === settings) return meanwhile.driver;
     this.forget(name);
@@ -163,11 +193,11 @@ export class Database {
     return driver;
   }
 
-  async #make(connection: Connection): Promise<Required<DatabaseDriver>> {
+  async #make(connection: Connection, overrides: Partial<ConnectionSettings> = {}): Promise<Required<DatabaseDriver>> {
     const external = externalSettingsOf(connection);
     const { databasePlugins } = this.mount.system;
     if (external) return timedDriver(new ExternalDriver(databasePlugins, external), external.name, this.mount);
-    const settings = this.#settingsOf(connection);
+    const settings = { ...this.#settingsOf(connection), ...overrides };
     const open = await driverTypeOf(connection).load();
     return timedDriver(open(settings, this.mount), connection.pluginName, this.mount);
   }

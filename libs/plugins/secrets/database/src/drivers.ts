@@ -52,6 +52,8 @@ export interface DriverType {
   readonly leadsElsewhere: (before: ConnectionSettings, after: ConnectionSettings) => boolean;
   /** About parameters of `connection_url` that have no effect. @throws DatabaseFailure `settings` */
   readonly warningsOf?: (settings: ConnectionSettings) => readonly string[];
+  /** Whether the server must support something that earlier releases did not enforce. */
+  readonly needsServerCheck?: (settings: ConnectionSettings) => boolean;
   /** Connection fields that only other database types read. */
   readonly unusedFields: readonly string[];
   /** How many statements of a field the driver runs, if not all. */
@@ -162,6 +164,7 @@ export const DRIVERS: readonly DriverType[] = [
       'insecure_tls',
     ],
     warningsOf: (settings) => connectionTarget(settings).client.warnings,
+    needsServerCheck: (settings) => connectionTarget(settings).client.channelBinding === 'require',
     load: async () => {
       const { PostgresqlDriver } = await import('./postgresql/postgresql.driver.ts');
       return (settings, world) => new PostgresqlDriver(settings, world);

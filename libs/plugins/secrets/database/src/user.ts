@@ -2,7 +2,7 @@ import { badRequest, collection, defineIntent, defineSecretType, defineSharedSec
 import type { ReadableView } from '@coffer/sdk';
 import { allowsRole, connectionForRole, connectionNamed } from './connection.ts';
 import type { Database } from './database.ts';
-import { LATEST_MS } from './driver/database-driver.ts';
+import { LATEST_MS, isInvalidSetting } from './driver/database-driver.ts';
 import { roles } from './role.ts';
 
 /** A user of a database, as a lease keeps it. */
@@ -48,9 +48,21 @@ async function remove(
 ): Promise<void> {
   const connection = await connectionNamed(view, dbName);
   const statements = statementsOf(revocationStatements);
-  await database.ask(dbName, connection, signal, (driver, until) =>
-    driver.deleteUser({ name: username, statements, database: home }, until),
-  );
+  await database.askToRemove(dbName, connection, signal, async (driver, until) => {
+    try {
+      await driver.deleteUser({ name: username, statements, database: home }, until);
+    } catch (error) {
+      if (!isInvalidSetting(error) || statements.length === 0 || connection.external) throw error;
+      // Without a user of this name, only the statements know what was created, and it may still be there.
+      if (!(await driver.hasUser(username, until, home))) throw error;
+      database.mount.log.warn("a role's statements cannot be used: removing the user with the default ones", {
+        connection: dbName,
+        username,
+        reason: error.message,
+      });
+      await driver.deleteUser({ name: username, statements: [], database: home }, until);
+    }
+  });
 }
 
 async function removeBegun(database: Database, user: BegunUser, signal: AbortSignal): Promise<void> {
@@ -70,7 +82,7 @@ async function wasNotMade(database: Database, user: BegunUser, signal: AbortSign
   if (!database.users.wasRefused(user)) return false;
   if (mayComeAgain) return true;
   const connection = await connectionNamed(database.mount.view, dbName);
-  return !(await database.ask(dbName, connection, signal, (driver, until) =>
+  return !(await database.askToRemove(dbName, connection, signal, (driver, until) =>
     driver.hasUser(username, until, user.database),
   ));
 }

@@ -38,6 +38,8 @@ export interface ConnectionSettings {
    * database may let it in without a password.
    */
   readonly refusesSockets?: boolean;
+  /** Skips the URL parameters that earlier releases ignored and that are invalid now. Only for removing users. */
+  readonly skipsLegacyParameters?: boolean;
 }
 
 /** @throws DatabaseFailure `settings` where a way that leads to a Unix socket is not to */
@@ -129,3 +131,7 @@ export class DatabaseFailure extends Error {
     this.kind = kind;
   }
 }
+
+/** Whether validation has failed, as opposed to the database or the network. */
+export const isInvalidSetting = (error: unknown): error is DatabaseFailure =>
+  error instanceof DatabaseFailure && error.kind === 'settings';

@@ -85,9 +85,9 @@ export class MongodbDriver implements DatabaseDriver {
   }
 
   async deleteUser({ name, statements, database }: UserToDelete, signal: AbortSignal): Promise<void> {
-    const databases = new Set([...(database === undefined ? [] : [database]), ...databasesToRevoke(statements)]);
+    const databases = databasesToRevoke(statements, database);
     await this.#use(signal, 'drop user', [], async (_, write) => {
-      for (const each of databases.size > 0 ? databases : [DEFAULT_DATABASE])
+      for (const each of databases)
         await write(each, { dropUser: name }).catch((error: unknown) => {
           if (codeOf(error) !== CODES.userNotFound) throw error;
         });

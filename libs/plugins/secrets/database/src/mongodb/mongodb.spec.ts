@@ -56,6 +56,21 @@ describe('the engine with MongoDB', () => {
     expect(await letsIn(server.port, username, password, 'shop')).toBe(false);
   });
 
+  it.each(['{"db":"admin","dropUser":"{{name}}"}', '{"db":"a.b"}', 'db.dropUser("{{name}}")'])(
+    'drops a user, also twice, with the revocation statement %s',
+    async (revocation_statements) => {
+      await engine.update('roles/odd', {
+        db_name: 'main',
+        creation_statements: '{"roles":["read"]}',
+        revocation_statements,
+      });
+      const creds = await engine.read('creds/odd');
+      await engine.revoke(creds);
+      expect(await letsIn(server.port, creds?.data?.username, creds?.data?.password)).toBe(false);
+      await engine.revoke(creds);
+    },
+  );
+
   it('leaves an existing user alone whose name a template generates', async () => {
     await createUser('shop', 'taken');
     await connect('named', { username_template: '{{.RoleName}}' });

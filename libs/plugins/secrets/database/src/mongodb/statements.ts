@@ -1,3 +1,4 @@
+import { DatabaseFailure } from '../driver/database-driver.ts';
 import { invalid, objectWith, parseObject } from './json-object.ts';
 
 export const DEFAULT_DATABASE = 'admin';
@@ -33,12 +34,28 @@ export function creationOf([statement = '']: readonly string[]): { database: str
   return { database: databaseName(field, db) ?? DEFAULT_DATABASE, options: { ...others, roles: granted } };
 }
 
-/** The databases that revocation or rollback statements name. @throws DatabaseFailure `settings` */
-export const databasesToRevoke = (statements: readonly string[], field = 'revocation_statements'): readonly string[] =>
-  statements.flatMap((statement) => databaseName(field, parseObject(field, statement, KEYS).db) ?? []);
+/**
+ * The databases to drop a user in. Of the statements only `db` counts: `checkStatements` has warned of their faults.
+ *
+ * @param home where the user was created, if that is known
+ * @throws DatabaseFailure `settings` if it is not, and a statement cannot be read
+ */
+export function databasesToRevoke(statements: readonly string[], home: string | undefined): ReadonlySet<string> {
+  const field = 'revocation_statements';
+  const named = statements.map((statement) => {
+    try {
+      return databaseName(field, parseObject(field, statement, ['db'], { allowsOthers: true }).db);
+    } catch (error) {
+      if (error instanceof DatabaseFailure && home !== undefined) return undefined;
+      throw error;
+    }
+  });
+  const databases = [home, ...named].filter((name) => name !== undefined);
+  return new Set(databases.length > 0 ? databases : [DEFAULT_DATABASE]);
+}
 
 /** See `DriverType.checkStatements`. */
 export function checkStatements(field: string, statements: readonly string[]): void {
   if (field === 'creation_statements') creationOf(statements);
-  else databasesToRevoke(statements, field);
+  else for (const statement of statements) databaseName(field, parseObject(field, statement, KEYS).db);
 }

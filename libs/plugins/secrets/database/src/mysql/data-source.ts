@@ -18,7 +18,14 @@ export interface DataSource extends DsnParameters {
 
 type Source = Pick<
   ConnectionSettings,
-  'connectionUrl' | 'username' | 'password' | 'tlsCa' | 'tlsCertificate' | 'skipsTlsVerification' | 'refusesSockets'
+  | 'connectionUrl'
+  | 'username'
+  | 'password'
+  | 'tlsCa'
+  | 'tlsCertificate'
+  | 'skipsTlsVerification'
+  | 'refusesSockets'
+  | 'skipsLegacyParameters'
 >;
 
 const PORT = 3306;
@@ -42,6 +49,8 @@ export function dataSource(settings: Source): DataSource {
   const colon = credentials.indexOf(':');
   const question = rest.indexOf('?');
   const parameters = new URLSearchParams(question === -1 ? '' : rest.slice(question + 1));
+  if (settings.skipsLegacyParameters)
+    for (const name of ['allowNativePasswords', 'serverPubKey']) parameters.delete(name);
   const place = placeOf(fill(way));
   if (place.socket !== undefined) refuseSocket(settings);
   return {

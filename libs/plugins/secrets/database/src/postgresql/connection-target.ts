@@ -53,7 +53,10 @@ const HOSTS_MAX = 16;
  * @throws DatabaseFailure `settings`
  */
 export function connectionTarget(
-  settings: Pick<ConnectionSettings, 'connectionUrl' | 'username' | 'password' | 'disableEscaping' | 'refusesSockets'>,
+  settings: Pick<
+    ConnectionSettings,
+    'connectionUrl' | 'username' | 'password' | 'disableEscaping' | 'refusesSockets' | 'skipsLegacyParameters'
+  >,
 ): ConnectionTarget {
   const { connectionUrl, disableEscaping, username, password } = settings;
   // In one go: a name could make a placeholder of what stands beside it.
@@ -67,6 +70,7 @@ export function connectionTarget(
   const filled = disableEscaping
     ? readConnectionString(fill(connectionUrl)).parameters
     : new Map([...parameters].map(([name, value]) => [name, fill(value)]));
+  if (settings.skipsLegacyParameters) removeLegacyParameters(filled);
   const target = targetOf(filled);
   if (target.hosts.some(({ host }) => host.startsWith('/'))) refuseSocket(settings);
   const [file] =
@@ -77,6 +81,14 @@ export function connectionTarget(
       `${file}: server-side files are allowed only in the root namespace: use tls_ca, tls_certificate and private_key`,
     );
   return target;
+}
+
+/** Channel binding stays wherever it can work: a server that does not offer it may be an impostor. */
+function removeLegacyParameters(parameters: Parameters): void {
+  parameters.delete('gssencmode');
+  parameters.delete('keepalives_idle');
+  if (parameters.get('sslmode') === 'disable' || parameters.get('channel_binding')?.toLowerCase() !== 'require')
+    parameters.delete('channel_binding');
 }
 
 /** How the server is judged, an authority of the connection's own included. */
