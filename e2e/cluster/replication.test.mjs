@@ -201,9 +201,34 @@ describe('disaster recovery replication', () => {
     assert.equal((await a.status()).primary_demoted, false);
   });
 
-  it('runs a drill that leaves the primary alone, and joins again with a new token', async () => {
+  it('lets the documented emergency token recover and promote, but not copy data', async () => {
+    const page = readFileSync(new URL('../../docs/operations/replication.md', import.meta.url), 'utf8');
+    await b.must('POST', 'sys/policies/acl/emergency', { policy: /dr - <<'EOF'\n(.*?)EOF/s.exec(page)[1] });
+    const as = { token: (await b.must('POST', 'auth/token/create', { policies: ['emergency'] })).auth.client_token };
+    await caughtUp(b, a);
+    await b.refuses('POST', `${DR}/primary/secondary-token`, { id: 'own' }, 403, /denied/, as);
+    await a.refuses('POST', `${DR}/secondary/disable`, {}, 403, /denied/, as);
+    await a.refuses('POST', `${DR}/secondary/update-primary`, { token: 'other' }, 403, /denied/, as);
+    await a.refuses('GET', 'sys/storage/raft/snapshot', undefined, 403, /denied/, as);
+    for (const path of ['configuration', 'autopilot/state'])
+      await a.must('GET', `sys/storage/raft/${path}`, undefined, as);
+    assert.notEqual((await a.request('GET', `${DR}/secondary/lost-writes`, undefined, as)).status, 403);
+    await b.must('POST', `${DR}/primary/demote`);
+    await b.must('POST', `${DR}/secondary/promote`, {}, as);
+    await caughtUp(b, a);
+    await a.must('POST', `${DR}/secondary/update-primary`, {}, as);
+    await a.must('POST', 'sys/replication/recover', {}, as);
+    await b.must('POST', 'kv/recovered', { value: 'copied' });
+    await caughtUp(b, a);
+  });
+
+  it('runs a drill that warns of a strict primary, and joins again with a new token', async () => {
     const { secondary_id: id } = await a.status();
-    assert.match((await a.must('POST', `${DR}/secondary/disable`)).warnings[0], /writes to it are discarded/);
+    await b.must('POST', `${DR}/config`, { strict: true });
+    await caughtUp(b, a);
+    const started = await a.must('POST', `${DR}/secondary/disable`);
+    assert.match(started.warnings.join(), /writes to it are discarded.*only secondary.*strict=true/);
+    await b.must('POST', `${DR}/config`, { strict: false });
     assert.deepEqual(await a.status(), { mode: 'disabled', paused: 'drill' });
     assert.equal(await valueAt(a, 'again'), 'promoted again');
     await a.must('POST', 'kv/drill', { value: 'only here' });

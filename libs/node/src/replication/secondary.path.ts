@@ -8,7 +8,7 @@ import {
   newActivationKey,
   publicActivationKey,
 } from '@coffer/replication';
-import type { Invitation, LostWrites, PrimaryUpdate } from '@coffer/replication';
+import type { Invitation, LostWrites, PrimaryUpdate, ReplicationSet } from '@coffer/replication';
 import { ROOT_NAMESPACE, RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 import type { NodeServices } from '../services.ts';
@@ -202,6 +202,19 @@ const resyncPath = (available: Available, name: string): PathDeclaration<unknown
     },
   });
 
+/** What a drill means for the primary, by the set that the secondary had before it. */
+function primaryWarnings(set: ReplicationSet | undefined): readonly string[] {
+  if (!set) return [];
+  const unprotected = 'this was the only secondary: the primary is not protected until one is linked again';
+  const strict =
+    'the primary has strict=true: while no other secondary is connected, it fails writes that wait for one, such as ' +
+    'dynamic credentials and new keys. To avoid that, write strict=false to sys/replication/dr/config there';
+  return [
+    ...(set.sites.length <= 2 ? [unprotected] : []),
+    ...(set.config.strict && set.config.wait !== 'none' ? [strict] : []),
+  ];
+}
+
 /** `sys/replication/dr/secondary/…`, `recover` and `reindex`. */
 export const secondaryPaths = (available: Available): readonly PathDeclaration<unknown>[] => [
   enablePath(available),
@@ -215,11 +228,12 @@ export const secondaryPaths = (available: Available): readonly PathDeclaration<u
     synopsis: 'Makes this secondary a cluster of its own, for a drill: it changes nothing outside until it is resumed.',
     fields: operationTokenField,
     async run(_, { site, replication }) {
+      const { set } = replication.records;
       await site.disableSecondary();
       const warning =
         'this cluster is now in a drill: writes to it are discarded when it is linked again. Its sys/health returns ' +
         '472, so that load balancers send it no clients';
-      return replication.pause() === 'drill' ? { warnings: [warning] } : undefined;
+      return replication.pause() === 'drill' ? { warnings: [warning, ...primaryWarnings(set)] } : undefined;
     },
   }),
   operationPath(available, 'dr/secondary/operation-token/delete', {
