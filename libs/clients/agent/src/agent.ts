@@ -50,6 +50,7 @@ export class Agent {
   #token = '';
   #tokenStop = new AbortController();
   #isTokenWritten = false;
+  #hasCommandFailed = false;
   #areTemplatesDone: boolean;
 
   /** @throws TemplateError for a mistake in a template, SinkError, NodeJS.ErrnoException for a certificate */
@@ -172,7 +173,8 @@ export class Agent {
   }
 
   #targets({ templates, envTemplates, templateSettings }: AgentConfig): readonly Rendered[] {
-    const files = templates.map((template) => new TemplateFile(template, templateSettings, this.#world));
+    const failed = (): void => void (this.#hasCommandFailed = true);
+    const files = templates.map((template) => new TemplateFile(template, templateSettings, this.#world, failed));
     const restart = (): Promise<void> => {
       // The program starts when all variables are there, and anew when one changes.
       if (this.#areTemplatesDone) this.#child?.startSoon();
@@ -230,7 +232,7 @@ export class Agent {
   #endIfDone(): void {
     if (!this.#config.exitAfterAuth || !this.#isTokenWritten || !this.#areTemplatesDone || this.#child) return;
     this.#world.log.info('all sinks and templates are written; exiting because exit_after_auth is set');
-    this.stop(0);
+    this.stop(this.#hasCommandFailed && this.#config.templateSettings.exitsOnRetryFailure ? 1 : 0);
   }
 
   async #close(): Promise<void> {

@@ -13,6 +13,7 @@ export class TemplateFile implements Rendered {
   readonly #config: TemplateConfig;
   readonly #world: AgentWorld;
   readonly #log: Log;
+  readonly #onCommandFailure: () => void;
   readonly template: AgentTemplate;
   readonly waitSeconds: number;
   readonly waitSecondsMax: number;
@@ -20,7 +21,8 @@ export class TemplateFile implements Rendered {
   readonly command: Command | undefined;
 
   /** @throws TemplateError for a mistake in the template */
-  constructor(config: TemplateConfig, settings: TemplateSettings, world: AgentWorld) {
+  constructor(config: TemplateConfig, settings: TemplateSettings, world: AgentWorld, onCommandFailure: () => void) {
+    this.#onCommandFailure = onCommandFailure;
     this.#config = config;
     this.#world = world;
     this.#log = world.log.named('template');
@@ -52,6 +54,9 @@ export class TemplateFile implements Rendered {
     const { destination, command, commandTimeoutSeconds } = this.#config;
     const end = await runCommand(command, commandTimeoutSeconds * 1000, this.#world).catch(String);
     if (end === 'exit 0') this.#log.info('the template command succeeded', { destination });
-    else this.#log.error('the template command failed', { destination, end });
+    else {
+      this.#log.error('the template command failed', { destination, end });
+      if (!this.template.toleratesErrors) this.#onCommandFailure();
+    }
   }
 }
