@@ -217,8 +217,8 @@ describe('disaster recovery replication', () => {
     await b.must('POST', `${DR}/secondary/promote`, {}, as);
     await caughtUp(b, a);
     await a.must('POST', `${DR}/secondary/update-primary`, {}, as);
-    await a.must('POST', 'sys/replication/recover', {}, as);
-    await b.must('POST', 'kv/recovered', { value: 'copied' });
+    // On the primary, so that no new copy is under way during the next test.
+    await b.must('POST', 'sys/replication/recover', {}, as);
     await caughtUp(b, a);
   });
 

@@ -1,3 +1,4 @@
+import { strictCredentialGuard } from '@coffer/sdk';
 import { freePort } from '@coffer/testing';
 import type { OpenEngine } from '@coffer/testing';
 import { CLIENT, OpenIdProvider } from '@coffer/testing/issuer';
