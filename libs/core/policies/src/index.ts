@@ -13,3 +13,4 @@ export type { PolicyTrial } from './trial/policy-trial.ts';
 export * from './authorizer.part.ts';
 export * from './evaluate/evaluate.part.ts';
 export type { Evaluator } from './evaluate/evaluator.ts';
+export * from './legacy-differences.ts';

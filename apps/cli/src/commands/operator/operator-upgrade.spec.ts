@@ -1,0 +1,42 @@
+import type { CommandContext } from '../../command.ts';
+import { Printer } from '../../output/printer.ts';
+import { upgradeCheck } from './operator-upgrade.ts';
+
+const EMPTY = { 'sys/compatibility': { enabled: true, reason: 'it is set' }, 'sys/mounts': {}, 'sys/auth': {} };
+const LISTED = { ...EMPTY, 'sys/policies/acl/': { keys: ['ops'] } };
+const POLICY = { ...LISTED, 'sys/policies/acl/ops': { policy: 'path "sys/pprof/*" { capabilities = ["read"] }' } };
+
+async function check(responses: Record<string, object>, format: 'table' | 'json' = 'table') {
+  let out = '';
+  const write = (text: string) => void (out += text);
+  const sendRaw = ({ path }: { path: string }) => {
+    const data = responses[path];
+    if (data instanceof Error) return Promise.reject(data);
+    return Promise.resolve({
+      status: data ? 200 : 404,
+      body: Buffer.from(JSON.stringify(data ? { data } : { errors: [] })),
+    });
+  };
+  const print = new Printer(format, undefined, { out: write, exact: write, err: write }, undefined);
+  const code = await upgradeCheck.run({ print, probe: { sendRaw, settings: {} } } as unknown as CommandContext);
+  return { code, out };
+}
+
+describe('operator upgrade check', () => {
+  it.each([
+    [0, EMPTY, /on \(it is set\)\s+No stored object/],
+    [0, { 'sys/mounts': {}, 'sys/auth': {} }, /unknown \(this server is older/],
+    [2, POLICY, /root +policy +ops +sudo-paths .* deny the access to sys\/pprof/],
+    [1, { ...POLICY, 'sys/mounts': new Error('connection reset') }, /ops.*incomplete.*sys\/mounts +connection reset/s],
+  ])('exits with %i (%#)', async (code, responses, text) => {
+    expect(await check(responses)).toEqual({ code, out: expect.stringMatching(text) as string });
+  });
+
+  it('prints JSON', async () => {
+    expect(JSON.parse((await check(LISTED, 'json')).out)).toMatchObject({
+      complete: false,
+      objects: [],
+      unknown: [{ path: 'sys/policies/acl/ops' }],
+    });
+  });
+});

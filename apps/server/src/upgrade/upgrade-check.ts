@@ -1,0 +1,119 @@
+import { parseStoredPolicy } from '@coffer/core-policies';
+import type { ParsedPolicy } from '@coffer/core-policies';
+import { messageOf, withEndSlash } from '@coffer/kernel';
+import type { JsonObject } from '@coffer/sdk';
+import type { DependentObject } from './dependent-object.ts';
+import { dependentPolicies } from './dependent-policies.ts';
+import type { ReachableMounts } from './dependent-policies.ts';
+import { ROLE_CHECKS } from './dependent-roles.ts';
+
+/** Sends a request to the cluster. The path may begin with a namespace. */
+export type ReadCluster = (
+  method: 'GET' | 'LIST',
+  path: string,
+) => Promise<{
+  readonly status: number;
+  readonly data?: JsonObject | undefined;
+  readonly errors?: readonly string[] | undefined;
+}>;
+
+/** The result of `operator upgrade check`. */
+export interface UpgradeReport {
+  /** `enabled` is null if the server does not say. */
+  readonly compatibility: { readonly enabled: boolean | null; readonly reason: string };
+  readonly complete: boolean;
+  readonly objects: readonly (DependentObject & { readonly namespace: string })[];
+  /** What could not be read: it may hold more such objects. */
+  readonly unknown: readonly { readonly path: string; readonly error: string }[];
+}
+
+/** Finds the objects that depend on the `compatibility` setting. It uses only routes that 0.3 has too. */
+export class UpgradeCheck {
+  readonly #send: ReadCluster;
+  readonly #top: string;
+  readonly #objects: UpgradeReport['objects'][number][] = [];
+  readonly #unknown: UpgradeReport['unknown'][number][] = [];
+
+  /** @param namespace the one that `send` addresses; '' for the root */
+  constructor(send: ReadCluster, namespace: string) {
+    this.#send = send;
+    this.#top = ['', '/', 'root', 'root/'].includes(namespace) ? '' : withEndSlash(namespace);
+  }
+
+  /** Call it once. A failed request is reported in `unknown`. */
+  async run(): Promise<UpgradeReport> {
+    const state = await this.#read('GET', 'sys/compatibility', true);
+    const absent = this.#unknown.length > 0 ? 'it could not be read' : 'this server is older than the setting';
+    await this.#checkNamespace('');
+    return {
+      compatibility: state
+        ? { enabled: state.enabled === true, reason: String(state.reason) }
+        : { enabled: null, reason: absent },
+      complete: this.#unknown.length === 0,
+      objects: this.#objects,
+      unknown: this.#unknown,
+    };
+  }
+
+  /** @returns the mounts of the namespace and of all below it */
+  async #checkNamespace(namespace: string): Promise<readonly ReachableMounts[]> {
+    const engines = await this.#mounts(`${namespace}sys/mounts`);
+    const methods = await this.#mounts(`${namespace}sys/auth`);
+    const mounts: ReachableMounts[] = [
+      {
+        namespace: '',
+        auth: methods.map(([path]) => path),
+        pki: engines.filter(([, type]) => type === 'pki').map(([path]) => path),
+      },
+    ];
+    for (const child of await this.#list(`${namespace}sys/namespaces`))
+      for (const below of await this.#checkNamespace(namespace + child))
+        mounts.push({ ...below, namespace: child + below.namespace });
+    const add = (object: DependentObject): void =>
+      void this.#objects.push({ namespace: this.#top + namespace, ...object });
+    dependentPolicies(await this.#policies(namespace), mounts, this.#top + namespace === '').forEach(add);
+    for (const [path, type] of engines) {
+      const check = ROLE_CHECKS.get(type);
+      if (!check) continue;
+      for (const name of await this.#list(`${namespace}${path}roles`)) {
+        const role = await this.#read('GET', `${namespace}${path}roles/${name}`);
+        const found = role && check(`${path}roles/${name}`, role);
+        if (found) add(found);
+      }
+    }
+    return mounts;
+  }
+
+  async #policies(namespace: string): Promise<readonly ParsedPolicy[]> {
+    const policies: ParsedPolicy[] = [];
+    for (const name of await this.#list(`${namespace}sys/policies/acl`)) {
+      const stored = name === 'root' ? undefined : await this.#read('GET', `${namespace}sys/policies/acl/${name}`);
+      if (stored) policies.push(parseStoredPolicy(name, String(stored.policy)));
+    }
+    return policies;
+  }
+
+  async #mounts(path: string): Promise<readonly (readonly [path: string, type: string])[]> {
+    const table = (await this.#read('GET', path)) ?? {};
+    return Object.entries(table).map(([prefix, mount]) => [prefix, String((mount as JsonObject).type)]);
+  }
+
+  async #list(path: string): Promise<readonly string[]> {
+    return ((await this.#read('LIST', `${path}/`))?.keys ?? []) as readonly string[];
+  }
+
+  async #read(method: 'GET' | 'LIST', path: string, isOptional = false): Promise<JsonObject | undefined> {
+    let error: string;
+    try {
+      const { status, data, errors } = await this.#send(method, path);
+      if (status === 200 && data) return data;
+      // An empty list is a 404 without errors.
+      if (status === 404 && (isOptional || (method === 'LIST' && errors?.length === 0))) return undefined;
+      error = `status ${String(status)}: ${errors?.join('; ') || 'the response has no data'}`;
+    } catch (cause) {
+      error = messageOf(cause);
+    }
+    this.#unknown.push({ path: this.#top + path, error: error.replace(/\s+/g, ' ').trim() });
+    return undefined;
+  }
+}
