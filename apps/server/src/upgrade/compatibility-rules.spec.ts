@@ -98,6 +98,7 @@ const CASES: Partial<Record<CompatibilityRule, Case>> = {
       return [
         await status('update', 'identity/entity/name/ann', { policies: 'a' }),
         await status('update', 'auth/userpass/users/ann', { password: 'a', colour: 'red' }),
+        await status('update', 'auth/kubernetes/config', { kubernetes_host: 'https://127.0.0.1:1' }),
         await status('update', 'auth/spiffe/role/a', { workload_id_patterns: 'a' }),
         await status('update', 'auth/kubernetes/role/a', {
           bound_service_account_names: 'a',
@@ -105,8 +106,8 @@ const CASES: Partial<Record<CompatibilityRule, Case>> = {
         }),
       ];
     },
-    current: [200, 200, 200, 200],
-    legacy: [204, 204, 204, 204],
+    current: [200, 200, 200, 200, 200],
+    legacy: [204, 204, 204, 204, 204],
   },
   'error-statuses': {
     async run({ write, status }) {
@@ -132,6 +133,16 @@ const CASES: Partial<Record<CompatibilityRule, Case>> = {
     },
     current: [null, null],
     legacy: [{}, []],
+  },
+  'response-values': {
+    run: async ({ read, write }) => [
+      (await read('sys/generate-root-token/attempt')).otp_length,
+      (await write('pki/roles/rsa')).data.signature_bits,
+      (await read('sys/internal/ui/mounts/kv')).config,
+      (await read('sys/internal/ui/namespaces')).keys,
+    ],
+    current: [28, 0, expect.objectContaining({ max_lease_ttl: 3600 }), ['']],
+    legacy: [26, 256, expect.objectContaining({ max_lease_ttl: 0 }), []],
   },
   'identity-writes': {
     async run({ write, read }) {

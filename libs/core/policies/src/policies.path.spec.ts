@@ -68,9 +68,8 @@ describe('sys/policies/acl', () => {
   it('writes, reads, lists and deletes', async () => {
     const { ask, tell } = await world();
     expect(await ask('update', 'policies/acl/team/app', { policy: RULES })).toBeUndefined();
-    expect(await tell('read', 'policies/acl/team/app')).toEqual({ name: 'team/app', policy: RULES });
-    expect(await tell('read', 'policy/team/app')).toEqual({ name: 'team/app', rules: RULES });
-    expect(await tell('read', 'policies/acl/team/app', { detailed: 'true' })).toEqual({
+    expect(await tell('read', 'policy/team/app')).toMatchObject({ name: 'team/app', rules: RULES, version: 1 });
+    expect(await tell('read', 'policies/acl/team/app')).toEqual({
       allow_slashes_in_identity_templates: false,
       allow_wildcards_in_identity_templates: false,
       cas_required: false,

@@ -31,6 +31,11 @@ export const COMPATIBILITY_RULES = {
     legacy: 'Unset lists and maps, such as `vhost_topics`, are returned empty',
     current: 'They are `null` where Vault returns that',
   },
+  'response-values': {
+    legacy:
+      'The former `otp_length`, LDAP `username` case, PKI `signature_bits`, KV `updated_time` and `sys/internal/ui` values',
+    current: "Vault's values",
+  },
   'identity-writes': {
     legacy: "Policy names are lowercased, `external_id` replaces an alias's name, and a merge needs no `force`",
     current: 'Names are kept as written, and a merge that drops an MFA secret needs `force`',

@@ -24,6 +24,7 @@ function shown(
     request: { id: '1', namespace: ROOT_NAMESPACE, path: 'x/a', headers, token: new Secret('hvs.secret') },
     route: { mount, relativePath: 'a', captures: {} },
     path: { headers: declared },
+    services: {},
     nowMs: 0,
     warnings: [],
     operation: 'read',

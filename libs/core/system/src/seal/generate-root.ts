@@ -2,6 +2,7 @@ import type { Clock, Random, Secret } from '@coffer/kernel';
 import { ShareCollector, encryptFor } from '@coffer/barrier';
 import { JudgedTurns } from '@coffer/core-api';
 import { badRequest } from '@coffer/sdk';
+import type { IsLegacy } from '@coffer/sdk';
 import { AttemptOwner } from './attempt-owner.ts';
 import type { Beginning, Participant } from './attempt-owner.ts';
 import { fingerprintsOf, givePresentShare } from './present-shares.ts';
@@ -31,6 +32,7 @@ export interface GenerateRootDeps {
   readonly createRootToken: (id: string) => Promise<void>;
   /** Left out: that of root tokens. */
   readonly form?: TokenForm;
+  readonly isLegacy?: IsLegacy;
   /** Whether a share is known to be wrong by itself: it is refused, and those before it still count. */
   readonly isWrong?: (share: Secret<Uint8Array>) => Promise<boolean>;
   /** @throws RequestError where no attempt may begin now */
@@ -82,7 +84,12 @@ export class GenerateRoot {
   async status(by: Participant): Promise<GenerateRootStatus> {
     const { threshold: required } = await this.#deps.seal.status();
     const attempt = this.#attempt;
-    const common = { complete: false, required, otp: '', otpLength: (attempt?.form ?? this.#forms[0]).length };
+    const common = {
+      complete: false,
+      required,
+      otp: '',
+      otpLength: (attempt?.form ?? this.#formFor(undefined)).length,
+    };
     if (!attempt) return { ...common, started: false, progress: 0 };
     return {
       ...common,
@@ -122,7 +129,8 @@ export class GenerateRoot {
 
   /** @throws RequestError for a one-time password that is as long as no token */
   #formFor(otp: string | undefined): TokenForm {
-    const [usual] = this.#forms;
+    const [current, former = current] = this.#forms;
+    const usual = this.#deps.isLegacy?.('response-values') ? former : current;
     const form = otp === undefined ? usual : this.#forms.find(({ length }) => length === Buffer.byteLength(otp));
     if (!form) throw badRequest(`OTP string is wrong length: expected ${String(usual.length)} characters`);
     return form;

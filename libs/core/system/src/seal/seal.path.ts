@@ -177,7 +177,7 @@ function unsealPath(node: NodeOperations): PathDeclaration<unknown> {
     update: {
       summary: 'Submit an unseal key share',
       runs: 'local',
-      handler: async (_: unknown, fields, { request }): Promise<Response> => {
+      handler: async (_: unknown, fields, { request, isLegacy }): Promise<Response> => {
         const before = await node.sealStatus();
         if (fields.reset) {
           if (!before.sealed) throw badRequest('vault is unsealed');
@@ -189,7 +189,7 @@ function unsealPath(node: NodeOperations): PathDeclaration<unknown> {
             throw badRequest("can't perform a seal migration, no migration seal found");
           if (before.sealed || !before.initialized)
             return node.unseal(share, request.connection.remoteAddress, fields.migrate);
-          checkShareSize(share);
+          if (!isLegacy?.('error-statuses')) checkShareSize(share);
           return Promise.resolve(before);
         }).catch((error: unknown) => explain(node, error));
         return { bare: true, data: sealStatusData(node, after) };

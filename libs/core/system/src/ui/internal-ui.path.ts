@@ -1,6 +1,6 @@
 import { canonicalMountType, withEndSlash } from '@coffer/kernel';
 import { RequestError, definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, Response } from '@coffer/sdk';
+import type { IsLegacy, PathDeclaration, Response } from '@coffer/sdk';
 import { coreContext, isNowhere, prefixOf } from '@coffer/core-api';
 import type { CoreRequestContext, MountEntry, Mounts, NamespaceTree, Router } from '@coffer/core-api';
 import { effectiveTtls, mountData } from '../mounts/mount-data.ts';
@@ -71,7 +71,10 @@ export function internalUiPaths(deps: InternalUiDeps): readonly PathDeclaration<
           }
           const below = namespace.path.slice(asking.path.length);
           return {
-            data: { ...dataOf(mount.entry, deps), path: below + (below === '' ? mount.entry.path : mount.prefix) },
+            data: {
+              ...dataOf(mount.entry, deps, context.isLegacy),
+              path: below + (below === '' ? mount.entry.path : mount.prefix),
+            },
           };
         },
       },
@@ -90,7 +93,8 @@ export function internalUiPaths(deps: InternalUiDeps): readonly PathDeclaration<
           const names = await deps.namespaces().childNames(namespace);
           const isVisible = (name: string): boolean => acl.touches(namespace, `${name}/`);
           // The empty path is the namespace itself.
-          return { data: { keys: ['', ...names.filter(isVisible).map((name) => `${name}/`)] } };
+          const own = context.isLegacy?.('response-values') ? [] : [''];
+          return { data: { keys: [...own, ...names.filter(isVisible).map((name) => `${name}/`)] } };
         },
       },
     }),
@@ -100,7 +104,7 @@ export function internalUiPaths(deps: InternalUiDeps): readonly PathDeclaration<
 /** The mounts of a table that the caller may go to, and those that anybody may know of. */
 function visible(
   deps: InternalUiDeps,
-  { request: { namespace }, acl }: CoreRequestContext,
+  { request: { namespace }, acl, isLegacy }: CoreRequestContext,
   table: 'secret' | 'auth',
 ): Record<string, unknown> {
   const shown: Record<string, unknown> = {};
@@ -108,7 +112,7 @@ function visible(
     const isOpen = entry.tuning.listingVisibility === 'unauth';
     const prefix = prefixOf(entry);
     if (!isOpen && !acl?.touches(namespace, prefix)) continue;
-    shown[entry.path] = { ...(acl ? dataOf(entry, deps) : openData(entry)), ...aliasData(entry) };
+    shown[entry.path] = { ...(acl ? dataOf(entry, deps, isLegacy) : openData(entry)), ...aliasData(entry) };
   }
   return shown;
 }
@@ -119,8 +123,13 @@ function aliasData({ table, type, external }: MountEntry): Record<string, string
   return external || canonical === type ? {} : { canonical_type: canonical };
 }
 
-function dataOf(entry: MountEntry, { mounts, version, systemTtl }: InternalUiDeps): Record<string, unknown> {
+function dataOf(
+  entry: MountEntry,
+  { mounts, version, systemTtl }: InternalUiDeps,
+  isLegacy: IsLegacy | undefined,
+): Record<string, unknown> {
   const data = mountData(entry, mounts().traitsOf(entry).isBuiltIn, version);
+  if (isLegacy?.('response-values')) return data;
   return { ...data, config: { ...(data.config as object), ...effectiveTtls(entry, systemTtl) } };
 }
 

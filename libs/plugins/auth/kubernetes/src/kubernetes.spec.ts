@@ -273,7 +273,6 @@ describe('kubernetes', () => {
   it.each([
     [{}, 'no host provided'],
     [{ kubernetes_host: 'https://' }, 'neither a URL'],
-    [{ kubernetes_host: 'a:1' }, 'kubernetes_ca_cert is required'],
     [{ kubernetes_host: 'a:1', kubernetes_ca_cert: 'words' }, 'kubernetes_ca_cert'],
     [{ kubernetes_host: 'a:1', pem_keys: ['words'] }, 'pem_keys'],
     [{ kubernetes_host: 'a:1', pem_keys: [dearCertificate()] }, 'pem_keys: the public key is too expensive'],

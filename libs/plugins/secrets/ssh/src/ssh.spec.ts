@@ -78,6 +78,7 @@ describe('ssh certificates', () => {
     const options = kind.split(' ');
     const engine = await world();
     const issuer = keygen(...options);
+    await engine.delete('config/ca');
     await engine.update('config/ca', { public_key: issuer.line, private_key: issuer.pem });
     expect((await engine.read('public_key'))?.raw?.body).toBe(issuer.line);
     const { line } = keygen(...options);
@@ -217,11 +218,11 @@ describe('ssh issuers', () => {
       public_key: keygen('-t', 'ed25519').line,
       private_key: privateKey.export({ format: 'pem', type: 'pkcs8' }),
     };
-    await expect((await world()).update('config/ca', sent)).rejects.toMatchObject({ status: 400 });
+    await expect((await openEngine(new SshEngine())).update('config/ca', sent)).rejects.toMatchObject({ status: 400 });
   });
 
   it('are not made of two halves that do not belong together, nor of a key with a passphrase', async () => {
-    const engine = await world();
+    const engine = await openEngine(new SshEngine());
     const [one, other] = [keygen('-t', 'ed25519'), keygen('-t', 'ed25519')];
     await expect(engine.update('config/ca', { public_key: one.line, private_key: other.pem })).rejects.toThrow(
       'public_key does not belong to private_key',

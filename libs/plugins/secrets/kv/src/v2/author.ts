@@ -18,7 +18,12 @@ export function withVersions(
   operation: AuthorOperation | undefined,
 ): KeyRecord {
   const updatedBy = operation ? authorOf(context, operation) : key.updatedBy;
-  return { ...key, versions, updatedMs: context.nowMs, updatedBy };
+  return {
+    ...key,
+    versions,
+    updatedMs: context.isLegacy?.('response-values') ? key.updatedMs : context.nowMs,
+    updatedBy,
+  };
 }
 
 /** The client that last wrote, deleted or undeleted a version of a key. */

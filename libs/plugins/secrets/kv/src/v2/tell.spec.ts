@@ -37,6 +37,15 @@ describe('events of KV', () => {
     ]);
   });
 
+  it('report an import, so that caches drop the replaced secret', async () => {
+    const engine = await openEngine(new KvEngine(), { options: { version: '2' } });
+    const secret = { current_version: 1, versions: { 1: { data: { b: 1 } } }, replace: true };
+    await engine.update('import/a', secret);
+    await engine.update('import/a', secret);
+    const written = { type: 'kv-v2/data-write', dataPath: 'data/a' };
+    expect(await engine.events()).toMatchObject([written, written, { type: 'kv-v2/metadata-write' }]);
+  });
+
   it('are none where nothing was done', async () => {
     const engine = await openEngine(new KvEngine(), { options: { version: '2' } });
     await expect(engine.update('data/a', { data: {}, options: { cas: 7 } })).rejects.toThrow('check-and-set');

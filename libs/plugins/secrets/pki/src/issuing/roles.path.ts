@@ -12,10 +12,12 @@ export const rolesPath = listPath('roles', roles, 'Lists the roles.', 'The roles
 const settingsIn = (sent: Role): Role =>
   Object.fromEntries(Object.entries(sent).filter(([name]) => Object.hasOwn(roleFields, name))) as Role;
 
-async function save({ view, request }: RequestContext, name: string, sent: Role): Promise<Response> {
+async function save({ view, request, isLegacy }: RequestContext, name: string, sent: Role): Promise<Response> {
   const policies = policiesInJson(request.data.policy_identifiers) ?? sent.policy_identifiers;
   const issuer = await lookUpIssuer(view, sent.issuer_ref || 'default');
-  const signsWithRsa = !issuer || issuer.certificate.publicKey.asymmetricKeyType === 'rsa';
+  const signsWithRsa = isLegacy?.('response-values')
+    ? sent.key_type === 'rsa'
+    : !issuer || issuer.certificate.publicKey.asymmetricKeyType === 'rsa';
   const role = checkedRole({ ...sent, policy_identifiers: policies }, signsWithRsa);
   roles.put(view, name, role);
   const warnings = warningsOf(sent, role, issuer !== undefined);
