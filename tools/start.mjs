@@ -7,6 +7,9 @@ import { spawn } from 'node:child_process';
 import { join, relative } from 'node:path';
 import { installPackages, ownNode, root, step } from './install-packages.mjs';
 
+const PARENT_CHECK_MS = 250;
+const parent = process.ppid;
+
 // By default SIGUSR1 opens a debugger to every user of this machine, and SIGUSR2 leaves the nodes running.
 for (const signal of ['SIGUSR1', 'SIGUSR2']) process.on(signal, () => undefined);
 
@@ -17,6 +20,12 @@ if (process.env.COFFER_START_SET_UP === undefined) {
 
 const coffer = join(root, 'apps/cli/bin/coffer');
 const defaults = [`-data=${join(root, 'data')}`, `-program=./${relative(process.cwd(), coffer)}`];
-const child = spawn(coffer, ['trial-cluster', ...defaults, ...process.argv.slice(2)], { stdio: 'inherit' });
+// The IPC channel closes when this process dies, which stops the cluster.
+const child = spawn(coffer, ['trial-cluster', ...defaults, ...process.argv.slice(2)], { stdio: [0, 1, 2, 'ipc'] });
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => child.kill(signal));
+// npm forwards only SIGINT and SIGTERM. Any other signal that ends it leaves this process with a new parent.
+if (process.env.npm_lifecycle_event === 'start')
+  setInterval(() => {
+    if (process.ppid !== parent) child.kill('SIGTERM');
+  }, PARENT_CHECK_MS);
 child.on('exit', (code) => process.exit(code ?? 1));

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { call, cleanEnvironment } from '../cluster.mjs';
+import { isLong } from '../long.mjs';
 import { eventually, freePorts, node, root } from '../program.mjs';
 
 describe('npm start', () => {
@@ -48,7 +49,7 @@ describe('npm start', () => {
     await assert.rejects(fetch(url(1)), 'the nodes have ended');
   });
 
-  it('starts again with what was written, and ends at Ctrl-C', async () => {
+  it('starts again with what was written, and ends at Ctrl-C or when the script is killed', async () => {
     const first = start();
     await eventually('the cluster is up', () => {
       assert.equal(first.child.exitCode, null, first.output);
@@ -64,9 +65,27 @@ describe('npm start', () => {
     await eventually('the cluster is up again', () => Promise.resolve(second.output.includes('Ctrl-C')));
     const read = await call(url(3), 'GET', 'secret/data/kept', { token });
     assert.deepEqual(read.body?.data?.data, { a: 'b' });
-    second.child.kill('SIGINT');
-    assert.equal(await second.ended, 0, second.output);
+    second.child.kill('SIGKILL');
+    await second.ended;
+    assert.match(second.output, /All nodes have stopped/);
   });
+
+  for (const signal of ['SIGTERM', 'SIGKILL', ...(isLong ? ['SIGINT', 'SIGHUP'] : [])])
+    it(`stops the nodes when npm alone gets ${signal}`, async (t) => {
+      const npm = spawn('npm', ['start', '--no-update-notifier', '--', `--data=${data}`, `--base-port=${base}`], {
+        cwd: root,
+        env: { ...cleanEnvironment(), COFFER_START_SET_UP: '1' },
+        detached: true,
+      });
+      t.after(() => npm.stdout.readableEnded || process.kill(-npm.pid, 'SIGTERM'));
+      let output = '';
+      npm.stdout.on('data', (text) => (output += text));
+      await eventually('the cluster is up', () => Promise.resolve(output.includes('Ctrl-C')));
+      npm.kill(signal);
+      await eventually('all processes have exited', () => Promise.resolve(npm.stdout.readableEnded));
+      assert.match(output, /All nodes have stopped/);
+      for (const number of [1, 2, 3]) await assert.rejects(fetch(url(number)));
+    });
 
   it('names the port that is taken', async () => {
     const taken = createServer().listen(base + 11, '127.0.0.1');

@@ -51,8 +51,11 @@ export async function runTrial(context: CommandContext): Promise<number> {
   // By default these would end this process and leave the nodes running.
   for (const signal of ['SIGUSR1', 'SIGUSR2']) process.on(signal, () => undefined);
   const signalled = new Promise<undefined>((done) => {
-    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
-      process.on(signal, () => {
+    // `npm start` holds an IPC channel, which closes even if it is killed.
+    process.channel?.unref();
+    if (process.send && !process.connected) done(undefined);
+    for (const event of ['SIGINT', 'SIGTERM', 'SIGHUP', 'disconnect'])
+      process.on(event, () => {
         done(undefined);
       });
   });
