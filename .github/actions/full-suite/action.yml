@@ -1,0 +1,11 @@
+name: Set up the full test suite
+description: Installs what tools/test.sh does not install itself.
+runs:
+  using: composite
+  steps:
+    - run: git config --system --add safe.directory '*'
+      shell: bash
+    - uses: actions/setup-go@v6
+      with: { go-version: stable, cache: false }
+    - uses: mamba-org/setup-micromamba@v2
+      with: { init-shell: none }

@@ -1,0 +1,28 @@
+name: Long runs
+on:
+  schedule:
+    - cron: '17 1 * * 6'
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  long:
+    runs-on: ubuntu-24.04
+    # The tests install Debian packages, and create network namespaces and loop devices.
+    container: { image: 'node:24-bookworm', options: --privileged --init }
+    timeout-minutes: 360
+    strategy:
+      fail-fast: false
+      matrix:
+        command:
+          - npm run test:long
+          - npm run test:releases
+          - npm run test:chaos -- --minutes=60 --rounds=0
+          - npm run test:plugins
+          - npm run simulate
+    steps:
+      - uses: actions/checkout@v5
+        with: { fetch-depth: 0, persist-credentials: false }
+      - uses: ./.github/actions/full-suite
+      - run: bash tools/test.sh --install && npm run build
+      - run: ${{ matrix.command }}

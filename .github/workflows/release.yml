@@ -1,0 +1,33 @@
+name: Release
+on:
+  push:
+    tags: ['v*']
+permissions:
+  contents: write
+jobs:
+  release:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with: { fetch-depth: 0, persist-credentials: false }
+      - uses: actions/setup-node@v5
+        with: { node-version-file: .node-version }
+      - name: Check that main lists this commit under the tag's version
+        run: |
+          git show origin/main:releases.json |
+            jq -e 'any("v" + .version == env.GITHUB_REF_NAME and .commit == env.GITHUB_SHA)'
+      - run: npm ci
+      - run: npm run release -- --platform=linux-x64,linux-arm64
+      - name: Build the image
+        working-directory: dist/release
+        run: |
+          version=${GITHUB_REF_NAME#v}
+          sudo apt-get update
+          node ../../tools/release/image.mjs "coffer-$version-linux-x64.tar.gz"
+          docker run --rm "coffer:$version" version
+          docker save --output "coffer-$version-image.tar" "coffer:$version"
+          sha256sum "coffer-$version-image.tar" >> SHA256SUMS
+      - run: gh release create "$GITHUB_REF_NAME" dist/release/* --draft --verify-tag --notes 'See CHANGELOG.md.'
+        env:
+          GH_TOKEN: ${{ github.token }}
