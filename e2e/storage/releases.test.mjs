@@ -1,14 +1,14 @@
 /** Snapshots that each release wrote (releases/write.mjs) restore, and what they hold reads and works as it did. */
 import assert from 'node:assert/strict';
-import { readFileSync, readdirSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { Cluster, call } from '../cluster.mjs';
 import { restore } from '../cluster/snapshots.mjs';
 import { eventually } from '../program.mjs';
+import { releases } from '../releases/releases.mjs';
 
 const folder = join(import.meta.dirname, 'releases/testdata');
-const versions = readdirSync(folder).flatMap((name) => /^(.*)\.snap$/.exec(name)?.[1] ?? []);
 
 /** The members of `now` that `then` has, at any depth: responses may gain fields. */
 function sameMembers(now, then) {
@@ -16,16 +16,16 @@ function sameMembers(now, then) {
   return Object.fromEntries(Object.keys(then).map((name) => [name, sameMembers(now[name], then[name])]));
 }
 
-for (const version of versions) {
-  describe(`a snapshot of ${version}`, () => {
-    const { keys, token, ciphertext, reads } = JSON.parse(readFileSync(join(folder, `${version}.json`), 'utf8'));
+for (const { version, id } of releases) {
+  describe(`a snapshot of ${version} (${id})`, () => {
+    const { keys, token, ciphertext, reads } = JSON.parse(readFileSync(join(folder, `${id}.json`), 'utf8'));
     let cluster;
     after(() => cluster?.stop());
 
     before(async () => {
       cluster = await Cluster.start({ nodes: 1 });
       const [node] = cluster.nodes;
-      const archive = readFileSync(join(folder, `${version}.snap`));
+      const archive = readFileSync(join(folder, `${id}.snap`));
       assert.deepEqual(await restore(cluster, node, archive, { force: true }), { status: 204, text: '' });
       await eventually('the node is sealed', async () => (await call(node.url, 'GET', 'sys/seal-status')).body.sealed);
       Object.assign(cluster, { keys, token });
@@ -35,7 +35,7 @@ for (const version of versions) {
 
     it('returns every field as the release did', async () => {
       for (const [path, then] of Object.entries(reads)) {
-        const { data } = await cluster.must('GET', path.startsWith('sys/policies/') ? `${path}?detailed=true` : path);
+        const { data } = await cluster.must('GET', path);
         assert.deepEqual({ [path]: sameMembers(data, then) }, { [path]: then });
       }
     });

@@ -1,6 +1,6 @@
 /**
- * `write.mjs PROGRAM VERSION` has the program of a release store objects of every type that it has, and keeps its
- * snapshot and its responses in testdata/ for releases.test.mjs. Run it once for each release.
+ * `write.mjs PROGRAM SHORT-COMMIT` has the program of a release store objects of every type that it has, and keeps its
+ * snapshot and its responses in testdata/ for releases.test.mjs. e2e/releases/write.mjs runs it.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { Cluster } from '../../cluster.mjs';
 import { save } from '../../cluster/snapshots.mjs';
 
-const [program, version] = process.argv.slice(2);
+const [program, id] = process.argv.slice(2);
 const REQUEST = 'req -x509 -newkey ed25519 -nodes -keyout /dev/null -subj /CN=test -days 36500';
 const certificate = execFileSync('openssl', REQUEST.split(' '), { encoding: 'utf8', stdio: 'pipe' });
 const publicKey = execFileSync('openssl', ['x509', '-pubkey', '-noout'], { input: certificate, encoding: 'utf8' });
@@ -28,7 +28,7 @@ const OBJECTS = {
     'role/r': { role_type: 'jwt', user_claim: 'sub', bound_subject: 's', ...token },
   },
   'auth/kubernetes': {
-    config: { kubernetes_host: 'https://127.0.0.1:1' },
+    config: { kubernetes_host: 'https://127.0.0.1:1', kubernetes_ca_cert: certificate },
     'role/r': { bound_service_account_names: ['a'], bound_service_account_namespaces: ['b'], ...token },
   },
   'auth/ldap': { config: { ...LDAP, ...token }, 'groups/ops': { policies: ['app'] } },
@@ -83,8 +83,8 @@ try {
   const kept = { keys: cluster.keys, token: cluster.token, ciphertext: encrypted?.data.ciphertext, reads };
   const folder = join(import.meta.dirname, 'testdata');
   mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, `${version}.snap`), await save(cluster, node));
-  writeFileSync(join(folder, `${version}.json`), `${JSON.stringify(kept, null, 1)}\n`);
+  writeFileSync(join(folder, `${id}.snap`), await save(cluster, node));
+  writeFileSync(join(folder, `${id}.json`), `${JSON.stringify(kept, null, 1)}\n`);
 } finally {
   await cluster.stop();
 }
