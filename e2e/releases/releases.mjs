@@ -50,3 +50,9 @@ export async function programOf(release) {
 
 /** @returns {Promise<string[]>} the `command` of a cluster, a node or a development server that runs the release */
 export const serverCommandOf = async (release) => [await programOf(release), 'server'];
+
+/** The releases whose programs must keep working. Of earlier ones, only the data must open. */
+export const supportedReleases = releases.slice(releases.indexOf(releaseOf('851e0565')));
+
+/** The environment in which this build behaves as the release did. */
+export const compatibilityWith = ({ format }) => (format <= 3 ? { COFFER_COMPATIBILITY: '0.3' } : {});
