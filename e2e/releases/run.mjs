@@ -1,0 +1,20 @@
+/** `npm run test:releases -- [FILE…] [--test-name-pattern=…]`: the tests of this directory, for each supported release. */
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { motoRequirements, pythonPrograms } from '../../libs/testing/dist/databases/index.js';
+import { root } from '../program.mjs';
+import { programOf, supportedReleases } from './releases.mjs';
+
+const ALL = ['surface.test.mjs', 'requests.test.mjs', 'upgrades.test.mjs', 'mixed-cluster.test.mjs', 'terraform.mjs'];
+const { flags = [], files = ALL } = Object.groupBy(process.argv.slice(2), (word) =>
+  word.startsWith('-') ? 'flags' : 'files',
+);
+
+// These may need the network, which the tests do not have.
+for (const release of supportedReleases) await programOf(release);
+if (files.includes('terraform.mjs')) pythonPrograms('e2e-moto', motoRequirements);
+
+const paths = files.map((file) => join(import.meta.dirname, file));
+const args = ['e2e/vault/isolated.mjs', '--test', '--test-concurrency=1', '--test-reporter=spec', ...flags, ...paths];
+const env = { ...process.env, COFFER_TEST_LONG: '1' };
+process.exitCode = spawnSync(process.execPath, args, { cwd: root, env, stdio: 'inherit' }).status ?? 1;

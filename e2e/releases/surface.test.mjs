@@ -1,0 +1,53 @@
+/** This build declares all that the latest release did. requests.test.mjs checks the response fields. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { describe, it } from 'node:test';
+import { root } from '../program.mjs';
+import { assertCorrections, SURFACE_CORRECTIONS } from './corrections.mjs';
+import { latestRelease } from './releases.mjs';
+import { changesOf, fieldsOf } from './responses.mjs';
+import { breaksOf, declaredSurface, parseSurface, surfaceFile } from './surface.mjs';
+
+describe('the public surface', () => {
+  const text = readFileSync(surfaceFile, 'utf8');
+
+  it('is recorded from the latest release', () => {
+    assert.equal(text.split('\n')[0], `# ${latestRelease.commit}`);
+    const kinds = new Set([...parseSurface(text).keys()].map((subject) => subject.split(' ')[0]));
+    assert.equal([...kinds].sort().join(' '), 'chart command export metric resource response route settings types');
+  });
+
+  it('has no entry removed or retyped', () => {
+    const promised = [...parseSurface(text)].filter(([subject]) => !subject.startsWith('response '));
+    assertCorrections(breaksOf(promised, declaredSurface(root)), SURFACE_CORRECTIONS[latestRelease.id]);
+  });
+});
+
+describe('the comparison', () => {
+  it('of surfaces finds what is removed, retyped or newly required, and allows additions', () => {
+    const promised = parseSurface('route a\t!x x:string y:integer\nroute b\tGET');
+    assert.deepEqual(breaksOf(promised, parseSurface('route a\t!z x:string y:string z:string\nroute c\tGET')), [
+      'route a: y:integer removed or retyped',
+      'route a: z now required',
+      'route b: removed',
+    ]);
+  });
+
+  it('of responses finds other statuses, fields, types and values, and allows additions', () => {
+    const response = (body, deviations = []) => ({ status: 200, fields: fieldsOf(body), deviations });
+    const before = response({ a: { b: 1 }, c: [], d: [{ e: 1 }], f: null, g: 1 });
+    const after = response({ c: null, d: [{ e: '1' }], f: 1, g: 2, h: 1 }, [{ path: 'g', expected: 1, actual: 2 }]);
+    assert.deepEqual(changesOf(before, after), [
+      'body.a removed',
+      'body.c array -> null',
+      'body.d[].e number -> string',
+      'body.g 1 -> 2',
+    ]);
+    assert.deepEqual(changesOf(before, { ...before, status: 204 }), ['status 200 -> 204']);
+  });
+
+  it('fails for a change without a correction, and for a correction without a change', () => {
+    assert.throws(() => assertCorrections(['changed']), /changed/);
+    assert.throws(() => assertCorrections([], [{ reason: 'It was wrong.', changes: ['listed'] }]), /listed/);
+  });
+});
