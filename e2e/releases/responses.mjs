@@ -1,18 +1,21 @@
 /** Compares this build's responses with those of a release. */
 import { placeholder } from '../conformance/placeholders.mjs';
 
+/** Not compared: a warning may go away, and the labels in `sys/metrics` depend on the last ten seconds. */
+const VARYING = /\.warnings$|^body\.(Counters|Gauges|Samples)\[\]\.Labels\./;
+
 export const typeOf = (value) => (value === null ? 'null' : Array.isArray(value) ? 'array' : typeof value);
 
 /** @returns {Record<string, string[]>} the types by path. The items of an array, and generated keys, share a path. */
 export function fieldsOf(body, variables = {}) {
   const fields = Object.create(null);
   const visit = (value, path) => {
+    if (VARYING.test(path)) return;
     const type = typeOf(value);
     fields[path] = [...new Set([...(fields[path] ?? []), type])].sort();
     if (type === 'array') for (const item of value) visit(item, `${path}[]`);
     if (type !== 'object') return;
-    for (const [name, member] of Object.entries(value))
-      if (name !== 'warnings') visit(member, `${path}.${placeholder(name, variables)}`);
+    for (const [name, member] of Object.entries(value)) visit(member, `${path}.${placeholder(name, variables)}`);
   };
   if (body !== undefined) visit(body, 'body');
   return fields;
