@@ -89,9 +89,8 @@ export function snapshotAutoPaths(schedules: SnapshotSchedules): readonly PathDe
         summary: 'Write',
         handler: async (_: unknown, { name: key, ...sent }, context): Promise<Response> => {
           const { view, warn } = context;
-          const guard = await credentialGuard(context);
           const before = await view.getJson<SnapshotSchedule>(SCHEDULES + key);
-          const schedule = { ...merged(sent, before, guard), cluster: schedules.cluster() };
+          const schedule = { ...merged(sent, before, await credentialGuard(context)), cluster: schedules.cluster() };
           checkSchedule(schedule);
           const { kind } = schedule.target;
           for (const unused of unusedFields(sent, kind)) warn(`${unused} has no effect with storage_type=${kind}`);

@@ -59,7 +59,7 @@ describe('the connection test and stored secrets of the JWT auth method', () => 
     const base = (await stored()) as Config;
     const before = { ...base, provider: { provider: 'gsuite', gsuite_service_account: 'key' } };
     const kept = (wanted: Config['provider']): unknown =>
-      withStoredSecrets({ ...base, provider: wanted }, secret as ConfigFields, before).provider;
+      withStoredSecrets({ ...base, provider: wanted }, secret as ConfigFields, before, strictCredentialGuard).provider;
     expect(kept({ provider: 'gsuite' })).toEqual(before.provider);
     expect(kept({})).toEqual({});
   });

@@ -49,7 +49,7 @@ export class Database {
   }
 
   /**
-   * As `ask`, to end a user's access. If the stored URL has become invalid, it connects as the release did that accepted
+   * As `ask`, to remove a user. If the stored URL has become invalid, it connects as the release did that accepted
    * the URL and created the user. The stored text alone decides that, so no server can cause a downgrade.
    */
   askToRemove<T>(
