@@ -41,7 +41,7 @@ export const ELECTION_BUGS: readonly PlantedBug[] = [
     name: 'a vote that comes twice counts twice',
     sources: ['ktoso/akka-raft#45', 'ktoso/akka-raft#50', 'xnnyygn/xraft#27'],
     caughtBy: ['election safety', 'state machine safety', 'leader completeness'],
-    seed: 3,
+    seed: 53,
     plant: within(
       [
         {
@@ -96,7 +96,7 @@ export const ELECTION_BUGS: readonly PlantedBug[] = [
     name: 'half of an even number is a majority',
     sources: ['async-raft/async-raft#143', 'apache/kafka#16211'],
     caughtBy: ['election safety', 'commit by quorum', 'state machine safety', 'leader completeness'],
-    seed: 1,
+    seed: 5,
     plant: within([
       {
         file: 'quorum.ts',
@@ -109,7 +109,7 @@ export const ELECTION_BUGS: readonly PlantedBug[] = [
     name: 'votes go to candidates that lack committed entries',
     sources: ['ktoso/akka-raft#30', 'ktoso/akka-raft#51', 'eBay/NuRaft#185'],
     caughtBy: ['leader completeness', 'state machine safety'],
-    seed: 1,
+    seed: 10,
     plant: around(blindVote),
   },
   {
@@ -167,7 +167,7 @@ export const ELECTION_BUGS: readonly PlantedBug[] = [
     name: 'nobody tells a leader of an earlier term',
     sources: ['etcd-io/etcd#8501', 'cockroachdb/cockroach#18151'],
     caughtBy: ['liveness', 'stability'],
-    seed: 412,
+    seed: 1055,
     plant: within([{ file: 'raft-core.ts', find: '        replyToAppend(core, to, 0);\n', replace: '' }]),
   },
   {

@@ -97,7 +97,7 @@ export const MEMBERSHIP_BUGS: readonly PlantedBug[] = [
     name: 'a node campaigns that has not applied a change it knows to be committed',
     sources: ['etcd-io/etcd#12134', 'etcd-io/etcd#7625', 'etcd-io/raft#234'],
     caughtBy: ['election safety', 'state machine safety', 'leader completeness', 'commit by quorum', 'linearizability'],
-    seed: 10,
+    seed: 246,
     plant: within(
       [
         {
@@ -113,7 +113,7 @@ export const MEMBERSHIP_BUGS: readonly PlantedBug[] = [
     name: 'nobody leaves the joint phase once its leader is gone',
     sources: ['tikv/raft-rs#101', 'etcd-io/raft@bd3c759'],
     caughtBy: ['liveness'],
-    seed: 25,
+    seed: 30,
     plant: within(
       [
         {
@@ -131,7 +131,7 @@ export const MEMBERSHIP_BUGS: readonly PlantedBug[] = [
     name: 'a leader that is removed goes at once, though the others still count on its vote',
     sources: ['etcd-io/etcd#11284', 'sofastack/sofa-jraft#940'],
     caughtBy: ['liveness'],
-    seed: 113,
+    seed: 102,
     plant: within(
       [
         {

@@ -127,7 +127,7 @@ export const READ_BUGS: readonly PlantedBug[] = [
     name: "an answer to an earlier life's read is taken for this one's",
     sources: ['etcd-io/raft@5a1e8a2', 'etcd-io/etcd#20418'],
     caughtBy: ['linearizability'],
-    seed: 36,
+    seed: 19,
     plant: within(
       [{ file: 'core-state.ts', find: 'new PendingReads(config.random(2 ** 40))', replace: 'new PendingReads(0)' }],
       (plan) => ({

@@ -102,7 +102,7 @@ export const REPLICATION_BUGS: readonly PlantedBug[] = [
     name: 'a follower cuts its log at the end of every append',
     sources: ['microsoft/CCF#5991', 'microsoft/CCF#6016', 'databendlabs/openraft#511', 'vesoft-inc/nebula#2483'],
     caughtBy: ['leader completeness', 'commit by quorum', 'state machine safety', 'assertion'],
-    seed: 5,
+    seed: 93,
     plant: within([
       {
         file: 'raft-log.ts',
@@ -135,7 +135,7 @@ export const REPLICATION_BUGS: readonly PlantedBug[] = [
     name: 'the term of the entry before an append is not compared',
     sources: ['Ongaro and Ousterhout 2014, section 5.3', 'ravendb/ravendb#7135'],
     caughtBy: ['log matching', 'state machine safety', 'commit by quorum', 'leader completeness', 'assertion'],
-    seed: 105,
+    seed: 67,
     plant: within([
       {
         file: 'raft-log.ts',
@@ -243,7 +243,7 @@ export const REPLICATION_BUGS: readonly PlantedBug[] = [
     name: 'a transfer of the lead that came to nothing is never given up',
     sources: ['databendlabs/openraft#2088', 'hashicorp/raft#487'],
     caughtBy: ['liveness'],
-    seed: 3,
+    seed: 11,
     plant: within(
       [
         {

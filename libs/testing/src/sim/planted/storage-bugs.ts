@@ -110,7 +110,7 @@ export const STORAGE_BUGS: readonly PlantedBug[] = [
     name: 'a failed snapshot is awaited for ever',
     sources: ['etcd-io/etcd#10225', 'dgraph-io/dgraph#2707', 'hashicorp/raft#212', 'etcd-io/etcd#12695'],
     caughtBy: ['liveness'],
-    seed: 5,
+    seed: 30,
     plant: around(
       (inner) => ({
         reportSnapshot(peer, outcome) {
@@ -163,7 +163,7 @@ export const STORAGE_BUGS: readonly PlantedBug[] = [
     name: 'entries are applied to a state that a snapshot is about to replace',
     sources: ['atomix/atomix#418', 'RedisLabs/redisraft#45'],
     caughtBy: ['order of application', 'assertion', 'state machine safety'],
-    seed: 25,
+    seed: 82,
     plant: within(
       [
         {
