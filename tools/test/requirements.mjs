@@ -29,7 +29,7 @@ const DEBIAN_TABLE = [
   ['curl jq', programs('curl', 'jq'), /['"`]curl[ '"`]/],
   [
     'python3-venv python3-pip',
-    () => spawnSync('python3', ['-c', 'import venv, ensurepip']).status === 0,
+    () => spawnSync('python3', ['-c', 'import venv, pip']).status === 0,
     /pythonPrograms|python-venv|runMoto/,
   ],
   ['openssl', programs('openssl'), /'openssl'/],

@@ -4,12 +4,12 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** Makes an environment unless it is as wanted; another process may have made it meanwhile. */
+/** Makes an environment unless it is as wanted; another process may have made it meanwhile. Needs pip 22.3. */
 const MAKE = `venv=$1 wanted=$2
 shift 2
 [ "$(cat "$venv/wanted" 2>/dev/null)" = "$wanted" ] && exit
-python3 -m venv --clear "$venv"
-"$venv/bin/python" -m pip install --quiet --disable-pip-version-check "$@"
+python3 -m venv --clear --without-pip "$venv"
+python3 -m pip --python "$venv/bin/python" install --quiet --disable-pip-version-check "$@"
 printf %s "$wanted" >"$venv/wanted"`;
 
 /** Of the workspace, from `src/databases` as from `dist/databases`. */
