@@ -34,7 +34,8 @@ function goApplication(text) {
 }
 
 const MAKERS = {
-  python: () => join(pythonPrograms(`${FOLDER}/python`, requirements, motoRequirements), 'python'),
+  python: () => join(pythonPrograms(`${FOLDER}/python`, requirements), 'python'),
+  moto: () => join(pythonPrograms('e2e-moto', motoRequirements), 'moto_server'),
   go: goApplication,
   kubernetes: () => {
     const programs = kubernetesPrograms();
@@ -54,7 +55,7 @@ async function ownImages() {
 }
 
 /**
- * @param {'python' | 'go' | 'kubernetes' | 'images'} name a Python with the packages, the Go application with the given text, the
+ * @param {'python' | 'moto' | 'go' | 'kubernetes' | 'images'} name a Python with the packages, the mock of AWS, the Go application with the given text, the
  *   folder of Kubernetes' programs, or that of podman's images
  * @returns {Promise<{path: string} | {missing: string} | {failed: string}>} the program, or why this machine does not have it
  */

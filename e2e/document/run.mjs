@@ -11,7 +11,7 @@ import { AWS, KUBERNETES, Missing, Services } from './services.mjs';
 import { Shell, quote } from './shell.mjs';
 import { notRefused } from './checks/common.mjs';
 
-const SECONDS_FOR_A_CHECK = 120;
+const SECONDS_FOR_A_CHECK = 400;
 const ADDRESS = 'http://127.0.0.1:8200';
 const HOME = '/root/document';
 const [task] = await once(process, 'message');

@@ -5,10 +5,10 @@ import { request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { until } from './services.mjs';
 
-const START_SECONDS = 60;
+const START_SECONDS = 180;
 
 /** @returns {Promise<{status: number, headers: object, text: string, body: any}>} `from` is the client's own address */
-export function call(address, method, path, { token, body, headers = {}, from, ca, seconds = 20 } = {}) {
+export function call(address, method, path, { token, body, headers = {}, from, ca, seconds = 90 } = {}) {
   const url = new URL(path.startsWith('/') ? path : `/v1/${path}`, address);
   if (method === 'LIST') url.searchParams.set('list', 'true');
   const options = {

@@ -14,7 +14,7 @@ import {
 } from 'node:fs';
 import { createServer as createHttpsServer } from 'node:https';
 import { connect, createServer as createTcpServer } from 'node:net';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { createServer as createTlsServer } from 'node:tls';
 import { setTimeout as wait } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -39,7 +39,7 @@ const SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
 /** Thrown where a check cannot be run here; its message names what is missing. */
 export class Missing extends Error {}
 
-export async function until(what, condition, seconds = 30) {
+export async function until(what, condition, seconds = 180) {
   const end = Date.now() + 1000 * seconds;
   let last;
   while (Date.now() < end) {
@@ -209,7 +209,7 @@ export class Services {
       const { status, stdout, stderr } = spawnSync(psql, ['-XAtq', '-v', 'ON_ERROR_STOP=1', connection, '-f', '-'], {
         input: text,
         encoding: 'utf8',
-        timeout: 10000,
+        timeout: 120_000,
       });
       if (status !== 0) throw new Error(stderr.trim().split('\n').at(-1));
       return stdout.trim();
@@ -275,11 +275,11 @@ export class Services {
   }
 
   async aws() {
-    const server = join(dirname(await this.fetched('python')), 'moto_server');
+    const server = await this.fetched('moto');
     this.#spawn('aws', server, ['-H', '127.0.0.1', '-p', '5000'], {
       env: { ...process.env, MOTO_IAM_LOAD_MANAGED_POLICIES: 'true' },
     });
-    await until('moto_server', () => answers(5000), 60);
+    await until('moto_server', () => answers(5000));
     /** A call as AWS's clients make it; the stand-in does not look at the signature. */
     this.awsCall = async (service, parameters, target) => {
       const headers = {

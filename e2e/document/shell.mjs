@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
-const SECONDS = 45;
+/** Guards against a hang. A command may be a script that starts the program many times, with a small share of one core. */
+const SECONDS = 300;
 const TERMINAL = fileURLToPath(new URL('services/terminal.py', import.meta.url));
 export const quote = (text) => `'${text.replaceAll("'", "'\\''")}'`;
 

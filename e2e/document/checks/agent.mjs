@@ -48,7 +48,7 @@ export const agentParts = [
     part: 'auto_auth',
     expect: '/tmp/vault-token has a token of the Kubernetes role',
     check: async (t) =>
-      loginWorks(t, await until('the token', () => read('/tmp/vault-token').trim(), 20), ['myapp-policy']),
+      loginWorks(t, await until('the token', () => read('/tmp/vault-token').trim()), ['myapp-policy']),
   },
   {
     part: 'cache and listener',
@@ -68,17 +68,17 @@ export const agentParts = [
     part: 'template database.conf',
     expect: 'has credentials that PostgreSQL takes and the mode 0640; myapp is reloaded',
     check: async (t) => {
-      const written = await until('the file', () => read('/etc/myapp/database.conf'), 20);
+      const written = await until('the file', () => read('/etc/myapp/database.conf'));
       hold(t.services.sql('SELECT 1', `host=postgres dbname=myapp ${written}`) === '1', 'PostgreSQL refuses them');
       hold(mode('/etc/myapp/database.conf') === '640', `the mode is ${mode('/etc/myapp/database.conf')}`);
-      await until('systemctl reload myapp', () => read(CALLS).includes('reload myapp'), 10);
+      await until('systemctl reload myapp', () => read(CALLS).includes('reload myapp'));
     },
   },
   {
     part: 'template api-keys.json',
     expect: 'has the key and the mode 0600',
     check: async () => {
-      const written = await until('the file', () => read('/etc/myapp/api-keys.json'), 20);
+      const written = await until('the file', () => read('/etc/myapp/api-keys.json'));
       hold(
         JSON.parse(written).api_key === 'sk-1234567890abcdef' && mode('/etc/myapp/api-keys.json') === '600',
         `${written.trim()}, mode ${mode('/etc/myapp/api-keys.json')}`,

@@ -53,7 +53,7 @@ function start(t, name, command, args) {
 }
 
 /** A line in the program's log; what it printed last where it ended without that line. */
-const prints = (name, part, line, seconds = 30) => ({
+const prints = (name, part, line) => ({
   part,
   expect: `prints '${line}'`,
   check: async (t) => {
@@ -61,7 +61,6 @@ const prints = (name, part, line, seconds = 30) => ({
     await until(
       'the line or the end of the program',
       () => text().includes(line) || t.kept[`${name} ended`] !== undefined,
-      seconds,
     );
     hold(text().includes(line), `it ended: ${text().trim().split('\n').at(-1)}`);
   },

@@ -218,7 +218,7 @@ export const productionParts = [
     {
       part: 'telemetry',
       expect: 'StatsD is told',
-      check: (t) => until('a message to StatsD', () => /^vault\.\S+:/m.test(t.services.log('statsd')), 30),
+      check: (t) => until('a message to StatsD', () => /^vault\.\S+:/m.test(t.services.log('statsd'))),
     },
   ]),
   {

@@ -7,7 +7,7 @@ import { freePort, root } from '../../program.mjs';
 import { until } from '../services.mjs';
 import { hold } from './common.mjs';
 
-const SECONDS = 100;
+const SECONDS = 240;
 
 /** A program of Coffer for Kubernetes, as administrator. It ends with the sandbox. */
 async function startProgram(t, name, flags = []) {

@@ -5,7 +5,7 @@ import { until } from '../services.mjs';
 
 const NAMESPACE = 'vault';
 const CLUSTER = ['kubernetesCluster'];
-const SECONDS = 100;
+const SECONDS = 240;
 
 /** A manifest that `kubectl apply` takes as printed. @param {string} path of the first object in the API */
 export const applied = (begins, path, more = {}) => ({

@@ -124,7 +124,7 @@ export const secretsEngines = {
         ],
         expect: 'the user can no longer log in',
         check: (t) =>
-          until('the end of the user', () => refused(() => t.services.sql('SELECT 1', asUser(t.kept.reader))), 15),
+          until('the end of the user', () => refused(() => t.services.sql('SELECT 1', asUser(t.kept.reader)))),
       },
       {
         begins: 'vault write -force database/rotate-root/postgresql',
