@@ -5,6 +5,7 @@ import { request as httpRequest } from 'node:http';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { Cluster, call } from '../cluster.mjs';
+import { isLong } from '../long.mjs';
 import { eventually } from '../program.mjs';
 
 const INDEX = 'x-vault-index';
@@ -89,7 +90,7 @@ describe('a standby', () => {
   });
 
   it('shows what was written elsewhere to who names it, without asking the leader', async () => {
-    for (let round = 0; round < 50; round++) {
+    for (let round = 0; round < (isLong ? 50 : 12); round++) {
       const writer = cluster.nodes[round % 3];
       const reader = cluster.nodes[(round + 1) % 3];
       const written = await cluster.request(writer, 'PUT', 'kv/seen', { body: { round } });
@@ -129,7 +130,7 @@ describe('a standby', () => {
     try {
       const answers = await Promise.all(
         Array.from({ length: 20 }, (_, number) =>
-          cluster.request(standby, 'PUT', `kv/hung-${number}`, { body: { number }, timeoutMs: 20_000 }),
+          cluster.request(standby, 'PUT', `kv/hung-${number}`, { body: { number } }),
         ),
       );
       for (const { status, headers, body } of answers) {
@@ -137,7 +138,7 @@ describe('a standby', () => {
         assert.equal(status, 503, JSON.stringify(body));
         assert.equal(headers.get('retry-after'), '1');
       }
-      const again = await cluster.request(standby, 'PUT', 'kv/hung', { body: { a: 'b' }, timeoutMs: 20_000 });
+      const again = await cluster.request(standby, 'PUT', 'kv/hung', { body: { a: 'b' } });
       assert.equal(again.status, 204);
     } finally {
       active.process.signal('SIGCONT');
@@ -170,11 +171,15 @@ describe('a standby', () => {
       }),
     );
     clearInterval(watch);
-    assert.equal(answers[0].isHeld, false, 'who is not held is told at once');
     const held = answers.filter(({ isHeld }) => isHeld);
-    // 64 MiB at a time. Where the bodies take longer to come than the first are held, others are held after them.
-    const times = Math.ceil(answers.at(-1).atMs / held[0].atMs);
-    assert.ok(held.length <= 64 * times && held.length < 150, `${held.length} were held, ${times} times`);
+    // A node holds requests only until it notices the loss of its quorum, and only an idle machine delivers 64 MiB by then.
+    // standby.spec.ts of the pipeline checks the limit without a clock.
+    if (isLong) {
+      assert.equal(answers[0].isHeld, false, 'who is not held is told at once');
+      // 64 MiB at a time. Where the bodies take longer to come than the first are held, others are held after them.
+      const times = Math.ceil(answers.at(-1).atMs / held[0].atMs);
+      assert.ok(held.length <= 64 * times && held.length < 150, `${held.length} were held, ${times} times`);
+    }
     assert.ok(most - before < 700, `${Math.round(most - before)} MiB more memory`);
     console.log(`a flood of 150 MiB took ${Math.round(most - before)} MiB, ${held.length} were held`);
     await cluster.restart(second);
