@@ -18,6 +18,8 @@ const REFUSAL = /^Failed to load resource: the server responded with a status of
  */
 export async function openPage(browser) {
   const context = await browser.newContext();
+  // Guards against a hang, like `eventually`: a busy machine needs more than Playwright's 30 s.
+  context.setDefaultTimeout(120_000);
   const page = await context.newPage();
   const complaints = [];
   page.on('console', (message) => {

@@ -11,7 +11,7 @@ import { after, before, describe, it } from 'node:test';
 import { openChromium, openPage } from '../chromium.mjs';
 import { call, must, startDevServer } from '../cluster.mjs';
 import { eventually } from '../program.mjs';
-import { HANDS } from './hands.mjs';
+import { HANDS, testedHands } from './hands.mjs';
 import { assertNowhere, signIn, signInByToken } from './person.mjs';
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
@@ -49,7 +49,6 @@ async function heldRead(name) {
 /** A page and what a user does on it. */
 async function openTab(handName) {
   const { page, complaints } = await openPage(browser);
-  page.setDefaultTimeout(120_000);
   const hand = HANDS[handName](page);
   const button = (name) => page.getByRole('button', { name, exact: true });
   const press = async (name) => {
@@ -280,7 +279,7 @@ const TASKS = {
   },
 };
 
-for (const handName of Object.keys(HANDS))
+for (const [handName] of testedHands('mouse'))
   describe(`an administrator, by ${handName}`, () => {
     let tab;
     before(async () => {

@@ -3,10 +3,11 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { openChromium, openPage } from '../chromium.mjs';
 import { call, startDevServer } from '../cluster.mjs';
+import { isLong } from '../long.mjs';
 import { signInByToken } from './person.mjs';
 
 const SEED = Number(process.env.COFFER_JSON_SEED ?? 1);
-const ROUNDS = 12;
+const ROUNDS = isLong ? 12 : 3;
 const SCALARS = [
   'null',
   'true',
@@ -57,7 +58,6 @@ describe('a secret that is edited as JSON', () => {
     const body = { data: { a: 'stored' } };
     assert.equal((await call(server.url, 'POST', 'secret/data/any', { body, token: server.token })).status, 200);
     ({ page } = await openPage(browser));
-    page.setDefaultTimeout(20_000);
     await signInByToken(page, `${server.url}/ui/secret/secret/any`, server.token);
   });
   after(async () => {

@@ -42,7 +42,6 @@ describe('the screen "Audit"', () => {
     assert.equal((await call(url, 'GET', path, { token: found })).status, 403);
     assert.equal((await call(url, 'POST', 'auth/userpass/login/bob', { body: { password: 'no' } })).status, 400);
     ({ page, complaints } = await openPage(browser));
-    page.setDefaultTimeout(20_000);
   });
   after(async () => {
     await browser?.close();

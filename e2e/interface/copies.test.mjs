@@ -39,7 +39,6 @@ describe('what is copied from the web interface', () => {
     server = await startDevServer();
     await fillScreens(ask, server.folder);
     ({ page } = await openPage(browser));
-    page.setDefaultTimeout(20_000);
     await signInByToken(page, `${server.url}/ui/`, server.token);
   });
   after(async () => {

@@ -1,20 +1,23 @@
 /**
  * A store with 100,000 secrets at the web interface. Times are those of processors, of the page and of the server: what a person waits
- * on a machine that does nothing else.
+ * on a machine that does nothing else. They depend on the machine, so only the long form asserts them; the short one has 10,000 secrets.
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { openChromium, openPage } from '../chromium.mjs';
 import { must, startDevServer } from '../cluster.mjs';
+import { isLong } from '../long.mjs';
 import { signInByToken } from './person.mjs';
 
 const NAMES = ['adyen', 'postgres', 'session-signing', 'smtp', 'stripe'];
-/** Of 10,000 secrets each. */
+/** Each team has ten folders of this many secrets. */
+const APPS = isLong ? 1000 : 100;
+const LAST = `app-${APPS - 1}`;
 const TEAMS = { prod: ['ant', 'bee', 'cat', 'dog'], staging: ['ant', 'bee', 'cat'], dev: ['ant', 'bee', 'dog'] };
 const ROWS_MAX = 200;
 const WRITERS = 8;
 
-describe('a store with 100,000 secrets', () => {
+describe(`a store with ${100 * APPS} secrets`, () => {
   let server;
   let browser;
   let page;
@@ -47,7 +50,7 @@ describe('a store with 100,000 secrets', () => {
     await ask('sys/mounts/small', { type: 'kv', options: { version: '2' } });
     await ask('small/data/one', { data: { api_key: 'x' } });
     const write = async (first) => {
-      for (let at = first; at < 1000; at += WRITERS)
+      for (let at = first; at < APPS; at += WRITERS)
         await ask(`secret/data/prod/ant/apps-0/app-${at}/${NAMES[at % NAMES.length]}`, { data: { api_key: 'x' } });
     };
     await Promise.all(Array.from({ length: WRITERS }, (_, first) => write(first)));
@@ -55,7 +58,6 @@ describe('a store with 100,000 secrets', () => {
     for (const [place, teams] of Object.entries(TEAMS))
       for (const team of teams) if (place !== 'prod' || team !== 'ant') await copy('prod/ant', `${place}/${team}`);
     ({ page } = await openPage(browser));
-    page.setDefaultTimeout(60_000);
     await signInByToken(page, `${server.url}/ui/secrets`, server.token);
     await page.getByRole('combobox', { name: 'Mount' }).selectOption('small/');
     await page.getByRole('link', { name: 'one' }).waitFor();
@@ -67,7 +69,7 @@ describe('a store with 100,000 secrets', () => {
     await server?.stop();
   });
 
-  it('shows its first rows within 300 ms', async (context) => {
+  it('shows its first rows without rendering all', async (context) => {
     const busy = await busyMs(async () => {
       await page.getByRole('combobox', { name: 'Mount' }).selectOption('secret/');
       await page
@@ -76,7 +78,7 @@ describe('a store with 100,000 secrets', () => {
         .waitFor();
     });
     context.diagnostic(`first rows: ${busy.page} ms of the page, ${busy.server} ms of the server`);
-    assert.ok(busy.page + busy.server < 300, JSON.stringify(busy));
+    if (isLong) assert.ok(busy.page + busy.server < 300, JSON.stringify(busy));
     assert.ok((await rows()) < ROWS_MAX);
   });
 
@@ -89,7 +91,7 @@ describe('a store with 100,000 secrets', () => {
       await page.getByText('1 secret of the 1 that you may list.').waitFor();
     });
     context.diagnostic(`20 letters: ${busy.page} ms of the page, ${busy.server} ms of the server`);
-    assert.ok(busy.page < 1000, JSON.stringify(busy));
+    if (isLong) assert.ok(busy.page < 1000, JSON.stringify(busy));
     const row = page.getByRole('row', { name: /dog\/apps-7\/app-98/ });
     assert.match(await row.innerText(), /smtp/);
     // It is in production and development, and staging has no such team.
@@ -112,15 +114,15 @@ describe('a store with 100,000 secrets', () => {
 
   it('is searched as a whole by the palette', async () => {
     await page.keyboard.press('Control+k');
-    await page.keyboard.type('bee/apps-9/app-999');
-    await page.getByRole('option', { name: 'secret/staging/bee/apps-9/app-999/stripe' }).waitFor();
+    await page.keyboard.type(`bee/apps-9/${LAST}`);
+    await page.getByRole('option', { name: `secret/staging/bee/apps-9/${LAST}/stripe` }).waitFor();
     await page.keyboard.press('Escape');
   });
 
   it('opens a folder from a breadcrumb, far beyond the first page', async () => {
-    await page.goto(`${server.url}/ui/secret/secret/dev/dog/apps-9/app-999/stripe`);
-    await page.getByRole('navigation', { name: 'Breadcrumb' }).getByRole('link', { name: 'app-999' }).click();
+    await page.goto(`${server.url}/ui/secret/secret/dev/dog/apps-9/${LAST}/stripe`);
+    await page.getByRole('navigation', { name: 'Breadcrumb' }).getByRole('link', { name: LAST }).click();
     await page.getByText('1 secret of the 1 that you may list.').waitFor();
-    await page.getByRole('row', { name: /dog\/apps-9\/app-999/ }).waitFor();
+    await page.getByRole('row', { name: `dog/apps-9/${LAST}` }).waitFor();
   });
 });

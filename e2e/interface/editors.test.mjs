@@ -37,7 +37,6 @@ describe('an editor in the web interface', () => {
     await ask('POST', 'sys/policies/acl/shop', { policy: RULES });
     await ask('POST', 'secret/data/shop/stripe', { data: { api_key: 'first-value' } });
     ({ page, complaints } = await openPage(browser));
-    page.setDefaultTimeout(20_000);
     page.on('requestfinished', (request) => void loaded.add(new URL(request.url()).pathname));
   });
   after(async () => {

@@ -47,7 +47,6 @@ describe('the pages of engines', () => {
     server = await startDevServer();
     for (const type of ['transit', 'totp', 'ssh', 'pki', 'database']) await ask('POST', `sys/mounts/${type}`, { type });
     ({ page, complaints } = await openPage(browser));
-    page.setDefaultTimeout(60_000);
     await signInByToken(page, `${server.url}/ui/`, server.token);
   });
   after(async () => {

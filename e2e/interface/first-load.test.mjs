@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { openChromium, openPage } from '../chromium.mjs';
 import { startDevServer } from '../cluster.mjs';
+import { isLong } from '../long.mjs';
 import { signInByToken } from './person.mjs';
 
 const BYTES_MAX = 300_000;
@@ -39,7 +40,8 @@ describe('the first load of the web interface', () => {
     await page.getByRole('heading', { name: /^Serving/ }).waitFor();
     context.diagnostic(`${firstBytes} bytes and ${Math.round(busyMs)} ms to sign in, ${bytes} bytes to the overview`);
     assert.ok(bytes < BYTES_MAX, `${bytes} bytes`);
-    assert.ok(busyMs < 1000, `${busyMs} ms`);
+    // Depends on the machine.
+    if (isLong) assert.ok(busyMs < 1000, `${busyMs} ms`);
     assert.deepEqual([...hosts], [server.url]);
   });
 });

@@ -1,11 +1,13 @@
 /**
  * What the pages offer is what the policies grant: 50 random ones, the same each time (`COFFER_POLICY_SEED=N` for others). What a policy
- * grants is asked of the server by the token itself.
+ * grants is asked of the server by the token itself. The short form opens only the screens that add a case: a control that was not yet
+ * seen offered, or not yet seen withheld.
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { openChromium, openPage } from '../chromium.mjs';
 import { call, must, startDevServer } from '../cluster.mjs';
+import { isLong } from '../long.mjs';
 import { signInByToken } from './person.mjs';
 
 const SEED = Number(process.env.COFFER_POLICY_SEED ?? 1);
@@ -125,7 +127,6 @@ describe('what the web interface offers', () => {
     await ask('POST', OLD, { pin: 'x' });
     token = (await ask('POST', 'auth/token/create', { policies: ['drawn'] })).auth.client_token;
     ({ page } = await openPage(browser));
-    page.setDefaultTimeout(30_000);
     let [asked, all] = [0, 0];
     page.on('request', () => void ([asked, all] = [asked + 1, all + 1]));
     for (const end of ['requestfinished', 'requestfailed']) page.on(end, () => void asked--);
@@ -163,36 +164,42 @@ describe('what the web interface offers', () => {
     await quiet();
   };
 
-  const next = numbers(SEED);
-  for (let number = 1; number <= POLICIES; number++) {
-    const policy = policyOf(next);
-    it(`is what policy ${number} grants`, async () => {
-      await open(policy, 'why');
+  it('is what random policies grant', async (context) => {
+    const next = numbers(SEED);
+    const seen = new Set();
+    const caseOf = (at, [, name, isGranted]) => `${at} ${name} ${isGranted}`;
+    for (let number = 1; number <= POLICIES; number++) {
+      const policy = policyOf(next);
+      await ask('POST', 'sys/policies/acl/drawn', { policy });
       const paths = [SECRET, METADATA, SUBKEYS, OLD, 'secret/undelete/shop/one', 'sys/policies/acl/one'];
       const body = { paths: [...paths, 'sys/mounts/*', 'sys/auth/*', 'sys/mounts/spare'] };
       const granted = await ask('POST', 'sys/capabilities-self', body, token);
       const mounts = (await ask('GET', 'sys/internal/ui/mounts', undefined, token)).data.secret;
       const sees = { engine: 'spare/' in mounts };
       const may = (path, right) => granted.data[path].includes(right);
-      const wrong = [];
-      const compare = async (role, name, isGranted, where) => {
-        const isThere = (await page.getByRole(role, { name, exact: true }).count()) > 0;
-        if (isThere !== isGranted) wrong.push(`${where}: "${name}" is ${isThere ? '' : 'not '}offered`);
-      };
-      for (const [name, path] of Object.entries(LINKS)) {
-        const { status } = await call(server.url, 'GET', path, { token: token });
-        await compare('link', name, status !== 403, 'at the side');
-      }
+      const expected = { why: [] };
+      for (const [name, path] of Object.entries(LINKS))
+        expected.why.push(['link', name, (await call(server.url, 'GET', path, { token })).status !== 403]);
       for (const [at, buttons] of Object.entries(SCREENS)) {
         const [screen, store] = at.split('/');
         if (screen === 'secret' && !(`${store}/` in mounts)) continue;
-        await go(at);
-        for (const [name, isGranted] of Object.entries(buttons))
-          await compare('button', name, isGranted(may, sees), at);
+        expected[at] = Object.entries(buttons).map(([name, isGranted]) => ['button', name, isGranted(may, sees)]);
       }
-      assert.deepEqual(wrong, [], policy);
-    });
-  }
+      const screens = Object.entries(expected).filter(
+        ([at, controls]) => isLong || controls.some((control) => !seen.has(caseOf(at, control))),
+      );
+      if (screens.length > 0) await open(policy, 'why');
+      for (const [at, controls] of screens) {
+        await go(at);
+        const offered = [];
+        for (const [role, name] of controls)
+          offered.push([role, name, (await page.getByRole(role, { name, exact: true }).count()) > 0]);
+        assert.deepEqual({ at, policy, offered }, { at, policy, offered: controls });
+        for (const control of controls) seen.add(caseOf(at, control));
+      }
+    }
+    context.diagnostic(`${seen.size} cases`);
+  });
 
   it('is a secret that the address names, to who may read it and list nothing', async () => {
     await open('path "secret/data/shop/one" { capabilities = ["read"] }', 'secret/secret/shop/one');

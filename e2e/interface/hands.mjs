@@ -1,4 +1,5 @@
 /** How a person works at the web interface: with a mouse, or by the keyboard alone. Both do the same by the same names. */
+import { isLong } from '../long.mjs';
 import { eventually } from '../program.mjs';
 import { reach } from './person.mjs';
 
@@ -56,3 +57,6 @@ const keyboard = (page) => ({
 });
 
 export const HANDS = { mouse, keyboard };
+
+/** The entries of `HANDS` to run a task with: all in a long run, otherwise the named one. */
+export const testedHands = (name) => Object.entries(HANDS).filter(([each]) => isLong || each === name);

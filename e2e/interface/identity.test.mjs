@@ -4,7 +4,7 @@ import { after, before, describe, it } from 'node:test';
 import { openChromium, openPage } from '../chromium.mjs';
 import { call, must, startDevServer } from '../cluster.mjs';
 import { eventually } from '../program.mjs';
-import { HANDS } from './hands.mjs';
+import { HANDS, testedHands } from './hands.mjs';
 import { assertNowhere, signIn, signInByToken } from './person.mjs';
 
 const MARKUP = '<img src=x onerror=alert(1)>';
@@ -237,7 +237,6 @@ describe('identity and MFA in the web UI', () => {
     for (let n = 10; n < 40; n++) crowd.push(await create('entity', { name: `crowd-${n}` }));
     await create('entity-alias', { name: 'a-needle', canonical_id: crowd[2], mount_accessor: accessor });
     ({ page, complaints } = await openPage(browser));
-    page.setDefaultTimeout(60_000);
     await page.emulateMedia({ reducedMotion: 'reduce' });
     await api('POST', 'sys/auth/userpass/tune', { listing_visibility: 'unauth' });
     await signIn(page, `${server.url}/ui/`, 'admin', 'secret');
@@ -248,8 +247,8 @@ describe('identity and MFA in the web UI', () => {
     await server?.stop();
   });
 
-  for (const [device, hands] of Object.entries(HANDS))
-    for (const [at, [name, task]] of Object.entries(TASKS).entries())
+  for (const [at, [name, task]] of Object.entries(TASKS).entries())
+    for (const [device, hands] of testedHands(at % 2 === 0 ? 'mouse' : 'keyboard'))
       it(`${device}: ${name}`, () => task(userAt(page, hands), `${device}${at}`));
 
   it('keeps what was typed after a rejected save, a conflict and an expired session', async () => {

@@ -59,7 +59,6 @@ describe('moving in by the web interface', () => {
     const device = { type: 'file', options: { file_path: join(cluster.folder, 'audit.log') } };
     await cluster.request(await cluster.active(), 'POST', 'sys/audit/file', { body: device });
     ({ page } = await openPage(browser));
-    page.setDefaultTimeout(60_000);
     const [standby] = await cluster.standbys();
     await signInByToken(page, `${standby.url}/ui/`, cluster.token);
     await page.getByRole('link', { name: 'Import' }).click();

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { openChromium, openPage } from '../chromium.mjs';
 import { Cluster, call } from '../cluster.mjs';
-import { HANDS } from './hands.mjs';
+import { testedHands } from './hands.mjs';
 import { signInByToken } from './person.mjs';
 
 const APP = `path "secret/*" { capabilities = ["read"] }
@@ -37,7 +37,6 @@ describe('incident response', () => {
 
   async function openAs(policy) {
     const opened = await openPage(browser);
-    opened.page.setDefaultTimeout(60_000);
     await signInByToken(opened.page, `${url}/ui/incident`, (await tokenWith(policy)).client_token);
     await opened.page.getByRole('heading', { name: 'Incident response' }).waitFor();
     return opened;
@@ -57,7 +56,7 @@ describe('incident response', () => {
     await cluster?.stop();
   });
 
-  for (const [by, handOf] of Object.entries(HANDS))
+  for (const [by, handOf] of testedHands('keyboard'))
     it(`reports on a leaked token, exports the report and responds, by ${by}`, async () => {
       const name = `${by} ${MARKUP}`;
       const { token, child } = await leak(name);

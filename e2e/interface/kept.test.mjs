@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { openChromium, openPage } from '../chromium.mjs';
 import { must, startDevServer } from '../cluster.mjs';
+import { isLong } from '../long.mjs';
 import { beforeNextWrite, signIn } from './person.mjs';
 
 const POLICY = 'path "secret/data/one" { capabilities = ["read"] }';
@@ -114,11 +115,11 @@ describe('what was typed into a form', () => {
     await server?.stop();
   });
 
-  for (const [trouble, happens] of Object.entries(TROUBLES))
-    for (const [name, form] of Object.entries(FORMS))
+  const troubles = Object.entries(TROUBLES);
+  for (const [at, [name, form]] of Object.entries(FORMS).entries())
+    for (const [trouble, happens] of isLong ? troubles : [troubles[at % troubles.length]])
       it(`${name} outlasts ${trouble}`, async () => {
         ({ page } = await openPage(browser));
-        page.setDefaultTimeout(20_000);
         await signIn(page, `${server.url}/ui/${form.at}`, 'ann', 'wonderland');
         if (form.open) await page.getByRole('button', { name: form.open }).first().click();
         if (form.open !== 'Edit' && form.open) await page.getByRole('dialog').waitFor();

@@ -17,7 +17,6 @@ describe('a page of the web interface', () => {
   /** A page of whom the token belongs to, whose clock can be put forward. */
   const open = async (path, token) => {
     const { page } = await openPage(browser);
-    page.setDefaultTimeout(20_000);
     await page.clock.install();
     await signInByToken(page, `${server.url}/ui/${path}`, token);
     return page;

@@ -21,7 +21,6 @@ describe('a person signs in to the web interface', () => {
   /** A browser in which nobody is signed in. */
   const open = async (path = '') => {
     const { page } = await openPage(browser);
-    page.setDefaultTimeout(20_000);
     await page.goto(`${origin}/ui/${path}`);
     return page;
   };

@@ -1,6 +1,7 @@
 /**
  * Every screen of the web interface in both schemes and at three widths: axe finds nothing, nothing sticks out, and it looks as in the
  * pictures of `pictures/`. `COFFER_RENEW=1` makes these anew; `COFFER_PICTURES=FOLDER` keeps each screen in full size, to be looked at.
+ * The short form checks overflow and landmarks at each width, and runs axe and compares pixels in one view of each screen.
  */
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
@@ -9,6 +10,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { openChromium } from '../chromium.mjs';
 import { Cluster, must, startDevServer } from '../cluster.mjs';
+import { isLong } from '../long.mjs';
 import { root } from '../program.mjs';
 import { signInByToken } from './person.mjs';
 import { Pictures, isRenewed, landmarksOf } from './pictures.mjs';
@@ -18,6 +20,12 @@ import { hasClock, openStillPage, stoppedClock, hideChance } from './still.mjs';
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 const WIDTHS = [390, 1024, 1440];
 const SCHEMES = ['light', 'dark'];
+const VIEWS = SCHEMES.flatMap((scheme) => WIDTHS.map((width) => ({ title: `${scheme} ${width}`, scheme, width })));
+const TITLES = VIEWS.map(({ title }) => title);
+/** Widths change what is there, schemes its colours: two of six say all. */
+const MAIN_TITLES = [TITLES[0], TITLES.at(-1)];
+const FOLDER = process.env.COFFER_PICTURES;
+const hasAllViews = isLong || isRenewed || Boolean(FOLDER);
 
 describe('the screens of the web interface', () => {
   let server;
@@ -40,35 +48,40 @@ describe('the screens of the web interface', () => {
     await server?.stop();
   });
 
-  /** Looks at the page as it is, in each scheme and at each width. @param check what has to be well there */
-  async function viewsOf(name, check = async () => undefined) {
-    const views = [];
-    for (const scheme of SCHEMES) {
+  /**
+   * Looks at the page as it is, at each width.
+   *
+   * @param {string[]} titles the views to take screenshots of; only their schemes are visited
+   * @param check what has to be well in each view
+   */
+  async function viewsOf(name, titles, check = async () => undefined) {
+    const views = VIEWS.map((view) => ({ ...view }));
+    for (const view of views) {
+      const { title, scheme, width } = view;
+      if (!titles.some((each) => each.startsWith(scheme))) continue;
       await page.emulateMedia({ colorScheme: scheme });
-      for (const width of WIDTHS) {
-        await page.setViewportSize({ width, height: 900 });
-        await page.evaluate(hideChance);
-        const folder = process.env.COFFER_PICTURES;
-        const path = folder && join(folder, `${name}-${scheme}-${width}.png`);
-        // What lies below a dialog is as high as the window.
-        const fullPage = (await page.locator('dialog[open]').count()) === 0;
-        const shot = await page.screenshot({ fullPage, ...(path ? { path } : {}) });
-        views.push({ title: `${scheme} ${width}`, shot, marks: await landmarksOf(page) });
-        await check(scheme, width);
-      }
+      await page.setViewportSize({ width, height: 900 });
+      await page.evaluate(hideChance);
+      const path = FOLDER && join(FOLDER, `${name}-${scheme}-${width}.png`);
+      // What lies below a dialog is as high as the window.
+      const fullPage = (await page.locator('dialog[open]').count()) === 0;
+      if (titles.includes(title)) view.shot = await page.screenshot({ fullPage, ...(path ? { path } : {}) });
+      view.marks = await landmarksOf(page);
+      await check(view);
     }
     return views;
   }
 
   async function look(name) {
-    const views = await viewsOf(name, async (scheme, width) => {
+    // By name, so that a screen has the same view when it is tested alone.
+    const titles = hasAllViews ? TITLES : [MAIN_TITLES[name.length % MAIN_TITLES.length]];
+    const views = await viewsOf(name, titles, async ({ title, width, shot }) => {
       const wide = await page.evaluate(() => document.documentElement.scrollWidth);
       assert.ok(wide <= width, `${name} is ${wide} wide at ${width}`);
-      // Widths change what is there, schemes its colours: two of six say all.
-      if (width !== (scheme === SCHEMES[0] ? WIDTHS[0] : WIDTHS[2])) return;
+      if (!shot || !MAIN_TITLES.includes(title)) return;
       const violations = await page.evaluate(`${AXE}; axe.run().then(({ violations }) => violations.map(
         ({ id, nodes }) => id + ': ' + nodes.map(({ html, any }) => html.slice(0, 160) + ' ' + (any[0]?.message ?? '')).join(' | ')))`);
-      assert.deepEqual(violations, [], `${name}, ${scheme} ${width}`);
+      assert.deepEqual(violations, [], `${name}, ${title}`);
     });
     assert.deepEqual(await pictures.compare(name, views), []);
   }
@@ -148,13 +161,13 @@ describe('the screens of the web interface', () => {
       const style = (text) =>
         page.locator(selector).evaluate((element, [name, to]) => element.style.setProperty(name, to), [property, text]);
       await style(value);
-      const said = await pictures.compare('sealed', await viewsOf(what));
+      const titles = hasAllViews ? TITLES : MAIN_TITLES;
+      const said = await pictures.compare('sealed', await viewsOf(what, titles));
       await style('');
-      for (const scheme of SCHEMES)
-        for (const width of WIDTHS)
-          assert.ok(
-            said.some((line) => line.startsWith(`sealed, ${scheme} ${width}: `)),
-            said.join('\n'),
-          );
+      for (const title of titles)
+        assert.ok(
+          said.some((line) => line.startsWith(`sealed, ${title}: `)),
+          said.join('\n'),
+        );
     });
 });

@@ -20,8 +20,6 @@ describe('a new cluster at the web interface', () => {
   };
   const openGate = async ({ url }) => {
     const { page, complaints } = await openPage(browser);
-    // A guard: beside many other tests, making keys and unsealing take a while.
-    page.setDefaultTimeout(120_000);
     await page.goto(`${url}/ui/`);
     await page.getByRole('heading', { name: 'This node is not initialized' }).waitFor();
     return { page, complaints };

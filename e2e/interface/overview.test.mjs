@@ -7,7 +7,7 @@ import { after, before, describe, it } from 'node:test';
 import { openChromium, openPage } from '../chromium.mjs';
 import { call, must, startDevServer } from '../cluster.mjs';
 import { eventually } from '../program.mjs';
-import { HANDS } from './hands.mjs';
+import { HANDS, testedHands } from './hands.mjs';
 import { assertNowhere, reach, signInByToken } from './person.mjs';
 
 const PASTE = 'Paste .env, JSON or YAML';
@@ -60,7 +60,6 @@ describe('the overview and the secret pages', () => {
     ])
       await api('POST', `pki/issue/${by}`, { common_name: `${name}.example.com`, ttl });
     ({ page, complaints } = await openPage(browser));
-    page.setDefaultTimeout(120_000);
     await signInByToken(page, `${server.url}/ui/`, server.token);
   });
   after(async () => {
@@ -69,7 +68,7 @@ describe('the overview and the secret pages', () => {
     directory.close();
   });
 
-  for (const [name, handOf] of Object.entries(HANDS)) {
+  for (const [name, handOf] of testedHands('mouse')) {
     it(`creates a secret from pasted .env text, by ${name}`, async () => {
       const hand = handOf(page);
       await open('secrets');

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 
 /** Somebody gives up after so many presses of Tab, but not before the element has had time to appear. */
 const TABS_MAX = 120;
-const APPEAR_MS_MAX = 30_000;
+const APPEAR_MS_MAX = 120_000;
 
 /** Signs in by user name and password. @param {import('playwright-core').Page} page */
 export async function signIn(page, url, name, password) {

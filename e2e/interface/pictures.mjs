@@ -70,16 +70,18 @@ export class Pictures {
    * Compares a screen with what is known of it. `COFFER_RENEW=1` takes it for what it should be.
    *
    * @param {string} name
-   * @param {{ title: string, shot: Buffer, marks: object[] }[]} views the same screen at each width and in each scheme
+   * @param {{ title: string, width: number, shot?: Buffer, marks?: object[] }[]} views the same screen at each width and in each
+   *   scheme; what a view lacks is not compared
    * @returns {Promise<string[]>} what is different
    */
   async compare(name, views) {
-    const shots = views.map(({ shot }) => shot.toString('base64'));
+    const shots = views.map(({ shot }) => shot?.toString('base64'));
     if (isRenewed) return this.#renew(name, views, shots);
     const file = join(FOLDER, `${name}.json`);
     if (!existsSync(file)) return [`${name} has no picture yet: COFFER_RENEW=1 makes it`];
     const { letters, landmarks } = JSON.parse(readFileSync(file, 'utf8'));
     const said = views.flatMap(({ title, marks }) => {
+      if (!marks) return [];
       const [here, before] = [marks.map((mark) => mark.name), [...(landmarks[title.split(' ')[1]] ?? [])]];
       const fresh = here.filter((mark) => !before.includes(mark) || !before.splice(before.indexOf(mark), 1));
       return [...fresh.map((mark) => `new: ${mark}`), ...before.map((mark) => `gone: ${mark}`)].map(
@@ -96,7 +98,7 @@ export class Pictures {
     const known = readFileSync(join(FOLDER, `${name}.webp`));
     const { regions, marked } = await this.#sheets.evaluate(
       (sheets, [now, then]) => sheets.compare(now, then),
-      [shots, known.toString('base64')],
+      [views.map(({ width }, at) => ({ width, shot: shots[at] })), known.toString('base64')],
     );
     if (!marked) return [];
     this.#others ??= mkdtempSync(join(tmpdir(), 'coffer-looks-'));

@@ -33,7 +33,6 @@ describe('a secret at the page', () => {
     server = await startDevServer();
     ({ page } = await openPage(browser));
     await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
-    page.setDefaultTimeout(30_000);
     await signInByToken(page, `${server.url}/ui/`, server.token);
   });
   after(async () => {

@@ -21,7 +21,6 @@ describe('who ends several sessions at once', () => {
     for (const ttl of ['1h', '2h', '3h'])
       await ask('POST', 'auth/token/create', { display_name: 'leaver', policies: ['default'], ttl });
     ({ page } = await openPage(browser));
-    page.setDefaultTimeout(60_000);
     await signInByToken(page, `${server.url}/ui/sessions`, server.token);
   });
   after(async () => {

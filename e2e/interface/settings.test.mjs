@@ -20,7 +20,6 @@ describe('an operator at the web interface', () => {
     await ask('POST', 'sys/mounts/app', { type: 'kv', options: { version: '2' } });
     await ask('POST', 'secret/data/shop', { data: { pin: 'stored' } });
     ({ page } = await openPage(browser));
-    page.setDefaultTimeout(20_000);
     await signInByToken(page, `${server.url}/ui/`, server.token);
   });
   after(async () => {

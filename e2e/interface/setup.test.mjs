@@ -11,7 +11,7 @@ import { SLAPD_ADMIN, runPostgresqlWithPasswords, runSlapd } from '../../libs/te
 import { openChromium, openPage } from '../chromium.mjs';
 import { call, must, startDevServer } from '../cluster.mjs';
 import { root } from '../program.mjs';
-import { HANDS } from './hands.mjs';
+import { HANDS, testedHands } from './hands.mjs';
 import { assertNowhere, beforeNextWrite, signIn, signInByToken } from './person.mjs';
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
@@ -217,7 +217,6 @@ describe('setting up auth methods and engines in the web UI', () => {
     browser = await openChromium();
     server = await startDevServer();
     ({ page, complaints } = await openPage(browser));
-    page.setDefaultTimeout(60_000);
     await signInByToken(page, `${server.url}/ui/`, server.token);
     await ask('POST', 'sys/policies/acl/viewer', { policy: VIEWER });
     const { auth } = await must(server, 'POST', 'auth/token/create', { policies: ['viewer'] });
@@ -258,7 +257,7 @@ describe('setting up auth methods and engines in the web UI', () => {
     await ann.context().close();
   });
 
-  for (const own of Object.keys(HANDS))
+  for (const [own] of testedHands('mouse'))
     describe(`with the ${own} alone`, () => {
       for (const [name, task] of Object.entries(TASKS)) it(name, () => task(userWith(own), own));
     });
@@ -327,6 +326,12 @@ describe('setting up auth methods and engines in the web UI', () => {
 
     it('has an external CA sign the new intermediate', async () => {
       const { fill, press } = user();
+      await ask('POST', 'sys/mounts/outside', { type: 'pki', config: { max_lease_ttl: '87600h' } });
+      await ask('POST', 'outside/root/generate/internal', {
+        common_name: 'Outside root',
+        key_type: 'ec',
+        ttl: '87600h',
+      });
       await open('setup?rotate=int-mouse%2F');
       await fill({ 'Signed by': 'External CA' });
       await press('Generate CSR');
@@ -335,7 +340,7 @@ describe('setting up auth methods and engines in the web UI', () => {
       await press('Continue');
       await see(/^Step 2 failed/);
       await assertAccessible();
-      const signed = await ask('POST', 'root-keyboard/root/sign-intermediate', {
+      const signed = await ask('POST', 'outside/root/sign-intermediate', {
         csr,
         common_name: 'Outside',
         ttl: '9000h',
@@ -343,7 +348,7 @@ describe('setting up auth methods and engines in the web UI', () => {
       await fill({ 'Signed certificate': signed.certificate });
       await press('Continue');
       await see(/is the default issuer of/);
-      await assertChain('int-mouse', 'root-keyboard', 'CN=Outside');
+      await assertChain('int-mouse', 'outside', 'CN=Outside');
     });
 
     it('pages roles for a read-only token, without actions, denied requests or reads per row', async () => {

@@ -21,16 +21,21 @@ const toBlob = async (canvas) => {
   return toBase64(new Uint8Array(await blob.arrayBuffer()));
 };
 
-/** @returns the sheet, and where each view is in it, as `[left, width]` */
-function draw(images, scale) {
+/**
+ * @param known the sheet that fills in for images that have only a size
+ * @returns the sheet, and where each view is in it, as `[left, width]`
+ */
+function draw(images, scale, known) {
   const widths = images.map(({ width }) => Math.ceil(width / scale));
   const lefts = widths.map((_, at) => widths.slice(0, at).reduce((sum, width) => sum + width, 0));
-  const height = Math.max(...images.map((image) => Math.ceil(image.height / scale)));
+  const height = Math.max(known?.height ?? 0, ...images.map((image) => Math.ceil(image.height / scale)));
   const canvas = new OffscreenCanvas(lefts.at(-1) + widths.at(-1), height);
   const context = canvas.getContext('2d', { willReadFrequently: true });
   context.imageSmoothingQuality = 'high';
   for (const [at, image] of images.entries())
-    context.drawImage(image, lefts[at], 0, widths[at], Math.ceil(image.height / scale));
+    if (image instanceof ImageBitmap)
+      context.drawImage(image, lefts[at], 0, widths[at], Math.ceil(image.height / scale));
+    else context.drawImage(known, lefts[at], 0, widths[at], height, lefts[at], 0, widths[at], height);
   const pixels = context.getImageData(0, 0, canvas.width, height);
   return { canvas, context, pixels, places: lefts.map((left, at) => [left, widths[at]]) };
 }
@@ -112,12 +117,20 @@ export async function sheetOf(shots) {
   return toBlob(sheet.canvas);
 }
 
-/** @returns the regions of each view in which two sheets differ, and the first one with a frame around each */
-export async function compare(shots, known) {
-  const sheet = draw(await Promise.all(shots.map((shot) => imageOf(shot, 'png'))), SCALE);
-  simplify(sheet);
+/**
+ * @param {{width: number, shot?: string}[]} views those without a screenshot are not compared
+ * @returns the regions of each view in which two sheets differ, and the first one with a frame around each
+ */
+export async function compare(views, known) {
   const then = draw([await imageOf(known, 'webp')], 1);
-  const regions = sheet.places.map((place) => regionsOf(differentSquares(sheet.pixels, then.pixels, place)));
+  const images = await Promise.all(
+    views.map(({ width, shot }) => (shot ? imageOf(shot, 'png') : { width, height: 0 })),
+  );
+  const sheet = draw(images, SCALE, then.canvas);
+  simplify(sheet);
+  const regions = sheet.places.map((place, at) =>
+    views[at].shot ? regionsOf(differentSquares(sheet.pixels, then.pixels, place)) : [],
+  );
   if (regions.flat().length === 0) return { regions };
   sheet.context.strokeStyle = 'red';
   for (const [at, [left]] of sheet.places.entries())

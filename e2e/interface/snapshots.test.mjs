@@ -27,7 +27,6 @@ describe('an operator with snapshots at the web interface', () => {
     await ask('POST', 'sys/mounts/secret', { type: 'kv', options: { version: '2' } });
     await ask('POST', 'secret/data/shop', { data: { pin: 'before' } });
     ({ page } = await openPage(browser));
-    page.setDefaultTimeout(60_000);
     await signInByToken(page, `${cluster.nodes[0].url}/ui/snapshots`, cluster.token);
   });
   after(async () => {

@@ -21,7 +21,6 @@ describe('a person with two tabs', () => {
   beforeEach(async () => {
     ({ page } = await openPage(browser));
     const context = page.context();
-    context.setDefaultTimeout(30_000);
     await context.clock.install();
     await signInByToken(page, `${server.url}/ui/`, server.token);
     other = await context.newPage();

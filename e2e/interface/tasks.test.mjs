@@ -7,7 +7,7 @@ import { after, before, describe, it } from 'node:test';
 import { openChromium, openPage } from '../chromium.mjs';
 import { Cluster } from '../cluster.mjs';
 import { eventually } from '../program.mjs';
-import { HANDS } from './hands.mjs';
+import { HANDS, testedHands } from './hands.mjs';
 import { assertNowhere, beforeNextWrite, sessionHeaders } from './person.mjs';
 
 const POLICY = `
@@ -274,7 +274,7 @@ describe('a person at the web interface', () => {
     await cluster?.stop();
   });
 
-  for (const [own, hands] of Object.entries(HANDS))
+  for (const [own, hands] of testedHands('keyboard'))
     describe(`with the ${own} alone`, () => {
       let person;
       let complaints;
@@ -284,7 +284,6 @@ describe('a person at the web interface', () => {
         const opened = await openPage(browser);
         const { page } = opened;
         ({ complaints } = opened);
-        page.setDefaultTimeout(30_000);
         await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
         const said = (text) => page.getByRole('status').filter({ hasText: text }).first().waitFor();
         person = { page, hand: hands(page), hands, own, cluster, url: standby.url, said, ask };

@@ -37,7 +37,6 @@ describe('who tries something at the web interface', () => {
     await ask('POST', 'sys/mounts/accounts', { type: 'ldap' });
     await ask('POST', 'accounts/config', binding);
     ({ page } = await openPage(browser));
-    page.setDefaultTimeout(60_000);
     await signInByToken(page, `${server.url}/ui/engines`, server.token);
   });
   after(async () => {
