@@ -25,10 +25,12 @@ export const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
  *
  * @param {string} what names it in the error
  * @param {() => Promise<unknown>} attempt may throw: that counts as "not yet", but for a `Hopeless` one
+ * @param {number} [everyMs] by default it backs off from 50 to 250 ms: polling takes CPU from what is waited for
  * @throws Error with the last failure after `withinMs`
  */
-export async function eventually(what, attempt, withinMs = 120_000, everyMs = 50) {
-  const end = Date.now() + withinMs;
+export async function eventually(what, attempt, withinMs = 120_000, everyMs = undefined) {
+  const start = Date.now();
+  const end = start + withinMs;
   let last;
   for (;;) {
     try {
@@ -41,6 +43,6 @@ export async function eventually(what, attempt, withinMs = 120_000, everyMs = 50
     }
     if (Date.now() > end)
       throw new Error(`${what}: not within ${withinMs} ms${last ? ` (last: ${last.message})` : ''}`, { cause: last });
-    await pause(everyMs);
+    await pause(everyMs ?? Math.min(250, 50 + (Date.now() - start) / 50));
   }
 }

@@ -1,13 +1,14 @@
 /** The authority of the cluster port is replaced, again and again, while clients work on all nodes; shared by storages. */
 import assert from 'node:assert/strict';
 import { authorityOf, enter, leafOf, nameOf, showsLeafOf } from './cluster-port.mjs';
+import { clientPauseMs } from './long.mjs';
 import { eventually, pause } from './program.mjs';
 
 /** What nodes are configured with: an authority gets a successor after five seconds; tests may look at the record. */
 export const ROTATION_SETTINGS = 'cluster_authority_ttl = "5s"\nraw_storage_endpoint  = true\n';
 
 /** Between two turns of a client: what it finds out does not depend on how busy it keeps the machine. */
-const REST_MS = 10;
+const REST_MS = clientPauseMs(10);
 
 /** Clients that write and read through nodes, each through its own, all the time. Any answer but the expected one counts. */
 class Clients {

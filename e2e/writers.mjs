@@ -1,6 +1,7 @@
 /** Clients that write what is then to be there. */
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
+import { clientPauseMs } from './long.mjs';
 import { eventually } from './program.mjs';
 
 /**
@@ -11,7 +12,7 @@ import { eventually } from './program.mjs';
  * @param {number} options.pauseMs after each write, so that others get a processor, too; after one that failed it is 10 at least
  * @param {number} options.timeoutMs for one write
  */
-export function writer(cluster, nodes, name, { bytes = 2000, pauseMs = 5, timeoutMs = 4000 } = {}) {
+export function writer(cluster, nodes, name, { bytes = 2000, pauseMs = clientPauseMs(5), timeoutMs = 4000 } = {}) {
   const acknowledged = [];
   const padding = 'x'.repeat(bytes);
   let stopped = false;

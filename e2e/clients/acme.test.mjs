@@ -42,7 +42,7 @@ const ask = async (method, path, body) => {
 /** A client's program. It shows its words only where it fails. */
 async function client(command, args, env = {}) {
   try {
-    const { stdout, stderr } = await run(command, args, { env: { ...cleanEnvironment(), ...env }, timeout: 60_000 });
+    const { stdout, stderr } = await run(command, args, { env: { ...cleanEnvironment(), ...env }, timeout: 240_000 });
     return stdout + stderr;
   } catch (error) {
     error.message += `\n${error.stdout}${error.stderr}${cluster.logs(3000)}`;

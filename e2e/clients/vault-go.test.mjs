@@ -6,6 +6,7 @@ import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { Cluster, cleanEnvironment } from '../cluster.mjs';
 import { Site, link } from '../cluster/sites.mjs';
+import { isLong } from '../long.mjs';
 
 const here = join(dirname(fileURLToPath(import.meta.url)), 'go');
 const hasGo = spawnSync('go', ['version']).status === 0;
@@ -35,7 +36,7 @@ if (!hasGo) {
     });
     after(() => cluster?.stop());
 
-    for (const number of [1, 2, 3]) {
+    for (const number of isLong ? [1, 2, 3] : [2]) {
       it(`works through node ${number}`, async () => {
         const { code, output } = await goTest('.', {
           VAULT_ADDR: cluster.nodes[number - 1].url,

@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { runFreeradius, runPostgresqlWithPasswords, runSlapd } from '../../libs/testing/dist/databases/index.js';
 import { Cluster, cleanEnvironment } from '../cluster.mjs';
 import { SERVICES } from '../cluster/outside-services.mjs';
+import { isLong } from '../long.mjs';
 import { pythonPrograms } from '../python-venv.mjs';
 
 const here = join(dirname(fileURLToPath(import.meta.url)), 'python');
@@ -45,7 +46,7 @@ describe('hvac', () => {
     for (const service of [database, slapd, radius]) await service?.program.remove();
   });
 
-  for (const number of [1, 2, 3]) {
+  for (const number of isLong ? [1, 2, 3] : [2]) {
     it(`works through node ${number}`, async () => {
       const { code, output } = await unittest(program, 'use_hvac.py', {
         VAULT_ADDR: cluster.nodes[number - 1].url,

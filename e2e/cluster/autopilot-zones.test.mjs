@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { Cluster, ServerProcess } from '../cluster.mjs';
 import { Load } from '../load.mjs';
+import { clientPauseMs } from '../long.mjs';
 import { eventually } from '../program.mjs';
 
 const STATE = 'sys/storage/raft/autopilot/state';
@@ -108,7 +109,7 @@ describe('an upgrade by new nodes', () => {
   });
   after(() => cluster?.stop());
 
-  it('moves lead and votes without a failed request', { timeout: 120_000 }, async () => {
+  it('moves lead and votes without a failed request', async () => {
     for (const id of ['node-4', 'node-5']) await cluster.add(id, { storageLines: version('1.1.0') });
     await cluster.ready();
     const waiting = await eventually('it waits for one more', async () => {
@@ -118,7 +119,7 @@ describe('an upgrade by new nodes', () => {
     assert.equal(waiting.target_version, '1.1.0');
     assert.deepEqual(waiting.other_version_voters, ['node-1', 'node-2', 'node-3']);
     await votes(cluster, cluster.nodes[4], 'node-1', 'node-2', 'node-3');
-    const load = new Load(cluster, { name: 'upgrade', restMs: 20 });
+    const load = new Load(cluster, { name: 'upgrade', restMs: clientPauseMs(20) });
     try {
       await load.goesOn();
       await cluster.add('node-6', { storageLines: version('1.1.0') });

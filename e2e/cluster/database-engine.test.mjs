@@ -102,8 +102,8 @@ describe('the database engine on three nodes', () => {
     const first = await read();
     const active = await cluster.active();
     await cluster.kill(active);
-    await eventually('another password', async () => (await read())?.password !== first.password, 15_000);
-    await eventually('the password that is shown is right', letsIn, 5_000);
+    await eventually('another password', async () => (await read())?.password !== first.password);
+    await eventually('the password that is shown is right', letsIn);
     await cluster.restart(active);
   });
 

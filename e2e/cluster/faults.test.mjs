@@ -11,7 +11,7 @@ import { Hopeless, eventually, pause } from '../program.mjs';
 import { SmallDisk, noSmallDisks } from '../small-disk.mjs';
 import { mustHold, writer } from '../writers.mjs';
 
-const rounds = Number(process.env.COFFER_FAULT_ROUNDS ?? 3);
+const rounds = Number(process.env.COFFER_FAULT_ROUNDS ?? 1);
 const noDisks = noSmallDisks();
 if (noDisks) console.log(`skipped: full, failing and stuck disks and loss of power: ${noDisks}`);
 

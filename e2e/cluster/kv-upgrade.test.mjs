@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { Cluster } from '../cluster.mjs';
+import { isLong } from '../long.mjs';
 import { pause } from '../program.mjs';
 
-const KEYS = 10_000;
+const KEYS = isLong ? 10_000 : 1500;
 const WRITERS = 64;
 /** A busy machine takes its time; what is judged is what is answered. */
 const PATIENCE_MS = 300_000;

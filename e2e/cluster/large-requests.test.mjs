@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { generateKeyPairSync, randomBytes, randomUUID, sign } from 'node:crypto';
 import { after, before, describe, it } from 'node:test';
 import { Cluster, call, must } from '../cluster.mjs';
+import { isLong } from '../long.mjs';
 
 let cluster;
 let active;
@@ -59,8 +60,11 @@ before(async () => {
 after(() => cluster?.stop());
 
 describe('groups', () => {
-  it('of 10,000 members are created, changed, emptied and deleted, each in one step', async () => {
-    const ids = range(10_000, () => randomUUID());
+  // Either way, the members' records together exceed max_entry_size.
+  const size = isLong ? 10_000 : 4000;
+
+  it(`of ${size} members are created, changed, emptied and deleted, each in one step`, async () => {
+    const ids = range(size, () => randomUUID());
     const entityOf = (id, at) => ({
       id,
       name: `person-${at}`,
@@ -68,7 +72,7 @@ describe('groups', () => {
       aliases: [{ mount_accessor: accessor, name: `person-${at}` }],
     });
     await writeAll(ids.map((id, at) => ['identity/entity/import', entityOf(id, at)]));
-    const tokens = [await tokenOf('person-0'), await tokenOf('person-9999')];
+    const tokens = [await tokenOf('person-0'), await tokenOf(`person-${size - 1}`)];
     const path = 'identity/group/name/everyone';
     const expect = async (count, statuses) => {
       assert.deepEqual(await Promise.all(tokens.map(readStatus)), statuses);
@@ -76,16 +80,16 @@ describe('groups', () => {
     };
 
     await ask('POST', path, { policies: 'reader', member_entity_ids: ids });
-    await expect(10_000, [200, 200]);
+    await expect(size, [200, 200]);
     const mistaken = await send('POST', path, { member_entity_ids: [...ids.slice(3000), randomUUID()] });
     assertRejected(mistaken, 400, /invalid entity ID/);
-    await expect(10_000, [200, 200]);
+    await expect(size, [200, 200]);
     await ask('POST', path, { member_entity_ids: ids.slice(3000) });
-    await expect(7000, [403, 200]);
+    await expect(size - 3000, [403, 200]);
     await ask('POST', path, { member_entity_ids: [] });
     await expect(0, [403, 403]);
     await ask('POST', path, { member_entity_ids: ids });
-    await expect(10_000, [200, 200]);
+    await expect(size, [200, 200]);
     await ask('DELETE', path);
     await expect(undefined, [403, 403]);
   });

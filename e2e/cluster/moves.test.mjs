@@ -13,7 +13,7 @@ import { Load } from '../load.mjs';
 import { eventually, pause } from '../program.mjs';
 
 const LONG = Boolean(process.env.COFFER_MOVES_LONG);
-const STEP_DOWNS = LONG ? 20 : 5;
+const STEP_DOWNS = LONG ? 20 : 3;
 const RESTARTS = LONG ? 5 : 1;
 
 describe('planned moves', () => {

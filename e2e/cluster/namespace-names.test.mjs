@@ -89,7 +89,7 @@ describe('a namespace with a name that is not ASCII', () => {
     );
     const agent = new ServerProcess([coffer, 'agent', `-config=${at('agent.hcl')}`], at('agent.log'), {});
     t.after(() => agent.end());
-    await eventually('the template', () => readFileSync(at('out'), 'utf8') === 'first', 20_000);
+    await eventually('the template', () => readFileSync(at('out'), 'utf8') === 'first');
     assert.equal((await send(`http://127.0.0.1:${port}`, 'PUT', 'kv/d', BYTES)).status, 204);
     const response = await send(`http://127.0.0.1:${port}`, 'GET', 'kv/d', BYTES);
     assert.deepEqual(

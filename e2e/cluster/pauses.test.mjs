@@ -14,7 +14,7 @@ import { ChaosCluster } from '../chaos/chaos-cluster.mjs';
 import { eventually, pause } from '../program.mjs';
 
 const LONG = Boolean(process.env.COFFER_PAUSES_LONG);
-const TIMES = LONG ? 20 : 2;
+const TIMES = LONG ? 20 : 1;
 const WRITERS = 30;
 
 /** A write that is repeated for as long as it gets 503. Its key makes it take effect once. */

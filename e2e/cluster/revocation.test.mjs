@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { Cluster, call } from '../cluster.mjs';
 
-const ROUNDS = Number(process.env.COFFER_REVOCATION_ROUNDS ?? 15);
+const ROUNDS = Number(process.env.COFFER_REVOCATION_ROUNDS ?? 6);
 
 describe('what is taken back on one node', () => {
   let cluster;

@@ -10,6 +10,7 @@ import { buffer } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { Cluster, call, cleanEnvironment } from '../cluster.mjs';
+import { isLong } from '../long.mjs';
 import { coffer, eventually, pause } from '../program.mjs';
 import { save, restore } from './snapshots.mjs';
 
@@ -208,7 +209,7 @@ describe('snapshots of a cluster of three', () => {
     for (let at = 0; at < 40; at++)
       await cluster.request(cluster.nodes[at % 3], 'PUT', `kv/big-${at}`, { body: { value: filler } });
     const big = await save(cluster, cluster.nodes[0]);
-    for (let round = 0; round < 4; round++) {
+    for (const round of isLong ? [0, 1, 2, 3] : [1, 3]) {
       assert.equal((await restore(cluster, await cluster.active(), small)).status, 204);
       const active = await cluster.active();
       const [standby] = await cluster.standbys();

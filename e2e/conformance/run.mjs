@@ -3,7 +3,7 @@
  * Replays the recorded conversations and transcripts against this program: on a development server, and, for some, on a
  * standby of a cluster of three. Every conversation is replayed; `parts.json` says the rest:
  *
- *   standby         conversations that are replayed through a standby as well
+ *   standby         conversations that are replayed through a standby as well; outside long runs, the first of each folder
  *   transcripts     sessions of the command line; `known` names steps (by their line) that are known to differ, and why
  *   leftOut         transcripts for which the program has no part yet, and why
  *
@@ -23,18 +23,12 @@ import { basename, dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { Cluster, cleanEnvironment, startDevServer } from '../cluster.mjs';
-import {
-  ServerProgram,
-  accepts,
-  ownFolder,
-  runMariadb,
-  runPostgresqlWithPasswords,
-  runSlapd,
-} from '../../libs/testing/dist/databases/index.js';
-import { coffer, freePort, node } from '../program.mjs';
+import { isLong } from '../long.mjs';
+import { coffer, node } from '../program.mjs';
 import { skipWithout, startVault, vault } from '../vault/programs.mjs';
 import { filesBelow } from './placeholders.mjs';
 import { replay } from './replay.mjs';
+import { SERVICES } from './services.mjs';
 
 const here = dirname(fileURLToPath(import.meta.url));
 const parts = JSON.parse(readFileSync(join(here, 'parts.json'), 'utf8'));
@@ -135,35 +129,6 @@ function checkLists(folder, ending, listed, leftOut) {
 const chosen = (list) =>
   only === undefined ? list : list.filter((part) => (typeof part === 'string' ? part : part.file).includes(only));
 
-/** The services that conversations need, by the names of their variables. */
-const SERVICES = {
-  async postgres() {
-    const { port, run, program } = await runPostgresqlWithPasswords();
-    run(readFileSync(join(here, 'services/postgres.sql'), 'utf8'));
-    return { address: `127.0.0.1:${port}`, stop: () => program.remove() };
-  },
-  async ldap() {
-    const { port, program } = await runSlapd({ ldif: readFileSync(join(here, 'services/ldap.ldif'), 'utf8') });
-    return { address: `127.0.0.1:${port}`, stop: () => program.remove() };
-  },
-  async mysql() {
-    const { port, run, program } = await runMariadb();
-    run(readFileSync(join(here, 'services/mysql.sql'), 'utf8'));
-    return { address: `127.0.0.1:${port}`, stop: () => program.remove() };
-  },
-  async kubeapi() {
-    const port = await freePort();
-    const program = new ServerProgram({
-      folder: ownFolder('kubeapi', undefined),
-      command: [node, join(here, 'services/kubeapi.mjs'), String(port)],
-      user: undefined,
-      answers: () => accepts(port),
-    });
-    await program.start();
-    return { address: `127.0.0.1:${port}`, stop: () => program.remove() };
-  },
-};
-
 const pathOf = (file) => join(here, 'conversations', file);
 
 /** @returns {string[]} of a conversation: names of services */
@@ -179,7 +144,7 @@ const services = new Map();
 /** Starts what the conversations need. @returns {Promise<Record<string, string>>} the folder for audit files, and the address of each service */
 async function variablesFor(conversations) {
   for (const name of new Set(conversations.flatMap(needsOf)))
-    if (!services.has(name)) services.set(name, await SERVICES[name]());
+    if (!services.has(name)) services.set(name, await SERVICES[name](here));
   const addresses = [...services].map(([name, { address }]) => [name, address]);
   return { audit_dir: scratch, ...Object.fromEntries(addresses) };
 }
@@ -200,7 +165,8 @@ async function replayOnServer() {
 }
 
 async function replayOnStandby() {
-  const standby = chosen(parts.standby);
+  const firstOfEachFolder = [...Map.groupBy(parts.standby, dirname).values()].map(([first]) => first);
+  const standby = isLong || only !== undefined ? chosen(parts.standby) : firstOfEachFolder;
   if (standby.length === 0) return;
   const variables = await variablesFor(standby);
   const cluster = await Cluster.start({ nodes: 3 });

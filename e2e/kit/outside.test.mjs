@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { Cluster } from '../cluster.mjs';
+import { isLong } from '../long.mjs';
 import { eventually, node, pause, root } from '../program.mjs';
 import { usersIn } from './outside-world.mjs';
 
@@ -127,9 +128,9 @@ test(`killed between intent, effect, commit and answer, ${ROUNDS} times: as many
         // Whether the commit came first in the last case is open.
         return users === (await leasesOf('killed')).length && (place === 'after' || users === before);
       },
-      10_000,
+      isLong ? 10_000 : 50_000,
     );
-    await eventually('a turn by the new leader', async () => turnsIn(world).at(-1).atMs > ledMs, 5000);
+    await eventually('a turn by the new leader', async () => turnsIn(world).at(-1).atMs > ledMs);
     await cluster.restart(active);
     await cluster.ready();
   }

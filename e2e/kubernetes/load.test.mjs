@@ -14,7 +14,7 @@ import { ServiceLoad } from './service-load.mjs';
 import { ServiceProxy } from './service-proxy.mjs';
 
 const LONG = Boolean(process.env.COFFER_KUBERNETES_LONG);
-const AWAY_MS = LONG ? 300_000 : 30_000;
+const AWAY_MS = LONG ? 300_000 : 15_000;
 
 describe('the chart under load', { skip: whyNoKubernetes() }, () => {
   let cluster;

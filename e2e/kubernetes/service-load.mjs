@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { Agent, request } from 'node:http';
+import { clientPauseMs } from '../long.mjs';
 import { eventually, pause } from '../program.mjs';
 
 const TIMEOUT_MS = 60_000;
@@ -14,13 +15,13 @@ const IDLE_MS = 1000;
 
 /** What each client does, again and again. @type {[name: string, restMs: number, act: (load: ServiceLoad, client: Client, count: number) => Promise<void>][]} */
 const CLIENTS = [
-  ['writer-1', 20, write],
-  ['writer-2', 20, write],
-  ['reader-1', 10, read],
-  ['reader-2', 10, read],
+  ['writer-1', clientPauseMs(20), write],
+  ['writer-2', clientPauseMs(20), write],
+  ['reader-1', clientPauseMs(10), read],
+  ['reader-2', clientPauseMs(10), read],
   // Its connection rests for most of the time.
   ['reader-3', 1500, read],
-  ['login', 200, logIn],
+  ['login', clientPauseMs(200), logIn],
 ];
 
 async function write(load, client, count) {

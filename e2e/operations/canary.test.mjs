@@ -57,15 +57,11 @@ telemetry {
 
   it('tells no value that a client sent', async () => {
     const ask = (method, path, body, headers = {}) => cluster.request(node, method, path, { body, headers });
-    await eventually(
-      'the monitor',
-      async () => {
-        // it writes a line
-        node.process.signal('SIGUSR2');
-        return told.monitor !== '';
-      },
-      30_000,
-    );
+    await eventually('the monitor', async () => {
+      // it writes a line
+      node.process.signal('SIGUSR2');
+      return told.monitor !== '';
+    });
     await ask('PUT', 'sys/mounts/kv', { type: 'kv' });
     await ask('POST', 'sys/auth/userpass', { type: 'userpass' });
     await ask('POST', 'auth/userpass/users/ann', { password: CANARY });

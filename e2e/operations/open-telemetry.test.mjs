@@ -65,7 +65,7 @@ for (const [protocol, contentType] of [
       async (read) => {
         await read({ traceparent: `00-${TRACE}-${PARENT}-01`, tracestate: 'canary=canary' });
         await read({ traceparent: '00-canary-canary-01' });
-        const span = await eventually('the span', async () => spanIn(TRACE), 30_000);
+        const span = await eventually('the span', async () => spanIn(TRACE));
         assert.deepEqual(
           [span.name, span.kind, hex(span.parentSpanId), attributesOf(span)['http.response.status_code']],
           ['read /v1/secret/data/:path*', 'SPAN_KIND_SERVER', PARENT, 404],
@@ -76,7 +76,6 @@ for (const [protocol, contentType] of [
         await eventually(
           'the metrics',
           async () => metric('vault.route.read.secret-_count')?.sum.dataPoints[0].asDouble === 2,
-          30_000,
         );
         assert.equal(metric('vault.core.unsealed').gauge.dataPoints[0].asDouble, 1);
         assert.ok(
@@ -96,10 +95,9 @@ it('keeps sending traces to a collector that rejects metrics, and warns once', (
     await eventually(
       'three rejections',
       async () => received.filter(({ path }) => path.endsWith('metrics')).length > 3,
-      30_000,
     );
     await read({ traceparent: `00-${TRACE}-${PARENT}-01` });
-    await eventually('the span', async () => spanIn(TRACE), 30_000);
+    await eventually('the span', async () => spanIn(TRACE));
     assert.equal(server.process.log.match(/failed to export telemetry/g).length, 1);
   }));
 
@@ -113,6 +111,6 @@ it('samples as configured, sends one signal alone, and flushes at shutdown', asy
     await read({});
     await read({ traceparent: `00-${TRACE}-${PARENT}-01` });
   });
-  await eventually('the span', async () => spanIn(TRACE), 30_000);
+  await eventually('the span', async () => spanIn(TRACE));
   assert.deepEqual([received.map(({ path }) => path), spans().length], [['/own/traces'], 1]);
 });

@@ -14,7 +14,7 @@ describe('three nodes', () => {
   let active;
   let standby;
   const root = async (method, path, body, node = active) => {
-    const answer = await cluster.request(node, method, path, { body, timeoutMs: 30_000 });
+    const answer = await cluster.request(node, method, path, { body });
     assert.ok(answer.status < 300, `${method} ${path}: ${answer.status} ${JSON.stringify(answer.body)}`);
     return answer.body;
   };
@@ -56,7 +56,7 @@ describe('three nodes', () => {
       const answers = await Promise.all(
         Array.from({ length: AT_ONCE }, async (_, n) => {
           const [method, path, body] = ask(n);
-          return (await call(active.url, method, path, { token, body, timeoutMs: 30_000 })).status;
+          return (await call(active.url, method, path, { token, body })).status;
         }),
       );
       assert.equal(answers.filter((status) => status === 403).length, AT_ONCE - 1, `${policy}: ${answers}`);
@@ -67,7 +67,7 @@ describe('three nodes', () => {
   it('do nothing any more for a token once its revocation was acknowledged', async () => {
     const token = await tokenFor(MOUNTS);
     const queued = Array.from({ length: 30 }, (_, n) =>
-      call(active.url, 'POST', `sys/mounts/queued-${n}`, { token, body: { type: 'kv' }, timeoutMs: 30_000 }),
+      call(active.url, 'POST', `sys/mounts/queued-${n}`, { token, body: { type: 'kv' } }),
     );
     await Promise.race(queued);
     await root('POST', 'auth/token/revoke', { token });

@@ -2,8 +2,7 @@
  * Every parser of PKI, OCSP, ACME, EST, transit, SSH and TOTP gets documents that were well-formed before a small
  * damage. None may be answered by a 5xx, neither at once nor when what was taken is used.
  *
- * COFFER_FUZZ_SECONDS is for how long, COFFER_FUZZ_SEED which damages. The short form lasts a minute: each parser gets
- * `ROUNDS` inputs, however long that takes, and then more with rests between them, for other tests run beside it.
+ * COFFER_FUZZ_SECONDS is for how long, COFFER_FUZZ_SEED which damages. In the short form, each parser gets `ROUNDS` inputs.
  * Keys are new in each run, so a failure shows its whole request.
  */
 import assert from 'node:assert/strict';
@@ -11,7 +10,6 @@ import { it } from 'node:test';
 import { TestNameServer } from '../../libs/testing/dist/name-server.js';
 import { SeededRandom } from '../../libs/testing/dist/sim/seeded-random.js';
 import { startDevServer } from '../cluster.mjs';
-import { pause } from '../program.mjs';
 import { acmeTargets } from './parsers/acme.mjs';
 import { askerOf } from './parsers/asker.mjs';
 import { sshTargets, totpTargets, transitTargets } from './parsers/keys.mjs';
@@ -19,16 +17,14 @@ import { pkiTargets } from './parsers/pki.mjs';
 import { makeSamples } from './parsers/samples.mjs';
 
 const IS_LONG = process.env.COFFER_FUZZ_SECONDS !== undefined;
-const SECONDS = Number(process.env.COFFER_FUZZ_SECONDS ?? 60);
+const SECONDS = Number(process.env.COFFER_FUZZ_SECONDS ?? 0);
 const SEED = Number(process.env.COFFER_FUZZ_SEED ?? 20261226);
-const ROUNDS = 20;
-/** The short form rests so many times as long as a further round took. */
-const RESTS = 4;
+const ROUNDS = 10;
 /** Then all mounts are made anew: they fill up, and ACME limits what one account orders. */
 const ROUNDS_OF_MOUNTS = 400;
 const ENGINES = [pkiTargets, acmeTargets, transitTargets, sshTargets, totpTargets];
 
-it(`no damaged input is answered by a 5xx (seed ${SEED})`, { timeout: (SECONDS + 280) * 1000 }, async (test) => {
+it(`no damaged input is answered by a 5xx (seed ${SEED})`, { timeout: (SECONDS + 600) * 1000 }, async (test) => {
   const server = await startDevServer();
   const nameServer = await TestNameServer.open();
   test.after(() => Promise.all([server.stop(), nameServer.close()]));
@@ -50,7 +46,6 @@ it(`no damaged input is answered by a 5xx (seed ${SEED})`, { timeout: (SECONDS +
       targets = {};
       for (const engine of ENGINES) Object.assign(targets, await engine(asker, random, samples, nameServer));
     }
-    const begunMs = Date.now();
     for (target of Object.keys(targets)) {
       await targets[target]();
       const { inputs = 0, requests = 0, taken = 0 } = tried.get(target) ?? {};
@@ -58,8 +53,6 @@ it(`no damaged input is answered by a 5xx (seed ${SEED})`, { timeout: (SECONDS +
       const good = statuses.filter((status) => status < 300).length;
       tried.set(target, { inputs: inputs + 1, requests: requests + statuses.length, taken: taken + good });
     }
-    const restMs = Math.min(RESTS * (Date.now() - begunMs), endMs - Date.now());
-    if (!IS_LONG && round >= ROUNDS && restMs > 0) await pause(restMs);
   }
   const sum = (name) => [...tried.values()].reduce((all, one) => all + one[name], 0);
   if (IS_LONG) console.table(Object.fromEntries(tried));

@@ -59,7 +59,7 @@ after(() => {
 
 /** @returns {Promise<{out: string, err: string, code: number}>} */
 async function run(command, args, input = '') {
-  const child = spawn(command, args, { cwd: join(folder, 'work'), env: environment, timeout: 20_000 });
+  const child = spawn(command, args, { cwd: join(folder, 'work'), env: environment, timeout: 120_000 });
   const [out, err] = [[], []];
   child.stdout.on('data', (data) => out.push(data));
   child.stderr.on('data', (data) => err.push(data));

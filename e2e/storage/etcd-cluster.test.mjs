@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { TestAuthority, runEtcdCluster } from '../../libs/testing/dist/databases/index.js';
 import { Cluster } from '../cluster.mjs';
+import { clientPauseMs } from '../long.mjs';
 import { eventually } from '../program.mjs';
 import { mustHold, writer } from '../writers.mjs';
 
@@ -62,7 +63,7 @@ ${certFile ? `  tls_cert_file = "${certFile}"\n  tls_key_file  = "${keyFile}"\n`
   for (const signal of ['SIGKILL', 'SIGSTOP'])
     it(`lose nothing when the leader of etcd gets ${signal}, and write on with the other two`, async () => {
       const writers = cluster.nodes.map((node, number) =>
-        writer(cluster, [node], `${signal}-${number}`, { bytes: 0, pauseMs: 10, timeoutMs: 10_000 }),
+        writer(cluster, [node], `${signal}-${number}`, { bytes: 0, pauseMs: clientPauseMs(10), timeoutMs: 10_000 }),
       );
       const acknowledged = () => writers.flatMap((each) => each.acknowledged);
       const lost = await leader();

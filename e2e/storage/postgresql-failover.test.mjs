@@ -4,6 +4,7 @@ import { connect, createServer } from 'node:net';
 import { after, before, describe, it } from 'node:test';
 import { runPostgresql, runPostgresqlReplica } from '../../libs/testing/dist/databases/index.js';
 import { Cluster } from '../cluster.mjs';
+import { clientPauseMs } from '../long.mjs';
 import { eventually, pause } from '../program.mjs';
 import { mustHold, writer } from '../writers.mjs';
 
@@ -69,7 +70,7 @@ describe('nodes on a PostgreSQL with a synchronous replica', () => {
 
   it('wait for the new primary, also while it is still a replica, and lose nothing that was acknowledged', async () => {
     const writers = cluster.nodes.map((node, number) =>
-      writer(cluster, [node], `w${number}`, { bytes: 0, pauseMs: 10, timeoutMs: 10_000 }),
+      writer(cluster, [node], `w${number}`, { bytes: 0, pauseMs: clientPauseMs(10), timeoutMs: 10_000 }),
     );
     const acknowledged = () => writers.flatMap((each) => each.acknowledged);
     try {

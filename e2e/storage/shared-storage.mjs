@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { Cluster, call } from '../cluster.mjs';
+import { clientPauseMs, isLong } from '../long.mjs';
 import { eventually, pause } from '../program.mjs';
 
 /**
@@ -29,7 +30,7 @@ export function describeSharedStorage(name, start, { keeps = true } = {}) {
     const read = (node, path) => cluster.request(node, 'GET', path);
 
     it('shows on each node at once what was written through another', async () => {
-      for (let round = 0; round < 30; round++) {
+      for (let round = 0; round < (isLong ? 30 : 6); round++) {
         const value = String(round);
         assert.equal((await write(cluster.nodes[round % 3], 'kv/seen', { value })).status, 204);
         const seen = await Promise.all(cluster.nodes.map((node) => read(node, 'kv/seen')));
@@ -42,7 +43,7 @@ export function describeSharedStorage(name, start, { keeps = true } = {}) {
 
     it('knows mounts, policies and revocations on each node at once', async () => {
       const [first, second, third] = cluster.nodes;
-      for (let round = 0; round < 5; round++) {
+      for (let round = 0; round < (isLong ? 5 : 2); round++) {
         const mount = `new-${round}`;
         assert.equal(
           (await cluster.request(first, 'POST', `sys/mounts/${mount}`, { body: { type: 'kv' } })).status,
@@ -120,7 +121,7 @@ export function describeSharedStorage(name, start, { keeps = true } = {}) {
           const node = cluster.nodes[(writer + count) % 3];
           const answer = await write(node, path, { path }, { timeoutMs: 5_000 }).catch(() => undefined);
           if (answer?.status === 204) acknowledged.push(path);
-          await pause(10);
+          await pause(clientPauseMs(10));
         }
       });
       try {

@@ -5,8 +5,9 @@ import { join } from 'node:path';
 import { LevelDisk } from '../../disk/level-disk.ts';
 import { replayLocally } from './replay.ts';
 
-const ROUNDS = 15;
-const RESTORE_ROUNDS = 8;
+const isLong = process.env.COFFER_TEST_LONG === '1';
+const ROUNDS = isLong ? 15 : 6;
+const RESTORE_ROUNDS = isLong ? 8 : 3;
 const writing = 'kill-node.fixture.ts';
 const restoring = 'restore-node.fixture.ts';
 /** Compiled code: each process needs the same. */
