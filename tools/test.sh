@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # npm test: installs what is missing, then builds and runs all tests (tools/test/run.mjs); with names, only those.
 # With --quick it installs only npm packages. The last line is "N passed, N failed"; the exit code is 1 after a failure.
+# --long adds repetition and large sizes; --install only installs.
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
@@ -47,9 +48,13 @@ conda_forge() {
   micromamba create -y -q -p "$prefix" -c conda-forge "$@" >>"$log" 2>&1 || echo "could not be installed: $*"
 }
 
+if [ "${1:-}" = --long ]; then
+  export COFFER_TEST_LONG=1
+  shift
+fi
 if [ "${1:-}" = --quick ]; then
   install_npm_packages || fail "npm ci failed"
-elif [ $# -eq 0 ]; then
+elif [ $# -eq 0 ] || [ "$1" = --install ]; then
   # npm mostly waits for its registry, so apt-get runs beside it.
   install_debian_packages &
   debian=$!
@@ -62,4 +67,5 @@ elif [ $# -eq 0 ]; then
   echo "set-up took $SECONDS s"
 fi
 rm "$log"
+[ "${1:-}" = --install ] && exit 0
 exec "$node" tools/test/run.mjs "$@"

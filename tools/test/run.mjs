@@ -8,11 +8,12 @@ import { appendFileSync, closeSync, mkdtempSync, openSync, readFileSync, rmSync,
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { isLong } from '../../e2e/long.mjs';
 import { countsOf } from './counts.mjs';
 import { runInLanes } from './lanes.mjs';
 import { REQUIREMENTS, missingOf, packagesFor } from './requirements.mjs';
 import { mayTryAgain } from './second-try.mjs';
-import { QUICK, allTasks, root } from './tasks.mjs';
+import { LONG_VARIABLES, QUICK, allTasks, root } from './tasks.mjs';
 
 const options = { lanes: { type: 'string' }, quick: { type: 'boolean' } };
 const { values, positionals: names } = parseArgs({ options, allowPositionals: true });
@@ -22,7 +23,7 @@ const BUILD = { name: 'build', args: ['tools/build.mjs'], limitSeconds: 900 };
 const TAIL_LINES = Number(process.env.TAIL_LINES ?? 80);
 const REPEATED_LINES = 15;
 /** What runs then is ended, and the rest does not begin: a run that says what hung is worth more than one that somebody has to end. */
-const WHOLE_LIMIT_SECONDS = 4800;
+const WHOLE_LIMIT_SECONDS = isLong ? 20_000 : 5000;
 /** A file that failed, and says nothing for so long, waits for what a broken test left open. */
 const SILENCE_MS = 60_000;
 /** How long what is to end may take to end what it started. */
@@ -100,6 +101,7 @@ function exitOf({ args, limitSeconds }, log) {
     // No AWS client of a test may ask a metadata address.
     env: {
       GOGC: '400',
+      ...(isLong && LONG_VARIABLES),
       ...process.env,
       AWS_EC2_METADATA_DISABLED: 'true',
       FORCE_COLOR: '0',

@@ -1,6 +1,7 @@
 /** All that `npm test` runs after the build, each a process of Node. */
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
+import { isLong } from '../../e2e/long.mjs';
 import { REQUIREMENTS, packagesFor } from './requirements.mjs';
 
 export const root = join(import.meta.dirname, '../..');
@@ -32,6 +33,7 @@ const WHOLE_WORKSPACE = {
   'chaos/rounds': ['e2e/chaos/run.mjs', '--short', '--seed=1'],
   'storage/rounds-on-postgresql': ['e2e/chaos/run.mjs', '--storage=postgresql', '--rounds=2', '--seed=102'],
   'storage/rounds-on-etcd': ['e2e/chaos/run.mjs', '--storage=etcd', '--rounds=2', '--seed=208'],
+  ...(isLong && { 'cluster/switchovers': ['e2e/cluster/switchovers.mjs', '--rounds=100', '--nodes=3'] }),
 };
 
 /** What nothing else may run beside, and why. */
@@ -48,6 +50,8 @@ const FIRST = [
   'conformance/commands',
   'document',
   'vault/terraform',
+  'operations/install',
+  'lint',
   'interface/looks',
   'cluster/snapshot',
   'cluster/membership',
@@ -62,30 +66,50 @@ const FIRST = [
   'operations/release',
   'operations/containers',
   'kit/faults',
+  'vault/import-catch-up',
+  'vault/import-engines',
+  'vault/surface',
 ];
 
 /** `npm run test:quick`, after the build. Nothing here needs root or a service. */
 export const QUICK = [{ name: 'unit', args: ['tools/test/unit.mjs', '--quick'], limitSeconds: 1800 }];
 
-/** A task that takes longer hangs. */
-const LIMIT_SECONDS = 900;
+/** A task that takes longer hangs. Beside others it may get a fifth of a core, and wait for another task's build. */
+const LIMIT_SECONDS = isLong ? 7200 : 1800;
 /** These take longer on a busy machine. */
-const LIMITS = {
-  unit: 3600,
-  'conformance/commands': 1800,
-  document: 1800,
-  'interface/looks': 1800,
-  'operations/containers': 1800,
-  'vault/terraform': 1800,
-  // Whichever begins first compiles the test plugins, and the others wait for it.
-  'plugins/cluster': 1800,
-  'plugins/faults': 1800,
-  'plugins/features': 1800,
-  'plugins/published': 1800,
-  'plugins/replication': 1800,
-  'vault/import-plugins': 1800,
-  'vault/plugins': 1800,
+const LIMITS = { unit: 4800, document: 3000, 'vault/terraform': 3000 };
+const TEST_TIMEOUT_MS = isLong ? 3_600_000 : 600_000;
+
+/** The sizes of `npm run test:long`, for tests that have a variable of their own. The environment overrides them. */
+export const LONG_VARIABLES = {
+  COFFER_AGENT_MINUTES: '10',
+  COFFER_FAULT_ROUNDS: '20',
+  COFFER_FLOOD_SECONDS: '10',
+  COFFER_FUZZ_SECONDS: '600',
+  COFFER_KILLS: '100',
+  COFFER_KUBERNETES_LONG: '1',
+  COFFER_LINT_ALL: join(root, 'dist/linted-certificates'),
+  COFFER_MOVES_LONG: '1',
+  COFFER_NAMESPACES: '1000',
+  COFFER_PAUSES_LONG: '1',
+  COFFER_POLICY_REQUESTS: '100000',
+  COFFER_REVOCATION_ROUNDS: '100',
+  COFFER_SCHEMATHESIS: 'pki,transit',
+  COFFER_TEMPLATES: '100000',
+  REPLICATION_SEEDS: '2000',
+  SIM_SCHEDULES: '10000',
 };
+
+/** In long runs these assert durations, and so run alone. */
+const TIMED = [
+  'cluster/forwarding',
+  'cluster/killed-makers',
+  'cluster/moves',
+  'cluster/pauses',
+  'interface/crowd',
+  'interface/first-load',
+  'kit/outside',
+];
 
 /**
  * Whether a file runs in a network namespace with loopback only. Vault would call metadata addresses. Chromium aborts its requests
@@ -94,10 +118,10 @@ const LIMITS = {
 const isIsolated = (file) =>
   file.startsWith('e2e/vault/') || packagesFor(join(root, file), REQUIREMENTS).includes('chromium');
 
-/** How a file of end-to-end tests is run; one test has five minutes. The runner needs no process of its own beside that of the file. */
+/** How a file of end-to-end tests is run. The runner needs no process of its own beside that of the file. */
 export const endToEnd = (file) => [
   ...(isIsolated(file) ? ['e2e/vault/isolated.mjs'] : []),
-  ...['--test', '--test-isolation=none', '--test-timeout=300000', '--test-reporter=spec'],
+  ...['--test', '--test-isolation=none', `--test-timeout=${TEST_TIMEOUT_MS}`, '--test-reporter=spec'],
   file,
 ];
 
@@ -108,12 +132,14 @@ export function allTasks() {
     ...Object.entries(WHOLE_WORKSPACE),
     ...files.map((file) => [file.slice('e2e/'.length, -'.test.mjs'.length), endToEnd(file)]),
   ]);
-  const unknown = [...FIRST, ...Object.keys(ALONE), ...Object.keys(LIMITS)].filter((name) => !tasks.has(name));
+  const unknown = [...FIRST, ...TIMED, ...Object.keys(ALONE), ...Object.keys(LIMITS)].filter(
+    (name) => !tasks.has(name),
+  );
   if (unknown.length > 0) throw new Error(`tools/test/tasks.mjs names what is not there: ${unknown.join(', ')}`);
   return [...new Set([...FIRST, ...tasks.keys()])].map((name) => ({
     name,
     args: tasks.get(name),
-    limitSeconds: LIMITS[name] ?? LIMIT_SECONDS,
-    alone: ALONE[name],
+    limitSeconds: Math.max(LIMITS[name] ?? 0, LIMIT_SECONDS),
+    alone: isLong && TIMED.includes(name) ? 'it asserts durations' : ALONE[name],
   }));
 }
