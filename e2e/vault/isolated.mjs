@@ -11,7 +11,9 @@ import {
   nomadPrograms,
   pythonPrograms,
 } from '../../libs/testing/dist/databases/index.js';
+import { isLong } from '../long.mjs';
 import { buildPlugins } from '../plugins/programs.mjs';
+import { latestRelease, programOf, supportedReleases } from '../releases/releases.mjs';
 import { hvacPython, terraform } from './programs.mjs';
 
 const NAMESPACE = ['unshare', '--net', 'sh', '-ec', 'PATH=$PATH:/usr/sbin:/sbin ip link set lo up; exec "$@"', 'sh'];
@@ -28,6 +30,10 @@ if (process.argv.some((argument) => argument.endsWith('cut-over.test.mjs')) && e
 if (process.argv.some((argument) => argument.endsWith('plugins.test.mjs'))) buildPlugins();
 if (process.argv.some((argument) => argument.endsWith('plugins/bench.mjs'))) buildPlugins(['secrets'], []);
 if (process.argv.some((argument) => argument.endsWith('google.mjs'))) buildPlugins(['gcp']);
+
+// So does the build of a release whose dependencies differ from the checkout's.
+if (process.argv.some((argument) => argument.endsWith('releases/requests.test.mjs')))
+  for (const release of isLong ? supportedReleases : [latestRelease]) await programOf(release);
 
 const run = ([program, ...args], stdio) => spawnSync(program, args, { stdio }).status;
 const prefix = run([...NAMESPACE, 'true'], 'ignore') === 0 ? NAMESPACE : [];

@@ -52,7 +52,7 @@ const DEBIAN_TABLE = [
   ],
   ['tinyproxy-bin', programs('tinyproxy'), /runProxy/],
   ['libnss-wrapper', below('/usr/lib', 'libnss_wrapper.so'), /runProxy/],
-  ['nginx', programs('nginx'), /['/]nginx'/],
+  ['nginx', programs('nginx'), /sbin\/nginx/],
   ['prometheus', programs('prometheus'), /promtool|prometheus\.mjs/],
   ['openssh-client', programs('ssh-keygen'), /'ssh-keygen'/],
   ['openssh-server sshpass', programs('sshd', 'sshpass'), /sbin\/sshd/],

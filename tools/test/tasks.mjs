@@ -40,6 +40,7 @@ const WHOLE_WORKSPACE = {
 const ALONE = {
   'cluster/failover': 'a node that is kept from its processor for 300 ms loses the lead',
   'cluster/floods': 'the leader has to stay while its machine is flooded',
+  'releases/upgrades': 'no request may fail, with the default Raft timing',
   'security/directory-logins': 'it compares response times, which other tests distort',
   'storage/dynamodb': 'on a busy machine, the mock of DynamoDB responds more slowly than the lock of 2 s allows',
 };
@@ -66,6 +67,7 @@ const FIRST = [
   'operations/release',
   'operations/containers',
   'kit/faults',
+  'releases/requests',
   'vault/import-catch-up',
   'vault/import-engines',
   'vault/surface',
@@ -116,7 +118,9 @@ const TIMED = [
  * when an address of the machine changes, and the Kubernetes tests add one.
  */
 const isIsolated = (file) =>
-  file.startsWith('e2e/vault/') || packagesFor(join(root, file), REQUIREMENTS).includes('chromium');
+  file.startsWith('e2e/vault/') ||
+  file === 'e2e/releases/requests.test.mjs' ||
+  packagesFor(join(root, file), REQUIREMENTS).includes('chromium');
 
 /** How a file of end-to-end tests is run. The runner needs no process of its own beside that of the file. */
 export const endToEnd = (file) => [
