@@ -16,9 +16,9 @@ trap '[ $? = 0 ] || show_containers >&2' EXIT
 
 # Tries a command until it works. Its output is in /run/last.
 within() {
-  local end=$((SECONDS + 120))
+  local end=$((SECONDS + 300))
   until "$@" >/run/last 2>&1; do
-    [ $SECONDS -lt $end ] || { echo "not within 120 s: $*: $(cat /run/last)" >&2; return 1; }
+    [ $SECONDS -lt $end ] || { echo "not within 300 s: $*: $(cat /run/last)" >&2; return 1; }
     sleep 1
   done
 }

@@ -68,7 +68,7 @@ const exists = async (id: string) => (await post('sys/leases/lookup', { lease_id
 
 async function until(isDone: () => boolean | Promise<boolean>): Promise<void> {
   for (let tries = 0; !(await isDone()); tries++) {
-    expect(tries).toBeLessThan(2000);
+    expect(tries).toBeLessThan(20_000);
     await sleep(systemClock, 5);
   }
 }

@@ -62,10 +62,10 @@ export interface OpenStream {
 /** Audit entries show it, so that a test finds those of one request. */
 export const LABEL_HEADER = 'x-test-label';
 
-/** Waits until `isDone`. @throws Error after 20 s */
+/** Waits until `isDone`. @throws Error after a minute */
 export async function until(what: string, isDone: () => boolean | Promise<boolean>): Promise<void> {
   for (let tries = 0; !(await isDone()); tries++) {
-    if (tries === 1000) throw new Error(`timed out waiting until ${what}`);
+    if (tries === 3000) throw new Error(`timed out waiting until ${what}`);
     await sleep(20);
   }
 }

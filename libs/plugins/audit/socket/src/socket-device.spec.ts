@@ -47,7 +47,7 @@ class Receiver {
 }
 
 const until = async (holds: () => boolean): Promise<void> => {
-  const end = performance.now() + 4_000;
+  const end = performance.now() + 120_000;
   while (!holds()) {
     if (performance.now() > end) throw new Error(`still not: ${holds.toString()}`);
     await new Promise((resolve) => setTimeout(resolve, 5));

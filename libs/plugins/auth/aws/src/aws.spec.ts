@@ -238,7 +238,8 @@ describe('logins with a signed request', () => {
     const engine = await world.mount({ access_key, secret_key, iam_endpoint: await lagging.open() });
     const rotation = engine.update('config/rotate-root');
     const ended = Promise.allSettled([rotation]).then(() => true);
-    while (!(await Promise.race([ended, setTimeout(20, false)]))) await engine.clock.advance(1000);
+    while (!(await Promise.race([ended, setTimeout(20, false)])))
+      if (engine.clock.hasTimerWithin(1000)) await engine.clock.advance(1000);
     lagging.close();
     await expect(rotation).rejects.toThrow('InvalidClientTokenId');
     expect((await engine.read('config/client'))?.data?.access_key).toBe(access_key);

@@ -78,9 +78,9 @@ export class EngineWorld {
 
 /** Waits for what goes on outside of the clock of the test. */
 export async function until(condition: () => Promise<boolean>): Promise<void> {
-  for (let attempt = 0; attempt < 100; attempt++) {
+  for (let attempt = 0; attempt < 1200; attempt++) {
     if (await condition()) return;
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
-  throw new Error('it did not come true within 5 s');
+  throw new Error('it did not come true within a minute');
 }

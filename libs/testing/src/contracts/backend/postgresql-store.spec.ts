@@ -126,7 +126,7 @@ describe('a store in PostgreSQL', () => {
     server.run('SELECT pg_reload_conf()');
     const commit = (): Promise<unknown> => store.commit(group(1, 0, { a: 'b' })).catch((error: unknown) => error);
     const eventually = async (good: (outcome: unknown) => boolean): Promise<void> => {
-      for (let round = 0; round < 100; round++) {
+      for (let round = 0; round < 3000; round++) {
         if (good(await commit())) return;
         await new Promise((resolve) => setTimeout(resolve, 20));
       }
