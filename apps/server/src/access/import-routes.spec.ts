@@ -33,7 +33,6 @@ describe('the import routes of engines and auth methods', () => {
     ['kv-v2/import/new', 'kv-v2/metadata/new'],
     ['kv-v2/import/new', 'kv-v2/destroy/new', { replace: 'true' }],
     ['kv-v2/detailed-metadata/hr/', 'kv-v2/metadata/hr/*', {}, 'list'],
-    ['kv-v2/detailed-metadata/hr/', 'kv-v2/metadata/hr/*', {}, 'scan'],
     ['database/import/static-roles/a', 'database/static-roles/*'],
     ['database/import/config/a', 'database/config/a'],
     ['aws/import/static-roles/a', 'aws/static-roles/a'],

@@ -1,6 +1,10 @@
 import type { JsonObject } from '@coffer/sdk';
 import type { DependentObject } from './dependent-object.ts';
 
+/** The engines whose objects are checked. */
+// eslint-disable-next-line tidy/engine-name -- an API client, also of older servers, has no traits to ask for
+export const MOUNT_TYPES = { ssh: 'ssh', pki: 'pki' } as const;
+
 type RoleCheck = (name: string, role: JsonObject) => DependentObject | undefined;
 
 const checkSshRole: RoleCheck = (name, role) => {
@@ -30,6 +34,6 @@ const checkPkiRole: RoleCheck = (name, role) => {
 
 /** By mount type. Each gets the response to a read of `roles/:name`. */
 export const ROLE_CHECKS: ReadonlyMap<string, RoleCheck> = new Map([
-  ['ssh', checkSshRole],
-  ['pki', checkPkiRole],
+  [MOUNT_TYPES.ssh, checkSshRole],
+  [MOUNT_TYPES.pki, checkPkiRole],
 ]);

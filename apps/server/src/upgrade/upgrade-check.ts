@@ -5,7 +5,7 @@ import type { JsonObject } from '@coffer/sdk';
 import type { DependentObject } from './dependent-object.ts';
 import { dependentPolicies } from './dependent-policies.ts';
 import type { ReachableMounts } from './dependent-policies.ts';
-import { ROLE_CHECKS } from './dependent-roles.ts';
+import { MOUNT_TYPES, ROLE_CHECKS } from './dependent-roles.ts';
 
 /** Sends a request to the cluster. The path may begin with a namespace. */
 export type ReadCluster = (
@@ -63,7 +63,7 @@ export class UpgradeCheck {
       {
         namespace: '',
         auth: methods.map(([path]) => path),
-        pki: engines.filter(([, type]) => type === 'pki').map(([path]) => path),
+        pki: engines.filter(([, type]) => type === MOUNT_TYPES.pki).map(([path]) => path),
       },
     ];
     for (const child of await this.#list(`${namespace}sys/namespaces`))

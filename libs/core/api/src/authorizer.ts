@@ -140,14 +140,20 @@ export class Authorizer {
  * @param router for what the path requires besides: `sudo`, and `actsAs`
  * @param route the request's route, if it is known already
  */
-export function decide({ acl, connection }: Principal, access: Access, router?: Pick<Router, 'route' | 'isLegacy'>, route = router?.route(access.namespace, access.path)): Decision {
+export function decide(
+  { acl, connection }: Principal,
+  access: Access,
+  router?: Pick<Router, 'route' | 'isLegacy'>,
+  route = router?.route(access.namespace, access.path),
+): Decision {
   const { namespace, path, operation, data = NO_DATA, wrapTtlSeconds } = access;
   const decision = acl.decide(namespace, path, operation, data, wrapTtlSeconds);
   if (!decision.allowed) return decision;
   if (!namespace.path.startsWith(connection.chrootNamespace ?? ''))
     return denied(decision, "the namespace is outside of the listener's chroot_namespace");
   if (!router || !route?.path || decision.root) return decision;
-  if (needsSudo(route.path, operation) && !decision.sudo) return denied(decision, 'the path needs the capability "sudo"');
+  if (needsSudo(route.path, operation) && !decision.sudo)
+    return denied(decision, 'the path needs the capability "sudo"');
   const reason = ordinaryAccessDenial(acl, access, route, router);
   return reason === undefined ? decision : denied(decision, reason);
 }

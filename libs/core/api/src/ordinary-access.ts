@@ -26,7 +26,11 @@ export function ordinaryAccessDenial(
   return undefined;
 }
 
-function ordinaryAccesses({ operation, data = {} }: Access, { path, captures }: Route, isLegacy: IsLegacy | undefined): readonly OrdinaryAccess[] {
+function ordinaryAccesses(
+  { operation, data = {} }: Access,
+  { path, captures }: Route,
+  isLegacy: IsLegacy | undefined,
+): readonly OrdinaryAccess[] {
   if (!path?.actsAs || operation === 'help') return [];
   try {
     return path.actsAs(coerceFields(path.fields, captures, data, true, isLegacy).values, operation);

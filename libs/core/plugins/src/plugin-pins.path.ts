@@ -30,7 +30,7 @@ const pinsPath = definePath('plugins/pins', {
 });
 
 const pinPath = definePath('plugins/pins/:type/:name', {
-legacySudo: { rule: 'new-paths', operations: ['update', 'delete'] },
+  legacySudo: { rule: 'new-paths', operations: ['update', 'delete'] },
   fields: { ...pluginFields, version: field.string('The semantic version to pin.', { default: '' }) },
   help: {
     synopsis: 'The pinned version of an external plugin. Built-in plugins cannot be pinned.',

@@ -171,8 +171,7 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
     auditPublicFields: ['name', 'policy'],
     read: {
       summary: 'Read a policy',
-      handler: (policies: PolicyService, { name }, context) =>
-        read(policies, context, name, 'policy'),
+      handler: (policies: PolicyService, { name }, context) => read(policies, context, name, 'policy'),
     },
     list: {
       summary: 'List policies under a name prefix',

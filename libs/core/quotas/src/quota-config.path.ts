@@ -29,10 +29,10 @@ export const quotaConfigPath: PathDeclaration<QuotaService> = definePath('quotas
   read: {
     summary: 'Read the configuration',
     handler: async (quotas: QuotaService, _fields, context): Promise<Response> => {
-const config = await quotas.config(coreContext(context).transaction);
-const absolute = config.absolute_rate_limit_exempt_paths ?? unsetList(context.isLegacy);
-return { data: { ...config, absolute_rate_limit_exempt_paths: absolute } };
-},
+      const config = await quotas.config(coreContext(context).transaction);
+      const absolute = config.absolute_rate_limit_exempt_paths ?? unsetList(context.isLegacy);
+      return { data: { ...config, absolute_rate_limit_exempt_paths: absolute } };
+    },
   },
   update: {
     summary: 'Update the configuration',

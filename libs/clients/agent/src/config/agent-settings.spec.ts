@@ -28,14 +28,14 @@ describe("Vault's settings of an agent and a proxy", () => {
     ['"0640"', 0o640, 0],
     ['"416"', 0o416, 0],
     ['"40"', 0o040, 0],
-['400', 0o400, 2],
-['440', 0o440, 2],
-['444', 0o444, 2],
-['500', 0o500, 2],
-['420', 0o644, 0],
-['436', 0o664, 2],
-['504', 0o770, 2],
-['511', 0o777, 2],
+    ['400', 0o400, 2],
+    ['440', 0o440, 2],
+    ['444', 0o444, 2],
+    ['500', 0o500, 2],
+    ['420', 0o644, 0],
+    ['436', 0o664, 2],
+    ['504', 0o770, 2],
+    ['511', 0o777, 2],
     ['600', 0o600, 2],
   ])('reads the mode %s of a sink and a template', (text, mode, warnings) => {
     const config = loaded(`auto_auth { ${METHOD} sink "file" { config = { path = "s" mode = ${text} } } }
@@ -44,9 +44,13 @@ describe("Vault's settings of an agent and a proxy", () => {
   });
 
   it('reads every mode as octal with COFFER_COMPATIBILITY=0.3', () => {
-process.env.COFFER_COMPATIBILITY = '0.3';
-try { expect(loaded(template('perms = 420')).templates[0]?.mode).toBe(0o420); } finally { delete process.env.COFFER_COMPATIBILITY; }
-});
+    process.env.COFFER_COMPATIBILITY = '0.3';
+    try {
+      expect(loaded(template('perms = 420')).templates[0]?.mode).toBe(0o420);
+    } finally {
+      delete process.env.COFFER_COMPATIBILITY;
+    }
+  });
 
   it('takes perms = 0 for none, and the digits of socket_mode for octal', () => {
     expect(loaded(template('perms = 0')).templates[0]?.mode).toBeUndefined();

@@ -80,7 +80,8 @@ function checkPath({ request, services, route, path }: LocatedRun, router: Route
   if (path?.rootNamespaceOnly && request.namespace.id !== ROOT_NAMESPACE.id)
     throw badRequest('operation only available in root namespace');
   const isClosed = path?.enabledByListener && !request.token && !isOpened(path.enabledByListener, request);
-  if (isClosed && path.legacySudo && services?.isLegacy('error-statuses')) throw new RequestError('unsupported-operation');
+  if (isClosed && path.legacySudo && services?.isLegacy('error-statuses'))
+    throw new RequestError('unsupported-operation');
   // A sealed node has a bound of its own: `sys/init` may bring a PGP key for each share.
   if (path?.unauthenticated && services) refuseLargeForAnybody(request, path.bodyBytesMax);
 }

@@ -91,7 +91,8 @@ export class Evaluator {
     const { allowed, reason } = decide(
       { token, acl, connection: {} },
       { ...access, data, wrapTtlSeconds: request.wrapTtlSeconds },
-      this.#deps.router, route,
+      this.#deps.router,
+      route,
     );
     return { decision: allowed ? 'allow' : 'deny', reason };
   }

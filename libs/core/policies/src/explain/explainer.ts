@@ -144,9 +144,7 @@ export class Explainer {
     const acl = await policies.aclFor(entry, sent.address);
     if (!(acl instanceof CompiledAcl)) {
       const principal = { token: entry, acl, connection: {} };
-      const decisions = operations.map((operation) =>
-        decide(principal, { ...common, operation }, router),
-      );
+      const decisions = operations.map((operation) => decide(principal, { ...common, operation }, router));
       const decision = decisions.find(({ allowed }) => !allowed) ?? decisions[0];
       if (!decision) throw badRequest('operation: expected one');
       const { allowed, reason: message } = decision;

@@ -72,7 +72,13 @@ export function mountPaths(table: 'secret' | 'auth', deps: MountPathDeps): reado
     mountPath(`${at}/:path+`, table, deps),
     tunePath(`${at}/:path+/tune`, table, deps, table === 'auth' ? { sudo: true } : {}),
     // As in Vault, this is the way to tune auth methods without `sudo`.
-    ...(table === 'secret' ? [tunePath('mounts/auth/:path+/tune', 'auth', deps, { legacySudo: { rule: 'sudo-paths', operations: ['update'] } })] : []),
+    ...(table === 'secret'
+      ? [
+          tunePath('mounts/auth/:path+/tune', 'auth', deps, {
+            legacySudo: { rule: 'sudo-paths', operations: ['update'] },
+          }),
+        ]
+      : []),
   ];
 }
 

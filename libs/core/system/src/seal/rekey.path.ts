@@ -305,7 +305,8 @@ function backupPath(pattern: string, { rekey, backupKey }: Target, traits: objec
 }
 
 const OLD_TRAITS = {
-legacySudo: { rule: 'sudo-paths' },  enabledByListener: 'unauthenticated-rekey',
+  legacySudo: { rule: 'sudo-paths' },
+  enabledByListener: 'unauthenticated-rekey',
   hidden: true,
   neverWrapped: true,
 } as const satisfies PathTraits;

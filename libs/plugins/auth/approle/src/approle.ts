@@ -53,7 +53,8 @@ export class AppRole {
     if (owner !== undefined && owner !== roleKey(role.name)) {
       const isInUse = foldName((await roles.get(view, owner))?.roleId ?? '') === foldName(role.roleId);
       if (isInUse) throw badRequest('role_id already in use');
-if (this.mount.system.isLegacy?.('approle-role-ids')) throw badRequest('role_id previously belonged to another role: choose another one');
+      if (this.mount.system.isLegacy?.('approle-role-ids'))
+        throw badRequest('role_id previously belonged to another role: choose another one');
       warn(
         `role_id previously belonged to the role "${owner}": if that role has an entity, logins with this role inherit its policies and groups`,
       );

@@ -27,7 +27,11 @@ const rolePath = definePath('role/:role', {
     summary: 'Read a role',
     handler: async (_: AwsMount, { role: name }, { view, isLegacy }): Promise<Response | undefined> => {
       const role = await roles.get(view, name);
-      return role && { data: { ...describeRole(role), bound_ec2_instance_id: role.instance.instanceIds ?? unsetList(isLegacy) } };
+      return (
+        role && {
+          data: { ...describeRole(role), bound_ec2_instance_id: role.instance.instanceIds ?? unsetList(isLegacy) },
+        }
+      );
     },
   },
   update: {

@@ -39,8 +39,8 @@ export const loginPath = definePath('login', {
       const door = { role, config, api: await engine.api(config) };
       const token = await readToken(jwt, door, request);
       checkTimes(token[1], nowMs);
-const review = reviewToken(engine, jwt, token, door, request.signal);
-await (isLegacy?.('error-statuses') ? review : review.catch(denyUnreviewed));
+      const review = reviewToken(engine, jwt, token, door, request.signal);
+      await (isLegacy?.('error-statuses') ? review : review.catch(denyUnreviewed));
       const [account] = token;
       await checkNamespaceLabels(engine, account, door, request.signal);
       const metadata = {

@@ -98,7 +98,8 @@ export const rolePath = definePath('role/:name', {
     handler: async ({ mount }: Kubernetes, fields, { view, warn }): Promise<undefined> => {
       const role = applyFields(fields, await roles.get(view, fields.name));
       warnOfMaxTtl(role.parameters, mount.system, warn);
-      if (role.audience === '' && !mount.system.isLegacy?.('write-statuses')) warn(`role "${fields.name}" has no audience: it accepts tokens issued for any service`);
+      if (role.audience === '' && !mount.system.isLegacy?.('write-statuses'))
+        warn(`role "${fields.name}" has no audience: it accepts tokens issued for any service`);
       roles.put(view, fields.name, role);
     },
   },

@@ -38,7 +38,9 @@ export const rolePath = definePath('roles/:name', {
     handler: async (_: Aws, { name }, { view, isLegacy }): Promise<Response | undefined> => {
       const role = await roles.get(view, name);
       if (!role) return undefined;
-      const unset = isLegacy?.('empty-lists') ? {} : Object.fromEntries((role.unsetFields ?? []).map((each) => [each, null]));
+      const unset = isLegacy?.('empty-lists')
+        ? {}
+        : Object.fromEntries((role.unsetFields ?? []).map((each) => [each, null]));
       return { data: { credential_type: role.credentialType, ...fieldsOf(role), ...unset } };
     },
   },

@@ -29,7 +29,9 @@ export const rolePath = definePath('roles/:name', {
       if (!role) return undefined;
       const { tags, vhosts, vhostTopics, isSharedPerEntity } = role;
       const sharing = isSharedPerEntity ? { share_per_entity: true } : {};
-      return { data: { tags, vhosts, vhost_topics: vhostTopics ?? (isLegacy?.('empty-lists') ? {} : null), ...sharing } };
+      return {
+        data: { tags, vhosts, vhost_topics: vhostTopics ?? (isLegacy?.('empty-lists') ? {} : null), ...sharing },
+      };
     },
   },
   update: {

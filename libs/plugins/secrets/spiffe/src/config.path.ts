@@ -25,7 +25,10 @@ const fields = {
 };
 
 /** Durations are strings of seconds, as in Vault Enterprise: the Terraform provider fails on numbers. */
-const describe = (mount: MountContext, { trustDomain, refreshHintSeconds, issuer, forOpenId, keys }: Config): Response => ({
+const describe = (
+  mount: MountContext,
+  { trustDomain, refreshHintSeconds, issuer, forOpenId, keys }: Config,
+): Response => ({
   data: {
     bundle_refresh_hint: describeDuration(mount, refreshHintSeconds),
     jwt_issuer_url: issuer,

@@ -76,7 +76,8 @@ export const caPath = definePath('config/ca', {
     handler: async (ssh: Ssh, sent, context): Promise<Response> => {
       const before = await lookUpIssuer(context.view, 'default');
       // Setup scripts that run again rely on this error, and match its text.
-      if (before && !context.isLegacy?.('ssh-ca')) throw badRequest('keys are already configured; delete them before reconfiguring');
+      if (before && !context.isLegacy?.('ssh-ca'))
+        throw badRequest('keys are already configured; delete them before reconfiguring');
       const response = await addIssuer(ssh, sent, context, { name: '', isDefault: true });
       if (before && before.id !== response.data?.issuer_id)
         context.warn(`The new key replaces issuer ${before.id} as the default. To go back, write config/issuers.`);

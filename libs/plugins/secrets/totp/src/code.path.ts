@@ -49,9 +49,9 @@ export const codePath = definePath('code/:name', {
       if (code === '') throw badRequest('the code value is required');
       // It cannot be a guess that succeeds, so it does not count as one.
       if (code.length !== key.digits || !/^\d+$/.test(code)) {
-if (isLegacy?.('error-statuses')) throw badRequest('invalid number of digits for the code');
-return { data: { valid: false } };
-}
+        if (isLegacy?.('error-statuses')) throw badRequest('invalid number of digits for the code');
+        return { data: { valid: false } };
+      }
       const use = (await uses.get(view, name)) ?? UNUSED;
       const pauseSeconds = Math.ceil(pauseLeftMs(use, key, nowMs) / 1000);
       if (pauseSeconds > 0)

@@ -80,13 +80,16 @@ async function changesData(
 }
 
 function ordinaryAccesses(path: string, replaces: boolean, stages: boolean): readonly OrdinaryAccess[] {
-const [data, metadata] = [`data/${path}`, `metadata/${path}`];
-const accesses: OrdinaryAccess[] = [['create', data], ['create', metadata]];
-// Replacing erases the secret's history.
-if (replaces) accesses.push(['update', data], ['update', metadata], ['update', `destroy/${path}`]);
-// The status reveals whether the staged data equals the stored data.
-else if (stages) accesses.push(['read', data]);
-return accesses;
+  const [data, metadata] = [`data/${path}`, `metadata/${path}`];
+  const accesses: OrdinaryAccess[] = [
+    ['create', data],
+    ['create', metadata],
+  ];
+  // Replacing erases the secret's history.
+  if (replaces) accesses.push(['update', data], ['update', metadata], ['update', `destroy/${path}`]);
+  // The status reveals whether the staged data equals the stored data.
+  else if (stages) accesses.push(['read', data]);
+  return accesses;
 }
 
 /**
@@ -141,9 +144,9 @@ export const importPath = definePath('import/:path*', {
         throw badRequest(`a secret already exists at ${sent.path}`);
       for (const version of versions) await storeData(view, sent.path, version);
       if (sent.stage) {
-if (before && sent.replace) await tellNewest(engine, view, 'data-write', sent.path, before);
-return;
-}
+        if (before && sent.replace) await tellNewest(engine, view, 'data-write', sent.path, before);
+        return;
+      }
       const newest = versions.at(-1)?.version ?? 0;
       if (newest !== sent.current_version)
         throw badRequest(`current_version: expected ${String(newest)}, the highest number in versions`);
@@ -171,9 +174,9 @@ return;
           deletedBy,
         })),
       };
-keyRecords.put(view, sent.path, after);
-await tellNewest(engine, view, 'data-write', sent.path, after);
-if (before) await tellSettings(engine, view, 'metadata-write', `metadata/${sent.path}`);
+      keyRecords.put(view, sent.path, after);
+      await tellNewest(engine, view, 'data-write', sent.path, after);
+      if (before) await tellSettings(engine, view, 'metadata-write', `metadata/${sent.path}`);
     },
   },
 });

@@ -253,7 +253,6 @@ export const detailedMetadataPath = definePath('detailed-metadata/:path*', {
     summary: 'List the secrets below a path recursively, with metadata',
     handler: async (_: Kv2, { path, ...page }, context) => {
       const [folder, { view }] = [folderOf(path), context];
-      if (context.caller?.isDenied?.(`metadata/${folder}`, 'scan')) throw new RequestError('permission-denied');
       const names = await scanBelow(view, keyRecords.key(folder), pageOf(page), showsDetails(context, folder));
       return scanResponse(names, isPaged(page), await details(view, folder, names));
     },

@@ -45,9 +45,11 @@ const accountPath = definePath('import/acme-account/:key_id', {
     description: 'Used by `coffer operator import`. An existing account is never changed.',
   },
   sudo: true,
-  actsAs: (sent, operation) => [['update', `acme/mgmt/account/keyid/${sent.key_id}`],
-// An imported account needs no external account binding.
-...(operation === 'delete' ? [] : [['update', `${sent.directory}new-eab`] as const])],
+  actsAs: (sent, operation) => [
+    ['update', `acme/mgmt/account/keyid/${sent.key_id}`],
+    // An imported account needs no external account binding.
+    ...(operation === 'delete' ? [] : [['update', `${sent.directory}new-eab`] as const]),
+  ],
   update: {
     summary: 'Import an ACME account',
     handler: async (_: Pki, sent, { view, nowMs }): Promise<undefined> => {

@@ -60,7 +60,7 @@ async function describeOrders(view: ReadableView, accountId: string, nowMs: numb
 const legacySudo = { rule: 'new-paths' } as const;
 
 const accountPath = definePath('acme/mgmt/account/keyid/:keyid', {
-legacySudo,
+  legacySudo,
   fields: {
     keyid: field.name('Key ID of the account: the last segment of its URL.'),
     status: field.string('Account status: valid or revoked.', { default: '', allowedValues: ['valid', 'revoked'] }),
@@ -92,6 +92,9 @@ legacySudo,
 
 /** For operators: these take a token, where the paths of the protocol take a signature. */
 export const managementPaths = [
-  { ...listPath('acme/mgmt/account/keyid', accounts, 'Lists the ACME accounts.', 'The key IDs of the accounts'), legacySudo },
+  {
+    ...listPath('acme/mgmt/account/keyid', accounts, 'Lists the ACME accounts.', 'The key IDs of the accounts'),
+    legacySudo,
+  },
   accountPath,
 ];

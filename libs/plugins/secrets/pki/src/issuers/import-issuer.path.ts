@@ -27,7 +27,10 @@ const importKeyPath = definePath('import/key', {
     description: 'Used by `coffer operator import`. If the mount already has the key, its ID is returned unchanged.',
   },
   sudo: true,
-  actsAs: (sent) => [['update', 'keys/import'], ['update', `key/${sent.key_id}`]],
+  actsAs: (sent) => [
+    ['update', 'keys/import'],
+    ['update', `key/${sent.key_id}`],
+  ],
   update: {
     summary: 'Import a key with its ID',
     handler: async (pki: Pki, { key_id: id, key_name: name, private_key: pem }, context): Promise<Response> => {
@@ -57,7 +60,11 @@ const importIssuerPath = definePath('import/issuer', {
       'keeps its ID and settings, and takes over only a revocation and a higher CRL number.',
   },
   sudo: true,
-  actsAs: (sent) => [['update', 'issuers/import/cert'], ['update', `issuer/${sent.issuer_id}`], ...(sent.revocation_time ? [['update', `issuer/${sent.issuer_id}/revoke`] as const] : [])],
+  actsAs: (sent) => [
+    ['update', 'issuers/import/cert'],
+    ['update', `issuer/${sent.issuer_id}`],
+    ...(sent.revocation_time ? [['update', `issuer/${sent.issuer_id}/revoke`] as const] : []),
+  ],
   update: {
     summary: 'Import an issuer with its ID',
     handler: async (pki: Pki, sent, context): Promise<Response> => {

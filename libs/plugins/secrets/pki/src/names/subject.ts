@@ -51,7 +51,7 @@ export async function subjectFor(
   const filled = (texts: readonly string[], isTemplate: boolean): readonly string[] =>
     isTemplate ? texts.flatMap((text) => identity.fill(text, role.allow_globs_in_identity_templates) ?? []) : texts;
   const scope = {
-isLegacy,
+    isLegacy,
     displayName: caller?.displayName ?? '',
     domains: new AllowedDomains(filled(role.allowed_domains, role.allowed_domains_template)),
   };
@@ -65,7 +65,11 @@ isLegacy,
   if (commonName !== '' && !isAllowedCommonName(role, scope, commonName))
     throw badRequest(`common name ${commonName} not allowed by this role`);
   // With those that the common name adds: however little is asked of it, a client trusts these.
-  const { dnsNames, emails } = withCommonName(names, sent.exclude_cn_from_sans ? '' : commonName, isLegacy?.('pki-formats'));
+  const { dnsNames, emails } = withCommonName(
+    names,
+    sent.exclude_cn_from_sans ? '' : commonName,
+    isLegacy?.('pki-formats'),
+  );
   for (const [names, what, isMail] of [
     [dnsNames, 'subject alternate name', false],
     [emails, 'email address', true],
@@ -108,13 +112,14 @@ isLegacy,
 export const withCommonName = (
   { dnsNames, emails }: Pick<OtherNames, 'dnsNames' | 'emails'>,
   commonName: string,
-keepsOrder = false,
+  keepsOrder = false,
 ): Pick<OtherNames, 'dnsNames' | 'emails'> => {
-const listed = (names: readonly string[]): readonly string[] => (keepsOrder ? unique(names) : unique(names).toSorted());
-return {
-  dnsNames: listed([...[hostIn(commonName)].filter(isDnsName), ...dnsNames]),
-  emails: listed([...(commonName.includes('@') ? [commonName] : []), ...emails]),
-};
+  const listed = (names: readonly string[]): readonly string[] =>
+    keepsOrder ? unique(names) : unique(names).toSorted();
+  return {
+    dnsNames: listed([...[hostIn(commonName)].filter(isDnsName), ...dnsNames]),
+    emails: listed([...(commonName.includes('@') ? [commonName] : []), ...emails]),
+  };
 };
 
 /** The hosts and mailboxes that clients trust a certificate for. They fall back on a common name that is a host. */

@@ -63,7 +63,14 @@ export const encryptPath = definePath('encrypt/:name', {
         rejectNonce(item);
         const plain = textOf(item, 'plaintext') ?? '';
         const binding = bindingOf(key, item, index);
-        const { ciphertext, keyVersion } = encrypt(key, plain, wanted, binding, mount.random, encryptionPadding(key, item, context));
+        const { ciphertext, keyVersion } = encrypt(
+          key,
+          plain,
+          wanted,
+          binding,
+          mount.random,
+          encryptionPadding(key, item, context),
+        );
         return { ciphertext, key_version: keyVersion };
       };
       if (!batch) return { data: one(sent, sent.key_version) };
@@ -105,7 +112,9 @@ function ciphertextOf(item: BatchItem): string {
 
 /** Outside a batch, Vault responds with 500 to a ciphertext that RSA cannot decrypt. */
 function asVaultFails(error: unknown, { isLegacy }: RequestContext): never {
-  throw error instanceof RequestError && error.message === RSA_FAILED ? failedOrBadRequest(isLegacy, RSA_FAILED) : error;
+  throw error instanceof RequestError && error.message === RSA_FAILED
+    ? failedOrBadRequest(isLegacy, RSA_FAILED)
+    : error;
 }
 
 export const decryptPath = definePath('decrypt/:name', {
@@ -155,7 +164,7 @@ export const rewrapPath = definePath('rewrap/:name', {
     summary: 'Rewrap ciphertext',
     runs: 'any',
     handler: async ({ mount }: Transit, sent, context): Promise<Response> => {
-const { view, offLoop, warn } = context;
+      const { view, offLoop, warn } = context;
       const batch = batchOf(sent.batch_input, warn);
       if (!batch && !sent.ciphertext) throw badRequest('missing ciphertext to decrypt');
       checkContexts(batch ?? []);
@@ -171,7 +180,8 @@ const { view, offLoop, warn } = context;
         const { ciphertext, keyVersion } = encrypt(key, plain, wanted, binding, mount.random, to);
         return { ciphertext, key_version: keyVersion };
       };
-      if (!batch) return { data: await one(sent, sent.key_version).catch((error: unknown) => asVaultFails(error, context)) };
+      if (!batch)
+        return { data: await one(sent, sent.key_version).catch((error: unknown) => asVaultFails(error, context)) };
       warnOfFieldsBesideBatch(sent, warn);
       const { results } = await eachOf(batch, (item, index) => one(item, keyVersionOf(item, sent.key_version), index));
       return { data: { batch_results: results } };

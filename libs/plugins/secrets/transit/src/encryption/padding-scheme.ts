@@ -28,14 +28,24 @@ function paddingOf(key: Key, item: BatchItem, name: string): PaddingScheme {
 type Context = Pick<RequestContext, 'isLegacy' | 'warn'>;
 
 /** The padding to encrypt with. @throws RequestError as `paddingOf` */
-export function encryptionPadding(key: Key, item: BatchItem, { isLegacy, warn }: Context, name = 'padding_scheme'): PaddingScheme {
+export function encryptionPadding(
+  key: Key,
+  item: BatchItem,
+  { isLegacy, warn }: Context,
+  name = 'padding_scheme',
+): PaddingScheme {
   if (!isLegacy?.('transit-padding')) return paddingOf(key, item, name);
   if (item[name] && item[name] !== 'oaep') warn(`${name} has no effect with compatibility "0.3": RSA keys use OAEP`);
   return 'oaep';
 }
 
 /** The padding to decrypt with. No setting makes a ciphertext unreadable. @throws RequestError as `paddingOf` */
-export function decryptionPadding(key: Key, item: BatchItem, { isLegacy }: Context, name = 'padding_scheme'): PaddingScheme {
+export function decryptionPadding(
+  key: Key,
+  item: BatchItem,
+  { isLegacy }: Context,
+  name = 'padding_scheme',
+): PaddingScheme {
   if (!isLegacy?.('transit-padding')) return paddingOf(key, item, name);
   return item[name] === 'pkcs1v15' ? 'pkcs1v15' : 'oaep';
 }

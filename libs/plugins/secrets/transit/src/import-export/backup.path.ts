@@ -17,7 +17,8 @@ export const backupPath = definePath('backup/:name', {
     handler: async (_: Transit, { name }, { view, isLegacy, nowMs }): Promise<Response> => {
       const key = await usableKey(view, name, `key ${JSON.stringify(name)} not found`);
       if (!key.isExportable) throw failedOrBadRequest(isLegacy, 'exporting is disallowed on the policy');
-      if (!key.allowsPlaintextBackup) throw failedOrBadRequest(isLegacy, 'plaintext backup is disallowed on the policy');
+      if (!key.allowsPlaintextBackup)
+        throw failedOrBadRequest(isLegacy, 'plaintext backup is disallowed on the policy');
       const noted = { ...key, backup: { timeMs: nowMs, version: key.latestVersion } };
       keys.put(view, name, noted);
       return { data: { backup: await backupOf(name, noted) } };
@@ -44,7 +45,8 @@ const restoreAt = (pattern: 'restore' | 'restore/:name+') =>
         const { name: former, key } = await readBackup(sent.backup, warn);
         const name = sent.name || former;
         if (isPath(name)) throw badRequest('backup: key names cannot be paths');
-        if (!sent.force && (await keys.has(view, name))) throw failedOrBadRequest(isLegacy, `key ${JSON.stringify(name)} already exists`);
+        if (!sent.force && (await keys.has(view, name)))
+          throw failedOrBadRequest(isLegacy, `key ${JSON.stringify(name)} already exists`);
         const restored = { ...key, restore: { timeMs: nowMs, version: key.latestVersion } };
         keys.put(view, name, restored);
         await rotation.schedule(mount, view, name, restored, nowMs);
