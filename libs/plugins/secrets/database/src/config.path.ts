@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { describeRotation, nextRotationMs, rotationOf } from '@coffer/schedule';
+import { describeRotation, nextRotationMs, rootRotationOf } from '@coffer/schedule';
 import { badRequest, credentialGuard, definePath, field, listPath, unknownParameters } from '@coffer/sdk';
 import type { FieldValues, JsonObject, RequestContext, Response } from '@coffer/sdk';
 import { TLS_VERSIONS, connections, driverTypeOf, rootUserOf, settingsOf, unusedCredentialsOf } from './connection.ts';
@@ -9,7 +9,7 @@ import { DRIVERS } from './drivers.ts';
 import { keepSecretsHere, refuseOtherKind, shownConfig } from './external/external-connection.ts';
 import { refuseLongTexts } from './long-texts.ts';
 import { refuseStaticUser } from './own-user.ts';
-import { rootRotation } from './root-rotation.ts';
+import { activeRotation, rootRotation } from './root-rotation.ts';
 import { statementsField } from './statements-field.ts';
 import { keepPasswordHere, keepRolePasswordsHere, keepUrlPasswordHere } from './stored-password.ts';
 import { tell } from './tell.ts';
@@ -87,7 +87,7 @@ export const connectionFields = {
   skip_static_role_import_rotation: field.bool('Do not rotate the password when a static role is created.'),
   rotation_period: field.duration('Interval of automatic root password rotation.'),
   rotation_schedule: field.string('Cron schedule (UTC) of root password rotation, instead of rotation_period.'),
-  rotation_window: field.duration('How long after a scheduled time the rotation may still run; at least 1h.'),
+  rotation_window: field.duration('How long after a scheduled time the rotation may still run.'),
   rotation_policy: field.string('Name of the policy for retries of a rotation.', {
     rejected: 'rotation policies are not available',
   }),
@@ -189,7 +189,7 @@ function connectionOf(
     fields.password !== undefined ||
     details.username !== before?.details.username ||
     fields.connection_url?.includes('{{password}}') === false;
-  const rotation = rotationOf(fields, before?.rotation);
+  const rotation = rootRotationOf(fields, before?.rotation);
   if (details.self_managed && (details.username || details.password))
     throw badRequest('self_managed cannot be combined with username and password');
   const rotationIsDisabled = fields.disable_automated_rotation ?? before?.rotationIsDisabled ?? false;
@@ -206,7 +206,7 @@ function connectionOf(
     ...(rotation ? { rotation } : {}),
     rotationIsDisabled,
   };
-  if (rotation && !rotationIsDisabled) rootUserOf(connection);
+  if (activeRotation(connection)) rootUserOf(connection);
   return connection;
 }
 
@@ -267,10 +267,12 @@ export async function writeConnection(
   await refuseStaticUser(view, name, before, connection);
   connections.put(view, name, connection);
   await tell(database, view, 'config-write', 'config', name);
-  const { rotation, rotationIsDisabled } = connection;
-  if (!rotation || rotationIsDisabled) await rootRotation.cancel(database.mount, view, name);
+  const rotation = activeRotation(connection);
+  if (connection.rotation && !connection.rotationIsDisabled && !rotation)
+    context.warn('automatic rotation has no effect without username and password: there is no credential to rotate');
+  if (!rotation) await rootRotation.cancel(database.mount, view, name);
   // The same one goes on: whoever writes a connection each hour would put it off for ever.
-  else if (before?.rotationIsDisabled || !isDeepStrictEqual(rotation, before?.rotation))
+  else if (!isDeepStrictEqual(rotation, activeRotation(before)))
     await rootRotation.at(database.mount, view, name, nextRotationMs(rotation, nowMs));
   const warnings = external
     ? []

@@ -216,6 +216,9 @@ describe('the database engine', () => {
   it('changes its own password, which nobody sees, by hand and at its time', async () => {
     const engine = await world.open();
     await world.run(`CREATE ROLE rooted SUPERUSER LOGIN PASSWORD 'first-pw'`);
+    const waiting = { password: '', verify_connection: false, rotation_schedule: '0 * * * *', rotation_window: 10 };
+    await engine.update('config/pg', waiting);
+    expect(String(engine.warnings)).toContain('there is no credential to rotate');
     await engine.update('config/pg', { username: 'rooted', password: 'first-pw', rotation_period: '1h' });
     await engine.update('rotate-root/pg');
     expect(await world.letsIn('rooted', 'first-pw')).toBe(false);

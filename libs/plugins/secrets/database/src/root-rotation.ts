@@ -1,4 +1,5 @@
 import { hasMissedWindow, nextRotationMs } from '@coffer/schedule';
+import type { Rotation } from '@coffer/schedule';
 import { definePasswordChange, defineTask } from '@coffer/sdk';
 import type { StorageView } from '@coffer/sdk';
 import { changeRootPassword } from './change-root-password.ts';
@@ -8,14 +9,19 @@ import { newPassword } from './credential.ts';
 import type { Database } from './database.ts';
 import { tell } from './tell.ts';
 
+/** The schedule, unless it is suspended or waits for a credential. */
+export const activeRotation = (connection: Connection | undefined): Rotation | undefined =>
+  connection?.details.username && connection.details.password && !connection.rotationIsDisabled
+    ? connection.rotation
+    : undefined;
+
 /** Changes the password of a connection's own user when it is due. */
 export const rootRotation = defineTask('connection', {
   async run(database: Database, name: string, { dueMs, signal }): Promise<void> {
     const { mount } = database;
-    const connection = await connections.get(mount.view, name);
-    if (!connection?.rotation || connection.rotationIsDisabled) return;
-    if (!hasMissedWindow(connection.rotation, dueMs, mount.clock.nowMs()))
-      return rootPassword.inTask(database, name, signal);
+    const rotation = activeRotation(await connections.get(mount.view, name));
+    if (!rotation) return;
+    if (!hasMissedWindow(rotation, dueMs, mount.clock.nowMs())) return rootPassword.inTask(database, name, signal);
     mount.log.warn('root credential rotation missed its window; waiting for the next scheduled time', {
       connection: name,
     });
@@ -29,8 +35,8 @@ async function schedule(
   name: string,
   connection: Connection | undefined,
 ): Promise<void> {
-  if (connection?.rotation && !connection.rotationIsDisabled)
-    await rootRotation.at(mount, view, name, nextRotationMs(connection.rotation, mount.clock.nowMs()));
+  const rotation = activeRotation(connection);
+  if (rotation) await rootRotation.at(mount, view, name, nextRotationMs(rotation, mount.clock.nowMs()));
 }
 
 /** The password of a connection's own user, which nobody else knows. */
