@@ -5,17 +5,23 @@ import { cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFi
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { mountTypeNames } from '../../libs/base/kernel/src/text/mount-types.ts';
 import { Cluster, call, must, startDevServer } from '../cluster.mjs';
+import { isLong } from '../long.mjs';
 import { coffer, root } from '../program.mjs';
 import { providerMirror, skipWithout, terraform } from './programs.mjs';
 import { isImported, splitForImport } from './terraform/imports.mjs';
-import { NONE, REVISIONS } from './terraform/revisions.mjs';
+import { ADDRESSES, NONE, REVISIONS } from './terraform/revisions.mjs';
 import { startServices } from './terraform/services.mjs';
-import { UNUSED_TYPES } from './terraform/unused-types.mjs';
+import { MISSING_PLUGINS, UNUSED_TYPES } from './terraform/unused-types.mjs';
 import { Workspace } from './terraform/workspace.mjs';
 
 const skip = skipWithout(terraform, providerMirror);
 const company = join(import.meta.dirname, 'terraform/company');
+
+const ENTERPRISE = { version_override: '1.21.0+ent' };
+
+const valueAt = (data, field) => field.split('.').reduce((value, name) => value?.[name], data);
 
 /** Sorts lists, and turns what is empty into `NONE`. The provider clears some lists by sending `[""]`. */
 function comparable(value) {
@@ -37,6 +43,14 @@ const INVENTORY = [
     ),
     ...['key', 'role', 'scope', 'client', 'provider', 'assignment'].map((name) => `identity/oidc/${name}`),
   ].map((path) => `${path}?list=true`),
+];
+
+/** What a second apply must not replace. */
+const KEYS = [
+  ['sys/mounts/apps', 'uuid'],
+  ['ssh/config/ca', 'public_key'],
+  ['pki-root/cert/ca', 'certificate'],
+  ['pki/cert/ca', 'certificate'],
 ];
 
 /** One of each way in which a server tells that something is gone: `address: path to delete`. */
@@ -81,9 +95,13 @@ describe("a company's Terraform configuration", { skip }, () => {
     for (const [path, fields] of Object.entries(REVISIONS)) {
       const data = await read(path);
       for (const [field, values] of Object.entries(fields)) {
-        actual[`${path} ${field}`] = comparable(field.split('.').reduce((value, name) => value?.[name], data));
+        actual[`${path} ${field}`] = comparable(valueAt(data, field));
         expected[`${path} ${field}`] = values[variant];
       }
+    }
+    for (const [path, field] of Object.entries(ADDRESSES)) {
+      actual[`${path} ${field}`] = valueAt(await read(path), field).match(/127\.0\.0\.1|localhost/)?.[0];
+      expected[`${path} ${field}`] = ['127.0.0.1', 'localhost'][variant];
     }
     assert.deepEqual(actual, expected);
   }
@@ -139,6 +157,14 @@ describe("a company's Terraform configuration", { skip }, () => {
     );
   });
 
+  it('exempts no plugin that is in the catalog', async () => {
+    const { detailed } = await read('sys/plugins/catalog');
+    assert.deepEqual(
+      detailed.filter(({ type, name }) => MISSING_PLUGINS[type]?.includes(name)),
+      [],
+    );
+  });
+
   it('applies, and the next plan is empty', async () => {
     await workspace.apply();
     await assertVariant(0);
@@ -152,6 +178,7 @@ describe("a company's Terraform configuration", { skip }, () => {
     assert.equal(data('auth_backend.approle').accessor, resource('auth_backend.approle').accessor);
     assert.deepEqual(data('auth_backends.approle').paths, ['machines']);
     assert.match(data('aws_static_access_credentials.mailer').access_key, /^AKIA/);
+    assert.equal(data('gcp_auth_backend_role.analytics').type, 'iam');
     assert.deepEqual(data('generic_secret.versioned').data, { password: 'mail' });
     assert.equal(data('identity_entity.ann').entity_name, 'ann');
     assert.equal(data('identity_group.engineers').alias_mount_type, 'ldap');
@@ -206,10 +233,21 @@ describe("a company's Terraform configuration", { skip }, () => {
   });
 
   it('changes and removes attributes, list items and resources', async () => {
+    const keys = () => Promise.all(KEYS.map(async ([path, field]) => valueAt(await read(path), field)));
+    const former = await keys();
+    assert.ok(former.every(Boolean));
     workspace.setVariables({ outside, revised: true });
     await workspace.apply();
+    assert.deepEqual(await keys(), former);
     await assertVariant(1);
     assert.deepEqual(await workspace.plan(), []);
+  });
+
+  it('reaches the moved servers with the stored passwords', async () => {
+    for (const path of ['ledger/creds/reader', 'shop/creds/orders', 'directory/creds/visitor']) {
+      const { lease_id } = await must(server, 'GET', path);
+      await must(server, 'PUT', 'sys/leases/revoke', { lease_id, sync: true });
+    }
   });
 
   it('imports without differences, apart from what the provider cannot read', async (t) => {
@@ -232,7 +270,8 @@ describe("a company's Terraform configuration", { skip }, () => {
     assert.deepEqual(differences, []);
   });
 
-  it("creates again what was deleted behind Terraform's back", async () => {
+  it("creates again what was deleted behind Terraform's back, now with the version override", async () => {
+    workspace.setVariables({ outside, ...ENTERPRISE, revised: true });
     for (const path of Object.values(DELETED)) await must(server, 'DELETE', path);
     const planned = (await workspace.plan()).map(({ address }) => address);
     assert.deepEqual(
@@ -245,23 +284,48 @@ describe("a company's Terraform configuration", { skip }, () => {
 
   it('destroys everything', assertDestroyed);
 
-  describe('when the provider takes the server for Vault Enterprise', () => {
-    const override = { version_override: '1.21.0+ent' };
+  if (!isLong) return;
 
+  describe('with the version override from the start', () => {
     it('applies', async () => {
-      workspace.setVariables({ outside, ...override });
+      workspace.setVariables({ outside, ...ENTERPRISE });
       await workspace.apply();
       await assertVariant(0);
     });
 
     it('applies the changes, and the next plan is empty', async () => {
-      workspace.setVariables({ outside, ...override, revised: true });
+      workspace.setVariables({ outside, ...ENTERPRISE, revised: true });
       await workspace.apply();
       await assertVariant(1);
       assert.deepEqual(await workspace.plan(), []);
     });
 
     it('destroys everything', assertDestroyed);
+  });
+});
+
+describe('a mount of each type name', { skip }, () => {
+  it('is the same, with its secrets, after a second apply', async (t) => {
+    const server = await startDevServer();
+    const directory = mkdtempSync(join(tmpdir(), 'coffer-terraform-'));
+    t.after(async () => {
+      await server.stop();
+      rmSync(directory, { recursive: true });
+    });
+    cpSync(join(import.meta.dirname, 'terraform/mount-types'), directory, { recursive: true });
+    const read = async (path) => (await must(server, 'GET', path)).data;
+    const catalog = await read('sys/plugins/catalog');
+    const namesOf = (table) => catalog[table].flatMap((type) => mountTypeNames(table, type));
+    const workspace = new Workspace(directory, server);
+    // Vault also returns kv-v1 as kv, and the provider replaces such a mount there too.
+    workspace.setVariables({ secret: namesOf('secret').filter((name) => name !== 'kv-v1'), auth: namesOf('auth') });
+    await workspace.run('init');
+    await workspace.apply();
+    await must(server, 'PUT', 'generic/db', { password: 'kept' });
+    const mounts = [await read('sys/mounts'), await read('sys/auth')];
+    assert.match(await workspace.apply(), /0 added, 0 changed, 0 destroyed/);
+    assert.deepEqual([await read('sys/mounts'), await read('sys/auth')], mounts);
+    assert.deepEqual(await read('generic/db'), { password: 'kept' });
   });
 });
 

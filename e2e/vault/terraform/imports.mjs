@@ -54,7 +54,7 @@ const IDS = {
 
 /** Credentials, which no read returns. */
 const WRITE_ONLY =
-  /(^|\.)(api_token|bindpass|integration_key|password|(aws_)?secret_(access_)?key|service_account_jwt|settings_file_base64|token|token_reviewer_jwt|\w+_wo_version)$/;
+  /(^|\.)(api_token|bindpass|client_secret|integration_key|password|(aws_)?secret_(access_)?key|service_account_jwt|settings_file_base64|token|token_reviewer_jwt|\w+_wo_version)$/;
 
 /** Switches of the provider itself, which it does not store in the server or does not read back. */
 const PROVIDER_ONLY =

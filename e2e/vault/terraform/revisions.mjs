@@ -32,6 +32,10 @@ export const REVISIONS = {
     audit_non_hmac_request_keys: [['metadata', 'role_id'], ['role_id']],
     passthrough_request_headers: [['X-Trace-Id'], NONE],
   },
+  'sys/auth/gcp/tune': { description: ['Data warehouse', 'Analytics'] },
+  'auth/gcp/role/analytics': { token_policies: POLICIES },
+  'auth/azure/config': { resource: ['https://vault.example.com', 'https://coffer.example.com'] },
+  'auth/azure/role/reports': { bound_resource_groups: [['archive', 'reports'], ['reports']] },
   'sys/mounts/apps/tune': {
     description: ['Secrets of applications', NONE],
     listing_visibility: ['unauth', 'hidden'],
@@ -187,4 +191,16 @@ export const REVISIONS = {
     extra_labels: [{ team: 'platform', tier: 'debug' }, { team: 'platform' }],
     extra_annotations: [{ ticket: 'SEC-2' }, NONE],
   },
+};
+
+/** The fields whose host is `127.0.0.1` in the first variant and `localhost` in the second: `path: field`. */
+export const ADDRESSES = {
+  'ledger/config/ledger': 'connection_details.connection_url',
+  'ledger/config/documents': 'connection_details.connection_url',
+  'ledger/config/tables': 'connection_details.connection_url',
+  'shop/config/orders': 'connection_details.connection_url',
+  'shop/config/sessions': 'connection_details.host',
+  'directory/config': 'url',
+  'auth/staff/config': 'url',
+  'mesh/config/access': 'address',
 };

@@ -1,10 +1,31 @@
+/** Plugins for which the provider has types. The test checks that Coffer's catalog has none of them. */
+export const MISSING_PLUGINS = {
+  auth: ['alicloud', 'cf', 'oci', 'saml', 'scep'],
+  secret: [
+    'ad',
+    'alicloud',
+    'azure',
+    'gcp',
+    'keymgmt',
+    'kmip',
+    'mongodbatlas',
+    'os',
+    'pki-external-ca',
+    'terraform',
+    'transform',
+  ],
+};
+
 /** The provider's types that the company's configuration leaves out, by reason. Patterns match names without `vault_`. */
 export const UNUSED_TYPES = [
-  {
-    reason: 'Coffer does not have the secrets engine or auth method',
-    types:
-      /^(?:data\.|ephemeral\.)?(ad|alicloud|azure|cf|gcp|keymgmt|kmip|mongodbatlas|oci|os|pki_external_ca|saml|scep|terraform|transform)_/,
-  },
+  ...Object.entries(MISSING_PLUGINS).flatMap(([kind, names]) =>
+    names.map((name) => ({
+      reason: `Coffer does not have the ${kind} plugin ${name}`,
+      types: new RegExp(
+        `^(data\\.|ephemeral\\.)?${name.replaceAll('-', '_')}_${kind === 'auth' ? 'auth_' : '(?!auth_)'}`,
+      ),
+    })),
+  ),
   { reason: 'they need a plugin binary: plugins.test.mjs applies them', types: /^plugin(_pinned_version)?$/ },
   { reason: 'Coffer runs no plugin in a container', types: /^(plugin_runtime|data\.plugin_runtimes)$/ },
   { reason: 'it needs a Nomad server; nomad.test.mjs reads the same path', types: /^data\.nomad_access_token$/ },

@@ -32,7 +32,8 @@ export class Workspace {
     writeFileSync(settings, `provider_installation {\n  filesystem_mirror {\n    path = "${providerMirror}"\n  }\n}\n`);
     const own = Object.entries(environment()).filter(([name]) => !/^(TF|AWS)_(?!EC2_METADATA)/.test(name));
     const more = { HOME: directory, TF_CLI_CONFIG_FILE: settings, TF_INPUT: '0', VAULT_ADDR: url, VAULT_TOKEN: token };
-    this.#environment = { ...Object.fromEntries(own), ...more };
+    // Terraform allocates much and keeps little: fewer garbage collections save CPU time.
+    this.#environment = { ...Object.fromEntries(own), ...more, GOGC: '400' };
   }
 
   /** @returns {Promise<string>} standard output @throws Error with Terraform's diagnostics */

@@ -14,7 +14,7 @@ resource "vault_database_secret_backend_connection" "ledger" {
   root_rotation_statements = ["ALTER ROLE \"{{username}}\" PASSWORD '{{password}}'"]
 
   postgresql {
-    connection_url       = "postgresql://{{username}}:{{password}}@${var.outside.postgresql_address}/postgres?sslmode=disable"
+    connection_url       = "postgresql://{{username}}:{{password}}@${replace(var.outside.postgresql_address, "127.0.0.1", local.host)}/postgres?sslmode=disable"
     username             = "steward"
     password             = "steward-pw"
     max_open_connections = var.revised ? 8 : 4
@@ -55,7 +55,7 @@ resource "vault_database_secrets_mount" "shop" {
 
   mysql {
     name                = "orders"
-    connection_url      = "{{username}}:{{password}}@tcp(${var.outside.mariadb_address})/"
+    connection_url      = "{{username}}:{{password}}@tcp(${replace(var.outside.mariadb_address, "127.0.0.1", local.host)})/"
     username            = "steward"
     password_wo         = "steward-pw"
     password_wo_version = 1
@@ -64,7 +64,7 @@ resource "vault_database_secrets_mount" "shop" {
 
   redis {
     name          = "sessions"
-    host          = "127.0.0.1"
+    host          = local.host
     port          = var.outside.redis_port
     username      = "steward"
     password      = "steward-pw"
@@ -100,10 +100,17 @@ resource "vault_database_secret_backend_connection" "documents" {
   verify_connection = false
 
   mongodb {
-    connection_url    = "mongodb://{{username}}:{{password}}@127.0.0.1:1/admin"
+    connection_url    = "mongodb://{{username}}:{{password}}@${local.host}:1/admin"
     username          = "steward"
     password          = "steward-pw"
     username_template = var.revised ? "{{random 12}}" : "{{random 10}}"
+
+    tls_certificate_key = "${var.outside.ca_certificate}${var.outside.ca_key}"
+  }
+
+  # The provider expects to read the private key back.
+  lifecycle {
+    ignore_changes = [mongodb[0].tls_certificate_key]
   }
 }
 
@@ -113,7 +120,7 @@ resource "vault_database_secret_backend_connection" "tables" {
   verify_connection = false
 
   mssql {
-    connection_url       = "sqlserver://{{username}}:{{password}}@127.0.0.1:1"
+    connection_url       = "sqlserver://{{username}}:{{password}}@${local.host}:1"
     username             = "steward"
     password             = "steward-pw"
     contained_db         = true

@@ -28,6 +28,9 @@ variable "outside" {
 locals {
   teams = var.revised ? toset(["payments", "lending"]) : toset(["payments", "lending", "cards"])
 
+  # The second variant moves servers to another address, and leaves their passwords as they are.
+  host = var.revised ? "localhost" : "127.0.0.1"
+
   # What the second variant removes.
   office_networks = var.revised ? null : ["10.10.0.0/16", "127.0.0.0/8"]
   team_policies   = var.revised ? ["payments"] : ["payments", "auditor"]

@@ -12,7 +12,7 @@ resource "vault_generic_endpoint" "break_glass" {
 resource "vault_ldap_auth_backend" "staff" {
   path              = "staff"
   description       = "The company directory"
-  url               = var.outside.ldap_url
+  url               = replace(var.outside.ldap_url, "127.0.0.1", local.host)
   binddn            = var.outside.ldap_dn
   bindpass          = var.outside.ldap_password
   userdn            = "ou=people,dc=example,dc=com"

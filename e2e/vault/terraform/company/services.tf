@@ -1,7 +1,7 @@
 # Accounts in the directory, the message broker, Consul, Nomad and Kubernetes.
 resource "vault_ldap_secret_backend" "directory" {
   path            = "directory"
-  url             = var.outside.ldap_url
+  url             = replace(var.outside.ldap_url, "127.0.0.1", local.host)
   binddn          = var.outside.ldap_dn
   bindpass        = var.outside.ldap_password
   userdn          = "ou=services,dc=example,dc=com"
@@ -93,7 +93,7 @@ resource "vault_rabbitmq_secret_backend_role" "publisher" {
 
 resource "vault_consul_secret_backend" "mesh" {
   path                      = "mesh"
-  address                   = var.outside.consul_address
+  address                   = replace(var.outside.consul_address, "127.0.0.1", local.host)
   token                     = var.outside.consul_token
   default_lease_ttl_seconds = var.revised ? 1800 : 3600
 }
