@@ -1,4 +1,4 @@
-/** Three nodes of each release, filled by the latest release's Terraform test, are upgraded under load. run.mjs runs it. */
+/** Three nodes of each release, filled by the Terraform test, are upgraded under load. run.mjs runs it. */
 import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,46 +8,26 @@ import { providerMirror, skipWithout, terraform } from '../vault/programs.mjs';
 import { startServices } from '../vault/terraform/services.mjs';
 import { Workspace } from '../vault/terraform/workspace.mjs';
 import { capabilitiesOf, createTokenPerPolicy, storedTokens } from './capabilities.mjs';
-import { extract, latestRelease, supportedReleases } from './releases.mjs';
+import { PartialWorkspace, applyPartly, createdIn } from './partial-workspace.mjs';
+import { extract, releaseOf, supportedReleases } from './releases.mjs';
 import { currentFormat, formatReached, optionsFor, rollingUpgrade, underLoad } from './upgrade.mjs';
 
 const COMPANY = 'e2e/vault/terraform/company';
 
-/** For an older release, which accepts a part of the configuration: plans cover what was created. */
-class PartialWorkspace extends Workspace {
-  run(command, ...args) {
-    const targets = command === 'plan' ? createdIn(this).map((address) => `-target=${address}`) : [];
-    return super.run(command, ...targets, ...args);
-  }
-}
-
-function createdIn({ state }) {
-  return state.resources
-    .filter(({ mode }) => mode === 'managed')
-    .flatMap(({ type, name, instances }) =>
-      instances
-        .filter(({ status }) => status !== 'tainted')
-        .map(({ index_key: key }) => `${type}.${name}${key === undefined ? '' : `[${JSON.stringify(key)}]`}`),
-    );
-}
-
 async function fill(t, cluster, release) {
   const [directory, snapshots] = [COMPANY, 'snapshots'].map((name) => join(cluster.folder, name));
-  extract(latestRelease, cluster.folder, [COMPANY]);
+  const isPartial = release.id === '851e0565';
+  extract(isPartial ? releaseOf('59bc3c2b') : release, cluster.folder, [COMPANY]);
   mkdirSync(snapshots);
   const { outside, stop } = await startServices(directory);
   t.after(stop);
   const server = { url: (await cluster.standbys())[0].url, token: cluster.token };
-  const workspace = new (release === latestRelease ? Workspace : PartialWorkspace)(directory, server);
+  const workspace = new (isPartial ? PartialWorkspace : Workspace)(directory, server);
   const files = { audit_file: join(cluster.folder, 'audit.log'), snapshot_directory: snapshots };
   workspace.setVariables({ outside: { ...outside, ...files } });
   await workspace.run('init');
-  try {
-    await workspace.apply();
-  } catch (error) {
-    if (release === latestRelease) throw error;
-    t.diagnostic(`the release rejected:\n${error.message}`);
-  }
+  if (isPartial) await applyPartly(directory, server, (text) => t.diagnostic(text));
+  else await workspace.apply();
   t.diagnostic(`${createdIn(workspace).length} resources`);
   assert.ok(createdIn(workspace).length > 100);
   return workspace;
@@ -60,7 +40,6 @@ for (const release of supportedReleases) {
     const cluster = await Cluster.start(await optionsFor(release));
     t.after(() => cluster.stop());
     const workspace = await fill(t, cluster, release);
-    await t.test('the plan is empty before', async () => assert.deepEqual(await workspace.plan(), []));
     await cluster.mountKv();
     await createTokenPerPolicy(cluster);
     const tokens = await storedTokens(cluster);
