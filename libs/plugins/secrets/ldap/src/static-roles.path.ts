@@ -102,7 +102,7 @@ async function created(ldap: Ldap, fields: Fields, context: RequestContext): Pro
   const skips = fields.skip_import_rotation ?? config.skipsImportRotation;
   const { nowMs } = context;
   if (config.isSelfManaged) {
-    // Nobody could reset a lost password, so the role is stored before its first rotation.
+    // The role is stored before its first rotation: there is no bind account to reset a lost password.
     const password = await adoptPassword(ldap, { username, dn }, fields.password, context);
     const nextChangeMs = skips ? nextRotationMs(rotation, nowMs) : nowMs;
     return { username, dn, rotation, password, formerPassword: '', nextChangeMs };
