@@ -65,6 +65,7 @@ describe('release:prepare', () => {
     repository.write('docs/operations/upgrades.md', '## Unreleased\n\nFrom coffer:0.3.0\n');
     // The build and the writer take minutes, and have tests of their own.
     repository.write('tools/build.mjs', '');
+    repository.write('e2e/vault/isolated.mjs', 'await import(`../../${process.argv[2]}`);');
     repository.write('libs/node/dist/version.js', 'export const DATA_FORMAT = 41, OTHER_FORMAT = 42;');
     repository.write(
       'e2e/releases/write.mjs',
