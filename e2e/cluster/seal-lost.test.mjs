@@ -1,6 +1,6 @@
 /** A node whose key is in another Coffer, which is lost; and what comes of its snapshots. */
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
@@ -78,6 +78,18 @@ ${more}}
     await node.process.end();
     await cluster.launch(node);
     await cluster.ready();
+  });
+
+  it('names the key version that a snapshot needs', async () => {
+    const file = join(cluster.folder, 'rotated.snap');
+    const snapshot = async (...args) =>
+      (await cluster.cli(node, ['operator', 'raft', 'snapshot', ...args, file])).stdout;
+    await snapshot('save');
+    const KeyIDSHA256 = createHash('sha256').update('unseal:v2').digest('hex');
+    assert.deepEqual(JSON.parse(await snapshot('inspect', '-format=json', '-filter=sys/')).SealKeys, [
+      { Name: 'transit', Type: 'transit', Key: 'version v2', KeyIDSHA256 },
+    ]);
+    assert.match(await snapshot('inspect'), /^transit +transit +version v2 /m);
   });
 
   it('outlives the loss of that key while it runs: a second seal is added without a restart', async () => {

@@ -1,1 +1,2 @@
 export * from '@coffer/node/snapshot-files';
+export { keyNameOf } from '@coffer/seals';

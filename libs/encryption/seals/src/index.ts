@@ -1,2 +1,3 @@
 export { SEAL_TYPES } from './seal-types.ts';
 export { seedOpenSsl } from './openssl-seed.ts';
+export { keyNameOf } from './key-name.ts';

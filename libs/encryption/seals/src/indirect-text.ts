@@ -20,7 +20,7 @@ export function indirectText(options: SealOptions, name: string): string | undef
 }
 
 /** Editors end a file with an empty line. Undefined where it cannot be read. */
-function contentsOf(options: SealOptions, name: string, path: string): string | undefined {
+export function contentsOf(options: SealOptions, name: string, path: string): string | undefined {
   try {
     return readTextFile(path).replace(/\r?\n$/, '');
   } catch (error) {

@@ -1,4 +1,6 @@
 import { createReadStream } from 'node:fs';
+import { SEAL_CONFIG_KEY, decodeSealConfig } from '@coffer/barrier';
+import type { SealConfig } from '@coffer/barrier';
 import { readArchive } from '@coffer/snapshot';
 import type { ArchiveMeta } from '@coffer/snapshot';
 import { recordsOf } from './state-layouts.ts';
@@ -13,6 +15,8 @@ export interface KeyShare {
 
 export interface InspectedSnapshot {
   readonly meta: ArchiveMeta;
+  /** Undefined for Vault's snapshots. */
+  readonly seal: SealConfig | undefined;
   /** By size, the largest first. */
   readonly shares: readonly KeyShare[];
   readonly count: number;
@@ -42,11 +46,13 @@ export async function inspectSnapshotFile(path: string, options: InspectOptions)
   const shares = new Map<string, { count: number; size: number }>();
   let count = 0;
   let total = 0;
+  let sealRecord: Uint8Array | undefined;
   const meta = await readArchive(createReadStream(path, { highWaterMark: 1 << 20 }), {
     stateBytesMax: Number.POSITIVE_INFINITY,
     state: async (contents, described) => {
       for await (const page of recordsOf(contents, described)) {
         for (const [key, value] of page) {
+          if (key === SEAL_CONFIG_KEY && described.Format !== '') sealRecord = Uint8Array.from(value);
           if (!key.startsWith(options.filter)) continue;
           const size = Buffer.byteLength(key) + value.length;
           const name = key.split('/').slice(0, options.depth).join('/');
@@ -59,5 +65,5 @@ export async function inspectSnapshotFile(path: string, options: InspectOptions)
     },
   });
   const sorted = [...shares].map(([name, share]) => ({ name, ...share })).sort((a, b) => b.size - a.size);
-  return { meta, shares: sorted, count, size: total };
+  return { meta, seal: sealRecord && decodeSealConfig(sealRecord), shares: sorted, count, size: total };
 }

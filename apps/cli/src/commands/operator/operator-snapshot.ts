@@ -3,6 +3,7 @@ import { accessSync, closeSync, constants, fsyncSync, openSync, renameSync, rmSy
 import { dirname } from 'node:path';
 import { ConnectionError } from '@coffer/api-client';
 import type { ApiClient } from '@coffer/api-client';
+import { visibleLine } from '@coffer/kernel';
 import type * as files from '@coffer/server/snapshot-files';
 import type { Command } from '../../command.ts';
 import { CommandError, withErrorPrefix } from '../../command-error.ts';
@@ -22,7 +23,7 @@ async function reading<T>(what: string, work: Promise<T>): Promise<T> {
   try {
     return await work;
   } catch (error) {
-    if (error instanceof Error && (error.name === 'ArchiveError' || error.name === 'StorageError'))
+    if (error instanceof Error && ['ArchiveError', 'StorageError', 'BarrierError'].includes(error.name))
       throw new CommandError(`${what}: ${error.message}`, 2);
     throw error;
   }
@@ -139,15 +140,22 @@ const inspect: Command = {
     const file = fileName(args, 'Snapshot');
     const depth = flags.int('depth') ?? 2;
     if (!Number.isSafeInteger(depth) || depth < 1) throw new UsageError('-depth: expected a number of 1 or more');
-    const { inspectSnapshotFile } = await snapshotFiles();
+    const { inspectSnapshotFile, keyNameOf } = await snapshotFiles();
     const inspected = await reading(
       'Error inspecting the snapshot',
       inspectSnapshotFile(file, { depth, filter: flags.text('filter') ?? '' }),
     );
     const { meta, shares, count, size } = inspected;
     const details = flags.boolOr('details') ?? true;
+    const sealKeys = (inspected.seal?.wrapped ?? []).map(({ name, type, keyId, ciphertext }) => ({
+      Name: name,
+      Type: type,
+      Key: keyNameOf(type, ciphertext) ?? '',
+      KeyIDSHA256: Buffer.from(keyId, 'base64url').toString('hex'),
+    }));
     const shown = {
       Meta: { ID: meta.ID, Size: meta.Size, Index: meta.Index, Term: meta.Term, Version: meta.Version },
+      ...(sealKeys.length > 0 ? { SealKeys: sealKeys } : {}),
       ...(details
         ? {
             StatsKV: shares.map((share) => ({ Name: share.name, Count: share.count, Size: share.size })),
@@ -158,6 +166,10 @@ const inspect: Command = {
     };
     if (print.value(shown)) return 0;
     print.line(table(Object.entries(shown.Meta).map(([name, value]) => [` ${name}`, String(value)])));
+    if (sealKeys.length > 0) {
+      const keys = sealKeys.map((key) => Object.values(key).map((cell) => visibleLine(cell) || 'n/a'));
+      print.line(`\n${titledTable(['Seal', 'Type', 'Key', 'SHA-256 of Key ID'], keys)}`);
+    }
     if (!details) return 0;
     const rows = shares.map((share) => [share.name, String(share.count), bytes(share.size)]);
     print.line('');

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describeKeyService } from '@coffer/testing';
 import { AzureCloud } from '@coffer/testing/clouds';
+import { keyNameOf } from '../key-name.ts';
 import { openSeal } from '../options.fixture.ts';
 import { azurekeyvault } from './azurekeyvault.seal.ts';
 
@@ -37,6 +38,13 @@ describe('seal "azurekeyvault"', () => {
       return open();
     },
   }));
+
+  it('names its key in the ciphertext', async () => {
+    const service = await open({});
+    const wrapped = await service.encrypt(Buffer.from('x'), signal);
+    service.close();
+    expect(keyNameOf('azurekeyvault', wrapped.ciphertext)).toMatch(`version ${wrapped.keyId.slice('unseal/'.length)}`);
+  });
 
   it('runs by the identity of its machine or its pod, where it has no secret', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'coffer-azure-'));

@@ -7,6 +7,7 @@ import { inspect } from 'node:util';
 import type { KeyService } from '@coffer/sdk';
 import { ManualClock, describeKeyService } from '@coffer/testing';
 import { SoftHsm } from '@coffer/testing/clouds';
+import { keyNameOf } from '../key-name.ts';
 import { openSeal } from '../options.fixture.ts';
 import { pkcs11 } from './pkcs11.seal.ts';
 import { TokenLine } from './token-line.ts';
@@ -75,6 +76,13 @@ describe('seal "pkcs11"', () => {
     ['RSA in the token', { ...rsa, mechanism: 'CKM_RSA_PKCS_OAEP', disable_software_encryption: 'true' }],
   ])('works with %s', async (_, options) => {
     expect(await roundTrip(await open(options))).toBe('x');
+  });
+
+  it('names its key in the ciphertext', async () => {
+    const service = await open(aes);
+    const wrapped = await service.encrypt(Buffer.from('x'), signal);
+    service.close();
+    expect(keyNameOf('pkcs11', wrapped.ciphertext)).toMatch(/label aes$/);
   });
 
   it("takes Vault's and OpenBao's variables before the stanza", async () => {

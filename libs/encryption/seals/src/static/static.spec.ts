@@ -3,6 +3,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describeKeyService } from '@coffer/testing';
+import { keyNameOf } from '../key-name.ts';
 import { openSeal } from '../options.fixture.ts';
 import { staticKey } from './static.seal.ts';
 
@@ -25,6 +26,13 @@ describeKeyService('static', () => ({
 
 describe('seal "static"', () => {
   const signal = new AbortController().signal;
+
+  it('names its key in the ciphertext', async () => {
+    const service = await openSeal(staticKey, key);
+    const wrapped = await service.encrypt(Buffer.from('x'), signal);
+    service.close();
+    expect(keyNameOf('static', wrapped.ciphertext)).toMatch(`id ${key.current_key_id}`);
+  });
 
   it('takes a key from a file, as bytes or as text, and from the environment', async () => {
     process.env.COFFER_STATIC_SPEC = `${first.toString('base64')}\n`;

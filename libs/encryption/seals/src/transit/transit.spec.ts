@@ -1,10 +1,14 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { IncomingMessage, Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { TransitEngine } from '@coffer/engine-transit';
 import { ManualClock, describeKeyService, openEngine } from '@coffer/testing';
 import type { OpenEngine } from '@coffer/testing';
 import { openSeal } from '../options.fixture.ts';
+import { SEAL_TYPES } from '../seal-types.ts';
 import { TokenRenewal } from './token-renewal.ts';
 import { transit } from './transit.seal.ts';
 
@@ -61,6 +65,28 @@ describe('seal "transit"', () => {
     expect(failure).toContain('the key "unseal" at http://127.0.0.1');
     expect(failure).toContain('status 403');
     expect(failure).not.toContain('canary');
+  });
+
+  it('reads its token file again after a 403', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'coffer-seal-'));
+    const file = join(folder, 'token');
+    writeFileSync(file, 'revoked');
+    const registered = SEAL_TYPES.find(({ type }) => type === 'transit') as typeof transit;
+    const service = await openSeal(registered, { ...stanza, token: `file://${file}` });
+    const encrypt = () => service.encrypt(Buffer.from('x'), signal);
+    try {
+      for (const token of ['revoked', '', 'also revoked']) {
+        writeFileSync(file, token);
+        await expect(encrypt()).rejects.toThrow('status 403');
+      }
+      writeFileSync(file, `${TOKEN}\n`);
+      const wrapped = await Promise.all([encrypt(), encrypt(), encrypt()]);
+      rmSync(file);
+      for (const { ciphertext } of wrapped) expect(String(await service.decrypt(ciphertext, signal))).toBe('x');
+    } finally {
+      service.close();
+      rmSync(folder, { recursive: true });
+    }
   });
 
   it('says why the key server refuses, and to strangers nothing that names the key', async () => {
