@@ -122,7 +122,7 @@ describe('disaster recovery replication', () => {
     const below = `${DR}/secondary/generate-operation-token`;
     await b.refuses('POST', `${below}/attempt`, {}, 403, /permission denied/, { token: '' });
     const { nonce, otp } = await b.must('POST', `${below}/attempt`, {});
-    await b.refuses('POST', `${below}/update`, { nonce, key: a.cluster.keys[0] }, 400, /incorrect/);
+    await b.refuses('POST', `${below}/update`, { nonce, key: a.cluster.keys[0] }, 400, /incorrect.*secondary's own/);
     const made = await b.must('POST', `${below}/update`, { nonce, key: b.cluster.keys[0] });
     const { token } = (await b.must('POST', 'sys/decode-token', { encoded_token: made.encoded_token, otp })).data;
     const state = `sys/storage/raft/autopilot/state?dr_operation_token=${token}`;

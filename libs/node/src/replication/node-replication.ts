@@ -204,7 +204,8 @@ export class NodeReplication {
     if (!term) throw new RequestError('standby');
     const { seal, random, clock } = this.deps;
     const createRootToken = (token: string): Promise<void> => this.operate((site) => addOperationToken(site, token));
-    return (term.attempts ??= new GenerateRoot({ seal, random, clock, createRootToken }));
+    const sharesHint = "a DR operation token needs this secondary's own unseal or recovery keys, not the primary's";
+    return (term.attempts ??= new GenerateRoot({ seal, random, clock, createRootToken, sharesHint }));
   }
 
   // ---- writes

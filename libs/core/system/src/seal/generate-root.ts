@@ -33,6 +33,8 @@ export interface GenerateRootDeps {
   /** Left out: that of root tokens. */
   readonly form?: TokenForm;
   readonly isLegacy?: IsLegacy;
+  /** Added to the error for incorrect shares. */
+  readonly sharesHint?: string;
   /** Whether a share is known to be wrong by itself: it is refused, and those before it still count. */
   readonly isWrong?: (share: Secret<Uint8Array>) => Promise<boolean>;
   /** @throws RequestError where no attempt may begin now */
@@ -157,7 +159,8 @@ export class GenerateRoot {
       const attempt = this.#attempt;
       if (!attempt) throw badRequest('no root generation in progress');
       attempt.owner.check(nonce, by, 'this root generation operation');
-      const unfit = (): Error => badRequest('root generation aborted: the key shares are incorrect');
+      const hint = this.#deps.sharesHint ? `; ${this.#deps.sharesHint}` : '';
+      const unfit = (): Error => badRequest(`root generation aborted: the key shares are incorrect${hint}`);
       if (await this.#deps.isWrong?.(share)) throw unfit();
       const isAgreed = await givePresentShare(this.#deps.seal, attempt.collector, share, 'generation operation', unfit);
       // A caller that knows the nonce may read it.
