@@ -16,6 +16,7 @@ import {
 } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
+import { jest } from '@jest/globals';
 import { silentLog, systemClock } from '@coffer/kernel';
 import type { AuditDeviceContext } from '@coffer/sdk';
 import { FileDevice, parseFileOptions } from './file-device.ts';
@@ -37,6 +38,29 @@ const context = (standing: AuditDeviceContext['standing'] = 'new'): AuditDeviceC
 const linesOf = async (name: string): Promise<readonly string[]> =>
   (await readFile(at(name), 'utf8')).split('\n').slice(0, -1);
 const modeOf = async (name: string): Promise<number> => (await stat(at(name))).mode & 0o7777;
+
+it.each([
+  ['/dev/stderr', 'stderr'],
+  ['STDERR', 'stderr'],
+  ['/dev//fd/2', 'stderr'],
+  ['/proc/self/fd/1', 'stdout'],
+] as const)('writes %s to the %s of the process', async (path, stream) => {
+  const device = await FileDevice.open(parseFileOptions({ path }), context());
+  const write = jest.spyOn(process[stream], 'write').mockImplementation((...args: unknown[]) => {
+    (args[1] as () => void)();
+    return true;
+  });
+  try {
+    await device.write('entry');
+    expect(write.mock.calls.map(([text]) => text)).toContain('entry\n');
+  } finally {
+    write.mockRestore();
+  }
+});
+
+it('rejects the other descriptors of the process', async () => {
+  await expect(FileDevice.open(parseFileOptions({ path: '/dev/fd/12' }), context())).rejects.toThrow('file_path');
+});
 
 describe('parseFileOptions', () => {
   it('takes absolute paths, under both names, stdout and discard', () => {

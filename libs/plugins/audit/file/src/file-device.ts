@@ -10,6 +10,7 @@ import type { RotationRules } from '@coffer/log-rotation';
 import { makeFolder } from './log-folder.ts';
 import { placeOf } from './log-place.ts';
 import { parseRotation } from './rotation-options.ts';
+import { isSpecialPath, specialPathOf } from './special-paths.ts';
 
 /** How often a file is looked for that was moved or deleted under us, in writes. */
 const WRITES_PER_CHECK = 64;
@@ -34,26 +35,20 @@ interface Group {
 
 /** What a file device is opened with. */
 export interface FileDeviceOptions {
-  /** `stdout`, `discard` or an absolute path. */
+  /** `stdout`, `stderr`, `discard` or an absolute path. */
   readonly path: string;
   /** Permissions of a new file; 0: leave those that are. */
   readonly mode: number;
   readonly rotation?: RotationRules;
 }
 
-/** Devices of the machine that mean the same as a word. */
-const WORDS: ReadonlyMap<string, string> = new Map([
-  ['/dev/stdout', 'stdout'],
-  ['/dev/null', 'discard'],
-]);
-
 /** @throws RequestError for a path or mode that does not fit */
 export function parseFileOptions(options: Readonly<Record<string, string>>): FileDeviceOptions {
   const given = options.file_path ?? options.path ?? '';
-  const path = WORDS.get(given) ?? (/^(?:stdout|discard)$/i.test(given) ? given.toLowerCase() : given);
+  const path = specialPathOf(given) ?? given;
   if (path === '') throw badRequest('file_path is required');
-  if (path !== 'stdout' && path !== 'discard' && !isAbsolute(path))
-    throw badRequest('file_path must be an absolute path, "stdout" or "discard"');
+  if (!isSpecialPath(path) && !isAbsolute(path))
+    throw badRequest('file_path must be an absolute path, "stdout", "stderr" or "discard"');
   const { mode: text } = options;
   const rotation = parseRotation(options);
   if (!text) return { path, mode: 0o600, ...rotation };
@@ -193,7 +188,7 @@ export class FileDevice implements AuditDevice {
 
   async #openFile(): Promise<void> {
     const { path, mode } = this.#options;
-    if (path === 'discard' || path === 'stdout') return;
+    if (isSpecialPath(path)) return;
     const isFirst = this.#place === '';
     this.#place = await placeOf(path, this.#context);
     // Not later: a folder that vanishes under a device may be a disk that is gone, and somebody must hear of it.
@@ -270,9 +265,10 @@ export class FileDevice implements AuditDevice {
   }
 
   async #writeText(text: string): Promise<void> {
-    if (this.#options.path === 'stdout') {
+    const { path } = this.#options;
+    if (path === 'stdout' || path === 'stderr') {
       await new Promise<void>((resolve, reject) =>
-        process.stdout.write(text, (error) => (error ? reject(error) : resolve())),
+        process[path].write(text, (error) => (error ? reject(error) : resolve())),
       );
       return;
     }
