@@ -55,6 +55,11 @@ export async function pageApplication(
   files: LoadFiles | undefined,
 ): Promise<Serve> {
   const server = express().disable('x-powered-by').enable('case sensitive routing').enable('strict routing');
+  // HAProxy's health checks use OPTIONS by default. As in Vault, pages respond to it as to GET.
+  server.use((request, _, next) => {
+    if (request.method === 'OPTIONS') request.method = 'GET';
+    next();
+  });
   const adapter = new ExpressAdapter(server);
   const options = { bodyParser: false, abortOnError: false, logger: new NestLog(log) };
   const application = await NestFactory.create(PagesModule.forRoot(node, files), adapter, options);

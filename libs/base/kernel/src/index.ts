@@ -1,4 +1,6 @@
 export * from './system/account-id.ts';
+export * from './network/repeated-headers.ts';
+export * from './network/without-port.ts';
 export * from './network/allowed-redirect.ts';
 export * from './assert.ts';
 export * from './caching/bounded-cache.ts';

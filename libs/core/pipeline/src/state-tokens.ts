@@ -2,7 +2,7 @@ import { KeyedHash, equalInConstantTime } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 
 const FORM = /^v1:([^:]{1,128}):(\d{1,15}):(\d{1,15})$/;
-const TEXT_LENGTH_MAX = 512;
+const HEADER_LENGTH_MAX = 2048;
 
 /**
  * Values of `X-Vault-Index`: how far a write has brought the store, for reads that must see it. Base64 of
@@ -36,8 +36,13 @@ export class StateTokens {
    * @returns Infinity for a value from before a restore, which no state here can be compared with
    * @throws RequestError `bad-request` for what this cluster did not issue
    */
-  indexOf(text: string): number {
-    if (text.length > TEXT_LENGTH_MAX) throw malformed();
+  indexOf(header: string): number {
+    if (header.length > HEADER_LENGTH_MAX) throw malformed();
+    // A repeated header requires each of its states.
+    return Math.max(...header.split(',').map((text) => this.#verifiedIndex(text.trim())));
+  }
+
+  #verifiedIndex(text: string): number {
     const whole = Buffer.from(text, 'base64').toString('latin1');
     const end = whole.lastIndexOf(':');
     const state = whole.slice(0, Math.max(end, 0));

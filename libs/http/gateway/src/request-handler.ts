@@ -21,6 +21,7 @@ import type { ListenerRules } from './listener/listener-rules.ts';
 import { Exchange } from './exchange.ts';
 import type { ExchangeMeans } from './exchange.ts';
 import { hasFieldsInBody, operationOf } from './request/operation-of.ts';
+import { withHyphenatedVersion } from './response/hyphenated-version.ts';
 import { answerRedacted, isRedactable } from './response/redaction.ts';
 import { measureBody } from './request/request-data.ts';
 import { headerText, saysWhere, tokenOf, whereOf, withoutToken, wrapTtlOf } from './request/request-headers.ts';
@@ -319,7 +320,7 @@ export class RequestHandler {
     const rendered = await (isRedacted ? answerRedacted(pipeline, request, redacts) : pipeline.handle(request));
     // Shares come to a sealed node, and freed memory keeps its bytes until something else needs the place.
     if (holdsKeys) body?.bytes.fill(0);
-    return rendered;
+    return this.options.hyphenatesVersion ? withHyphenatedVersion(request.path, rendered) : rendered;
   }
 
   /** Whether the clients of new connections are to be asked for certificates. */

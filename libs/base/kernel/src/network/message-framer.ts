@@ -176,7 +176,7 @@ export class MessageFramer {
       this.#state = text.length > CHUNK_LINE_BYTES_MAX ? MALFORMED : { at: 'chunk-size', held, chunks, bytes };
       return chunk.length;
     }
-    const [, digits] = /^([0-9a-fA-F]{1,12})(?:[ \t]*;[^\r\n]*)?\r\n$/.exec(text.toString('latin1')) ?? [];
+    const [, digits] = /^0{0,4}([0-9a-fA-F]{1,12})(?:[ \t]*;[^\r\n]*)?\r\n$/.exec(text.toString('latin1')) ?? [];
     const size = digits === undefined ? Number.NaN : Number.parseInt(digits, 16);
     if (Number.isNaN(size) || chunks > CHUNKS_MAX + bytes / BYTES_PER_CHUNK) this.#state = MALFORMED;
     else if (size === 0) this.#state = { at: 'trailers', held: NOTHING, bytes: 0 };

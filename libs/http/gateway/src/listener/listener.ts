@@ -18,6 +18,7 @@ import { writePiecewise } from '../limits/piecewise-writes.ts';
 import { ProxyFront } from './proxy-front.ts';
 import { MISSING_HOST, UNKNOWN_EXPECTATION, answerRefusal, refusal } from '../response/refusals.ts';
 import type { RequestHandler } from '../request-handler.ts';
+import { normalizeRequest, originForm } from '../request/normalize-request.ts';
 import { isApiTarget } from '../request/request-path.ts';
 import { STRICT_TRANSPORT } from '../response/response-headers.ts';
 import { askingFor, withOneHandshake, withTicketKeys } from '../tls/tls-options.ts';
@@ -54,6 +55,7 @@ export class Listener {
     this.#limits = limits;
     this.#arrivals = new Arrivals(limits.connections, options.tls !== undefined);
     const serve = this.#connections.admitted((message, response, client) => {
+      normalizeRequest(message);
       if (options.writeTimeoutMs > 0) endAfter(response, options.writeTimeoutMs);
       if (message.headers.host === undefined && message.httpVersion === '1.1') answerRefusal(response, MISSING_HOST);
       else if (isApiTarget(message.url ?? '')) this.#serveApi(message, response, client);
@@ -65,7 +67,8 @@ export class Listener {
           if (!message.complete) drain(message, systemClock);
         });
         response.once('prefinish', () => limits.bodies.answer(response, response.writableLength));
-        fallback(message, response, client);
+        if (message.method === 'OPTIONS' && message.url === '*') response.end();
+        else fallback(message, response, client);
       }
     });
     const tls = options.tls && withTicketKeys(options.tls);
@@ -116,7 +119,8 @@ export class Listener {
       requireHostHeader: false,
       // A stream that nobody reads takes a part of the time that a request needs.
       optimizeEmptyRequests: true,
-      shouldUpgradeCallback: (message: IncomingMessage) => wantsWebSocket(message) && isApiTarget(message.url ?? ''),
+      shouldUpgradeCallback: (message: IncomingMessage) =>
+        wantsWebSocket(message) && isApiTarget(originForm(message.url ?? '')),
     };
     const server = tls
       ? createHttpsServer({ ...limits, handshakeTimeout: options.headerTimeoutMs, ...withOneHandshake(tls) }, serve)
@@ -130,6 +134,7 @@ export class Listener {
       if (!this.#connections.of(socket)?.answer || socket.writableLength > 0) socket.destroy();
     });
     const upgrade = this.#connections.upgraded((message, response, gate) => {
+      normalizeRequest(message);
       const { means } = this.#handler;
       // With the first request for a WebSocket: a node without subscribers starts sooner.
       import('../web-socket/upgrade-exchange.ts').then(

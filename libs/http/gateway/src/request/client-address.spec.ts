@@ -25,3 +25,20 @@ describe("the client's address", () => {
     expect(clientAddress('10.0.0.1', undefined, lenient)).toEqual({ address: '10.0.0.1' });
   });
 });
+
+describe('the forms of an X-Forwarded-For address', () => {
+  const rules = { authorizedCidrs: ['127.0.0.1'], hopSkips: 0, rejectNotPresent: true, rejectNotAuthorized: true };
+
+  it.each([
+    ['10.0.0.9:5123', '10.0.0.9'],
+    ['unknown, [fd00::1]:5123', 'fd00::1'],
+    ['[fd00::1]', 'fd00::1'],
+    ['fd00::1:5123', 'fd00::1:5123'],
+  ])('%s is %s', (header, address) => {
+    expect(clientAddress('127.0.0.1', header, rules)).toEqual({ address });
+  });
+
+  it.each(['10.0.0.9:x', '10.0.0.9:65536', 'host:1', '[::1', '10.0.0.9,'])('%s is rejected', (header) => {
+    expect(clientAddress('127.0.0.1', header, rules)).toEqual({ refuse: 'malformed x-forwarded-for header' });
+  });
+});

@@ -1,3 +1,4 @@
+import { withoutPort } from '@coffer/kernel';
 import { inCidrs } from '@coffer/sdk';
 import { isIP } from 'node:net';
 import type { CertificateHeader } from '../tls/forwarded-certificates.ts';
@@ -39,5 +40,6 @@ export function clientAddress(
     return {
       refuse: `malformed x-forwarded-for configuration or request, hops to skip (${String(rules.hopSkips)}) would skip before earliest chain link`,
     };
-  return isIP(chosen) === 0 ? { refuse: 'malformed x-forwarded-for header' } : { address: chosen };
+  const address = withoutPort(chosen);
+  return isIP(address) === 0 ? { refuse: 'malformed x-forwarded-for header' } : { address };
 }
