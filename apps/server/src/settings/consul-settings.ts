@@ -38,7 +38,9 @@ export function consulConnection(config: ConsulAccess, env: Environment): Consul
   // What is missing is said at the start.
   tls();
   return {
-    url: /^https?:/.test(address) ? address : `${scheme}://${address}`,
+    ...(address.startsWith('unix://')
+      ? { url: 'http://localhost', socketPath: address.slice('unix://'.length) }
+      : { url: /^https?:/.test(address) ? address : `${scheme}://${address}` }),
     tls,
     requestMsMax: REQUEST_MS_MAX,
     ...(token === undefined ? {} : { token }),

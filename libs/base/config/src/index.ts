@@ -5,7 +5,7 @@ export * from './hcl/ast.ts';
 export * from './hcl/decode-hcl.ts';
 export * from './hcl/hcl-text.ts';
 export * from './hcl/parser.ts';
-export { renderAddress, renderClusterUrl } from './server-config/address-template.ts';
+export { renderAddress, renderClusterUrl, withScheme } from './server-config/address-template.ts';
 export { filesOf, parseFile } from './server-config/config-files.ts';
 export * from './server-config/initialize-config.ts';
 export * from './server-config/load-migrate-config.ts';

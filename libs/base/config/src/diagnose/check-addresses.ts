@@ -102,7 +102,7 @@ function checkClusterAddr({ clusterAddr, storage }: ServerConfig): readonly Find
     return [
       warn(
         name,
-        'cluster_addr is not set: it defaults to the listener’s address, with the port plus one',
+        `cluster_addr is not set: it defaults to the listener’s address${storage.kind === 'raft' ? '' : ' or the host of api_addr'}, with the port plus one`,
         'Set it to an address that the other nodes can reach.',
       ),
     ];

@@ -1,5 +1,7 @@
 import { TemplateError, renderSockaddr } from '@coffer/go-template';
 
+const SCHEME = /^[a-z]+:\/\//i;
+
 /**
  * An address with its go-sockaddr template rendered, as in `{{ GetPrivateIP }}:8200`.
  *
@@ -20,8 +22,13 @@ export function renderAddress(text: string, reject: (reason: string) => Error): 
   return address;
 }
 
-/** `cluster_addr` as a URL. It needs no scheme, since the cluster port always has TLS. @throws as `renderAddress` */
+/** The cluster port always has TLS and has no paths, so only host and port count. @throws as `renderAddress` */
 export function renderClusterUrl(text: string, reject: (reason: string) => Error): string {
-  const address = renderAddress(text, reject);
-  return address.includes('://') ? address : `https://${address}`;
+  return `https://${renderAddress(text, reject).replace(SCHEME, '').replace(/\/.*/, '')}`;
+}
+
+/** An address as a URL with a lower-case scheme and no trailing slash. */
+export function withScheme(address: string, defaultScheme: 'http' | 'https'): string {
+  const scheme = SCHEME.exec(address)?.[0].toLowerCase() ?? `${defaultScheme}://`;
+  return scheme + address.replace(SCHEME, '').replace(/\/+$/, '');
 }

@@ -149,7 +149,7 @@ describe('the top of a file', () => {
       'log_level = "loud"',
       '1:13: log_level: expected one of trace, debug, info, notice, warn, warning, error, err, off',
     ],
-    ['api_addr = "10.0.0.1:8200"', '1:12: api_addr: expected an address such as "https://10.0.0.1:8200"'],
+    ['api_addr = "http://:8200"', '1:12: api_addr: expected an address such as "https://10.0.0.1:8200"'],
     ['cluster_addr = "https://a:99999"', '1:16: cluster_addr: expected an address such as "https://10.0.0.1:8200"'],
     ['cluster_addr = "https://u:p@a"', '1:16: cluster_addr: expected an address such as "https://10.0.0.1:8200"'],
     // Known and not in effect is no reason to let a mistake pass.
@@ -280,7 +280,7 @@ describe('storage "raft"', () => {
     ['node_id = "a/b"', 'node_id: expected up to 64 letters'],
     ['node_id = "-a"', 'node_id: expected up to 64 letters'],
     ['retry_join {}', 'retry_join: expected leader_api_addr or auto_join'],
-    ['retry_join { leader_api_addr = "a:8200" }', 'leader_api_addr: expected an address such as'],
+    ['retry_join { leader_api_addr = "ftp://a:8200" }', 'leader_api_addr: expected an address such as'],
     [
       'retry_join { auto_join = "provider=dns"\nleader_api_addr = "https://a:1" }',
       'retry_join: expected leader_api_addr or',

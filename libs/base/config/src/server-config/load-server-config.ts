@@ -5,6 +5,7 @@ import { filesOf, parseFile } from './config-files.ts';
 import type { ParsedFile } from './config-files.ts';
 import { TOP_NOT_IN_EFFECT } from './known-members.ts';
 import type { SeedRequest } from './initialize-config.ts';
+import { withScheme } from './address-template.ts';
 import { ADDRESSES_IN_STORAGE, readAddresses } from './read-addresses.ts';
 import { readInitialize } from './read-initialize.ts';
 import { optional, readListener } from './read-listener.ts';
@@ -123,6 +124,7 @@ function combine(files: readonly ParsedFile[]): ServerConfig {
   if (listeners.length === 0) throw new ConfigError(file, undefined, 'expected a listener block: listener "tcp" { … }');
   if (haStorage) refuseContradiction(storage, haStorage);
   checkSeals(seals, takesSeveral);
+  if (top.apiAddr) top = { ...top, apiAddr: withScheme(top.apiAddr, schemeOf(listeners)) };
   return { ...top, seals, storage, ...optional('haStorage', haStorage), listeners, seeds, notes };
 }
 
@@ -168,6 +170,9 @@ function readTop(reader: BlockReader): Partial<TopLevel> {
     ...optional('namespacesUseNodeIdentity', reader.bool('namespaces_use_node_identity')),
   };
 }
+
+const schemeOf = (listeners: readonly ListenerConfig[]): 'http' | 'https' =>
+  listeners.find(({ socket }) => !socket)?.tls ? 'https' : 'http';
 
 function readLogFolders(reader: BlockReader): readonly string[] | undefined {
   const name = 'audit_log_folders';

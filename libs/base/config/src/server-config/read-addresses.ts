@@ -1,4 +1,4 @@
-import { renderAddress, renderClusterUrl } from './address-template.ts';
+import { renderAddress, renderClusterUrl, withScheme } from './address-template.ts';
 import { optional } from './optional.ts';
 import type { BlockReader } from './reader.ts';
 import type { ServerConfig } from './server-config.ts';
@@ -23,8 +23,14 @@ function readUrl(reader: BlockReader, name: string): string | undefined {
   const text = reader.text(name);
   if (text === undefined || text === '') return undefined;
   const reject = (reason: string): Error => reader.error(reader.position(name), `${name}: ${reason}`);
-  const url = (name === 'cluster_addr' ? renderClusterUrl : renderAddress)(text, reject);
-  if (!/^https?:\/\/[^/\s?#@]+\/?$/.test(url) || !URL.canParse(url))
+  const address = (name === 'cluster_addr' ? renderClusterUrl : renderAddress)(text, reject);
+  // The default scheme is the listener's, which may be in another file.
+  const url = withScheme(address, 'https');
+  if (
+    !/^(?:https?:\/\/[^/\s?#@:][^\s?#@]*|unix:\/\/\/.+)$/.test(url) ||
+    /^https?:(?!\/\/)/i.test(address) ||
+    !URL.canParse(url)
+  )
     throw reject('expected an address such as "https://10.0.0.1:8200"');
-  return url;
+  return address;
 }

@@ -3,7 +3,7 @@ import { TLS_VERSIONS, optional, readMinVersion } from './read-listener.ts';
 import type { BlockReader } from './reader.ts';
 import type { ConsulAccess } from './server-config.ts';
 
-const ADDRESS = /^(?:https?:\/\/)?[^/\s?#@]+\/?$/;
+const ADDRESS = /^(?:https?:\/\/)?[^/\s?#@]+\/?$|^unix:\/\/\/./;
 
 /** How Consul is reached, in whatever block it stands. @throws ConfigError */
 export function readConsulAccess(reader: BlockReader, at: ConsulAccess['at']): ConsulAccess {

@@ -1,4 +1,5 @@
 import { isIP } from 'node:net';
+import { withoutPort } from '@coffer/kernel';
 import type { HclItem, HclObject, HclValue, Position } from '../hcl/ast.ts';
 import { renderAddress } from './address-template.ts';
 import { CIPHER_SUITES, TLS13_SUITES } from './ciphers.ts';
@@ -78,15 +79,23 @@ function readUnix(reader: BlockReader): Transport {
   return { address: socket.path, socket, notes };
 }
 
+/** Without a port, the system chooses one. */
+const NAMED_PORTS: ReadonlyMap<string, string> = new Map([
+  ['', '0'],
+  ['http', '80'],
+  ['https', '443'],
+]);
+
 /** `host:port`, `[::]:port` or `:port`, or a template that gives one. */
 export function readAddress(reader: BlockReader, name: string): string | undefined {
   const text = reader.text(name);
-  if (text === undefined) return undefined;
+  if (!text) return undefined;
   const address = renderAddress(text, (reason) => reader.error(reader.position(name), `${name}: ${reason}`));
-  const port = /^(?:\[[0-9A-Fa-f:.]+\]|[^:[\]\s/]*):(\d{1,5})$/.exec(address)?.[1];
-  if (port === undefined || Number(port) > 65_535)
+  const [, host, service = ''] = /^(\[[\w:.%-]+\]|[^:[\]\s/]*):(\d{0,5}|https?)$/.exec(address) ?? [];
+  const port = NAMED_PORTS.get(service) ?? service;
+  if (host === undefined || Number(port) > 65_535)
     throw reader.error(reader.position(name), `${name}: expected host:port, such as "0.0.0.0:8200" or "[::]:8200"`);
-  return address;
+  return `${host}:${port}`;
 }
 
 /** Blocks with a switch that opens an endpoint, such as `telemetry { unauthenticated_metrics_access = true }`. */
@@ -186,7 +195,7 @@ function readCiphers(reader: BlockReader): string | undefined {
 }
 
 function readForwardedFor(reader: BlockReader): ListenerConfig['forwardedFor'] {
-  const authorizedCidrs = reader.texts('x_forwarded_for_authorized_addrs');
+  const authorizedCidrs = reader.texts('x_forwarded_for_authorized_addrs')?.map(withoutPort);
   for (const cidr of authorizedCidrs ?? []) {
     if (!isAddressOrCidr(cidr))
       throw reader.error(
@@ -209,7 +218,7 @@ function isAddressOrCidr(text: string): boolean {
 
 function readProxyProtocol(reader: BlockReader): ListenerConfig['proxyProtocol'] {
   const behavior = reader.word('proxy_protocol_behavior', PROXY_BEHAVIORS);
-  const authorizedAddrs = reader.texts('proxy_protocol_authorized_addrs') ?? [];
+  const authorizedAddrs = reader.texts('proxy_protocol_authorized_addrs')?.map(withoutPort) ?? [];
   if (!behavior) return undefined;
   if (behavior !== 'use_always' && authorizedAddrs.length === 0) {
     throw reader.error(

@@ -128,7 +128,11 @@ export function readHaStorage(
   { type, body, at }: Block,
 ): { readonly haStorage: HaStorageConfig; readonly notes: readonly ConfigNote[] } {
   if (type === 'raft')
-    throw new ConfigError(file, at, 'ha_storage "raft" is not supported: use storage "raft", which has HA built in');
+    throw new ConfigError(
+      file,
+      at,
+      'ha_storage "raft" is not supported: use storage "raft", which has HA built in, or set ha_enabled = true in a database\'s storage block',
+    );
   if (!isDatabase(type)) throw new ConfigError(file, at, `ha_storage "${type}": expected one of ${databaseKinds()}`);
   const { storage, notes } = readRemoteStorage(file, type, body, at, 'ha_storage');
   return { haStorage: storage, notes };

@@ -1,6 +1,6 @@
 import { ConfigError } from '../hcl/ast.ts';
 import type { HclObject, Position } from '../hcl/ast.ts';
-import { renderAddress } from './address-template.ts';
+import { renderAddress, withScheme } from './address-template.ts';
 import { RAFT_NOT_IN_EFFECT } from './known-members.ts';
 import { readAutopilot } from './read-autopilot.ts';
 import { optional } from './read-listener.ts';
@@ -102,20 +102,17 @@ function readRetryJoin(
   const reader = new BlockReader(file, body);
   const autoJoin = readAutoJoin(file, reader);
   const text = reader.text('leader_api_addr');
-  const address =
-    text &&
-    renderAddress(text, (reason) => reader.error(reader.position('leader_api_addr'), `leader_api_addr: ${reason}`));
+  const reject = (reason: string): Error =>
+    reader.error(reader.position('leader_api_addr'), `leader_api_addr: ${reason}`);
+  const address = text ? withScheme(renderAddress(text, reject), 'https') : undefined;
   if (address === undefined && autoJoin === undefined)
     throw reader.error(reader.at, 'retry_join: expected leader_api_addr or auto_join');
   if (address !== undefined && autoJoin !== undefined)
     throw reader.error(reader.position('auto_join'), 'retry_join: expected leader_api_addr or auto_join, not both');
   if (address !== undefined && !/^https?:\/\/[^/\s]+\/?$/.test(address))
-    throw reader.error(
-      reader.position('leader_api_addr'),
-      'leader_api_addr: expected an address such as "https://10.0.0.1:8200"',
-    );
+    throw reject('expected an address such as "https://10.0.0.1:8200"');
   const target: RetryJoinConfig = {
-    ...optional('leaderApiAddr', address?.replace(/\/$/, '')),
+    ...optional('leaderApiAddr', address),
     ...optional('autoJoin', autoJoin),
     ...optional('caCert', reader.text('leader_ca_cert')),
     ...optional('caCertFile', reader.text('leader_ca_cert_file')),

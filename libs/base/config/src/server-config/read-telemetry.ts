@@ -43,7 +43,8 @@ export function allowsMetric({ filters, allowsOthers }: TelemetryConfig, name: s
 }
 
 function readReceiver(block: BlockReader, name: string): string | undefined {
-  return block.text(name) === '' ? undefined : readAddress(block, name);
+  if (block.text(name)?.endsWith(':')) throw block.error(block.position(name), `${name}: expected host:port`);
+  return readAddress(block, name);
 }
 
 /** Prometheus refuses names that begin with a digit, and StatsD has its own use for `:` and `|`. */

@@ -8,6 +8,8 @@ import { Unreachable } from '../remote-store.ts';
 export interface ConsulConnection {
   /** Of an agent or a server, e.g. `https://127.0.0.1:8500`. */
   readonly url: string;
+  /** A Unix socket to connect to, instead of the URL's host. */
+  readonly socketPath?: string;
   /** Of Consul's ACL. Secret. */
   readonly token?: string;
   /**
@@ -121,9 +123,13 @@ export class ConsulClient {
   /** @throws Unreachable, StorageError for all answers but these: done, not found, a comparison failed */
   async #ask(path: string, question: HttpQuestion, patienceMs = this.#settings.requestMsMax): Promise<HttpAnswer> {
     if (this.#transport.closed) throw closedError();
-    const { url, token } = this.#settings;
+    const { url, token, socketPath } = this.#settings;
     const headers = token === undefined ? {} : { 'x-consul-token': token };
-    const answer = await this.#transport.ask(new URL(`/v1/${path}`, url), { ...question, headers }, patienceMs);
+    const answer = await this.#transport.ask(
+      new URL(`/v1/${path}`, url),
+      { ...question, headers, socketPath },
+      patienceMs,
+    );
     const { status, text } = answer;
     if (status === 200 || status === CONFLICT || status === NOT_FOUND) return answer;
     // No leader, too many requests: both pass.

@@ -23,6 +23,8 @@ export interface HttpQuestion {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
+  /** A Unix socket to connect to, instead of the URL's host. */
+  readonly socketPath?: string | undefined;
 }
 
 export interface HttpAnswer {
@@ -116,8 +118,8 @@ export class HttpTransport {
 
   /** The same for an answer that goes on and on. The caller sends the body, and looks after errors. */
   open(url: URL, question: HttpQuestion, onResponse: (response: IncomingMessage) => void): ClientRequest {
-    const { method, headers } = question;
-    const options = { method, headers: { 'user-agent': USER_AGENT, ...headers } };
+    const { method, headers, socketPath } = question;
+    const options = { method, socketPath, headers: { 'user-agent': USER_AGENT, ...headers } };
     return refuseUpgrade(
       url.protocol === 'https:'
         ? httpsRequest(url, { ...options, agent: this.#secure }, onResponse)
