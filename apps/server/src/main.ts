@@ -6,6 +6,7 @@ import { devBanner, devSettings, prepareDevServer } from './dev/dev-mode.ts';
 import type { DevOptions } from './dev/dev-mode.ts';
 import type { DevCertificate } from './dev/dev-tls.ts';
 import { LOG } from './logging/logging.module.ts';
+import { heading } from './process/heading.ts';
 import { setLaterOptions } from './process/later-options.ts';
 import { keepPidFile } from './process/pid-file.ts';
 import { keepFilesPrivate } from './process/private-files.ts';
@@ -19,13 +20,15 @@ import { Supervisor } from './process/supervisor.ts';
 import { swapWarning } from './process/swap.ts';
 import { untilTold } from './process/until-told.ts';
 import { Seeder } from './seed/seeder.ts';
-import { opensOf } from './settings/load-settings.ts';
+import { describeSettings, loadSettings, opensOf } from './settings/load-settings.ts';
 import { FlagError, parseServerFlags, splitAddress } from './settings/server-flags.ts';
 import type { ServerFlags } from './settings/server-flags.ts';
 import { startModule, startServer } from './start-server.ts';
 
 const say = (text: string): void => void process.stdout.write(`${text}\n`);
 const complain = (text: string): void => void process.stderr.write(`${text}\n`);
+
+const STARTED = 'started! Log data will stream in below:';
 
 /** How long the process may outlive its server, in milliseconds. */
 const LINGER_MS_MAX = 500;
@@ -85,14 +88,13 @@ async function serve(flags: ServerFlags, logStrayErrors: (log: Log) => void): Pr
 
 /** `-recovery` */
 async function recover(flags: ServerFlags, logStrayErrors: (log: Log) => void): Promise<void> {
-  const { loadSettings, describeSettings } = await import('./settings/load-settings.ts');
   const { RecoveryModule } = await import('./recovery/recovery.module.ts');
   const { RecoveryServer } = await import('./recovery/recovery-server.ts');
   const settings = loadSettings(flags);
   say(describeSettings(settings));
   const server = await startModule(RecoveryModule.forRoot(settings));
   if (settings.pidFile !== undefined) keepPidFile(settings.pidFile);
-  say('==> Coffer server started in recovery mode! Log data will stream in below:\n');
+  say(heading('started in recovery mode! Log data will stream in below:'));
   logStrayErrors(server.get<Log>(LOG));
   const supervisor = await Supervisor.find(process.env, complain);
   await untilTold(server, complain, () => server.get(RecoveryServer).reload(), supervisor);
@@ -126,9 +128,16 @@ async function startDev(flags: ServerFlags): Promise<INestApplicationContext> {
     seeds: configured.seeds,
     ...(tls ? { tls } : {}),
   };
-  const server = await startServer(devSettings(options));
+  const settings = devSettings(options);
+  const server = await startServer(settings);
   const { unsealKey, rootToken } = await prepareDevServer(server.get(CofferNode), options);
   await server.get(Seeder).look();
+  // Test harnesses wait for any of these lines, so none is printed before the root token and the mounts exist.
+  say(describeSettings(settings));
+  say(heading(STARTED));
+  const log = server.get<Log>(LOG).named('core');
+  log.info('post-unseal setup complete');
+  log.info('vault is unsealed');
   say(devBanner(options, unsealKey, rootToken));
   return server;
 }
@@ -151,11 +160,10 @@ async function devTls(flags: ServerFlags): Promise<DevCertificate> {
 }
 
 async function startConfigured(flags: ServerFlags): Promise<INestApplicationContext> {
-  const { loadSettings, describeSettings } = await import('./settings/load-settings.ts');
   const settings = loadSettings(flags);
   say(describeSettings(settings));
   const server = await startServer(settings);
   if (settings.pidFile !== undefined) keepPidFile(settings.pidFile);
-  say('==> Coffer server started! Log data will stream in below:\n');
+  say(heading(STARTED));
   return server;
 }

@@ -27,8 +27,13 @@ export async function runAgent(kind: AgentKind, context: CommandContext): Promis
   const metrics = new AgentMetrics(kind, config.telemetry, systemClock);
   const agent = await told(kind, () => new Agent(config, worldOf(context, config, { log, metrics })));
   if (config.pidFile !== undefined) keepPidFile(config.pidFile);
-  const name = context.program === 'vault' ? 'Vault' : 'Coffer';
-  print.line(`==> ${name} ${kind} started! Log data will stream in below:\n`);
+  // Scripts wait for this line. Vault capitalizes the kind, and earlier releases did not.
+  const names =
+    context.program === 'vault'
+      ? [kind === 'agent' ? 'Vault Agent' : 'Vault Proxy', `Vault ${kind}`]
+      : [`Coffer ${kind}`];
+  const started = names.map((name) => `==> ${name} started! Log data will stream in below:\n`).join('');
+  print.line(started);
   tellNotes(config.notes, log);
   for (const warning of config.warnings) log.warn(warning);
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGQUIT'] as const)

@@ -121,5 +121,6 @@ export function secretJson(response: ApiResponse): Record<string, unknown> {
           },
         }
       : {}),
+    ...(response.mount_type ? { mount_type: response.mount_type } : {}),
   };
 }

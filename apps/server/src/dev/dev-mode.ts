@@ -3,9 +3,11 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { writeAnew } from '../process/private-files.ts';
+import { joinAddress } from '../settings/advertised-addresses.ts';
 import { auditPlaces } from '../settings/audit-places.ts';
 import { compatibilityFrom } from '../settings/compatibility-setting.ts';
 import { pluginSettings } from '../settings/plugin-settings.ts';
+import { versionOptions } from '../settings/listener-settings.ts';
 import { lockoutSettings } from '../settings/lockout-settings.ts';
 import { telemetrySettings } from '../settings/telemetry-settings.ts';
 import {
@@ -63,6 +65,7 @@ export function devSettings(options: DevOptions): ServerSettings {
       bodyTimeoutMs: BODY_TIMEOUT_MS,
       // As Vault's: a Prometheus that is tried out needs no token.
       opens: ['unauthenticated-metrics'],
+      ...versionOptions(),
     },
   };
   const { pluginDirectory } = options;
@@ -72,7 +75,7 @@ export function devSettings(options: DevOptions): ServerSettings {
     listeners: [listener],
     // Any port will do: nobody joins.
     clusterListenAddress: kept ? '127.0.0.1:0' : '',
-    apiAddress: `${scheme}://${host}:${String(port)}`,
+    apiAddress: `${scheme}://${joinAddress(host, port)}`,
     clusterAddress: kept ? 'https://127.0.0.1' : '',
     clusterName: undefined,
     authorityTimes: authorityTimes(undefined),
@@ -90,7 +93,7 @@ export function devSettings(options: DevOptions): ServerSettings {
     seeds: options.seeds,
     sanitized: {
       storage: { type: kept?.storage.kind ?? 'inmem' },
-      listeners: [{ type: 'tcp', config: { address: `${host}:${String(port)}` } }],
+      listeners: [{ type: 'tcp', config: { address: joinAddress(host, port) } }],
     },
     notes: [],
     ...telemetrySettings(undefined, process.env, (caution) => cautions.push(caution)),
@@ -156,7 +159,7 @@ function storeToken(token: string): void {
 /** What the operator sees, as Vault prints it. */
 export function devBanner(options: DevOptions, unsealKey: string, rootToken: string): string {
   const scheme = options.tls ? 'https' : 'http';
-  const address = `${scheme}://${options.host}:${String(options.port)}`;
+  const address = `${scheme}://${joinAddress(options.host, options.port)}`;
   return [
     options.kept
       ? `WARNING! dev mode is enabled! In this mode, Coffer keeps data and keys in ${options.kept.folder}`

@@ -7,6 +7,7 @@ import type { LogLevel } from '@coffer/kernel';
 import { authorityTimes } from '@coffer/node/cluster-tls';
 import { VERSION } from '@coffer/node/version';
 import { logFileSettings } from '../logging/log-file.ts';
+import { heading } from '../process/heading.ts';
 import { nodeIdIn } from '../storage/node-id-file.ts';
 import { fileText } from './listener-tls.ts';
 import { registrationSettings } from './consul-settings.ts';
@@ -19,7 +20,7 @@ import { telemetrySettings } from './telemetry-settings.ts';
 import type { ServerFlags } from './server-flags.ts';
 import { DEFAULT_CACHE_BYTES, DEFAULT_LEASE_TTL_SECONDS } from './settings.ts';
 import type { RaftSettings, ServerSettings, StorageSettings } from './settings.ts';
-import { advertisedAddresses } from './advertised-addresses.ts';
+import { advertisedAddresses, joinAddress } from './advertised-addresses.ts';
 import { auditPlaces } from './audit-places.ts';
 import { compatibilityFrom } from './compatibility-setting.ts';
 import { checkFilePermissions } from './file-permissions.ts';
@@ -284,7 +285,7 @@ export function describeSettings(settings: ServerSettings): string {
       `Listener ${String(index + 1)}`,
       listener.socket
         ? `unix (addr: "${listener.socket.path}")`
-        : `tcp (addr: "${listener.host}:${String(listener.port)}", tls: "${listener.tls ? 'enabled' : 'disabled'}")`,
+        : `tcp (addr: "${joinAddress(listener.host, listener.port)}", tls: "${listener.tls ? 'enabled' : 'disabled'}")`,
     ]),
     ['Log Level', settings.logLevel],
     ['Storage', describeStorage(settings.storage)],
@@ -295,9 +296,7 @@ export function describeSettings(settings: ServerSettings): string {
     ['Version', `Coffer v${VERSION}`],
   ];
   const width = Math.max(...rows.map(([name]) => name.length));
-  return [
-    '==> Coffer server configuration:\n',
-    ...rows.map(([name, value]) => `${name.padStart(width)}: ${value}`),
-    '',
-  ].join('\n');
+  return [heading('configuration:'), ...rows.map(([name, value]) => `${name.padStart(width)}: ${value}`), ''].join(
+    '\n',
+  );
 }
