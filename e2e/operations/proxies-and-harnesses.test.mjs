@@ -25,9 +25,9 @@ after(async () => {
   rmSync(folder, { recursive: true });
 });
 
-function send(line, headers = [], body = '') {
-  const socket = connect(new URL(server.url).port, '127.0.0.1');
-  socket.write([`${line} HTTP/1.1`, 'Host: a.test', 'Connection: close', ...headers, '', body].join('\r\n'));
+function send(line, headers = [], body = '', url = server.url) {
+  const socket = connect(new URL(url).port, '127.0.0.1');
+  socket.write([`${line} HTTP/1.1`, 'Host: localhost', 'Connection: close', ...headers, '', body].join('\r\n'));
   return text(socket);
 }
 const statusOf = async (...request) => Number((await send(...request)).split(' ')[1]);
@@ -90,7 +90,8 @@ describe('harnesses', () => {
     t.after(() => agent.end());
     await eventually('the agent has started', () => agent.log.includes('==> Vault agent started!'));
     assert.match(agent.log, /==> Vault Agent started!/);
-    assert.equal((await call(`http://${address}`, 'GET', 'sys/health')).status, 200);
+    const twice = Array(2).fill(`X-Vault-Token: ${token}`);
+    assert.equal(await statusOf('GET /v1/auth/token/lookup-self', twice, '', `http://${address}`), 200);
   });
 
   it('can ask for a version with three dot-separated parts', async () => {

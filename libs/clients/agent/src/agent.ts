@@ -111,11 +111,12 @@ export class Agent {
    * @returns the exit code
    * @throws NodeJS.ErrnoException for an address in use, …
    */
-  async run(): Promise<number> {
+  async run(onListening?: () => void): Promise<number> {
     const kept = await this.#earlierCache();
     this.#cache?.restore(kept?.answers ?? []);
     for (const listener of this.#listeners) await listener.open();
     await this.#serveWorkloads();
+    onListening?.();
     void this.#staticCache?.run(this.#end.signal);
     this.#auth?.run(this.#end.signal, kept?.token).catch((error: unknown) => {
       this.#world.log.error('the login failed, and exit_on_err is set', { error });

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import { ConnectionError } from '@coffer/api-client';
-import { jsonObjectIn } from '@coffer/kernel';
+import { collapseRepeatedHeaders, jsonObjectIn } from '@coffer/kernel';
 import type { AgentConfig, AgentListenerConfig } from '../config/agent-config.ts';
 import { answerMetrics } from '../telemetry/answer-metrics.ts';
 import type { AgentWorld } from '../world.ts';
@@ -66,6 +66,7 @@ async function answer(
   listener: AgentListenerConfig,
   site: ProxySite,
 ): Promise<void> {
+  collapseRepeatedHeaders(request);
   const { headers } = request;
   const method = methodOf(request);
   const url = asSent(request.url ?? '/');
