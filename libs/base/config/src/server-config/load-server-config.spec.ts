@@ -34,7 +34,7 @@ describe('the examples', () => {
       storage: { kind: 'raft', path: '/vault/data', nodeId: 'vault-1' },
       listeners: [{ address: '0.0.0.0:8200' }],
       ui: true,
-      clusterAddr: 'http://vault:8201',
+      clusterAddr: 'https://vault:8201',
       apiAddr: 'http://vault:8200',
     });
     expect(config.listeners[0]?.tls).toBeUndefined();

@@ -61,7 +61,7 @@ describe('the rewriting of methods', () => {
     post('A: b\r\n Content-Length: 3', 'abc'),
     post('A: b\nContent-Length: 3', 'abc'),
     post('Transfer-Encoding: chunked', 'zz\r\n\r\n'),
-    post('Transfer-Encoding: chunked', `${'0'.repeat(13)}\r\n\r\n`),
+    post('Transfer-Encoding: chunked', `${'0'.repeat(17)}\r\n\r\n`),
   ])('refuses doubtful framing, and follows such a connection no further', (message) => {
     expect(doubtOf(message)).toBe('malformed');
     expect(rewrite(message + LIST)).toBe(message + LIST);
