@@ -42,6 +42,19 @@ describe('convertConfig', () => {
     expect(convert(`${storage}\n${LISTENER}`).text).toContain(expected);
   });
 
+  it.each([
+    'storage "consul" {}',
+    'backend "consul" { disable_registration = "false" }',
+    'storage "consul" {}\nservice_registration "consul" { service = "secrets" }',
+    'storage "postgresql" { connection_url = "postgres://db/a" }\nha_storage "consul" {}',
+    `${FILE}service_registration "consul" {}`,
+    `${FILE}service_registration "kubernetes" {}`,
+  ])('registers no service for %s, and says so', (settings) => {
+    const { config, findings } = convert(`${settings}\n${LISTENER}`);
+    expect(JSON.stringify(config)).not.toMatch(/registration"/i);
+    expect(findings.find(({ message }) => message.endsWith('at the cut-over'))?.kind).toBe('changed');
+  });
+
   it('removes what the server rejects or ignores, and names its line', () => {
     const { found, config } = convert(
       `${FILE}log_level = "loud"\ncache_size = 1\ntypo = 1\nseal "none" {}\n${LISTENER}`,

@@ -62,28 +62,39 @@ function separateStorage(block: Setting, note: Note): void {
 /** A file beside Vault's. */
 const ownFile = (old: string): string => old.replace(/(\.[^./]+)?$/, (extension) => `-coffer${extension}`);
 
-function registersService(setting: Setting): boolean {
-  if (setting.key !== 'service_registration' && !(STORAGE.includes(setting.key) && setting.labels[0] === 'consul'))
-    return false;
-  return !membersOf(setting).some((member) => member.key === 'disable_registration' && isOn(member));
+const UNTIL_CUT_OVER = "Vault's clients would reach Coffer during a rehearsal";
+
+/** Consul storage registers the service, too. */
+function disableConsulRegistration(block: Setting, note: Note): void {
+  const key = 'disable_registration';
+  if (membersOf(block).some((member) => member.key === key && isOn(member))) return;
+  block.value = [...membersOf(block).filter((member) => member.key !== key), text(key, 'true', block.origin)];
+  note('changed', [block], `now has ${key} = "true": ${UNTIL_CUT_OVER}. Remove that line at the cut-over`);
+}
+
+function reasonToRemove(setting: Setting): string | undefined {
+  if (setting.key === 'raw_storage_endpoint' && isOn(setting)) return 'only the source of an import needs it';
+  if (setting.key === 'service_registration' && setting.labels[0] === 'kubernetes')
+    return `${UNTIL_CUT_OVER}. Add it again at the cut-over`;
+  return undefined;
 }
 
 /** Changes what Coffer cannot share with Vault. @returns the new settings */
 export function separateFromVault(settings: readonly Setting[], note: Note): Setting[] {
   const kept = settings.filter((setting) => {
-    if (setting.key !== 'raw_storage_endpoint' || !isOn(setting)) return true;
-    note('changed', [setting], 'was removed: only the source of an import needs it');
-    return false;
+    const reason = reasonToRemove(setting);
+    if (reason !== undefined) note('changed', [setting], `was removed: ${reason}`);
+    return reason === undefined;
   });
   const storage = kept.find(({ key }) => key === 'storage') ?? kept.find(({ key }) => key === 'backend');
   const isReplaced = storage !== undefined && !isAvailable(storage.labels[0] ?? '');
   for (const setting of kept) {
-    if (setting === storage && isReplaced) continue;
+    if (STORAGE.includes(setting.key) && isReplaced) continue;
     if (STORAGE.includes(setting.key)) separateStorage(setting, note);
     if (['pid_file', 'log_file'].includes(setting.key))
       rename(setting, [setting], ownFile, 'Vault uses that file', note);
-    if (registersService(setting))
-      note('review', [setting], "registers Coffer as Vault's service: clients may reach it before the cut-over");
+    if ([...STORAGE, 'service_registration'].includes(setting.key) && setting.labels[0] === 'consul')
+      disableConsulRegistration(setting, note);
     if (setting.key === 'listener')
       note('review', [setting], 'needs another address or socket while Vault runs on the same host');
   }
