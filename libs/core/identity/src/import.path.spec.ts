@@ -33,6 +33,10 @@ describe('identity/entity/import', () => {
     ['the name of the entity is too long', { name: 'x'.repeat(10_000) }],
     ['the name of the alias is too long', { aliases: [{ mount_accessor: 'userpass_1', name: 'x'.repeat(10_000) }] }],
     ['invalid mount accessor "gone_1"', { aliases: [{ mount_accessor: 'gone_1', name: 'x' }] }],
+    [
+      'merged_from_canonical_ids',
+      { aliases: [{ mount_accessor: 'userpass_1', name: 'x', merged_from_canonical_ids: [1] }] },
+    ],
     ['reserved', { metadata: { 'vault-x': 'y' } }],
     ['expected a UUID', { id: 'mine' }],
   ])('refuses as where an entity is made: %s', async (text, sent) => {

@@ -37,6 +37,7 @@ interface SentAlias {
   readonly mount_accessor?: unknown;
   readonly name?: unknown;
   readonly custom_metadata?: unknown;
+  readonly merged_from_canonical_ids?: unknown;
 }
 
 function aliasOf(deps: IdentityPathDeps, sent: SentAlias, context: RequestContext): StoredAlias {
@@ -48,7 +49,15 @@ function aliasOf(deps: IdentityPathDeps, sent: SentAlias, context: RequestContex
   const customMetadata = (custom ?? {}) as Readonly<Record<string, string>>;
   checkCustomMetadata(customMetadata);
   const alias = deps.service().newAlias(accessor, name, { customMetadata, metadata: metadataOf(sent) });
-  return { ...alias, ...originOf(sent, alias), displayName: name };
+  return { ...alias, ...originOf(sent, alias), ...mergesOf(sent), displayName: name };
+}
+
+/** @throws RequestError */
+function mergesOf({ merged_from_canonical_ids: ids }: SentAlias): Pick<StoredAlias, 'mergedFromIds'> {
+  if (ids === undefined || ids === null) return {};
+  if (!Array.isArray(ids) || !ids.every((id): id is string => typeof id === 'string' && UUID.test(id)))
+    throw badRequest('merged_from_canonical_ids of an alias: expected a list of UUIDs');
+  return { mergedFromIds: ids };
 }
 
 /** @throws RequestError */
@@ -150,7 +159,7 @@ const entityPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
     fields: {
       ...entityFields,
       aliases: field.slice(
-        'Aliases, each with `mount_accessor`, `name`, and optionally `id`, `metadata`, `custom_metadata` and `creation_time`.',
+        'Aliases, each with `mount_accessor`, `name`, and optionally `id`, `metadata`, `custom_metadata`, `merged_from_canonical_ids` and `creation_time`.',
         { default: [] },
       ),
       merged_entity_ids: field.strings('Entities that were merged into it.', { itemsMax: IDS_MAX, default: [] }),

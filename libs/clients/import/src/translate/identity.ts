@@ -69,6 +69,7 @@ async function* entityOf(
       ...aliasOf(alias, moved),
       metadata: alias.pairs(6),
       custom_metadata: alias.pairs(12),
+      ...(alias.texts(10).length > 0 && { merged_from_canonical_ids: alias.texts(10) }),
     })),
   };
   yield {
