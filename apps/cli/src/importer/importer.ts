@@ -41,6 +41,7 @@ export class Importer {
   readonly #archive: AsyncIterable<Uint8Array>;
   readonly #tell: (news: ImportNews) => Promise<void>;
   #keys = Promise.withResolvers<readonly Uint8Array[]>();
+  #isSurveyed = false;
   #mayRun = Promise.withResolvers<RunOrder>();
 
   constructor(archive: AsyncIterable<Uint8Array>, tell: (news: ImportNews) => Promise<void>) {
@@ -60,8 +61,12 @@ export class Importer {
       const client = new ApiClient({ ...SETTINGS, address: `unix://${origin.api}` });
       const report = await this.#verify(origin, client);
       if (report) return await this.#tell({ kind: 'verified', verification: boundedVerification(report) });
-      await this.#goThrough(await openImport(await this.#open(origin), client));
-      await this.#tell({ kind: 'done' });
+      const opened = await openImport(await this.#open(origin), client, { reading: this.#reading });
+      await this.#goThrough(opened);
+      const { changedParts } = opened;
+      await this.#tell(
+        changedParts.length > 0 ? { kind: 'failed', error: incomplete(changedParts) } : { kind: 'done' },
+      );
     } catch (error) {
       await this.#tell({ kind: 'failed', ...explainFault(error) });
     }
@@ -76,6 +81,11 @@ export class Importer {
 
   readonly #progress = (name: string, count: number): void => {
     if (count % TOLD_EACH === 1) void this.#tell({ kind: 'current', name: boundedText(name), count });
+  };
+
+  /** A run reads the source again, which must not look like items that were imported. */
+  readonly #reading = (name: string, count: number): void => {
+    if (!this.#isSurveyed) this.#progress(name, count);
   };
 
   async #open(origin: ImportOrigin): Promise<ImportSource> {
@@ -120,6 +130,7 @@ export class Importer {
   async #goThrough(opened: Import): Promise<void> {
     await this.#tell({ kind: 'surveying' });
     for await (const part of opened.survey()) await this.#tell({ kind: 'part', part: boundedReport(part) });
+    this.#isSurveyed = true;
     for (;;) {
       await this.#tell({ kind: 'ready' });
       const { hold, dryRun } = await this.#mayRun.promise;
@@ -134,7 +145,11 @@ export class Importer {
   }
 }
 
-const shown = ({ name, made, updated, deleted, there, failures }: NamedResult) => ({
+const incomplete = (parts: readonly string[]): string =>
+  `the copy is incomplete, because the source changed during the import: ${boundedText(parts.join(', '))}. ` +
+  'Before the cut-over, stop writes to the source and run the import again';
+
+const shown = ({ name, made, updated, deleted, there, failures, warnings }: NamedResult) => ({
   name: boundedText(name),
   made,
   updated,
@@ -144,4 +159,8 @@ const shown = ({ name, made, updated, deleted, there, failures }: NamedResult) =
   failures: failures
     .slice(0, SHOWN_MAX)
     .map(({ path, object = path, reason }) => ({ path: boundedText(object), reason: boundedText(reason) })),
+  warned: warnings.length,
+  warnings: warnings
+    .slice(0, SHOWN_MAX)
+    .map(({ object, message }) => ({ object: boundedText(object), message: boundedText(message) })),
 });

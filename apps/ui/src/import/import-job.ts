@@ -36,6 +36,9 @@ export interface ImportResult {
   readonly there: number;
   readonly refused: number;
   readonly failures: readonly { readonly path: string; readonly reason: string }[];
+  /** The number of warnings; `warnings` has the first ones. */
+  readonly warned?: number;
+  readonly warnings?: readonly { readonly object: string; readonly message: string }[];
 }
 
 export interface ReportTable {

@@ -53,6 +53,8 @@ export interface ApiRequest {
   readonly method: 'GET' | 'PUT' | 'POST' | 'PATCH' | 'DELETE' | 'HEAD' | 'LIST' | 'SCAN';
   /** Below `/v1/`. */
   readonly path: string;
+  /** Sends a slash at the end of the path, which is otherwise removed. */
+  readonly keepsTrailingSlash?: boolean;
   readonly query?: Readonly<Record<string, string | readonly string[]>>;
   readonly body?: unknown;
   readonly token?: string;
@@ -106,7 +108,7 @@ export class ApiClient {
   /** The URL of a request, as error texts and `-output-curl-string` show it. */
   url(request: ApiRequest): string {
     // Vault's clients take `.`, `..` and empty parts out of a path, and a slash at its end
-    const path = posix.join('/', request.path).replace(/^\/|\/$/g, '');
+    const path = posix.join('/', request.path).replace(request.keepsTrailingSlash ? /^\// : /^\/|\/$/g, '');
     const encoded = path.split('/').map(encodeSegment).join('/');
     const query = new URLSearchParams();
     for (const [name, value] of Object.entries(request.query ?? {}))
@@ -184,9 +186,7 @@ export class ApiClient {
     for (let attempt = 0; ; attempt++) {
       let waitMs = Math.min(RETRY_WAIT_MS_MIN * 2 ** attempt, RETRY_WAIT_MS_MAX);
       try {
-        const answer = await this.#follow(request, (url) =>
-          transmit(this.settings, request, url, this.headers(request)),
-        );
+        const answer = await this.attempt(request);
         if (!isTransient(request, answer.status) || attempt >= this.settings.retriesMax) return answer;
         const askedMs = retryAfterMs(answer.headers['retry-after'], systemClock.nowMs()) ?? 0;
         if (askedMs > (this.settings.timeoutMs || RETRY_AFTER_MS_MAX)) return answer;
@@ -197,6 +197,11 @@ export class ApiClient {
       }
       await new Promise((resolve) => setTimeout(resolve, waitMs));
     }
+  }
+
+  /** One attempt of `sendRaw`. @throws ConnectionError */
+  protected attempt(request: ApiRequest): Promise<RawAnswer> {
+    return this.#follow(request, (url) => transmit(this.settings, request, url, this.headers(request)));
   }
 
   #failure(request: ApiRequest, answer: RawAnswer): ApiError {

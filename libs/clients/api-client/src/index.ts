@@ -3,4 +3,4 @@ export * from './client.ts';
 export * from './exact-json.ts';
 export * from './find-mount.ts';
 export type { Receiver } from './receive-messages.ts';
-export { openRequest } from './transmit.ts';
+export { isRetriable, openRequest } from './transmit.ts';

@@ -123,7 +123,7 @@ const statusCommand: Command = {
     for (const [source, time] of Object.entries(status.cut_overs)) print.line(`Cut over from ${source} at ${time}.`);
     for (const source of status.unfinished ?? [])
       print.line(
-        `The last import from ${source} is running or was interrupted, or has failed. Run it to its end before the cut-over.`,
+        `The last import from ${source} is running or was interrupted, or has failed, or the source changed during it. Run it to its end before the cut-over.`,
       );
     for (const [source, parts] of Object.entries(status.rejected ?? {}))
       print.line(

@@ -3,7 +3,7 @@ import { visibleLine } from '@coffer/kernel';
 import type { CommandContext } from '../../command.ts';
 import { titledTable } from '../../output/table.ts';
 
-/** Rejections that are shown of each part, unless `-details` asks for all. */
+/** Rejections and warnings that are shown of each part, unless `-details` asks for all. */
 const SHOWN_MAX = 20;
 
 type Rows = readonly (readonly string[])[];
@@ -48,8 +48,27 @@ export function showConflicts({ print }: CommandContext, conflicts: readonly Con
   for (const { object, reason } of conflicts) print.error(visibleLine(`  ${object}: ${reason}`));
 }
 
+/** @param parts those that a running source changed during the import */
+export function showChangedParts({ print }: CommandContext, parts: readonly string[], isHeld: boolean): void {
+  print.error(
+    `\nWARNING! The copy is incomplete, because the source changed during the import: ${visibleLine(parts.join(', '))}. ` +
+      'Stop writes to the source, and run the import again.' +
+      (isHeld ? ' Until then, the imported mounts stay on hold and the cut-over is rejected.' : ''),
+  );
+}
+
+function showList({ print, flags }: CommandContext, title: string, lines: readonly string[]): void {
+  if (lines.length === 0) return;
+  print.error(`\n${title}:`);
+  const shown = flags.bool('details') ? lines : lines.slice(0, SHOWN_MAX);
+  for (const line of shown) print.error(`  ${line}`);
+  if (shown.length < lines.length)
+    print.error(`  and ${String(lines.length - shown.length)} more, which -details lists`);
+}
+
 /** What an import has done, or a dry run found that it would do. */
-export function showResults({ print, flags }: CommandContext, results: readonly NamedResult[], journal: string): void {
+export function showResults(context: CommandContext, results: readonly NamedResult[], journal: string): void {
+  const { print } = context;
   const rows = results
     .map(({ name, made, there, failures, updated, deleted }) => [
       name,
@@ -59,12 +78,13 @@ export function showResults({ print, flags }: CommandContext, results: readonly 
   const titles = ['Component', 'New', 'Existing', 'Rejected', 'Updated', 'Deleted'];
   print.line(rows.length > 0 ? `\n${titledTable(titles, rows)}` : '\nThere was nothing left to import.');
   const rejected = results.filter(({ failures }) => failures.length > 0);
+  for (const { name, warnings } of results) {
+    const lines = warnings.map(({ object, message }) => visibleLine(`${object}: ${message}`));
+    showList(context, `Imported with warnings in ${name}`, lines);
+  }
   for (const { name, failures } of rejected) {
-    print.error(`\nRejected in ${name}:`);
-    const shown = flags.bool('details') ? failures : failures.slice(0, SHOWN_MAX);
-    for (const { path, object = path, reason } of shown) print.error(`  ${object}: ${reason}`);
-    if (shown.length < failures.length)
-      print.error(`  and ${String(failures.length - shown.length)} more, which -details lists`);
+    const lines = failures.map(({ path, object = path, reason }) => `${object}: ${reason}`);
+    showList(context, `Rejected in ${name}`, lines);
   }
   if (rejected.length > 0)
     print.error(

@@ -6,6 +6,7 @@ import type { CommandContext } from '../../command.ts';
 import { CommandError } from '../../command-error.ts';
 import type { FlagSpec } from '../../flags.ts';
 import { readText } from '../../key-values.ts';
+import { patientClient } from './import-progress.ts';
 
 /** The flags of `operator import` that say how to decrypt the source. */
 export const sourceFlags: readonly FlagSpec[] = [
@@ -51,7 +52,7 @@ export async function sourceOf(context: CommandContext, source: string): Promise
   if (/^https?:\/\//.test(source)) {
     const token = env.VAULT_SOURCE_TOKEN ?? (await askHidden(context, `Root token of ${source} (will be hidden): `));
     const settings = { ...client.settings, address: source, token, namespace: undefined, wrapTtl: undefined };
-    return { server: new ApiClient(settings) };
+    return { server: await patientClient(context, new ApiClient(settings)) };
   }
   const onDisk = { file: source, share: keysOf(context) };
   const config = flags.text('seal-config');

@@ -5,27 +5,26 @@ import { askHidden } from '../../ask-hidden.ts';
 import type { Command, CommandContext } from '../../command.ts';
 import { CommandError, failure } from '../../command-error.ts';
 import { UsageError } from '../../flags.ts';
+import { patientClient, progressPrinter } from './import-progress.ts';
 import { verificationText } from './import-verify-text.ts';
 import type { Check, ConfigCheck } from './import-verify-text.ts';
 
 const CODES = { passed: 0, different: 3, incomplete: 4 } as const;
-const OBJECTS_PER_PROGRESS_LINE = 10_000;
-const REQUESTS_PER_PROGRESS_LINE = 500_000;
 
 const isFileError = (error: unknown): error is Error => error instanceof Error && 'syscall' in error;
 
 async function compare(context: CommandContext, address: string): Promise<Comparison> {
-  const { client, env, flags, print } = context;
+  const { client, env, flags } = context;
   const { SourceError, compareServers } = await import('@coffer/import');
   const token = env.VAULT_SOURCE_TOKEN ?? (await askHidden(context, `Token for ${address} (will be hidden): `));
   const caCertFile = flags.text('source-ca-cert');
   const tls = caCertFile === undefined ? {} : { caCertFile, caCertPem: undefined, tlsServerName: undefined };
+  const source = await patientClient(context, new ApiClient({ ...client.settings, ...tls, address, token }));
+  const show = progressPrinter(context);
   try {
-    return await compareServers(new ApiClient({ ...client.settings, ...tls, address, token }), client, {
+    return await compareServers(source, await patientClient(context, client), {
       ignore: flags.texts('ignore'),
-      progress: (part, count) => {
-        if (count % OBJECTS_PER_PROGRESS_LINE === 0) print.error(`Compared ${String(count)} objects, now in ${part}`);
-      },
+      progress: (part, count) => show(`Compared ${String(count)} objects, now in ${part}`),
     });
   } catch (error) {
     if (error instanceof SourceError) throw new CommandError(`Error reading the source: ${error.message}`);
@@ -33,11 +32,11 @@ async function compare(context: CommandContext, address: string): Promise<Compar
   }
 }
 
-async function evaluate({ client, print }: CommandContext, file: string): Promise<AuditEvaluation & { file: string }> {
+async function evaluate(context: CommandContext, file: string): Promise<AuditEvaluation & { file: string }> {
   const { evaluateAuditLog } = await import('@coffer/import');
-  const progress = (count: number): void => {
-    if (count % REQUESTS_PER_PROGRESS_LINE === 0) print.error(`Evaluated ${String(count)} requests of ${file}`);
-  };
+  const client = await patientClient(context, context.client);
+  const show = progressPrinter(context);
+  const progress = (count: number): void => show(`Evaluated ${String(count)} requests of ${file}`);
   try {
     return {
       file,
@@ -119,7 +118,7 @@ export const importVerifyCommand: Command = {
       name: 'audit-log',
       kind: 'texts',
       value: 'string',
-      help: 'Audit log of Vault in JSON, plain or gzip; "-" is standard input. Can be repeated.',
+      help: 'Audit log of Vault in JSON, also as log collectors wrap it, plain or gzip; "-" is standard input. Can be repeated.',
     },
     {
       name: 'config',

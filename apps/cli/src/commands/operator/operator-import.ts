@@ -5,37 +5,37 @@ import { UsageError } from '../../flags.ts';
 import { confirm } from './import-confirm.ts';
 import { sourceFlags, sourceOf } from './import-source.ts';
 import { afterImport, holdFlags, wantsHold } from './import-hold.ts';
-import { showConflicts, showReport, showResults } from './import-report.ts';
+import { patientClient, progressPrinter } from './import-progress.ts';
+import { showChangedParts, showConflicts, showReport, showResults } from './import-report.ts';
 import { withScratchServer } from './scratch-server.ts';
 
 /** After so many things of a part, a line says how far it is. */
 const TOLD_EACH = 1000;
-/** The same while the source is read, which is faster. */
-const READ_EACH = 20_000;
 
 const FAILED = 2;
 
 async function open(context: CommandContext, source: string): Promise<Import> {
   const { openImport } = await import('@coffer/import');
-  const { client, flags, print } = context;
+  const { client, flags } = context;
+  const show = progressPrinter(context);
   const options: ImportOptions = {
     overwrite: flags.bool('overwrite'),
     isDry: flags.bool('dry-run'),
-    reading: (part, count) => {
-      if (count % READ_EACH === 0) print.error(`${part}: ${String(count)} read`);
-    },
+    notify: (message) => show(message, true),
+    listing: (count) => show(`${String(count)} keys listed`),
+    reading: (part, count) => show(`${part}: ${String(count)} read`),
   };
   return openImport(await sourceOf(context, source), client, options);
 }
 
 /** Shows how far each part is. */
-function progressOf({ print }: CommandContext, reports: readonly PartReport[]): (part: string, count: number) => void {
+function progressOf(context: CommandContext, reports: readonly PartReport[]): (part: string, count: number) => void {
   const sizeOf = ({ comes, rejected = 0 }: PartReport): number =>
     Object.values(comes).reduce((sum, count) => sum + count, rejected);
   const sizes = new Map(reports.map((report) => [report.name, Math.max(sizeOf(report), report.changes?.delete ?? 0)]));
-  return (part, count) => {
-    if (count % TOLD_EACH === 0) print.error(`${part}: ${String(count)} of ${String(sizes.get(part) ?? count)}`);
-  };
+  const show = progressPrinter(context);
+  return (part, count) =>
+    show(`${part}: ${String(count)} of ${String(sizes.get(part) ?? count)}`, count % TOLD_EACH === 0);
 }
 
 async function takeOver(context: CommandContext, opened: Import): Promise<number> {
@@ -53,12 +53,17 @@ async function takeOver(context: CommandContext, opened: Import): Promise<number
   const results = isDry
     ? await withScratchServer((scratch) => Array.fromAsync(opened.dryRun(scratch, progress, { hold })))
     : await Array.fromAsync(opened.run(progress, { hold }));
+  const { changedParts } = opened;
+  const isIncomplete = changedParts.length > 0;
   if (isForPeople) showResults(context, results, opened.journalPath);
-  else print.value({ parts: reports, results });
+  else print.value({ parts: reports, results, ...(isIncomplete && { changed_during_import: changedParts }) });
   const rejected = results.some(({ failures }) => failures.length > 0);
   if (isDry) print.error('\nThis was a dry run: nothing was changed.');
+  else if (isIncomplete) showChangedParts(context, changedParts, hold);
   else await afterImport(context, opened.sourceId, { hold, rejected });
-  return rejected ? FAILED : 0;
+  // A rehearsal expects a source that is in use, and the server rejects the cut-over after it.
+  const isRehearsal = hold && !flags.bool('cut-over');
+  return rejected || (isIncomplete && !isRehearsal) ? FAILED : 0;
 }
 
 async function run(context: CommandContext): Promise<number> {
@@ -69,8 +74,9 @@ async function run(context: CommandContext): Promise<number> {
   const { ImportError, SourceError } = await import('@coffer/import');
   let opened: Import | undefined;
   try {
-    opened = await open(context, source);
-    return await takeOver(context, opened);
+    const patient = { ...context, client: await patientClient(context, context.client) };
+    opened = await open(patient, source);
+    return await takeOver(patient, opened);
   } catch (error) {
     if (error instanceof ImportError) {
       if (error.conflicts.length > 0) showConflicts(context, error.conflicts);
@@ -88,7 +94,7 @@ const importing: Command = {
   name: 'operator import',
   synopsis: 'Imports data from Vault or OpenBao',
   usage: '[options] SOURCE',
-  help: 'Reports what can be imported from another server, asks for confirmation, and imports it. SOURCE is a Raft snapshot or the data directory of a stopped node (prompts for its unseal keys), or the address of a running server with raw_storage_endpoint = true (prompts for its root token, unless VAULT_SOURCE_TOKEN is set).\n\n    $ vault operator import vault.snap\n\nRun it again with a newer snapshot of the same server to apply what was changed, deleted or revoked since. It refuses, with a list, if that would overwrite changes made in Coffer. An interrupted import resumes when it is run again. The exit code is 2 if anything is rejected.',
+  help: 'Reports what can be imported from another server, asks for confirmation, and imports it. SOURCE is a Raft snapshot or the data directory of a stopped node (prompts for its unseal keys), or the address of a running server with raw_storage_endpoint = true (prompts for its root token, unless VAULT_SOURCE_TOKEN is set).\n\n    $ vault operator import vault.snap\n\nRun it again with a newer snapshot of the same server to apply what was changed, deleted or revoked since. It refuses, with a list, if that would overwrite changes made in Coffer. An interrupted import resumes when it is run again. The exit code is 2 if anything is rejected, or if a running source changed during an import that is not a rehearsal on hold.',
   http: true,
   output: 'format',
   flags: [
@@ -98,7 +104,11 @@ const importing: Command = {
       help: 'Import into a temporary server in memory, show the same report, and change nothing.',
     },
     { name: 'yes', kind: 'bool', help: 'Do not ask for confirmation.' },
-    { name: 'details', kind: 'bool', help: 'Also list the internal entries that are not needed, and all rejections.' },
+    {
+      name: 'details',
+      kind: 'bool',
+      help: 'Also list the internal entries that are not needed, and all rejections and warnings.',
+    },
     {
       name: 'overwrite',
       kind: 'bool',

@@ -1,5 +1,6 @@
 import type { ReactElement } from 'react';
 import type { ImportResult } from '../../import/import-job.ts';
+import { Table } from './table.tsx';
 
 interface ResultsProps {
   readonly results: readonly ImportResult[];
@@ -12,6 +13,10 @@ export function Results({ results, isDryRun }: ResultsProps): ReactElement {
   const touched = results.filter(
     ({ made, updated = 0, deleted = 0, there, refused: count }) => made + updated + deleted + there + count > 0,
   );
+  const warnings = results.flatMap(({ name, warnings: all = [] }) =>
+    all.map(({ object, message }) => [name, object, message]),
+  );
+  const omitted = results.reduce((sum, { warned = 0 }) => sum + warned, 0) - warnings.length;
   return (
     <>
       <h2>{isDryRun ? 'Results of the dry run' : 'Results'}</h2>
@@ -52,6 +57,7 @@ export function Results({ results, isDryRun }: ResultsProps): ReactElement {
           </ul>
         </section>
       ))}
+      <Table title="Warnings" columns={['Component', 'Object', 'Warning']} rows={warnings} omitted={omitted} />
     </>
   );
 }

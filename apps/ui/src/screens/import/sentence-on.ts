@@ -52,6 +52,7 @@ export function sentenceOn({
     case 'locked':
       return 'The snapshot is uploaded. Enter the unseal keys of the source server to open it.';
     case 'surveying':
+      if (current) return `Reading ${current.name}: ${count(current.count, 'item')} so far. Nothing is changed.`;
       return `Planning the import: ${count(parts.length, 'component')} so far. Nothing is changed.`;
     case 'ready':
       if (isDryRun) return `The dry run rejected ${count(sumOf(results, 'refused'), 'item')}. Nothing is changed yet.`;

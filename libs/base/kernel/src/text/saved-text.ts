@@ -22,7 +22,7 @@ export class NotTextError extends Error {
  * @throws NotTextError
  */
 export function decodeText(bytes: Uint8Array): string {
-  const text = decode(bytes, markedUtf16(bytes) ?? unmarkedUtf16(bytes));
+  const text = decode(bytes, utf16EncodingOf(bytes));
   return text.startsWith(BYTE_ORDER_MARK) ? text.slice(1) : text;
 }
 
@@ -83,6 +83,9 @@ export function withoutTrailingCommas(json: string): string {
 }
 
 type Utf16 = 'utf-16le' | 'utf-16be';
+
+/** The byte order of a text in UTF-16, by its first four bytes. Undefined for any other encoding. */
+export const utf16EncodingOf = (bytes: Uint8Array): Utf16 | undefined => markedUtf16(bytes) ?? unmarkedUtf16(bytes);
 
 function markedUtf16([first, second]: Uint8Array): Utf16 | undefined {
   if (first === 0xff && second === 0xfe) return 'utf-16le';

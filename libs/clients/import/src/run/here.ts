@@ -105,6 +105,12 @@ export class Here {
     return isImported ? undefined : this.#mounts[mount.table][mount.path];
   }
 
+  /** The type name of the mount in Coffer that has, or gets, the data of one of the source. */
+  typeAt(mount: OldMount): string | undefined {
+    const found = this.#mounts[mount.table][mount.path];
+    return (found?.accessor === mount.accessor ? found : this.mountAt(mount))?.type;
+  }
+
   /** Whether the server has engines of a type. */
   knows(table: OldMount['table'], type: string): boolean {
     const names = this.#cluster.catalog[table === 'auth' ? 'auth' : 'secret'];

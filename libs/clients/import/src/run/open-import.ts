@@ -1,6 +1,7 @@
 import { ApiError } from '@coffer/api-client';
 import type { ApiClient } from '@coffer/api-client';
 import { systemClock } from '@coffer/kernel';
+import { PatientClient } from '../client/patient-client.ts';
 import { hasDotSegment } from '../source/dot-segments.ts';
 import { openSource } from '../source/open-source.ts';
 import type { ImportSource } from '../source/open-source.ts';
@@ -15,7 +16,6 @@ import { Journal } from './journal.ts';
 import { keyedDigest } from './objects.ts';
 import { partsOf } from './part.ts';
 import type { Part } from './part.ts';
-import { PatientClient } from './patient-client.ts';
 import { compare } from './plan.ts';
 import type { Plan, Planning } from './plan.ts';
 import {
@@ -27,11 +27,14 @@ import {
   refuseUnknownOrder,
 } from './refusals.ts';
 import type { PartReport } from './report.ts';
+import { changedParts } from './source-changes.ts';
 import { spacesFrom } from './space.ts';
+import type { Space } from './space.ts';
 import { Survey } from './survey.ts';
 import { TakeOver } from './take-over.ts';
 import type { NamedResult, RunSettings } from './take-over.ts';
 import { Reader, clusterWriter, dryWriter } from './target.ts';
+import type { ScratchResponses } from './target.ts';
 
 /** What stays the same from the report to the run. */
 export interface ImportOptions {
@@ -41,6 +44,10 @@ export interface ImportOptions {
   readonly isDry?: boolean;
   /** Gets how many objects of a part were read so far for the report. */
   readonly reading?: (part: string, count: number) => void;
+  /** Gets how many keys of a running source were listed so far. */
+  readonly listing?: (count: number) => void;
+  /** Gets a message at the start of each pass over a running source. */
+  readonly notify?: (message: string) => void;
 }
 
 export interface RunOptions {
@@ -59,6 +66,12 @@ interface Comparison {
   readonly timeMs: number;
 }
 
+/** The source, compared with the journal only. */
+interface Reading extends Pick<Comparison, 'planning' | 'parts' | 'plan'> {
+  readonly spaces: readonly Space[];
+  readonly survey: Survey;
+}
+
 /** After a longer wait for the confirmation, the run compares again: Coffer may have been changed meanwhile. */
 const COMPARISON_AGE_MS_MAX = 5000;
 
@@ -75,11 +88,12 @@ export class Import {
   readonly #journal: Journal;
   #begun: Promise<void> | undefined;
   #comparison: Comparison | undefined;
+  #changedParts: readonly string[] = [];
 
   constructor(source: Source, sourceId: string, client: ApiClient, options: ImportOptions) {
     this.#source = source;
     this.sourceId = sourceId;
-    this.#client = new PatientClient(client.settings);
+    this.#client = new PatientClient(client);
     this.#options = options;
     this.#journal = new Journal(this.#client, sourceId);
   }
@@ -87,6 +101,11 @@ export class Import {
   /** The API path of this source's journal. */
   get journalPath(): string {
     return `sys/import/${this.sourceId}`;
+  }
+
+  /** After `run`: the parts that a running source changed meanwhile. With any, the copy is incomplete. */
+  get changedParts(): readonly string[] {
+    return this.#changedParts;
   }
 
   /**
@@ -113,7 +132,7 @@ export class Import {
    * @throws ImportError before anything is changed; as `survey`
    */
   async *run(tell: Tell, options: RunOptions = {}): AsyncGenerator<NamedResult> {
-    yield* this.#apply(await this.#checked(), options, { tell });
+    yield* this.#apply(await this.#checked(), options, { tell, hasSourceChanged: () => this.#hasSourceChanged() });
   }
 
   /**
@@ -124,12 +143,12 @@ export class Import {
    */
   async *dryRun(scratch: ApiClient, tell: Tell, options: RunOptions = {}): AsyncGenerator<NamedResult> {
     const comparison = await this.#checked();
-    const rejections = new Map<string, ApiError>();
+    const responses: ScratchResponses = new Map();
     if (comparison.plan.actions.size > 0) {
-      const trial = new Import(this.#source, this.sourceId, scratch, {});
-      await Array.fromAsync(trial.#apply(await trial.#compare(), { hold: true }, { tell, rejections }));
+      const trial = new Import(this.#source, this.sourceId, scratch, { ...this.#options, overwrite: false });
+      await Array.fromAsync(trial.#apply(await trial.#compare(), { hold: true }, { tell, scratch: responses }));
     }
-    yield* this.#apply(comparison, options, { tell: () => undefined, writer: dryWriter(rejections) });
+    yield* this.#apply(comparison, options, { tell: () => undefined, writer: dryWriter(responses) });
   }
 
   close(): Promise<void> {
@@ -168,13 +187,34 @@ export class Import {
   }
 
   async #compare(): Promise<Comparison> {
-    const { overwrite = false, reading = () => undefined } = this.#options;
+    const { overwrite = false, notify } = this.#options;
     await (this.#begun ??= this.#begin());
     const { pages } = this.#journal;
     const here = await Here.ask(this.#client, this.sourceId, this.#journal);
     refuseSuperseded(here, pages);
     refuseOtherSource(here);
-    const source = (await this.#source.running?.list()) ?? this.#source;
+    if (this.#source.running) notify?.('Reading the storage of the source');
+    const { planning, parts, plan, spaces, survey } = await this.#read(here, overwrite);
+    await checkTarget(plan, planning);
+    refuseAfterCutOver(here, plan);
+    if (!overwrite) refuseUnknownOrder(this.#journal, this.#source, plan);
+    return { planning, parts, plan, reports: survey.reports(spaces, plan), timeMs: systemClock.nowMs() };
+  }
+
+  /** A running server is not read at one point in time. Only reading it again shows that the copy is complete. */
+  async #hasSourceChanged(): Promise<boolean> {
+    if (!this.#source.running) return false;
+    this.#options.notify?.('Checking whether the source changed during the import');
+    // With the pages of a later run in it, this run's own journal could append again.
+    const here = await Here.ask(this.#client, this.sourceId, new Journal(this.#client, this.sourceId));
+    const { plan } = await this.#read(here, false);
+    this.#changedParts = changedParts(plan, this.#journal, systemClock.nowMs());
+    return this.#changedParts.length > 0;
+  }
+
+  async #read(here: Here, overwrite: boolean): Promise<Reading> {
+    const { reading = () => undefined, listing } = this.#options;
+    const source = (await this.#source.running?.list(listing)) ?? this.#source;
     const [client, all, journal] = [this.#client, new Entries(source), this.#journal];
     const salt = await new Entries(source).bytes('sys/token/salt');
     const reader = new Reader(client, keyedDigest(salt ?? Buffer.from(this.sourceId)));
@@ -186,10 +226,7 @@ export class Import {
     const survey = new Survey(client, planning);
     const plan = await compare(parts, planning, survey, reading);
     await this.#confirmSource();
-    await checkTarget(plan, planning);
-    refuseAfterCutOver(here, plan);
-    if (!overwrite) refuseUnknownOrder(journal, source, plan);
-    return { planning, parts, plan, reports: survey.reports(spaces, plan), timeMs: systemClock.nowMs() };
+    return { planning, parts, plan, spaces, survey };
   }
 
   /** A comparison serves one run. @throws ImportError */
@@ -204,7 +241,7 @@ export class Import {
   #apply(
     { plan, planning, parts }: Comparison,
     { hold = false }: RunOptions,
-    settings: Pick<RunSettings, 'tell' | 'rejections'> & Partial<RunSettings>,
+    settings: Pick<RunSettings, 'tell'> & Partial<RunSettings>,
   ): AsyncIterable<NamedResult> {
     const { here, reader, journal } = planning;
     const isHeld = (hold || here.isHeld) && here.cutOverAt === undefined;

@@ -1,10 +1,10 @@
 import type { ApiClient } from '@coffer/api-client';
 import { DOT_SEGMENTS, hasDotSegment } from '../source/dot-segments.ts';
 import type { Entries } from '../translate/entries.ts';
-import type { Found, Step } from '../translate/found.ts';
-import { makeMount, mountIdOf, typeOf } from '../translate/make-mount.ts';
+import type { Found, Left, Step } from '../translate/found.ts';
+import { journalTypeOf, makeMount, mountIdOf } from '../translate/make-mount.ts';
 import { readMounts } from '../translate/mount-tables.ts';
-import { apiPath } from '../translate/mount.ts';
+import { apiPath, canonicalTypeOf } from '../translate/mount.ts';
 import type { MountTranslator, OldMount } from '../translate/mount.ts';
 import type { Moved } from '../translate/moved.ts';
 import { namespaceRestrictions } from '../translate/namespace-restrictions.ts';
@@ -29,6 +29,10 @@ export interface Part {
   readonly entries: Entries;
   /** Why nothing of it can come along. */
   readonly refusal?: string;
+  /** Set for a mount that a user has enabled. The report lists it even if it is empty. */
+  readonly isUserMount?: boolean;
+  /** What is lost of the mount itself. */
+  readonly left?: Left | undefined;
   /** Makes the mount or namespace, without which nothing else can come. */
   readonly mount?: Step;
   /** The ID of the step that makes its mount, unless Coffer had that mount already. */
@@ -79,7 +83,7 @@ export async function partsOf(space: Space, moved: Moved): Promise<Part[]> {
   const engines = ofMounts((mount) => !isLogin(mount) && !isIdentity(mount));
   // Each is a part of its own: a later snapshot may have new ones.
   const methods = mounts
-    .filter((mount) => isLogin(mount) && !here.mountAt(mount) && refusalOf(mount, typeOf(mount), here) === undefined)
+    .filter((mount) => isLogin(mount) && !here.mountAt(mount) && refusalOf(mount, here) === undefined)
     .map((mount) => ({
       name: named(apiPath(mount)),
       client,
@@ -102,15 +106,17 @@ export async function partsOf(space: Space, moved: Moved): Promise<Part[]> {
 
 /** Also those that each server has: tokens can have aliases. */
 function noteMount(mount: OldMount, here: Here, moved: Moved): void {
-  const type = typeOf(mount);
   const known = here.mountAt(mount);
-  if (known?.type === type) moved.note(mount.accessor, known.accessor);
-  if (refusalOf(mount, type, here) === undefined) moved.noteMount(mount.accessor, mountIdOf(mount));
+  if (known && isOfType(mount, known.type)) moved.note(mount.accessor, known.accessor);
+  if (refusalOf(mount, here) === undefined) moved.noteMount(mount.accessor, mountIdOf(mount));
   if (isPluginMount(mount, here)) moved.notePluginMount(mount.accessor);
 }
 
-const translatorOf = ({ table, type }: OldMount): MountTranslator | undefined =>
-  MOUNT_TRANSLATORS.find((each) => each.table === table && each.types.includes(type));
+const isOfType = (mount: OldMount, type: string): boolean =>
+  canonicalTypeOf(mount) === canonicalTypeOf({ table: mount.table, type });
+
+const translatorOf = (mount: OldMount): MountTranslator | undefined =>
+  MOUNT_TRANSLATORS.find(({ table, types }) => table === mount.table && types.includes(canonicalTypeOf(mount)));
 
 /** An external plugin serves it here: one did in the source, or Coffer has no importer of its own for the type. */
 const isPluginMount = (mount: OldMount, here: Here): boolean =>
@@ -135,18 +141,19 @@ function namespacePart(name: string, all: Entries, made: NonNullable<Space['toBe
 
 function partOf({ path: space, entries: all, here }: Space, mount: OldMount, moved: Moved): Omit<Part, 'client'> {
   const { table, path, uuid } = mount;
-  const type = typeOf(mount);
+  const type = journalTypeOf(mount);
   const known = here.mountAt(mount);
   const translator: Partial<MountTranslator> | undefined = isPluginMount(mount, here)
     ? { translate: pluginTranslate }
     : translatorOf(mount);
   const entries = all.within(`${table === 'auth' ? 'auth' : 'logical'}/${uuid}/`);
   const server = space === '' ? all : undefined;
-  const refusal = STAYS[type] ?? refusalOf(mount, type, here);
+  const refusal = STAYS[type] ?? refusalOf(mount, here);
   return {
     name: `${table === 'auth' ? 'auth/' : ''}${path} (${type.replace('ns_', '')})`,
     entries,
-    ...(refusal === undefined ? {} : { refusal }),
+    isUserMount: !/^(ns_)?(identity|cubbyhole|agent_registry)$/.test(type),
+    ...(refusal === undefined ? { left: lostTypeName(mount, here) } : { refusal }),
     ...(known || refusal !== undefined || isLogin(mount) ? {} : { mount: mountStepOf(mount, here) }),
     ...(known || refusal !== undefined ? {} : { mountId: mountIdOf(mount) }),
     found: () => inPlace(translator?.translate?.(entries, mount, moved, server, here.databasePlugins) ?? nothing()),
@@ -154,14 +161,26 @@ function partOf({ path: space, entries: all, here }: Space, mount: OldMount, mov
   };
 }
 
+/** Release 0.3 imported `generic` as `kv`, and the type of a mount cannot be changed. */
+function lostTypeName(mount: OldMount, here: Here): Left | undefined {
+  const type = here.typeAt(mount);
+  if (type === undefined || type === mount.type) return undefined;
+  return {
+    left: `type name "${mount.type}"`,
+    why: `the mount already exists in Coffer as "${type}", so Terraform would replace it and delete its data`,
+    remedy: `set type = "${type}" in Terraform, or disable the mount in Coffer and import with -overwrite before the cut-over`,
+  };
+}
+
 const versionOf = (options: OldMount['options'] | undefined): string => options?.version ?? '1';
 
-function refusalOf(mount: OldMount, type: string, here: Here): string | undefined {
+function refusalOf(mount: OldMount, here: Here): string | undefined {
+  const type = canonicalTypeOf(mount);
   if (hasDotSegment(mount.path)) return DOT_SEGMENTS;
   // The names in it follow its path at once.
   if (!mount.path.endsWith('/')) return 'its path does not end with "/"';
   const known = here.mountAt(mount);
-  if (known && known.type !== type) return `Coffer already has a mount of type ${known.type} at this path`;
+  if (known && !isOfType(mount, known.type)) return `Coffer already has a mount of type ${known.type} at this path`;
   if (known && type === 'kv' && versionOf(known.options) !== versionOf(mount.options))
     return `Coffer already has KV version ${versionOf(known.options)} at this path, and this is version ${versionOf(mount.options)}`;
   if (!known && !here.knows(mount.table, type)) return `Coffer does not support the type ${type}`;

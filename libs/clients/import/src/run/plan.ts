@@ -38,6 +38,8 @@ export class Plan {
   readonly present = new Set<string>();
   /** The names of the parts that have actions. */
   readonly busyParts = new Set<string>();
+  /** Those of them that have an action for an object that the journal does not know. */
+  readonly grownParts = new Set<string>();
   /** By part: how many objects are written that the journal does not know. */
   readonly newObjects = new Map<string, number>();
   readonly conflicts: (Conflict & { readonly part: string })[] = [];
@@ -132,6 +134,7 @@ class PartPlanner {
     if (action !== undefined) {
       this.#plan.actions.set(key, action);
       this.#plan.busyParts.add(this.#part.name);
+      if (!record) this.#plan.grownParts.add(this.#part.name);
     }
     await this.#survey.noteStep(this.#part, step, action);
   }

@@ -1,12 +1,12 @@
 import { ApiError } from '@coffer/api-client';
 import type { ApiClient } from '@coffer/api-client';
+import { PatientClient } from '../client/patient-client.ts';
 import { hasDotSegment } from '../source/dot-segments.ts';
 import { SourceError } from '../source/source-error.ts';
 import { NAMESPACES } from '../translate/entries.ts';
 import type { Entries } from '../translate/entries.ts';
 import type { Here } from './here.ts';
 import { keyOf } from './journal.ts';
-import { PatientClient } from './patient-client.ts';
 
 /** A namespace of the source, and what takes it over. */
 export interface Space {
@@ -42,7 +42,7 @@ async function spaceOf(old: OldNamespace, entries: Entries, { client: parent, he
   const name = old.path.slice(path.length).replace(/\/$/, '');
   if (hasDotSegment(name)) throw new SourceError('unreadable', `invalid namespace name: ${name}`);
   const { settings } = parent;
-  const client = new PatientClient({ ...settings, namespace: `${settings.namespace ?? ''}${name}/` });
+  const client = new PatientClient(parent, { namespace: `${settings.namespace ?? ''}${name}/` });
   const isThere = await hasNamespace(parent, name);
   const isImported = here.journal.owns(keyOf({ namespace: settings.namespace ?? '', id: `sys/namespaces/${name}` }));
   return {

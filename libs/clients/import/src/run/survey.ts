@@ -70,14 +70,17 @@ export class Survey {
 
   finishPart(part: Part): void {
     const { name, entries, refusal } = part;
+    if (part.left) this.noteLeft(part.left);
     const { comes, stays, unneeded, rejected } = this.#counts;
     this.#counts = new Counts();
     if (refusal !== undefined) {
       const count = entries.takeUnread().reduce((sum) => sum + 1, 0);
       if (count > 0) stays.add('all stored data', refusal, REPLACE_MOUNT, count);
+      else if (part.isUserMount) stays.add('empty mount', refusal, REPLACE_MOUNT);
       this.#reports.push({ name, comes, stays: stays.all, unneeded: [] });
       return;
     }
+    if (part.isUserMount && part.mountId === undefined) comes['mount that Coffer already has'] = 1;
     const rest = restOf(entries, part.unneeded ?? {}, {}, TELLING.ofMount);
     const cameAt = this.#planning.here.cameAt(part);
     this.#reports.push({

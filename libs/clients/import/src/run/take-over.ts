@@ -12,7 +12,7 @@ import { PENDING_MAX, digestOf } from './pending.ts';
 import { REMOVAL, isUntracked } from './plan.ts';
 import type { Action, Plan, Planning } from './plan.ts';
 import { ABSENT, PRESENT } from './target.ts';
-import type { Writer } from './target.ts';
+import type { ScratchResponses, Writer } from './target.ts';
 
 /** What became of one part. */
 export interface PartResult {
@@ -22,6 +22,8 @@ export interface PartResult {
   /** Coffer had its own, which stayed as it is. */
   readonly there: number;
   readonly failures: readonly Failure[];
+  /** What the server warned of when it accepted an object. */
+  readonly warnings: readonly Warning[];
 }
 
 export type NamedResult = PartResult & { readonly name: string };
@@ -33,6 +35,11 @@ export interface Failure {
   readonly reason: string;
 }
 
+export interface Warning {
+  readonly object: string;
+  readonly message: string;
+}
+
 export interface RunSettings {
   readonly writer: Writer;
   /** Gets how many objects of a part were handled so far. */
@@ -41,8 +48,10 @@ export interface RunSettings {
   readonly holdFor?: string | undefined;
   /** Makes sure that what was read so far came from the source. @returns its Raft index @throws SourceError */
   readonly confirmSource: () => Promise<number | undefined>;
-  /** For a scratch server: nothing is held back, and this gets each rejection by the key of its object. */
-  readonly rejections?: Map<string, ApiError> | undefined;
+  /** Called after the last write. If the source has changed meanwhile, the cut-over needs another run. */
+  readonly hasSourceChanged?: () => Promise<boolean>;
+  /** For a scratch server: nothing is held back, and this gets the responses. */
+  readonly scratch?: ScratchResponses | undefined;
 }
 
 const NOT_HELD =
@@ -59,6 +68,7 @@ class Outcome {
   deleted = 0;
   there = 0;
   readonly failures: Failure[] = [];
+  readonly warnings: Warning[] = [];
   /** See `Writer.markPart`. */
   readonly pending: string[] = [];
   isMarked = false;
@@ -120,7 +130,10 @@ export class TakeOver {
     for (const name of here.pendingParts)
       if (journal.parts.has(name) && !this.#marked.has(name) && !wanted.some((part) => part.name === name))
         await this.#writer.markPart(name, []);
-    await this.#writer.append([await this.#sourceEvent(), { finished: true }]);
+    const hasChanged = await this.#settings.hasSourceChanged?.();
+    const source = await this.#sourceEvent();
+    // Either way, the next run is a catch-up. The server allows the cut-over only if `finished` is the last event.
+    await this.#writer.append(hasChanged ? [{ finished: true }, source] : [source, { finished: true }]);
   }
 
   /** Precedes every change: a running source may have changed since the last, or have been replaced. */
@@ -155,11 +168,12 @@ export class TakeOver {
   }
 
   async #finish(name: string): Promise<NamedResult> {
-    const { made, updated, deleted, there, failures, pending } = this.#outcomeOf(name);
+    const { made, updated, deleted, there, failures, warnings, pending } = this.#outcomeOf(name);
     this.#outcomes.delete(name);
     await this.#writer.markPart(name, pending);
     this.#marked.add(name);
-    return { name, made, updated, deleted, there, failures: failures.toSorted(byObject) };
+    warnings.sort((one, other) => one.object.localeCompare(other.object));
+    return { name, made, updated, deleted, there, failures: failures.toSorted(byObject), warnings };
   }
 
   /** A rejection in a part that is not marked as pending would count as accepted by the operator. */
@@ -274,7 +288,7 @@ export class TakeOver {
   }
 
   #obstacle(part: Part, { step, action, record }: Work): string | undefined {
-    const held = this.#settings.rejections ? undefined : this.#guard.check(part, step);
+    const held = this.#settings.scratch ? undefined : this.#guard.check(part, step);
     if (held !== undefined) return held;
     if (typeof action === 'object') return action.rejected;
     if (action !== 'create' && action !== 'replace') return undefined;
@@ -283,7 +297,7 @@ export class TakeOver {
   }
 
   /** @returns why the server rejected it */
-  async #write(part: Part, { key, step, action, before, record }: Work): Promise<string | undefined> {
+  async #write(part: Part, { key, id, step, action, before, record }: Work): Promise<string | undefined> {
     if (action !== 'create' && action !== 'replace') return undefined;
     const { replace } = step;
     // If it cannot be removed, it is overwritten; the server rejects that where it is not possible.
@@ -292,11 +306,14 @@ export class TakeOver {
     try {
       for (const path of this.#plan.leftovers.get(key) ?? [])
         await this.#sendUnlessAbsent(record.namespace, { method: 'DELETE', path });
-      for (const call of calls) await this.#writer.send(record.namespace, call, key);
+      const warnings: string[] = [];
+      for (const call of calls) warnings.push(...(await this.#writer.send(record.namespace, call, key)));
+      if (warnings.length > 0) this.#settings.scratch?.set(key, warnings);
+      for (const message of new Set(warnings)) this.#outcomeOf(part.name).warnings.push({ object: id, message });
       return undefined;
     } catch (error) {
       if (!isRejection(error)) throw error;
-      this.#settings.rejections?.set(key, error);
+      this.#settings.scratch?.set(key, error);
       return reasonOf(error);
     }
   }
@@ -306,7 +323,7 @@ export class TakeOver {
     if (step.byReading) return { method: 'GET', path };
     const { holdFor } = this.#settings;
     const isHeld = holdFor !== undefined && step === part.mount && part.mountId !== undefined;
-    return { path, body: isHeld ? { ...called(step.body), import_hold: holdFor } : called(step.body) };
+    return { path, body: { ...called(step.body), ...step.overrides, ...(isHeld && { import_hold: holdFor }) } };
   }
 
   /** Later steps must know of it at once. */

@@ -1,9 +1,9 @@
 import { ApiError } from '@coffer/api-client';
 import type { ApiClient } from '@coffer/api-client';
+import { ABSENT_STATUSES, PatientClient } from '../client/patient-client.ts';
 import type { Call } from '../translate/found.ts';
 import type { Journal, JournalEvent, JournalRecord, ReadBack } from './journal.ts';
 import type { Digest } from './objects.ts';
-import { ABSENT_STATUSES, PatientClient } from './patient-client.ts';
 
 type Data = Readonly<Record<string, unknown>>;
 
@@ -27,7 +27,7 @@ export class Reader {
 
   clientOf(namespace: string): ApiClient {
     const { settings } = this.#root;
-    return namespace === (settings.namespace ?? '') ? this.#root : new PatientClient({ ...settings, namespace });
+    return namespace === (settings.namespace ?? '') ? this.#root : new PatientClient(this.#root, { namespace });
   }
 
   /** @returns undefined if the object does not exist */
@@ -62,8 +62,8 @@ function without(value: unknown, fields: readonly string[], prefix = ''): unknow
 
 /** All that a run changes, so that a dry run can replace it. All methods throw ApiError and ConnectionError. */
 export interface Writer {
-  /** @param key of the object that the request writes; undefined for a removal */
-  send(namespace: string, call: Call, key?: string): Promise<void>;
+  /** @param key of the object that the request writes; undefined for a removal @returns the server's warnings */
+  send(namespace: string, call: Call, key?: string): Promise<readonly string[]>;
   stateOf(record: JournalRecord): Promise<string | undefined>;
   append(events: readonly JournalEvent[]): Promise<void>;
   /** @param pending the digests of its rejected steps (`digestOf`) */
@@ -74,9 +74,8 @@ export function clusterWriter(root: ApiClient, source: string, reader: Reader, j
   // The server rejects these requests once another run, or the cut-over, has written to the journal.
   const headers = { 'X-Coffer-Import-Run': `${source}/${journal.run}` };
   return {
-    send: async (namespace, call) => {
-      await reader.clientOf(namespace).send({ method: 'POST', ...call, headers });
-    },
+    send: async (namespace, call) =>
+      (await reader.clientOf(namespace).send({ method: 'POST', ...call, headers }))?.warnings ?? [],
     stateOf: (record) => reader.stateOf(record),
     append: (events) => journal.append(events),
     markPart: async (part, pending) => {
@@ -85,12 +84,15 @@ export function clusterWriter(root: ApiClient, source: string, reader: Reader, j
   };
 }
 
-/** Writes nothing. @param rejections what a scratch server responded, by the key of the object */
-export function dryWriter(rejections: ReadonlyMap<string, ApiError>): Writer {
+/** The rejections and warnings of a scratch server, by the key of the object. */
+export type ScratchResponses = Map<string, ApiError | readonly string[]>;
+
+/** Writes nothing. */
+export function dryWriter(responses: ScratchResponses): Writer {
   return {
     send: (_namespace, _call, key = '') => {
-      const rejection = rejections.get(key);
-      return rejection ? Promise.reject(rejection) : Promise.resolve();
+      const response = responses.get(key) ?? [];
+      return response instanceof ApiError ? Promise.reject(response) : Promise.resolve(response);
     },
     stateOf: () => Promise.resolve(undefined),
     append: () => Promise.resolve(),

@@ -15,7 +15,10 @@ export async function openFileStorage(root: string): Promise<StoredEntries> {
     }
   return {
     keys: [...keys].sort(),
-    read: async (key) => (keys.has(key) ? readValue(join(root, key.replace(/[^/]*$/, '_$&'))) : undefined),
+    read: async (key) => {
+      const listed = key.replace(/\/$/, '');
+      return keys.has(listed) ? readValue(join(root, listed.replace(/[^/]*$/, '_$&'))) : undefined;
+    },
     close: () => Promise.resolve(),
   };
 }

@@ -7,7 +7,9 @@ import { RawSource } from './raw-source.ts';
 const ENTRIES = new Map([
   ['core/mounts', 'Gpacked'],
   ['logical/1/a', '{}'],
+  ['logical/1/folder/', 'slash'],
   ['logical/1/folder/b', 'x'],
+  ['logical/2//b', 'x'],
   ['sys/policy/app', 'y'],
   ['up/../b', 'z'],
 ]);
@@ -50,9 +52,15 @@ describe('RawSource', () => {
   it('finds the entries of all folders, and reads them as they are stored', async () => {
     const source = await open(true);
     // A folder that nobody can ask for is left as it is.
-    expect(source.keys).toEqual([...ENTRIES.keys()].map((key) => key.replace('../b', '../')));
+    expect(source.keys).toEqual([...ENTRIES.keys()].map((key) => key.replace(/(\.\.|\/)\/b$/, '$1/')));
     expect(Buffer.from((await source.get('core/mounts')) ?? []).toString()).toBe('Gpacked');
     await source.close();
+  });
+
+  it('reads a key that ends in a slash, and fails for one that no request can name', async () => {
+    const source = await open(true);
+    expect(Buffer.from((await source.get('logical/1/folder/')) ?? []).toString()).toBe('slash');
+    await expect(source.get('logical/2//')).rejects.toThrow('Import a snapshot');
   });
 
   it('gives nothing for an entry that vanished since it was listed', async () => {

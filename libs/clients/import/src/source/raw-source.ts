@@ -1,6 +1,7 @@
-import { ApiClient, ApiError, ConnectionError } from '@coffer/api-client';
-import type { ApiRequest } from '@coffer/api-client';
-import { jsonObjectIn } from '@coffer/kernel';
+import { ApiError, ConnectionError } from '@coffer/api-client';
+import type { ApiClient, ApiRequest } from '@coffer/api-client';
+import { inParallel, jsonObjectIn } from '@coffer/kernel';
+import { ReadClient } from '../client/read-client.ts';
 import { hasDotSegment } from './dot-segments.ts';
 import { KEYRING } from './old-barrier.ts';
 import { SourceError } from './source-error.ts';
@@ -18,7 +19,7 @@ export class RawSource implements Source {
   private constructor(client: ApiClient, keys: readonly string[]) {
     this.#client = client;
     this.keys = keys;
-    this.running = { list: () => RawSource.open(client), index: () => appliedIndex(client) };
+    this.running = { list: (progress) => RawSource.#list(client, '', progress), index: () => appliedIndex(client) };
   }
 
   /**
@@ -26,22 +27,30 @@ export class RawSource implements Source {
    * @param top the folder to list; all of the storage by default
    * @throws SourceError
    */
-  static async open(given: ApiClient, top = ''): Promise<RawSource> {
-    // A redirect could lead this machine, and the token, to any other.
-    const client = new ApiClient({ ...given.settings, disableRedirects: true });
+  static open(given: ApiClient, top = ''): Promise<RawSource> {
+    return RawSource.#list(new ReadClient(given), top);
+  }
+
+  static async #list(client: ApiClient, top: string, progress?: (count: number) => void): Promise<RawSource> {
     const keys: string[] = [];
     const folders = [top];
-    while (folders.length > 0) {
-      const listed = await Promise.all(folders.splice(0, LISTED_AT_ONCE).map((folder) => list(client, folder, top)));
-      // A request for `a/../` would list another folder.
-      for (const name of listed.flat()) (name.endsWith('/') && !hasDotSegment(name) ? folders : keys).push(name);
-    }
+    const visit = async (folder: string): Promise<void> => {
+      for (const name of new Set(await list(client, folder, top))) {
+        // A key that ends in a slash is listed in the folder of the same name.
+        const isFolder = name.endsWith('/') && name !== folder;
+        // A request for `a/../` or `a//` would list another folder.
+        (isFolder && !hasDotSegment(name) && !hasEmptySegment(name) ? folders : keys).push(name);
+      }
+      progress?.(keys.length);
+    };
+    while (folders.length > 0) await inParallel(folders.splice(0), visit, LISTED_AT_ONCE);
     return new RawSource(client, keys.sort());
   }
 
   async get(key: string): Promise<Uint8Array | undefined> {
     // `sys/raw` rejects requests for it.
     if (key === KEYRING) return undefined;
+    if (hasEmptySegment(key)) throw notAddressable(key);
     const query = { encoding: 'base64', compressed: 'false' };
     const data = await readRaw(this.#client, key, query);
     // Vault gives null for an empty entry.
@@ -54,6 +63,16 @@ export class RawSource implements Source {
     return Promise.resolve();
   }
 }
+
+const hasEmptySegment = (key: string): boolean => /(^|\/)\//.test(key);
+
+/** Skipping the entry could lift a restriction, or delete what an earlier import has copied. */
+const notAddressable = (key: string): SourceError =>
+  new SourceError(
+    'unreadable',
+    `sys/raw cannot read the entries at ${key}, because their keys contain "//". Import a snapshot, or a copy of the ` +
+      'storage that "vault operator migrate" has written to a Raft data directory',
+  );
 
 const notRaw = (): SourceError =>
   new SourceError(
@@ -85,7 +104,7 @@ async function readRaw(
   key: string,
   query: Readonly<Record<string, string>>,
 ): Promise<Data | undefined> {
-  const response = await ask(client, { method: 'GET', path: `sys/raw/${key}`, query });
+  const response = await ask(client, { method: 'GET', path: `sys/raw/${key}`, query, keepsTrailingSlash: !query.list });
   return response && ((response.data ?? {}) as Data);
 }
 

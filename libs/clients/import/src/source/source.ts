@@ -7,7 +7,7 @@ export interface Source {
   /** Only for a running server. */
   readonly running?: RunningSource;
   /**
-   * Of one of the keys; undefined where it vanished since they were listed. `core/keyring` has its settings only.
+   * Undefined if there is no such entry, or no longer. `core/keyring` has its settings only.
    *
    * @throws SourceError `unreadable` for an entry that does not open, or a server that fails
    */
@@ -17,8 +17,8 @@ export interface Source {
 
 /** A source that changes while it is read. All methods throw SourceError. */
 export interface RunningSource {
-  /** The source with all keys that it has now. */
-  list(): Promise<Source>;
+  /** The source with all keys that it has now. @param progress gets their number so far */
+  list(progress?: (count: number) => void): Promise<Source>;
   /** The Raft index that it has applied by now; undefined if it does not tell. */
   index(): Promise<number | undefined>;
 }

@@ -23,6 +23,7 @@ const LEASE = 'sys/expire/id/a/creds/r/x';
 
 describe('the translators of secrets engines', () => {
   it.each([
+    ['kv', { 'a/': { b: 1 } }, 'secret "a/"'],
     ['aws', { 'role/old': { credential_types: ['iam_user', 'federation_token'] } }, 'role "old"'],
     ['aws', { 'policy/older': {} }, 'role "older"'],
     ['aws', { 'static-roles/far': { assume_role_arn: 'arn' } }, 'static role "far"'],

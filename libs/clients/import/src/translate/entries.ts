@@ -6,6 +6,11 @@ import { parseEntry } from '../source/unpack.ts';
 /** Where a namespace has the records of those right below it. */
 export const NAMESPACES = 'core/namespaces/';
 
+interface ReadOptions {
+  /** Another entry refers to it, so a running source may have written it since the keys were listed. */
+  readonly isReferenced?: boolean;
+}
+
 /**
  * The entries of one place of the source, by keys relative to it. It notes which were read: all others are in the
  * report.
@@ -50,9 +55,12 @@ export class Entries {
   }
 
   /** Those with `..` in their keys stay unread: nothing can have such a path here. @throws SourceError `unreadable` */
-  async bytes(key: string): Promise<Uint8Array | undefined> {
-    if (!this.has(key) || hasDotSegment(this.#prefix + key)) return undefined;
-    this.#read[firstFrom(this.#source.keys, this.#prefix + key)] = 1;
+  async bytes(key: string, { isReferenced = false }: ReadOptions = {}): Promise<Uint8Array | undefined> {
+    if (hasDotSegment(this.#prefix + key)) return undefined;
+    // File storage lists a key without the slash at its end, but only the whole key decrypts the entry.
+    const listed = [key, key.replace(/\/$/, '')].find((each) => this.has(each));
+    if (listed !== undefined) this.#read[firstFrom(this.#source.keys, this.#prefix + listed)] = 1;
+    else if (!isReferenced || !this.#source.running) return undefined;
     return this.#source.get(this.#prefix + key);
   }
 
@@ -73,8 +81,8 @@ export class Entries {
    *
    * @throws SourceError `unreadable`, which names the entry
    */
-  async json<T>(key: string): Promise<T | undefined> {
-    const bytes = await this.bytes(key);
+  async json<T>(key: string, options?: ReadOptions): Promise<T | undefined> {
+    const bytes = await this.bytes(key, options);
     try {
       return bytes && (parseEntry(bytes) as T);
     } catch (cause) {

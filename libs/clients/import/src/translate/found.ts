@@ -11,6 +11,8 @@ export interface Step {
   /** Below `/v1/`. As the body, it may be made when it is sent: what came before has ids by then (`Moved`). */
   readonly path: string | (() => string);
   readonly body: Body | (() => Body);
+  /** Sent in place of these fields of `body`. They are not part of the journal's digest. */
+  readonly overrides?: Body;
   /** A read does it. */
   readonly byReading?: true;
   /** It needs those before it under the same word: they are sent one after the other. */

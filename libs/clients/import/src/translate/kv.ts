@@ -4,7 +4,7 @@ import type { MountTranslator } from './mount.ts';
 
 export const kv: MountTranslator = {
   table: 'mounts',
-  types: ['kv', 'generic'],
+  types: ['kv'],
   translate: (entries, mount, moved, all) =>
     (mount.options?.version === '2' ? kv2Translate : kv1Translate)(entries, mount, moved, all),
   unneeded: ({ backend_aware_uuid: id = '' }) => ({

@@ -121,6 +121,6 @@ async function dataOf(entries: Entries, salt: string, name: string, version: num
   const hash = createHash('sha256')
     .update(`${salt}${name}|${String(version)}`)
     .digest('hex');
-  const stored = await entries.bytes(`versions/${hash.slice(0, 3)}/${hash.slice(3)}`);
+  const stored = await entries.bytes(`versions/${hash.slice(0, 3)}/${hash.slice(3)}`, { isReferenced: true });
   return stored && readMessage(stored).bytes(1);
 }

@@ -33,7 +33,7 @@ const KINDS: readonly Kind[] = [
 
 export const ldap: MountTranslator = {
   table: 'mounts',
-  types: ['ldap', 'openldap'],
+  types: ['ldap'],
   async *translate(entries, mount, _, server) {
     const base = apiPath(mount);
     for (const kind of KINDS) yield* stepsOf(entries, base, kind);

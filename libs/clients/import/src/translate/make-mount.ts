@@ -1,10 +1,11 @@
 import { UUID } from '@coffer/kernel';
 import type { Step } from './found.ts';
 import { numberOf, secondsOf, tokenTypeOf } from '../go-values.ts';
+import { canonicalTypeOf } from './mount.ts';
 import type { OldMount } from './mount.ts';
 
-/** The type as it is called here. */
-export const typeOf = ({ type }: OldMount): string => (type === 'generic' ? 'kv' : type);
+/** The type in the names and digests of the journal. It must stay as it is, or a catch-up would recreate the mount. */
+export const journalTypeOf = (mount: OldMount): string => (canonicalTypeOf(mount) === 'kv' ? 'kv' : mount.type);
 
 export const mountIdOf = ({ table, path }: OldMount): string => `sys/${table}/${path.replace(/\/$/, '')}`;
 
@@ -19,12 +20,14 @@ export const EMPTY_LISTS = {
 /** Makes the mount with all its settings, and with the accessor that policies and aliases name. */
 export function makeMount(mount: OldMount): Step {
   const { accessor, uuid, description, options, local, seal_wrap } = mount;
-  const [path, type, config] = [mountIdOf(mount), typeOf(mount), tuningOf(mount)];
+  const [path, type, config] = [mountIdOf(mount), journalTypeOf(mount), tuningOf(mount)];
   const ids = { accessor, ...(UUID.test(uuid) && { uuid }) };
   return {
     what: 'mount',
     path,
     body: { type, description, options, local, seal_wrap, ...ids, config },
+    // Terraform replaces a mount whose type name has changed.
+    overrides: { type: mount.type },
     seen: { isThere: (data) => data.accessor === accessor, ignore: ['running_plugin_version', 'plugin_version'] },
     generation: `${uuid} ${type === 'kv' ? (options?.version ?? '1') : type}`,
     replace: [{ path: `${path}/tune`, body: retuning(mount) }],

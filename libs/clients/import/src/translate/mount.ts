@@ -1,3 +1,4 @@
+import { canonicalMountType } from '@coffer/kernel';
 import type { Entries } from './entries.ts';
 import type { Found } from './found.ts';
 import type { Moved } from './moved.ts';
@@ -24,6 +25,10 @@ export interface OldMount {
 
 /** Where the API has it: `secret/`, `auth/userpass/`. */
 export const apiPath = ({ table, path }: OldMount): string => (table === 'auth' ? `auth/${path}` : path);
+
+/** The type that a mount's type name stands for: `kv` for `generic`. */
+export const canonicalTypeOf = ({ table, type }: Pick<OldMount, 'table' | 'type'>): string =>
+  canonicalMountType(table === 'auth' ? 'auth' : 'secret', type);
 
 /** Reads the entries of mounts of one type, and says what is made of them. */
 export interface MountTranslator {

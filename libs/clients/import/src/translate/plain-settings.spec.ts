@@ -25,7 +25,7 @@ describe('mounts that have nothing but settings', () => {
       config: { LDAP: { url: 'ldap://a', bindpass: 'b', ClientTLSKey: 'c' }, password_policy: 'long' },
       'role/app': { creation_ldif: 'dn: a', default_ttl: HOUR_NS },
     };
-    expect(await stepsOf('mounts', 'openldap', stored)).toMatchObject([
+    expect(await stepsOf('mounts', 'ldap', stored)).toMatchObject([
       { path: 'a/config', body: { url: 'ldap://a', bindpass: 'b', client_tls_key: 'c', password_policy: 'long' } },
       { path: 'a/role/app', body: { creation_ldif: 'dn: a', default_ttl: 3600 } },
     ]);

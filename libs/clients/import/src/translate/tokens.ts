@@ -6,7 +6,7 @@ import { aliasesWithMetadata } from './identity-buckets.ts';
 import type { AliasMetadata } from './identity-buckets.ts';
 import { loginOf } from './logins.ts';
 import { readMounts } from './mount-tables.ts';
-import { apiPath } from './mount.ts';
+import { apiPath, canonicalTypeOf } from './mount.ts';
 import type { OldMount } from './mount.ts';
 import type { Moved } from './moved.ts';
 import { pluginLoginOf } from './plugin.ts';
@@ -178,7 +178,7 @@ function renewalOf(
   if (!lease?.auth?.renewable || !mount || !moved.hasMount(mount.accessor)) return { renewable: false };
   const login = moved.isPluginMount(mount.accessor)
     ? pluginLoginOf(lease.auth, token.path.slice(apiPath(mount).length), numberOf(token.creation_time) * 1000, moved)
-    : loginOf(mount.type, lease.auth);
+    : loginOf(canonicalTypeOf(mount), lease.auth);
   return login ? { renewable: true, login } : { renewable: false };
 }
 
@@ -189,7 +189,7 @@ function aliasFields(aliases: readonly AliasMetadata[], mount: OldMount | undefi
 }
 
 const leaseOf = (all: Entries, { path }: OldToken, salted: string): Promise<OldTokenLease | undefined> =>
-  all.json<OldTokenLease>(`sys/expire/id/${path}/${salted}`);
+  all.json<OldTokenLease>(`sys/expire/id/${path}/${salted}`, { isReferenced: true });
 
 function fieldsOf(token: OldToken, lease: OldTokenLease | undefined): Readonly<Record<string, unknown>> {
   const renewed = timeOf(lease?.last_renewal_time);

@@ -1,5 +1,4 @@
 import { isIP } from 'node:net';
-import { jsonObjectIn } from '@coffer/kernel';
 import { isData } from './objects.ts';
 import type { Data } from './objects.ts';
 
@@ -48,11 +47,8 @@ function tokenNamespaceOf(auth: Data, ofRequest: string): string {
   return own ? textOf(own.namespace_path) : ofRequest;
 }
 
-/** @returns an Error, which quotes nothing, for a line that is not an audit entry */
-export function parseEntry(line: string): AuditEntry | Error {
-  // A device's `prefix`, or syslog's header, comes before the JSON.
-  const entry = jsonObjectIn(line.slice(Math.max(0, line.indexOf('{"'))));
-  if (!entry) return new Error('the line is not valid JSON');
+/** @returns an Error, which quotes nothing, for an object that is not an audit entry */
+export function parseEntry(entry: Data): AuditEntry | Error {
   const request = dataOf(entry.request);
   const isResponse = entry.type === 'response';
   if ((!isResponse && entry.type !== 'request') || !textOf(request.path) || !textOf(request.operation))

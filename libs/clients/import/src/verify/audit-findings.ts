@@ -17,10 +17,12 @@ export interface AuditFinding {
 
 /** What `evaluateAuditLog` found. It has no parameter of a request. */
 export interface AuditEvaluation {
-  /** Numbers of requests. `skipped`: Vault evaluated no policy for them. */
+  /** Numbers of requests. `skipped`: Vault evaluated no policy for them, or the import sent them. */
   readonly requests: Readonly<Record<'same' | 'different' | 'unknown' | 'skipped', number>>;
   /** The first `LISTED_MAX`; `requests` counts all. */
   readonly findings: readonly Readonly<AuditFinding>[];
+  /** The number of lines with other output, such as the server's log. */
+  readonly other_lines: number;
   readonly damaged: {
     readonly count: number;
     /** The first `DAMAGED_MAX`. */
@@ -65,6 +67,7 @@ export class AuditFindings {
   readonly #requests = { same: 0, different: 0, unknown: 0, skipped: 0 };
   readonly #findings = new Map<string, AuditFinding>();
   readonly #damaged = { count: 0, lines: [] as { readonly line: number; readonly reason: string }[] };
+  #otherLines = 0;
 
   add(entry: AuditEntry, evaluation: Evaluation): void {
     const [kind, reason = ''] = findingOf(entry, evaluation) ?? [];
@@ -86,12 +89,16 @@ export class AuditFindings {
     this.#requests.skipped++;
   }
 
+  otherLine(): void {
+    this.#otherLines++;
+  }
+
   damaged(line: number, reason: string): void {
     if (this.#damaged.count++ < DAMAGED_MAX) this.#damaged.lines.push({ line, reason });
   }
 
   result(): AuditEvaluation {
     const findings = [...this.#findings.values()].sort((a, b) => a.kind.localeCompare(b.kind) || b.count - a.count);
-    return { requests: this.#requests, findings, damaged: this.#damaged };
+    return { requests: this.#requests, findings, other_lines: this.#otherLines, damaged: this.#damaged };
   }
 }

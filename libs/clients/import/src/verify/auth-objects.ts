@@ -16,6 +16,20 @@ const withConfig = (unreadable: string | undefined, ...lists: readonly string[])
 
 const JWT = withConfig('the OIDC client secret', 'role');
 
+const LDAP: MountKinds = {
+  kinds: [
+    one('config', {
+      // Without a search for the user, Vault names aliases by user name. Coffer needs this setting for that.
+      expected: (source, target) =>
+        source.discoverdn || source.binddn || !target.username_as_alias
+          ? source
+          : { ...source, username_as_alias: true },
+    }),
+    ...['groups', 'users'].map((list) => each(list, { tree: true })),
+  ],
+  unreadable: 'the bind password and the TLS client key',
+};
+
 const TOKENS: MountKinds = {
   kinds: [
     each('roles', { omitted: ['token_bound_cidrs', 'token_num_uses'] }),
@@ -42,7 +56,7 @@ export const AUTH_OBJECTS: ReadonlyMap<string, MountKinds> = new Map(
     jwt: JWT,
     oidc: JWT,
     kubernetes: withConfig('the token reviewer JWT', 'role'),
-    ldap: withConfig('the bind password and the TLS client key', 'groups', 'users'),
+    ldap: LDAP,
     okta: withConfig('the API token', 'groups', 'users'),
     radius: withConfig('the shared secret', 'users'),
     github: withConfig(undefined, 'map/teams', 'map/users'),

@@ -35,17 +35,18 @@ describe('compareServers', () => {
   it('counts nothing as equal that it cannot read, and leaves no mount by a name', async () => {
     const responses = {
       'sys/mounts': { 'a/': { type: 'kv' }, 'b/': { type: 'own-plugin' } },
-      'a?list=true': { keys: ['../db/creds/admin', 'failing', 'gone'] },
+      'a?list=true': { keys: ['', '../db/creds/admin', 'failing', 'gone'] },
       'a/failing': 500,
     };
     const comparison = await compareServers(await serve(responses), await serve(responses));
     expect(comparison.failures.map(({ object }) => object)).toEqual([
+      'a/',
       'a/../db/creds/admin',
       'a/failing',
       'a/gone',
       'b/',
     ]);
-    expect(comparison.parts).toContainEqual({ name: 'a/', equal: 0, different: 0, failed: 3, ignored: 0 });
+    expect(comparison.parts).toContainEqual({ name: 'a/', equal: 0, different: 0, failed: 4, ignored: 0 });
     expect(JSON.stringify([asked, comparison])).not.toMatch(/v1\/db|canary/);
   });
 

@@ -1,4 +1,5 @@
 import type { ApiClient } from '@coffer/api-client';
+import { canonicalMountType } from '@coffer/kernel';
 import { SourceError } from '../source/source-error.ts';
 import { AUTH_OBJECTS } from './auth-objects.ts';
 import { Comparer } from './comparer.ts';
@@ -21,7 +22,7 @@ const TABLES = { mounts: '', auth: 'auth/' } as const;
 const SYSTEM: MountKinds = { kinds: [] };
 
 function kindsOf(table: keyof typeof TABLES, { type, options }: Data): MountKinds | undefined {
-  const name = String(type).replace(/^ns_/, '');
+  const name = canonicalMountType(table === 'auth' ? 'auth' : 'secret', String(type).replace(/^ns_/, ''));
   if (table === 'auth') return AUTH_OBJECTS.get(name);
   if (name === 'kv' && isData(options) && options.version === '2') return KV2;
   if (name === 'system') return SYSTEM;

@@ -102,7 +102,9 @@ export class Comparer {
       async (reader) => new Set((await reader.list(path)).map((name) => folder + name)),
     );
     if (!lists) return;
-    const names = [...new Set([...lists[0], ...lists[1]])].filter((name) => !kind.except?.test(name));
+    const listed = new Set([...lists[0], ...lists[1]]);
+    if (listed.delete(folder)) this.fail(part, path, 'the name ends in a slash, so it cannot be read');
+    const names = [...listed].filter((name) => !kind.except?.test(name));
     const isFolder = (name: string): boolean => kind.tree === true && name.endsWith('/');
     await inParallel(
       names.filter((name) => !isFolder(name)),
@@ -152,7 +154,7 @@ export class Comparer {
   #record(part: string, object: string, [source, target]: Pair<Data | undefined>, rules: Partial<Kind>): void {
     if (!(source && target) && (source === target || this.#options.optional.includes(object))) return;
     if (source && !target && rules.isLeftover?.(source)) return void this.#part(part).ignored++;
-    const fields = source && target ? differingFields(source, target, rules) : [];
+    const fields = source && target ? differingFields(rules.expected?.(source, target) ?? source, target, rules) : [];
     const kind = !target ? 'missing' : !source ? 'extra' : fields.length > 0 ? 'changed' : undefined;
     this.#part(part)[kind ? 'different' : 'equal']++;
     if (kind && this.#differences.length < LISTED_MAX) this.#differences.push({ object, kind, fields });

@@ -52,7 +52,6 @@ const credentials = (what: string, ...kinds: readonly Kind[]): MountKinds => ({ 
 export const ENGINE_OBJECTS: ReadonlyMap<string, MountKinds> = new Map(
   Object.entries({
     kv: KV1,
-    generic: KV1,
     cubbyhole: { kinds: [], unreadable: 'secrets, which only their own token can read' },
     transit: credentials(
       'symmetric and private keys (versions, creation times and public keys are compared)',
@@ -75,7 +74,6 @@ export const ENGINE_OBJECTS: ReadonlyMap<string, MountKinds> = new Map(
       ],
     ),
     ldap: LDAP,
-    openldap: LDAP,
     aws: credentials(
       'the secret key',
       ...[one('config/root'), one('config/lease'), each('roles')],

@@ -1,10 +1,11 @@
-import { ApiClient } from '@coffer/api-client';
-import { parseEntry } from './audit-entry.ts';
+import type { ApiClient } from '@coffer/api-client';
+import { PatientClient } from '../client/patient-client.ts';
 import type { AuditEntry } from './audit-entry.ts';
 import { AuditFindings } from './audit-findings.ts';
 import type { AuditEvaluation } from './audit-findings.ts';
-import { linesOf } from './audit-lines.ts';
 import { Evaluations } from './evaluations.ts';
+import { recordsOf } from './log-records.ts';
+import { entriesIn } from './unwrap-entries.ts';
 
 /** Requests that wait for their response entry, which tells whether Vault has the path. */
 const PENDING_MAX = 10_000;
@@ -12,18 +13,24 @@ const BATCH_SIZE = 500;
 
 const OPERATIONS = ['read', 'head', 'create', 'update', 'patch', 'delete', 'list', 'scan'];
 
+/** The import reads a running source this way. */
+const isOfImport = ({ path, operation, policies }: AuditEntry): boolean =>
+  /^sys\/raw(\/|$)/.test(path) && ['read', 'list'].includes(operation) && policies.includes('root');
+
+async function* entriesOf(log: AsyncIterable<Uint8Array>, findings: AuditFindings): AsyncGenerator<AuditEntry> {
+  for await (const { line, text } of recordsOf(log)) {
+    const entries = text instanceof Error ? [text] : entriesIn(text);
+    if (entries.length === 0) findings.otherLine();
+    for (const entry of entries)
+      if (entry instanceof Error) findings.damaged(line, entry.message);
+      else yield entry;
+  }
+}
+
 /** One entry for each request, also where the log has only its request or only its response. */
 async function* requestsOf(log: AsyncIterable<Uint8Array>, findings: AuditFindings): AsyncGenerator<AuditEntry> {
   const pending = new Map<string, AuditEntry>();
-  let number = 0;
-  for await (const line of linesOf(log)) {
-    number++;
-    if (typeof line === 'string' && line.trim() === '') continue;
-    const entry = typeof line === 'string' ? parseEntry(line) : line;
-    if (entry instanceof Error) {
-      findings.damaged(number, entry.message);
-      continue;
-    }
+  for await (const entry of entriesOf(log, findings)) {
     // Vault writes it to a device that is being enabled.
     if (entry.path === 'sys/audit/test' && entry.address === undefined) continue;
     const earlier = pending.get(entry.id);
@@ -46,7 +53,7 @@ async function* requestsOf(log: AsyncIterable<Uint8Array>, findings: AuditFindin
  * Evaluates each request of Vault's audit log against Coffer's policies, identities and mounts. None is executed. The
  * memory that it takes does not grow with the log.
  *
- * @param log JSON lines, which may be compressed with gzip
+ * @param log see `recordsOf` and `entriesIn` for its formats
  * @param progress gets the number of requests so far
  * @throws ApiError and ConnectionError of Coffer, and what `log` throws
  */
@@ -55,7 +62,7 @@ export async function evaluateAuditLog(
   client: ApiClient,
   progress?: (count: number) => void,
 ): Promise<AuditEvaluation> {
-  const evaluations = new Evaluations(new ApiClient({ ...client.settings, namespace: undefined, wrapTtl: undefined }));
+  const evaluations = new Evaluations(new PatientClient(client, { namespace: undefined, wrapTtl: undefined }));
   const findings = new AuditFindings();
   const batch: AuditEntry[] = [];
   const evaluate = async (): Promise<void> => {
@@ -66,7 +73,7 @@ export async function evaluateAuditLog(
     count++;
     progress?.(count);
     // Path help is for people, and the other operations are Vault's own, such as the revocation of a lease.
-    if (entry.outcome === 'no-token' || !OPERATIONS.includes(entry.operation)) findings.skip();
+    if (entry.outcome === 'no-token' || !OPERATIONS.includes(entry.operation) || isOfImport(entry)) findings.skip();
     else if (batch.push(entry) === BATCH_SIZE) await evaluate();
   }
   await evaluate();

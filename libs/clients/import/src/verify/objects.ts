@@ -16,6 +16,8 @@ export interface Kind {
   readonly omitted?: readonly string[];
   /** An object of the source that has no effect there, so that Coffer need not have it. */
   readonly isLeftover?: (data: Data) => boolean;
+  /** What Coffer must return, where it needs other settings for the same behavior. Default: the source's object. */
+  readonly expected?: (source: Data, target: Data) => Data;
   /** Only these fields are compared. */
   readonly only?: readonly string[];
   /** User data: compared exactly, and not even its field names are reported. */

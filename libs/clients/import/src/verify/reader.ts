@@ -1,6 +1,7 @@
-import { ApiClient, ApiError, ConnectionError } from '@coffer/api-client';
-import type { ApiRequest } from '@coffer/api-client';
+import { ApiError, ConnectionError } from '@coffer/api-client';
+import type { ApiClient, ApiRequest } from '@coffer/api-client';
 import { jsonObjectIn } from '@coffer/kernel';
+import { ReadClient } from '../client/read-client.ts';
 import { hasDotSegment } from '../source/dot-segments.ts';
 import { SourceError } from '../source/source-error.ts';
 import { isData } from './objects.ts';
@@ -30,13 +31,7 @@ export class Reader {
   readonly #name: 'the source' | 'Coffer';
 
   constructor(client: ApiClient, name: 'the source' | 'Coffer') {
-    // A redirect could lead the token to any other server. A wrapped response would create a token.
-    this.#client = new ApiClient({
-      ...client.settings,
-      namespace: undefined,
-      wrapTtl: undefined,
-      disableRedirects: true,
-    });
+    this.#client = new ReadClient(client);
     this.#name = name;
   }
 

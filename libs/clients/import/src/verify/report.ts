@@ -72,12 +72,20 @@ export function comparisonReport({ parts, differences, failures, unreadable }: C
   return { result: resultOf(sum('different'), sum('failed')), tables: tables.flat() };
 }
 
-export function auditReport({ requests, findings, damaged }: AuditEvaluation): VerificationReport {
+export function auditReport({
+  requests,
+  findings,
+  damaged,
+  other_lines: otherLines,
+}: AuditEvaluation): VerificationReport {
   const { same, different, unknown, skipped } = requests;
   const unlisted = different + unknown - findings.reduce((total, { count }) => total + count, 0);
   const isEmpty = same + different + unknown === 0;
   const notes = [
-    ...(isEmpty ? [['The log has no request to evaluate. It must be in the JSON format.']] : []),
+    ...(isEmpty
+      ? [['The log has no request to evaluate. It must be in the JSON format, plain or compressed with gzip.']]
+      : []),
+    ...(otherLines > 0 ? [[`Lines without an audit entry were skipped: ${String(otherLines)}.`]] : []),
     ...(unlisted > 0 ? [[`${String(unlisted)} more requests differ or were not evaluated, and are not listed.`]] : []),
   ];
   const tables = [

@@ -51,6 +51,9 @@ export interface ImportResult {
   /** All that was refused; `failures` has the first ones. */
   readonly refused: number;
   readonly failures: readonly { readonly path: string; readonly reason: string }[];
+  /** The number of warnings; `warnings` has the first ones. */
+  readonly warned?: number;
+  readonly warnings?: readonly { readonly object: string; readonly message: string }[];
 }
 
 /** The outcome of a comparison with the source, or of the evaluation of its audit log. */
