@@ -1,4 +1,4 @@
-/** Auth methods, tokens, identity and system settings of a real Vault, imported from its snapshot. */
+/** Auth methods, tokens, identity and system settings of a real Vault, imported from its snapshot and verified. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -10,6 +10,7 @@ import { call, must, startDevServer } from '../cluster.mjs';
 import { coffer } from '../program.mjs';
 import { WITH_GROUPS, fill } from './import-auth/fill.mjs';
 import { INSTANCE, postAs, startServer, startServices } from './import-auth/servers.mjs';
+import { fillForVerify, verifyChangedCopy, verifyCorrectCopy } from './import-verify/checks.mjs';
 import { environment, skipWithout, vault } from './programs.mjs';
 
 const METHODS = ['userpass', 'approle', 'jwt', 'kubernetes', 'ldap', 'radius', 'github', 'okta', 'aws iam', 'aws ec2'];
@@ -61,6 +62,7 @@ describe('operator import of auth methods, tokens and settings', { skip: skipWit
     services = await startServices(folder);
     [source, target] = await Promise.all([startServer(vault, 'vault', folder), startServer(coffer, 'coffer', folder)]);
     filled = await fill(source, services);
+    await fillForVerify({ folder, source, target, filled });
     writeFileSync(join(folder, 'keys'), source.key);
     await snapshot();
     // IAM would now resolve the bound user to another ID.
@@ -74,6 +76,8 @@ describe('operator import of auth methods, tokens and settings', { skip: skipWit
     await Promise.all([source?.stop(), target?.stop(), services?.stop()]);
     rmSync(folder, { recursive: true, force: true });
   });
+
+  describe('operator import verify of the copy', verifyCorrectCopy);
 
   it('has an importer for every auth method that both servers have', async () => {
     const [theirs, ours] = [await read(source, 'sys/plugins/catalog'), await read(target, 'sys/plugins/catalog')];
@@ -229,4 +233,6 @@ describe('operator import of auth methods, tokens and settings', { skip: skipWit
       assert.equal(await statusOf(server, 'root', 'sys/policies/acl/staff'), 404);
     });
   });
+
+  describe('operator import verify after changes', verifyChangedCopy);
 });

@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { call, must, startDevServer } from '../cluster.mjs';
-import { eventually } from '../program.mjs';
+import { coffer, eventually } from '../program.mjs';
+import { run } from './cut-over/vault-node.mjs';
 import { importFrom, many, snapshot, startNode, startRelay } from './import-catch-up/servers.mjs';
 import { skipWithout, vault } from './programs.mjs';
 
@@ -513,6 +514,70 @@ describe('catch-ups that fail or overlap', { skip: skipWithout(vault) }, () => {
     for (let tries = 0; tries < 2; tries++) await ends(2, start(older), /cannot tell whether.*-overwrite/);
     assert.equal(await valueOf('kv/b'), 'unordered');
     await ends(0, start(await save()));
+  });
+
+  it('does not cut over if the source changes during the run, and copies no half of a write', async () => {
+    await put('sys/mounts/kv2', { type: 'kv-v2' });
+    await eventually('KV version 2', () => put('kv2/data/a', { data: { n: 1 } }));
+    let write = () => Promise.all([put('kv2/data/a', { data: { n: 2 } }), put('kv/during', { value: 'new' })]);
+    // The keys are listed by then.
+    const relay = await relayTo(source, async (line) => {
+      if (!line.includes('sys/raw/sys/token/salt')) return;
+      await write?.();
+      write = undefined;
+    });
+    await ends(0, start(relay.url), /The copy is incomplete, .*: kv\/ \(kv\)\. /);
+    assert.deepEqual((await read(target, 'kv2/data/a')).data, { n: 2 });
+    await assertUnfinished();
+
+    write = () => put('auth/token/create');
+    await ends(2, start(relay.url, target, '-hold=false', '-cut-over'), /The copy is incomplete, .*: tokens\. /);
+    assert.equal(await valueOf('kv/during'), 'new');
+    await assertUnfinished();
+    await must(source, 'DELETE', 'sys/mounts/kv2');
+  });
+
+  it('slows down for a global rate limit, and so does verify', async () => {
+    const quota = 'sys/quotas/rate-limit/global';
+    // The relay uses up the quota once, however slow the machine is.
+    let isUsedUp = false;
+    const relay = await relayTo(source, async () => {
+      while (!isUsedUp)
+        isUsedUp = (await Promise.all(Array.from({ length: 30 }, () => statusOf(source, quota)))).includes(429);
+    });
+    await must(target, 'DELETE', 'sys/mounts/secret');
+    await put(quota, { rate: 40, block_interval: '3s' });
+    try {
+      await ends(0, start(relay.url), /rate limit of .*: slowing down/);
+      isUsedUp = false;
+      const args = ['operator', 'import', 'verify', '-ignore=auth/token/accessors/', relay.url];
+      await ends(0, run(coffer, target, args, { VAULT_SOURCE_TOKEN: source.token }), /slowing down/);
+    } finally {
+      for (const server of [source, target])
+        await eventually('no quota', () => must(server, 'DELETE', quota).then(() => true));
+    }
+    assert.equal((await read(target, 'sys/import-hold')).unfinished, undefined);
+  });
+
+  it('reports every mount, a type name that is lost, and the warnings of its writes', async () => {
+    const types = { unsupported: 'terraform', shared: 'generic', db: 'database' };
+    for (const [path, type] of Object.entries(types)) await put(`sys/mounts/${path}`, { type });
+    await put('sys/mounts/shared', { type: 'kv' }, target);
+    await put('db/config/mongo', {
+      plugin_name: 'mongodb-database-plugin',
+      connection_url: 'mongodb://127.0.0.1:1',
+      verify_connection: false,
+    });
+    await put('db/roles/app', { db_name: 'mongo', creation_statements: 'no JSON' });
+    const running = start(await save());
+    for (const row of [
+      /unsupported\/ \(terraform\) +empty mount +1 +Coffer does not support/,
+      /shared\/ \(kv\) +mount that Coffer already has/,
+      /shared\/ \(kv\) +type name "generic" +1 .*Terraform would replace it/,
+      /Imported with warnings in db\/ \(database\):\n(.*\n)? +db\/roles\/app: .*creation_statements/,
+    ])
+      await ends(0, running, row);
+    for (const path of Object.keys(types)) await must(source, 'DELETE', `sys/mounts/${path}`);
   });
 
   it('stops a suspended import once a newer one has begun', async () => {

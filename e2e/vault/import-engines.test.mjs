@@ -1,31 +1,37 @@
 /**
- * Fills every secrets engine of a real Vault, imports a snapshot and then a newer one, and uses in Coffer what clients
- * got from Vault.
+ * Fills every secrets engine of a real Vault, imports it, catches up through a leader change, cuts over, and uses in
+ * Coffer what clients got from Vault. The long run repeats that for each storage backend, with a standby.
  */
 import assert from 'node:assert/strict';
 import { execFile, execFileSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
 import { ListUsersCommand } from '@aws-sdk/client-iam';
 import { Client } from 'ldapts';
+import { canonicalMountType } from '../../libs/base/kernel/dist/index.js';
 import { MISSING_PLUGINS } from '../../libs/clients/import/dist/translate/database.js';
 import { ENGINE_TRANSLATORS } from '../../libs/clients/import/dist/translate/engines.js';
 import { SLAPD_ADMIN, consulProgram, kubernetesPrograms } from '../../libs/testing/dist/databases/index.js';
 import { call } from '../cluster.mjs';
+import { isLong } from '../long.mjs';
 import { eventually, coffer as program } from '../program.mjs';
+import { startRelay } from './import-catch-up/servers.mjs';
 import { AcmeClient } from './import-engines/acme-client.mjs';
 import { CHANGES } from './import-engines/change.mjs';
 import { FILLS, HELLO } from './import-engines/fill.mjs';
 import { startServer } from './import-engines/server.mjs';
 import { BASE, CONSUL_TOKEN, startServices } from './import-engines/services.mjs';
+import { STORAGES } from './import-engines/storages.mjs';
 import { environment, skipWithout, vault as vaultProgram } from './programs.mjs';
 
 const run = promisify(execFile);
 
 /** Every field that Vault returns at these paths has the same value in Coffer, except those named. */
 const EQUAL = {
+  // Its storage key ends in a slash.
+  'identity/oidc/config': [],
   'kv1?list=true': [],
   'upgraded/metadata/a': [],
   'kv2/config': [],
@@ -96,36 +102,69 @@ const NOT_IMPORTED = ['database: connection "documents"', 'database: role "reade
 
 const skip = skipWithout(vaultProgram) || (!(consulProgram() && kubernetesPrograms()) && 'needs Consul and Kubernetes');
 
-describe('importing the secrets engines of a Vault', { skip }, () => {
+for (const storage of isLong ? Object.keys(STORAGES) : ['raft'])
+  describe(`importing the secrets engines of a Vault with ${storage} storage`, { skip }, () => testImport(storage));
+
+function testImport(storage) {
   const stops = [];
   let services, vault, coffer, held;
 
   before(async () => {
-    const server = async (options) => {
-      const started = await startServer(options);
-      stops.push(() => started.cluster.stop());
-      return started;
-    };
     services = await startServices((stop) => stops.push(stop));
-    vault = await server({ command: [vaultProgram, 'server'] });
-    coffer = await server();
+    const stanza = STORAGES[storage](services);
+    vault = await startServer({
+      command: [vaultProgram, 'server'],
+      storage: () => stanza,
+      settings: 'raw_storage_endpoint = true\n',
+      ...(isLong && { nodes: 2, multiplier: 5 }),
+    });
+    const converted = stanza && (await convertedStorage());
+    coffer = await startServer({ storage: () => converted });
+    await vault.write('identity/oidc/config', { issuer: 'https://old.example' });
     const filled = Object.entries(FILLS).map(async ([type, fill]) => [type, await fill(vault, services)]);
     held = Object.fromEntries(await Promise.all(filled));
     writeFileSync(join(vault.cluster.folder, 'keys'), vault.cluster.keys.join('\n'));
   });
-  after(() => Promise.all(stops.map((stop) => stop())));
+  after(async () => {
+    // The servers need their storage to stop.
+    await Promise.all([vault, coffer].map((server) => server?.cluster.stop()));
+    await Promise.all(stops.map((stop) => stop()));
+  });
 
-  /** Imports a new snapshot. @returns what the report lists as not imported, of the mounts that were filled */
-  async function importSnapshot(...flags) {
-    const { folder } = vault.cluster;
-    const snapshot = join(folder, 'vault.snap');
-    const at = ({ url, cluster }) => ({
-      env: environment({ VAULT_ADDR: url, VAULT_TOKEN: cluster.token, HOME: folder }),
-    });
-    await run(vaultProgram, ['operator', 'raft', 'snapshot', 'save', snapshot], at(vault));
-    const args = ['operator', 'import', '-yes', `-keys-file=${join(folder, 'keys')}`, ...flags, snapshot];
-    const { stdout } = await run(program, args, at(coffer));
-    const row = new RegExp(`^(\\S+)/ \\((?:${Object.keys(FILLS).join('|')})\\) +([a-zA-Z].+?) +\\d+ +\\S`, 'gm');
+  const inFolder = (name) => join(vault.cluster.folder, name);
+  const at = ({ url, cluster }) => ({
+    env: environment({
+      VAULT_ADDR: url,
+      VAULT_TOKEN: cluster.token,
+      VAULT_SOURCE_TOKEN: vault.cluster.token,
+      HOME: vault.cluster.folder,
+    }),
+  });
+  const operatorImport = (...args) => run(program, ['operator', 'import', ...args], at(coffer));
+  async function convertedStorage() {
+    const flags = [`-config=${vault.cluster.nodes[0].configFile}`, `-config-out=${inFolder('coffer.hcl')}`];
+    await run(program, ['operator', 'import', 'verify', ...flags], at(vault));
+    return /^storage [^}]*}/m.exec(readFileSync(inFolder('coffer.hcl'), 'utf8'))[0];
+  }
+  async function snapshot() {
+    await run(vaultProgram, ['operator', 'raft', 'snapshot', 'save', inFolder('vault.snap')], at(vault));
+    return [`-keys-file=${inFolder('keys')}`, inFolder('vault.snap')];
+  }
+  /** An address of Vault that calls `event` before the first request that matches. */
+  async function addressWith(pattern, event) {
+    let happened;
+    const relay = await startRelay(vault, (line) => pattern.test(line) && (happened ??= event()));
+    stops.push(relay.stop);
+    return relay.url;
+  }
+
+  /** @returns what the report lists as not imported, of the mounts that were filled */
+  function notImported({ stdout }) {
+    assert.doesNotMatch(stdout, /has no importer/);
+    const row = new RegExp(
+      `^(\\S+)/ \\((?:openldap|${Object.keys(FILLS).join('|')})\\) +([a-zA-Z].+?) +\\d+ +\\S`,
+      'gm',
+    );
     const rows = stdout.slice(stdout.search(/^Stays behind/m)).matchAll(row);
     return [...rows].map(([, mount, what]) => `${mount}: ${what}`).sort();
   }
@@ -160,7 +199,9 @@ describe('importing the secrets engines of a Vault', { skip }, () => {
   it('has an importer for every built-in engine and database plugin', async () => {
     const [ours, theirs] = [await data('sys/plugins/catalog'), await data('sys/plugins/catalog', vault)];
     const imported = ENGINE_TRANSLATORS.flatMap(({ types }) => types);
-    const shared = ours.secret.filter((type) => theirs.secret.includes(type));
+    const shared = ours.secret
+      .filter((type) => theirs.secret.includes(type))
+      .map((type) => canonicalMountType('secret', type));
     assert.deepEqual(
       shared.filter((type) => !imported.includes(type)),
       [],
@@ -173,30 +214,68 @@ describe('importing the secrets engines of a Vault', { skip }, () => {
     assert.deepEqual(MISSING_PLUGINS, theirs.database.filter((name) => !ours.database.includes(name)).sort());
   });
 
-  it('imports a first snapshot, and reports as not imported only what is lost', async () => {
-    assert.deepEqual(await importSnapshot('-hold'), NOT_IMPORTED);
+  it('imports for a rehearsal, and reports as not imported only what is lost', async () => {
+    const result = await operatorImport('-yes', '-hold', ...(storage === 'raft' ? await snapshot() : [vault.url]));
+    assert.deepEqual(notImported(result), NOT_IMPORTED);
+    assert.doesNotMatch(result.stderr, /warning/i);
+    assert.match(result.stdout, /^empty\/ \(ldap\) +mount/m);
+    const mounts = await data('sys/mounts');
+    assert.deepEqual([mounts['kv1/'].type, mounts['ldap/'].type], ['generic', 'openldap']);
     for (const [path, ignored] of Object.entries(EQUAL)) await assertEqualAt(path, ignored);
   });
 
-  it('catches up with a second snapshot, and cuts over', async () => {
+  if (storage === 'consul')
+    it("does not register the rehearsal as Vault's service", async () => {
+      const headers = { 'X-Consul-Token': CONSUL_TOKEN };
+      const { body } = await call(services.consul.url, 'GET', 'agent/services', { headers });
+      assert.deepEqual(
+        Object.values(body)
+          .map(({ Port }) => Port)
+          .sort(),
+        vault.cluster.nodes.map(({ apiPort }) => apiPort).sort(),
+      );
+    });
+
+  // import-catch-up.test.mjs has the short form.
+  if (isLong)
+    it('rehearses under a rate limit, with usage counters and a write during the run', async () => {
+      await eventually('the usage counters', () => vault.read('sys/raw/sys/billing?list=true'), 180_000, 1000);
+      const quota = 'sys/quotas/rate-limit/global';
+      await vault.write(quota, { rate: 70 });
+      const address = await addressWith(/sys\/token\/salt/, () =>
+        eventually('a write', () => vault.write('kv2/data/during', { data: { n: 1 } })),
+      );
+      const { stderr } = await operatorImport('-yes', address);
+      for (const { cluster } of [vault, coffer])
+        await eventually('no quota', () => cluster.must('DELETE', quota).then(() => true));
+      assert.match(stderr, /The copy is incomplete, .*: kv2\/ \(kv\)\. /);
+    });
+
+  it('catches up from the running server through a leader change, and cuts over', async () => {
     await Promise.all(Object.entries(CHANGES).map(([type, change]) => change(vault, held[type])));
-    assert.deepEqual(await importSnapshot('-cut-over'), NOT_IMPORTED);
+    await vault.write('sys/audit/file', { type: 'file', options: { file_path: inFolder('audit.log') } });
+    const address = await addressWith(/sys\/raw\/logical\/.*list=true/, () => vault.write('sys/step-down'));
+    const result = await operatorImport('-yes', '-cut-over', address);
+    assert.deepEqual(notImported(result), NOT_IMPORTED);
+    assert.match(result.stderr, /Reading the storage[^]*Checking whether the source changed[^]*Success! Cut over/);
+    assert.match(vault.cluster.nodes[0].process.log, /stepping down/);
   });
 
   for (const [path, ignored] of Object.entries(EQUAL))
     it(`returns the same at ${path}`, () => assertEqualAt(path, ignored));
 
   it('passes the verification', async () => {
-    const tokens = { VAULT_TOKEN: coffer.cluster.token, VAULT_SOURCE_TOKEN: vault.cluster.token };
-    const env = environment({ VAULT_ADDR: coffer.url, HOME: vault.cluster.folder, ...tokens });
+    await vault.cluster.must('DELETE', 'sys/audit/file');
     const hana = ['-ignore=database/config/documents', '-ignore=database/roles/reader'];
-    const command = ['operator', 'import', 'verify', '-format=json', ...hana, vault.url];
-    const { stdout } = await run(program, command, { env }).catch((error) => error);
-    const { differences, failures, parts } = JSON.parse(stdout).comparison;
+    const flags = ['-format=json', `-audit-log=${inFolder('audit.log')}`, ...hana];
+    const { stdout } = await operatorImport('verify', ...flags, vault.url).catch((error) => error);
+    const { result, comparison, audit_logs: logs } = JSON.parse(stdout);
+    const { differences, failures, parts } = comparison;
     assert.deepEqual(
-      [...differences, ...failures].map((row) => JSON.stringify(row)),
+      [...differences, ...failures, ...logs[0].findings].map((row) => JSON.stringify(row)),
       [],
     );
+    assert.equal(result, 'passed');
     assert.ok(parts.find(({ name }) => name === 'leases').equal > 5);
   });
 
@@ -366,4 +445,4 @@ describe('importing the secrets engines of a Vault', { skip }, () => {
     await coffer.write('auth/token/revoke', { token: second.token });
     await eventually('the check-in', () => isAvailable(second));
   });
-});
+}

@@ -37,6 +37,8 @@ describe('sources of operator import', { skip: skipWithout(vault) }, () => {
     const node = await VaultNode.start(at(name), options);
     nodes.push(node);
     await must(node, 'POST', 'sys/mounts/kv', { type: 'kv' });
+    // Its storage key ends in a slash.
+    await must(node, 'POST', 'identity/oidc/config', { issuer: 'https://old.example' });
     await Promise.all(
       Object.entries(secrets).map(([key, value]) => must(node, 'PUT', encodeURI(`kv/${key}`), { value })),
     );
@@ -49,6 +51,7 @@ describe('sources of operator import', { skip: skipWithout(vault) }, () => {
     try {
       const { status, output } = await run(coffer, server, ['operator', 'import', '-yes', '-hold', ...args], env);
       assert.equal(status, 0, output);
+      assert.equal((await must(server, 'GET', 'identity/oidc/config')).data.issuer, 'https://old.example');
       for (const [key, value] of Object.entries(node.secrets))
         assert.equal((await must({ ...server, token: node.token }, 'GET', encodeURI(`kv/${key}`))).data.value, value);
     } finally {

@@ -2,13 +2,14 @@
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { createServer, request } from 'node:http';
 import { join } from 'node:path';
 import { freePort } from '../../../libs/testing/dist/free-port.js';
 import { ServerProcess, call, must } from '../../cluster.mjs';
 import { eventually } from '../../program.mjs';
 import { coffer } from '../../program.mjs';
-import { environment, vault } from '../programs.mjs';
+import { environment } from '../programs.mjs';
 
 /** One unsealed Raft node of Vault or Coffer. Its unseal key is in the file `<name>.keys`. */
 export async function startNode(program, name, folder, settings = '') {
@@ -52,8 +53,11 @@ function run(program, { url, token, env: more }, folder, args) {
 }
 
 export async function snapshot(source, file) {
-  const { status, output } = await run(vault, source, source.folder, ['operator', 'raft', 'snapshot', 'save', file]);
-  if (status !== 0) throw new Error(output);
+  const response = await fetch(`${source.url}/v1/sys/storage/raft/snapshot`, {
+    headers: { 'X-Vault-Token': source.token },
+  });
+  if (!response.ok) throw new Error(await response.text());
+  await writeFile(join(source.folder, file), response.body);
   return file;
 }
 

@@ -11,7 +11,7 @@ const POLICY = '{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":
 export const largeText = (length) => randomBytes((length * 3) / 4).toString('base64');
 
 async function kv({ mount, write, read }) {
-  await mount('kv1', 'kv');
+  await mount('kv1', 'generic');
   await mount('kv2', 'kv', { options: { version: '2' } });
   const versions = Array.from({ length: 6 }, () => largeText(800_000));
   const large = largeText(1_040_000);
@@ -23,7 +23,7 @@ async function kv({ mount, write, read }) {
   for (const name of ['changed', 'deleted', 'recreated']) await write(`kv2/data/${name}`, { data: { n: 1 } });
   await write('kv1/deleted', { n: 1 });
   await write('kv2/metadata/empty', { max_versions: 3 });
-  await mount('upgraded', 'kv');
+  await mount('upgraded', 'generic');
   await write('upgraded/a', { n: 1 });
   await write('sys/mounts/upgraded/tune', { options: { version: '2' } });
   await eventually('the upgrade to KV version 2', () => read('upgraded/data/a'));
@@ -150,7 +150,8 @@ async function database({ mount, write, read }, { postgresql }) {
 }
 
 async function ldap({ mount, write, read, request }, { slapd }) {
-  await mount('ldap');
+  await mount('ldap', 'openldap');
+  await mount('empty', 'ldap');
   await write('ldap/config', {
     ...{ url: `ldap://127.0.0.1:${slapd.port}`, binddn: SLAPD_ADMIN.dn, bindpass: SLAPD_ADMIN.password },
     ...{ userdn: BASE, userattr: 'cn', request_timeout: '40s' },

@@ -53,7 +53,9 @@ export async function startServices(onStop) {
   // One at a time: each has its own time to start in, and on a busy machine they would use up each other's.
   const kubernetes = await started(runKubernetes());
   const moto = await started(runMoto());
-  const consul = await started(runConsul({ settings: { acl } }));
+  // As Vault's storage, it gets the large secrets.
+  const limits = { kv_max_value_size: 4_000_000 };
+  const consul = await started(runConsul({ settings: { acl, limits } }));
   const slapd = await started(runSlapd({ ldif: DIRECTORY }));
   const postgresql = await started(runPostgresqlWithPasswords());
   const rabbitmq = await started(runRabbitmqApi());

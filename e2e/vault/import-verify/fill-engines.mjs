@@ -18,8 +18,12 @@ async function fillLeftovers(vault, put) {
   await login('removed');
   await must(vault, 'DELETE', 'sys/auth/removed');
   await put(`identity/entity/id/${(await login('former')).entity_id}`, { policies: 'app', disabled: true });
+  const { id: survivor } = (await put('identity/entity', { name: 'survivor' })).data;
+  await put('identity/entity/merge', { from_entity_ids: (await login('merged')).entity_id, to_entity_id: survivor });
+  await put('sys/auth/aws-ec2', { type: 'aws-ec2' });
+  await put('auth/aws-ec2/role/host', { auth_type: 'ec2', bound_ami_id: 'ami-1' });
   const { method_id: id } = (await put('identity/mfa/method/totp', { issuer: 'a', method_name: 'totp' })).data;
-  await put('identity/mfa/login-enforcement/radius', { mfa_method_ids: id, auth_method_types: 'radius' });
+  await put('identity/mfa/login-enforcement/unused', { mfa_method_ids: id, auth_method_types: 'kerberos' });
 }
 
 export async function fillEngines(vault) {

@@ -1,80 +1,65 @@
 /** `operator import verify` against a real Vault: its objects, its audit log and its configuration. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, describe, it } from 'node:test';
+import { before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
-import { AUTH_OBJECTS } from '../../libs/clients/import/dist/verify/auth-objects.js';
-import { ENGINE_OBJECTS } from '../../libs/clients/import/dist/verify/engine-objects.js';
-import { freePort } from '../../libs/testing/dist/free-port.js';
-import { ServerProcess, call, must } from '../cluster.mjs';
-import { coffer } from '../program.mjs';
-import { fill } from './import-auth/fill.mjs';
-import { startServer, startServices } from './import-auth/servers.mjs';
-import { CANARY, fillEngines } from './import-verify/fill-engines.mjs';
-import { environment, skipWithout, vault } from './programs.mjs';
+import { canonicalMountType } from '../../../libs/base/kernel/dist/index.js';
+import { AUTH_OBJECTS } from '../../../libs/clients/import/dist/verify/auth-objects.js';
+import { ENGINE_OBJECTS } from '../../../libs/clients/import/dist/verify/engine-objects.js';
+import { freePort } from '../../../libs/testing/dist/free-port.js';
+import { ServerProcess, call, must } from '../../cluster.mjs';
+import { coffer } from '../../program.mjs';
+import { environment } from '../programs.mjs';
+import { CANARY, fillEngines } from './fill-engines.mjs';
 
 const grant = (path, ...capabilities) => `path "${path}" { capabilities = ${JSON.stringify(capabilities)} }\n`;
 const RESTRICTED =
   'path "kv/form" { capabilities = ["create", "update"] allowed_parameters = { a = ["1"], b = [true] } }';
 
-describe('operator import verify', { skip: skipWithout(vault) }, () => {
-  const folder = mkdtempSync(join(tmpdir(), 'coffer-import-verify-'));
-  const at = (name) => join(folder, name);
-  let services, source, target, filled, engines, limited, worker;
+/** Set by `fillForVerify`. */
+let folder, source, target, filled, engines, limited, worker;
 
-  /** Not synchronous: this process also serves the auth methods' requests. */
-  const run = (program, { url, token }, args, sourceToken = source.token) =>
-    new Promise((resolve) => {
-      const env = environment({ HOME: folder, VAULT_ADDR: url, VAULT_TOKEN: token, VAULT_SOURCE_TOKEN: sourceToken });
-      execFile(program, args, { env, cwd: folder }, (error, stdout, stderr) =>
-        resolve({ status: error?.code ?? 0, stdout, output: stdout + stderr }),
-      );
-    });
-  const verify = (...args) => run(coffer, target, ['operator', 'import', 'verify', ...args]);
-  const verifyJson = async (...args) => {
-    const { status, stdout, output } = await verify('-format=json', ...args);
-    assert.notEqual(stdout, '', output);
-    return { status, output, ...JSON.parse(stdout) };
-  };
-  const put = (server, path, body = {}) => must(server, 'POST', path, body);
-  const read = async (server, path) => (await must(server, 'GET', path)).data;
-  const logLength = () => statSync(at('audit.log')).size;
-  const logSince = (length) => readFileSync(at('audit.log')).subarray(length).toString();
+const at = (name) => join(folder, name);
+/** Not synchronous: this process also serves the auth methods' requests. */
+const run = (program, { url, token }, args, sourceToken = source.token) =>
+  new Promise((resolve) => {
+    const env = environment({ HOME: folder, VAULT_ADDR: url, VAULT_TOKEN: token, VAULT_SOURCE_TOKEN: sourceToken });
+    execFile(program, args, { env, cwd: folder }, (error, stdout, stderr) =>
+      resolve({ status: error?.code ?? 0, stdout, output: stdout + stderr }),
+    );
+  });
+const verify = (...args) => run(coffer, target, ['operator', 'import', 'verify', ...args]);
+const verifyJson = async (...args) => {
+  const { status, stdout, output } = await verify('-format=json', ...args);
+  assert.notEqual(stdout, '', output);
+  return { status, output, ...JSON.parse(stdout) };
+};
+const put = (server, path, body = {}) => must(server, 'POST', path, body);
+const read = async (server, path) => (await must(server, 'GET', path)).data;
+const logLength = () => statSync(at('audit.log')).size;
+const logSince = (length) => readFileSync(at('audit.log')).subarray(length).toString();
 
-  before(async () => {
-    services = await startServices(folder);
-    [source, target] = await Promise.all([startServer(vault, 'vault', folder), startServer(coffer, 'coffer', folder)]);
-    filled = await fill(source, services);
-    engines = await fillEngines(source);
-    await put(source, 'auth/ldap/config', { username_as_alias: true });
-    const policy = grant('kv/new/*', 'create', 'list') + grant('sys/audit', 'read') + grant('late/*', 'read');
-    await put(source, 'sys/policies/acl/worker', { policy: policy + RESTRICTED });
-    const create = async (body) => (await put(source, 'auth/token/create', body)).auth;
-    [limited, worker] = [await create({ policies: 'app', num_uses: 2 }), await create({ policies: 'worker' })];
-    writeFileSync(at('keys'), source.key);
-    await run(vault, source, ['operator', 'raft', 'snapshot', 'save', 'vault.snap']);
-    const { status, output } = await run(coffer, target, [
-      'operator',
-      'import',
-      '-yes',
-      '-keys-file=keys',
-      'vault.snap',
-    ]);
-    assert.equal(status, 0, output);
-    await put(target, 'sys/audit/file', { type: 'file', options: { file_path: 'stdout' } });
-  });
-  after(async () => {
-    await Promise.all([source?.stop(), target?.stop(), services?.stop()]);
-    rmSync(folder, { recursive: true, force: true });
-  });
+/** Adds to the Vault of import-auth.test.mjs, before its import. */
+export async function fillForVerify(fixture) {
+  ({ folder, source, target, filled } = fixture);
+  engines = await fillEngines(source);
+  const policy = grant('kv/new/*', 'create', 'list') + grant('sys/audit', 'read') + grant('late/*', 'read');
+  await put(source, 'sys/policies/acl/worker', { policy: policy + RESTRICTED });
+  const create = async (body) => (await put(source, 'auth/token/create', body)).auth;
+  [limited, worker] = [await create({ policies: 'app', num_uses: 2 }), await create({ policies: 'worker' })];
+}
+
+/** Tests that need the copy as it was imported, and leave it so. */
+export function verifyCorrectCopy() {
+  before(() => put(target, 'sys/audit/file', { type: 'file', options: { file_path: 'stdout' } }));
 
   it('can compare every type that both servers have', async () => {
     const [theirs, ours] = [await read(source, 'sys/plugins/catalog'), await read(target, 'sys/plugins/catalog')];
-    const lacking = (table, known) => ours[table].filter((type) => theirs[table].includes(type) && !known.has(type));
+    const lacking = (table, known) =>
+      ours[table].filter((type) => theirs[table].includes(type) && !known.has(canonicalMountType(table, type)));
     assert.deepEqual([...lacking('auth', AUTH_OBJECTS), ...lacking('secret', ENGINE_OBJECTS)], []);
   });
 
@@ -127,7 +112,10 @@ describe('operator import verify', { skip: skipWithout(vault) }, () => {
     ];
     for (const [{ status, output }, code, text] of outcomes) assert.ok(status === code && text.test(output), output);
   });
+}
 
+/** Tests that change both servers. */
+export function verifyChangedCopy() {
   describe('with an audit log', () => {
     const send = (token, method, path, body) => call(source.url, method, path, { token, body });
     const rows = ({ findings }) =>
@@ -159,10 +147,23 @@ describe('operator import verify', { skip: skipWithout(vault) }, () => {
       assert.deepEqual(logs[0].requests, { same: logged - 1, different: 0, unknown: 0, skipped: 1 });
     });
 
+    it("reads them from a container's output, and counts the server's own lines", async () => {
+      const own = readFileSync(at('vault.log'), 'utf8')
+        .split('\n')
+        .filter((line) => line.trim());
+      const lines = [...own, ...log.split('\n')].map((line) => JSON.stringify({ log: `${line}\n`, stream: 'stdout' }));
+      writeFileSync(at('docker.log'), lines.join('\n'));
+      const { status, audit_logs: logs } = await verifyJson('-audit-log=same.log.gz', '-audit-log=docker.log');
+      assert.deepEqual([logs[1], status], [{ ...logs[0], file: 'docker.log', other_lines: own.length }, 0]);
+    });
+
     it('reports damaged lines and hashed values, and does not pass', async () => {
       const length = logLength();
       await send(worker.client_token, 'POST', 'kv/form', { a: '1' });
-      writeFileSync(at('damaged.log'), `{"type":"${CANARY}\n${logSince(length)}[1]\n${log.slice(0, 100)}`);
+      writeFileSync(
+        at('damaged.log'),
+        `{"type":"${CANARY}\n${logSince(length)}{"type":"request"}\n${log.slice(0, 100)}`,
+      );
       const { status, output, audit_logs: logs } = await verifyJson('-audit-log=damaged.log');
       assert.deepEqual(rows(logs[0]), [['unknown', 'update', 'kv/form', 1]]);
       assert.deepEqual([status, logs[0].damaged.lines.map(({ line }) => line)], [4, [1, 4, 5]]);
@@ -299,4 +300,4 @@ describe('operator import verify', { skip: skipWithout(vault) }, () => {
       await server.end();
     }
   });
-});
+}
