@@ -577,7 +577,6 @@ describe('catch-ups that fail or overlap', { skip: skipWithout(vault) }, () => {
       /Imported with warnings in db\/ \(database\):\n(.*\n)? +db\/roles\/app: .*creation_statements/,
     ])
       await ends(0, running, row);
-    for (const path of Object.keys(types)) await must(source, 'DELETE', `sys/mounts/${path}`);
   });
 
   it('stops a suspended import once a newer one has begun', async () => {

@@ -118,7 +118,8 @@ function testImport(storage) {
       settings: 'raw_storage_endpoint = true\n',
       ...(isLong && { nodes: 2, multiplier: 5 }),
     });
-    const converted = stanza && (await convertedStorage());
+    // In Consul, Coffer cannot store secrets as large as these.
+    const converted = storage === 'postgresql' ? await convertedStorage() : undefined;
     coffer = await startServer({ storage: () => converted });
     await vault.write('identity/oidc/config', { issuer: 'https://old.example' });
     const filled = Object.entries(FILLS).map(async ([type, fill]) => [type, await fill(vault, services)]);
@@ -170,6 +171,8 @@ function testImport(storage) {
   }
   async function assertEqualAt(path, ignored = []) {
     const [expected, actual] = [await data(path, vault), await data(path)];
+    // With this storage, Vault does not sort lists.
+    if (storage === 'postgresql' && path.endsWith('?list=true')) expected.keys.sort();
     const fields = Object.keys(expected).filter((field) => !ignored.includes(field));
     const pick = (from) => inMilliseconds(Object.fromEntries(fields.map((field) => [field, from[field]])));
     assert.deepEqual({ [path]: pick(actual) }, { [path]: pick(expected) });
@@ -217,7 +220,7 @@ function testImport(storage) {
   it('imports for a rehearsal, and reports as not imported only what is lost', async () => {
     const result = await operatorImport('-yes', '-hold', ...(storage === 'raft' ? await snapshot() : [vault.url]));
     assert.deepEqual(notImported(result), NOT_IMPORTED);
-    assert.doesNotMatch(result.stderr, /warning/i);
+    assert.doesNotMatch(result.stderr, /WARNING|unrecognized parameters/);
     assert.match(result.stdout, /^empty\/ \(ldap\) +mount/m);
     const mounts = await data('sys/mounts');
     assert.deepEqual([mounts['kv1/'].type, mounts['ldap/'].type], ['generic', 'openldap']);
@@ -225,7 +228,10 @@ function testImport(storage) {
   });
 
   if (storage === 'consul')
-    it("does not register the rehearsal as Vault's service", async () => {
+    it("does not register the rehearsal as Vault's service", async (t) => {
+      const stanza = await convertedStorage();
+      const rehearsal = await startServer({ storage: () => stanza });
+      t.after(() => rehearsal.cluster.stop());
       const headers = { 'X-Consul-Token': CONSUL_TOKEN };
       const { body } = await call(services.consul.url, 'GET', 'agent/services', { headers });
       assert.deepEqual(

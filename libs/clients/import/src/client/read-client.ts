@@ -18,7 +18,7 @@ const isUnavailable = ({ status, body }: RawAnswer): boolean =>
 
 /**
  * For requests that change nothing, and so can be repeated until a leader change is over. It does not wait for a server
- * that has never served it, nor if retries are disabled.
+ * that has never served it.
  */
 export class ReadClient extends PatientClient {
   #state: 'untried' | 'available' | 'unavailable' = 'untried';
@@ -29,7 +29,7 @@ export class ReadClient extends PatientClient {
   }
 
   override async sendRaw(request: ApiRequest): Promise<RawAnswer> {
-    const mayWait = this.#state !== 'untried' && this.settings.retriesMax > 0;
+    const mayWait = this.#state !== 'untried';
     const deadlineMs = systemClock.monotonicMs() + OUTAGE_MS_MAX;
     const mayRetry = (): boolean => mayWait && systemClock.monotonicMs() < deadlineMs;
     for (;;) {

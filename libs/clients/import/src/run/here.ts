@@ -63,7 +63,8 @@ export class Here {
     const cluster = {
       source,
       journal,
-      hasRaft: status?.storage_type === 'raft',
+      // Coffer's file storage is Raft, too.
+      hasRaft: status?.storage_type === 'raft' || status?.storage_type === 'file',
       catalog: await read(client, 'sys/plugins/catalog'),
       held: (mounts as readonly { readonly source: string }[]).map((mount) => mount.source),
       ...({ parts, pending, interrupted, cutOvers } as Pick<Cluster, 'parts' | 'pending' | 'interrupted' | 'cutOvers'>),

@@ -15,6 +15,20 @@ export const PRESENT = 'present';
 const meansAbsent = ({ status, errors }: ApiError): boolean =>
   ABSENT_STATUSES.includes(status) || errors.some((text) => text.includes('unable to find PKI'));
 
+/** Fields that release 0.3 did not return, so the states that it recorded lack them. */
+const ADDED_FIELDS: readonly (readonly [path: RegExp, fields: readonly string[]])[] = [
+  [
+    /^sys\/policies\/acl\//,
+    [
+      'version',
+      'modified',
+      'cas_required',
+      'allow_slashes_in_identity_templates',
+      'allow_wildcards_in_identity_templates',
+    ],
+  ],
+];
+
 /** Reads objects from the cluster that is imported into. All methods throw ApiError and ConnectionError. */
 export class Reader {
   readonly #root: ApiClient;
@@ -41,11 +55,20 @@ export class Reader {
   }
 
   /** A digest of the object as Coffer has it now; undefined if it cannot be read back. */
-  async stateOf({ namespace, read }: Pick<JournalRecord, 'namespace' | 'read'>): Promise<string | undefined> {
+  async stateOf({
+    namespace,
+    read,
+    state,
+  }: Pick<JournalRecord, 'namespace' | 'read' | 'state'>): Promise<string | undefined> {
     if (!read) return undefined;
     const data = await this.read(namespace, callOf(read));
     if (!data) return ABSENT;
-    return read.ignore === 'all' ? PRESENT : this.digest(without(data, read.ignore ?? []));
+    const { ignore = [] } = read;
+    if (ignore === 'all') return PRESENT;
+    const isAsRecorded = ADDED_FIELDS.some(
+      ([path, fields]) => path.test(read.path) && this.digest(without(data, [...ignore, ...fields])) === state,
+    );
+    return isAsRecorded ? state : this.digest(without(data, ignore));
   }
 }
 

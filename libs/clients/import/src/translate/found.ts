@@ -60,6 +60,11 @@ export interface Step {
   readonly external?: true;
 }
 
+/** Leaves stored fields out of a request: they are internal to the source, and Coffer would warn of them. */
+export const omitting = (...fields: readonly string[]): Pick<Step, 'overrides'> => ({
+  overrides: Object.fromEntries(fields.map((field) => [field, undefined])),
+});
+
 export interface Claim {
   /** `the alias "ann"`. */
   readonly what: string;

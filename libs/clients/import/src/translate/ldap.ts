@@ -27,7 +27,14 @@ interface OldCheckOut {
 }
 
 const KINDS: readonly Kind[] = [
-  { what: 'settings', from: 'config', to: 'config', nested: 'LDAP', renamed: OF_DIRECTORY },
+  {
+    what: 'settings',
+    from: 'config',
+    to: 'config',
+    nested: 'LDAP',
+    renamed: OF_DIRECTORY,
+    internal: ['last_bind_password', 'last_bind_password_rotation'],
+  },
   { what: 'roles', from: 'role/', to: 'role/', durations: ['default_ttl', 'max_ttl'] },
 ];
 

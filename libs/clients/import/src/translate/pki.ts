@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { Hash } from 'node:crypto';
 import { numberOf, secondsOf } from '../go-values.ts';
 import type { Entries } from './entries.ts';
-import { unlessSet } from './found.ts';
+import { omitting, unlessSet } from './found.ts';
 import type { Found, Sight } from './found.ts';
 import { leasesOf } from './leases.ts';
 import { apiPath } from './mount.ts';
@@ -40,7 +40,6 @@ const isEnabled: Sight = { isThere: ({ enabled }) => enabled === true };
 
 /** In the order in which they need each other. */
 const SETTINGS: readonly (readonly [key: string, path: string, seen: Sight, fields?: (old: Data) => Data])[] = [
-  ['config/cluster', 'config/cluster', unlessSet],
   ['urls', 'config/urls', unlessSet, urlFields],
   ['config/crl', 'config/crl', { isThere: ({ expiry, auto_rebuild: auto }) => expiry !== '72h' || auto !== false }],
   ['config/auto-tidy', 'config/auto-tidy', isEnabled, tidyFields],
@@ -54,10 +53,21 @@ export const pki: MountTranslator = {
   types: ['pki'],
   async *translate(entries, mount, _, server) {
     const base = apiPath(mount);
+    // The URL templates of issuers need it.
+    const cluster = await entries.json<Data>('config/cluster');
+    if (cluster) yield { what: 'settings', path: `${base}config/cluster`, body: cluster, seen: unlessSet, remove: [] };
     const issuers = yield* issuersOf(entries, base);
     for (const [key, path, seen, fields] of SETTINGS) {
       const old = await entries.json<Data>(key);
-      if (old) yield { what: 'settings', path: base + path, body: fields?.(old) ?? old, seen, remove: [] };
+      if (old)
+        yield {
+          what: 'settings',
+          path: base + path,
+          body: fields?.(old) ?? old,
+          ...omitting('version'),
+          seen,
+          remove: [],
+        };
     }
     for await (const [name, role] of entries.each<Data>('role/')) {
       const body = pkiRole(role);
@@ -65,6 +75,7 @@ export const pki: MountTranslator = {
         what: 'roles',
         path: `${base}roles/${name}`,
         body: { ...body, issuer_ref: body.issuer_ref || 'default' },
+        ...omitting('allow_base_domain', 'allowed_base_domain'),
       };
     }
     const accountIds = yield* acmeOf(entries, base);

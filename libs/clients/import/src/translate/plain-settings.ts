@@ -1,5 +1,6 @@
 import { numberOf, secondsOf } from '../go-values.ts';
 import type { Entries } from './entries.ts';
+import { omitting } from './found.ts';
 import type { Found, Step } from './found.ts';
 import { rotationFields } from './static-account.ts';
 import { OLDER_NAMES, tokenFields } from './token-parameters.ts';
@@ -16,6 +17,8 @@ export interface Kind {
   readonly nested?: string;
   /** Fields that a request calls otherwise. */
   readonly renamed?: Readonly<Record<string, string>>;
+  /** Fields that no request has. */
+  readonly internal?: readonly string[];
   /** Fields that count nanoseconds. */
   readonly durations?: readonly string[];
   /** Fields that a request has as JSON in a text. */
@@ -77,6 +80,7 @@ export async function* stepsOf(entries: Entries, base: string, kind: Kind): Asyn
       what: kind.what,
       path,
       body,
+      ...(kind.internal && omitting(...kind.internal)),
       ...rotationEffectOf(all),
       ...(seen && { seen }),
       ...(kind.restricts && { restricts: true }),

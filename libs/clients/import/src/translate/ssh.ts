@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { numberOf, secondsOf } from '../go-values.ts';
 import type { Entries } from './entries.ts';
-import { unlessSet } from './found.ts';
+import { omitting, unlessSet } from './found.ts';
 import type { Found } from './found.ts';
 import { leasesOf, oldLeases } from './leases.ts';
 import { apiPath } from './mount.ts';
@@ -30,7 +30,13 @@ export const ssh: MountTranslator = {
     yield* issuersOf(entries, base);
     for await (const [name, role] of entries.each<OldRole>('roles/'))
       // A write replaces the whole role. Deleting it would also remove it from config/zeroaddress.
-      yield { what: 'roles', path: `${base}roles/${name}`, body: roleFields(role), replace: 'overwrite' };
+      yield {
+        what: 'roles',
+        path: `${base}roles/${name}`,
+        body: roleFields(role),
+        ...omitting('role_version'),
+        replace: 'overwrite',
+      };
     const open = await entries.json<{ readonly roles: readonly string[] | null }>('config/zeroaddress');
     if (open?.roles?.length) yield { what: 'settings', path: `${base}config/zeroaddress`, body: open, seen: unlessSet };
     yield* otpsOf(entries, mount, server);

@@ -2,7 +2,9 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { jest } from '@jest/globals';
 import { ApiClient } from '@coffer/api-client';
+import { systemClock } from '@coffer/kernel';
 import { compareServers } from './compare-servers.ts';
 
 describe('compareServers', () => {
@@ -11,6 +13,7 @@ describe('compareServers', () => {
   afterEach(() => {
     for (const server of servers.splice(0)) server.close().closeAllConnections();
     asked.length = 0;
+    jest.restoreAllMocks();
   });
 
   /** @param responses data by path; a number is a status, and 0 drops the connection */
@@ -58,6 +61,8 @@ describe('compareServers', () => {
   });
 
   it('says which server went away', async () => {
+    let hours = 0;
+    jest.spyOn(systemClock, 'monotonicMs').mockImplementation(() => hours++ * 3_600_000);
     const [good, bad] = [await serve(kv), await serve({ ...kv, 'a?list=true': 0 })];
     await expect(compareServers(bad, good)).rejects.toMatchObject({ name: 'SourceError' });
     await expect(compareServers(good, bad)).rejects.toMatchObject({ name: 'ConnectionError' });
