@@ -67,6 +67,7 @@ describe('operator import of newer snapshots', { skip: skipWithout(vault) }, () 
     for (const name of ['app', 'tightened', 'deleted']) await put(`sys/policies/acl/${name}`, { policy: READS });
     for (const type of ['userpass', 'approle']) await put(`sys/auth/${type}`, { type });
     await put('sys/auth/token/tune', { max_lease_ttl: '2000h' });
+    await put('sys/mounts/identity/tune', { audit_non_hmac_request_keys: 'name' });
     await put('sys/config/cors', { allowed_origins: 'https://example.com' });
     await put('sys/quotas/rate-limit/gone', { rate: 900, path: 'gone/' });
     for (const name of ['ann', 'bob', 'eve', 'new'])

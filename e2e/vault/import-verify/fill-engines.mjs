@@ -22,8 +22,9 @@ async function fillLeftovers(vault, put) {
   await put('identity/entity/merge', { from_entity_ids: (await login('merged')).entity_id, to_entity_id: survivor });
   await put('sys/auth/aws-ec2', { type: 'aws-ec2' });
   await put('auth/aws-ec2/role/host', { auth_type: 'ec2', bound_ami_id: 'ami-1' });
+  await put('sys/auth/oidc', { type: 'oidc' });
   const { method_id: id } = (await put('identity/mfa/method/totp', { issuer: 'a', method_name: 'totp' })).data;
-  await put('identity/mfa/login-enforcement/unused', { mfa_method_ids: id, auth_method_types: 'kerberos' });
+  await put('identity/mfa/login-enforcement/unused', { mfa_method_ids: id, auth_method_types: 'oidc' });
 }
 
 export async function fillEngines(vault) {

@@ -102,7 +102,9 @@ export class Here {
 
   /** A mount of Coffer's own at the same path: one that the journal does not have as imported. */
   mountAt(mount: OldMount): MountHere | undefined {
-    const isImported = this.journal.owns(keyOf({ namespace: this.#namespace, id: mountIdOf(mount) }));
+    const key = keyOf({ namespace: this.#namespace, id: mountIdOf(mount) });
+    // The tuning of a built-in mount is recorded under the same ID, without a generation.
+    const isImported = this.journal.owns(key) && this.journal.records.get(key)?.generation !== undefined;
     return isImported ? undefined : this.#mounts[mount.table][mount.path];
   }
 
