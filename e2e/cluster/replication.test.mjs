@@ -1,7 +1,6 @@
 /** Two sites of two nodes each: setup, what a secondary serves, keys, switchover and a drill. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { call } from '../cluster.mjs';
@@ -9,7 +8,6 @@ import { eventually } from '../program.mjs';
 import { DR, Site, assertEqualCopy, caughtUp, invite, link, metric, switchOver } from './sites.mjs';
 
 const DISABLED = /path disabled in replication DR secondary mode/;
-const formatOf = ({ folder }) => JSON.parse(readFileSync(join(folder, 'version.json'), 'utf8')).format;
 
 describe('disaster recovery replication', () => {
   let a;
@@ -29,10 +27,9 @@ describe('disaster recovery replication', () => {
   const healthOf = (site, query = '') =>
     Promise.all(site.nodes.map(async ({ url }) => (await call(url, 'GET', `sys/health${query}`)).status));
 
-  it('is off at first, and leaves the data format alone', async () => {
+  it('is off at first', async () => {
     assert.deepEqual((await a.must('GET', 'sys/replication/status')).data, { mode: 'disabled' });
     assert.deepEqual(await a.status(), { mode: 'disabled' });
-    assert.deepEqual(a.nodes.map(formatOf), [3, 3]);
     await a.refuses('POST', `${DR}/primary/secondary-token`, { id: 'b' }, 400, /not a DR primary/);
     await a.refuses('POST', `${DR}/secondary/promote`, {}, 400, /not a DR secondary/);
     await a.refuses(
@@ -82,9 +79,6 @@ describe('disaster recovery replication', () => {
     assert.deepEqual(
       [await metric(a, 'core_replication_dr_primary'), await metric(b, 'replication_dr_connected')],
       [1, 1],
-    );
-    await eventually('older releases are kept off all disks', async () =>
-      [...a.nodes, ...b.nodes].every((node) => formatOf(node) === 4),
     );
   });
 

@@ -87,12 +87,17 @@ test('beside 59bc3c2b, its own fields and rules stay, also while its last node i
   assert.equal(await list(first), 200);
   assertAccepted(await write(first, FORMAT_4_FIELD));
   assertRejected(await write(first, FORMAT_5_ROUTE), 'this endpoint', old);
+  const toStderr = ['sys/audit/file', { type: 'file', options: { file_path: '/dev/stderr' } }];
+  assertRejected(await write(first, toStderr), 'options.file_path', old);
+  assertAccepted(await write(first, ['sys/config/control-group', { max_ttl: '1h' }]));
 
   await upgrade(second);
   assertAccepted(await write(second, FORMAT_4_FIELD));
   await old.process.end();
   await cluster.ready([first, second]);
   assertAccepted(await write(first, FORMAT_4_TYPE));
+  await cluster.must('POST', 'sys/mounts/directory', { type: 'openldap' });
+  assertRejected(await write(first, ['directory/config', { self_managed: 'true' }]), 'self_managed', old);
   assertRejected(await write(second, FORMAT_5_ROUTE), 'this endpoint', old);
 
   await cluster.restart(old);

@@ -1,15 +1,20 @@
 /** This build declares all that the latest release did. requests.test.mjs checks the response fields. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { describe, it } from 'node:test';
+import { before, describe, it } from 'node:test';
 import { root } from '../program.mjs';
 import { assertCorrections, SURFACE_CORRECTIONS } from './corrections.mjs';
+import { ungatedAdditions } from './additions.mjs';
 import { latestRelease } from './releases.mjs';
 import { changesOf, fieldsOf } from './responses.mjs';
 import { breaksOf, declaredSurface, parseSurface, surfaceFile } from './surface.mjs';
 
 describe('the public surface', () => {
   const text = readFileSync(surfaceFile, 'utf8');
+  let current;
+  before(() => {
+    current = declaredSurface(root);
+  });
 
   it('is recorded from the latest release', () => {
     assert.equal(text.split('\n')[0], `# ${latestRelease.commit}`);
@@ -19,11 +24,25 @@ describe('the public surface', () => {
 
   it('has no entry removed or retyped', () => {
     const promised = [...parseSurface(text)].filter(([subject]) => !subject.startsWith('response '));
-    assertCorrections(breaksOf(promised, declaredSurface(root)), SURFACE_CORRECTIONS[latestRelease.id]);
+    assertCorrections(breaksOf(promised, current), SURFACE_CORRECTIONS[latestRelease.id]);
+  });
+
+  it('has no new write, field or type that apps/server/src/format-features.ts lacks', () => {
+    assert.deepEqual(ungatedAdditions(parseSurface(text), current, latestRelease.format), []);
   });
 });
 
 describe('the comparison', () => {
+  it('with the table of features finds what a mixed cluster would not reject', () => {
+    const released = parseSurface('route auth/cert/certs/*\tPOST\ntypes secret\tkv');
+    const current = parseSurface(
+      'route auth/cert/certs/*\tPOST allowed_organizations:array x:string\nroute pki/y\tPOST\ntypes secret\tkv nomad z',
+    );
+    const ungated = ['route auth/cert/certs/*: x', 'route pki/y', 'types secret: z'];
+    assert.deepEqual(ungatedAdditions(released, current, 3), ungated);
+    assert.equal(ungatedAdditions(released, current, 4).length, ungated.length + 2);
+  });
+
   it('of surfaces finds what is removed, retyped or newly required, and allows additions', () => {
     const promised = parseSurface('route a\t!x x:string y:integer\nroute b\tGET');
     assert.deepEqual(breaksOf(promised, parseSurface('route a\t!z x:string y:string z:string\nroute c\tGET')), [

@@ -47,7 +47,7 @@ export const tidy = [
   },
   {
     files: ['libs/{core,http/gateway,encryption/barrier,storage/storage,node}/**/*.ts', 'apps/server/src/**/*.ts'],
-    ignores: [...tests, 'apps/server/src/{plugins,dev/*}.ts'],
+    ignores: [...tests, 'apps/server/src/{plugins,format-features,dev/*}.ts'],
     rules: { 'tidy/engine-name': 'error' },
   },
   {

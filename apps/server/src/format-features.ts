@@ -88,10 +88,23 @@ const SECRETS_4: readonly Feature[] = [
     types: ['transit'],
     path: /^(?:encrypt|datakey|rewrap)\//,
     values: { padding_scheme: /^pkcs1v15$/i, encrypt_padding_scheme: /^pkcs1v15$/i },
+    when: (_, isLegacy) => !isLegacy('transit-padding'),
   },
 ];
 
-const FORMAT_5: readonly Feature[] = [{ types: SYSTEM, path: /^config\/credential-moves$/ }];
+/** Names of the process's own streams, other than those that earlier releases open. */
+const NEW_STREAMS = /^(?:stderr$|\/+proc\/|(?!\/dev\/(?:stdout|null)$)\/+dev\/+(?:std\w*|fd|null))/i;
+
+const FORMAT_5: readonly Feature[] = [
+  { types: SYSTEM, path: /^config\/credential-moves$/ },
+  { types: SYSTEM, path: /^config\/control-group$/, when: ({ namespace }) => namespace.path !== '' },
+  { types: SYSTEM, path: /^plugins\/(?:catalog|pins)\/[^/]+\/[^/]+\/./ },
+  { types: SYSTEM, path: /^auth\//, values: { type: /^aws-ec2$/i } },
+  { types: SYSTEM, path: /^audit\//, values: { 'options.file_path': NEW_STREAMS, 'options.path': NEW_STREAMS } },
+  { types: ['ldap'], path: CONFIG, fields: ['self_managed'] },
+  { types: ['ldap'], path: /^static-role\//, fields: ['password'] },
+  { types: ['pki'], path: /^issuer\/[^/]+$/, fields: ['disable_name_constraint_checks'] },
+];
 
 /** What each data format added to the API. Such a write is rejected until all members of the cluster support it. */
 export const FORMAT_FEATURES: readonly FormatFeature[] = [

@@ -1,6 +1,7 @@
 import type { Route } from '@coffer/core-api';
+import { canonicalMountType } from '@coffer/kernel';
 import { RequestError, coerce, isLeftOut } from '@coffer/sdk';
-import type { Field, JsonObject, Request } from '@coffer/sdk';
+import type { Field, IsLegacy, JsonObject, Request } from '@coffer/sdk';
 
 /** Writes that members of an older data format would drop or misread. */
 export interface FormatFeature {
@@ -17,6 +18,8 @@ export interface FormatFeature {
   readonly fields?: readonly string[];
   /** New values, by field. */
   readonly values?: Readonly<Record<string, RegExp>>;
+  /** A further condition. */
+  readonly when?: (request: Request, isLegacy: IsLegacy) => boolean;
 }
 
 /** A feature that a request uses. */
@@ -29,12 +32,13 @@ export interface UsedFeature {
 /** The feature of the newest format that a write uses. @param route undefined if this node does not know the mount */
 export function newestFeatureOf(
   features: readonly FormatFeature[],
-  request: Pick<Request, 'path' | 'data'>,
+  request: Request,
   route: Route | undefined,
+  isLegacy: IsLegacy,
 ): UsedFeature | undefined {
   let newest: UsedFeature | undefined;
   for (const feature of features) {
-    if (feature.format <= (newest?.format ?? 0)) continue;
+    if (feature.format <= (newest?.format ?? 0) || feature.when?.(request, isLegacy) === false) continue;
     if (!(route?.path ? isOnRoute(feature, route) : mayBeOnPath(feature, request.path))) continue;
     const name = usedPart(feature, request.data, route);
     if (name !== undefined) newest = { format: feature.format, name };
@@ -46,7 +50,8 @@ function isOnRoute({ types, path }: FormatFeature, route: Route): boolean {
   const { table, type, external } = route.mount.entry;
   // The client or the plugin chooses these names.
   if (external || route.path?.arbitraryFields) return false;
-  return (types?.includes(table === 'auth' ? `auth/${type}` : type) ?? true) && path.test(route.relativePath);
+  const canonical = canonicalMountType(table, type);
+  return (types?.includes(table === 'auth' ? `auth/${canonical}` : canonical) ?? true) && path.test(route.relativePath);
 }
 
 /** Bounds the work for a path that a client has made up. */

@@ -33,8 +33,11 @@ export async function requireDataFormatToForward(run: UnsealedRun, context: Stag
   await node.formats?.require(feature.name, feature.format);
 }
 
-function featureOf({ request, route }: UnsealedRun, { node, features = [] }: StageContext): UsedFeature | undefined {
+function featureOf(
+  { request, route, services }: UnsealedRun,
+  { node, features = [] }: StageContext,
+): UsedFeature | undefined {
   return node.formats?.isUpgrading && WRITES.has(request.operation)
-    ? newestFeatureOf(features, request, route)
+    ? newestFeatureOf(features, request, route, services.isLegacy)
     : undefined;
 }
