@@ -119,7 +119,8 @@ describe("a company's Terraform configuration", { skip }, () => {
   }
 
   before(async () => {
-    cluster = await Cluster.start();
+    // The first mount of a type loads its code, which holds the leader's event loop for seconds on a busy machine.
+    cluster = await Cluster.start({ multiplier: 10 });
     const [directory, snapshots] = ['terraform', 'snapshots'].map((name) => join(cluster.folder, name));
     cpSync(company, directory, { recursive: true });
     mkdirSync(snapshots);

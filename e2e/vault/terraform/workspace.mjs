@@ -50,7 +50,8 @@ export class Workspace {
   #execute(program, args, env) {
     return new Promise((resolve, reject) => {
       // The error of `execFile` has the diagnostics in its message.
-      execFile(program, args, { cwd: this.directory, env, maxBuffer: 1 << 28 }, (error, stdout) =>
+      // At equal priority, its threads starve the servers on a busy machine until the leader changes.
+      execFile('nice', [program, ...args], { cwd: this.directory, env, maxBuffer: 1 << 28 }, (error, stdout) =>
         error ? reject(error) : resolve(stdout),
       );
     });

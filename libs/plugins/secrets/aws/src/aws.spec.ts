@@ -480,7 +480,8 @@ describe('the aws engine', () => {
       expect([seen.add(key).size, period]).toEqual([count, 3600]);
       expect(await keysOf(`steward-${String(stewards)}`)).toEqual([key]);
     }
-    await expect(engine.update('config/root', { access_key: '' })).rejects.toThrow('require access_key');
+    await engine.update('config/root', { access_key: '' });
+    expect(String(engine.warnings)).toContain('there is no credential to rotate');
   });
 
   it('keeps a working root key where two rotations overlap', async () => {
