@@ -213,6 +213,42 @@ describe('the database engine', () => {
     expect(await world.letsIn('free', password)).toBe(true);
   });
 
+  it.each([
+    ['ordinary', {}],
+    ['rootless', { username: '', password: '', self_managed: true }],
+  ])('keeps a rotated password when the write of a role is repeated: %s', async (name, settings) => {
+    const engine = await world.open();
+    await world.run(`CREATE ROLE ${name} LOGIN PASSWORD 'first'`);
+    await engine.update(`config/${name}`, { ...world.connection, ...settings });
+    const role = { db_name: name, username: name, password: 'first', rotation_period: '1h' };
+    const served = async () => (await engine.read('static-creds/twice'))?.data;
+    await engine.update('static-roles/twice', role);
+    const password = (await served())?.password;
+    await engine.update('static-roles/twice', { ...role, rotation_period: '2h' });
+    expect(String(engine.warnings)).toContain('password was not stored');
+    expect(await served()).toMatchObject({ password, rotation_period: 7200 });
+
+    await world.run(`ALTER ROLE ${name} PASSWORD 'reset'`);
+    await engine.update('static-roles/twice', { password: 'reset' });
+    expect(await served()).toMatchObject({ password: 'reset' });
+  });
+
+  it("sends a role's password to no new server when a rotation there fails", async () => {
+    const engine = await world.open();
+    await world.run(`CREATE ROLE mover LOGIN PASSWORD 'mover-pw'; CREATE SEQUENCE attempts`);
+    // Counts how often the server receives the current password, and then fails.
+    const failing = `SELECT CASE WHEN '{{password}}' = 'mover-pw' THEN nextval('attempts') END; SELECT 1 / 0`;
+    const role = { db_name: 'pg', username: 'mover', password: 'mover-pw', rotation_period: '1h' };
+    await engine.update('static-roles/mover', { ...role, skip_import_rotation: true, rotation_statements: [failing] });
+    await expect(engine.update('rotate-role/mover')).rejects.toThrow('division by zero');
+    const url = world.connection.connection_url.replace('127.0.0.1', 'localhost');
+    await engine.update('config/pg', { ...world.connection, connection_url: url });
+    await expect(engine.update('rotate-role/mover')).rejects.toThrow('division by zero');
+    await expect(world.run(`DO $$ BEGIN RAISE 'received %', nextval('attempts') - 1; END $$`)).rejects.toThrow(
+      'received 1',
+    );
+  });
+
   it('changes its own password, which nobody sees, by hand and at its time', async () => {
     const engine = await world.open();
     await world.run(`CREATE ROLE rooted SUPERUSER LOGIN PASSWORD 'first-pw'`);

@@ -10,6 +10,8 @@ export interface StaticRole extends StaticUser {
   readonly credential: CredentialConfig;
   /** Whether the user kept its password when the role was created. Unknown of roles from earlier releases. */
   readonly skippedImportRotation?: boolean;
+  /** The connection's address has changed since `password` was set, so that server must not receive it. */
+  readonly hasNewServer?: true | undefined;
 }
 
 export const staticRoles = collection<StaticRole>('static-role/');

@@ -7,6 +7,7 @@ import { isNotLetIn } from './database.ts';
 import type { Database } from './database.ts';
 import { refuseLongTexts } from './long-texts.ts';
 import { refuseConnectionUser } from './own-user.ts';
+import { replacementPassword } from './replacement-password.ts';
 import { roles } from './role.ts';
 import { statementsField } from './statements-field.ts';
 import { staticRoles } from './static-role.ts';
@@ -103,7 +104,8 @@ export const staticRolePath = definePath('static-roles/:name', {
       if (!rotation)
         throw badRequest('rotation_period is required to create static accounts, unless rotation_schedule is set');
       // Forms send empty texts for what nobody wrote.
-      const sentPassword = fields.password || fields.self_managed_password || undefined;
+      const sent = fields.password || fields.self_managed_password || undefined;
+      const sentPassword = before ? await replacementPassword(database, { ...before, dbName }, sent, context) : sent;
       const isMoved = before?.password && before.dbName !== dbName && sentPassword === undefined;
       const guard = await credentialGuard(context);
       if (isMoved && (await connections.get(view, dbName))?.details.self_managed)
@@ -119,6 +121,7 @@ export const staticRolePath = definePath('static-roles/:name', {
         rotationStatements: fields.rotation_statements ?? before?.rotationStatements ?? [],
         credential,
         password: sentPassword ?? before?.password ?? '',
+        ...(isMoved ? { hasNewServer: true } : {}),
         // A password that is sent ends a change that hung.
         nextPassword: sentPassword === undefined ? before?.nextPassword : undefined,
         nextChangeMs: before ? nextChangeOf(before, nowMs, rotation) : nextRotationMs(rotation, nowMs),

@@ -13,6 +13,7 @@ import type { StaticRole } from './static-role.ts';
 export const { rotation: staticRotation, password: staticPassword } = defineStaticPassword({
   records: staticRoles,
   event: { type: 'database/rotate', dataAt: 'static-creds/' },
+  keep: () => ({ hasNewServer: undefined }),
   make: async (database: Database, role) =>
     newPassword(database, await connectionNamed(database.mount.view, role.dbName), role.credential),
   change: async (database, role, { name, password, signal }) => {
@@ -27,14 +28,15 @@ export const { rotation: staticRotation, password: staticPassword } = defineStat
 export function setPassword(
   database: Database,
   connection: Connection,
-  { dbName, username, rotationStatements, password: former }: StaticRole,
+  { dbName, username, rotationStatements, password: former, hasNewServer }: StaticRole,
   password: string,
   signal: AbortSignal,
 ): Promise<void> {
   const change = {
     name: username,
     password,
-    former,
+    // A failed change sends the former password, to restore it.
+    former: hasNewServer && !connection.details.self_managed ? '' : former,
     statements: statementsOf(rotationStatements),
     ...(connection.details.self_managed ? { ownPassword: former } : {}),
   };

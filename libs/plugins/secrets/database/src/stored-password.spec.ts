@@ -68,6 +68,8 @@ describe('the password of a static role', () => {
     const refusal = 'the password of the static role "clerk" would be sent to another server';
     await expect(engine.update('config/own', evil)).rejects.toThrow(refusal);
     await engine.update('config/own', { ...own, max_open_connections: 2 });
+    await engine.update('config/own', { ...evil, self_managed: false, verify_connection: false });
+    await expect(engine.update('config/own', { self_managed: true })).rejects.toThrow(refusal);
     await engine.delete('config/own');
     await expect(engine.update('config/own', evil)).rejects.toThrow(refusal);
     await engine.update('config/evil', evil);

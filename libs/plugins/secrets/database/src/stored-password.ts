@@ -1,11 +1,11 @@
-import { badRequest } from '@coffer/sdk';
-import type { CredentialGuard, ReadableView } from '@coffer/sdk';
+import { RequestError, badRequest } from '@coffer/sdk';
+import type { CredentialGuard, StorageView } from '@coffer/sdk';
 import { driverTypeOf, settingsOf } from './connection.ts';
 import type { Connection } from './connection.ts';
 import { DatabaseFailure } from './driver/database-driver.ts';
 import { externalLeadsElsewhere } from './external/external-connection.ts';
 import { refuseMasked } from './masked-value.ts';
-import { allStaticRoles } from './static-role.ts';
+import { allStaticRoles, staticRoles } from './static-role.ts';
 
 /**
  * Keeps the password from those who may change a connection: they cannot read it, and would have it sent to a server of
@@ -43,29 +43,45 @@ export function keepUrlPasswordHere(before: Connection, after: Connection, sent:
 }
 
 /**
- * As `keepPasswordHere`, for static roles that log in by themselves, with the passwords that they keep.
+ * As `keepPasswordHere`, for static roles that log in by themselves, with the passwords that they keep. Other
+ * roles can be rotated without theirs, and are marked instead.
  *
  * @throws RequestError where a connection that is `self_managed` is new, or is to lead elsewhere, and has such roles
  */
 export async function keepRolePasswordsHere(
-  view: ReadableView,
+  view: StorageView,
   name: string,
   before: Connection | undefined,
   after: Connection,
   guard: CredentialGuard,
 ): Promise<void> {
-  if (!after.details.self_managed || (before && !leadsElsewhere(before, after))) return;
-  for await (const [roleName, { dbName, password }] of allStaticRoles(view))
-    if (dbName === name && password !== '')
+  const isMoved = mayLeadElsewhere(before, after);
+  const becomesSelfManaged = after.details.self_managed && !before?.details.self_managed;
+  if (!isMoved && !becomesSelfManaged) return;
+  for await (const [roleName, role] of allStaticRoles(view)) {
+    if (role.dbName !== name || role.password === '') continue;
+    if (!after.details.self_managed) staticRoles.put(view, roleName, { ...role, hasNewServer: true });
+    else if (isMoved || role.hasNewServer)
       guard({
         credential: `the password of the static role "${roleName}"`,
         change: 'a self_managed connection is created or changed',
         remedy: 'delete the role first, then recreate it with its password',
       });
+  }
+}
+
+/** Also true for settings that cannot be compared: a write must be able to repair a stored URL that is invalid. */
+function mayLeadElsewhere(before: Connection | undefined, after: Connection): boolean {
+  try {
+    return !before || leadsElsewhere(before, after);
+  } catch (error) {
+    if (error instanceof RequestError) return true;
+    throw error;
+  }
 }
 
 /** A connection_url without the placeholder brings credentials of its own. Drivers with a host have no URL. */
-function usesPassword({ details: { host, connection_url: url = '' } }: Connection): boolean {
+export function usesPassword({ details: { host, connection_url: url = '' } }: Connection): boolean {
   return Boolean(host) || url.includes('{{password}}');
 }
 

@@ -1,5 +1,6 @@
 import { badRequest, definePath, field, listPath, pageFields, policyText, sharingFields } from '@coffer/sdk';
 import type { MountContext, Response } from '@coffer/sdk';
+import { CONFIG, configs } from './config.ts';
 import type { Ldap } from './ldap.ts';
 import { ldifFrom, ldifParts } from './ldif-template.ts';
 import { checkName, listBelow } from './nested-names.ts';
@@ -51,6 +52,8 @@ export const rolePath = definePath('role/:name+', {
     summary: 'Create or update a role',
     handler: async ({ mount }: Ldap, sent, { view }): Promise<undefined> => {
       checkName(sent.name);
+      if ((await configs.get(view, CONFIG))?.isSelfManaged)
+        throw badRequest('a self_managed mount has only static roles');
       const before = await roles.get(view, sent.name);
       const role: Role = {
         creationLdif: plainLdif(sent.creation_ldif) ?? before?.creationLdif ?? '',

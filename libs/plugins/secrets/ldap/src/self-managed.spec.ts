@@ -32,13 +32,15 @@ describe('a self-managed mount', () => {
     ['static-role/a', { ...role, password: 'wrong' }, 'the LDAP server rejects it'],
     ['static-role/a', { ...role, password: '' }, 'dn and password are required'],
     ['library/a', { service_account_names: 'robot' }, 'only static roles'],
+    ['role/a', {}, 'only static roles'],
   ])('rejects %s with %j', (path, sent, message) => expect(engine.update(path, sent)).rejects.toThrow(message));
 
   it('rotates as the account, and keeps the new password when the first write is repeated', async () => {
     expect((await engine.read('config'))?.data).toMatchObject({ self_managed: true });
     await engine.update('static-role/a', { ...role, skip_import_rotation: true });
     await engine.update('rotate-role/a');
-    await expect(engine.update('static-role/a', role)).rejects.toThrow('the LDAP server rejects it');
+    await engine.update('static-role/a', role);
+    expect(String(engine.warnings)).toContain('password was not stored');
     const password = String((await engine.read('static-cred/a'))?.data?.password);
     const directory = await Directory.connect(directorySettings({ url } as never), NEVER_ABORTED);
     expect([await directory.letsIn(dn, 'initial'), await directory.letsIn(dn, password)]).toEqual([false, true]);
@@ -50,5 +52,6 @@ describe('a self-managed mount', () => {
     await expect(engine.update('config', moved)).rejects.toThrow('would be sent to another server');
     await engine.delete('config');
     await expect(engine.update('config', moved)).rejects.toThrow('would be sent to another server');
+    await expect(engine.update('config', { url, binddn: dn, bindpass: 'a' })).rejects.toThrow('cannot be changed');
   });
 });

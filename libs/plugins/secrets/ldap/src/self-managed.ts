@@ -16,8 +16,10 @@ export async function checkSelfManaged(
   after: Config,
   guard: CredentialGuard,
 ): Promise<void> {
-  if (before && before.isSelfManaged !== after.isSelfManaged)
-    throw badRequest('self_managed cannot be changed: use another mount');
+  const isChanged = before
+    ? before.isSelfManaged !== after.isSelfManaged
+    : !after.isSelfManaged && (await hasSelfManagedRole(view));
+  if (isChanged) throw badRequest('self_managed cannot be changed: use another mount');
   if (!after.isSelfManaged) return;
   if (after.directory.bindPassword !== '') throw badRequest('self_managed cannot be combined with bindpass');
   // Roles outlive a deleted configuration.
@@ -28,6 +30,34 @@ export async function checkSelfManaged(
       change: 'url changes or TLS verification is weakened',
       remedy: 'delete the static roles first',
     });
+}
+
+async function hasSelfManagedRole(view: ReadableView, folder = ''): Promise<boolean> {
+  for (const name of await staticRoles.list(view, folder)) {
+    const path = folder + name;
+    if (name.endsWith('/') ? await hasSelfManagedRole(view, path) : (await staticRoles.get(view, path))?.isSelfManaged)
+      return true;
+  }
+  return false;
+}
+
+/**
+ * The password to store from an update of a role. The stored one is tried first: scripts send the initial password
+ * again, and a failed bind counts toward lockout.
+ *
+ * @throws RequestError
+ */
+export async function updatedPassword(
+  ldap: Ldap,
+  role: StaticRole,
+  sent: string,
+  context: RequestContext,
+): Promise<string> {
+  const { signal, deadlineMs } = context.request;
+  const isValid = await ldap.unbound(signal, (directory) => directory.letsIn(role.dn, role.password), deadlineMs);
+  if (!isValid) return adoptPassword(ldap, role, sent, context);
+  context.warn('password was not stored: the current password of the role is still valid');
+  return role.password;
 }
 
 /**

@@ -6,6 +6,8 @@ import type { Account } from './account-password.ts';
 export interface StaticRole extends Account, StaticUser {
   /** The one before, for clients that have not heard of the change yet. Secret. */
   readonly formerPassword: string;
+  /** Created in a self-managed mount. A role outlives the configuration that says so. */
+  readonly isSelfManaged?: true;
 }
 
 export const staticRoles = collection<StaticRole>('static-role/');

@@ -6,7 +6,7 @@ import { configOf } from './config.ts';
 import type { Ldap } from './ldap.ts';
 import { manage, release } from './managed-accounts.ts';
 import { checkName, listBelow } from './nested-names.ts';
-import { adoptPassword } from './self-managed.ts';
+import { adoptPassword, updatedPassword } from './self-managed.ts';
 import { describeChange, staticRoles } from './static-role.ts';
 import type { StaticRole } from './static-role.ts';
 import { staticRotation } from './static-rotation.ts';
@@ -55,7 +55,7 @@ export const staticRolePath = definePath('static-role/:name+', {
       if (fields.password && !(await configOf(view)).isSelfManaged)
         context.warn('password has no effect unless the mount is self_managed');
       else if (fields.password && before)
-        role = { ...role, password: await adoptPassword(ldap, role, fields.password, context) };
+        role = { ...role, password: await updatedPassword(ldap, role, fields.password, context) };
       staticRoles.put(view, name, role);
       await staticRotation.at(ldap.mount, view, name, role.nextChangeMs);
     },
@@ -105,7 +105,7 @@ async function created(ldap: Ldap, fields: Fields, context: RequestContext): Pro
     // The role is stored before its first rotation: there is no bind account to reset a lost password.
     const password = await adoptPassword(ldap, { username, dn }, fields.password, context);
     const nextChangeMs = skips ? nextRotationMs(rotation, nowMs) : nowMs;
-    return { username, dn, rotation, password, formerPassword: '', nextChangeMs };
+    return { username, dn, rotation, password, formerPassword: '', nextChangeMs, isSelfManaged: true };
   }
   const password = await takeOver(ldap, { username, dn }, context, skips);
   return {
