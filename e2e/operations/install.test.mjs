@@ -7,6 +7,7 @@ import { after, before, describe, it } from 'node:test';
 import { cleanEnvironment } from '../cluster.mjs';
 import { release } from '../containers/built.mjs';
 import { isPossible } from '../document/sandboxes.mjs';
+import { isLong } from '../long.mjs';
 import { blocksOf, inOwnTerminal, runScript } from '../printed-commands.mjs';
 import { root } from '../program.mjs';
 
@@ -40,7 +41,7 @@ eval "$(sed -n '/^  export /,/list-peers/p' terminal.log)"
 kill -INT $!; wait $!
 `;
 
-describe('installing', { skip: !isPossible() && 'needs root and overlayfs', timeout: 850_000 }, () => {
+describe('installing', { skip: !isPossible() && 'needs root and overlayfs', timeout: 1_700_000 }, () => {
   let folder;
   let checkout;
   before(() => {
@@ -77,10 +78,14 @@ describe('installing', { skip: !isPossible() && 'needs root and overlayfs', time
     return assertServes(`${licence}\nmount -t tmpfs none '${checkout}'${SERVE}${more}`, path);
   }
 
-  it('from a git URL', { timeout: 600_000 }, () => {
-    assertInstalledByNpm('npm, from git');
-    assert.ok(!existsSync(join(checkout, 'node_modules')), 'the checkout is left alone');
-  });
+  it(
+    'from a git URL',
+    { timeout: 600_000, skip: !isLong && 'repeats npm ci and the build: see npm run test:long' },
+    () => {
+      assertInstalledByNpm('npm, from git');
+      assert.ok(!existsSync(join(checkout, 'node_modules')), 'the checkout is left alone');
+    },
+  );
 
   it('from a tarball, whose program also starts the trial cluster', { timeout: 600_000 }, () => {
     // Saves a second `npm ci`: the install from git covers a clone without packages.
