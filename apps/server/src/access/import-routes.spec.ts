@@ -67,6 +67,13 @@ describe('the import routes of engines and auth methods', () => {
     expect(await status('update', 'kv-v2/import/hr/bonus', SECRET, token)).toBe(204);
   });
 
+  it('obeys a denied parameter that the import has under another name', async () => {
+    const rule = 'path "kv-v2/data/*" { capabilities = ["create"] denied_parameters = { "data" = [] } }';
+    await write('sys/policies/acl/no-data', { policy: `${policyOf({ 'kv-v2/*': ALL })} ${rule}` });
+    const token = String((await write('auth/token/create', { policies: ['no-data'] })).auth?.client_token);
+    expect(await status('update', 'kv-v2/import/b', SECRET, token)).toBe(403);
+  });
+
   it('does not bypass a control group, and explains why', async () => {
     const group = 'control_group = { factor "hr" { identity { group_names = ["hr"] } } }';
     const policy = `${policyOf({ 'kv-v2/*': ALL })} path "kv-v2/data/*" { capabilities = ["create"] ${group} }`;

@@ -16,10 +16,16 @@ export function ordinaryAccessDenial(
   router: Pick<Router, 'route' | 'isLegacy'>,
 ): string | undefined {
   const { namespace, data = {}, wrapTtlSeconds } = access;
-  for (const [wanted, relativePath] of ordinaryAccesses(access, route, router.isLegacy)) {
+  for (const [wanted, relativePath, parameters] of ordinaryAccesses(access, route, router.isLegacy)) {
     const path = route.mount.prefix + relativePath;
     const operation = wanted === 'create' && !router.route(namespace, path)?.path?.exists ? 'update' : wanted;
-    const { allowed, controlGroup } = acl.decide(namespace, path, operation, data, wrapTtlSeconds);
+    const { allowed, controlGroup } = acl.decide(
+      namespace,
+      path,
+      operation,
+      { ...data, ...parameters },
+      wrapTtlSeconds,
+    );
     if (!allowed) return `the request also needs ${operation} on "${path}"`;
     if (controlGroup) return `the request would bypass the control group of "${path}"`;
   }

@@ -142,8 +142,11 @@ export type OperationTable<E, F extends Fields> = {
   readonly [O in DeclaredOperation]?: OperationDeclaration<E, F>;
 };
 
-/** An operation on another path of the same mount. `create` means `update` where that path has no `exists`. */
-export type OrdinaryAccess = readonly [operation: Operation, path: string];
+/**
+ * An operation on another path of the same mount. `create` means `update` where that path has no `exists`. Policies see
+ * `parameters` beside those of the request: what that path takes under another name.
+ */
+export type OrdinaryAccess = readonly [operation: Operation, path: string, parameters?: Request['data']];
 
 export interface PathSpec<E, F extends Fields> extends OperationTable<E, F>, PathTraits {
   readonly fields: F;

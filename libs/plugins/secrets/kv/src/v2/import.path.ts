@@ -82,7 +82,7 @@ async function changesData(
 function ordinaryAccesses(path: string, replaces: boolean, stages: boolean): readonly OrdinaryAccess[] {
   const [data, metadata] = [`data/${path}`, `metadata/${path}`];
   const accesses: OrdinaryAccess[] = [
-    ['create', data],
+    ['create', data, { data: {} }],
     ['create', metadata],
   ];
   // Replacing erases the secret's history.
