@@ -1,5 +1,5 @@
 import type { Capability } from '@coffer/core-api';
-import { grantedWithoutSudo, listDifferences } from '@coffer/core-policies';
+import { filledFrom, grantedWithoutSudo, listDifferences } from '@coffer/core-policies';
 import type { ListDifference, ParsedPolicy } from '@coffer/core-policies';
 import type { CompatibilityRule } from '@coffer/sdk';
 import type { DependentObject } from './dependent-object.ts';
@@ -65,7 +65,9 @@ function sudoFindings(policy: ParsedPolicy, areas: readonly SudoArea[]): readonl
     const paths = own.flatMap(({ prefix, samples, except, capabilities }) =>
       [
         ...samples.map((path) => prefix + path),
-        ...named.filter((path) => path.startsWith(prefix) && !except?.test(path)),
+        ...named
+          .map((path) => (path.startsWith('sys/+/') ? filledFrom(path, prefix) : path))
+          .filter((path) => path.startsWith(prefix) && !except?.test(path)),
       ].map((path) => [path, capabilities] as const),
     );
     const granted = grantedWithoutSudo(policy, new Map(paths));

@@ -1,3 +1,6 @@
+// Before @peculiar/x509, which needs the metadata API.
+import 'reflect-metadata';
+import { X509Certificate } from '@peculiar/x509';
 import type { JsonObject } from '@coffer/sdk';
 import type { DependentObject } from './dependent-object.ts';
 
@@ -37,3 +40,19 @@ export const ROLE_CHECKS: ReadonlyMap<string, RoleCheck> = new Map([
   [MOUNT_TYPES.ssh, checkSshRole],
   [MOUNT_TYPES.pki, checkPkiRole],
 ]);
+
+const NAME_CONSTRAINTS = '2.5.29.30';
+
+/** For the response to a read of `issuer/:id`. @throws if a certificate cannot be parsed */
+export const checkPkiIssuer: RoleCheck = (name, issuer) => {
+  const chain = (issuer.ca_chain ?? []) as readonly string[];
+  if (!issuer.key_id || issuer.disable_name_constraint_checks) return undefined;
+  if (!chain.some((pem) => new X509Certificate(pem).getExtension(NAME_CONSTRAINTS))) return undefined;
+  return {
+    type: 'pki issuer',
+    name,
+    rule: 'pki-unusable-certificates',
+    change: 'Rejects names outside the name constraints of its chain',
+    remedy: 'If it must sign such names, patch it with disable_name_constraint_checks=true',
+  };
+};

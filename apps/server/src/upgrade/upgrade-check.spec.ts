@@ -64,6 +64,21 @@ describe('the upgrade check', () => {
     expect(await found()).toEqual(['browse + team: list-rules']);
   });
 
+  it('finds differences behind templates and + segments', async () => {
+    await writePolicy('home', { 'h/{{identity.entity.name}}/*': 'list', 'h/bob/private/*': 'read' });
+    await writePolicy('dr', { 'sys/+/dr/primary/disable': 'update' });
+    expect(await found()).toEqual(expect.arrayContaining(['dr: new-paths', 'home: list-rules']));
+  });
+
+  it('finds an issuer with name constraints', async () => {
+    await node.write('sys/mounts/pki', { type: 'pki' });
+    const root = { common_name: 'root', key_type: 'ec' };
+    await node.write('pki/root/generate/internal', root);
+    expect(await found()).toEqual([]);
+    await node.write('pki/root/generate/internal', { ...root, permitted_dns_domains: 'example.com' });
+    expect(await found()).toEqual([expect.stringMatching(/^pki\/issuer\/.*: pki-unusable-certificates$/)]);
+  });
+
   it('reports what the token cannot read as unknown', async () => {
     await node.write('sys/mounts/ssh', { type: 'ssh' });
     const report = await check(await node.tokenWith({ 'sys/*': 'read list sudo', 'sys/compatibility': 'deny' }));

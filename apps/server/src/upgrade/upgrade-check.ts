@@ -5,7 +5,7 @@ import type { JsonObject } from '@coffer/sdk';
 import type { DependentObject } from './dependent-object.ts';
 import { dependentPolicies } from './dependent-policies.ts';
 import type { ReachableMounts } from './dependent-policies.ts';
-import { MOUNT_TYPES, ROLE_CHECKS } from './dependent-roles.ts';
+import { MOUNT_TYPES, ROLE_CHECKS, checkPkiIssuer } from './dependent-roles.ts';
 
 /** Sends a request to the cluster. The path may begin with a namespace. */
 export type ReadCluster = (
@@ -43,8 +43,8 @@ export class UpgradeCheck {
   /** Call it once. A failed request is reported in `unknown`. */
   async run(): Promise<UpgradeReport> {
     const state = await this.#read('GET', 'sys/compatibility', true);
-    const absent = this.#unknown.length > 0 ? 'it could not be read' : 'this server is older than the setting';
     await this.#checkNamespace('');
+    const absent = this.#unknown.length > 0 ? 'it could not be read' : 'this server is older than the setting';
     return {
       compatibility: state
         ? { enabled: state.enabled === true, reason: String(state.reason) }
@@ -80,8 +80,24 @@ export class UpgradeCheck {
         const found = role && check(`${path}roles/${name}`, role);
         if (found) add(found);
       }
+      if (type === MOUNT_TYPES.pki) (await this.#issuers(namespace, path)).forEach(add);
     }
     return mounts;
+  }
+
+  async #issuers(namespace: string, mount: string): Promise<readonly DependentObject[]> {
+    const objects: DependentObject[] = [];
+    for (const id of await this.#list(`${namespace}${mount}issuers`)) {
+      const name = `${mount}issuer/${id}`;
+      const issuer = await this.#read('GET', namespace + name);
+      try {
+        const found = issuer && checkPkiIssuer(name, issuer);
+        if (found) objects.push(found);
+      } catch (error) {
+        this.#unknown.push({ path: this.#top + namespace + name, error: messageOf(error) });
+      }
+    }
+    return objects;
   }
 
   async #policies(namespace: string): Promise<readonly ParsedPolicy[]> {

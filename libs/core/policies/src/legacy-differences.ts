@@ -44,8 +44,32 @@ export function grantedWithoutSudo(
   });
 }
 
-/** For the policies of one namespace, alone and in pairs. Templates are compared as text. */
+/** A rule's path, with its templates and `+` segments replaced by the names at the same places in `other`. */
+export function filledFrom(path: string, other: string): string {
+  const names = other.split('/');
+  const fill = (part: string, at: number): string => {
+    const name = names[at];
+    const isVariable = part === '+' || part.includes('{{');
+    return isVariable && name && !/[+*]/.test(name) ? name + (part.endsWith('*') ? '*' : '') : part;
+  };
+  return path.split('/').map(fill).join('/');
+}
+
+/** For the policies of one namespace, alone and in pairs. A template may stand for any name that another rule has. */
 export function listDifferences(policies: readonly ParsedPolicy[]): readonly ListDifference[] {
+  const paths = [...new Set(policies.flatMap(({ rules }) => rules.map(({ path }) => path)))];
+  const instancesOf = (rule: PathRule): readonly PathRule[] => {
+    if (!rule.path.includes('{{')) return [rule];
+    const prefix = rule.path.replace(/(?:\{\{|\+).*/s, '');
+    const filled = paths.filter((path) => path.startsWith(prefix)).map((path) => filledFrom(rule.path, path));
+    return [...new Set(filled)].map((path) => ({ ...rule, path }));
+  };
+  const instantiated = policies.map((policy) => ({ ...policy, rules: policy.rules.flatMap(instancesOf) }));
+  const all = [instantiated, policies].flatMap(literalDifferences);
+  return [...new Map(all.map((each) => [JSON.stringify([each.folder, each.policies]), each])).values()];
+}
+
+function literalDifferences(policies: readonly ParsedPolicy[]): readonly ListDifference[] {
   const found = new Map<string, ListDifference>();
   const keyOf = (folder: string, held: readonly ParsedPolicy[]): string =>
     JSON.stringify([folder, held.map(({ name }) => name).sort()]);
@@ -125,7 +149,7 @@ function differenceAt(folder: string, policies: readonly ParsedPolicy[]): ListDi
 
 /** Where a list may need `sudo`. */
 const SUDO_LISTS = /(^|\/)(sys|auth\/token)\//;
-const NOTHING = 'no listing';
+const NOTHING = 'neither list nor scan';
 
 function grantsOf({
   capabilities,
