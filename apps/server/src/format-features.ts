@@ -103,7 +103,6 @@ const FORMAT_5: readonly Feature[] = [
   { types: SYSTEM, path: /^audit\//, values: { 'options.file_path': NEW_STREAMS, 'options.path': NEW_STREAMS } },
   { types: ['ldap'], path: CONFIG, fields: ['self_managed'] },
   { types: ['ldap'], path: /^static-role\//, fields: ['password'] },
-  { types: ['pki'], path: /^issuer\/[^/]+$/, fields: ['disable_name_constraint_checks'] },
 ];
 
 /** What each data format added to the API. Such a write is rejected until all members of the cluster support it. */

@@ -10,7 +10,8 @@ interface Given {
   oldestSeen?: number;
   mark?: Uint8Array | undefined;
   role?: string;
-  setting?: string;
+  setting?: string | undefined;
+  clusterId?: string;
   record?: Uint8Array;
 }
 
@@ -25,7 +26,8 @@ async function started(given: Given) {
     clock,
     log: { ...silentLog, warn: (text: string) => warnings.push(text) },
     ha: { state: () => ({ role: given.role ?? 'active' }) },
-    backend: { get: () => given.mark },
+    backend: { get: () => given.mark, subscribe: () => () => undefined },
+    clusterId: () => given.clusterId ?? 'a',
     barrier: {
       getParsed: (_key: string, parse: (bytes: Uint8Array) => unknown) => given.record && parse(given.record),
       write: ({ ops: [op] }: WriteBatch) => op?.kind === 'put' && (given.record = op.value),
@@ -88,4 +90,27 @@ describe('the detection of the previous release', () => {
       expect(compatibility.state.enabled).toBe(enabled);
     },
   );
+});
+
+describe("the leader's setting", () => {
+  const stored = async (given: Given) => {
+    await started(given);
+    return { ...given, format: 5, setting: undefined };
+  };
+
+  it.each([
+    [3, '0.3', true],
+    [2, 'none', false],
+  ])('follows data of format %d to another cluster: %s', async (format, setting, enabled) => {
+    const other = { ...(await stored({ format, setting })), clusterId: 'b' };
+    for (const role of ['standby', 'active', 'active'])
+      expect((await started(Object.assign(other, { role }))).compatibility.state.enabled).toBe(enabled);
+  });
+
+  it('ends when it is removed, and a standby warns until then', async () => {
+    const given = await stored({ format: 5, setting: '0.3' });
+    expect((await started({ ...given, role: 'standby' })).warnings.join()).toContain('is enabled on the active node');
+    expect((await started(given)).compatibility.state.enabled).toBe(false);
+    expect((await started({ ...given, role: 'standby' })).warnings).toEqual([]);
+  });
 });

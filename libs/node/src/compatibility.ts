@@ -1,6 +1,6 @@
 import { RESTORED_KEY } from '@coffer/barrier';
 import type { AesGcmBarrier } from '@coffer/barrier';
-import { encodeJson, parseFrozen } from '@coffer/core-api';
+import { FIRST_DATA_FORMAT, encodeJson, parseFrozen } from '@coffer/core-api';
 import { AssertionFailure, SerialQueue } from '@coffer/kernel';
 import type { CancelTimer } from '@coffer/kernel';
 import type { Backend, HaCoordinator } from '@coffer/storage';
@@ -19,8 +19,10 @@ export interface CompatibilityState {
 
 export interface CompatibilityDeps extends Pick<NodeParts, 'compatibility' | 'clock' | 'log'> {
   readonly ha: Pick<HaCoordinator, 'state'>;
-  readonly backend: Pick<Backend, 'get'>;
+  readonly backend: Pick<Backend, 'get' | 'subscribe'>;
   readonly barrier: AesGcmBarrier;
+  /** Differs between DR sites, and from that of a restored snapshot's cluster. */
+  readonly clusterId: () => string;
   readonly dataFormat: () => Promise<number>;
   readonly peers: Pick<PeerFormats, 'refresh' | 'oldestSeen'>;
 }
@@ -30,9 +32,11 @@ type PreviousRelease = 'legacy' | 'current' | 'unknown';
 
 interface CompatibilityRecord {
   readonly previousRelease: PreviousRelease;
+  /** The leader's setting. Another cluster that receives this data follows it, unless it has a setting of its own. */
+  readonly setting?: { readonly value: string; readonly clusterId: string } | undefined;
 }
 
-/** Only upgraded clusters have it. It is replicated, and restored with the data that it describes. */
+/** A new cluster without the setting has none. It is replicated, and restored with the data that it describes. */
 const RECORD = 'core/cluster/compatibility';
 /** Both releases that are called 0.3.0 write it, and nothing else in their data tells them apart. */
 const AMBIGUOUS_FORMAT = 3;
@@ -65,6 +69,9 @@ export class Compatibility {
   readonly #configured: CompatibilityState | undefined;
   readonly #updates = new SerialQueue();
   #previous: PreviousRelease | undefined;
+  #inherited: CompatibilityState | undefined;
+  #lastWarning: string | undefined;
+  #unsubscribe: (() => void) | undefined;
   #stopRefreshing: CancelTimer | undefined;
 
   constructor(deps: CompatibilityDeps) {
@@ -77,7 +84,14 @@ export class Compatibility {
   }
 
   get state(): CompatibilityState {
-    return this.#configured ?? DETECTED[this.#previous ?? 'unknown'];
+    return this.#configured ?? this.#inherited ?? DETECTED[this.#previous ?? 'unknown'];
+  }
+
+  /** See `FormatKeeperDeps.assumedFormat`. */
+  get assumedFormat(): number {
+    const isCurrent =
+      this.#previous === 'current' || (this.#previous === 'unknown' && this.#configured?.enabled === false);
+    return isCurrent ? REPLICATION_FORMAT : FIRST_DATA_FORMAT;
   }
 
   /** False on a standby that has no evidence yet. It might authorize differently from its leader. */
@@ -87,16 +101,21 @@ export class Compatibility {
 
   /** Before services start on a state. Follows the members until the upgrade is complete. @throws StorageError */
   async start(): Promise<void> {
-    const { dataFormat, peers, clock } = this.#deps;
+    const { dataFormat, peers, backend } = this.#deps;
     this.stop();
-    this.#previous = undefined;
+    this.#previous = this.#lastWarning = undefined;
+    this.#unsubscribe = backend.subscribe(({ keys }) => {
+      if (keys.includes(RECORD)) this.#follow();
+    });
     const isUpgrading = (await dataFormat()) < DATA_FORMAT;
     if (isUpgrading) await peers.refresh();
     await this.#updates.take(() => this.#detect());
-    if (isUpgrading) this.#stopRefreshing = clock.every(REFRESH_MS, () => void this.#refresh());
+    if (isUpgrading) this.#follow();
   }
 
   stop(): void {
+    this.#unsubscribe?.();
+    this.#unsubscribe = undefined;
     this.#stopRefreshing?.();
     this.#stopRefreshing = undefined;
   }
@@ -106,8 +125,14 @@ export class Compatibility {
     return this.#updates.take(async () => {
       const unstored = await this.#detect();
       if (unstored === undefined || this.#deps.ha.state().role !== 'active') return;
-      await writeRecord(this.#deps, RECORD, encodeJson({ previousRelease: unstored } satisfies CompatibilityRecord));
+      await writeRecord(this.#deps, RECORD, encodeJson(unstored));
     });
+  }
+
+  /** Refreshes at least once, and until the upgrade is complete. */
+  #follow(): void {
+    this.#stopRefreshing?.();
+    this.#stopRefreshing = this.#deps.clock.every(REFRESH_MS, () => void this.#refresh());
   }
 
   async #refresh(): Promise<void> {
@@ -115,7 +140,7 @@ export class Compatibility {
     const timer = this.#stopRefreshing;
     try {
       const isUpgraded = (await dataFormat()) >= DATA_FORMAT;
-      await peers.refresh();
+      if (!isUpgraded) await peers.refresh();
       if (timer !== this.#stopRefreshing) return;
       await this.update();
       if (isUpgraded) timer?.();
@@ -126,21 +151,39 @@ export class Compatibility {
   }
 
   /** @returns the result, if it needs to be stored */
-  async #detect(): Promise<PreviousRelease | undefined> {
-    const { barrier, backend, dataFormat, ha, log } = this.#deps;
+  async #detect(): Promise<CompatibilityRecord | undefined> {
+    const { barrier, backend, dataFormat, ha, compatibility, clusterId } = this.#deps;
     // The record is read last: the leader writes it before it removes the mark or raises the format.
     const fromSnapshot = wasSavedByLegacyRelease(await backend.get(RESTORED_KEY));
     const format = await dataFormat();
-    const stored = ((await barrier.getParsed(RECORD, parseFrozen)) as CompatibilityRecord | undefined)?.previousRelease;
+    const stored = (await barrier.getParsed(RECORD, parseFrozen)) as CompatibilityRecord | undefined;
     const isActive = ha.state().role === 'active';
-    let previous = stored ?? releaseOf(fromSnapshot) ?? releaseByFormat(format, isActive);
+    let previous = stored?.previousRelease ?? releaseOf(fromSnapshot) ?? releaseByFormat(format, isActive);
     if ((previous ?? 'unknown') === 'unknown' && format <= AMBIGUOUS_FORMAT)
       previous = this.#releaseOfPeers() ?? (isActive ? 'unknown' : previous);
-    const warning = previous !== this.#previous && !this.#configured && previous && WARNINGS[previous];
-    if (warning) log.warn(warning);
+    const inherited = stored?.setting?.clusterId === clusterId() ? undefined : stored?.setting;
     this.#previous = previous;
-    const followsFromFormat = previous === 'current' && format > AMBIGUOUS_FORMAT;
-    return previous === stored || followsFromFormat ? undefined : previous;
+    this.#inherited = inherited && {
+      enabled: inherited.value === '0.3',
+      reason: `compatibility is set to "${inherited.value}" in the cluster that this data comes from`,
+    };
+    const record = stored ?? (format > AMBIGUOUS_FORMAT ? { previousRelease: 'current' as const } : undefined);
+    this.#warn(isActive ? undefined : record);
+    const setting = compatibility ? { value: compatibility, clusterId: clusterId() } : inherited;
+    const result = previous && { previousRelease: previous, setting };
+    return JSON.stringify(result) === JSON.stringify(record) ? undefined : result;
+  }
+
+  /** @param ofLeader undefined on the leader itself */
+  #warn(ofLeader: CompatibilityRecord | undefined): void {
+    const isOnForLeader = ofLeader?.setting ? ofLeader.setting.value === '0.3' : ofLeader?.previousRelease === 'legacy';
+    let warning = this.#configured || this.#inherited ? undefined : this.#previous && WARNINGS[this.#previous];
+    if (ofLeader && isOnForLeader !== this.state.enabled)
+      warning =
+        `compatibility with 0.3 is ${isOnForLeader ? 'enabled' : 'disabled'} on the active node, but not on this one, so ` +
+        'they may authorize requests differently: use the same setting on all nodes';
+    if (warning && warning !== this.#lastWarning) this.#deps.log.warn(warning);
+    this.#lastWarning = warning;
   }
 
   #releaseOfPeers(): PreviousRelease | undefined {

@@ -21,6 +21,7 @@ class World {
   /** What a write waits for. */
   written: () => Promise<void> = () => Promise.resolve();
   writes = 0;
+  assumedFormat = 1;
   readonly reported = new Map<string, number>();
   olderSites: readonly string[] = [];
   beforeRaise = () => Promise.resolve();
@@ -40,6 +41,7 @@ class World {
       members: () => new Map(this.standbys.map(({ peer }) => [peer.nodeId, this.reported.get(peer.nodeId)])),
       refresh: () => Promise.resolve(),
     },
+    assumedFormat: () => this.assumedFormat,
     olderSites: () => this.olderSites,
     beforeRaise: () => this.beforeRaise(),
     clock: this.clock,
@@ -139,6 +141,13 @@ describe('the data format of a cluster', () => {
     expect(world.keeper.supported).toBe(1);
     world.reported.set('away', 4);
     expect(world.keeper.supported).toBe(4);
+    await world.keeper.require('x', 4);
+  });
+
+  it('keeps the features of the previous release while a member is down', async () => {
+    world.standbys = [NEW, standby('away', undefined)];
+    world.assumedFormat = 4;
+    await expect(world.keeper.require('x', 5)).rejects.toThrow(/remove away$/);
     await world.keeper.require('x', 4);
   });
 

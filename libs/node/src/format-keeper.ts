@@ -18,6 +18,8 @@ export interface FormatKeeperDeps {
   readonly peers: Pick<PeerFormats, 'members' | 'refresh'>;
   /** True for database storage, which has no list of members. */
   readonly othersWrite?: boolean;
+  /** The format of a member that cannot be asked: that of the release which the cluster is known to have run. */
+  readonly assumedFormat: () => number;
   /** Stores what can be concluded only from the former format. */
   readonly beforeRaise: () => Promise<void>;
   /** Replication secondaries that may not read a format. */
@@ -76,8 +78,7 @@ export class FormatKeeper {
 
   /** The newest format that all members of this site are known to support. */
   get supported(): number {
-    const formats = [...this.#members().values()].map((format) => format ?? FIRST_DATA_FORMAT);
-    return Math.max(this.#lastRead, Math.min(DATA_FORMAT, ...formats));
+    return Math.max(this.#lastRead, Math.min(DATA_FORMAT, ...this.#members().values()));
   }
 
   isSupported(format: number): boolean {
@@ -128,9 +129,9 @@ export class FormatKeeper {
    */
   async require(feature: string, format: number): Promise<void> {
     if (format <= (await this.current())) return;
-    const { ha, peers, clock, othersWrite } = this.#deps;
+    const { ha, peers, clock, othersWrite, assumedFormat } = this.#deps;
     const discoveryMs = othersWrite ? this.#activeSinceMs + DISCOVERY_MS - clock.monotonicMs() : 0;
-    if (discoveryMs > 0) await sleep(clock, discoveryMs);
+    if (discoveryMs > 0 && format > assumedFormat()) await sleep(clock, discoveryMs);
     if (this.#lacking(format).length > 0) await peers.refresh();
     const lacking = this.#lacking(format);
     if (lacking.length > 0)
@@ -143,16 +144,24 @@ export class FormatKeeper {
 
   /** The members and sites that are not known to support a format. */
   #lacking(format: number): readonly string[] {
-    const nodes = [...this.#members()].filter(([, own = FIRST_DATA_FORMAT]) => own < format).map(([name]) => name);
+    const nodes = [...this.#members()].filter(([, own]) => own < format).map(([name]) => name);
     return [...nodes, ...(this.#deps.olderSites?.(format) ?? [])];
   }
 
-  #members(): ReadonlyMap<string, number | undefined> {
-    const { peers, cluster, clock } = this.#deps;
-    const members = new Map(peers.members());
-    // Only their heartbeats tell the releases before format 3 apart.
-    for (const { peer, echo } of cluster?.standbys() ?? [])
-      if (echo && (members.get(peer.nodeId) ?? 0) < REPLICATION_FORMAT) members.set(peer.nodeId, echo.format);
+  #members(): ReadonlyMap<string, number> {
+    const { peers, cluster, clock, assumedFormat, othersWrite } = this.#deps;
+    const standbys = new Map(cluster?.standbys().map((standby) => [standby.peer.nodeId, standby]));
+    const members = new Map<string, number>();
+    for (const [nodeId, reported] of peers.members()) {
+      const { peer, echo } = standbys.get(nodeId) ?? {};
+      const heartbeat = echo && (echo.format ?? FIRST_DATA_FORMAT);
+      // With database storage, the heartbeats of both releases called 0.3.0 say 3, and node IDs are not shown.
+      const isAmbiguous = othersWrite && heartbeat === REPLICATION_FORMAT - 1;
+      const name = othersWrite && peer ? `${nodeId} (${peer.apiAddress})` : nodeId;
+      // A heartbeat may be from before the member's upgrade, but only it tells the releases before format 3 apart.
+      const isExact = reported !== undefined && reported >= REPLICATION_FORMAT;
+      members.set(name, (isExact || isAmbiguous ? reported : (heartbeat ?? reported)) ?? assumedFormat());
+    }
     for (const [format, atMs] of this.#admittedMs)
       if (clock.monotonicMs() - atMs < JOIN_MS_MAX && ![...members.values()].includes(format))
         members.set(`the node of format ${String(format)} that is joining`, format);

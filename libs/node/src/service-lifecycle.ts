@@ -61,12 +61,14 @@ export class ServiceLifecycle {
       ha: this.#servicesHa,
       barrier,
       peers,
+      clusterId: () => cluster?.clusterId?.() ?? '',
       dataFormat: () => this.formats.current(),
     });
     this.formats = new FormatKeeper({
       ...deps.parts,
       barrier,
       peers,
+      assumedFormat: () => this.compatibility.assumedFormat,
       beforeRaise: () => this.compatibility.update(),
       olderSites: (format) => replication?.olderSites(format) ?? [],
     });

@@ -13,7 +13,7 @@ const ON_SECONDARY = new RegExp(
     'replication/.+',
     'storage/raft/(?:configuration|status|remove-peer|promote|demote|autopilot/.+|bootstrap/.+)',
     '(?:rekey|rekey-recovery-key|rotate/root|rotate/recovery)/(?:init|update|verify)',
-    'seal|step-down|ha-status|seal-backend-status|decode-token',
+    'seal|step-down|ha-status|seal-backend-status|decode-token|compatibility',
     'metrics|monitor|loggers(?:/.+)?|host-info|in-flight-req|pprof(?:/.*)?',
     'internal/ui/unauthenticated-messages',
   ].join('|')})$`,
