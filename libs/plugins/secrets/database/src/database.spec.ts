@@ -233,6 +233,21 @@ describe('the database engine', () => {
     expect(await served()).toMatchObject({ password: 'reset' });
   });
 
+  it('keeps a password that a failed rotation has set at a new address', async () => {
+    const engine = await world.open();
+    await world.run(`CREATE ROLE halfway LOGIN PASSWORD 'first'`);
+    await engine.update('static-roles/halfway', { db_name: 'pg', username: 'halfway', rotation_period: '1h' });
+    const failing = [`ALTER ROLE "{{name}}" PASSWORD '{{password}}'`, 'COMMIT', 'SELECT 1 / 0'];
+    await engine.update('static-roles/halfway', { rotation_statements: failing });
+    const url = world.connection.connection_url.replace('127.0.0.1', 'localhost');
+    await engine.update('config/pg', { ...world.connection, connection_url: url });
+    await expect(engine.update('rotate-role/halfway')).rejects.toThrow('division by zero');
+    await until(async () => {
+      await engine.clock.advance(1000);
+      return world.letsIn('halfway', (await engine.read('static-creds/halfway'))?.data?.password);
+    });
+  });
+
   it("sends a role's password to no new server when a rotation there fails", async () => {
     const engine = await world.open();
     await world.run(`CREATE ROLE mover LOGIN PASSWORD 'mover-pw'; CREATE SEQUENCE attempts`);

@@ -10,9 +10,20 @@ export interface StaticRole extends StaticUser {
   readonly credential: CredentialConfig;
   /** Whether the user kept its password when the role was created. Unknown of roles from earlier releases. */
   readonly skippedImportRotation?: boolean;
-  /** The connection's address has changed since `password` was set, so that server must not receive it. */
-  readonly hasNewServer?: true | undefined;
+  /** How often the role's server address has changed. A flag would not survive a rotation that overlaps a change. */
+  readonly addressChanges?: number | undefined;
+  /** Its value at the start of the last rotation. */
+  readonly addressChangesAtRotation?: number | undefined;
 }
+
+/** Whether `password` was set at another address than the present one, which must then not receive it. */
+export const hasNewServer = (role: StaticRole): boolean => role.addressChanges !== role.addressChangesAtRotation;
+
+/** The role after a change of its server's address. */
+export const withNewServer = (role: StaticRole): StaticRole => ({
+  ...role,
+  addressChanges: (role.addressChanges ?? 0) + 1,
+});
 
 export const staticRoles = collection<StaticRole>('static-role/');
 

@@ -10,7 +10,7 @@ import { refuseConnectionUser } from './own-user.ts';
 import { replacementPassword } from './replacement-password.ts';
 import { roles } from './role.ts';
 import { statementsField } from './statements-field.ts';
-import { staticRoles } from './static-role.ts';
+import { staticRoles, withNewServer } from './static-role.ts';
 import type { StaticRole } from './static-role.ts';
 import { setPassword, staticRotation } from './static-rotation.ts';
 import { tell } from './tell.ts';
@@ -105,7 +105,7 @@ export const staticRolePath = definePath('static-roles/:name', {
         throw badRequest('rotation_period is required to create static accounts, unless rotation_schedule is set');
       // Forms send empty texts for what nobody wrote.
       const sent = fields.password || fields.self_managed_password || undefined;
-      const sentPassword = before ? await replacementPassword(database, { ...before, dbName }, sent, context) : sent;
+      const sentPassword = before ? await replacementPassword(database, before, { dbName, sent }, context) : sent;
       const isMoved = before?.password && before.dbName !== dbName && sentPassword === undefined;
       const guard = await credentialGuard(context);
       if (isMoved && (await connections.get(view, dbName))?.details.self_managed)
@@ -114,14 +114,13 @@ export const staticRolePath = definePath('static-roles/:name', {
       if ((credential.type ?? 'password') !== 'password')
         throw badRequest(`credential_type "${String(credential.type)}": static roles support only passwords`);
       const after: StaticRole = {
-        ...before,
+        ...(before && before.dbName !== dbName ? withNewServer(before) : before),
         dbName,
         username,
         rotation,
         rotationStatements: fields.rotation_statements ?? before?.rotationStatements ?? [],
         credential,
         password: sentPassword ?? before?.password ?? '',
-        ...(isMoved ? { hasNewServer: true } : {}),
         // A password that is sent ends a change that hung.
         nextPassword: sentPassword === undefined ? before?.nextPassword : undefined,
         nextChangeMs: before ? nextChangeOf(before, nowMs, rotation) : nextRotationMs(rotation, nowMs),

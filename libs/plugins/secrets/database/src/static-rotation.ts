@@ -1,19 +1,19 @@
 import { defineStaticPassword } from '@coffer/schedule';
-import { statementsOf } from '@coffer/sdk';
+import { RequestError, statementsOf } from '@coffer/sdk';
 import { changePassword } from './change-password.ts';
 import { connectionForRole, connectionNamed } from './connection.ts';
 import type { Connection } from './connection.ts';
 import { newPassword } from './credential.ts';
 import type { Database } from './database.ts';
 import type { PasswordChange } from './driver/database-driver.ts';
-import { staticRoles } from './static-role.ts';
+import { hasNewServer, staticRoles } from './static-role.ts';
 import type { StaticRole } from './static-role.ts';
 
 /** The passwords of static roles. */
 export const { rotation: staticRotation, password: staticPassword } = defineStaticPassword({
   records: staticRoles,
   event: { type: 'database/rotate', dataAt: 'static-creds/' },
-  keep: () => ({ hasNewServer: undefined }),
+  keep: (former) => ({ addressChangesAtRotation: former.addressChanges }),
   make: async (database: Database, role) =>
     newPassword(database, await connectionNamed(database.mount.view, role.dbName), role.credential),
   change: async (database, role, { name, password, signal }) => {
@@ -25,22 +25,28 @@ export const { rotation: staticRotation, password: staticPassword } = defineStat
 });
 
 /** In the database alone. @throws RequestError */
-export function setPassword(
+export async function setPassword(
   database: Database,
   connection: Connection,
-  { dbName, username, rotationStatements, password: former, hasNewServer }: StaticRole,
+  role: StaticRole,
   password: string,
   signal: AbortSignal,
 ): Promise<void> {
+  const { dbName, username, rotationStatements, password: former } = role;
   const change = {
     name: username,
     password,
-    // A failed change sends the former password, to restore it.
-    former: hasNewServer && !connection.details.self_managed ? '' : former,
     statements: statementsOf(rotationStatements),
     ...(connection.details.self_managed ? { ownPassword: former } : {}),
   };
   const set = (one: PasswordChange): Promise<void> =>
     database.ask(dbName, connection, signal, (driver, until) => driver.changePassword(one, until));
-  return changePassword(set, change);
+  if (!hasNewServer(role) || connection.details.self_managed) return changePassword(set, { ...change, former });
+  try {
+    await set(change);
+  } catch (error) {
+    // Restoring the former password would reveal it to the new server. So either may be valid, and both are kept.
+    if (!(error instanceof RequestError) || error.code !== 'bad-request') throw error;
+    throw new RequestError('outside-failed', error.message, { cause: error });
+  }
 }

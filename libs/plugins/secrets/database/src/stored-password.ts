@@ -5,7 +5,7 @@ import type { Connection } from './connection.ts';
 import { DatabaseFailure } from './driver/database-driver.ts';
 import { externalLeadsElsewhere } from './external/external-connection.ts';
 import { refuseMasked } from './masked-value.ts';
-import { allStaticRoles, staticRoles } from './static-role.ts';
+import { allStaticRoles, hasNewServer, staticRoles, withNewServer } from './static-role.ts';
 
 /**
  * Keeps the password from those who may change a connection: they cannot read it, and would have it sent to a server of
@@ -60,8 +60,8 @@ export async function keepRolePasswordsHere(
   if (!isMoved && !becomesSelfManaged) return;
   for await (const [roleName, role] of allStaticRoles(view)) {
     if (role.dbName !== name || role.password === '') continue;
-    if (!after.details.self_managed) staticRoles.put(view, roleName, { ...role, hasNewServer: true });
-    else if (isMoved || role.hasNewServer)
+    if (!after.details.self_managed) staticRoles.put(view, roleName, withNewServer(role));
+    else if (isMoved || hasNewServer(role))
       guard({
         credential: `the password of the static role "${roleName}"`,
         change: 'a self_managed connection is created or changed',
@@ -81,7 +81,7 @@ function mayLeadElsewhere(before: Connection | undefined, after: Connection): bo
 }
 
 /** A connection_url without the placeholder brings credentials of its own. Drivers with a host have no URL. */
-export function usesPassword({ details: { host, connection_url: url = '' } }: Connection): boolean {
+function usesPassword({ details: { host, connection_url: url = '' } }: Connection): boolean {
   return Boolean(host) || url.includes('{{password}}');
 }
 

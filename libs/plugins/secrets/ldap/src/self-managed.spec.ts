@@ -38,6 +38,7 @@ describe('a self-managed mount', () => {
   it('rotates as the account, and keeps the new password when the first write is repeated', async () => {
     expect((await engine.read('config'))?.data).toMatchObject({ self_managed: true });
     await engine.update('static-role/a', { ...role, skip_import_rotation: true });
+    await engine.update('static-role/a', { dn: '' });
     await engine.update('rotate-role/a');
     await engine.update('static-role/a', role);
     expect(String(engine.warnings)).toContain('password was not stored');

@@ -86,7 +86,12 @@ function changed(before: StaticRole, fields: Fields, nowMs: number): StaticRole 
   if (fields.skip_import_rotation !== undefined) throw badRequest('skip_import_rotation has no effect on updates');
   const rotation = rotationOf(fields, before.rotation);
   if (!rotation) throw badRequest('rotation_period must be 5 seconds or more');
-  return { ...before, dn: fields.dn ?? before.dn, rotation, nextChangeMs: nextChangeOf(before, nowMs, rotation) };
+  return {
+    ...before,
+    dn: before.isSelfManaged ? before.dn : (fields.dn ?? before.dn),
+    rotation,
+    nextChangeMs: nextChangeOf(before, nowMs, rotation),
+  };
 }
 
 /** A new role: from now on nobody else knows the password. @throws RequestError */
