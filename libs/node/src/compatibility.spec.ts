@@ -107,6 +107,14 @@ describe("the leader's setting", () => {
       expect((await started(Object.assign(other, { role }))).compatibility.state.enabled).toBe(enabled);
   });
 
+  it('applies to both sites after a failback, with a warning', async () => {
+    const given = await stored({ format: 2, setting: 'none' });
+    for (const site of [{ clusterId: 'b' }, { clusterId: 'a', role: 'standby' }]) {
+      const { compatibility, warnings } = await started(Object.assign(given, site));
+      expect([compatibility.state.enabled, warnings]).toEqual([false, [expect.stringContaining('follows that')]]);
+    }
+  });
+
   it('ends when it is removed, and a standby warns until then', async () => {
     const given = await stored({ format: 5, setting: '0.3' });
     expect((await started({ ...given, role: 'standby' })).warnings.join()).toContain('is enabled on the active node');

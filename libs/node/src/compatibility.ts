@@ -33,7 +33,7 @@ type PreviousRelease = 'legacy' | 'current' | 'unknown';
 interface CompatibilityRecord {
   readonly previousRelease: PreviousRelease;
   /** The leader's setting. Another cluster that receives this data follows it, unless it has a setting of its own. */
-  readonly setting?: { readonly value: string; readonly clusterId: string } | undefined;
+  readonly setting?: { readonly value: string; readonly clusterId?: string } | undefined;
 }
 
 /** A new cluster without the setting has none. It is replicated, and restored with the data that it describes. */
@@ -169,7 +169,10 @@ export class Compatibility {
     };
     const record = stored ?? (format > AMBIGUOUS_FORMAT ? { previousRelease: 'current' as const } : undefined);
     this.#warn(isActive ? undefined : record);
-    const setting = compatibility ? { value: compatibility, clusterId: clusterId() } : inherited;
+    // An inherited value loses its cluster ID, so that the cluster which first set it follows it too.
+    const setting = compatibility
+      ? { value: compatibility, clusterId: clusterId() }
+      : inherited && { value: inherited.value };
     const result = previous && { previousRelease: previous, setting };
     return JSON.stringify(result) === JSON.stringify(record) ? undefined : result;
   }
@@ -178,6 +181,8 @@ export class Compatibility {
   #warn(ofLeader: CompatibilityRecord | undefined): void {
     const isOnForLeader = ofLeader?.setting ? ofLeader.setting.value === '0.3' : ofLeader?.previousRelease === 'legacy';
     let warning = this.#configured || this.#inherited ? undefined : this.#previous && WARNINGS[this.#previous];
+    if (!this.#configured && this.#inherited?.enabled === (this.#previous !== 'legacy'))
+      warning = `${this.#inherited.reason}, and this node follows that: set it on all nodes to confirm or change it`;
     if (ofLeader && isOnForLeader !== this.state.enabled)
       warning =
         `compatibility with 0.3 is ${isOnForLeader ? 'enabled' : 'disabled'} on the active node, but not on this one, so ` +

@@ -66,7 +66,7 @@ function sudoFindings(policy: ParsedPolicy, areas: readonly SudoArea[]): readonl
       [
         ...samples.map((path) => prefix + path),
         ...named
-          .map((path) => (path.startsWith('sys/+/') ? filledFrom(path, prefix) : path))
+          .map((path) => filledFrom(path, prefix))
           .filter((path) => path.startsWith(prefix) && !except?.test(path)),
       ].map((path) => [path, capabilities] as const),
     );

@@ -66,7 +66,7 @@ describe('the upgrade check', () => {
 
   it('finds differences behind templates and + segments', async () => {
     await writePolicy('home', { 'h/{{identity.entity.name}}/*': 'list', 'h/bob/private/*': 'read' });
-    await writePolicy('dr', { 'sys/+/dr/primary/disable': 'update' });
+    await writePolicy('dr', { '+/+/dr/primary/disable': 'update' });
     expect(await found()).toEqual(expect.arrayContaining(['dr: new-paths', 'home: list-rules']));
   });
 
