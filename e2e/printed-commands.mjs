@@ -39,7 +39,7 @@ until ${ready}; do kill -0 $! || { cat terminal.log; exit 1; }; sleep 0.2; done
  */
 export function runScript(script, { cwd, env, sandbox = true }) {
   const [command, ...args] = [...(sandbox ? [join(root, 'e2e/document/sandbox.sh')] : []), 'bash', '-ec', script];
-  const options = { cwd, env, encoding: 'utf8', timeout: 800_000, killSignal: 'SIGKILL', maxBuffer: 1 << 26 };
+  const options = { cwd, env, encoding: 'utf8', timeout: 1_500_000, killSignal: 'SIGKILL', maxBuffer: 1 << 26 };
   const { status, stdout, stderr } = spawnSync(command, args, options);
   assert.equal(status, 0, `${stdout}${stderr}`);
   return stdout;

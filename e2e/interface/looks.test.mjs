@@ -11,7 +11,7 @@ import { after, before, describe, it } from 'node:test';
 import { openChromium } from '../chromium.mjs';
 import { Cluster, must, startDevServer } from '../cluster.mjs';
 import { isLong } from '../long.mjs';
-import { root } from '../program.mjs';
+import { eventually, root } from '../program.mjs';
 import { signInByToken } from './person.mjs';
 import { Pictures, isRenewed, landmarksOf } from './pictures.mjs';
 import { SCREENS, fillScreens } from './screens.mjs';
@@ -115,7 +115,8 @@ describe('the screens of the web interface', () => {
       await page.waitForLoadState('networkidle');
       // On a busy machine, the network can be idle between two rounds of requests.
       await page.locator('.wait').first().waitFor({ state: 'detached' });
-      await look(name);
+      // Buttons appear when the token's capabilities have arrived, which no indicator shows.
+      await eventually(`the screen ${name} matches its picture`, () => look(name).then(() => true), 60_000);
     });
 
   it('look well: a new cluster', async () => {

@@ -67,7 +67,7 @@ export const SCREENS = {
   'new-policy': { at: 'policies', there: /Name of the new policy/ },
   sessions: { at: 'sessions', there: /token-shop/ },
   certificates: { at: 'certificates', there: /www\.example\.com/ },
-  snapshots: { at: 'snapshots', there: /snapshot/i },
+  snapshots: { at: 'snapshots', there: /New schedule/ },
   engines: { at: 'engines', there: /Secrets engines/ },
   'new-engine': {
     at: 'engines',

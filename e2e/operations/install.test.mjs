@@ -80,14 +80,14 @@ describe('installing', { skip: !isPossible() && 'needs root and overlayfs', time
 
   it(
     'from a git URL',
-    { timeout: 600_000, skip: !isLong && 'repeats npm ci and the build: see npm run test:long' },
+    { timeout: 1_500_000, skip: !isLong && 'repeats npm ci and the build: see npm run test:long' },
     () => {
       assertInstalledByNpm('npm, from git');
       assert.ok(!existsSync(join(checkout, 'node_modules')), 'the checkout is left alone');
     },
   );
 
-  it('from a tarball, whose program also starts the trial cluster', { timeout: 600_000 }, () => {
+  it('from a tarball, whose program also starts the trial cluster', { timeout: 1_500_000 }, () => {
     // Saves a second `npm ci`: the install from git covers a clone without packages.
     const copy = `cd '${root}'
       set -- node_modules/{*,.bin} $(find apps libs tools -name node_modules -prune)

@@ -11,6 +11,7 @@ const entry = (type: string, more: Partial<MountEntry> = {}): MountEntry =>
     type,
     namespace: ROOT_NAMESPACE,
     options: {},
+    pluginVersion: '',
     tuning: { defaultLeaseTtlSeconds: 0, maxLeaseTtlSeconds: 0, forceNoCache: false } satisfies MountTuning,
     ...more,
   }) as unknown as MountEntry;
