@@ -239,7 +239,7 @@ describe('the database engine', () => {
     await engine.update('static-roles/halfway', { db_name: 'pg', username: 'halfway', rotation_period: '1h' });
     const failing = [`ALTER ROLE "{{name}}" PASSWORD '{{password}}'`, 'COMMIT', 'SELECT 1 / 0'];
     await engine.update('static-roles/halfway', { rotation_statements: failing });
-    const url = world.connection.connection_url.replace('127.0.0.1', 'localhost');
+    const url = String(world.connection.connection_url).replace('127.0.0.1', 'localhost');
     await engine.update('config/pg', { ...world.connection, connection_url: url });
     await expect(engine.update('rotate-role/halfway')).rejects.toThrow('division by zero');
     await until(async () => {
@@ -256,7 +256,7 @@ describe('the database engine', () => {
     const role = { db_name: 'pg', username: 'mover', password: 'mover-pw', rotation_period: '1h' };
     await engine.update('static-roles/mover', { ...role, skip_import_rotation: true, rotation_statements: [failing] });
     await expect(engine.update('rotate-role/mover')).rejects.toThrow('division by zero');
-    const url = world.connection.connection_url.replace('127.0.0.1', 'localhost');
+    const url = String(world.connection.connection_url).replace('127.0.0.1', 'localhost');
     await engine.update('config/pg', { ...world.connection, connection_url: url });
     await expect(engine.update('rotate-role/mover')).rejects.toThrow('division by zero');
     await expect(world.run(`DO $$ BEGIN RAISE 'received %', nextval('attempts') - 1; END $$`)).rejects.toThrow(
