@@ -60,3 +60,4 @@ export * from './fields/statements.ts';
 export * from './fields/identity-values.ts';
 export * from './fields/older-token-fields.ts';
 export * from './written-data.ts';
+export * from './paths/write-effect.ts';

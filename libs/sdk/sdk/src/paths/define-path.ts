@@ -46,6 +46,8 @@ export function definePath<E, const F extends Fields>(pattern: string, spec: Pat
 
 /** All of them: the compiler refuses a trait that is missing here. */
 const TRAITS: Readonly<Record<keyof PathTraits, true>> = {
+  effect: true,
+  whileLocked: true,
   unauthenticated: true,
   bodyBytesMax: true,
   optionalToken: true,

@@ -7,6 +7,7 @@ import type { ListenerOpening, Operation, Request } from '../request.ts';
 import type { Response } from '../response.ts';
 import type { ReadableView } from '../storage-view.ts';
 import type { CompatibilityRule } from '../compatibility.ts';
+import type { WriteEffect } from './write-effect.ts';
 
 export type Handler<E, F extends Fields> = (
   engine: E,
@@ -25,6 +26,8 @@ export interface OperationDeclaration<E, F extends Fields> {
    * the read barrier; the default of read, list and scan. `local`: about this very node (seal status, metrics).
    */
   readonly runs?: 'active' | 'any' | 'local';
+  /** Overrides the `effect` of the path. A read has an effect only if it is declared here. */
+  readonly effect?: WriteEffect;
   /**
    * The handler usually writes, and has no effect but by its view. On a busy cluster it may then run before the node
    * has made sure that it leads: its commit shows that, which saves an exchange with the other nodes. The client gets
@@ -40,6 +43,13 @@ export interface OperationDeclaration<E, F extends Fields> {
 
 /** What is special about a path is said here and nowhere else. */
 export interface PathTraits {
+  /** The effect of its writes. The server treats all writes of an external plugin as the default. */
+  readonly effect?: WriteEffect;
+  /**
+   * Served in a locked namespace to a token from above the lock: all requests, or those that the function accepts. Only
+   * for what grants no access and returns no secret.
+   */
+  readonly whileLocked?: boolean | ((request: Pick<Request, 'operation' | 'data'>) => boolean);
   /** No token is looked for. */
   readonly unauthenticated?: boolean;
   /** Beside `unauthenticated`: the largest body in bytes, for a credential that can exceed the usual 64 KiB. */
