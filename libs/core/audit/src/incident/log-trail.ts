@@ -3,7 +3,7 @@ import type { AuditDeviceRecord, NamespaceTree } from '@coffer/core-api';
 import type { Clock } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
-import type { Callers } from '../search/entry-filter.ts';
+import type { Callers } from '../search/callers.ts';
 import type { Outcome } from '../search/log-entry.ts';
 import { WORK_MS } from '../search/node-scans.ts';
 import type { NodeScans } from '../search/node-scans.ts';
@@ -100,7 +100,7 @@ export class LogTrail {
         const sums = { missed: missed + scan.missed, damaged: damaged + scan.damaged };
         faults.set(nodeId, sums);
         this.#note(nodeId, { ...scan, ...sums }, toMs, isLate);
-        await this.#visitAll(nodeId, scan, visit);
+        await this.#visitAll(nodeId, scan, callers, visit);
       }
       if (page.scans.every(({ scan }) => !scan.next)) return true;
       if (isLate) return false;
@@ -125,13 +125,18 @@ export class LogTrail {
     known.toMs ??= toMs;
   }
 
-  async #visitAll(nodeId: string, { found }: Scan, visit: (request: FoundRequest) => void): Promise<void> {
+  async #visitAll(
+    nodeId: string,
+    { found }: Scan,
+    { lineage }: Callers,
+    visit: (request: FoundRequest) => void,
+  ): Promise<void> {
     for (const { text, timeMs, outcome } of found) {
       const request = JSON.parse(text) as TracedRequest;
       // The secrets of a copy share the ID of its request, and so do the attempts of one that was retried.
       const key = [request.id, outcome, request.operation, request.namespace.id, request.path].join(' ');
       if (this.#seen.has(key) || !(await this.isInScope(request.namespace.id))) continue;
-      this.#seen.add(key);
+      if (!lineage) this.#seen.add(key);
       visit({ ...request, nodeId, timeMs, outcome });
     }
   }

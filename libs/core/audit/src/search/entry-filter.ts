@@ -1,7 +1,7 @@
-import { onceForEach } from '@coffer/kernel';
+import { involves, namesCaller } from './callers.ts';
+import type { Callers } from './callers.ts';
 import { mountPointOf, outcomeOf } from './log-entry.ts';
 import type { LogEntry, Outcome } from './log-entry.ts';
-import { callerKeysOf, unwrappedBy, wrappedBy } from './traced-request.ts';
 
 /** Which entries are wanted; all that is said must hold. Plain data: it goes to other threads and nodes. */
 export interface EntryFilter {
@@ -34,29 +34,6 @@ export interface EntryFilter {
    * returned as `TracedRequest`s, which are not for clients.
    */
   readonly callers?: Callers;
-}
-
-export interface Callers {
-  /** Tokens and accessors, as the lines have them. */
-  readonly keys: readonly string[];
-  readonly entityId?: string | undefined;
-}
-
-const keysOf = onceForEach(({ keys }: Callers): ReadonlySet<string> => new Set(keys));
-
-const involves = (entry: LogEntry, callers: Callers): boolean =>
-  (callers.entityId !== undefined && entry.auth?.entity_id === callers.entityId) ||
-  [...callerKeysOf(entry), ...(wrappedBy(entry)?.token.keys ?? []), ...(unwrappedBy(entry)?.token.keys ?? [])].some(
-    (key) => keysOf(callers).has(key),
-  );
-
-const CALLER_MEMBERS = /"(?:client_token|token|accessor|entity_id)":"([^"]+)"/g;
-
-/** One pass over the line, however many callers are wanted. */
-function namesCaller(line: string, callers: Callers): boolean {
-  for (const [, text = ''] of line.matchAll(CALLER_MEMBERS))
-    if (text === callers.entityId || keysOf(callers).has(text)) return true;
-  return false;
 }
 
 /** Searches would find themselves: they have the value in their own entries. */

@@ -135,7 +135,8 @@ class Scanner {
       // Only lines with the wanted texts come here: to a namespace the number would tell what lines of others say.
       if (this.#order.filter.namespacePath === '') this.#damaged++;
     } else if (this.#next && fits(entry, this.#order.filter) && !repeatsRefusal(entry, earlier)) {
-      const shown = JSON.stringify(this.#order.filter.callers ? tracedOf(entry) : shownOf(entry));
+      const { callers } = this.#order.filter;
+      const shown = JSON.stringify(callers ? tracedOf(entry, callers) : shownOf(entry));
       const timeMs = Date.parse(entry.time ?? '');
       this.#found.push({ timeMs, outcome: outcomeOf(entry), text: shown, here: { ...this.#next, end } });
       this.#bytes += shown.length;

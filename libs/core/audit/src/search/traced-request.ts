@@ -21,6 +21,9 @@ export interface Wrapped {
   /** It wraps a batch token, which has no accessor: only the entry of its unwrapping names that. */
   readonly hidesToken: boolean;
   readonly isRenewal: boolean;
+  /** It wraps nothing: it is a credential that is returned in this form, such as a DR activation token. */
+  readonly isCredential?: boolean;
+  readonly expiresMs?: number | undefined;
 }
 
 /** A wrapping token that a request unwrapped or rewrapped. */
@@ -30,7 +33,13 @@ export interface Unwrapped {
   readonly isOpaque: boolean;
 }
 
-/** What incident response needs of an audit entry. It has nothing of the request's or the response's data. */
+/** Names of the fields that paths declare in `PathTraits.issues`. */
+export interface CredentialFields {
+  readonly idFields?: readonly string[];
+  readonly loginFields?: readonly string[];
+}
+
+/** What incident response needs of an audit entry. Of its data, it has only the `CredentialFields`, as logged. */
 export interface TracedRequest {
   readonly id: string;
   readonly operation: string;
@@ -39,6 +48,7 @@ export interface TracedRequest {
   /** Within the namespace, at the time of the request. */
   readonly mountPoint?: string | undefined;
   readonly mountAccessor?: string | undefined;
+  readonly mountType?: string | undefined;
   readonly remoteAddress: string;
   readonly caller: LoggedToken;
   /** Tokens that the caller created or unwrapped. */
@@ -52,10 +62,21 @@ export interface TracedRequest {
   readonly isIndirect: boolean;
   /** The version of a secret that was read or written. */
   readonly version?: number | undefined;
+  /** It failed, but not for a fault of the client: a write may have taken effect. */
+  readonly isInDoubt?: boolean;
+  /** Values of `idFields`, in the request and in the response. */
+  readonly sentIds?: Readonly<Record<string, string>> | undefined;
+  readonly returnedIds?: Readonly<Record<string, string>> | undefined;
+  /** `wrapped_accessor` of a wrapped response. */
+  readonly wrappedId?: string | undefined;
+  /** Values of `loginFields` that the response carried, and that a successful login was made with. */
+  readonly issuedSecrets?: readonly string[] | undefined;
+  readonly presentedSecrets?: readonly string[] | undefined;
 }
 
 /** Other responses with a token, such as that of a renewal, give the caller none. */
-const CREATES_TOKEN = /^auth\/(token\/create(-orphan$|\/|$)|.+\/login(\/|$))/;
+const CREATES_TOKEN = /^auth\/(token\/create(-orphan$|\/|$)|.+\/login(\/|$))|^sys\/mfa\/validate$/;
+const LOGS_IN = /^auth\/(?!token\/).+\/login(\/|$)|^sys\/mfa\/validate$/;
 const RENEWS_TOKEN = /^auth\/token\/renew/;
 const UNWRAPS = /^sys\/wrapping\/(unwrap|rewrap)$/;
 
@@ -71,7 +92,7 @@ const textsOf = (from: unknown, ...names: readonly string[]): readonly string[] 
   names.flatMap((name) => textOf(memberOf(from, name)) ?? []);
 
 /** The token and accessor of the caller. A token that was rejected stands only in the request. */
-export function callerKeysOf({ auth, request }: LogEntry): readonly string[] {
+function callerKeysOf({ auth, request }: LogEntry): readonly string[] {
   const keys = textsOf(auth, 'client_token', 'accessor');
   return keys.length > 0 ? keys : textsOf(request, 'client_token', 'client_token_accessor');
 }
@@ -92,13 +113,16 @@ function obtainedBy({ request, response }: LogEntry): readonly LoggedToken[] {
   const path = request?.path ?? '';
   if (!CREATES_TOKEN.test(path) && !UNWRAPS.test(path)) return [];
   const wrap = response?.wrap_info;
+  // Other accessors than those of tokens are wrapped, too.
+  const creationPath = textOf(memberOf(wrap, 'creation_path'));
+  if (creationPath !== undefined && !CREATES_TOKEN.test(creationPath)) return [];
   const place = CREATES_TOKEN.test(path) && { namespaceId: request?.namespace?.id };
   return [tokenOf(response?.auth), { keys: textsOf(wrap, 'wrapped_accessor') }]
     .filter(({ keys }) => keys.length > 0)
     .map((token) => ({ ...token, ...place }));
 }
 
-export function wrappedBy({ time = '', request, response }: LogEntry): Wrapped | undefined {
+function wrappedBy({ time = '', request, response }: LogEntry): Wrapped | undefined {
   const wrap = response?.wrap_info;
   const keys = textsOf(wrap, 'token', 'accessor');
   if (keys.length === 0) return undefined;
@@ -107,10 +131,14 @@ export function wrappedBy({ time = '', request, response }: LogEntry): Wrapped |
     token: { keys, issuedMs: Date.parse(time), namespaceId: request?.namespace?.id },
     hidesToken: CREATES_TOKEN.test(creationPath) && memberOf(wrap, 'wrapped_accessor') === undefined,
     isRenewal: RENEWS_TOKEN.test(creationPath),
+    isCredential: memberOf(wrap, 'accessor') === '',
+    expiresMs: numberOf(
+      Date.parse(textOf(memberOf(wrap, 'creation_time')) ?? '') + Number(memberOf(wrap, 'ttl')) * 1000,
+    ),
   };
 }
 
-export function unwrappedBy(entry: LogEntry): Unwrapped | undefined {
+function unwrappedBy(entry: LogEntry): Unwrapped | undefined {
   const { auth, request } = entry;
   const isOpaque =
     request?.path === 'cubbyhole/response' &&
@@ -129,7 +157,30 @@ function hasData({ response }: LogEntry): boolean {
   return response?.wrap_info !== undefined || (data !== undefined && !isDeleted);
 }
 
-export function tracedOf(entry: LogEntry): TracedRequest {
+/** A client may send a text as a number, which the log shows as it is. */
+function valuesOf(data: unknown, names: readonly string[]): Readonly<Record<string, string>> | undefined {
+  const found = names.flatMap((name) => {
+    const value = textOf(memberOf(data, name)) ?? numberOf(memberOf(data, name))?.toString();
+    return value === undefined ? [] : [[name, value] as const];
+  });
+  return found.length > 0 ? Object.fromEntries(found) : undefined;
+}
+
+function credentialsOf(entry: LogEntry, { idFields = [], loginFields = [] }: CredentialFields): Partial<TracedRequest> {
+  const { request: { operation, path = '', data } = {}, response } = entry;
+  if (entry.error !== undefined || (operation !== 'update' && operation !== 'create')) return {};
+  const issued = path.startsWith('auth/') || UNWRAPS.test(path) ? valuesOf(response?.data, loginFields) : undefined;
+  const presented = LOGS_IN.test(path) ? valuesOf(data, loginFields) : undefined;
+  return {
+    sentIds: valuesOf(data, idFields),
+    returnedIds: valuesOf(response?.data, idFields),
+    wrappedId: textOf(memberOf(response, 'wrap_info', 'wrapped_accessor')),
+    issuedSecrets: issued && Object.values(issued),
+    presentedSecrets: presented && Object.values(presented),
+  };
+}
+
+export function tracedOf(entry: LogEntry, fields: CredentialFields = {}): TracedRequest {
   const { request = {}, response } = entry;
   return {
     id: request.id ?? '',
@@ -138,6 +189,7 @@ export function tracedOf(entry: LogEntry): TracedRequest {
     path: request.path ?? '',
     mountPoint: mountPointOf(entry),
     mountAccessor: textOf(request.mount_accessor),
+    mountType: textOf(request.mount_type),
     remoteAddress: request.remote_address ?? '',
     caller: { ...tokenOf(entry.auth), keys: callerKeysOf(entry) },
     obtained: obtainedBy(entry),
@@ -147,5 +199,8 @@ export function tracedOf(entry: LogEntry): TracedRequest {
     hasData: hasData(entry),
     isIndirect: entry.auth?.policy_results === undefined,
     version: numberOf(memberOf(response, 'data', 'metadata', 'version') ?? memberOf(response, 'data', 'version')),
+    // The entry of a client's error repeats it as data.
+    isInDoubt: entry.type === 'response' && outcomeOf(entry) === 'failed' && response?.data === undefined,
+    ...credentialsOf(entry, fields),
   };
 }
