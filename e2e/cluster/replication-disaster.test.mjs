@@ -254,16 +254,15 @@ describe('disaster recovery under faults', () => {
     assert.equal((await b.request('GET', 'kv/lost-one')).status, 404);
   });
 
-  it('restores a lost secret on the site that wrote it, though its encryption key was lost too', async () => {
+  it('restores a lost secret on either site, though its encryption key was lost too', async () => {
     const body = readFileSync((await a.must('GET', `${DR}/secondary/lost-writes`)).data.snapshot_path);
     const recover = async (site) => {
       const url = `${(await site.leader()).url}/v1/sys/secrets/recover?path=kv/lost-one`;
       const response = await fetch(url, { method: 'POST', headers: { 'X-Vault-Token': site.cluster.token }, body });
       return `${response.status} ${await response.text()}`;
     };
-    const refusal = await recover(b);
-    assert.match(refusal, /^400 .*on the cluster that saved it/);
-    assert.doesNotMatch(refusal, /force/);
+    assert.match(await recover(b), /^200 /);
+    await b.must('DELETE', 'kv/lost-one');
     await switchOver(b, a);
     assert.match(await recover(a), /^200 /);
     await caughtUp(a, b);

@@ -1,13 +1,13 @@
 import { SerialQueue } from '@coffer/kernel';
 import type { MaybePromise, Secret } from '@coffer/kernel';
 import { AesGcmBarrier } from '@coffer/barrier';
-import type { InitRequest, SealManager, SealStatus, StoredKeys } from '@coffer/barrier';
+import type { InitRequest, SealManager, SealStatus } from '@coffer/barrier';
 import type { Router } from '@coffer/core-api';
 import { NodeNamespaces } from '@coffer/core-namespaces';
 import type { CoreServices, FormatGate, NodeStatus, ReplicationGate } from '@coffer/core-pipeline';
 import { MountRouter } from '@coffer/core-router';
 import { CorsSettings, readUiHeaders, systemEngine } from '@coffer/core-system';
-import type { HaNode, LeaderStatus, NodeOperations, StorageTrouble } from '@coffer/core-system';
+import type { HaNode, LeaderStatus, NodeOperations, RestoreResult, StorageTrouble } from '@coffer/core-system';
 import { timed } from '@coffer/metrics';
 import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
 import type { EngineType } from '@coffer/sdk';
@@ -23,7 +23,8 @@ import { NodeIntrospection } from './monitoring/node-introspection.ts';
 import type { NodeParts } from './node-parts.ts';
 import { haNodes, leaderStatus } from './monitoring/node-report.ts';
 import { NodeSeal } from './seals/node-seal.ts';
-import type { Restore } from './snapshots/restoring.ts';
+import { restoreSite } from './snapshots/site-restore.ts';
+import type { ReceivedSnapshot } from './snapshots/site-restore.ts';
 import { sealedSystemMount } from './seals/sealed-mount.ts';
 import { OffLoopPools } from './off-loop-pools.ts';
 import { NodeReplication } from './replication/node-replication.ts';
@@ -170,7 +171,8 @@ export class CofferNode implements NodeOperations, NodeStatus {
   #restorable(): RestorableNode {
     return {
       sealKey: () => this.#seal.snapshotKey(),
-      restoring: (state, restore) => this.#restore(state, restore),
+      openSums: (state, sealed) => this.#seal.openSnapshotSums(state, sealed),
+      restoring: (snapshot) => this.#restore(snapshot),
       formats: this.#life.formats,
       stateCluster: () => this.#life.info?.id,
       ownerId: () => this.#replication?.ownerId,
@@ -179,11 +181,19 @@ export class CofferNode implements NodeOperations, NodeStatus {
   }
 
   /** Resolves when this node serves that state, or has sealed itself. The members go on trusting each other. */
-  async #restore(state: StoredKeys | undefined, replace: Restore): Promise<void> {
-    const { cluster } = this.#parts;
-    const restore = this.#replication?.keepingRole(state, replace) ?? replace;
-    await (cluster?.keepAuthority ? cluster.keepAuthority(this.#barrier, state, restore) : restore([]));
+  async #restore(snapshot: ReceivedSnapshot): Promise<RestoreResult> {
+    const { cluster, backend: storage } = this.#parts;
+    const system = this.#life.current?.router.mount(ROOT_NAMESPACE, 'sys/');
+    if (!system) throw new RequestError('sealed');
+    const target = { storage, barrier: this.#barrier, seal: this.sealServices, systemPrefix: system.storagePrefix };
+    const withRole = (role: ReadonlyMap<string, Uint8Array>): Promise<RestoreResult> =>
+      restoreSite({ ...target, role }, snapshot);
+    const restore = (): Promise<RestoreResult> => this.#replication?.keepingRole(withRole) ?? withRole(new Map());
+    const result = await (cluster?.keepAuthority?.(restore) ?? restore());
+    const wasSealed = this.#barrier.sealed;
     await this.#replacement.served;
+    if (wasSealed || !this.#barrier.sealed) return result;
+    return { isUsable: false, warning: 'The active node failed to load the restored data, and sealed. See its log.' };
   }
 
   // ---- What the pipeline asks (NodeStatus)

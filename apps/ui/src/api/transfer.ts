@@ -30,9 +30,10 @@ export async function receive(path: string, { signal, progress }: TransferOption
 /**
  * Sends a file as it is. By the older way to ask, since `fetch` does not say how much has gone.
  *
+ * @returns the server's warnings
  * @throws ApiError; the signal's reason
  */
-export function send(path: string, file: Blob, { signal, progress }: TransferOptions): Promise<void> {
+export function send(path: string, file: Blob, { signal, progress }: TransferOptions): Promise<readonly string[]> {
   return new Promise((resolve, reject) => {
     const request = new XMLHttpRequest();
     request.open('POST', `/ui/v1/${encodePath(path)}`);
@@ -40,7 +41,7 @@ export function send(path: string, file: Blob, { signal, progress }: TransferOpt
     request.setRequestHeader('content-type', 'application/octet-stream');
     request.upload.onprogress = ({ loaded }) => progress(loaded);
     request.onload = () => {
-      if (request.status < 300) resolve();
+      if (request.status < 300) resolve(warningsOf(request));
       else reject(failureOf(request.status, request.responseText, request.statusText));
     };
     request.onerror = () => reject(new ApiError(0, 'no response'));
@@ -48,4 +49,10 @@ export function send(path: string, file: Blob, { signal, progress }: TransferOpt
     signal.addEventListener('abort', () => request.abort(), { once: true });
     request.send(file);
   });
+}
+
+function warningsOf(request: XMLHttpRequest): readonly string[] {
+  const isJson = request.status === 200 && request.getResponseHeader('content-type')?.includes('json');
+  const { warnings } = (isJson ? JSON.parse(request.responseText) : {}) as { readonly warnings?: string[] | null };
+  return [request.getResponseHeader('x-coffer-warning') ?? [], warnings ?? []].flat();
 }

@@ -9,10 +9,10 @@ let quiet: ReturnType<typeof setTimeout> | undefined;
 const listeners = new Set<() => void>();
 
 /** Tells what was done, never a value. */
-export function say(message: string): void {
+export function say(message: string, staysMs = STAYS_MS): void {
   text = message;
   clearTimeout(quiet);
-  if (message !== '') quiet = setTimeout(() => say(''), STAYS_MS);
+  if (message !== '') quiet = setTimeout(() => say(''), staysMs);
   for (const listener of listeners) listener();
 }
 

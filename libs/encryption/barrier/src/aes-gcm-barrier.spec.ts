@@ -347,8 +347,14 @@ describe('a value for another state of the cluster', () => {
     keyring: state.get(KEYRING_KEY) as Uint8Array,
     rootKeyCopy: state.get(ROOT_KEY_COPY_KEY),
   });
-  const putBack = (state: ReadonlyMap<string, Uint8Array>): Promise<void> =>
-    backend.replace([...state].map(([key, value]) => ({ kind: 'put', key, value })));
+  const restore = (state: ReadonlyMap<string, Uint8Array>): Promise<void> => {
+    const keyring = barrier.exportKeyringOf(keysIn(state)) as Uint8Array;
+    return backend.replace([
+      ...[...stored().keys()].map((key) => ({ kind: 'delete' as const, key })),
+      ...[...state].map(([key, value]) => ({ kind: 'put' as const, key, value })),
+      ...barrier.opsUnderKeyring(keyring, new Map([['core/kept', bytes('of now')]])),
+    ]);
+  };
 
   it('is read there, whatever became of the keys since', async () => {
     const earlier = stored();
@@ -356,12 +362,25 @@ describe('a value for another state of the cluster', () => {
     await barrier.rotate();
     const next = new Secret(systemRandom.bytes(32));
     await barrier.changeRootKey(next);
-    const kept = barrier.sealedFor(keysIn(earlier), 'core/kept', bytes('of now')) as Uint8Array;
-    expect(Buffer.from(kept).includes('of now')).toBe(false);
-    await putBack(new Map([...earlier, ['core/kept', kept]]));
+    await restore(earlier);
     expect(await read(barrier, 'core/kept')).toBe('of now');
+    await expect(barrier.unseal(rootKey)).rejects.toMatchObject({ code: 'wrong-key' });
+    await barrier.unseal(next);
+    expect(await read(barrier, 'core/kept')).toBe('of now');
+  });
+
+  it('is read in a state whose data key an earlier restore rolled back', async () => {
+    const first = stored();
+    await barrier.rotate();
+    await barrier.changeRootKey(new Secret(systemRandom.bytes(32)));
+    await put(barrier, 'k', 'second');
+    const second = stored();
+    await restore(first);
+    await barrier.rotate();
+    await barrier.changeRootKey(rootKey);
     await barrier.unseal(rootKey);
-    expect(await read(barrier, 'core/kept')).toBe('of now');
+    await restore(second);
+    expect(await read(barrier, 'k')).toBe('second');
   });
 
   it('is not to be had where that state has other keys, or none', async () => {
@@ -369,9 +388,9 @@ describe('a value for another state of the cluster', () => {
     await makeNode(other).barrier.initialize(new Secret(systemRandom.bytes(32)));
     const keyring = other.get(KEYRING_KEY) as Uint8Array;
     const rootKeyCopy = other.get(ROOT_KEY_COPY_KEY);
-    expect(barrier.sealedFor({ keyring, rootKeyCopy }, 'k', bytes('v'))).toBeUndefined();
-    expect(barrier.sealedFor({ keyring, rootKeyCopy: undefined }, 'k', bytes('v'))).toBeUndefined();
-    expect(barrier.sealedFor({ keyring: bytes('?'), rootKeyCopy: bytes('?') }, 'k', bytes('v'))).toBeUndefined();
+    expect(barrier.exportKeyringOf({ keyring, rootKeyCopy })).toBeUndefined();
+    expect(barrier.exportKeyringOf({ keyring, rootKeyCopy: undefined })).toBeUndefined();
+    expect(barrier.exportKeyringOf({ keyring: bytes('?'), rootKeyCopy: bytes('?') })).toBeUndefined();
     await put(barrier, 'k', 'v');
     expect(await read(barrier, 'k')).toBe('v');
   });

@@ -158,9 +158,19 @@ export class AesGcmBarrier implements Barrier {
     this.#wrap?.include(prefix);
   }
 
-  /** See `KeyHolder.sealedFor`. @throws BarrierError `sealed` */
-  sealedFor(state: StoredKeys, key: string, plaintext: Uint8Array): Uint8Array | undefined {
-    return this.#keys.sealedFor(state, key, plaintext);
+  /**
+   * The keyring of a snapshot in plaintext. The caller wipes it.
+   *
+   * @returns undefined if no key of this barrier decrypts it
+   * @throws BarrierError `sealed`
+   */
+  exportKeyringOf(state: StoredKeys): Uint8Array | undefined {
+    return this.#keys.exportKeyringOf(state);
+  }
+
+  /** Decrypts one record of a snapshot. A seal-wrapped value stays wrapped. @throws BarrierError `corrupt`, `sealed` */
+  decryptFrom(state: StoredKeys, key: string, envelope: Uint8Array): Uint8Array {
+    return this.#keys.withKeyringOf(state, (keyring) => decrypt(keyring, key, envelope));
   }
 
   /** The keyring in plaintext, for a replication secondary. The caller wipes it. @throws BarrierError `sealed` */

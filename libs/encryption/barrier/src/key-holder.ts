@@ -1,11 +1,12 @@
 import { hkdfSync } from 'node:crypto';
-import { Secret, SerialQueue, assert, isPromise, sleep, whenReady, wipe } from '@coffer/kernel';
+import { Secret, SerialQueue, isPromise, sleep, whenReady, wipe } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
 import type { AppliedBatch, Backend, HaCoordinator, WriteOp } from '@coffer/storage';
 import { DERIVATION_KEY, KEYRING_KEY, KEY_USAGE_KEY, RESTORED_KEY, ROOT_KEY_COPY_KEY } from './barrier-keys.ts';
 import { BarrierError } from './barrier.ts';
 import type { KeyStatus } from './barrier.ts';
+import { openEnvelope, termOf } from './envelope.ts';
 import { KeyUsage } from './key-usage.ts';
 import { KEY_BYTES, Keyring } from './keyring.ts';
 import { decrypt, keyringOp, openKeyring, sealedOp, wipeAll } from './open-keys.ts';
@@ -32,6 +33,18 @@ export interface KeyHolderDeps {
 export interface StoredKeys {
   readonly keyring: Uint8Array;
   readonly rootKeyCopy: Uint8Array | undefined;
+  readonly sealKeyCopy?: Uint8Array;
+  readonly sealConfig?: Uint8Array;
+  readonly wrapKeys?: Uint8Array;
+}
+
+function ifDecryptable<T>(open: () => T): T | undefined {
+  try {
+    return open();
+  } catch (error) {
+    if (error instanceof BarrierError) return undefined;
+    throw error;
+  }
 }
 
 /** A storage that did not answer is asked again after so long, in milliseconds. */
@@ -158,7 +171,7 @@ export class KeyHolder {
       await this.#write([keyringOp(next, rootKey, random), { kind: 'delete', key: RESTORED_KEY }]);
       // It came back by the feed already where reading is synchronous.
       if (this.open().keyring.newest.term < term) this.#useKeyring(next);
-      else wipe(next.newest.key);
+      else next.wipeAllBut(this.open().keyring);
       return this.keyStatus();
     });
   }
@@ -219,7 +232,7 @@ export class KeyHolder {
   adoptKeyring(serialized: Uint8Array): Promise<boolean> {
     return this.#turns.take(async () => {
       const { keyring, rootKey } = this.open();
-      const other = Keyring.parse(serialized);
+      const other = this.#successor(serialized);
       try {
         if (!other.includes(keyring)) return false;
         if (!keyring.includes(other)) await this.#write([keyringOp(other, rootKey, this.#deps.random)]);
@@ -233,7 +246,7 @@ export class KeyHolder {
   /** See `AesGcmBarrier.opsUnderKeyring`. */
   opsUnderKeyring(serialized: Uint8Array, values: ReadonlyMap<string, Uint8Array>): WriteOp[] {
     const { rootKey } = this.open();
-    const other = Keyring.parse(serialized);
+    const other = this.#successor(serialized);
     try {
       return [
         keyringOp(other, rootKey, this.#deps.random),
@@ -245,6 +258,15 @@ export class KeyHolder {
     }
   }
 
+  #successor(serialized: Uint8Array): Keyring {
+    const parsed = Keyring.parse(serialized);
+    try {
+      return parsed.replacing(this.open().keyring);
+    } finally {
+      parsed.wipe();
+    }
+  }
+
   derive(purpose: string, length: number): Secret<Uint8Array> {
     const { derivationKey } = this.open();
     return new Secret(
@@ -252,22 +274,12 @@ export class KeyHolder {
     );
   }
 
-  /**
-   * A value as another state of this cluster holds it: encrypted under the newest key of its keyring.
-   *
-   * @param state what it stores about keys, as it is stored
-   * @returns undefined where its keys are not to be had with those of this barrier
-   */
-  sealedFor(state: StoredKeys, key: string, plaintext: Uint8Array): Uint8Array | undefined {
+  /** See `AesGcmBarrier.exportKeyringOf`. */
+  exportKeyringOf(state: StoredKeys): Uint8Array | undefined {
     const keyring = this.#keyringOf(state);
-    if (!keyring) return undefined;
-    try {
-      const op = this.#sealedOp(keyring, key, plaintext);
-      assert(op.kind === 'put', 'a value is sealed to be put');
-      return op.value;
-    } finally {
-      keyring.wipe();
-    }
+    const serialized = keyring?.serialize();
+    keyring?.wipe();
+    return serialized;
   }
 
   /** Runs `work` with the keyring of another state of this cluster; with the present one if that cannot be opened. */
@@ -282,24 +294,19 @@ export class KeyHolder {
 
   #keyringOf({ keyring: stored, rootKeyCopy }: StoredKeys): Keyring | undefined {
     const { rootKey, keyring } = this.open();
-    try {
-      return openKeyring(rootKey, stored);
-    } catch (error) {
-      if (!(error instanceof BarrierError)) throw error;
-    }
-    if (!rootKeyCopy) return undefined;
-    try {
-      // Of another root key, which is told under a key that is known here.
-      const other = decrypt(keyring, ROOT_KEY_COPY_KEY, rootKeyCopy);
+    const opened = ifDecryptable(() => openKeyring(rootKey, stored));
+    if (opened || !rootKeyCopy) return opened;
+    // The state has another root key, and a copy of it under a data key that may be known here.
+    for (const { key } of ifDecryptable(() => keyring.candidates(termOf(rootKeyCopy))) ?? []) {
+      const other = ifDecryptable(() => openEnvelope(key, ROOT_KEY_COPY_KEY, rootKeyCopy));
+      if (!other) continue;
       try {
-        return openKeyring(other, stored);
+        return ifDecryptable(() => openKeyring(other, stored));
       } finally {
         wipe(other);
       }
-    } catch (error) {
-      if (!(error instanceof BarrierError)) throw error;
-      return undefined;
     }
+    return undefined;
   }
 
   /** One listener a key, which owns what it is told. */

@@ -16,6 +16,8 @@ export const KEY_BYTES = 32;
 interface StoredKeyring {
   readonly version: 1;
   readonly keys: readonly { readonly term: number; readonly key: string; readonly installedMs: number }[];
+  /** Releases before 0.4.0 ignore these; no stored value needs them. */
+  readonly retired?: StoredKeyring['keys'];
 }
 
 /** The data keys by term; the newest encrypts, all decrypt. Immutable but for `wipe`. */
@@ -25,9 +27,12 @@ export class Keyring {
   readonly #cipherKeys = new Map<number, KeyObject>();
   #wiped = false;
   readonly newest: DataKey;
+  /** Keys that a restore or a failback rolled back. They only open the snapshots that were saved under them. */
+  readonly #retired: readonly DataKey[];
 
   /** @throws AssertionFailure without keys */
-  constructor(keys: readonly DataKey[]) {
+  constructor(keys: readonly DataKey[], retired: readonly DataKey[] = []) {
+    this.#retired = retired;
     this.#keys = new Map(keys.map((key) => [key.term, key]));
     const newest = [...this.#keys.values()].sort((a, b) => b.term - a.term)[0];
     assert(newest !== undefined, 'a keyring has a key');
@@ -59,7 +64,21 @@ export class Keyring {
   }
 
   with(key: DataKey): Keyring {
-    return new Keyring([...this.#keys.values(), key]);
+    return new Keyring([...this.#keys.values(), key], this.#retired.map(copyOf));
+  }
+
+  /** Every key that has had a term: the current one, then retired ones. */
+  candidates(term: number): readonly DataKey[] {
+    return [this.key(term) ?? [], this.#retired.filter((key) => key.term === term)].flat();
+  }
+
+  /** A copy that also has, as retired keys, those of the keyring that it replaces; unless that is another cluster's. */
+  replacing(former: Keyring): Keyring {
+    const has = ({ term, key }: DataKey): boolean =>
+      this.candidates(term).some((own) => equalInConstantTime(own.key, key));
+    const all = [...former.#keys.values(), ...former.#retired];
+    const lacking = all.some(has) ? all.filter((key) => !has(key)) : [];
+    return new Keyring([...this.#keys.values()].map(copyOf), [...this.#retired, ...lacking].map(copyOf));
   }
 
   /** Whether it has every key of another keyring. */
@@ -71,12 +90,8 @@ export class Keyring {
   }
 
   serialize(): Uint8Array {
-    const keys = [...this.#keys.values()].map(({ term, key, installedMs }) => ({
-      term,
-      key: keyToText(key),
-      installedMs,
-    }));
-    const stored: StoredKeyring = { version: 1, keys };
+    const [keys, retired] = [[...this.#keys.values()].map(storedKey), this.#retired.map(storedKey)];
+    const stored: StoredKeyring = { version: 1, keys, ...(retired.length > 0 && { retired }) };
     return new TextEncoder().encode(JSON.stringify(stored));
   }
 
@@ -91,12 +106,12 @@ export class Keyring {
     }
     if (stored?.version !== 1 || !Array.isArray(stored.keys) || stored.keys.length === 0)
       throw new BarrierError('corrupt', 'the keyring has an unknown format');
-    return new Keyring(stored.keys.map(dataKey));
+    return new Keyring(stored.keys.map(dataKey), stored.retired?.map(dataKey));
   }
 
   /** Overwrites the keys. */
   wipe(): void {
-    for (const { key } of this.#keys.values()) wipe(key);
+    for (const { key } of [...this.#keys.values(), ...this.#retired]) wipe(key);
     this.#cipherKeys.clear();
     this.#wiped = true;
   }
@@ -104,10 +119,19 @@ export class Keyring {
   /** Overwrites the keys, apart from those that another keyring shares with it. */
   wipeAllBut(other: Keyring): void {
     for (const { term, key } of this.#keys.values()) if (other.key(term)?.key !== key) wipe(key);
+    for (const { key } of this.#retired) wipe(key);
     this.#cipherKeys.clear();
     this.#wiped = true;
   }
 }
+
+const copyOf = (original: DataKey): DataKey => ({ ...original, key: new Uint8Array(original.key) });
+
+const storedKey = ({ term, key, installedMs }: DataKey): StoredKeyring['keys'][number] => ({
+  term,
+  key: keyToText(key),
+  installedMs,
+});
 
 function dataKey({ term, key, installedMs }: StoredKeyring['keys'][number]): DataKey {
   const bytes = typeof key === 'string' ? keyFromText(key) : new Uint8Array(0);

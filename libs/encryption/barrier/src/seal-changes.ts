@@ -52,6 +52,7 @@ export class SealChanges {
   readonly #turns = new SerialQueue();
   /** A new recovery key comes with a new key of the seal: what was found holds while that is the same. */
   #found: { readonly under: Secret<Uint8Array>; readonly lacksRecoveryKey: boolean } | undefined;
+  #isSuspended = false;
 
   constructor(deps: SealChangesDeps) {
     this.#deps = deps;
@@ -139,6 +140,16 @@ export class SealChanges {
     });
   }
 
+  /** Runs a restore, which carries the seal over as it is now: shares that were issued meanwhile would be invalid. */
+  async suspendedDuring<T>(restore: () => Promise<T>): Promise<T> {
+    this.#isSuspended = true;
+    try {
+      return await this.#turns.take(restore);
+    } finally {
+      this.#isSuspended = false;
+    }
+  }
+
   async #keepingRecovery(config: SealConfig): Promise<NewSeal> {
     const recovery = await this.#recovery();
     const seal = await guardNewKey(config, await this.#presentGuard(), this.#deps.random);
@@ -180,6 +191,8 @@ export class SealChanges {
   }
 
   #change(make: (config: SealConfig) => Promise<NewSeal>): Promise<void> {
+    if (this.#isSuspended)
+      return Promise.reject(new BarrierError('invalid-config', 'a snapshot is being restored: try again afterwards'));
     return this.#turns.take(async () => {
       const { barrier, random, key, changed, guard, wrap } = this.#deps;
       const isGuarded = guard?.type !== undefined;

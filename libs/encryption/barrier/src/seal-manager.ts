@@ -17,6 +17,7 @@ import { HeldSealKey } from './held-seal-key.ts';
 import { KeptShares } from './kept-shares.ts';
 import type { ShareJudge } from './kept-shares.ts';
 import type { KeyGuard } from './key-guard.ts';
+import type { StoredKeys } from './key-holder.ts';
 import { makeGuardedShares, makeShares } from './new-shares.ts';
 import { fingerprintOf } from './pgp.ts';
 import { NO_RECOVERY_KEY, isRecoveryKey, openRecovery } from './recovery-key.ts';
@@ -374,6 +375,24 @@ export class SealManager {
   /** The seal's key for archives of snapshots, while unsealed: who has it has the present shares. */
   snapshotKey(): SealKey | undefined {
     return this.#key.for('coffer/snapshot');
+  }
+
+  /**
+   * Decrypts the checksums of a snapshot with the seal key that it was saved under: the current one, or else the copy
+   * in the snapshot, which only a cluster that shares its data keys can decrypt.
+   *
+   * @throws BarrierError `wrong-key`, `corrupt`, `sealed`
+   */
+  openSnapshotSums(state: StoredKeys | undefined, sealed: Uint8Array): Uint8Array {
+    const current = this.snapshotKey();
+    if (!current) throw new BarrierError('sealed', 'Vault is sealed');
+    if (!state?.sealKeyCopy || opens(() => current.decrypt(sealed))) return current.decrypt(sealed);
+    const key = this.#deps.barrier.decryptFrom(state, SEAL_KEY_COPY_KEY, state.sealKeyCopy);
+    try {
+      return this.#key.bound(new Secret(key), 'coffer/snapshot').decrypt(sealed);
+    } finally {
+      wipe(key);
+    }
   }
 
   /** Undefined while there is no cluster, here or to join. @throws BarrierError `corrupt` */

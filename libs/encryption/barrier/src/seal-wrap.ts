@@ -2,11 +2,12 @@ import { hkdfSync } from 'node:crypto';
 import { Secret, wipe } from '@coffer/kernel';
 import type { MaybePromise, Random } from '@coffer/kernel';
 import type { AesGcmBarrier } from './aes-gcm-barrier.ts';
-import { WRAP_KEYS_KEY } from './barrier-keys.ts';
+import { WRAP_KEYS_KEY, isBarrierKey } from './barrier-keys.ts';
 import { BarrierError } from './barrier.ts';
 import type { ValueWrap } from './barrier.ts';
-import { openEnvelope, sealEnvelope } from './envelope.ts';
+import { isWrappedEnvelope, openEnvelope, sealEnvelope } from './envelope.ts';
 import type { KeyGuard } from './key-guard.ts';
+import type { StoredKeys } from './key-holder.ts';
 import { KEY_BYTES } from './keyring.ts';
 import type { WrappedKey } from './seal-config.ts';
 import { decodeWrapKeys, encodeWrapKeys } from './wrap-key-records.ts';
@@ -83,7 +84,7 @@ export class SealWrap implements ValueWrap {
   }
 
   unwrap(path: string, wrapped: Uint8Array): MaybePromise<Uint8Array> {
-    const id = Buffer.from(wrapped.subarray(0, ID_BYTES)).toString('hex');
+    const id = keyIdOf(wrapped);
     const opened = (): Uint8Array => {
       const key = deriveKey(this.#held(id), wrapped.subarray(ID_BYTES, ID_BYTES + SALT_BYTES));
       try {
@@ -226,9 +227,59 @@ export class SealWrap implements ValueWrap {
    * @throws BarrierError `guard-away`, `corrupt`
    */
   async imported(exported: Uint8Array): Promise<Uint8Array | undefined> {
+    return this.#with(decodeWrapKeys(exported));
+  }
+
+  /**
+   * Adds the keys that the values of a snapshot need and this cluster lacks, as `imported` does.
+   *
+   * @param pages the snapshot's records; read only if it has an unknown key
+   * @returns what is to be stored, if anything, and how many values have a key that no configured seal decrypts
+   * @throws BarrierError `guard-away`, `corrupt`
+   */
+  async mergedWith(
+    state: StoredKeys,
+    pages: () => AsyncIterable<readonly (readonly [string, Uint8Array])[]>,
+  ): Promise<{ readonly merged: Uint8Array | undefined; readonly unreadableCount: number }> {
+    const { barrier } = this.#deps;
+    const stored = state.wrapKeys && barrier.decryptFrom(state, WRAP_KEYS_KEY, state.wrapKeys);
+    const records = stored ? decodeWrapKeys(stored) : [];
+    wipe(stored);
+    const unknown = records.filter(({ id }) => !this.ids.includes(id));
+    const uses = new Map<string, number>();
+    const needed: WrapKeyRecord[] = [];
+    let unreadableCount = 0;
+    try {
+      for await (const page of unknown.length > 0 ? pages() : [])
+        for (const [key, value] of page) {
+          // Share checks are random bytes, and may look like an envelope.
+          if (!isWrappedEnvelope(value) || isBarrierKey(key)) continue;
+          const id = keyIdOf(barrier.decryptFrom(state, key, value));
+          uses.set(id, (uses.get(id) ?? 0) + 1);
+        }
+      for (const record of unknown.filter(({ id }) => uses.has(id))) {
+        const key = record.key ?? (await this.#tryUnwrap(record));
+        if (key) needed.push({ ...record, key });
+        else unreadableCount += uses.get(record.id) ?? 0;
+      }
+      return { merged: await this.#with(needed), unreadableCount };
+    } finally {
+      for (const { key } of records) wipe(key);
+    }
+  }
+
+  async #tryUnwrap({ wrapped }: WrapKeyRecord): Promise<Uint8Array | undefined> {
+    try {
+      return (await this.#deps.guard?.unwrap(wrapped))?.reveal();
+    } catch (error) {
+      if (error instanceof BarrierError && error.code === 'guard-away') return undefined;
+      throw error;
+    }
+  }
+
+  async #with(records: readonly WrapKeyRecord[]): Promise<Uint8Array | undefined> {
     const { guard } = this.#deps;
     const added: WrapKeyRecord[] = [];
-    const records = decodeWrapKeys(exported);
     try {
       for (const { id, key } of records) {
         if (!key || this.ids.includes(id)) continue;
@@ -260,6 +311,8 @@ function throwUnopened(cause?: unknown): never {
   const reason = cause instanceof BarrierError ? `: ${cause.message}` : '';
   throw new BarrierError('unopened', `the value is seal-wrapped, and no seal can decrypt its key${reason}`, { cause });
 }
+
+const keyIdOf = (wrapped: Uint8Array): string => Buffer.from(wrapped.subarray(0, ID_BYTES)).toString('hex');
 
 const deriveKey = (key: Secret<Uint8Array>, salt: Uint8Array): Uint8Array =>
   new Uint8Array(hkdfSync('sha256', key.reveal(), salt, 'coffer/seal-wrap', KEY_BYTES));

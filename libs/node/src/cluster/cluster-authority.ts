@@ -97,11 +97,11 @@ export class ClusterAuthority {
   }
 
   /** Does something while this node takes no step of a succession. */
-  async withoutSuccession(work: () => Promise<void>): Promise<void> {
+  async withoutSuccession<T>(work: () => Promise<T>): Promise<T> {
     this.#stopped++;
     try {
       await this.#succeeding;
-      await work();
+      return await work();
     } finally {
       this.#stopped--;
     }

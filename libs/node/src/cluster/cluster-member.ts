@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import { SEAL_CONFIG_KEY } from '@coffer/barrier';
-import type { AesGcmBarrier, SealManager, StoredKeys } from '@coffer/barrier';
+import type { AesGcmBarrier, SealManager } from '@coffer/barrier';
 import {
   AddressFinder,
   JoinServer,
@@ -29,7 +29,6 @@ import { told } from './cluster-errors.ts';
 import { ClusterRecords } from './cluster-records.ts';
 import { watchFollowers } from './follower-contact.ts';
 import { ClusterSeeker } from './cluster-seeker.ts';
-import { TLS_RECORD } from './cluster-tls.ts';
 import type { AuthorityTimes } from './cluster-tls.ts';
 import type { FormatKeeper } from '../format-keeper.ts';
 import { LogAge } from '../monitoring/log-age.ts';
@@ -41,7 +40,6 @@ import {
   statusReport,
   storageTrouble,
 } from '../monitoring/raft-figures.ts';
-import type { Restore } from '../snapshots/restoring.ts';
 import { isFirstNode, refuseSecondCluster } from './first-node.ts';
 
 export interface ClusterMemberDeps {
@@ -162,13 +160,8 @@ export class ClusterMember implements RaftOperations, RaftStatusOperations, Auto
     await told(() => raft.connect(tls, AbortSignal.timeout(LEAD_ALONE_MS_MAX)));
   }
 
-  keepAuthority(barrier: AesGcmBarrier, state: StoredKeys | undefined, restore: Restore): Promise<unknown> {
-    // What is kept is the newest until it is part of the other state.
-    return this.#opened().withoutSuccession(async () => {
-      const record = await barrier.get(TLS_RECORD);
-      const kept = record && state && barrier.sealedFor(state, TLS_RECORD, record);
-      await restore(kept ? [[TLS_RECORD, kept]] : []);
-    });
+  keepAuthority<T>(restore: () => Promise<T>): Promise<T> {
+    return this.#opened().withoutSuccession(restore);
   }
 
   /**

@@ -1,10 +1,9 @@
-import type { AesGcmBarrier, SealManager, StoredKeys } from '@coffer/barrier';
+import type { AesGcmBarrier, SealManager } from '@coffer/barrier';
 import type { Echo, MemberTraits, PeerInfo } from '@coffer/cluster';
 import type { StorageTrouble } from '@coffer/core-system';
 import type { Reading } from '@coffer/metrics';
 import type { NodeAddress } from '@coffer/storage';
 import type { FormatKeeper } from '../format-keeper.ts';
-import type { Restore } from '../snapshots/restoring.ts';
 
 /** Another node of the cluster, with its last word. */
 export interface Standby {
@@ -46,13 +45,8 @@ export interface ClusterPart {
   leadAlone(barrier: AesGcmBarrier): Promise<void>;
   /** Before sealing: hands over. */
   disconnect(): Promise<void>;
-  /**
-   * On the active node, restores: the authority by which members trust each other stays that of the cluster that runs,
-   * at every moment, unless the keys of the state to come are not to be had.
-   *
-   * @param state what it stores about its keys
-   */
-  keepAuthority?(barrier: AesGcmBarrier, state: StoredKeys | undefined, restore: Restore): Promise<unknown>;
+  /** Runs a restore without rotating the cluster CA meanwhile, so that the record it carries over stays current. */
+  keepAuthority?<T>(restore: () => Promise<T>): Promise<T>;
   /** After a restore of a state that this node cannot read: leaves once the others have it, too. */
   leaveRestored?(): Promise<void>;
   /** What this node tells the others of itself. */

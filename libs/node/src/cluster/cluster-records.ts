@@ -85,7 +85,7 @@ export class ClusterRecords {
   }
 
   /** See `ClusterAuthority.withoutSuccession`. */
-  withoutSuccession(work: () => Promise<void>): Promise<void> {
+  withoutSuccession<T>(work: () => Promise<T>): Promise<T> {
     return this.#authority.withoutSuccession(work);
   }
 

@@ -1,12 +1,9 @@
-import type { StoredKeys } from '@coffer/barrier';
-import type { StateRecord } from '@coffer/cluster';
-import { DATA_FORMAT_RECORD, EMPTY, encodeDataFormat, encodeJson, workForCore } from '@coffer/core-api';
+import { DATA_FORMAT_RECORD, encodeDataFormat, encodeJson, workForCore } from '@coffer/core-api';
 import type { ReplicationGate } from '@coffer/core-pipeline';
 import { GenerateRoot } from '@coffer/core-system';
 import { AssertionFailure, isPromise } from '@coffer/kernel';
 import {
   LinkClient,
-  POSITION_KEY,
   ReplicationError,
   SET_KEY,
   SITE_KEY,
@@ -21,7 +18,6 @@ import type { Records } from '@coffer/replication';
 import { RequestError, badRequest } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import type { AppliedBatch, HaState, WriteBatch, WriteResult } from '@coffer/storage';
-import type { Restore } from '../snapshots/restoring.ts';
 import { addOperationToken, findOperationToken } from './operation-tokens.ts';
 import { Outages } from './outages.ts';
 import { PluginCheck } from './plugin-check.ts';
@@ -227,17 +223,15 @@ export class NodeReplication {
   }
 
   /** A restore that leaves the site's role as it is. A primary leaves its history, so secondaries keep their copy. */
-  keepingRole(state: StoredKeys | undefined, restore: Restore): Restore {
-    if (!this.#records.site) return restore;
-    return (kept) =>
-      this.#whileReplacing(async () => {
-        if (!this.isWritable) throw badRequest('this cluster is no longer a DR primary');
-        await restore([...kept, ...this.#keptRecords(state)]);
-      });
+  keepingRole<T>(restore: (role: ReadonlyMap<string, Uint8Array>) => Promise<T>): Promise<T> {
+    return this.#whileReplacing(() => {
+      if (!this.isWritable) throw badRequest('this cluster is no longer a DR primary');
+      return restore(new Map(this.#records.site ? this.#restoredRole() : []));
+    });
   }
 
-  #keptRecords(state: StoredKeys | undefined): readonly StateRecord[] {
-    const { barrier, raft, random, formats } = this.deps;
+  #restoredRole(): readonly [string, Uint8Array][] {
+    const { raft, random, formats } = this.deps;
     const { site, set } = this.#records;
     const values: [string, Uint8Array][] = [
       [SITE_KEY, encodeJson(site?.mode === 'primary' ? { ...site, followers: [], epoch: undefined } : site)],
@@ -249,19 +243,14 @@ export class NodeReplication {
         [DATA_FORMAT_RECORD, encodeDataFormat(formats().lastRead)],
       );
     }
-    const sealed = values.flatMap(([key, value]): StateRecord[] => {
-      const envelope = state && barrier.sealedFor(state, key, value);
-      return envelope ? [[key, envelope]] : [];
-    });
-    // Without the snapshot's keys, replication ends: the role that the snapshot holds must not come back.
-    return [[POSITION_KEY, EMPTY], ...(sealed.length > 0 ? sealed : [[SITE_KEY, EMPTY] as const])];
+    return values;
   }
 
-  async #whileReplacing(work: () => Promise<unknown>): Promise<void> {
+  async #whileReplacing<T>(work: () => Promise<T>): Promise<T> {
     if (this.#isReplacing) throw new StorageError('conflict', 'another restore is in progress');
     this.#isReplacing = true;
     try {
-      await work();
+      return await work();
     } finally {
       this.#isReplacing = false;
     }

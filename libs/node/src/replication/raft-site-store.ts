@@ -20,7 +20,7 @@ export interface StoreHost {
   readonly allowWrites: (isAllowed: boolean) => void;
   /** Whether another state is being staged: what is written to the present one would be lost. */
   readonly isReplacing: () => boolean;
-  readonly whileReplacing: (work: () => Promise<unknown>) => Promise<void>;
+  readonly whileReplacing: (work: () => Promise<void>) => Promise<void>;
 }
 
 /** A site's storage on a Raft leader: see `SiteStore`. */

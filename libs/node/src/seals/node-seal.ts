@@ -1,6 +1,7 @@
-import { SealManager } from '@coffer/barrier';
-import type { AesGcmBarrier } from '@coffer/barrier';
+import { BarrierError, SealManager } from '@coffer/barrier';
+import type { AesGcmBarrier, SealConfig } from '@coffer/barrier';
 import type { SealBackends, SealServices } from '@coffer/core-system';
+import { wipe } from '@coffer/kernel';
 import type { Secret } from '@coffer/kernel';
 import { gauge } from '@coffer/metrics';
 import type { Reading } from '@coffer/metrics';
@@ -10,7 +11,8 @@ import type { NodeParts } from '../node-parts.ts';
 import { KeyServices } from './key-services.ts';
 import { SealKeeper } from './seal-keeper.ts';
 import type { KeptNode } from './seal-keeper.ts';
-import { checkAttempt } from './seal-plan.ts';
+import { checkAttempt, misfitText, sealPlan } from './seal-plan.ts';
+import type { SealPlan } from './seal-plan.ts';
 
 /** What of a node its seal needs. */
 export type SealParts = Pick<
@@ -58,6 +60,21 @@ export class NodeSeal implements SealServices {
   async unseal(share: Secret<Uint8Array>, source: string, migrates: boolean): Promise<void> {
     const { sealed } = await this.manager.unseal(share, source, migrates);
     if (!sealed) this.keeper.wake(migrates);
+  }
+
+  /** How this node would unseal a state with another seal, or why it could not. Calls the provider to find out. */
+  async checkUnseal(
+    config: SealConfig,
+  ): Promise<{ readonly plan: Exclude<SealPlan, 'misfit'> } | { readonly error: string }> {
+    const plan = sealPlan(config, this.#services.seals);
+    if (plan === 'misfit') return { error: misfitText(config) };
+    try {
+      if (config.wrapped) wipe((await this.#services.unwrap(config.wrapped)).reveal());
+      return { plan };
+    } catch (error) {
+      if (error instanceof BarrierError) return { error: error.message };
+      throw error;
+    }
   }
 
   /** Before keys are made of which all others hang. @throws BarrierError `guard-away` */

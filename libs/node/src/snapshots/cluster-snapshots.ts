@@ -2,12 +2,11 @@ import { createReadStream } from 'node:fs';
 import { open, rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { makeFolders } from '@coffer/kernel';
-import { BarrierError, KEYRING_KEY, REQUIRED_BARRIER_KEYS, ROOT_KEY_COPY_KEY } from '@coffer/barrier';
+import { BarrierError, REQUIRED_BARRIER_KEYS } from '@coffer/barrier';
 import type { SealKey, StoredKeys } from '@coffer/barrier';
-import { decodeSnapshot } from '@coffer/cluster';
 import type { RaftNode } from '@coffer/cluster';
 import { FIRST_DATA_FORMAT } from '@coffer/core-api';
-import type { SnapshotOperations, SnapshotSchedules } from '@coffer/core-system';
+import type { RestoreResult, SnapshotOperations, SnapshotSchedules } from '@coffer/core-system';
 import type { SnapshotReader } from '@coffer/core-secrets';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
@@ -16,7 +15,8 @@ import type { ArchiveMeta, StateLayout } from '@coffer/snapshot';
 import { StorageError } from '@coffer/storage';
 import type { FormatKeeper } from '../format-keeper.ts';
 import { restoreMark } from './restoring.ts';
-import type { Restore } from './restoring.ts';
+import type { ReceivedSnapshot } from './site-restore.ts';
+import { SnapshotKeys } from './snapshot-keys.ts';
 import { DATA_FORMAT } from '../version.ts';
 import { LocalStore } from './local-store.ts';
 import { asFrames, encodeEntries, recordsOf } from './state-layouts.ts';
@@ -28,8 +28,10 @@ import type { ScheduleFigures, ScheduleStorage } from './snapshot-scheduler.ts';
 export interface RestorableNode {
   /** Encrypts and decrypts the sums of archives; undefined while sealed. */
   readonly sealKey: () => SealKey | undefined;
+  /** See `SealManager.openSnapshotSums`. */
+  readonly openSums: (state: StoredKeys | undefined, sealed: Uint8Array) => Uint8Array;
   /** Does what belongs before and after a restore; resolves when this node serves that state, or has sealed itself. */
-  readonly restoring: (state: StoredKeys | undefined, restore: Restore) => Promise<void>;
+  readonly restoring: (snapshot: ReceivedSnapshot) => Promise<RestoreResult>;
   /** The id of the cluster whose state is served: another one than the node's after a restore of its snapshot. */
   readonly stateCluster: () => string | undefined;
   /** See `ReplicationSet.ownerId`; undefined unless the cluster has been replicated. */
@@ -154,10 +156,8 @@ export class ClusterSnapshots implements NodeSnapshots {
     isWanted: (key: string) => boolean,
     keep: (bytes: number) => void,
   ): Promise<ReadonlyMap<string, Uint8Array>> {
-    const sealKey = this.#sealKey();
     const stored = new Map<string, Uint8Array>();
-    let keyring: Uint8Array | undefined;
-    let rootKeyCopy: Uint8Array | undefined;
+    const keys = new SnapshotKeys();
     let bytes = 0;
     try {
       await readArchive(archive, {
@@ -165,9 +165,8 @@ export class ClusterSnapshots implements NodeSnapshots {
         state: async (contents, meta) => {
           knownFormat(meta.Format);
           for await (const page of recordsOf(contents, meta)) {
+            keys.collect(page);
             for (const [key, value] of page) {
-              if (key === KEYRING_KEY) keyring = value;
-              if (key === ROOT_KEY_COPY_KEY) rootKeyCopy = value;
               if (!isWanted(key)) continue;
               const recordBytes = key.length + value.length;
               bytes += recordBytes;
@@ -181,15 +180,15 @@ export class ClusterSnapshots implements NodeSnapshots {
             }
           }
         },
-        unseal: (sealed) => sealKey.decrypt(sealed),
+        unseal: (sealed) => this.#deps.openSums(keys.stored, sealed),
       });
-      return await this.#deps.decrypt(keyring && { keyring, rootKeyCopy }, stored);
+      return await this.#deps.decrypt(keys.stored, stored);
     } catch (error) {
       throw recoveryError(error);
     }
   }
 
-  async restore(archive: AsyncIterable<Uint8Array>, force: boolean): Promise<void> {
+  async restore(archive: AsyncIterable<Uint8Array>, force: boolean): Promise<RestoreResult> {
     if (this.#restoring) throw badRequest('another snapshot is being restored');
     this.#restoring = true;
     const { folder, log, raft, random, restoring } = this.#deps;
@@ -197,13 +196,18 @@ export class ClusterSnapshots implements NodeSnapshots {
       await rm(folder, { recursive: true, force: true });
       await makeFolders(folder, 0o700);
       const file = join(folder, `${random.uuid()}.state`);
-      const meta = await this.#receive(archive, force, file);
+      const { meta, keys } = await this.#receive(archive, force, file);
       const id = meta.ID;
       log.warn('restoring a snapshot', { id, force });
-      const contents = (): AsyncIterable<Uint8Array> => createReadStream(file, { highWaterMark: 1 << 20 });
-      const keys = await keysIn(contents());
-      await restoring(keys, (kept) => raft.restore(contents, REQUIRED_BARRIER_KEYS, [...kept, restoreMark(meta)]));
-      log.warn('restored a snapshot', { id });
+      const result = await restoring({
+        keys,
+        isForced: force,
+        pages: () => recordsOf(contentsOf(file), {}),
+        install: (kept, isOmitted) =>
+          raft.restore(() => contentsOf(file), REQUIRED_BARRIER_KEYS, [...kept, restoreMark(meta)], isOmitted),
+      });
+      log.warn('restored a snapshot', { id, ...(result.warning && { warning: result.warning }) });
+      return result;
     } catch (error) {
       throw told(error);
     } finally {
@@ -213,19 +217,26 @@ export class ClusterSnapshots implements NodeSnapshots {
   }
 
   /** Puts the archive's state into a file, once all of it is verified. */
-  async #receive(archive: AsyncIterable<Uint8Array>, force: boolean, file: string): Promise<ArchiveMeta> {
+  async #receive(
+    archive: AsyncIterable<Uint8Array>,
+    force: boolean,
+    file: string,
+  ): Promise<{ readonly meta: ArchiveMeta; readonly keys: StoredKeys }> {
     const { bavail, bsize } = await statfs(this.#deps.folder);
-    const sealKey = this.#sealKey();
+    const keys = new SnapshotKeys();
     const handle = await open(file, 'wx', 0o600);
     try {
-      return await readArchive(archive, {
+      const meta = await readArchive(archive, {
         stateBytesMax: Math.floor(bavail * bsize * PART_OF_FREE_SPACE),
         state: async (contents, described) => {
           await this.#deps.formats.require('the snapshot', knownFormat(described.Format));
           for await (const piece of asFrames(contents, described)) await handle.write(piece);
+          for await (const page of recordsOf(contentsOf(file), {})) keys.collect(page);
         },
-        ...(force ? {} : { unseal: (sealed: Uint8Array) => sealKey.decrypt(sealed) }),
+        ...(force ? {} : { unseal: (sealed: Uint8Array) => this.#deps.openSums(keys.stored, sealed) }),
       });
+      if (!keys.stored) throw badRequest('the snapshot is not from an initialized cluster');
+      return { meta, keys: keys.stored };
     } finally {
       await handle.close();
     }
@@ -238,23 +249,7 @@ export class ClusterSnapshots implements NodeSnapshots {
   }
 }
 
-/**
- * What a state stores about its keys; undefined where it is none of an initialised cluster.
- *
- * @throws StorageError `corrupt`
- */
-async function keysIn(contents: AsyncIterable<Uint8Array>): Promise<StoredKeys | undefined> {
-  let keyring: Uint8Array | undefined;
-  let rootKeyCopy: Uint8Array | undefined;
-  for await (const part of decodeSnapshot(contents)) {
-    if (part.kind !== 'records') continue;
-    for (const [key, value] of part.records) {
-      if (key === KEYRING_KEY) keyring = value;
-      if (key === ROOT_KEY_COPY_KEY) rootKeyCopy = value;
-    }
-  }
-  return keyring && { keyring, rootKeyCopy };
-}
+const contentsOf = (file: string): AsyncIterable<Uint8Array> => createReadStream(file, { highWaterMark: 1 << 20 });
 
 /** The data format that an archive's `Format` names. @throws RequestError for one that this program does not read */
 function knownFormat(format: string): number {
@@ -269,11 +264,13 @@ function recoveryError(cause: unknown): unknown {
   const refused = (text: string): RequestError => new RequestError('bad-request', text, { cause });
   if (cause instanceof BarrierError && cause.code === 'corrupt')
     return refused('the secrets in the snapshot cannot be decrypted with the keys of this cluster');
+  if (cause instanceof BarrierError && cause.code === 'unopened')
+    return refused('the secrets are seal-wrapped by a key that is unavailable here: use the cluster that saved them');
   const isSealed = cause instanceof Error && cause.cause instanceof BarrierError && cause.cause.code === 'sealed';
   if (cause instanceof ArchiveError && cause.code === 'other-keys' && !isSealed)
     return refused(
-      'the snapshot was saved with a different set of unseal keys: restore secrets on the cluster that saved it, ' +
-        'from a snapshot taken after its last rekey',
+      'the snapshot was saved with a different set of unseal keys, and encryption keys that this cluster never had: ' +
+        'restore secrets on the cluster that saved it',
     );
   return told(cause);
 }
@@ -285,6 +282,8 @@ function told(error: unknown): unknown {
     if (error.code === 'too-large') return new RequestError('too-large', error.message, { cause: error });
     return new RequestError('bad-request', error.message, { cause: error });
   }
+  if (error instanceof BarrierError && error.code === 'corrupt')
+    return new RequestError('bad-request', error.message, { cause: error });
   if (error instanceof StorageError) {
     if (error.code === 'corrupt' || error.code === 'conflict')
       return new RequestError('bad-request', error.message, { cause: error });

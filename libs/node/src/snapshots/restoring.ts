@@ -5,9 +5,6 @@ import { AssertionFailure } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import type { ArchiveMeta } from '@coffer/snapshot';
 
-/** Puts another state in the place of the present one, but for some records. */
-export type Restore = (kept: readonly StateRecord[]) => Promise<unknown>;
-
 /** Marks a restored state. Its second byte is 1 if the archive names no layout, as those of 851e0565 and before. */
 export function restoreMark({ Layout }: Pick<ArchiveMeta, 'Layout'>): StateRecord {
   return [RESTORED_KEY, Uint8Array.of(1, Layout === undefined ? 1 : 0)];

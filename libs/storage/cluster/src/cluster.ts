@@ -296,6 +296,7 @@ export interface RaftNode extends Backend, HaCoordinator {
    * @param contents streams them; read twice, first to see that all of it is sound
    * @param requiredKeys without which the state would be of no use
    * @param kept records that take the place of the snapshot's own, in the same moment
+   * @param isOmitted selects records of the snapshot that are not restored
    * @throws StorageError `corrupt` (what is wrong with it), `too-large`, `conflict` (another one is under way), or as
    *   `write`. Unless it is `in-doubt`, nothing has changed then.
    */
@@ -303,6 +304,7 @@ export interface RaftNode extends Backend, HaCoordinator {
     contents: () => AsyncIterable<Uint8Array>,
     requiredKeys: readonly string[],
     kept?: readonly StateRecord[],
+    isOmitted?: (key: string) => boolean,
   ): Promise<WriteResult>;
   /** Whether this node's disk and its part in the cluster are well, for health checks and logs. */
   health(): RaftHealth;

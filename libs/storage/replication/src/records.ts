@@ -10,8 +10,8 @@ export const LOST_WRITES_KEY = `${SITE_PREFIX}lost-writes`;
 export const SET_KEY = 'core/cluster/replication';
 
 /** The one list of what is not copied. The keyring and the seal wrap keys are sent apart, and stored by each site. */
-const LOCAL_PREFIXES: readonly string[] = [SITE_PREFIX, 'core/seal/', 'core/raft/'];
-const LOCAL_KEYS: ReadonlySet<string> = new Set([
+export const LOCAL_PREFIXES: readonly string[] = [SITE_PREFIX, 'core/seal/', 'core/raft/'];
+export const LOCAL_KEYS: ReadonlySet<string> = new Set([
   'core/keyring',
   'core/key-usage',
   'core/restored',

@@ -2,8 +2,8 @@ import { randomUUID } from 'node:crypto';
 import { accessSync, closeSync, constants, fsyncSync, openSync, renameSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { ConnectionError } from '@coffer/api-client';
-import type { ApiClient } from '@coffer/api-client';
-import { visibleLine } from '@coffer/kernel';
+import type { ApiClient, ApiResponse } from '@coffer/api-client';
+import { jsonObjectIn, visibleLine } from '@coffer/kernel';
 import type * as files from '@coffer/server/snapshot-files';
 import type { Command } from '../../command.ts';
 import { CommandError, withErrorPrefix } from '../../command-error.ts';
@@ -98,16 +98,23 @@ const restore: Command = {
   output: 'format',
   flags: [{ name: 'force', kind: 'bool', help: 'Restore a snapshot of another cluster.' }],
   arguments: { min: 1, max: 1 },
-  async run({ client, flags, args }) {
+  async run({ client, flags, args, print }) {
     const path = flags.bool('force') ? `${PATH}-force` : PATH;
     const bodyFile = fileName(args, 'Snapshot');
     openable(bodyFile, constants.R_OK, 'Error opening the snapshot file');
-    await withErrorPrefix(
+    const { headers, body } = await withErrorPrefix(
       'Error installing the snapshot',
       client
         .transfer({ method: 'POST', path, bodyFile, timeoutMsMin: SILENCE_MS_MAX })
         .catch((error: unknown) => withSealState(client, error)),
     );
+    const response: ApiResponse = jsonObjectIn(body.toString()) ?? {};
+    if (response.data?.usable === false)
+      throw new CommandError(
+        `The snapshot was installed, but is not usable. ${visibleLine(response.warnings?.join(' ') ?? '')}`,
+        2,
+      );
+    print.warnings({ warnings: [headers['x-coffer-warning'] ?? [], response.warnings ?? []].flat() });
     return 0;
   },
 };

@@ -11,6 +11,9 @@ import { moment } from '../../words/time.ts';
 import { Replaced } from './replaced.tsx';
 import { Sending } from './sending.tsx';
 
+/** A warning takes longer to read, and this screen may be gone by then. */
+const WARNING_MS = 60_000;
+
 interface Chosen extends SnapshotHead {
   readonly file: File;
 }
@@ -44,8 +47,8 @@ export function RestoreSnapshot({ path }: { readonly path: string }): ReactEleme
     setFailure('');
     setSent(0);
     try {
-      await send(isForced ? `${path}-force` : path, file, { signal: control.signal, progress });
-      say('Restored on all nodes.');
+      const warnings = await send(isForced ? `${path}-force` : path, file, { signal: control.signal, progress });
+      say(['Restored on all nodes.', ...warnings].join(' '), warnings.length > 0 ? WARNING_MS : undefined);
       setChosen(undefined);
       // All that this page knows may be another now, the session included.
       await queries.resetQueries();
@@ -67,7 +70,7 @@ export function RestoreSnapshot({ path }: { readonly path: string }): ReactEleme
         <>
           <label className="check">
             <input type="checkbox" checked={isForced} onChange={(event) => setForced(event.target.checked)} />
-            Force: the snapshot is from another cluster, or the key shares have changed since
+            Force: the snapshot is from another cluster
           </label>
           <p className="row">
             <button type="button" className="button" onClick={() => setAsking(true)}>

@@ -1,6 +1,13 @@
 import { badRequest, definePath } from '@coffer/sdk';
 import type { BodyStream, OperationDeclaration, PathDeclaration, Request, Response } from '@coffer/sdk';
 
+/** The outcome of a restore that has replaced the state. */
+export type RestoreResult =
+  /** The warning is fixed ASCII text, since it is sent as a header. */
+  | { readonly isUsable: true; readonly warning?: string }
+  /** With its present configuration, the cluster cannot unseal, or cannot decrypt all of the data. */
+  | { readonly isUsable: false; readonly warning: string };
+
 /** What `sys/storage/raft/snapshot` asks of the node; only where the store is raft. */
 export interface SnapshotOperations {
   /**
@@ -17,7 +24,7 @@ export interface SnapshotOperations {
    * @param force also where the archive was sealed with other keys
    * @throws RequestError; nothing has changed then, unless it says that the outcome is unknown
    */
-  restore(archive: BodyStream, force: boolean): Promise<void>;
+  restore(archive: BodyStream, force: boolean): Promise<RestoreResult>;
 }
 
 const NO_FIELDS = {};
@@ -39,8 +46,10 @@ export function raftSnapshotPaths(snapshots: SnapshotOperations): readonly PathD
       if (!bodyStream) throw badRequest('the request body must be a snapshot archive');
       return {
         afterCommit: async () => {
-          await snapshots.restore(bodyStream, force);
-          return undefined;
+          const result = await snapshots.restore(bodyStream, force);
+          if (!result.isUsable) return { data: { usable: false }, warnings: [result.warning] };
+          // Clients expect 204, which has no body.
+          return result.warning ? { headers: { 'x-coffer-warning': result.warning } } : undefined;
         },
       };
     },
@@ -80,7 +89,7 @@ export function raftSnapshotPaths(snapshots: SnapshotOperations): readonly PathD
       help: {
         synopsis: 'Restores a snapshot, even if it was sealed with other keys.',
         description:
-          "If the keys differ, every node seals and must be unsealed with the keys of the snapshot's cluster.",
+          "If this cluster cannot decrypt the snapshot, every node seals and needs the snapshot's keys to unseal.",
       },
       sudo: true,
       streamedBody: true,

@@ -317,8 +317,8 @@ const OLD_TRAITS = {
  */
 export function rekeyPaths({ rekey, recovery }: RekeyPathDeps): readonly PathDeclaration<unknown>[] {
   const sudo = { sudo: true } as const;
-  const root: Target = { rekey, backupKey: 'unseal-keys-backup' };
-  const other: Target = { rekey: recovery, backupKey: 'recovery-keys-backup', initTraits: HANDS_OUT };
+  const root: Target = { rekey, backupKey: SHARE_BACKUP_KEYS[0] };
+  const other: Target = { rekey: recovery, backupKey: SHARE_BACKUP_KEYS[1], initTraits: HANDS_OUT };
   const newer = (prefix: string, target: Target): readonly PathDeclaration<unknown>[] => [
     initPath(`${prefix}/init`, target, sudo, NEWER),
     updatePath(`${prefix}/update`, target, sudo, NEWER),
@@ -340,3 +340,6 @@ export function rekeyPaths({ rekey, recovery }: RekeyPathDeps): readonly PathDec
     backupPath('rekey/recovery-key-backup', other, sudo),
   ];
 }
+
+/** Where the system mount stores the PGP-encrypted unseal keys and recovery keys of the last rekey. */
+export const SHARE_BACKUP_KEYS = ['unseal-keys-backup', 'recovery-keys-backup'] as const;

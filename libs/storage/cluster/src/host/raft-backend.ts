@@ -321,8 +321,9 @@ export class RaftBackend implements RaftNode {
     contents: () => AsyncIterable<Uint8Array>,
     requiredKeys: readonly string[],
     kept: readonly StateRecord[] = [],
+    isOmitted?: (key: string) => boolean,
   ): Promise<WriteResult> {
-    return this.#upkeep.restores.run(contents, requiredKeys, kept);
+    return this.#upkeep.restores.run(contents, requiredKeys, kept, isOmitted);
   }
 
   health(): RaftHealth {

@@ -41,6 +41,7 @@ export class RestoreRunner {
    * @param contents streams the snapshot; read twice, first to see that all of it is sound
    * @param requiredKeys without which the state would be of no use
    * @param kept records in the place of the snapshot's own
+   * @param isOmitted selects records of the snapshot that are not restored
    * @throws StorageError `corrupt` (what is wrong with it), `too-large`, `conflict` (another one is under way), or as
    *   `Backend.write`. Unless it is `in-doubt`, nothing has changed then.
    */
@@ -48,6 +49,7 @@ export class RestoreRunner {
     contents: () => AsyncIterable<Uint8Array>,
     requiredKeys: readonly string[],
     kept: readonly StateRecord[],
+    isOmitted: (key: string) => boolean = () => false,
   ): Promise<WriteResult> {
     if (this.#running) throw new StorageError('conflict', 'another restore is in progress');
     this.#running = true;
@@ -55,7 +57,7 @@ export class RestoreRunner {
       await this.#check(contents(), requiredKeys);
       const epoch = this.#host.activeTerm();
       if (epoch === 0) throw new StorageError('not-active', 'this node is not the active node');
-      return await this.#restore(contents(), kept, epoch);
+      return await this.#restore(recordsWith(kept, isOmitted, contents()), epoch);
     } finally {
       this.#running = false;
     }
@@ -94,15 +96,11 @@ export class RestoreRunner {
     if (missing.size > 0) throw new StorageError('corrupt', 'the snapshot is not from an initialized cluster');
   }
 
-  async #restore(
-    contents: AsyncIterable<Uint8Array>,
-    kept: readonly StateRecord[],
-    epoch: Epoch,
-  ): Promise<WriteResult> {
+  async #restore(pages: AsyncIterable<readonly StateRecord[]>, epoch: Epoch): Promise<WriteResult> {
     const { index: attempt } = await this.#host.propose(encodeRestore({ kind: 'begin' }), epoch);
     this.#host.log.info('starting a restore', { index: attempt });
     try {
-      const steps = await this.#bring(recordsWith(kept, contents), attempt, epoch);
+      const steps = await this.#bring(pages, attempt, epoch);
       return await this.#switch(attempt, steps, epoch);
     } catch (error) {
       await this.#abandon(attempt, epoch);
@@ -164,11 +162,12 @@ export class RestoreRunner {
 /** What a snapshot holds, with some records in the place of its own. */
 async function* recordsWith(
   kept: readonly StateRecord[],
+  isOmitted: (key: string) => boolean,
   contents: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<readonly StateRecord[]> {
   const replaced = new Set(kept.map(([key]) => key));
   for await (const part of decodeSnapshot(contents)) {
-    if (part.kind === 'records') yield part.records.filter(([key]) => !replaced.has(key));
+    if (part.kind === 'records') yield part.records.filter(([key]) => !replaced.has(key) && !isOmitted(key));
   }
   yield kept;
 }

@@ -1,0 +1,113 @@
+import { SEAL_KEY_COPY_KEY, WRAP_KEYS_KEY, decodeSealConfig } from '@coffer/barrier';
+import type { AesGcmBarrier, StoredKeys } from '@coffer/barrier';
+import type { StateRecord } from '@coffer/cluster';
+import { EMPTY } from '@coffer/core-api';
+import { SHARE_BACKUP_KEYS } from '@coffer/core-system';
+import type { RestoreResult } from '@coffer/core-system';
+import { equalInConstantTime, wipe } from '@coffer/kernel';
+import { POSITION_KEY, SITE_KEY, isSiteLocal } from '@coffer/replication';
+import { badRequest } from '@coffer/sdk';
+import type { Reader } from '@coffer/storage';
+import { siteRecords } from '../replication/site-records.ts';
+import type { NodeSeal } from '../seals/node-seal.ts';
+
+/** A snapshot that has been received and verified. */
+export interface ReceivedSnapshot {
+  readonly keys: StoredKeys;
+  readonly isForced: boolean;
+  readonly pages: () => AsyncIterable<readonly StateRecord[]>;
+  /** Replaces the state on every node; see `RaftNode.restore`. */
+  readonly install: (kept: readonly StateRecord[], isOmitted?: (key: string) => boolean) => Promise<unknown>;
+}
+
+/** The cluster that a snapshot is restored into. */
+export interface RestoreTarget {
+  /** Below the barrier. */
+  readonly storage: Reader;
+  readonly barrier: AesGcmBarrier;
+  readonly seal: NodeSeal;
+  /** The storage prefix of the `sys/` mount. */
+  readonly systemPrefix: string;
+  /** The replication records for the restored state, in plaintext; empty if it was never replicated. */
+  readonly role: ReadonlyMap<string, Uint8Array>;
+}
+
+const SEAL_KEPT =
+  'The snapshot was saved under another seal key. This cluster keeps its current seal and its current unseal or ' +
+  "recovery keys; the snapshot's are not restored.";
+const SEALED = "All nodes have sealed, because the snapshot has other keys. This cluster's former keys are invalid.";
+const TO_UNSEAL = {
+  shares: "Unseal each node with the snapshot's unseal keys.",
+  migration: 'Its seal is not the configured one: run "operator unseal -migrate" on each node, with its keys.',
+  'by-itself': "The nodes unseal automatically, and have the snapshot's recovery keys.",
+} as const;
+
+/**
+ * A cluster that can decrypt the snapshot keeps its seal and its other site-local records. Any other takes those of
+ * the snapshot, and seals.
+ *
+ * @throws RequestError, StorageError, BarrierError
+ */
+export function restoreSite(target: RestoreTarget, snapshot: ReceivedSnapshot): Promise<RestoreResult> {
+  return target.seal.manager.changes.suspendedDuring(async () => {
+    const keyring = target.barrier.exportKeyringOf(snapshot.keys);
+    if (!keyring) return replacingSeal(target, snapshot);
+    try {
+      return await keepingSeal(target, snapshot, keyring);
+    } finally {
+      wipe(keyring);
+    }
+  });
+}
+
+async function keepingSeal(
+  target: RestoreTarget,
+  { keys, isForced, pages, install }: ReceivedSnapshot,
+  keyring: Uint8Array,
+): Promise<RestoreResult> {
+  const { storage, barrier, seal, systemPrefix, role } = target;
+  const { merged, unreadableCount } = await seal.manager.wrap.mergedWith(keys, pages);
+  const unreadable =
+    `No configured seal can decrypt ${String(unreadableCount)} of the snapshot's seal-wrapped values. Add the ` +
+    `snapshot's seal block with disabled = "true", and restore again.`;
+  if (unreadableCount > 0 && !isForced) throw badRequest(`${unreadable} A forced restore leaves them unreadable.`);
+  const values = new Map(role);
+  if (merged) values.set(WRAP_KEYS_KEY, merged);
+  // The PGP-encrypted shares of the last rekey belong to the seal, though the system mount stores them.
+  const backups = SHARE_BACKUP_KEYS.map((name) => systemPrefix + name);
+  for (const key of backups) {
+    const backup = await barrier.get(key);
+    if (backup) values.set(key, new Uint8Array(backup));
+  }
+  const isSameSeal = await hasSameSealKey(target, keys);
+  const kept = await siteRecords(storage, barrier, keyring, values);
+  await install(kept, (key) => isSiteLocal(key) || backups.includes(key));
+  if (unreadableCount > 0) return { isUsable: false, warning: unreadable };
+  return isSameSeal ? { isUsable: true } : { isUsable: true, warning: SEAL_KEPT };
+}
+
+async function hasSameSealKey({ storage, barrier }: RestoreTarget, keys: StoredKeys): Promise<boolean> {
+  const stored = await storage.get(SEAL_KEY_COPY_KEY);
+  const own = stored && (await barrier.openElsewhere(SEAL_KEY_COPY_KEY, stored));
+  const other = keys.sealKeyCopy && barrier.decryptFrom(keys, SEAL_KEY_COPY_KEY, keys.sealKeyCopy);
+  const isSame = own && other ? equalInConstantTime(own, other) : own === other;
+  wipe(own);
+  wipe(other);
+  return isSame;
+}
+
+async function replacingSeal(
+  { seal, role }: RestoreTarget,
+  { keys, install }: ReceivedSnapshot,
+): Promise<RestoreResult> {
+  if (!keys.sealConfig) throw badRequest('the snapshot is not from an initialized cluster');
+  const check = await seal.checkUnseal(decodeSealConfig(keys.sealConfig));
+  // Replication ends: the role that the snapshot holds must not come back.
+  await install(role.size > 0 ? [POSITION_KEY, SITE_KEY].map((key): StateRecord => [key, EMPTY]) : []);
+  const sealed = role.size > 0 ? `${SEALED} Replication is disabled.` : SEALED;
+  if ('plan' in check) return { isUsable: true, warning: `${sealed} ${TO_UNSEAL[check.plan]}` };
+  return {
+    isUsable: false,
+    warning: `${sealed} The nodes cannot unseal: ${check.error}. "operator raft snapshot inspect" names the key.`,
+  };
+}
