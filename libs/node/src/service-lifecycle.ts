@@ -198,6 +198,7 @@ export class ServiceLifecycle {
       activeNode: this.#calls,
       otherNodes: this.#calls,
       clusterId: () => this.#info?.id ?? '',
+      raftClusterId: () => parts.cluster?.clusterId?.(),
       ownClusterId: () => this.replication?.ownerId ?? parts.cluster?.clusterId?.(),
     });
     try {

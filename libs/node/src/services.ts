@@ -36,6 +36,7 @@ export interface ServiceDeps {
   readonly clusterId: () => string;
   /** See `PartContext`. */
   readonly ownClusterId: () => string | undefined;
+  readonly raftClusterId: () => string | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
@@ -98,6 +99,7 @@ export function makeServices(deps: ServiceDeps): NodeServices {
     fileReads: offLoop.fileReads,
     clusterId,
     ownClusterId: deps.ownClusterId,
+    raftClusterId: deps.raftClusterId,
     stateToken: (index) => stateTokens.issue(index),
     apiAddress: ha.self.apiAddress,
     effects: deps.effects,

@@ -177,6 +177,13 @@ export const ENDINGS: readonly Ending[] = [
   { when: 'the token expires', grant: ofToken(passTime, { ttl: '1h' }) },
   { when: 'its uses are spent', grant: ofToken(spendAllUses, { num_uses: 20 }) },
   { when: "a batch token's parent is revoked", isStateless: true, grant: ofChild('batch') },
+  {
+    when: 'a batch token is revoked',
+    isStateless: true,
+    grant: ofToken(({ write }, auth) => write('auth/token/revoke', { token: auth.client_token, batch: true }), {
+      type: 'batch',
+    }),
+  },
   { when: 'a batch token expires', isStateless: true, grant: ofToken(passTime, { type: 'batch', ttl: '1h' }) },
   { when: 'its auth method is disabled', grant: ofLogin(({ remove }, mount) => remove(`sys/auth/${mount}`)) },
   {

@@ -2,13 +2,13 @@ import type { AuditLogs } from './audit.ts';
 import type { Authorizer } from './authorizer.ts';
 import type { EventSender } from './events.ts';
 import type { ExternalPlugins } from './external-plugins.ts';
-import type { LeaseManager, LeasesByToken } from './leases.ts';
+import type { BatchTokenLeases, LeaseManager, LeasesByToken } from './leases.ts';
 import type { Mounts, RoutingTable } from './mount-table.ts';
 import type { NamespaceTree } from './namespaces.ts';
 import type { PolicyStore } from './policies.ts';
 import type { SecondFactor } from './second-factor.ts';
 import type { Activity, Identity, Passwords, Quotas, Wrapping } from './services.ts';
-import type { TokenBelongings, TokenStore, TokenTaker, WrappingImport } from './tokens.ts';
+import type { TokenBelongings, TokenLineage, TokenStore, TokenTaker, WrappingImport } from './tokens.ts';
 
 /** Parts of the core that other parts call, by name, as these know them. A part that no other calls is not listed. */
 export interface KnownParts {
@@ -25,7 +25,7 @@ export interface KnownParts {
   readonly policies: PolicyStore;
   readonly quotas: Quotas;
   readonly mounts: Mounts;
-  readonly leases: LeaseManager & LeasesByToken;
-  readonly tokens: TokenStore & TokenTaker;
+  readonly leases: LeaseManager & LeasesByToken & BatchTokenLeases;
+  readonly tokens: TokenStore & TokenTaker & TokenLineage;
   readonly wrapping: Wrapping & WrappingImport & TokenBelongings;
 }

@@ -2,6 +2,7 @@ import type { MaybePromise } from '@coffer/kernel';
 import type { NamespaceRef, SecretGrant } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { NewLease } from './services.ts';
+import type { BatchTokenFacts, TokenEntry } from './tokens.ts';
 
 /** A lease as stored. Frozen. */
 export interface LeaseEntry {
@@ -22,6 +23,8 @@ export interface LeaseEntry {
   readonly maxTtlSeconds: number;
   /** When the batch token ends that it was given to: no renewal goes beyond. Absent for other tokens. */
   readonly batchTokenExpiresMs?: number;
+  /** That batch token, whose revocation revokes it. Since data format 5. */
+  readonly batchToken?: BatchTokenFacts & { readonly saltedId: string };
   /** A secret's type and internal data; absent for the lease of a token. */
   readonly secret?: {
     readonly type: string;
@@ -48,6 +51,21 @@ export interface TokenLease {
   readonly ttlSeconds: number;
   /** See `LeaseEntry`. */
   readonly isWrapping?: boolean;
+}
+
+/** Narrows a search of the leases of batch tokens. Empty: all. */
+export interface BatchLeaseScope {
+  readonly saltedId?: string;
+  /** The ID of the tokens' entity, or of their namespace if they have none. */
+  readonly owner?: string;
+}
+
+/** Revokes the leases of revoked batch tokens. */
+export interface BatchTokenLeases {
+  revokeOfBatchTokens(
+    scope: BatchLeaseScope,
+    isRevoked: (token: BatchTokenFacts) => MaybePromise<boolean>,
+  ): Promise<void>;
 }
 
 /** Finds the leases of secrets by the token whose end revokes them. */
@@ -77,6 +95,8 @@ export interface LeaseManager {
       readonly tokenExpiresMs: number;
       /** The lease of a batch token's secret ends with the token at the latest; a service token's end revokes it. */
       readonly tokenType?: 'service' | 'batch';
+      /** Left out for other tokens. */
+      readonly batchToken?: TokenEntry;
       /** From when on it counts, where the engine was told already; now if left out. */
       readonly issuedMs?: number;
     },

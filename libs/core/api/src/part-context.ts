@@ -54,6 +54,8 @@ export interface PartContext {
    * snapshot: what it has done outside, that one does already.
    */
   readonly ownClusterId: () => string | undefined;
+  /** Of the Raft cluster, which neither a restore nor replication changes. Undefined with other storage. */
+  readonly raftClusterId: () => string | undefined;
   /** What `X-Vault-Index` says of a batch: a read with it sees what that wrote. */
   readonly stateToken: (index: number) => string;
   /** Of this node, for clients. */

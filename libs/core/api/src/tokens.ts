@@ -21,6 +21,14 @@ export interface TokenEntry {
   readonly accessor: string;
   /** Salted id of the parent; '' for orphans. */
   readonly parent: string;
+  /** Of an orphan: the salted ID of the token that created it. Since data format 5. */
+  readonly creator?: string;
+  /** Of a batch token: the version of its key. An agent's JWT and a DR operation token have none. */
+  readonly keyVersion?: number;
+  /** Of a batch token: the start of the ID of the cluster that issued it. Since 0.4.0. */
+  readonly issuer?: string;
+  /** Of a batch token that is valid only while its issuer is in a disaster recovery drill. */
+  readonly isDrill?: boolean;
   readonly policies: readonly string[];
   /** Policies given inline (batch tokens carry all of themselves). */
   readonly path: string;
@@ -62,6 +70,8 @@ export interface NewToken {
   readonly namespace: NamespaceRef;
   /** Undefined: an orphan. */
   readonly parent?: TokenEntry;
+  /** See `TokenEntry.creator`. */
+  readonly creator?: string;
   readonly id?: string;
   readonly policies: readonly string[];
   readonly path: string;
@@ -130,7 +140,7 @@ export interface TokenStore {
   lookup(token: Secret<string>, request?: ShownBy): MaybePromise<TokenEntry | undefined>;
   bySaltedId(saltedId: string): MaybePromise<TokenEntry | undefined>;
   byAccessor(accessor: string): MaybePromise<TokenEntry | undefined>;
-  /** Keys of the store that say whether a token is good; none for a batch token. */
+  /** Keys of the store that say whether a token is good. */
   keysOf(entry: TokenEntry): readonly string[];
   /** All service tokens that are good; read in pages, so that they may be many. */
   all(namespace: NamespaceRef): AsyncIterable<TokenEntry>;
@@ -164,6 +174,34 @@ export interface TokenStore {
   revokeOrphan(saltedId: string): Promise<void>;
   /** The first root token; written into the batch of the initialisation. */
   createRoot(tx: Transaction, id?: string, origin?: RootOrigin): MaybePromise<CreatedToken>;
+}
+
+/** What a revocation of batch tokens selects by. The audit log has the required members. */
+export interface BatchTokenFacts extends Pick<TokenEntry, 'namespace' | 'entityId' | 'createdMs' | 'ttlSeconds'> {
+  readonly saltedId?: string | undefined;
+  readonly keyVersion?: number | undefined;
+  readonly issuer?: string | undefined;
+}
+
+/** What the creator index knows of a token. */
+export interface TokenSummary
+  extends BatchTokenFacts, Pick<TokenEntry, 'accessor' | 'type' | 'displayName' | 'expiresMs'> {
+  readonly saltedId: string;
+  /** Salted ID of the token that created it; '' for none. */
+  readonly creator: string;
+}
+
+/** Finds what a token has created, without an audit log. */
+export interface TokenLineage {
+  /**
+   * Children, orphans and orphan batch tokens in all namespaces, each after its creator, also through tokens that have
+   * ended. Not included: orphans from before data format 5, and batch tokens that end with a parent.
+   */
+  descendants(saltedId: string): AsyncIterable<TokenSummary & { readonly isValid: boolean }>;
+  /** Revoked and expired tokens that still have descendants, in all namespaces. */
+  formerCreators(): AsyncIterable<TokenSummary>;
+  /** Whether a revocation is known to cover a batch token. Ignores its expiry and its parent. */
+  isBatchRevoked(token: BatchTokenFacts): MaybePromise<boolean>;
 }
 
 /** What an answer that is kept for a token needs of the token store: it is taken once. */

@@ -1,4 +1,4 @@
-import { inParallel, withoutEndSlashes } from '@coffer/kernel';
+import { inParallel, loopShare, withoutEndSlashes } from '@coffer/kernel';
 import type { MaybePromise, Secret } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
@@ -10,18 +10,29 @@ import {
   isHeld,
   keyPages,
   mayWriteRows,
+  readDataFormat,
   refuseUnlisted,
   timed,
   ttlBucket,
 } from '@coffer/core-api';
-import type { LeaseEntry, LeaseManager, LiveMount, TokenLease } from '@coffer/core-api';
+import type { BatchTokenLeases, LeaseEntry, LeaseManager, LiveMount, TokenEntry, TokenLease } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
 import { LeaseRevoker } from './lease-revoker.ts';
 import type { LeaseRevokerDeps } from './lease-revoker.ts';
 import { LeaseSurvey } from './lease-survey.ts';
 import type { LeaseSurveyDeps } from './lease-survey.ts';
 import { deleteLease, putLease, putToken } from './lease-writer.ts';
-import { DUE_INDEX, dueKey, idKey, leaseNameOf, leasesOf, leasesOfToken, parseLease, tokenLeaseId } from './records.ts';
+import {
+  BATCH_OWNER_KEYS,
+  DUE_INDEX,
+  dueKey,
+  idKey,
+  leaseNameOf,
+  leasesOf,
+  leasesOfToken,
+  parseLease,
+  tokenLeaseId,
+} from './records.ts';
 import type { LeaseName, StoredLease } from './records.ts';
 import { renewSecret } from './secret-calls.ts';
 
@@ -44,6 +55,13 @@ type Renewed = Awaited<ReturnType<LeaseManager['renew']>>;
 const ID_CHARACTERS = 24;
 /** Leases that one transaction makes due: some milliseconds of the loop, in which requests wait. */
 const REVOKED_AT_ONCE = 32;
+
+/** Undefined before data format 5: an older node would leave the index entries behind. */
+async function storedBatchToken(tx: Transaction, token: TokenEntry): Promise<LeaseEntry['batchToken']> {
+  if ((await readDataFormat(tx)) < 5) return undefined;
+  const { saltedId, namespace, entityId, createdMs, ttlSeconds, keyVersion, issuer } = token;
+  return { saltedId, namespace, entityId, createdMs, ttlSeconds, keyVersion, issuer };
+}
 
 /** Leases of secrets and tokens, found by their due time. See `LeaseManager`. */
 export class LeaseService implements LeaseManager {
@@ -97,7 +115,8 @@ export class LeaseService implements LeaseManager {
   registerSecret: LeaseManager['registerSecret'] = async (tx, grant, from) => {
     const { clock, meter, quotas } = this.#deps;
     const begunMs = clock.monotonicMs();
-    const registered = this.#register(tx, grant, from);
+    const batchToken = from.batchToken && (await storedBatchToken(tx, from.batchToken));
+    const registered = this.#register(tx, grant, from, batchToken);
     meter?.took('expire.register', clock.monotonicMs() - begunMs);
     const { namespace, path, mountAccessor } = from;
     await quotas().addLease(tx, { namespace, path, mountAccessor, id: registered.leaseId });
@@ -108,6 +127,7 @@ export class LeaseService implements LeaseManager {
     tx: Transaction,
     grant: Parameters<LeaseManager['registerSecret']>[1],
     from: Parameters<LeaseManager['registerSecret']>[2],
+    batchToken: LeaseEntry['batchToken'],
   ): Awaited<ReturnType<LeaseManager['registerSecret']>> => {
     const issuedMs = from.issuedMs ?? this.#deps.clock.nowMs();
     const mount = this.#deps.router().byAccessor(from.mountAccessor);
@@ -139,6 +159,7 @@ export class LeaseService implements LeaseManager {
       ttlSeconds,
       maxTtlSeconds: grant.maxTtlSeconds,
       ...(batchTokenExpiresMs > 0 ? { batchTokenExpiresMs } : {}),
+      ...(batchToken && { batchToken }),
       secret: { type: grant.type, internal: grant.internal, data: from.data },
     });
     return { leaseId: id, ttlSeconds, renewable: grant.renewable, warnings: decided.warnings };
@@ -306,6 +327,21 @@ export class LeaseService implements LeaseManager {
     for await (const keys of keyPages(this.#deps.backend, prefix, REVOKED_AT_ONCE))
       await this.#revoker.makeDue(keys.map((key) => leaseNameOf(key, prefix)));
   }
+
+  revokeOfBatchTokens: BatchTokenLeases['revokeOfBatchTokens'] = async ({ saltedId, owner }, isRevoked) => {
+    const { backend } = this.#deps;
+    const prefix = saltedId ? leasesOfToken(saltedId) : BATCH_OWNER_KEYS + (owner ? `${owner}/` : '');
+    for await (const keys of keyPages(backend, prefix, REVOKED_AT_ONCE)) {
+      const revoked: LeaseName[] = [];
+      for (const key of keys) {
+        const name = leaseNameOf(key, saltedId ? prefix : key.slice(0, key.indexOf('/', BATCH_OWNER_KEYS.length) + 1));
+        const lease = await backend.getParsed(idKey(name.namespaceId, name.id), parseLease);
+        if (lease?.batchToken && (await isRevoked(lease.batchToken))) revoked.push(name);
+      }
+      await this.#revoker.makeDue(revoked);
+      await loopShare();
+    }
+  };
 
   /** See `LeasesByToken`. */
   async *ofToken(saltedTokenId: string): AsyncGenerator<LeaseEntry> {

@@ -3,6 +3,7 @@ import type { TokenLease } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
 import {
   TOKEN_LEASE_ROWS,
+  batchTokenKeys,
   dueKey,
   encodeLease,
   idKey,
@@ -27,6 +28,7 @@ export function putLease(tx: Transaction, lease: StoredLease, before?: StoredLea
   // A lease never changes its token.
   if (!before && lease.secret && lease.saltedTokenId !== '')
     tx.put(tokenKey(lease.saltedTokenId, namespace.id, id), EMPTY);
+  if (!before) for (const key of batchTokenKeys(lease)) tx.put(key, EMPTY);
   if (lease.irrevocable && !before?.irrevocable) tx.put(irrevocableKey(namespace.id, id), EMPTY);
 }
 
@@ -51,5 +53,6 @@ export function deleteLease(tx: Transaction, lease: StoredLease): void {
   tx.delete(idKey(namespace.id, id));
   if (lease.dueMs > 0) tx.delete(dueKey(lease.dueMs, namespace.id, id));
   if (lease.secret && lease.saltedTokenId !== '') tx.delete(tokenKey(lease.saltedTokenId, namespace.id, id));
+  for (const key of batchTokenKeys(lease)) tx.delete(key);
   if (lease.irrevocable) tx.delete(irrevocableKey(namespace.id, id));
 }

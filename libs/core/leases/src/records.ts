@@ -105,3 +105,13 @@ export const parseLease = (bytes: Uint8Array): StoredLease =>
 
 /** The end of the range of all keys that begin with a prefix. */
 export const endOf = (prefix: string): string => `${prefix}\u{10ffff}`;
+
+/** The leases of batch tokens, as `<owner>/<namespace id>/<lease id>`: see `BatchLeaseScope.owner`. */
+export const BATCH_OWNER_KEYS = 'sys/expire/batch-owner/';
+
+/** The index entries by which the revocation of a batch token finds a lease. */
+export function batchTokenKeys({ batchToken, namespace, id }: StoredLease): readonly string[] {
+  if (!batchToken) return [];
+  const owner = encodeURIComponent(batchToken.entityId || batchToken.namespace.id);
+  return [tokenKey(batchToken.saltedId, namespace.id, id), `${BATCH_OWNER_KEYS}${owner}/${namespace.id}/${id}`];
+}

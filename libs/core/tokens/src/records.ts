@@ -1,4 +1,4 @@
-import { EMPTY, RowForm, encodeJson, parseFrozen, placeOf, placeOfId } from '@coffer/core-api';
+import { EMPTY, RowForm, encodeJson, parseFrozen, placeOf, placeOfId, readDataFormat } from '@coffer/core-api';
 import type { TokenEntry } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
 
@@ -30,6 +30,9 @@ export const accessorKey = (saltedAccessor: string): string =>
   placeOfId(saltedAccessor) + ACCESSOR_KEYS + saltedAccessor;
 export const childKey = (parent: string, child: string): string => childrenOf(parent) + child;
 export const revokingKey = (saltedId: string): string => REVOKING_KEYS + saltedId;
+
+/** Whether all nodes and sites know the creator index and versions of the batch token key. */
+export const hasFormat5 = async (tx: Transaction): Promise<boolean> => (await readDataFormat(tx)) >= 5;
 
 /** What an accessor leads to. */
 export interface AccessorRecord {

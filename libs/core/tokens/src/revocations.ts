@@ -7,6 +7,7 @@ import { StorageError } from '@coffer/storage';
 import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { ANCESTORS_MAX, lineFrom } from './ancestors.ts';
 import { isLeadLost } from './lead-lost.ts';
+import type { Lineage } from './lineage.ts';
 import {
   REVOKING_KEYS,
   accessorKey,
@@ -36,6 +37,7 @@ export interface RevocationDeps {
   /** Paths of mounts that keep what belongs to a token below its salted id: see `BuiltInTraits.ownedByTokens`. */
   readonly ownedMounts: readonly string[];
   readonly cleanUps?: readonly CleanUp[];
+  readonly lineage: Lineage;
   readonly saltAccessor: (accessor: string) => string;
 }
 
@@ -210,7 +212,7 @@ export class Revocations {
         marked.push(child.saltedId);
       } else {
         tx.delete(key);
-        if (child) tx.put(tokenKey(child.saltedId), encode({ ...child, parent: '' }));
+        if (child) tx.put(tokenKey(child.saltedId), encode(await this.#deps.lineage.orphan(tx, child)));
       }
     }
     return { keys, marked };
@@ -263,6 +265,7 @@ export class Revocations {
       tx.delete(accessorKey(this.#deps.saltAccessor(entry.accessor)));
       if (entry.parent !== '') tx.delete(childKey(entry.parent, saltedId));
       if (entry.expiresMs > 0) await this.#deps.leases().dropToken(tx, entry.namespace, entry.path, saltedId);
+      await this.#deps.lineage.remove(tx, entry);
       for (const cleanUp of this.#deps.cleanUps ?? []) await cleanUp(tx, saltedId);
     });
   }

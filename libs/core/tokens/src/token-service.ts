@@ -1,7 +1,10 @@
-import { Secret, assert, isPromise, whenReady, wipe } from '@coffer/kernel';
+import { Secret, assert, whenReady, wipe } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { EMPTY, idIn, mayWriteRows, timed } from '@coffer/core-api';
 import type {
+  BatchLeaseScope,
+  BatchTokenFacts,
+  BatchTokenLeases,
   CreatedToken,
   Identity,
   LeaseManager,
@@ -15,15 +18,21 @@ import type {
   ShownBy,
   TokenEntry,
   TokenLease,
+  TokenLineage,
   TokenStore,
 } from '@coffer/core-api';
-import { badRequest } from '@coffer/sdk';
+import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
 import type { LoginAuth, NamespaceRef, RequestError } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { accessorRecords, countTokens } from './accessors.ts';
+import { BatchKeys } from './batch-keys.ts';
+import type { BatchKeyDeps } from './batch-keys.ts';
+import { BatchRevocations } from './batch-revocations.ts';
 import { BATCH_PREFIX, BatchTokens } from './batch-tokens.ts';
+import type { BatchRecord } from './batch-tokens.ts';
 import { countCreation } from './count-creation.ts';
+import { Lineage } from './lineage.ts';
 import { logIn } from './login.ts';
 import {
   REVOKING_KEYS,
@@ -31,6 +40,7 @@ import {
   childKey,
   elsewhereOf,
   encode,
+  hasFormat5,
   parseAccessor,
   parseToken,
   putNewToken,
@@ -44,14 +54,18 @@ import { rootToken } from './root-token.ts';
 import { Salts, TOKEN_LENGTH_MAX } from './salts.ts';
 import { tidyTokens } from './tidy.ts';
 import type { TidyResult } from './tidy.ts';
+import { TokenTasks } from './token-tasks.ts';
 
-export interface TokenServiceDeps {
+export interface TokenServiceDeps extends BatchKeyDeps {
   /** The barrier: the newest applied state, with parsed values cached until they change. */
   readonly backend: ParsingBackend;
   readonly transactor: Transactor;
   /** Keys of the cluster (`Barrier.derive`). */
   readonly derive: (purpose: string, length: number) => Secret<Uint8Array>;
-  readonly leases: () => Pick<LeaseManager, 'registerToken' | 'renewToken' | 'dropToken' | 'revokeByToken'>;
+  readonly leases: () => Pick<LeaseManager, 'registerToken' | 'renewToken' | 'dropToken' | 'revokeByToken'> &
+    BatchTokenLeases;
+  /** Whether this cluster is in a disaster recovery drill. */
+  readonly isDrill: () => boolean;
   readonly quotas: () => Pick<Quotas, 'refuseFull'>;
   readonly identity: () => Pick<Identity, 'agentToken' | 'entityForLogin' | 'followLogin' | 'policiesOf'>;
   readonly secondFactor: () => SecondFactor;
@@ -95,7 +109,11 @@ const batchTokenTooLong = (length: number): RequestError =>
  * values, which the feed of applied keys invalidates on every node: a revocation that is applied here is effective
  * here.
  */
-export class TokenService implements TokenStore {
+export class TokenService implements TokenStore, TokenLineage {
+  readonly batchKeys: BatchKeys;
+  readonly batchRevocations: BatchRevocations;
+  readonly lineage: Lineage;
+  readonly #tasks: TokenTasks;
   readonly #deps: TokenServiceDeps;
   /** Undefined once stopped. */
   #keyed: { readonly salts: Salts; readonly batch: BatchTokens } | undefined;
@@ -106,12 +124,25 @@ export class TokenService implements TokenStore {
   constructor(deps: TokenServiceDeps) {
     this.#deps = deps;
     const derive = (purpose: string): Uint8Array => deps.derive(purpose, DERIVED_KEY_BYTES).reveal();
-    const keys = [derive('token/salt'), derive('token/accessor-salt'), derive('token/batch')] as const;
-    this.#keyed = { salts: new Salts(keys[0], keys[1]), batch: new BatchTokens(keys[2], deps.random) };
+    const keys = [derive('token/salt'), derive('token/accessor-salt')] as const;
+    this.#keyed = { salts: new Salts(keys[0], keys[1]), batch: new BatchTokens(derive, deps.random) };
     // OpenSSL has copied them.
     for (const key of keys) wipe(key);
     this.#revoked = deps.othersWrite ? new RevokedTokens(deps.log) : undefined;
-    this.#revocations = new Revocations({ ...deps, saltAccessor: (accessor) => this.#salts.ofAccessor(accessor) });
+    this.#tasks = new TokenTasks(deps, {
+      'prune-lineage': (tx, saltedId) => this.lineage.prune(tx, saltedId),
+      'prune-denial': (tx, key) => this.batchRevocations.prune(tx, key),
+      'revoke-leases': (_, scope) =>
+        deps.leases().revokeOfBatchTokens(JSON.parse(scope) as BatchLeaseScope, (token) => this.isBatchRevoked(token)),
+    });
+    this.batchKeys = new BatchKeys(deps);
+    this.batchRevocations = new BatchRevocations(deps.clock, this.batchKeys, this.#tasks);
+    this.lineage = new Lineage(deps, this.#tasks);
+    this.#revocations = new Revocations({
+      ...deps,
+      lineage: this.lineage,
+      saltAccessor: (accessor) => this.#salts.ofAccessor(accessor),
+    });
   }
 
   get #salts(): Salts {
@@ -123,8 +154,9 @@ export class TokenService implements TokenStore {
   }
 
   start(): void {
-    this.#unsubscribe = this.#deps.backend.subscribe(({ keys }) => {
-      for (const key of keys) {
+    this.#unsubscribe = this.#deps.backend.subscribe((batch) => {
+      this.#tasks.queue.applied(batch);
+      for (const key of batch.keys) {
         if (!key.startsWith(REVOKING_KEYS)) continue;
         const saltedId = key.slice(REVOKING_KEYS.length);
         this.#revocations.recorded(saltedId);
@@ -144,11 +176,18 @@ export class TokenService implements TokenStore {
 
   /** On becoming active: takes up, in the background, the revocations that a node left unfinished. */
   activate(): void {
+    const { transactor, log } = this.#deps;
     this.#revocations.activate();
+    this.#tasks.queue.start();
+    // Now, so that secondaries have a promoted cluster's key before any token depends on it.
+    transactor
+      .run((tx) => this.batchKeys.current(tx))
+      .catch((error: unknown) => log.debug('failed to check the batch token key; the next token retries', { error }));
   }
 
   deactivate(): void {
     this.#revocations.deactivate();
+    this.#tasks.queue.stop();
   }
 
   /**
@@ -210,13 +249,32 @@ export class TokenService implements TokenStore {
   async stillGood(tx: Transaction, token: TokenEntry): Promise<boolean> {
     const { type, saltedId, parent } = token;
     if (type === 'batch' && this.#ended(token)) return false;
-    // Nothing is stored of a batch token: it ends with its parent, or at its time.
+    if (token.keyVersion !== undefined && (await this.batchRevocations.isRevoked(tx, token))) return false;
+    // A batch token ends with its parent.
     const stored = type === 'batch' ? parent : saltedId;
     return stored === '' || (await this.inTransaction(tx, stored)) !== undefined;
   }
 
-  keysOf({ type, saltedId }: TokenEntry): readonly string[] {
-    return type === 'batch' ? [] : [tokenKey(saltedId)];
+  keysOf(token: TokenEntry): readonly string[] {
+    return token.type === 'batch' ? this.batchRevocations.keysOf(token) : [tokenKey(token.saltedId)];
+  }
+
+  isBatchRevoked(token: BatchTokenFacts): MaybePromise<boolean> {
+    return this.batchRevocations.isRevoked(this.#deps.backend, token);
+  }
+
+  async *descendants(saltedId: string): ReturnType<TokenLineage['descendants']> {
+    for await (const token of this.lineage.descendants(saltedId)) {
+      const isValid =
+        token.type === 'batch'
+          ? !this.#ended(token) && !(await this.isBatchRevoked(token))
+          : (await this.bySaltedId(token.saltedId)) !== undefined;
+      yield { ...token, isValid };
+    }
+  }
+
+  formerCreators(): ReturnType<TokenLineage['formerCreators']> {
+    return this.lineage.formerCreators();
   }
 
   /** Whether there is anything under the id of a token, dead or alive. */
@@ -229,6 +287,7 @@ export class TokenService implements TokenStore {
     const begunMs = clock.monotonicMs();
     if (token.parent) await this.#revocations.refuseBelowRevoked(token.parent);
     const created = await this.#create(tx, token, loginRole);
+    if (created.entry.creator) this.lineage.add(tx, created.entry, created.entry.creator);
     meter?.took('token.create', clock.monotonicMs() - begunMs);
     countCreation(meter, router, created.entry);
     return created;
@@ -237,10 +296,11 @@ export class TokenService implements TokenStore {
   async #create(tx: Transaction, token: NewToken, role: string | undefined): Promise<CreatedToken> {
     const createdMs = this.#deps.clock.nowMs();
     const expiresMs = token.ttlSeconds > 0 ? createdMs + token.ttlSeconds * 1000 : 0;
-    const { parent, id, ...plain } = token;
+    const { parent, id, creator, ...plain } = token;
     const { namespace } = token;
     const record = {
       ...plain,
+      ...(creator !== undefined && (await hasFormat5(tx)) && { creator }),
       parent: parent?.saltedId ?? '',
       accessor: token.type === 'batch' ? '' : idIn(namespace.id, this.#deps.random.base62(ACCESSOR_CHARACTERS)),
       createdMs,
@@ -248,22 +308,23 @@ export class TokenService implements TokenStore {
       expiresMs,
       noIdentityPolicies: token.noIdentityPolicies ?? false,
     };
-    if (token.type === 'batch') {
-      assert(expiresMs > 0 && !token.policies.includes('root'), 'a batch token ends and is not root');
-      const sealed = { ...record, renewable: false };
-      const text = this.#batch.seal(sealed);
-      if (text.length > TOKEN_LENGTH_MAX) throw batchTokenTooLong(text.length);
-      const made = {
-        token: new Secret(text),
-        entry: Object.freeze({ ...sealed, saltedId: this.#salts.ofToken(text) }),
-      };
-      const mountAccessor = this.#mountOf(made.entry);
-      await this.#deps.quotas().refuseFull(tx, { namespace, path: token.path, mountAccessor, role });
-      return made;
-    }
+    if (token.type === 'batch') return this.#createBatch(tx, record, role);
     const text = idIn(namespace.id, id ?? SERVICE_PREFIX + this.#deps.random.base62(TOKEN_CHARACTERS));
     const entry: TokenEntry = Object.freeze({ ...record, saltedId: this.#salts.ofToken(text) });
     await this.#write(tx, entry, role);
+    return { token: new Secret(text), entry };
+  }
+
+  async #createBatch(tx: Transaction, record: BatchRecord, role: string | undefined): Promise<CreatedToken> {
+    const { namespace, path, expiresMs, policies } = record;
+    assert(expiresMs > 0 && !policies.includes('root'), 'a batch token ends and is not root');
+    const key = await this.batchKeys.current(tx);
+    const { issuer } = this.batchKeys;
+    const sealed = { ...record, renewable: false, issuer, ...(this.#deps.isDrill() && { isDrill: true }) };
+    const text = this.#batch.seal(sealed, key);
+    if (text.length > TOKEN_LENGTH_MAX) throw batchTokenTooLong(text.length);
+    const entry = Object.freeze({ ...sealed, keyVersion: key.version, saltedId: this.#salts.ofToken(text) });
+    await this.#deps.quotas().refuseFull(tx, { namespace, path, mountAccessor: this.#mountOf(entry), role });
     return { token: new Secret(text), entry };
   }
 
@@ -399,26 +460,34 @@ export class TokenService implements TokenStore {
   }
 
   /** Removes a namespace's index entries that lead nowhere. */
-  tidy(namespace: NamespaceRef): Promise<TidyResult> {
+  async tidy(namespace: NamespaceRef): Promise<TidyResult> {
+    if (namespace.id === ROOT_NAMESPACE.id) await this.lineage.tidy();
     return tidyTokens(this.#deps, namespace);
   }
 
   #openBatch(text: string, saltedId: string): MaybePromise<TokenEntry | undefined> {
-    const record = this.#batch.open(text);
-    if (!record || this.#ended(record)) return undefined;
-    this.#salts.remember(text, saltedId);
-    const entry: TokenEntry = Object.freeze({ ...record, saltedId });
-    if (entry.parent === '') return entry;
-    const parent = this.bySaltedId(entry.parent);
-    if (isPromise(parent)) return parent.then((found) => (found ? entry : undefined));
-    return parent ? entry : undefined;
+    return whenReady(this.batchKeys.read(this.#deps.backend), (keys) => {
+      const record = this.#batch.open(text, keys, this.#deps.isDrill());
+      if (!record || this.#ended(record)) return undefined;
+      this.#salts.remember(text, saltedId);
+      const entry: TokenEntry = Object.freeze({ ...record, saltedId });
+      return whenReady(this.isBatchRevoked(entry), (isRevoked): MaybePromise<TokenEntry | undefined> => {
+        if (isRevoked) return undefined;
+        return entry.parent === '' ? entry : whenReady(this.bySaltedId(entry.parent), (parent) => parent && entry);
+      });
+    });
   }
 
   #ifAlive(entry: TokenEntry | undefined): TokenEntry | undefined {
     return entry && !entry.revoking && entry.numUses >= 0 && !this.#ended(entry) ? entry : undefined;
   }
 
-  #ended({ expiresMs }: Pick<TokenEntry, 'expiresMs'>): boolean {
+  #ended({
+    expiresMs,
+    isDrill,
+    issuer,
+  }: Pick<TokenEntry, 'expiresMs' | 'isDrill'> & Pick<BatchTokenFacts, 'issuer'>): boolean {
+    if (isDrill && !(this.#deps.isDrill() && issuer === this.batchKeys.issuer)) return true;
     return expiresMs > 0 && this.#deps.clock.nowMs() >= expiresMs;
   }
 }

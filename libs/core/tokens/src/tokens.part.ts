@@ -1,4 +1,5 @@
 import { definePart } from '@coffer/core-api';
+import { batchKeyPaths } from './batch-key.path.ts';
 import { createTokenEngine } from './engine/token-engine.ts';
 import { TokenService } from './token-service.ts';
 
@@ -16,6 +17,9 @@ export const tokens = definePart({
     meter,
     settings,
     builtIn,
+    clusterId,
+    raftClusterId,
+    effects,
     activity,
     leases,
     mounts,
@@ -30,6 +34,9 @@ export const tokens = definePart({
       backend: barrier,
       transactor,
       derive: (purpose, length) => barrier.derive(purpose, length),
+      clusterId,
+      raftClusterId,
+      isDrill: () => effects?.pause() === 'drill',
       leases: () => leases,
       quotas,
       identity,
@@ -47,6 +54,7 @@ export const tokens = definePart({
   activate: (service) => service.activate(),
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.stop(),
+  paths: batchKeyPaths,
   mount: (service, { activity, policies, identity, router, wrapping, log }) => ({
     table: 'auth',
     path: 'token/',

@@ -1,7 +1,10 @@
+import { hkdfSync } from 'node:crypto';
 import { Secret, silentLog, systemRandom } from '@coffer/kernel';
+import { DATA_FORMAT_RECORD, encodeDataFormat } from '@coffer/core-api';
 import { NO_TOKEN_PARAMETERS, ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
 import type { EngineType, LoginAuth, NamespaceRef } from '@coffer/sdk';
 import type {
+  BatchLeaseScope,
   Identity,
   LeaseManager,
   LiveMount,
@@ -47,6 +50,7 @@ export const newToken = (more: Partial<NewToken> = {}): NewToken => ({
 /** Remembers what it is asked for. */
 class RecordedLeases implements Pick<LeaseManager, 'registerToken' | 'renewToken' | 'dropToken' | 'revokeByToken'> {
   readonly tokens = new Map<string, number>();
+  readonly batchScopes: BatchLeaseScope[] = [];
   readonly revokedTokens = new Set<string>();
 
   registerToken(_tx: Transaction, lease: TokenLease): void {
@@ -59,6 +63,11 @@ class RecordedLeases implements Pick<LeaseManager, 'registerToken' | 'renewToken
 
   dropToken(_tx: Transaction, _namespace: NamespaceRef, _path: string, saltedTokenId: string): void {
     this.tokens.delete(saltedTokenId);
+  }
+
+  revokeOfBatchTokens(scope: BatchLeaseScope): Promise<void> {
+    this.batchScopes.push(scope);
+    return Promise.resolve();
   }
 
   revokeByToken(saltedTokenId: string): Promise<void> {
@@ -87,6 +96,13 @@ export const ACTIVE = { state: () => ({ role: 'active', epoch: 1, sinceMs: 0 }) 
 /** A token store with fakes around it. */
 export function world(store = new TestStore(), clock = new ManualClock()) {
   return worldOn(store, clock);
+}
+
+/** The same, with data of a format. */
+export async function worldOfFormat(format: number) {
+  const made = world();
+  await made.transactor.run((tx) => tx.put(DATA_FORMAT_RECORD, encodeDataFormat(format)));
+  return made;
 }
 
 /** The same, on a store of any kind. */
@@ -124,10 +140,14 @@ export function worldOn<S extends ParsingBackend>(store: S, clock: ManualClock) 
     forget: () => undefined,
     forgetNamespace: () => undefined,
   };
+  const site = { id: 'first', isDrill: false };
   const tokens = new TokenService({
     backend: store,
     transactor,
-    derive: (purpose, length) => new Secret(new Uint8Array(Buffer.alloc(length, purpose))),
+    derive: (purpose, length) => new Secret(new Uint8Array(hkdfSync('sha256', 'key', '', purpose, length))),
+    clusterId: () => 'first',
+    raftClusterId: () => site.id,
+    isDrill: () => site.isDrill,
     leases: () => leases,
     quotas: () => quotas,
     awaken: () => undefined,
@@ -141,5 +161,19 @@ export function worldOn<S extends ParsingBackend>(store: S, clock: ManualClock) 
   });
   tokens.start();
   const create = (more: Partial<NewToken> = {}) => transactor.run((tx) => tokens.create(tx, newToken(more)));
-  return { store, clock, tokens, transactor, leases, quotas, router, mounts, identity, followed, secondFactor, create };
+  return {
+    store,
+    clock,
+    tokens,
+    transactor,
+    leases,
+    quotas,
+    router,
+    mounts,
+    identity,
+    followed,
+    secondFactor,
+    site,
+    create,
+  };
 }

@@ -1,5 +1,6 @@
 import { isWithin, namespaceIdOf } from '@coffer/core-api';
 import type { TokenEntry } from '@coffer/core-api';
+import { Secret } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef, Request } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
@@ -18,10 +19,16 @@ const OF_TOKEN: ReadonlySet<string> = new Set([
   'auth/token/revoke',
   'auth/token/revoke-orphan',
 ]);
+const OF_ACCESSOR: ReadonlySet<string> = new Set([
+  'auth/token/lookup-accessor',
+  'auth/token/renew-accessor',
+  'auth/token/revoke-accessor',
+]);
 const OF_LEASE = /^sys\/(?:leases\/(?:lookup|renew|revoke)|renew|revoke)(?:$|\/(.+)$)/;
 
 /** The token or lease that a request is about, if it names one. */
 function namedId({ path, data }: Request): string | undefined {
+  if (OF_ACCESSOR.has(path)) return text(data['accessor']);
   if (path.startsWith('auth/token/')) return OF_TOKEN.has(path) ? text(data['token']) : undefined;
   if (!path.startsWith('sys/')) return undefined;
   const [isOfLease, inPath] = OF_LEASE.exec(path) ?? [];
@@ -34,9 +41,12 @@ const text = (value: unknown): string | undefined => (typeof value === 'string' 
  * As in Vault, a token or lease may be named in any namespace above its own: its id tells where it is, and there the
  * request is judged and served.
  */
-export async function homeOfNamed(request: Request, { namespaces }: CoreServices): Promise<NamespaceRef> {
+export async function homeOfNamed(request: Request, { namespaces, tokens }: CoreServices): Promise<NamespaceRef> {
   const { namespace } = request;
-  const id = namespaceIdOf(namedId(request) ?? '');
+  const named = namedId(request) ?? '';
+  // A batch token has its namespace in its ciphertext.
+  const batch = named.startsWith('hvb.') ? await tokens.lookup(new Secret(named)) : undefined;
+  const id = batch?.namespace.id ?? namespaceIdOf(named);
   if (id === ROOT_NAMESPACE.id || id === namespace.id) return namespace;
   const home = await namespaces.byId(id);
   return home && isWithin(home, namespace) ? home : namespace;

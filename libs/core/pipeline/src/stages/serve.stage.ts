@@ -297,6 +297,7 @@ async function lease(
     data: response.data ?? {},
     tokenExpiresMs: token?.expiresMs ?? 0,
     ...(token ? { tokenType: token.type } : {}),
+    ...(token?.keyVersion === undefined ? {} : { batchToken: token }),
     ...(run.leaseFromMs === undefined ? {} : { issuedMs: run.leaseFromMs }),
   });
   warnings.push(...registered.warnings);

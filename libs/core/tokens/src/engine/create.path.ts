@@ -231,7 +231,7 @@ async function newToken(deps: TokenEngineDeps, asked: TokenRequest): Promise<New
   const suffix = role && role.pathSuffix !== '' ? `/${role.pathSuffix}` : '';
   return {
     namespace,
-    ...(orphan ? {} : { parent }),
+    ...(orphan ? { creator: parent.saltedId } : { parent }),
     ...(sent.id !== '' && !batch ? { id: sent.id } : {}),
     policies,
     path: `auth/token/${withoutEndSlashes(context.relativePath)}${suffix}`,

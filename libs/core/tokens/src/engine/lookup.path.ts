@@ -116,7 +116,7 @@ export function lookupPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
   ];
 }
 
-/** @throws RequestError `bad-request` for batch tokens, which nothing can change. */
+/** @throws RequestError `bad-request` for batch tokens, in Vault's words. */
 export function refuseBatch(entry: TokenEntry, what: 'renewed' | 'revoked'): void {
   if (entry.type === 'batch') throw badRequest(`batch tokens cannot be ${what}`);
 }

@@ -64,7 +64,7 @@ it('finishes by an accessor the revocation of a token that is good no more, in i
   await transactor.run((tx) => tokens.consume(tx, entry));
   const isGoodAfter = async (namespace: NamespaceRef): Promise<boolean> => {
     const context = { request: { namespace } } as unknown as CoreRequestContext;
-    await ask('update', 'revoke-accessor', { accessor: entry.accessor }, context);
+    await outcomeOf(ask('update', 'revoke-accessor', { accessor: entry.accessor }, context));
     return (await tokens.lookup(child.token)) !== undefined;
   };
   expect([await isGoodAfter({ id: 'Ab12Cd', path: 'team/' }), await isGoodAfter(ROOT_NAMESPACE)]).toEqual([

@@ -1,7 +1,7 @@
 import { Secret } from '@coffer/kernel';
-import { hasSudo, namespaceIdOf } from '@coffer/core-api';
+import { coreContext, hasSudo, namespaceIdOf } from '@coffer/core-api';
 import type { TokenEntry } from '@coffer/core-api';
-import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
+import { ROOT_NAMESPACE, RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { isLeadLost } from '../lead-lost.ts';
 import type { TokenEngineDeps } from './deps.ts';
@@ -13,44 +13,79 @@ import { refuseBatch } from './lookup.path.ts';
  * would run again for it.
  */
 
+const ELSEWHERE = 'it belongs to another namespace, so it was not revoked: send the request there or to a parent';
 const NO_TOKEN: Response = { warnings: ['No token found with this accessor'] };
 
 /** Of another namespace there is nothing to revoke here. Only what is stored says in its text or id where it is. */
 const isHere = (entry: TokenEntry | undefined, id: string, context: RequestContext): boolean =>
   entry ? isOfNamespace(entry, context) : namespaceIdOf(id) === context.request.namespace.id;
 
+/** By its form alone, so that a tenant does not learn whether another's token exists. */
+const isForeignAccessor = (accessor: string, { request: { namespace } }: RequestContext): boolean =>
+  namespace.id !== ROOT_NAMESPACE.id && /^\w{24}(?:\.|$)/.test(accessor) && namespaceIdOf(accessor) !== namespace.id;
+
+/** Opt-in: programs that revoke their token on exit may rely on Vault's 400 to keep a shared batch token valid. */
+const batch = field.bool('Revoke the token even if it is a batch token.', { default: false });
+
+async function revokeBatch(deps: TokenEngineDeps, entry: TokenEntry, context: RequestContext): Promise<Response> {
+  const { namespace, saltedId, expiresMs, keyVersion, issuer } = entry;
+  if (keyVersion === undefined) throw badRequest("an agent's JWT cannot be revoked: disable its entity instead");
+  const revokeLeases = await deps
+    .tokens()
+    .batchRevocations.revoke(coreContext(context).transaction, namespace, saltedId, expiresMs);
+  const warnings = ['leases that this token obtained before the upgrade to 0.4.0 are not revoked: revoke them by ID'];
+  return { afterCommit: () => revokeLeases().then(() => (issuer === undefined ? { warnings } : undefined)) };
+}
+
+async function revoke(
+  deps: TokenEngineDeps,
+  text: string,
+  allowsBatch: boolean,
+  context: RequestContext,
+): Promise<Response | undefined> {
+  if (text === '') throw badRequest('missing token ID');
+  const token = new Secret(text);
+  const entry = await deps.tokens().lookup(token, context.request);
+  if (entry && !isOfNamespace(entry, context)) throw badRequest(`token: ${ELSEWHERE}`);
+  if (entry?.type === 'batch' && allowsBatch) return revokeBatch(deps, entry, context);
+  if (!isHere(entry, text, context)) return undefined;
+  if (entry) refuseBatch(entry, 'revoked');
+  // One that has ended, or whose revocation is under way, is waited for.
+  await deps.tokens().revokeTree(deps.tokens().saltedIdOf(token));
+  return undefined;
+}
+
+async function revokeSelf(
+  deps: TokenEngineDeps,
+  allowsBatch: boolean,
+  context: RequestContext,
+): Promise<Response | undefined> {
+  const own = ownToken(context);
+  try {
+    return await revoke(deps, own, allowsBatch, context);
+  } catch (cause) {
+    // The next active node finishes it, and would refuse another try as that of a revoked token.
+    const hasBegun = isLeadLost(cause) && !(await deps.tokens().lookup(new Secret(own)));
+    throw hasBegun ? new RequestError('in-doubt', undefined, { cause }) : cause;
+  }
+}
+
 export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<null>[] {
-  const revoke = async (text: string, context: RequestContext): Promise<undefined> => {
-    if (text === '') throw badRequest('missing token ID');
-    const token = new Secret(text);
-    const entry = await deps.tokens().lookup(token, context.request);
-    if (!isHere(entry, text, context)) return;
-    if (entry) refuseBatch(entry, 'revoked');
-    // One that has ended, or whose revocation is under way, is waited for.
-    await deps.tokens().revokeTree(deps.tokens().saltedIdOf(token));
-  };
-  const revokeSelf = async (context: RequestContext): Promise<undefined> => {
-    const own = ownToken(context);
-    try {
-      return await revoke(own, context);
-    } catch (cause) {
-      // The next active node finishes it, and would refuse another try as that of a revoked token.
-      const hasBegun = isLeadLost(cause) && !(await deps.tokens().lookup(new Secret(own)));
-      throw hasBegun ? new RequestError('in-doubt', undefined, { cause }) : cause;
-    }
-  };
   return [
     definePath('revoke', {
-      fields: { token: field.string('The token to revoke.', { default: '', secret: true }) },
+      fields: { token: field.string('The token to revoke.', { default: '', secret: true }), batch },
       help: { synopsis: 'Revokes a token, its child tokens and their leases.' },
-      update: { summary: 'Revoke a token', handler: (_: null, { token }, context) => revoke(token, context) },
+      update: {
+        summary: 'Revoke a token',
+        handler: (_: null, sent, context) => revoke(deps, sent.token, sent.batch, context),
+      },
     }),
     definePath('revoke-self', {
-      fields: { token: field.string('Ignored: the calling token is revoked.', { secret: true }) },
+      fields: { token: field.string('Ignored: the calling token is revoked.', { secret: true }), batch },
       help: { synopsis: 'Revokes the calling token, its child tokens and their leases.' },
       update: {
         summary: 'Revoke the calling token',
-        handler: (_: null, _fields, context) => revokeSelf(context),
+        handler: (_: null, sent, context) => revokeSelf(deps, sent.batch, context),
       },
     }),
     definePath('revoke-orphan', {
@@ -75,6 +110,7 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
         summary: 'Revoke a token',
         handler: async (_: null, { accessor }, context): Promise<Response | undefined> => {
           if (accessor === '') throw badRequest('missing accessor');
+          if (isForeignAccessor(accessor, context)) throw badRequest(`accessor: ${ELSEWHERE}`);
           const saltedId = await deps.tokens().saltedIdBy(accessor);
           if (saltedId === undefined) return NO_TOKEN;
           const entry = await deps.tokens().bySaltedId(saltedId);

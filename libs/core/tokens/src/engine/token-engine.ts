@@ -5,6 +5,7 @@ import type { TokenEngineDeps } from './deps.ts';
 import { importPaths } from './import.path.ts';
 import { lookupPaths } from './lookup.path.ts';
 import { renewPaths } from './renew.path.ts';
+import { revokeBatchPath } from './revoke-batch.path.ts';
 import { revokePaths } from './revoke.path.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
 
@@ -54,6 +55,7 @@ export function createTokenEngine(deps: TokenEngineDeps): EngineType<null> {
       ...lookupPaths(deps),
       ...renewPaths(deps),
       ...revokePaths(deps),
+      revokeBatchPath(deps),
       rolesPath,
       rolePath,
       tidyPath(deps),

@@ -1,0 +1,58 @@
+import { coreContext } from '@coffer/core-api';
+import { definePath } from '@coffer/sdk';
+import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import type { TokenService } from './token-service.ts';
+
+const timeOf = (ms: number | undefined): string | null => (ms === undefined ? null : new Date(ms).toISOString());
+
+async function status(tokens: TokenService, context: RequestContext): Promise<Response> {
+  const stored = await tokens.batchKeys.read(coreContext(context).transaction);
+  const keys = stored.map(({ version, createdMs, rotatedMs }) => ({
+    version,
+    creation_time: timeOf(createdMs),
+    rotation_time: timeOf(rotatedMs),
+  }));
+  return { data: { version: stored[0].version, keys } };
+}
+
+/** Below `sys/`. */
+export const batchKeyPaths: readonly PathDeclaration<TokenService>[] = [
+  definePath('rotate/batch-token-key', {
+    fields: {},
+    help: {
+      synopsis: 'Rotates the key that encrypts batch tokens.',
+      description: 'Existing tokens stay valid. Tokens that are issued with an older key afterwards are rejected.',
+    },
+    sudo: true,
+    rootNamespaceOnly: true,
+    read: {
+      summary: 'Read the versions of the batch token key',
+      handler: (tokens: TokenService, _fields, context) => status(tokens, context),
+    },
+    update: {
+      summary: 'Rotate the batch token key',
+      handler: async (tokens: TokenService, _fields, context): Promise<Response> => {
+        await tokens.batchKeys.rotate(coreContext(context).transaction);
+        return status(tokens, context);
+      },
+    },
+  }),
+  definePath('rotate/batch-token-key/retire', {
+    fields: {},
+    help: {
+      synopsis: 'Deletes all versions of the batch token key but the newest.',
+      description: 'This revokes their tokens in all namespaces, and the leases of those tokens.',
+    },
+    sudo: true,
+    rootNamespaceOnly: true,
+    update: {
+      summary: 'Retire older batch token keys',
+      handler: async (tokens: TokenService, _fields, context): Promise<Response> => {
+        const revokeLeases = await tokens.batchRevocations.retireKeys(coreContext(context).transaction);
+        const response = await status(tokens, context);
+        if (revokeLeases) return { afterCommit: () => revokeLeases().then(() => response) };
+        return { ...response, warnings: ['there is no older key, so no token was revoked: rotate the key first'] };
+      },
+    },
+  }),
+];

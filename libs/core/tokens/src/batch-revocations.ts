@@ -1,0 +1,113 @@
+import { encodeJson, parseFrozen, placeOf, placeOfId } from '@coffer/core-api';
+import type { BatchLeaseScope, BatchTokenFacts, ParsingReader } from '@coffer/core-api';
+import { whenReady } from '@coffer/kernel';
+import type { Clock, MaybePromise } from '@coffer/kernel';
+import { badRequest } from '@coffer/sdk';
+import type { NamespaceRef } from '@coffer/sdk';
+import type { Transaction } from '@coffer/storage';
+import { BATCH_KEYS_RECORD, hasInvalidKey } from './batch-keys.ts';
+import type { BatchKeys } from './batch-keys.ts';
+import type { RunTask, TokenTasks } from './token-tasks.ts';
+
+const DENY_LIST = 'sys/token/batch-revoked/';
+/** An entry outlives its token by a day, since a clock may be set back. */
+const RETENTION_MS = 86_400_000;
+/** The request revokes the leases itself. If it is interrupted, a task does after this time. */
+const RETRY_MS = 10_000;
+/** Each use of a batch token is compared with all ranges of its entity. */
+const RANGES_MAX = 1000;
+
+/** Issue times, inclusive, in milliseconds since 1970. */
+export interface IssueRange {
+  readonly fromMs: number;
+  readonly toMs: number;
+  /** Only tokens with this TTL. */
+  readonly ttlSeconds?: number | undefined;
+}
+
+const idKey = ({ id }: NamespaceRef, saltedId: string): string => `${placeOf(id)}${DENY_LIST}id/${saltedId}`;
+/** An entity's ranges also cover its tokens in child namespaces. */
+const entityKey = ({ id }: NamespaceRef, entityId: string): string =>
+  `${entityId ? placeOfId(entityId) : placeOf(id)}${DENY_LIST}entity/${entityId || '-'}`;
+
+const parseExpiry = (bytes: Uint8Array): number => (parseFrozen(bytes) as { expiresMs: number }).expiresMs;
+const parseRanges = (bytes: Uint8Array): readonly IssueRange[] =>
+  (parseFrozen(bytes) as { ranges: IssueRange[] }).ranges;
+
+const covers = (outer: IssueRange, { fromMs, toMs, ttlSeconds }: IssueRange): boolean =>
+  outer.fromMs <= fromMs && toMs <= outer.toMs && (outer.ttlSeconds ?? ttlSeconds) === ttlSeconds;
+
+/** Revokes batch tokens. Each revocation returns the task that revokes their leases, to be run after the commit. */
+export class BatchRevocations {
+  readonly #clock: Clock;
+  readonly #keys: BatchKeys;
+  readonly #tasks: TokenTasks;
+
+  constructor(clock: Clock, keys: BatchKeys, tasks: TokenTasks) {
+    this.#clock = clock;
+    this.#keys = keys;
+    this.#tasks = tasks;
+  }
+
+  /** The storage keys that `isRevoked` reads. */
+  keysOf({ namespace, entityId, saltedId = '' }: BatchTokenFacts): readonly string[] {
+    return [BATCH_KEYS_RECORD, entityKey(namespace, entityId), idKey(namespace, saltedId)];
+  }
+
+  /** Synchronous where the records are cached. */
+  isRevoked(reader: Pick<ParsingReader, 'getParsed'>, token: BatchTokenFacts): MaybePromise<boolean> {
+    const { namespace, entityId, saltedId, createdMs, ttlSeconds } = token;
+    const issued = { fromMs: createdMs, toMs: createdMs, ttlSeconds };
+    return whenReady(this.#keys.read(reader), (keys) =>
+      whenReady(reader.getParsed(entityKey(namespace, entityId), parseRanges), (ranges): MaybePromise<boolean> => {
+        if (hasInvalidKey(keys, token) || ranges?.some((range) => covers(range, issued))) return true;
+        if (saltedId === undefined) return false;
+        return whenReady(reader.getParsed(idKey(namespace, saltedId), parseExpiry), (found) => found !== undefined);
+      }),
+    );
+  }
+
+  async revoke(tx: Transaction, namespace: NamespaceRef, saltedId: string, expiresMs: number): Promise<RunTask> {
+    const key = idKey(namespace, saltedId);
+    if (expiresMs > ((await tx.getParsed(key, parseExpiry)) ?? 0)) {
+      tx.put(key, encodeJson({ expiresMs }));
+      this.#tasks.schedule(tx, 'prune-denial', key, expiresMs + RETENTION_MS);
+    }
+    return this.#revokeLeases(tx, { saltedId });
+  }
+
+  /** @param entityId '' for tokens without an entity @throws RequestError `bad-request` for too many ranges */
+  async revokeRange(tx: Transaction, namespace: NamespaceRef, entityId: string, range: IssueRange): Promise<RunTask> {
+    const key = entityKey(namespace, entityId);
+    const stored = (await tx.getParsed(key, parseRanges)) ?? [];
+    if (!stored.some((other) => covers(other, range))) {
+      const kept = stored.filter(
+        (other) => !covers(range, other) && !this.#isObsolete(other.toMs + (other.ttlSeconds ?? Infinity) * 1000),
+      );
+      if (kept.length >= RANGES_MAX)
+        throw badRequest(
+          `issued_after: ${String(RANGES_MAX)} periods are already revoked: give one that includes some`,
+        );
+      tx.put(key, encodeJson({ ranges: [...kept, range] }));
+    }
+    return this.#revokeLeases(tx, { owner: entityId || namespace.id });
+  }
+
+  /** Revokes the tokens of all keys but the newest. @returns undefined if there is only that one */
+  async retireKeys(tx: Transaction): Promise<RunTask | undefined> {
+    return (await this.#keys.retire(tx)) > 0 ? this.#revokeLeases(tx, {}) : undefined;
+  }
+
+  /** Deletes an entry of the deny list whose token has expired. */
+  async prune(tx: Transaction, key: string): Promise<void> {
+    if (this.#isObsolete((await tx.getParsed(key, parseExpiry)) ?? Infinity)) tx.delete(key);
+  }
+
+  #isObsolete(expiresMs: number): boolean {
+    return expiresMs + RETENTION_MS <= this.#clock.nowMs();
+  }
+
+  #revokeLeases(tx: Transaction, scope: BatchLeaseScope): RunTask {
+    return this.#tasks.schedule(tx, 'revoke-leases', JSON.stringify(scope), this.#clock.nowMs() + RETRY_MS);
+  }
+}

@@ -1,0 +1,68 @@
+import type { CreatedToken } from '@coffer/core-api';
+import { BATCH_KEYS_RECORD } from './batch-keys.ts';
+import { worldOfFormat } from './world.fixture.ts';
+
+/** All clusters have copies of one keyring. */
+async function cluster(id: string, format = 5) {
+  const w = await worldOfFormat(format);
+  w.site.id = id;
+  const accepts = (...issued: CreatedToken[]) =>
+    Promise.all(issued.map(async ({ token }) => (await w.tokens.lookup(token)) !== undefined));
+  const rotate = () => w.transactor.run((tx) => w.tokens.batchKeys.rotate(tx));
+  return { ...w, accepts, rotate, issue: () => w.create({ type: 'batch' }) };
+}
+
+it.each([4, 5])("accepts a drill's tokens only in that drill, in data format %i", async (format) => {
+  const [production, drill] = [await cluster('first', format), await cluster('second', format)];
+  drill.site.isDrill = true;
+  const issued = [await production.issue(), await drill.issue()];
+  expect(await drill.accepts(...issued)).toEqual([true, true]);
+  expect(await production.accepts(...issued)).toEqual([true, false]);
+  [production.site.isDrill, drill.site.isDrill] = [true, false];
+  for (const each of [production, drill]) expect(await each.accepts(...issued)).toEqual([true, false]);
+});
+
+it("accepts a copy's tokens only once the copy's key is replicated", async () => {
+  const [original, copy] = [await cluster('first'), await cluster('second')];
+  await original.clock.advance(50_000);
+  const issued = [await original.issue(), await copy.issue()];
+  expect(await copy.accepts(...issued)).toEqual([true, true]);
+  expect(await original.accepts(...issued)).toEqual([true, false]);
+  const record = (await copy.store.get(BATCH_KEYS_RECORD)) ?? new Uint8Array();
+  await original.transactor.run((tx) => tx.put(BATCH_KEYS_RECORD, record));
+  expect(await original.accepts(...issued)).toEqual([true, true]);
+  expect(await copy.accepts(await original.issue())).toEqual([false]);
+});
+
+it('keeps existing tokens after a rotation, and rejects those that a copy issues with the old key', async () => {
+  const [production, copy] = [await cluster('first'), await cluster('second', 4)];
+  const existing = [await production.issue(), await copy.issue()];
+  await production.rotate();
+  for (const { clock } of [production, copy]) await clock.advance(1);
+  const later = [await production.issue(), await copy.issue()];
+  await production.rotate();
+  expect(await production.accepts(...existing, ...later)).toEqual([true, true, true, false]);
+});
+
+it('accepts its own token that was issued while the rotation was being committed', async () => {
+  const [committed, pending] = [await cluster('first'), await cluster('first')];
+  await committed.rotate();
+  await pending.clock.advance(100);
+  expect(await committed.accepts(await pending.issue())).toEqual([true]);
+  await pending.clock.advance(30_000);
+  expect(await committed.accepts(await pending.issue())).toEqual([false]);
+});
+
+it('finishes an interrupted revocation, and deletes its record after the token has expired', async () => {
+  const { tokens, transactor, clock, store, leases, issue } = await cluster('first');
+  const { namespace, saltedId, expiresMs } = (await issue()).entry;
+  const stored = () => store.keys({ from: 'sys/', to: '~' });
+  await transactor.run((tx) => tokens.batchRevocations.revoke(tx, namespace, saltedId, expiresMs));
+  tokens.activate();
+  await clock.advance(3_600_000);
+  expect(leases.batchScopes).toEqual([{ saltedId }]);
+  expect(await stored()).toHaveLength(2);
+  await clock.advance(86_400_000);
+  expect(await stored()).toEqual([]);
+  tokens.stop();
+});

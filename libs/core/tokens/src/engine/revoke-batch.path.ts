@@ -1,0 +1,58 @@
+import { coreContext, namespaceIdOf } from '@coffer/core-api';
+import { badRequest, definePath, field } from '@coffer/sdk';
+import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import type { TokenService } from '../token-service.ts';
+import type { RunTask } from '../token-tasks.ts';
+import type { TokenEngineDeps } from './deps.ts';
+
+const fields = {
+  id: field.string('Salted ID of one token, as incident and lost-writes reports give it.', { default: '' }),
+  expire_time: field.time('With "id": when the token expires. Optional for an orphan that a token created.'),
+  entity_id: field.string('Revoke the tokens of this entity. Default: tokens that have no entity.', { default: '' }),
+  issued_after: field.time('Only tokens issued at or after this time. Required without "id" and "entity_id".'),
+  issued_before: field.time('Only tokens issued at or before this time. Default and maximum: now.'),
+  creation_ttl: field.duration('Only tokens that were issued with this TTL.', { default: 0 }),
+};
+type Sent = FieldValues<typeof fields>;
+
+async function revokeById(tokens: TokenService, sent: Sent, context: RequestContext): Promise<RunTask> {
+  const { namespace } = context.request;
+  if (!/^[0-9a-f]{64}$/.test(sent.id)) throw badRequest('id: expected 64 hexadecimal digits');
+  for (const name of ['entity_id', 'issued_after', 'issued_before', 'creation_ttl'] as const)
+    if (sent[name]) throw badRequest(`${name} cannot be combined with id`);
+  const known = await tokens.lineage.summary(sent.id);
+  if (known && (known.type !== 'batch' || known.namespace.id !== namespace.id))
+    throw badRequest('id: expected a batch token of this namespace');
+  const expiresMs = known?.expiresMs ?? sent.expire_time;
+  if (!expiresMs) throw badRequest('expire_time is required: there is no record of a batch token with this id');
+  return tokens.batchRevocations.revoke(coreContext(context).transaction, namespace, sent.id, expiresMs);
+}
+
+function revokeByTime(tokens: TokenService, sent: Sent, context: RequestContext): Promise<RunTask> {
+  const { namespace } = context.request;
+  const { entity_id: entityId } = sent;
+  if (sent.expire_time) throw badRequest('expire_time requires id');
+  if (entityId === '' && !sent.issued_after) throw badRequest('id, entity_id or issued_after is required');
+  if (entityId !== '' && (!/^\w[\w.-]{0,127}$/.test(entityId) || namespaceIdOf(entityId) !== namespace.id))
+    throw badRequest('entity_id: expected the ID of an entity of this namespace');
+  const fromMs = sent.issued_after ?? 0;
+  const toMs = Math.min(sent.issued_before || Infinity, context.nowMs);
+  if (fromMs > toMs) throw badRequest('issued_after must not be later than issued_before, or in the future');
+  const range = { fromMs, toMs, ttlSeconds: sent.creation_ttl || undefined };
+  return tokens.batchRevocations.revokeRange(coreContext(context).transaction, namespace, entityId, range);
+}
+
+/** `auth/token/revoke-batch`. */
+export const revokeBatchPath = (deps: TokenEngineDeps): PathDeclaration<null> =>
+  definePath('revoke-batch', {
+    fields,
+    help: { synopsis: 'Revokes batch tokens and their leases, by ID or by entity and issue time.' },
+    sudo: true,
+    effect: 'revocation',
+    update: {
+      summary: 'Revoke batch tokens',
+      handler: async (_: null, sent, context): Promise<Response> => ({
+        afterCommit: await (sent.id === '' ? revokeByTime : revokeById)(deps.tokens(), sent, context),
+      }),
+    },
+  });

@@ -1,0 +1,49 @@
+import { DueIndex, DueQueue, EMPTY } from '@coffer/core-api';
+import type { Clock, Log, MaybePromise } from '@coffer/kernel';
+import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
+
+const DUE_INDEX = new DueIndex('sys/token/due/');
+
+/** These names are stored. */
+type TaskKind = 'prune-lineage' | 'prune-denial' | 'revoke-leases';
+
+/** What each kind of task does. A task may run twice; `tx` is the transaction that deletes it. */
+export type TaskHandlers = Readonly<Record<TaskKind, (tx: Transaction, argument: string) => MaybePromise<void>>>;
+
+/** Runs a committed task before it is due. */
+export type RunTask = () => Promise<undefined>;
+
+export interface TokenTaskDeps {
+  readonly backend: ParsingBackend;
+  readonly transactor: Transactor;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+/** Stored background tasks of the token store, which survive a change of the active node. */
+export class TokenTasks {
+  readonly queue: DueQueue;
+  readonly #transactor: Transactor;
+  readonly #handlers: TaskHandlers;
+
+  constructor({ backend, transactor, clock, log }: TokenTaskDeps, handlers: TaskHandlers) {
+    const settle = (name: string, dueMs: number): Promise<void> => this.#run(name, dueMs);
+    this.queue = new DueQueue({ reader: backend, clock, log, index: DUE_INDEX, settle });
+    this.#transactor = transactor;
+    this.#handlers = handlers;
+  }
+
+  schedule(tx: Transaction, kind: TaskKind, argument: string, dueMs: number): RunTask {
+    const name = `${kind}:${encodeURIComponent(argument)}`;
+    tx.put(DUE_INDEX.key(dueMs, name), EMPTY);
+    return () => this.#run(name, dueMs);
+  }
+
+  async #run(name: string, dueMs: number): Promise<undefined> {
+    const [kind, argument = ''] = name.split(':');
+    await this.#transactor.run(async (tx) => {
+      tx.delete(DUE_INDEX.key(dueMs, name));
+      await this.#handlers[kind as TaskKind](tx, decodeURIComponent(argument));
+    });
+  }
+}
