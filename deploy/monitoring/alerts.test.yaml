@@ -292,6 +292,8 @@ tests:
       - { series: 'vault_replication_dr_diverged{instance="a"}', values: 0x10 }
       - { series: 'vault_replication_dr_corrupted{instance="a"}', values: 1x10 }
       - { series: 'vault_replication_dr_diverged{instance="b"}', values: 0x10 }
+      - { series: 'vault_replication_dr_conflict{instance="a"}', values: 1x10 }
+      - { series: 'vault_replication_dr_conflict{instance="b"}', values: 0x10 }
       - { series: 'vault_replication_dr_paused{instance="a"}', values: 1x10 }
       - { series: 'vault_replication_dr_paused{instance="b"}', values: 0x10 }
     alert_rule_test:
@@ -337,6 +339,13 @@ tests:
             exp_annotations:
               summary: The data of a differs from that of the primary
               runbook: docs/operations/replication.md#a-secondary-has-diverged
+      - eval_time: 10m
+        alertname: CofferReplicationConflict
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: a }
+            exp_annotations:
+              summary: The cluster of a is in conflict with another primary
+              runbook: docs/operations/replication.md#two-primaries-are-in-conflict
       - eval_time: 10m
         alertname: CofferReplicationPaused
         exp_alerts:

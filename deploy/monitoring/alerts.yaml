@@ -241,6 +241,13 @@ groups:
           summary: The data of {{ $labels.instance }} differs from that of the primary
           runbook: docs/operations/replication.md#a-secondary-has-diverged
 
+      - alert: CofferReplicationConflict
+        expr: vault_replication_dr_conflict == 1
+        labels: { severity: critical }
+        annotations:
+          summary: The cluster of {{ $labels.instance }} is in conflict with another primary
+          runbook: docs/operations/replication.md#two-primaries-are-in-conflict
+
       - alert: CofferReplicationPaused
         expr: vault_replication_dr_paused == 1
         for: 5m

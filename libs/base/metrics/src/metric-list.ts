@@ -53,6 +53,7 @@ export const GAUGES = {
     help: "1 while the secondary is ready to be promoted; on a secondary's active node.",
   },
   'replication.dr.diverged': { help: '1 while a secondary has diverged or is fenced, and waits for an operator.' },
+  'replication.dr.conflict': { help: '1 while an operator has to choose between this site and another primary.' },
   'replication.dr.corrupted': { help: '1 while the last hash comparison of the sites found a difference.' },
   'replication.dr.paused': { help: '1 while background work waits: in a drill, or for a secondary after a restart.' },
   'core.certificate.expiration_time_epoch': {

@@ -3,6 +3,7 @@ import type { Reading } from '@coffer/metrics';
 import { enabledSite } from '@coffer/replication';
 import type { NodeReplication } from './node-replication.ts';
 import {
+  conflictingPrimaries,
   hasDiverged,
   isCorrupted,
   lastWal,
@@ -28,6 +29,7 @@ export function replicationReadings(replication: NodeReplication): readonly Read
   const common = [
     paused,
     gauge('replication.wal.last_wal', lastWal(replication)),
+    gauge('replication.dr.conflict', Number(conflictingPrimaries(site).length > 0)),
     gauge('replication.dr.corrupted', Number(isCorrupted(replication, site))),
   ];
   if (site.mode === 'primary') {

@@ -15,7 +15,8 @@ import type { NodeServices } from '../services.ts';
 import type { NodeReplication } from './node-replication.ts';
 import { clusterAddress, operationPath, requireUpgradedNodes, supported } from './operation-path.ts';
 import { deleteOperationToken } from './operation-tokens.ts';
-import { notReadyReasons, primaryReport } from './site-report.ts';
+import { promotePath } from './promote.path.ts';
+import { primaryReport } from './site-report.ts';
 
 type Available = NodeReplication | undefined;
 
@@ -74,34 +75,6 @@ const enablePath = (available: Available): PathDeclaration<unknown> =>
         "This cluster is copying the primary's data, after which only the primary's tokens work here. Keep this " +
         "cluster's own unseal or recovery keys: they stay the same, and the primary's do not unseal it";
       return { warnings: [warning, ...apiWarnings(fields)] };
-    },
-  });
-
-const promotePath = (available: Available): PathDeclaration<unknown> =>
-  operationPath(available, 'dr/secondary/promote', {
-    synopsis: 'Makes this secondary the primary.',
-    fields: {
-      ...operationTokenField,
-      primary_cluster_addr: field.string("The address that secondaries use in place of the nodes' own."),
-      force: field.bool('Promote even if the primary still leads, or the copy is in doubt.', { default: false }),
-    },
-    async run(fields, { site, replication }) {
-      const advertised = clusterAddress('primary_cluster_addr', fields.primary_cluster_addr);
-      await replication.plugins.refresh();
-      const reasons = notReadyReasons(replication, asSecondary(replication.records));
-      const lagMs = primaryReport(replication)?.lagMs ?? 0;
-      const wasStrict = replication.records.set?.config.strict === true;
-      const { wal, isFinal, generation } = await site.promote(fields.force, advertised);
-      const ageMs = isFinal ? 0 : lagMs;
-      const time = new Date(replication.deps.clock.nowMs() - ageMs).toISOString();
-      const lost = `the former primary did not hand over: what it wrote after ${time} (WAL ${String(wal)}) may be lost`;
-      const relaxed = wasStrict ? ['strict is now false: set it again once this cluster has a secondary'] : [];
-      const warnings = [
-        ...(isFinal ? [] : [lost, ...relaxed]),
-        ...reasons.map((reason) => `the cluster was not ready: ${reason}`),
-      ];
-      const age = { last_remote_time: time, data_age_seconds: Math.round(ageMs) / 1000 };
-      return { data: { lossless: isFinal, last_remote_wal: wal, ...age, generation }, warnings };
     },
   });
 

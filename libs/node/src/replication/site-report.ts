@@ -1,4 +1,11 @@
-import { CLOCK_SKEW_MS_MAX, SILENCE_MS_MAX, currentTimeline, enabledSite } from '@coffer/replication';
+import {
+  CLOCK_SKEW_MS_MAX,
+  SILENCE_MS_MAX,
+  copyAgeMs,
+  currentTimeline,
+  enabledSite,
+  lacksPromotion,
+} from '@coffer/replication';
 import type { Peer, SiteRecord } from '@coffer/replication';
 import type { NodeReplication } from './node-replication.ts';
 
@@ -12,6 +19,8 @@ export interface PeerReport extends Peer {
   /** How far the secondary of the two has got. */
   readonly wal: number;
   readonly lagMs: number;
+  /** If not, the lag is at least `lagMs`. */
+  readonly isLagKnown: boolean;
   readonly lagBytes?: number;
 }
 
@@ -44,6 +53,8 @@ export function secondaryReports(replication: NodeReplication): readonly PeerRep
       skewMs: progress?.skewMs ?? 0,
       wal,
       lagMs: isConnected && wal >= head ? 0 : nowMs - (progress?.currentMs ?? acknowledgements?.sinceMs ?? nowMs),
+      isLagKnown:
+        (isConnected && wal >= head) || (progress !== undefined && progress.currentMs !== acknowledgements?.sinceMs),
       lagBytes: deps.raft.committed.bytesAfter(wal - offset),
     };
   });
@@ -56,8 +67,8 @@ export function primaryReport({ records, leader, deps: { clock } }: NodeReplicat
   const { contact, phase } = leader?.replica ?? {};
   const silentMs = contact ? clock.monotonicMs() - contact.heardMs : Infinity;
   const isConnected = phase === 'snapshot' || (phase === 'streaming' && silentMs < SILENCE_MS_MAX);
-  const { roundTripMs = 0, skewMs = 0, currentMs = records.position?.timeMs } = contact ?? {};
-  const ageMs = currentMs === undefined ? 0 : Math.max(0, clock.nowMs() + skewMs - currentMs);
+  const { roundTripMs = 0, skewMs = 0 } = contact ?? {};
+  const ageMs = copyAgeMs(records, contact, clock);
   return {
     ...primary,
     isConnected,
@@ -65,9 +76,21 @@ export function primaryReport({ records, leader, deps: { clock } }: NodeReplicat
     roundTripMs,
     skewMs,
     wal: records.position?.wal ?? 0,
-    lagMs: isConnected && contact?.isCurrent ? 0 : ageMs,
+    lagMs: isConnected && contact?.isCurrent ? 0 : (ageMs ?? 0),
+    isLagKnown: ageMs !== undefined,
   };
 }
+
+/** How far a secondary is behind, in milliseconds, also while it follows no primary. Undefined if that is unknown. */
+export function secondaryLagMs(replication: NodeReplication): number | undefined {
+  const primary = primaryReport(replication);
+  if (!primary) return copyAgeMs(replication.records, undefined, replication.deps.clock);
+  return primary.isLagKnown ? primary.lagMs : undefined;
+}
+
+/** The IDs of the primaries that this site is in conflict with. 0.3 leaves the list in place when it follows one. */
+export const conflictingPrimaries = ({ mode, formerPrimary, conflicts = [] }: SiteRecord): readonly string[] =>
+  mode === 'primary' || formerPrimary ? conflicts.map(({ id }) => id) : [];
 
 /** The log that a primary keeps for its secondaries, and the most that it will, in bytes. */
 export function spoolOf({ deps: { raft }, records }: NodeReplication): { bytes: number; bytesMax: number } {
@@ -101,6 +124,7 @@ export function notReadyReasons(replication: NodeReplication, site: SiteRecord):
     [disk === 'full', 'its disk is full'],
     [disk === 'failed' || disk === 'damaged', 'its disk is failing'],
     [site.formerPrimary === 'fenced', 'another site has replaced it as the primary'],
+    [site.formerPrimary !== 'fenced' && lacksPromotion(records), 'it has copied nothing since the last promotion'],
     [leader?.replica?.isRejected === true, 'the primary rejects it, so its copy is getting stale'],
     [site.isCorrupted === true, 'its copy had another hash than the primary'],
     [isMeasured || site.isClockSkewed === true, `its clock ${skew}`],

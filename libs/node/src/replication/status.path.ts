@@ -5,11 +5,13 @@ import type { PathDeclaration, Response } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import type { NodeReplication } from './node-replication.ts';
 import {
+  conflictingPrimaries,
   hasDiverged,
   isCorrupted,
   lastWal,
   notReadyReasons,
   primaryReport,
+  secondaryLagMs,
   secondaryReports,
   spoolOf,
 } from './site-report.ts';
@@ -52,6 +54,7 @@ function primaryData(replication: NodeReplication): Data {
       ...peerData(peer),
       last_remote_wal: peer.wal,
       lag_seconds: seconds(peer.lagMs),
+      lag_known: peer.isLagKnown,
       lag_bytes: peer.lagBytes,
     })),
     paused: replication.pause() ?? '',
@@ -64,6 +67,7 @@ function secondaryData(replication: NodeReplication, site: SiteRecord): Data {
   const replica = replication.leader?.replica;
   const primary = primaryReport(replication);
   const reasons = notReadyReasons(replication, site);
+  const lagMs = secondaryLagMs(replication);
   const trying = replica?.error ? 'transient_failure' : 'connecting';
   return {
     state: replica ? STATES[replica.phase] : 'idle',
@@ -71,14 +75,16 @@ function secondaryData(replication: NodeReplication, site: SiteRecord): Data {
     merkle_root: replica?.verification?.hash ?? '',
     secondary_id: site.id,
     last_remote_wal: lastWal(replication),
-    lag_seconds: seconds(primary?.lagMs ?? 0),
+    lag_seconds: seconds(lagMs ?? 0),
+    lag_known: lagMs !== undefined,
     known_primary_cluster_addrs: primary?.clusterAddresses ?? [],
     primaries: primary ? [peerData(primary)] : [],
     last_error: replica?.error ?? '',
     ready_to_promote: reasons.length === 0,
     not_ready_reasons: reasons,
     demoted: site.formerPrimary === 'demoted',
-    primary_demoted: replication.records.position?.isFinal === true && !site.formerPrimary,
+    primary_demoted:
+      replication.records.position?.isFinal === true && !site.formerPrimary && primary?.isConnected === true,
     fenced: site.formerPrimary === 'fenced',
     diverged: hasDiverged(replication, site),
     has_lost_writes: replication.deps.raft.get(LOST_WRITES_KEY) !== undefined,
@@ -98,6 +104,7 @@ async function drStatus(replication: NodeReplication | undefined): Promise<Data>
     cluster_id: site.setId,
     site_id: site.id,
     generation: Math.max(set ? currentTimeline(set.history).generation : 0, site.primary?.rank.generation ?? 0),
+    conflicting_primaries: conflictingPrimaries(site),
     corrupted_merkle_tree: isCorrupted(replication, site),
     last_wal: lastWal(replication),
     primary_cluster_addr: site.advertised ?? '',

@@ -1,12 +1,13 @@
 import { assert, within } from '@coffer/kernel';
-import { currentTimeline, outranks, passedThrough, rankOf } from './history.ts';
+import { currentTimeline, passedThrough } from './history.ts';
+import { announcedGeneration, lineageOf } from './lineage.ts';
 import type { Announcement } from './messages.ts';
+import type { SiteLink } from './ports.ts';
 import { enabledSite } from './records.ts';
 import type { KnownPrimary, Peer } from './records.ts';
 import { ReplicationError, rejected } from './replication-error.ts';
 import { ownAddresses } from './site-context.ts';
 import type { SiteContext } from './site-context.ts';
-import { redirected } from './transitions.ts';
 
 /** How often a primary calls the sites that do not pull from it, and how long a site waits for one, in milliseconds. */
 export const ANNOUNCE_MS = 2000;
@@ -20,11 +21,14 @@ export function ownAnnouncement(context: SiteContext): Announcement {
   // A demoted site that has no successor yet still has the newest history.
   const isLast = site?.mode === 'primary' || (site?.formerPrimary === 'demoted' && !site.primary);
   if (!isLast || !records.set) return { primary: site?.primary, isSelf: false, position };
-  const rank = rankOf(currentTimeline(records.set.history));
+  const lineage = lineageOf(records.set);
+  const { siteId, promotedMs } = currentTimeline(records.set.history);
+  const rank = { siteId, promotedMs, generation: announcedGeneration(lineage) };
   const addresses = ownAddresses(context, site.advertised);
   return {
-    primary: { id: site.id, certificate: site.identity.certificate, ...addresses, rank },
+    primary: { id: site.id, certificate: site.identity.certificate, ...addresses, rank, lineage },
     isSelf: site.mode === 'primary',
+    isReturning: context.isReturning(),
     position,
   };
 }
@@ -34,14 +38,6 @@ export function ownPrimary(context: SiteContext): KnownPrimary {
   const { primary, isSelf } = ownAnnouncement(context);
   assert(isSelf && primary !== undefined, 'this site is the primary');
   return primary;
-}
-
-/** Whether this primary outranks the one that this site is or follows. */
-export function isNews(context: SiteContext, primary: KnownPrimary): boolean {
-  const records = context.store.records();
-  const site = enabledSite(records);
-  if (site?.mode === 'primary' && records.set) return outranks(primary.rank, currentTimeline(records.set.history));
-  return site !== undefined && redirected(site, records, primary) !== undefined;
 }
 
 /** The reply to another site's announcement. Only the site that is ahead has the history that shows it. */
@@ -74,18 +70,28 @@ export async function announceTo(
 }
 
 /** As `announceTo`, but tells a site that rejects this one from a site that is down. */
-export async function answerOf(
+export function answerOf(
   context: SiteContext,
   peer: Peer,
   withinMs: number,
 ): Promise<Announcement | 'rejected' | undefined> {
+  return callSite(context, peer, withinMs, (link, signal) => link.announce(ownAnnouncement(context), signal));
+}
+
+/** Makes one call to another site. @returns undefined if that does not respond in time */
+export async function callSite<Reply>(
+  context: SiteContext,
+  peer: Peer,
+  withinMs: number,
+  call: (link: SiteLink, signal: AbortSignal) => Promise<Reply>,
+): Promise<Reply | 'rejected' | undefined> {
   const { store, clock, log, connect } = context;
   const site = enabledSite(store.records());
   if (!site) return undefined;
   const link = connect(site, () => peer);
   try {
     const late = new ReplicationError('unreachable', 'the other site did not respond in time');
-    return await within(clock, withinMs, late, (signal) => link.announce(ownAnnouncement(context), signal));
+    return await within(clock, withinMs, late, (signal) => call(link, signal));
   } catch (error) {
     if (!(error instanceof ReplicationError)) throw error;
     log.debug('another site does not respond', { site: peer.id, error });
@@ -95,11 +101,16 @@ export async function answerOf(
   }
 }
 
+/** The first of these sites that responds as a primary. */
+export async function findPrimary(context: SiteContext, peers: readonly Peer[]): Promise<KnownPrimary | undefined> {
+  const answers = await Promise.all(peers.map((peer) => announceTo(context, peer, 2 * ANNOUNCE_MS)));
+  return answers.find((answer) => answer?.isSelf)?.primary;
+}
+
 /** Finds out which of the known sites is at these addresses. */
 export async function primaryAt(context: SiteContext, clusterAddresses: readonly string[]): Promise<KnownPrimary> {
   const peers = otherSites(context).map((peer) => ({ ...peer, clusterAddresses }));
-  const answers = await Promise.all(peers.map((peer) => announceTo(context, peer, 2 * ANNOUNCE_MS)));
-  const primary = answers.find((answer) => answer?.isSelf)?.primary;
+  const primary = await findPrimary(context, peers);
   if (!primary) throw rejected('update_primary_addrs: no primary of this replication set responds there');
   return { ...primary, clusterAddresses };
 }

@@ -1,5 +1,4 @@
 /* How a primary admits secondaries and removes them, as pure functions from its records to one batch. */
-import { currentTimeline } from './history.ts';
 import { CLOCK_SKEW_MS_MAX } from './messages.ts';
 import type { ActivateRequest } from './messages.ts';
 import type { Change } from './ports.ts';
@@ -17,9 +16,8 @@ const revoked = (activations: readonly Activation[], id: string): readonly Activ
 /** The primary that this one replaced in a disaster, until it has pulled. */
 export function replacedPrimary(records: Records): Peer | undefined {
   const { site, set } = asPrimary(records);
-  const { generation } = currentTimeline(set.history);
-  const predecessor = set.history.findLast((timeline) => timeline.generation < generation)?.siteId;
-  if (predecessor === site.id || site.followers.some(({ id }) => id === predecessor)) return undefined;
+  const predecessor = set.history.findLast(({ siteId }) => siteId !== site.id)?.siteId;
+  if (site.followers.some(({ id }) => id === predecessor)) return undefined;
   return set.sites.find(({ id }) => id === predecessor);
 }
 

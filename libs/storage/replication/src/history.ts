@@ -1,5 +1,5 @@
 import { assert } from '@coffer/kernel';
-import type { Rank, Timeline } from './records.ts';
+import type { Timeline } from './records.ts';
 
 /** A secondary that was away for more elections than this counts as diverged. */
 const TIMELINES_MAX = 256;
@@ -12,14 +12,6 @@ export function currentTimeline(history: readonly Timeline[]): Timeline {
 
 export const withTimeline = (history: readonly Timeline[], timeline: Timeline): readonly Timeline[] =>
   [...history, timeline].slice(-TIMELINES_MAX);
-
-export const rankOf = ({ generation, promotedMs, siteId }: Rank): Rank => ({ generation, promotedMs, siteId });
-
-/** A total order, so that of two primaries that meet exactly one stays: the one that was promoted last. */
-export function outranks(one: Rank, other: Rank): boolean {
-  const difference = one.generation - other.generation || one.promotedMs - other.promotedMs;
-  return difference === 0 ? one.siteId > other.siteId : difference > 0;
-}
 
 /**
  * Whether a copy is a state that this history has passed through.
@@ -34,11 +26,12 @@ export function passedThrough(history: readonly Timeline[], head: number, timeli
 /**
  * The Raft index of a WAL number on the site that wrote the newest timeline.
  *
- * @returns undefined if it lies before that site's promotion
+ * @returns undefined if it lies before that site took over
  */
 export function indexOf(history: readonly Timeline[], wal: number): number | undefined {
   const current = currentTimeline(history);
-  const first = history.find(({ generation }) => generation === current.generation) ?? current;
+  const before = history.findLastIndex(({ siteId, offset }) => siteId !== current.siteId || offset !== current.offset);
+  const first = history[before + 1] ?? current;
   return wal >= first.start ? wal - current.offset : undefined;
 }
 

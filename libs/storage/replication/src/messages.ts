@@ -8,6 +8,8 @@ export const CLOCK_SKEW_MS_MAX = 60_000;
 export const HEARTBEAT_MS = 1000;
 /** A peer that was silent for so long counts as disconnected, in milliseconds. */
 export const SILENCE_MS_MAX = 5000;
+/** A pull from this timeline returns the primary's history, and has no other effect. */
+export const NO_TIMELINE = '';
 
 /** What decides whether a site can store what another one writes. */
 export interface Capacity {
@@ -78,6 +80,8 @@ export interface Announcement {
   readonly primary: KnownPrimary | undefined;
   /** It is the site that says so, and takes writes. */
   readonly isSelf: boolean;
+  /** That site was down until lately. */
+  readonly isReturning?: boolean;
   /** How far its copy reaches; undefined on a primary, and before the bootstrap. */
   readonly position?: Pick<Copy, 'timelineId' | 'wal'> | undefined;
   /** In a reply: its copy holds all of the caller's, and more. */

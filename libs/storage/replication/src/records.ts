@@ -44,13 +44,25 @@ export interface Peer extends Addresses {
   readonly certificate: string;
 }
 
-/** Orders primaries: see `outranks`. */
-export interface Rank {
-  /** Raised by each promotion. */
+/** One promotion of a site. */
+export interface Promoted {
+  readonly siteId: string;
+  /** Raised by each promotion. It grows along one history, and says nothing across a fork. */
   readonly generation: number;
+}
+
+/** 0.3 orders primaries by `generation`, then by `promotedMs`. Later releases use the `Lineage`. */
+export interface Rank extends Promoted {
   /** Wall-clock milliseconds. */
   readonly promotedMs: number;
-  readonly siteId: string;
+}
+
+/** The last promotion of a primary, and those that came before it: see `succeeds`. */
+export interface Lineage extends Promoted {
+  /** The generation at which the site took over from another. Undoing its own demotion does not change that. */
+  readonly since: number;
+  /** The last known promotion of each other site. */
+  readonly predecessors: readonly Promoted[];
 }
 
 /**
@@ -100,6 +112,8 @@ export interface ReplicationSet {
   readonly ownerId: string;
   /** The oldest first; never empty. */
   readonly history: readonly Timeline[];
+  /** Outlasts the timelines. 0.3 keeps it without updating it, so read it with `lineageOf`. */
+  readonly lineage?: Lineage | undefined;
   /** With the primary. `clusterId` is that of the site's Raft cluster. */
   readonly sites: readonly (Peer & { readonly clusterId: string })[];
   readonly activations: readonly Activation[];
@@ -120,6 +134,8 @@ export interface Follower {
 /** The primary that a secondary follows. */
 export interface KnownPrimary extends Peer {
   readonly rank: Rank;
+  /** A primary that runs 0.3 announces none. */
+  readonly lineage?: Lineage | undefined;
 }
 
 /** The role of a site in a replication set. */
@@ -146,6 +162,10 @@ export interface SiteRecord {
   readonly isDetached?: boolean | undefined;
   /** How it stopped being the primary, until it follows another one. A demoted site still serves its log. */
   readonly formerPrimary?: 'demoted' | 'fenced' | undefined;
+  /** Its generation when it was last the primary. It never uses one twice, even if that history is discarded. */
+  readonly lastGeneration?: number | undefined;
+  /** Other primaries whose order to this one is ambiguous, until one of the two follows the other. */
+  readonly conflicts?: readonly KnownPrimary[] | undefined;
   /** An operator's order: take a snapshot now, or only if the histories have diverged. */
   readonly resync?: 'now' | 'if-diverged' | undefined;
   /** Its copy had another hash than the primary's state. */
@@ -177,7 +197,7 @@ export interface Position {
   readonly wal: number;
   /** When the copy last had everything, by the primary's wall clock. */
   readonly timeMs: number;
-  /** The primary was demoted here: nothing follows. */
+  /** The primary was demoted here when it last responded. */
   readonly isFinal: boolean;
   /** Of the primary's keys that this site has stored. */
   readonly keyVersion: string;

@@ -1,4 +1,5 @@
 import { AssertionFailure, messageOf, sleep } from '@coffer/kernel';
+import type { Clock } from '@coffer/kernel';
 import { bootstrap, requireCopied } from './bootstrap.ts';
 import { checksumOf } from './checksum.ts';
 import type { Verification } from './checksum.ts';
@@ -7,7 +8,7 @@ import { currentTimeline } from './history.ts';
 import { CLOCK_SKEW_MS_MAX } from './messages.ts';
 import type { Batches, SecondaryInfo } from './messages.ts';
 import type { SiteLink } from './ports.ts';
-import type { KnownPrimary, Position, ReplicationSet, Timeline } from './records.ts';
+import type { KnownPrimary, Position, Records, ReplicationSet, Timeline } from './records.ts';
 import { ReplicationError } from './replication-error.ts';
 import { addressesOf, asSecondary, isSamePlace, ownAddresses } from './site-context.ts';
 import type { SiteContext } from './site-context.ts';
@@ -32,6 +33,18 @@ export interface Contact {
   readonly isCurrent: boolean;
   /** When the copy last had everything, by the primary's wall clock. */
   readonly currentMs: number;
+}
+
+/**
+ * How long ago a secondary's copy was last known to have everything, in milliseconds.
+ *
+ * @returns undefined without a copy, or if the clocks of the sites cannot be compared
+ */
+export function copyAgeMs(records: Records, contact: Contact | undefined, clock: Clock): number | undefined {
+  if (contact?.isCurrent) return clock.monotonicMs() - contact.heardMs + contact.roundTripMs;
+  if (!records.position || (!contact && asSecondary(records).isClockSkewed)) return undefined;
+  const ageMs = clock.nowMs() + (contact?.skewMs ?? 0) - (contact?.currentMs ?? records.position.timeMs);
+  return ageMs < 0 ? undefined : ageMs;
 }
 
 /** The secondary's side of the stream: follows one primary until it is stopped. */

@@ -9,11 +9,13 @@ import { rejected } from './replication-error.ts';
 export interface SiteContext extends SiteDeps {
   /** Aborted when the node no longer leads. */
   readonly signal: AbortSignal;
+  /** Whether this site is a primary that was down until lately. */
+  readonly isReturning: () => boolean;
   /** Commits what `change` makes of the newest records; one at a time, so that no update is lost. */
   readonly update: (change: (records: Records) => MaybePromise<Change | undefined>) => Promise<void>;
 }
 
-export function siteContext(deps: SiteDeps, signal: AbortSignal): SiteContext {
+export function siteContext(deps: SiteDeps, signal: AbortSignal, isReturning: () => boolean): SiteContext {
   const turns = new SerialQueue();
   const update: SiteContext['update'] = (change) =>
     turns.take(async () => {
@@ -21,7 +23,7 @@ export function siteContext(deps: SiteDeps, signal: AbortSignal): SiteContext {
       const wanted = await change(deps.store.records());
       if (wanted) await deps.store.commit(wanted);
     });
-  return { ...deps, signal, update };
+  return { ...deps, signal, isReturning, update };
 }
 
 /** @throws ReplicationError on any other site */

@@ -2,22 +2,29 @@ import { AssertionFailure, SerialQueue, assert } from '@coffer/kernel';
 import type { CancelTimer } from '@coffer/kernel';
 import type { Invitation } from './activation-token.ts';
 import { activate, admit, invite } from './activation.ts';
-import { ANNOUNCE_MS, announceTo, isNews, otherSites, ownPrimary, primaryAt, replyTo } from './announcer.ts';
+import { ANNOUNCE_MS, announceTo, findPrimary, otherSites, primaryAt, replyTo } from './announcer.ts';
+import { claimOf, claimOfCaller } from './claims.ts';
 import { dismissed, isRevocable, replacedPrimary } from './enrollment.ts';
-import type { Announcement, SiteCalls } from './messages.ts';
+import { isNewPrimary, primaryVerdict } from './fencing.ts';
+import type { Claim, Verdict } from './fencing.ts';
+import { currentTimeline } from './history.ts';
+import { NO_TIMELINE } from './messages.ts';
+import type { SiteCalls } from './messages.ts';
 import type { SiteDeps } from './ports.ts';
 import { refuseUnsafePromotion } from './promotion-checks.ts';
+import { dataLossOf, pollSites } from './promotion-evidence.ts';
+import type { DataLoss } from './promotion-evidence.ts';
 import { enabledSite } from './records.ts';
-import type { KnownPrimary, Peer, Position, ReplicationConfig, SiteRecord } from './records.ts';
-import { Replica } from './replica.ts';
+import type { KnownPrimary, Peer, ReplicationConfig, SiteRecord } from './records.ts';
+import { Replica, copyAgeMs } from './replica.ts';
 import { ReplicationError, rejected } from './replication-error.ts';
 import { Shipper } from './shipper.ts';
 import { asPrimary, asSecondary, ownAddresses, siteContext } from './site-context.ts';
 import type { SiteContext } from './site-context.ts';
-import { elected, founded, promoted, redirected, steppedDown } from './transitions.ts';
+import { elected, founded, inConflict, promoted, redirected, steppedDown, superseding } from './transitions.ts';
 import type { Membership, Moment } from './transitions.ts';
 
-/** How long a primary that was down, and cannot reach a secondary, holds back its background work. */
+/** How long a primary that was down counts as returning, and may hold back its background work for a secondary. */
 const PAUSE_MS = 15 * 60_000;
 const NAME_LENGTH = 32;
 
@@ -28,8 +35,12 @@ export type PrimaryUpdate =
   | { readonly kind: 'known' | 'forget' };
 
 /** What a promotion began with. */
-export interface Promotion extends Position {
+export interface Promotion {
+  readonly wal: number;
   readonly generation: number;
+  readonly dataLoss: DataLoss;
+  /** See `copyAgeMs`; 0 if nothing was lost. */
+  readonly ageMs: number | undefined;
 }
 
 /**
@@ -46,11 +57,15 @@ export class Site {
   #stopWatching: (() => void) | undefined;
   #stopAnnouncing: CancelTimer | undefined;
   #announcingAs: SiteRecord['mode'] | undefined;
+  /** When this primary came back from an outage, by the monotonic clock. */
+  #returnedMs = Number.NEGATIVE_INFINITY;
   shipper: Shipper;
   replica: Replica | undefined;
 
   constructor(deps: SiteDeps) {
-    this.context = siteContext(deps, this.#stopping.signal);
+    const isReturning = (): boolean =>
+      deps.clock.monotonicMs() - this.#returnedMs < PAUSE_MS || this.#record()?.pausedUntilMs !== undefined;
+    this.context = siteContext(deps, this.#stopping.signal, isReturning);
     this.shipper = new Shipper(this.context);
   }
 
@@ -59,6 +74,7 @@ export class Site {
     return this.#operation(async () => {
       const { store, update, clock, log } = this.context;
       if (this.#record()?.mode !== 'primary') return;
+      if (wasDown) this.#returnedMs = clock.monotonicMs();
       const answers = wasDown ? await Promise.all(otherSites(this.context).map((peer) => this.#ask(peer))) : [];
       // Also before it is fenced: its log may have gone back, and its position must not pass for an earlier one.
       await update((records) => {
@@ -71,7 +87,9 @@ export class Site {
         const index = store.log.endOfTerm(site.epoch ?? store.epoch);
         return elected({ ...site, pausedUntilMs }, set, { ...this.#moment(site.advertised), index });
       });
-      for (const answer of answers) await this.#heed(answer?.primary);
+      // What a primary says of itself counts before what others report of it.
+      const order = (claim: Claim | undefined): number => Number(claim?.state === 'reported');
+      for (const claim of answers.toSorted((one, other) => order(one) - order(other))) await this.#heed(claim, true);
       store.allowWrites(this.#record()?.mode === 'primary');
     });
   }
@@ -92,8 +110,17 @@ export class Site {
     };
     return {
       activate: (request) =>
-        this.#operation(() => admit(this.context, this.shipper.acknowledgements, certificate, request)),
-      pull: async (request, signal) => this.shipper.pull(id(), request, signal),
+        this.#operation(async () => {
+          const former = this.context.store.records().set?.sites.find((one) => one.clusterId === request.clusterId);
+          const primary = await admit(this.context, this.shipper.acknowledgements, certificate, request);
+          if (former) await this.#settle(former.id);
+          return primary;
+        }),
+      pull: async (request, signal) => {
+        if (request.timelineId !== NO_TIMELINE && this.#conflictWith(id()))
+          await this.#operation(() => this.#settle(id()));
+        return this.shipper.pull(id(), request, signal);
+      },
       snapshot: async (request, signal) => this.shipper.snapshot(id(), request, signal),
       keys: async (request) => {
         id();
@@ -101,9 +128,7 @@ export class Site {
       },
       checksum: async (request) => this.shipper.checksum(id(), request),
       announce: async (request) => {
-        id();
-        const { primary } = request;
-        if (primary && isNews(this.context, primary)) await this.#operation(() => this.#heed(primary));
+        await this.#consider(await claimOfCaller(this.context, id(), request));
         return replyTo(this.context, request);
       },
     };
@@ -148,12 +173,12 @@ export class Site {
     return answer && !answer.isSelf ? undefined : replaced.id;
   }
 
-  /** @returns whether a site or an unused token had this id */
+  /** @returns whether a site, a conflicting primary or an unused token had this id */
   revoke(id: string): Promise<boolean> {
     return this.#operation(async () => {
       const isFound = isRevocable(asPrimary(this.context.store.records()).set, id);
       if (isFound) await this.context.update((records) => dismissed(records, id));
-      return isFound;
+      return (await this.#settle(id)) || isFound;
     });
   }
 
@@ -215,12 +240,19 @@ export class Site {
         return { id, identity, primary, primaryAddresses: undefined, isDetached: false, resync: 'if-diverged' };
       }
       const primary =
-        change.kind === 'addresses' ? await primaryAt(this.context, change.clusterAddresses) : before.primary;
+        change.kind === 'addresses'
+          ? await primaryAt(this.context, change.clusterAddresses)
+          : await this.#primaryOf(before);
       if (!primary) throw rejected('no primary is known: give token or update_primary_addrs');
       const primaryAddresses = change.kind === 'addresses' ? change.clusterAddresses : before.primaryAddresses;
       const resync = before.formerPrimary ? 'if-diverged' : before.resync;
       return { primary, primaryAddresses, isDetached: false, resync };
     });
+  }
+
+  /** A demoted site that has no successor looks for one: that is how an operator settles a conflict. */
+  async #primaryOf({ primary }: SiteRecord): Promise<KnownPrimary | undefined> {
+    return primary ?? findPrimary(this.context, otherSites(this.context));
   }
 
   /** Replaces the copy with a new snapshot, even if it has diverged. */
@@ -233,27 +265,32 @@ export class Site {
 
   promote(force: boolean, advertised: string | undefined): Promise<Promotion> {
     return this.#operation(async () => {
-      const { store, update, log } = this.context;
+      const { store, update, clock, log } = this.context;
       const before = asSecondary(store.records());
       if (!store.records().position) throw rejected('this secondary has no copy yet: wait for its first snapshot');
-      if (!force) await refuseUnsafePromotion(this.context, this.replica);
+      const responses = await pollSites(this.context);
+      if (!force) refuseUnsafePromotion(this.context, this.replica, responses);
+      const { replica } = this;
       await this.#stopReplica();
       const { position } = store.records();
       assert(position !== undefined, 'a secondary keeps its copy');
+      const dataLoss = dataLossOf(store.records(), responses);
+      const isLossless = dataLoss === 'none';
+      const ageMs = isLossless ? 0 : copyAgeMs(store.records(), replica?.contact, clock);
+      const known = [before.primary, ...(before.conflicts ?? []), ...responses.map(({ claim }) => claim?.primary)];
+      const overridden = force ? known.filter((primary) => primary !== undefined) : [];
       await update((records) => {
         const site = { ...asSecondary(records), advertised: advertised ?? before.advertised };
         assert(records.set !== undefined, 'a copy holds the replication set');
-        return promoted(site, records.set, position, this.#moment(site.advertised));
+        return promoted(site, records.set, { position, isLossless, overridden }, this.#moment(site.advertised));
       });
       this.shipper = new Shipper(this.context);
+      this.#returnedMs = Number.NEGATIVE_INFINITY;
       store.allowWrites(true);
-      const { generation } = ownPrimary(this.context).rank;
-      log.warn('this cluster was promoted to DR primary', {
-        generation,
-        wal: position.wal,
-        lossless: position.isFinal,
-      });
-      return { ...position, generation };
+      const { generation } = currentTimeline(asPrimary(store.records()).set.history);
+      const { wal } = position;
+      log.warn('this cluster was promoted to DR primary', { generation, wal, lossless: isLossless });
+      return { wal, generation, dataLoss, ageMs };
     });
   }
 
@@ -283,26 +320,76 @@ export class Site {
 
   // ---- fencing
 
-  async #ask(peer: Peer): Promise<Announcement | undefined> {
-    const answer = await announceTo(this.context, peer, ANNOUNCE_MS);
-    if (answer && !(answer.primary && isNews(this.context, answer.primary))) this.#agreed.add(peer.id);
-    return answer;
+  async #ask(peer: Peer): Promise<Claim | undefined> {
+    const claim = await claimOf(this.context, peer.id, await announceTo(this.context, peer, ANNOUNCE_MS));
+    if (claim && this.#verdict(claim) === 'ignore' && !this.#conflictWith(claim.primary.id)) this.#agreed.add(peer.id);
+    return claim;
   }
 
   #isAgreed({ followers }: SiteRecord): boolean {
     return followers.every(({ id }) => this.#agreed.has(id) || this.shipper.acknowledgements.isConnected(id));
   }
 
-  /** A primary that is outranked stops; a secondary follows the primary of the highest rank. */
-  async #heed(primary: KnownPrimary | undefined): Promise<void> {
-    if (!primary || !isNews(this.context, primary)) return;
-    if (this.#record()?.mode === 'primary') return this.#stepDown(primary);
-    await this.#stopReplica();
-    await this.context.update((records) => redirected(asSecondary(records), records, primary));
-    this.context.log.info('another site has become the DR primary', { site: primary.id });
+  #verdict(claim: Claim, isStarting = false): Verdict {
+    const records = this.context.store.records();
+    const state = this.context.isReturning() ? 'returning' : 'serving';
+    if (records.site?.mode === 'primary') return primaryVerdict(records, claim, isStarting ? 'starting' : state);
+    const isServing = this.replica?.phase === 'streaming' && !records.position?.isFinal;
+    return isNewPrimary(records, claim, isServing) ? 'follow' : 'ignore';
   }
 
-  async #stepDown(successor: KnownPrimary | undefined): Promise<void> {
+  /** Most claims change nothing, and do not wait for the operation under way. */
+  async #consider(claim: Claim | undefined): Promise<void> {
+    if (claim && this.#verdict(claim) !== 'ignore') await this.#operation(() => this.#heed(claim));
+  }
+
+  async #heed(claim: Claim | undefined, isStarting = false): Promise<void> {
+    if (!claim) return;
+    const { update, log } = this.context;
+    const { primary } = claim;
+    const verdict = this.#verdict(claim, isStarting);
+    if (verdict === 'conflict' || verdict === 'yield')
+      log.error('conflicting DR primaries: choose one, and call demote and update-primary on the other', {
+        site: primary.id,
+      });
+    switch (verdict) {
+      case 'ignore':
+        return;
+      case 'fence':
+      case 'yield':
+        return this.#stepDown(primary, verdict === 'yield');
+      case 'conflict':
+        return update((records) => ({ site: inConflict(asPrimary(records).site, primary) }));
+      case 'supersede':
+        return this.#supersede(primary);
+      case 'follow':
+        await this.#stopReplica();
+        await update((records) => redirected(asSecondary(records), records, primary));
+        log.info('another site has become the DR primary', { site: primary.id });
+    }
+  }
+
+  #conflictWith(id: string): KnownPrimary | undefined {
+    const site = this.#record();
+    return site?.mode === 'primary' ? site.conflicts?.find((other) => other.id === id) : undefined;
+  }
+
+  /** A site follows this one, or has left the set. @returns whether that has ended a conflict */
+  async #settle(id: string): Promise<boolean> {
+    const other = this.#conflictWith(id);
+    if (other) await this.#supersede(other);
+    return other !== undefined;
+  }
+
+  async #supersede(other: KnownPrimary): Promise<void> {
+    await this.context.update((records) => {
+      const { site, set } = asPrimary(records);
+      return superseding(site, set, other);
+    });
+    this.context.log.info('this cluster stays the DR primary in place of another site', { site: other.id });
+  }
+
+  async #stepDown(successor: KnownPrimary | undefined, isConflict = false): Promise<void> {
     const { store, update, clock, log } = this.context;
     asPrimary(store.records());
     store.allowWrites(false);
@@ -311,7 +398,8 @@ export class Site {
         const { site, set } = asPrimary(records);
         // Batches take effect in order: all that were under way lie before this empty one.
         const index = await store.commit({});
-        return steppedDown(site, set, { index, nowMs: clock.nowMs() }, successor);
+        const own = successor && isConflict ? inConflict(site, successor) : site;
+        return steppedDown(own, set, { index, nowMs: clock.nowMs() }, successor);
       });
     } catch (error) {
       // A leader that knows of a successor writes no more, even if it could not store that.
@@ -334,17 +422,15 @@ export class Site {
     for (const peer of this.#silentSites(site)) {
       if (this.#announcing.has(peer.id)) continue;
       this.#announcing.add(peer.id);
-      const heard = this.#ask(peer).then(async (answer) => {
-        if (answer?.primary && isNews(this.context, answer.primary))
-          await this.#operation(() => this.#heed(answer.primary));
-      });
+      const heard = this.#ask(peer).then((claim) => this.#consider(claim));
       this.#inBackground(heard.finally(() => this.#announcing.delete(peer.id)));
     }
   }
 
   /** A secondary asks its former primary for the next one: without a copy, it knows no other site. */
   #silentSites({ mode, primary }: SiteRecord): readonly Peer[] {
-    if (mode === 'secondary') return primary && this.replica?.error ? [primary] : [];
+    const isInterrupted = Boolean(this.replica?.error) || this.context.store.records().position?.isFinal === true;
+    if (mode === 'secondary') return primary && this.replica && isInterrupted ? [primary] : [];
     return otherSites(this.context).filter(({ id }) => !this.shipper.acknowledgements.isConnected(id));
   }
 

@@ -1,5 +1,6 @@
 /* The changes of a site's role, as pure functions from its records to one batch. */
-import { currentTimeline, outranks, rankOf, withTimeline } from './history.ts';
+import { currentTimeline, withTimeline } from './history.ts';
+import { includes, lineageOf, lineageOfPrimary, successorOf, withPredecessors } from './lineage.ts';
 import type { Change } from './ports.ts';
 import { DEFAULT_CONFIG } from './records.ts';
 import type { Addresses, KnownPrimary, Position, Records, ReplicationSet, SiteRecord } from './records.ts';
@@ -54,7 +55,11 @@ export function elected(site: SiteRecord, set: ReplicationSet, moment: Moment): 
   const timeline = { ...current, id: moment.timelineId, start: moment.index + current.offset };
   return {
     site: { ...site, epoch: moment.epoch },
-    set: withSelf({ ...set, history: withTimeline(set.history, timeline) }, site, moment.addresses),
+    set: withSelf(
+      { ...set, lineage: lineageOf(set), history: withTimeline(set.history, timeline) },
+      site,
+      moment.addresses,
+    ),
   };
 }
 
@@ -64,7 +69,7 @@ export function restored(
   { timelineId, index }: Pick<Moment, 'timelineId' | 'index'>,
 ): ReplicationSet {
   const current = currentTimeline(set.history);
-  return { ...set, history: [{ ...current, id: timelineId, start: index + current.offset }] };
+  return { ...set, lineage: lineageOf(set), history: [{ ...current, id: timelineId, start: index + current.offset }] };
 }
 
 /**
@@ -85,41 +90,74 @@ export function steppedDown(
       followers: site.followers,
       formerPrimary: successor ? 'fenced' : 'demoted',
       primary: successor,
+      lastGeneration: currentTimeline(set.history).generation,
+      conflicts: site.conflicts,
     },
     position: { wal: index + currentTimeline(set.history).offset, timeMs: nowMs, isFinal: !successor, keyVersion: '' },
   };
 }
 
-/** A secondary becomes the primary, and outranks every primary that it knows of. */
-export function promoted(site: SiteRecord, set: ReplicationSet, position: Position, moment: Moment): Change {
+/** What a promotion is based on. */
+export interface Takeover {
+  readonly position: Position;
+  /** The other sites have confirmed that the copy lacks nothing. */
+  readonly isLossless: boolean;
+  /** Primaries that `force` replaces, although the copy may lack their writes. */
+  readonly overridden: readonly KnownPrimary[];
+}
+
+/** A secondary becomes the primary. It succeeds the primaries in its copy's history, and those that it overrides. */
+export function promoted(site: SiteRecord, set: ReplicationSet, takeover: Takeover, moment: Moment): Change {
   const { timelineId: id, index, epoch, nowMs, addresses } = moment;
-  const before = currentTimeline(set.history);
-  const generation = Math.max(before.generation, site.primary?.rank.generation ?? 0) + 1;
-  const timeline = {
-    id,
-    siteId: site.id,
-    generation,
-    promotedMs: nowMs,
-    start: position.wal,
-    offset: position.wal - index,
-  };
+  const { position, isLossless } = takeover;
+  const before = lineageOf(set);
+  const overridden = takeover.overridden.map(lineageOfPrimary).filter((other) => !includes(before, other));
+  const generation = Math.max(site.lastGeneration ?? 0, ...[before, ...overridden].map((one) => one.generation)) + 1;
+  // A former primary has copied nothing since it stepped down, so its log continues.
+  const isOwnLog = site.formerPrimary !== undefined && before.siteId === site.id;
+  const undoesDemotion = isOwnLog && overridden.length === 0;
+  const lineage = undoesDemotion
+    ? { ...before, generation }
+    : successorOf([before, ...overridden], { siteId: site.id, generation });
+  const offset = isOwnLog ? currentTimeline(set.history).offset : position.wal - index;
+  const timeline = { id, siteId: site.id, generation, promotedMs: nowMs, start: position.wal, offset };
   // After a handover the former primary follows in a moment, and writes wait for it from the first one on.
-  const isHandover = position.isFinal && before.siteId !== site.id;
-  const followers = isHandover ? [{ id: before.siteId, index, isStreaming: true }] : [];
+  const handedOver = isLossless ? [{ id: before.siteId, index, isStreaming: true }] : [];
+  const followers = undoesDemotion ? site.followers : handedOver;
   // After a disaster there may be no secondary to wait for, and the site has to serve.
-  const config = { ...set.config, strict: set.config.strict && position.isFinal };
+  const isPlanned = isLossless || (undoesDemotion && !site.primary);
+  const config = { ...set.config, strict: set.config.strict && isPlanned };
+  const conflicts = undoesDemotion ? site.conflicts : undefined;
   return {
-    site: { ...membershipOf(site), mode: 'primary', followers, epoch },
-    set: withSelf({ ...set, config, history: withTimeline(set.history, timeline) }, site, addresses),
+    site: { ...membershipOf(site), mode: 'primary', followers, epoch, conflicts },
+    set: withSelf({ ...set, config, lineage, history: withTimeline(set.history, timeline) }, site, addresses),
     position: null,
     rotatesKey: true,
   };
 }
 
-/** A secondary hears of a primary. @returns undefined unless that one outranks all that it knew */
-export function redirected(site: SiteRecord, { set, position }: Records, primary: KnownPrimary): Change | undefined {
-  const known = [site.primary?.rank, set && rankOf(currentTimeline(set.history))];
-  if (primary.id === site.id || known.some((rank) => rank && !outranks(primary.rank, rank))) return undefined;
+const otherConflicts = ({ conflicts = [] }: SiteRecord, { id }: KnownPrimary): readonly KnownPrimary[] =>
+  conflicts.filter((other) => other.id !== id);
+
+/** The record of a primary that has found another one, with an ambiguous history. */
+export const inConflict = (site: SiteRecord, other: KnownPrimary): SiteRecord => ({
+  ...site,
+  conflicts: [...otherConflicts(site, other), other],
+});
+
+/** A primary records another one as its predecessor, so that all sites agree on their order: those of 0.3, too. */
+export function superseding(site: SiteRecord, set: ReplicationSet, other: KnownPrimary): Change {
+  const [own, theirs] = [lineageOf(set), lineageOfPrimary(other)];
+  const generation = Math.max(own.generation, theirs.generation + 1);
+  const history = set.history.map((one) => (one.generation === own.generation ? { ...one, generation } : one));
+  return {
+    site: { ...site, conflicts: otherConflicts(site, other) },
+    set: { ...set, history, lineage: withPredecessors({ ...own, generation }, [theirs]) },
+  };
+}
+
+/** A secondary follows another primary. */
+export function redirected(site: SiteRecord, { position }: Records, primary: KnownPrimary): Change {
   // More follows the position now.
   const moved = position && { position: { ...position, isFinal: false } };
   return { site: { ...site, primary, primaryAddresses: undefined }, ...moved };
@@ -130,5 +168,6 @@ export const following = (site: SiteRecord): SiteRecord => ({
   ...site,
   followers: [],
   formerPrimary: undefined,
+  conflicts: undefined,
   resync: undefined,
 });

@@ -1,7 +1,5 @@
 import { sleep } from '@coffer/kernel';
-import { outranks } from '../history.ts';
 import { enabledSite } from '../records.ts';
-import type { Rank } from '../records.ts';
 import { copiedOf, decode } from './sim-cluster.fixture.ts';
 import type { SimCluster, State, Surroundings } from './sim-cluster.fixture.ts';
 import { SimWorld } from './sim-world.fixture.ts';
@@ -34,13 +32,9 @@ class Schedule {
 
   /** The site that was promoted last, whatever its role is now. */
   #lastPrimary(): SimCluster {
-    const rankOf = ({ name, records }: SimCluster): Rank => {
-      const id = records.set?.sites.find(({ clusterId }) => clusterId === name)?.id;
-      return (
-        records.set?.history.findLast(({ siteId }) => siteId === id) ?? { generation: 0, promotedMs: 0, siteId: '' }
-      );
-    };
-    return this.world.clusters.reduce((last, cluster) => (outranks(rankOf(cluster), rankOf(last)) ? cluster : last));
+    const promotedMs = ({ records }: SimCluster): number =>
+      records.set?.history.findLast(({ siteId }) => siteId === enabledSite(records)?.id)?.promotedMs ?? 0;
+    return this.world.clusters.reduce((last, cluster) => (promotedMs(cluster) > promotedMs(last) ? cluster : last));
   }
 
   async #write(): Promise<void> {
@@ -72,14 +66,34 @@ class Schedule {
     const from = this.#lastPrimary();
     const ids = await world.attempt(from.site?.demote(3000));
     const to = world.clusters.find(({ records }) => ids?.includes(enabledSite(records)?.id ?? ''));
-    if (this.#primaries().length === 0) await world.attempt(to?.site?.promote(false, undefined));
+    if (to && this.#primaries().length === 0) await this.#promote(to, false);
+  }
+
+  async #promote(cluster: SimCluster, force: boolean): Promise<void> {
+    if (cluster.site) await this.world.attempt(this.world.promote(cluster, cluster.site, force));
+  }
+
+  /** A primary loses its link before or after its demotion, and is promoted again. Then another site may take over. */
+  async #abortSwitchovers(successor: SimCluster): Promise<void> {
+    const { world } = this;
+    const from = this.#lastPrimary();
+    if (world.random.below(2) === 0) world.isolated.add(from);
+    for (let rounds = 1 + world.random.below(3); rounds > 0; rounds--) {
+      await world.attempt(from.site?.demote(300));
+      world.isolated.add(from);
+      await this.#promote(from, false);
+    }
+    await sleep(world.clock, 500);
+    world.isolated.add(from);
+    await this.#promote(successor, false);
   }
 
   #disaster(cluster: SimCluster): Promise<unknown> | undefined {
     const { random } = this.world;
     const backup = this.#backup;
-    const kind = random.below(6);
-    if (kind === 0) return cluster.site?.promote(true, undefined);
+    const kind = random.below(8);
+    if (kind > 5) return this.#abortSwitchovers(cluster);
+    if (kind === 0) return this.#promote(cluster, true);
     if (kind === 1) return cluster.site?.updatePrimary({ kind: 'known' });
     if (kind === 2) return cluster.site?.resync();
     if (kind === 3 && backup?.cluster.isWritable) return backup.cluster.restore(backup.state);
@@ -93,6 +107,7 @@ class Schedule {
     const { world } = this;
     const { clock, random, isolated } = world;
     await world.link();
+    await world.operate(world.clusters[0], (site) => site.configure({ strict: true }));
     const writers = Promise.all([this.#write(), this.#write(), this.#write()]);
     let operation: Promise<unknown> | undefined;
     const operate = (work: () => Promise<unknown> | undefined): void => {
@@ -124,7 +139,8 @@ class Schedule {
     if (!this.#hasDisasters || others.every((cluster) => knows(primary, cluster) && knows(cluster, primary))) return;
     for (const cluster of others)
       if (this.#primaries().includes(cluster)) await world.operate(cluster, (site) => site.demote(0));
-    if (!this.#primaries().includes(primary)) await world.operate(primary, (site) => site.promote(true, undefined));
+    if (!this.#primaries().includes(primary))
+      await world.operate(primary, (site) => world.promote(primary, site, true));
     // A site that is not connected would block the activation of the other, so both enroll again.
     for (const { id, clusterId } of primary.records.set?.sites ?? [])
       if (clusterId !== primary.name) await world.operate(primary, (site) => site.revoke(id));
@@ -135,6 +151,20 @@ class Schedule {
     }
   }
 
+  /** As the runbook says, and only where a primary reports a conflict. Any primary may be chosen. */
+  async #settleConflicts(): Promise<void> {
+    const { world } = this;
+    const primaries = this.#primaries();
+    if (!primaries.some(({ records }) => enabledSite(records)?.conflicts?.length)) return;
+    if (!this.#hasDisasters) world.violations.push('a conflict without a disaster');
+    const winner = primaries[world.random.below(primaries.length)];
+    for (const loser of primaries) if (loser !== winner) await world.operate(loser, (site) => site.demote(0));
+    for (const cluster of world.clusters)
+      if (enabledSite(cluster.records)?.formerPrimary)
+        await world.operate(cluster, (site) => site.updatePrimary({ kind: 'known' }));
+    await world.clock.advance(8000);
+  }
+
   /** Without faults, and with the operator's help where a site asks for it, all sites must come to one state. */
   async #recover(): Promise<void> {
     const { world } = this;
@@ -142,10 +172,10 @@ class Schedule {
     world.lossRate = 0;
     await world.clock.advance(8000);
     if (this.#primaries().length === 0) await world.clock.finish(this.#switchOver());
-    if (this.#primaries().length === 0)
-      await world.operate(this.#lastPrimary(), (site) => site.promote(true, undefined));
+    if (this.#primaries().length === 0) await world.clock.finish(this.#promote(this.#lastPrimary(), true));
     await world.clock.advance(8000);
     await this.#enrollUnknown();
+    await this.#settleConflicts();
     for (const cluster of world.clusters) {
       const waits =
         cluster.site?.replica?.phase === 'diverged' || enabledSite(cluster.records)?.formerPrimary === 'fenced';
@@ -155,6 +185,7 @@ class Schedule {
     await world.clock.advance(8000);
     const [primary, ...more] = this.#primaries();
     if (!primary || more.length > 0) return void world.violations.push('there is not exactly one primary');
+    if (enabledSite(primary.records)?.conflicts?.length) world.violations.push('a conflict does not end');
     if (world.clusters.some(({ state }) => copiedOf(state) !== copiedOf(primary.state)))
       world.violations.push('the sites do not come to one state');
     const isLost = (key: string): boolean =>

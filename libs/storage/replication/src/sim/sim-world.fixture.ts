@@ -7,10 +7,11 @@ import type { SiteCalls } from '../messages.ts';
 import type { SiteDeps, SiteLink } from '../ports.ts';
 import { SET_KEY, enabledSite, isSiteLocal } from '../records.ts';
 import { ReplicationError } from '../replication-error.ts';
-import type { Site } from '../site.ts';
+import type { Promotion, Site } from '../site.ts';
 import { SimClock } from './sim-clock.fixture.ts';
 import { SimCluster, copiedOf, decode } from './sim-cluster.fixture.ts';
 import type { Surroundings } from './sim-cluster.fixture.ts';
+import { Succession } from './succession.fixture.ts';
 
 const unreachable = (): ReplicationError => new ReplicationError('unreachable', 'no answer');
 
@@ -27,6 +28,7 @@ export class SimWorld {
   /** The states that primaries had, by timeline and WAL number. */
   readonly #states = new Map<string, string>();
   readonly #positions = new Map<SimCluster, { readonly wal: number; readonly backups: number }>();
+  readonly #succession = new Succession();
   readonly #electing = new Set<SimCluster>();
   /** Sites that stay without a leader. */
   readonly down = new Set<SimCluster>();
@@ -67,6 +69,20 @@ export class SimWorld {
     await this.clock.advance(60_000, () => cluster.site !== undefined);
     if (!cluster.site) throw new Error(`${cluster.name} has no leader`);
     return this.clock.finish(work(cluster.site));
+  }
+
+  /** Promotes a site, and checks what it claims against the site that wrote its copy. */
+  async promote(cluster: SimCluster, site: Site, force: boolean): Promise<Promotion> {
+    const writerId = cluster.records.set?.history.at(-1)?.siteId;
+    const writer = this.clusters.find(({ records }) => enabledSite(records)?.id === writerId);
+    const written = [...(writer?.state.keys() ?? [])].filter((key) => key.startsWith('once/'));
+    if (force) this.#succession.force(cluster);
+    const promotion = await site.promote(force, undefined);
+    if (written.some((key) => !cluster.state.has(key))) {
+      if (promotion.dataLoss === 'none' || promotion.ageMs === 0) this.violations.push('a promotion hides lost writes');
+      if (cluster.records.set?.config.strict) this.violations.push('strict stays on after a disaster');
+    }
+    return promotion;
   }
 
   async invite(primary: SimCluster, id: string): Promise<Invitation> {
@@ -129,6 +145,8 @@ export class SimWorld {
     const timeline = currentTimeline(set.history);
     const copy = copiedOf(cluster.state);
     const fail = (text: string): void => void this.violations.push(`${cluster.name}: ${text}`);
+    const wrongFencing = this.#succession.check(cluster);
+    if (wrongFencing) fail(wrongFencing);
     for (const [key, value] of cluster.state) {
       if (isSiteLocal(key) || key === SET_KEY) continue;
       if (!cluster.keyring.includes((decode(value) as { key: string }).key)) fail('a value cannot be decrypted');

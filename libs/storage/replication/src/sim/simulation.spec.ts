@@ -53,6 +53,30 @@ const PLANTED: Readonly<Record<string, readonly [RegExp, Surroundings['decorate'
       },
     }),
   ],
+  'a site gains rank by promoting itself again': [
+    /fenced by a site that never took over/,
+    (store) => ({
+      ...store,
+      commit(change) {
+        const { set, rotatesKey } = change;
+        if (!rotatesKey || !set?.lineage) return store.commit(change);
+        const { generation } = set.lineage;
+        const predecessors = set.sites.map(({ id }) => ({ siteId: id, generation: generation - 1 }));
+        return store.commit({ ...change, set: { ...set, lineage: { ...set.lineage, predecessors } } });
+      },
+    }),
+  ],
+  'a stored handover keeps strict on': [
+    /strict stays on after a disaster/,
+    (store) => ({
+      ...store,
+      commit(change) {
+        const { set, position } = store.records();
+        if (!change.set || !set || !position?.isFinal) return store.commit(change);
+        return store.commit({ ...change, set: { ...change.set, config: set.config } });
+      },
+    }),
+  ],
   'a gap in the log is passed over': [
     NOT_A_STATE,
     (store) => ({
