@@ -203,6 +203,11 @@ describe('disaster recovery replication', () => {
     await b.refuses('POST', `${DR}/primary/secondary-token`, { id: 'own' }, 403, /denied/, as);
     await a.refuses('POST', `${DR}/secondary/disable`, {}, 403, /denied/, as);
     await a.refuses('POST', `${DR}/secondary/update-primary`, { token: 'other' }, 403, /denied/, as);
+    const address = `https://127.0.0.1:${b.nodes[0].clusterPort}`;
+    for (const body of [{ token: '' }, { update_primary_addrs: [address] }])
+      await a.refuses('POST', `${DR}/secondary/update-primary`, body, 403, /denied/, as);
+    await a.refuses('POST', `${DR}/secondary/promote`, { primary_cluster_addr: address }, 403, /denied/, as);
+    await a.refuses('POST', `${DR}/secondary/generate-operation-token/attempt`, {}, 403, /denied/, as);
     await a.refuses('GET', 'sys/storage/raft/snapshot', undefined, 403, /denied/, as);
     for (const path of ['configuration', 'autopilot/state'])
       await a.must('GET', `sys/storage/raft/${path}`, undefined, as);
