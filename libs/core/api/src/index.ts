@@ -10,6 +10,7 @@ export * from './row-form.ts';
 export * from './key-pages.ts';
 export * from './leases.ts';
 export * from './mount-table.ts';
+export * from './exposure-mark.ts';
 export * from './import-hold.ts';
 export * from './mount-gate.ts';
 export * from './mount-at-work.ts';

@@ -1,5 +1,5 @@
-import { reauthorize } from '@coffer/core-api';
-import type { Authorized, CoreRequestContext, IndirectAccess } from '@coffer/core-api';
+import { carryMark, exposureMarks, reauthorize } from '@coffer/core-api';
+import type { Authorized, CoreRequestContext, ExposureMark, IndirectAccess } from '@coffer/core-api';
 import { loopShare } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { Operation, ReadableView, WholeSecret } from '@coffer/sdk';
@@ -68,6 +68,7 @@ export async function transfer(
     warn: (text: string) => void warnings.add(text),
   } as const;
   const pieces: Piece[] = [];
+  const marks = new Map<string, ExposureMark>();
   let characters = 0;
   if (isFolder(from.name)) await count(from.mount.prefix + from.tree.listPath(from.name));
   const terms = termsOf(await reauthorize(context), context, wish);
@@ -87,6 +88,8 @@ export async function transfer(
       );
     const admitted = (await to.tree.admit?.({ ...arrival, name: target, secret })) ?? secret;
     pieces.push({ name, target, secret, admitted, replaces });
+    const mark = await exposureMarks.get(from.view, name);
+    if (mark) marks.set(target, mark);
   }
   const taken = pieces.find(({ replaces }) => replaces !== undefined);
   if (taken && !wish.overwrite && !wish.isPreview)
@@ -100,6 +103,7 @@ export async function transfer(
     // All were read before: the places of some may be the old ones of others.
     if (wish.kind === 'move') for (const { name } of pieces) await takeAway(from, name);
     for (const { target, admitted } of pieces) await put(to, target, admitted, nowMs);
+    for (const [target, mark] of marks) await carryMark(mark, to.view, target);
   };
   await (wish.isPreview ? to.transaction.rehearse(write) : write());
   return pieces.map(({ name, target, admitted, replaces }) => ({

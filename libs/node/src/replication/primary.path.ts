@@ -2,6 +2,7 @@ import { DEFAULT_CONFIG, encodeActivationToken, otherSites } from '@coffer/repli
 import type { ReplicationConfig } from '@coffer/replication';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
+import { issuedActivation } from './issued-activation.ts';
 import type { NodeReplication } from './node-replication.ts';
 import { clusterAddress, operate, operationPath, requireUpgradedNodes, supported } from './operation-path.ts';
 import { lastWal } from './site-report.ts';
@@ -35,6 +36,7 @@ const tokenPath = (available: Available): PathDeclaration<unknown> =>
     synopsis: 'Generates the token that activates a secondary, once.',
     sudo: true,
     secretAnswer: true,
+    issues: issuedActivation(available),
     fields: {
       ...idField,
       ttl: field.duration('How long the token is valid.', { default: 1800 }),

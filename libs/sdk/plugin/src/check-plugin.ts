@@ -36,6 +36,7 @@ const TRAITS: Readonly<Record<keyof PathTraits | 'actsAs', string | undefined>> 
   answerDespiteAuditFailure: REMOVE,
   serveDespiteAuditFailure: REMOVE,
   keepsUseCount: REMOVE,
+  issues: REMOVE,
   secretAnswer: REMOVE,
   rootNamespaceOnly: REMOVE,
 };

@@ -12,6 +12,7 @@ export * from './fields/header-name.ts';
 export * from './login.ts';
 export * from './login-bounds.ts';
 export * from './mount-event.ts';
+export type * from './paths/issued-credential.ts';
 export * from './paths/path.ts';
 export * from './request.ts';
 export * from './response.ts';

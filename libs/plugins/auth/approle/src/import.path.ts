@@ -3,6 +3,7 @@ import { formerName } from './approle.ts';
 import type { AppRole } from './approle.ts';
 import { roleKey, roles } from './role.ts';
 import { secretIdFields } from './secret-ids.path.ts';
+import { issuedSecretId } from './issued-secret-id.ts';
 
 const HMAC = /^[0-9a-f]{64}$/;
 
@@ -25,6 +26,7 @@ export const importPath = definePath('role/:role_name/secret-id/import', {
     cidr_list: field.commaStrings('CIDR blocks from which it may be used.', { default: [] }),
     token_bound_cidrs: field.commaStrings('CIDR blocks of the tokens.', { default: [] }),
   },
+  issues: { ...issuedSecretId, isIdInRequest: true, unlisted: { status: 'unknown' } },
   help: { synopsis: 'Imports a secret ID by its HMAC.', description: 'An existing secret ID is never changed.' },
   sudo: true,
   actsAs: (sent) => [['update', `role/${sent.role_name}/custom-secret-id`]],

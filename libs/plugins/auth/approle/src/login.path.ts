@@ -55,7 +55,11 @@ export const loginPath = definePath('login', {
           alias: { name: role.roleId, metadata: known },
           parameters: { ...parameters, boundCidrs },
           renewable: true,
-          internal: { role_name: role.name, bounds: boundsDigest(boundsOf(role)) },
+          internal: {
+            role_name: role.name,
+            bounds: boundsDigest(boundsOf(role)),
+            ...(secretId && { secret_id_accessor: secretId.accessor }),
+          },
           refusal,
         },
       };

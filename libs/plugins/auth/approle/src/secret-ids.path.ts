@@ -4,6 +4,7 @@ import type { AppRole } from './approle.ts';
 import { checkCidrs } from './roles.path.ts';
 import { roleKey, roles, secretIdAccessors } from './role.ts';
 import type { SecretId } from './role.ts';
+import { issuedSecretId } from './issued-secret-id.ts';
 
 export const secretIdFields = {
   role_name: field.lowerCaseString('Name of the role.', { default: '', word: true }),
@@ -97,6 +98,7 @@ async function issue(
 
 const secretIdPath = definePath('role/:role_name/secret-id', {
   fields: issueFields,
+  issues: issuedSecretId,
   help: { synopsis: 'Issues secret IDs of a role, and lists their accessors.' },
   update: {
     summary: 'Issue a secret ID',
@@ -114,6 +116,7 @@ const secretIdPath = definePath('role/:role_name/secret-id', {
 
 const customSecretIdPath = definePath('role/:role_name/custom-secret-id', {
   fields: secretIdFields,
+  issues: issuedSecretId,
   help: { synopsis: 'Registers a custom secret ID.' },
   update: {
     summary: 'Register a secret ID',

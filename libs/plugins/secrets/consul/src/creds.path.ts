@@ -6,6 +6,7 @@ import { makeToken, sharedToken, tokenSecret } from './token.ts';
 
 export const credsPath = definePath('creds/:role', {
   fields: { role: field.name('Name of the role.', { word: true }) },
+  issues: 'lease',
   help: { synopsis: 'Generates a Consul token that is revoked when its lease expires.' },
   secretAnswer: true,
   read: {

@@ -16,6 +16,7 @@ import type { User } from './user.ts';
 
 export const credsPath = definePath('creds/:name', {
   fields: { name: field.name('Name of the role.', { word: true }) },
+  issues: 'lease',
   help: { synopsis: 'Generates dynamic credentials: a database user that is dropped when its lease expires.' },
   read: {
     summary: 'Username and password of a new user',

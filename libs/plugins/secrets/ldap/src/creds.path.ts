@@ -11,6 +11,7 @@ import { newUsername } from './username.ts';
 
 export const credsPath = definePath('creds/:name+', {
   fields: { name: field.lowerCaseString('Name of the role.', { default: '' }) },
+  issues: 'lease',
   help: { synopsis: 'Generates dynamic credentials: an account that is deleted when its lease expires.' },
   secretAnswer: true,
   read: {

@@ -7,6 +7,7 @@ import { createToken, tokenSecret } from './token.ts';
 
 export const credsPath = definePath('creds/:name', {
   fields: { name: field.name('Name of the role.', { word: true }) },
+  issues: 'lease',
   help: { synopsis: 'Generates a Nomad token that is revoked when its lease expires.' },
   secretAnswer: true,
   read: {

@@ -7,6 +7,7 @@ import { makeUser, sharedUser, userSecret } from './user.ts';
 
 export const credsPath = definePath('creds/:name', {
   fields: { name: field.name('Name of the role.', { word: true }) },
+  issues: 'lease',
   help: { synopsis: 'Generates a RabbitMQ user that is deleted when its lease expires.' },
   secretAnswer: true,
   read: {

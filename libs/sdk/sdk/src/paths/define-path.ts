@@ -73,6 +73,7 @@ const TRAITS: Readonly<Record<keyof PathTraits, true>> = {
   moreFields: true,
   auditPublicFields: true,
   secretAnswer: true,
+  issues: true,
   hidden: true,
   rootNamespaceOnly: true,
 };

@@ -2,6 +2,7 @@ import type { MaybePromise } from '@coffer/kernel';
 import type { RequestContext } from '../context.ts';
 import type { DelegatedLogin } from '../delegated-login.ts';
 import type { Draftable } from './draft.ts';
+import type { IssuedCredential } from './issued-credential.ts';
 import type { Fields, FieldValues } from '../fields/field.ts';
 import type { ListenerOpening, Operation, Request } from '../request.ts';
 import type { Response } from '../response.ts';
@@ -139,6 +140,11 @@ export interface PathTraits {
   readonly auditPublicFields?: readonly string[];
   /** No mount can be tuned so that the audit log shows its answer in clear: key shares, answers of other mounts. */
   readonly secretAnswer?: boolean;
+  /**
+   * The credential that the path returns, for incident response. `lease`: revoking its lease makes it useless. Without
+   * this, a report lists a leaked token's requests to the path as needing review.
+   */
+  readonly issues?: IssuedCredential | 'lease';
   /** Served, but left out of OpenAPI and of the paths that the help of a mount lists. */
   readonly hidden?: boolean;
   /** Served in the root namespace only. */

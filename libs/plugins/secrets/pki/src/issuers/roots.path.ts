@@ -36,6 +36,7 @@ import { hasUrls, urlExtensions, urlsFor, urlsForRoot, urlsOfMount } from './url
 import { validityFor, withinIssuer } from '../issuing/validity.ts';
 import { removeIssuer } from './authority.ts';
 import { checkReadable, withRequested } from '../issuing/requested-extensions.ts';
+import { issuedCertificate } from '../revocation/issued-certificate.ts';
 
 const TIME_RULES = {
   ttl: 0,
@@ -166,6 +167,7 @@ const signIntermediateAt = (pattern: 'root/sign-intermediate' | 'issuer/:issuer_
       use_csr_values: field.bool('Take the subject, SANs and other extensions from the CSR.', { default: false }),
       issuer_ref: field.string('Issuer ID, issuer name, or "default".', { default: 'default' }),
     },
+    issues: issuedCertificate,
     help: { synopsis: 'Signs the CSR of an intermediate CA.' },
     update: {
       summary: 'The intermediate CA certificate',

@@ -24,6 +24,7 @@ import type { SentSubject } from '../names/subject.ts';
 import { validityFor, withinIssuer } from './validity.ts';
 import type { TimeWish } from './validity.ts';
 import { withoutEffect } from './without-effect.ts';
+import { issuedCertificate } from '../revocation/issued-certificate.ts';
 
 /** Each name is compared with all patterns of the role. A certificate of 64 KiB holds hardly more. */
 const NAMES = { itemsMax: 2000 };
@@ -164,6 +165,7 @@ const issuePath = (place: Place) =>
       key_bits: field.int("Key size in bits, if the role's key_type is any.", { default: 0 }),
       parameter_set: roleFields.parameter_set,
     },
+    issues: issuedCertificate,
     help: { synopsis: 'Issues a certificate with a new private key.' },
     update: {
       summary: 'A new certificate with its key',
@@ -184,6 +186,7 @@ const issuePath = (place: Place) =>
 const signPath = (place: Place) =>
   definePath(`${place}sign/:role`, {
     fields: { ...roleName, ...csrField, ...subjectFields, ...timeFields, ...answerFields, ...refOf(place) },
+    issues: issuedCertificate,
     help: { synopsis: 'Signs a CSR within the constraints of a role.' },
     update: {
       summary: 'The signed certificate',
@@ -216,6 +219,7 @@ const verbatimPath = (place: Place, end: '' | '/:role') =>
       ...refOf(place),
       ...(end === '' ? {} : roleName),
     },
+    issues: issuedCertificate,
     help: { synopsis: 'Signs a CSR verbatim, without restricting its names.' },
     update: {
       summary: 'The signed certificate',

@@ -1,0 +1,32 @@
+import { collection } from '@coffer/sdk';
+import type { StorageView } from '@coffer/sdk';
+
+/**
+ * What has leaked of a secret. Writes do not look at marks: a mark counts while the secret holds one of its values,
+ * and is kept afterwards, since a rollback may bring one back. Times in milliseconds since 1970.
+ */
+export interface ExposureMark {
+  readonly readMs: number;
+  readonly markedMs: number;
+  /** The version that was marked, or 0. Release 0.3 wrote and reads only this, `createdMs` and `digest`. */
+  readonly version: number;
+  /** Of that version; 0 where the engine keeps no versions. */
+  readonly createdMs: number;
+  /** There, the SHA-256 of the data stands for the version. Never shown. */
+  readonly digest?: string;
+  /** Keyed hashes of the leaked values. Never shown. */
+  readonly values?: readonly string[];
+  /** The times of the accesses that it accounts for, and of those that an operator dismissed. */
+  readonly accesses?: readonly number[];
+  readonly dismissed?: readonly number[];
+}
+
+/** By the secret's name. In the mount's own storage, so that they move and go with it. */
+export const exposureMarks = collection<ExposureMark>('exposed/');
+
+/** Marks the destination of a copy or move like its source. */
+export async function carryMark(mark: ExposureMark, view: StorageView, name: string): Promise<void> {
+  const former = await exposureMarks.get(view, name);
+  const values = mark.values && [...new Set([...mark.values, ...(former?.values ?? [])])];
+  exposureMarks.put(view, name, { ...mark, ...(values && { values }) });
+}
