@@ -169,6 +169,7 @@ const revoke: Command = {
     if (self && byAccessor) throw new UsageError('Cannot use -self with -accessor!');
     if (self && mode !== '') throw new UsageError('Cannot use -self with -mode!');
     if (byAccessor && mode !== '') throw new UsageError(`Cannot use -accessor with -mode=${mode}!`);
+    const batch = value.startsWith('hvb.') && { batch: true };
     const request = self
       ? ({ method: 'PUT', path: 'auth/token/revoke-self' } as const)
       : byAccessor
@@ -177,8 +178,9 @@ const revoke: Command = {
           ? ({ method: 'PUT', path: 'auth/token/revoke-orphan', body: { token: value } } as const)
           : mode === 'path'
             ? ({ method: 'PUT', path: `sys/leases/revoke-prefix/${value}` } as const)
-            : ({ method: 'PUT', path: 'auth/token/revoke', body: { token: value } } as const);
-    await withErrorPrefix('Error revoking token', client.send(request));
+            : ({ method: 'PUT', path: 'auth/token/revoke', body: { token: value, ...batch } } as const);
+    const response = await withErrorPrefix('Error revoking token', client.send(request));
+    if (batch && response) print.warnings(response);
     print.line('Success! Revoked token (if it existed)');
     return 0;
   },

@@ -74,6 +74,8 @@ const type: EngineType<null> = {
     pathWith('any-patch', { anyPatch: true }),
     pathWith('headers', { headers: ['content-type'] }),
     pathWith('answer-headers', { answerHeaders: ['replay-nonce'] }),
+    pathWith('drill-rejects', { inDrill: 'reject' }),
+    pathWith('drill-warns', { inDrill: 'warn' }),
     pathWith('never-wrapped', { neverWrapped: true }),
     pathWith('answered-unrecorded', { answerDespiteAuditFailure: true }),
     pathWith('served-unrecorded', { serveDespiteAuditFailure: true }),
@@ -232,6 +234,17 @@ const PROBES: Readonly<Record<keyof PathTraits, () => Promise<void>>> = {
     const { headers } = await node.ask('GET', 'probe/answer-headers');
     expect([headers['replay-nonce'], headers['set-cookie']]).toEqual(['n', undefined]);
     expect((await node.ask('GET', 'probe/plain')).headers).not.toHaveProperty('replay-nonce');
+  },
+  async inDrill() {
+    const outcomes = async () => [
+      await both('drill-rejects', (path) => node.ask('GET', path)),
+      (await node.ask('GET', 'probe/drill-warns')).body.warnings,
+    ];
+    node.node.isDrill = () => true;
+    const during = await outcomes();
+    node.node.isDrill = () => false;
+    expect(during).toEqual([[400, 200], [expect.stringContaining('valid in production')]]);
+    expect(await outcomes()).toEqual([[200, 200], null]);
   },
   async neverWrapped() {
     const wrapped = async (path: string) =>

@@ -73,6 +73,7 @@ function systemView(
       return settings.namespacesUseNodeIdentity ? 'own-places' : 'never';
     },
     identityToken: (audience, ttlSeconds) => identity.pluginToken(entry(), { audience, ttlSeconds, apiAddress }),
+    isDrill: () => effects?.pause() === 'drill',
     connectionRefusal: () => {
       // An auth method needs its provider to check a login, which changes nothing there.
       const { heldFor, table } = entry();

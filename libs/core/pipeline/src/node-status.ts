@@ -91,6 +91,8 @@ export interface NodeStatus {
   readonly ha: () => HaState;
   /** Undefined unless replication is enabled. */
   readonly replicationGate?: () => ReplicationGate | undefined;
+  /** Whether the cluster is in a disaster recovery drill. */
+  readonly isDrill?: () => boolean;
   readonly formats?: FormatGate;
   /** False until an upgraded standby has learned which release its cluster ran. */
   readonly knowsCompatibility?: () => boolean;

@@ -74,6 +74,7 @@ function rawPath(traits: object, storeOf: (context: RequestContext) => RawStore)
         noEffect: 'values are stored uncompressed, and read back the same',
       }),
     },
+    inDrill: 'warn',
     help: { synopsis: 'Reads and writes storage entries directly.' },
     ...traits,
     rootNamespaceOnly: true,

@@ -43,6 +43,8 @@ export interface BatchKeyDeps {
   readonly clusterId: () => string;
   /** See `PartContext.raftClusterId`. */
   readonly raftClusterId: () => string | undefined;
+  /** Whether this cluster is in a disaster recovery drill. */
+  readonly isDrill: () => boolean;
 }
 
 /**
@@ -56,8 +58,10 @@ export class BatchKeys {
     this.#deps = deps;
   }
 
+  /** A drill counts as another cluster, so that a former primary does not return to its old key afterwards. */
   get #ownId(): string {
-    return this.#deps.raftClusterId() ?? this.#deps.clusterId();
+    const { raftClusterId, clusterId, isDrill } = this.#deps;
+    return (raftClusterId() ?? clusterId()) + (isDrill() ? '/drill' : '');
   }
 
   /** Names this cluster in its tokens. */

@@ -66,3 +66,13 @@ it('finishes an interrupted revocation, and deletes its record after the token h
   expect(await stored()).toEqual([]);
   tokens.stop();
 });
+
+it('does not return to its old key after a drill', async () => {
+  const [production, formerPrimary] = [await cluster('second'), await cluster('first')];
+  formerPrimary.site.isDrill = true;
+  formerPrimary.tokens.activate();
+  await formerPrimary.clock.advance(1);
+  formerPrimary.site.isDrill = false;
+  expect(await production.accepts(await formerPrimary.issue())).toEqual([false]);
+  formerPrimary.tokens.stop();
+});

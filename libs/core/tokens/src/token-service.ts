@@ -64,8 +64,6 @@ export interface TokenServiceDeps extends BatchKeyDeps {
   readonly derive: (purpose: string, length: number) => Secret<Uint8Array>;
   readonly leases: () => Pick<LeaseManager, 'registerToken' | 'renewToken' | 'dropToken' | 'revokeByToken'> &
     BatchTokenLeases;
-  /** Whether this cluster is in a disaster recovery drill. */
-  readonly isDrill: () => boolean;
   readonly quotas: () => Pick<Quotas, 'refuseFull'>;
   readonly identity: () => Pick<Identity, 'agentToken' | 'entityForLogin' | 'followLogin' | 'policiesOf'>;
   readonly secondFactor: () => SecondFactor;

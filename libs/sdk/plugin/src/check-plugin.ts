@@ -32,6 +32,7 @@ const TRAITS: Readonly<Record<keyof PathTraits | 'actsAs', string | undefined>> 
   rawBody: REMOVE,
   streamedBody: REMOVE,
   anyPatch: REMOVE,
+  inDrill: REMOVE,
   neverWrapped: REMOVE,
   answerDespiteAuditFailure: REMOVE,
   serveDespiteAuditFailure: REMOVE,

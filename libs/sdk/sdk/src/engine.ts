@@ -51,6 +51,8 @@ export interface SystemView {
    * `identityTokenOf`.
    */
   readonly identityToken?: (audience: string, ttlSeconds: number) => Promise<string>;
+  /** Whether the cluster is in a disaster recovery drill. Most engines need only `PathTraits.inDrill`. */
+  readonly isDrill?: () => boolean;
   /** Why the mount may not connect to other servers at present, if so. `connectOutside` enforces it. */
   readonly connectionRefusal?: () => Error | undefined;
   /**

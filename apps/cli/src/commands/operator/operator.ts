@@ -8,6 +8,7 @@ import type { FlagSpec } from '../../flags.ts';
 import { titledTable } from '../../output/table.ts';
 import { leaderOf, printSeal } from '../status.ts';
 import { textsIn } from '../../texts-in.ts';
+import { batchTokenKey } from './batch-token-key.ts';
 
 const keyFlags: readonly FlagSpec[] = [
   { name: 'key-shares', kind: 'int', value: 'int', help: 'Number of shares to split the key into.', aliases: ['n'] },
@@ -355,6 +356,7 @@ export const operatorCommands: readonly Command[] = [
   seal,
   stepDown,
   keyStatus,
+  batchTokenKey,
   rotate,
   members,
   diagnose,

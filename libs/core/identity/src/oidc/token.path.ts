@@ -76,6 +76,7 @@ export function oidcTokenPaths(deps: IdentityPathDeps): readonly PathDeclaration
   return [
     definePath('oidc/token/:name', {
       fields: { name: field.name('Name of the role.', { word: true }) },
+      inDrill: 'reject',
       help: { synopsis: "Generates a signed identity token for the caller's entity." },
       secretAnswer: true,
       read: {

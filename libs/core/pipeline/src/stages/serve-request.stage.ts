@@ -6,6 +6,7 @@ import { confirmLead } from '../assumed-lead.ts';
 import type { Outcome } from '../outcome.ts';
 import type { CallerRun, ServingRun } from '../run.ts';
 import type { StageContext } from '../stage.ts';
+import { serveInDrill } from './drill.stage.ts';
 import { hold } from './hold.stage.ts';
 import { requireHandler } from './locate.stage.ts';
 import { serveLogin } from './lockout.stage.ts';
@@ -27,7 +28,9 @@ export async function serveRequest(authorized: CallerRun, context: StageContext)
     return forOneUse(run, () => hold(run, controlGroup));
   const { bodyStream } = run.request;
   if (bodyStream) run.request = { ...run.request, bodyStream: reauthorizedAtEnd(run, bodyStream) };
-  return forOneUse(run, async () => guardLongResponse(run, context, await serve(run)));
+  const work = async (): Promise<Outcome> => guardLongResponse(run, context, await serve(run));
+  const { inDrill } = run.path;
+  return forOneUse(run, inDrill && context.node.isDrill?.() ? () => serveInDrill(inDrill, work) : work);
 }
 
 /** Whether the handler's transaction is all that the request does. */

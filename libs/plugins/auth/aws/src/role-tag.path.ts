@@ -22,6 +22,7 @@ export const roleTagPath = definePath('role/:role/tag', {
     }),
     disallow_reauthentication: field.bool('Whether the instance may log in only once.', { default: false }),
   },
+  inDrill: 'reject',
   help: { synopsis: 'Creates a role tag, which restricts an instance further than its role does.' },
   update: {
     summary: 'Create a role tag',

@@ -47,6 +47,7 @@ export const mintPath = definePath('role/:name/mintjwt', {
     name: field.name('Name of the role.', { word: true }),
     audience: field.commaStrings('Audiences of the JWT-SVID.', { required: true, default: [] }),
   },
+  inDrill: 'reject',
   help: { synopsis: 'Issues a JWT-SVID for the caller.' },
   secretAnswer: true,
   update: {

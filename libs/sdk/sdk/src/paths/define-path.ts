@@ -65,6 +65,7 @@ const TRAITS: Readonly<Record<keyof PathTraits, true>> = {
   anyPatch: true,
   headers: true,
   answerHeaders: true,
+  inDrill: true,
   neverWrapped: true,
   answerDespiteAuditFailure: true,
   serveDespiteAuditFailure: true,

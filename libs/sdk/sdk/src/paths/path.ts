@@ -115,6 +115,11 @@ export interface PathTraits {
    * mount is tuned to let them or not. In lower case.
    */
   readonly answerHeaders?: readonly string[];
+  /**
+   * For a path that signs with a key, or exports one: a disaster recovery drill has production's keys. `reject` where
+   * the result is a credential, `warn` otherwise.
+   */
+  readonly inDrill?: 'reject' | 'warn';
   /** The answer is never wrapped. */
   readonly neverWrapped?: boolean;
   /**

@@ -178,6 +178,7 @@ async function exchange(
 export function exchangePath(deps: IdentityPathDeps): PathDeclaration<null> {
   return definePath('oidc/provider/:name/token', {
     fields,
+    inDrill: 'reject',
     help: { synopsis: 'OIDC token endpoint: exchanges an authorization code for tokens.' },
     unauthenticated: true,
     headers: ['authorization'],

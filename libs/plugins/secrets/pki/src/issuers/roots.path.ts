@@ -94,7 +94,7 @@ const generateAt = (pattern: 'root/generate/:exported' | 'issuers/generate/root/
             validity,
             extensions: [...authorityExtensions(sent, warn), ...names, ...urlExtensions(urls)],
           },
-          offLoop,
+          { offLoop, warn },
         );
         const signatureAlgorithm = algorithmName(signer);
         const id = await keepIssuer(pki, view, { name, certificate, keyId, signatureAlgorithm });
@@ -205,7 +205,7 @@ const signIntermediateAt = (pattern: 'root/sign-intermediate' | 'issuer/:issuer_
               ...urlExtensions(urls),
             ],
           },
-          offLoop,
+          { offLoop, warn },
         );
         if (sent.use_csr_values) checkReadable(certificate);
         const { notAfterMs } = validity;

@@ -1,6 +1,6 @@
 import { badRequest } from '@coffer/sdk';
-import type { MountContext, OffLoop } from '@coffer/sdk';
-import { DOCUMENT_BYTES_MAX, newCertificate } from '@coffer/x509';
+import type { MountContext, RequestContext } from '@coffer/sdk';
+import { DOCUMENT_BYTES_MAX, extensions, newCertificate } from '@coffer/x509';
 import type { Signer } from '@coffer/x509';
 import { serialText } from '../pki.ts';
 import type { Validity } from './validity.ts';
@@ -24,14 +24,26 @@ export interface Issued {
   readonly serial: string;
 }
 
+/** The poison extension of RFC 6962, section 3.1: it is critical, and no verifier accepts it. */
+const POISON_OID = '1.3.6.1.4.1.11129.2.4.3';
+const DER_NULL = Uint8Array.of(5, 0);
+const DRILL_WARNING =
+  'this cluster is in a disaster recovery drill: the certificate has a critical extension that makes verifiers reject it';
+
 /** Signs a certificate with a number of chance. @throws RequestError for one that is too long */
 export async function issueCertificate(
-  { random }: Pick<MountContext, 'random'>,
+  { random, system }: Pick<MountContext, 'random' | 'system'>,
   signer: Signer,
   parts: Issuance,
-  offLoop: OffLoop,
+  { offLoop, warn }: Pick<RequestContext, 'offLoop' | 'warn'>,
 ): Promise<Issued> {
-  const { der, serialNumber } = await newCertificate(random, signer, { ...parts, ...parts.validity }, offLoop);
+  const content = { ...parts, ...parts.validity };
+  // A drill has production's CA keys, and production could not revoke what it never stored.
+  if (system.isDrill?.()) {
+    content.extensions = [extensions.extension(POISON_OID, true, DER_NULL), ...parts.extensions];
+    warn(DRILL_WARNING);
+  }
+  const { der, serialNumber } = await newCertificate(random, signer, content, offLoop);
   if (der.length > DOCUMENT_BYTES_MAX)
     throw badRequest(
       `the certificate would be ${String(der.length)} bytes, above the limit of ${String(DOCUMENT_BYTES_MAX)}: request fewer SANs`,

@@ -106,7 +106,7 @@ export async function signAndKeep(
   { mount }: Pki,
   { role, issuer, subject, publicKey, extensions: own, names = [], isVerbatim }: Wanted,
   validity: Validity,
-  { view, offLoop }: Pick<RequestContext, 'view' | 'offLoop'>,
+  { view, offLoop, warn }: Pick<RequestContext, 'view' | 'offLoop' | 'warn'>,
   acme?: CertificateOrder,
 ): Promise<Issued> {
   if (names.some((name) => name.endsWith('.'))) refuseEndDots(names, await chainOf(view, issuer));
@@ -121,7 +121,7 @@ export async function signAndKeep(
       validity,
       extensions: [...own, ...urlExtensions(await urlsFor(view, issuer))],
     },
-    offLoop,
+    { offLoop, warn },
   );
   if (isVerbatim) checkReadable(issued.certificate);
   if (!mount.system.isLegacy?.('pki-unusable-certificates'))

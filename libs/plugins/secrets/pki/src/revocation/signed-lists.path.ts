@@ -93,6 +93,7 @@ const resignPath = definePath('issuer/:issuer_ref/resign-crls', {
       display: { editType: 'textarea' },
     }),
   },
+  inDrill: 'reject',
   help: { synopsis: 'Combines several CRLs of one issuer into one.' },
   update: {
     summary: 'Combine and re-sign CRLs',
@@ -173,6 +174,7 @@ const signPath = definePath('issuer/:issuer_ref/sign-revocation-list', {
     revoked_certs: field.slice('Objects with serial_number, revocation_time and extensions.'),
     extensions: field.slice('Objects with id, critical and value (in base64).'),
   },
+  inDrill: 'reject',
   help: { synopsis: 'Signs a CRL built from the entries in the request.' },
   update: {
     summary: 'Sign a CRL',

@@ -8,6 +8,7 @@ import { backupOf, readBackup } from './vault-backup.ts';
 
 export const backupPath = definePath('backup/:name', {
   fields: { name: field.name('Name of the key.', { word: true }) },
+  inDrill: 'warn',
   help: { synopsis: 'Returns a plaintext backup of a key with all its versions.' },
   secretAnswer: true,
   read: {
