@@ -1,5 +1,5 @@
 import { encodeJson, parseFrozen } from '@coffer/core-api';
-import type { BatchTokenFacts, ParsingReader } from '@coffer/core-api';
+import type { BatchTokenFacts } from '@coffer/core-api';
 import { whenReady } from '@coffer/kernel';
 import type { Clock, MaybePromise, Random } from '@coffer/kernel';
 import type { Transaction } from '@coffer/storage';
@@ -69,8 +69,9 @@ export class BatchKeys {
     return this.#ownId.slice(0, ISSUER_LENGTH);
   }
 
-  read(reader: Pick<ParsingReader, 'getParsed'>): MaybePromise<BatchKeyring> {
-    return whenReady(reader.getParsed(BATCH_KEYS_RECORD, parseKeys), (keys) => keys ?? INITIAL);
+  read(reader: Pick<Transaction, 'getParsed'>): MaybePromise<BatchKeyring> {
+    const stored = reader.getParsed(BATCH_KEYS_RECORD, parseKeys);
+    return whenReady(stored, (keys) => keys ?? INITIAL);
   }
 
   /** The key to issue with. Adds one if the newest is another cluster's. */

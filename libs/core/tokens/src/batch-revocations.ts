@@ -1,5 +1,5 @@
 import { encodeJson, parseFrozen, placeOf, placeOfId } from '@coffer/core-api';
-import type { BatchLeaseScope, BatchTokenFacts, ParsingReader } from '@coffer/core-api';
+import type { BatchLeaseScope, BatchTokenFacts } from '@coffer/core-api';
 import { whenReady } from '@coffer/kernel';
 import type { Clock, MaybePromise } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
@@ -55,15 +55,18 @@ export class BatchRevocations {
   }
 
   /** Synchronous where the records are cached. */
-  isRevoked(reader: Pick<ParsingReader, 'getParsed'>, token: BatchTokenFacts): MaybePromise<boolean> {
+  isRevoked(reader: Pick<Transaction, 'getParsed'>, token: BatchTokenFacts): MaybePromise<boolean> {
     const { namespace, entityId, saltedId, createdMs, ttlSeconds } = token;
     const issued = { fromMs: createdMs, toMs: createdMs, ttlSeconds };
     return whenReady(this.#keys.read(reader), (keys) =>
-      whenReady(reader.getParsed(entityKey(namespace, entityId), parseRanges), (ranges): MaybePromise<boolean> => {
-        if (hasInvalidKey(keys, token) || ranges?.some((range) => covers(range, issued))) return true;
-        if (saltedId === undefined) return false;
-        return whenReady(reader.getParsed(idKey(namespace, saltedId), parseExpiry), (found) => found !== undefined);
-      }),
+      whenReady(
+        reader.getParsed<readonly IssueRange[]>(entityKey(namespace, entityId), parseRanges),
+        (ranges): MaybePromise<boolean> => {
+          if (hasInvalidKey(keys, token) || ranges?.some((range) => covers(range, issued))) return true;
+          if (saltedId === undefined) return false;
+          return whenReady(reader.getParsed(idKey(namespace, saltedId), parseExpiry), (found) => found !== undefined);
+        },
+      ),
     );
   }
 

@@ -20,9 +20,9 @@ const NO_TOKEN: Response = { warnings: ['No token found with this accessor'] };
 const isHere = (entry: TokenEntry | undefined, id: string, context: RequestContext): boolean =>
   entry ? isOfNamespace(entry, context) : namespaceIdOf(id) === context.request.namespace.id;
 
-/** By its form alone, so that a tenant does not learn whether another's token exists. */
-const isForeignAccessor = (accessor: string, { request: { namespace } }: RequestContext): boolean =>
-  namespace.id !== ROOT_NAMESPACE.id && /^\w{24}(?:\.|$)/.test(accessor) && namespaceIdOf(accessor) !== namespace.id;
+/** Decides by the form of a token or accessor, so that a tenant does not learn whether another's token exists. */
+const isForeign = (id: string, { request: { namespace } }: RequestContext): boolean =>
+  namespace.id !== ROOT_NAMESPACE.id && /^(?:hvs\.)?\w{24}(?:\.|$)/.test(id) && namespaceIdOf(id) !== namespace.id;
 
 /** Opt-in: programs that revoke their token on exit may rely on Vault's 400 to keep a shared batch token valid. */
 const batch = field.bool('Revoke the token even if it is a batch token.', { default: false });
@@ -46,7 +46,7 @@ async function revoke(
   if (text === '') throw badRequest('missing token ID');
   const token = new Secret(text);
   const entry = await deps.tokens().lookup(token, context.request);
-  if (entry && !isOfNamespace(entry, context)) throw badRequest(`token: ${ELSEWHERE}`);
+  if (entry ? !isOfNamespace(entry, context) : isForeign(text, context)) throw badRequest(`token: ${ELSEWHERE}`);
   if (entry?.type === 'batch' && allowsBatch) return revokeBatch(deps, entry, context);
   if (!isHere(entry, text, context)) return undefined;
   if (entry) refuseBatch(entry, 'revoked');
@@ -110,7 +110,7 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
         summary: 'Revoke a token',
         handler: async (_: null, { accessor }, context): Promise<Response | undefined> => {
           if (accessor === '') throw badRequest('missing accessor');
-          if (isForeignAccessor(accessor, context)) throw badRequest(`accessor: ${ELSEWHERE}`);
+          if (isForeign(accessor, context)) throw badRequest(`accessor: ${ELSEWHERE}`);
           const saltedId = await deps.tokens().saltedIdBy(accessor);
           if (saltedId === undefined) return NO_TOKEN;
           const entry = await deps.tokens().bySaltedId(saltedId);
