@@ -157,11 +157,13 @@ export class Cluster {
    * @param {number | null} options.multiplier of raft's timeouts. At 1, as in production, a node that gets no processor for 300 ms
    *   loses the lead: only for what measures, or judges elections. `null` leaves the setting out.
    * @param {(node) => number} options.advertise the cluster port that the node gives to its peers, for a proxy between
+   * @param {string} options.auditFolder where audit files may be, in the place of the cluster's folder
    */
   static async start({
     nodes = 3,
     command = serverCommand(),
     advertise,
+    auditFolder,
     storage,
     storageLines,
     settings = '',
@@ -172,9 +174,10 @@ export class Cluster {
     cluster.settings = settings;
     cluster.multiplier = multiplier;
     try {
-      for (let number = 1; number <= nodes; number++) await cluster.#place(`node-${number}`);
+      for (let number = 1; number <= nodes; number++) await cluster.place(`node-${number}`);
       for (const node of cluster.nodes) {
         node.advertisedPort = advertise ? await advertise(node) : node.clusterPort;
+        node.auditFolder = auditFolder;
         if (storageLines) node.storageLines = storageLines(node);
         cluster.configure(node, storage?.(node));
       }
@@ -197,10 +200,10 @@ export class Cluster {
   }
 
   /** Gives a node ports and a folder. */
-  async #place(id) {
+  async place(id) {
     const folder = join(this.folder, id);
     mkdirSync(folder);
-    const node = { id, folder, configFile: join(this.folder, `${id}.hcl`) };
+    const node = { id, folder, configFile: join(this.folder, `${id}.hcl`), logFile: `${folder}.log` };
     await this.move(node);
     this.nodes.push(node);
     return node;
@@ -214,7 +217,7 @@ export class Cluster {
     node.url = `http://127.0.0.1:${node.apiPort}`;
   }
 
-  /** Writes the configuration of a node; `node.storageLines` are more lines of its storage stanza. */
+  /** Writes the configuration of a node; `node.storageLines` are more lines of its storage stanza, and `node.retryJoin` the nodes that it joins. */
   configure(node, storage = raftStorage(node, this)) {
     const settings = typeof this.settings === 'function' ? this.settings(node) : this.settings;
     writeFileSync(node.configFile, configOf(node, storage) + settings);
@@ -222,7 +225,7 @@ export class Cluster {
 
   /** Starts one more node, which joins; it is unsealed when this returns. */
   async add(id, { storageLines = '', command, env } = {}) {
-    const node = await this.#place(id);
+    const node = await this.place(id);
     Object.assign(node, { storageLines, command, env });
     this.configure(node);
     await this.launch(node);
@@ -230,14 +233,19 @@ export class Cluster {
     return node;
   }
 
-  /** Starts the process of a node and waits until it answers. */
-  async launch(node) {
+  /** Starts the process of a node. */
+  spawn(node) {
     const command = node.command ?? (typeof this.command === 'function' ? this.command(node) : this.command);
     node.process = new ServerProcess(
       [...command, `-config=${node.configFile}`],
       join(this.folder, `${node.id}.log`),
       node.env,
     );
+  }
+
+  /** Starts the process of a node and waits until it answers. */
+  async launch(node) {
+    this.spawn(node);
     await eventually(`${node.id} answers`, async () => {
       if (!node.process.alive) throw new Hopeless(`it ended: ${node.process.log.slice(-2000)}`);
       return (await call(node.url, 'GET', 'sys/seal-status')).status === 200;
@@ -367,7 +375,7 @@ export class Cluster {
 }
 
 function raftStorage(node, { nodes, multiplier }) {
-  const joins = nodes
+  const joins = (node.retryJoin ?? nodes)
     .filter((other) => other !== node)
     .map((other) => `  retry_join {\n    leader_api_addr = "${other.url}"\n  }\n`)
     .join('');
@@ -380,7 +388,7 @@ ${timing}${node.storageLines ?? ''}${joins}}
 }
 
 /** A node's configuration file: its storage block, and one plain listener. */
-export function configOf(node, storage, clusterName = 'e2e') {
+export function configOf(node, storage) {
   return `${storage}
 listener "tcp" {
   address         = "127.0.0.1:${node.apiPort}"
@@ -390,8 +398,8 @@ listener "tcp" {
 
 api_addr      = "${node.url}"
 cluster_addr  = "https://127.0.0.1:${node.advertisedPort}"
-cluster_name  = "${clusterName}"
+cluster_name  = "e2e"
 disable_mlock = true
-audit_log_folders = ["${dirname(node.folder)}"]
+audit_log_folders = ["${node.auditFolder ?? dirname(node.folder)}"]
 `;
 }

@@ -3,10 +3,10 @@
  * each node that starts it and unseals it again whenever it should be up, as an operator's tools would.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ServerProcess, call, configOf } from '../cluster.mjs';
+import { Cluster, call } from '../cluster.mjs';
 import { eventually, freePort, pause, serverCommand } from '../program.mjs';
 import { Network } from './link-proxy.mjs';
 import { SerialQueue } from '../../libs/base/kernel/dist/index.js';
@@ -39,9 +39,12 @@ export class ChaosCluster {
   #mounts = [];
   #closed = false;
   #keepers = [];
+  #launcher;
 
-  constructor(folder) {
+  constructor(folder, command) {
     this.folder = folder;
+    this.#launcher = new Cluster(folder, command);
+    this.#launcher.multiplier = null;
   }
 
   /**
@@ -55,10 +58,9 @@ export class ChaosCluster {
    * @param {boolean} options.proxiesDatabase whether the links to the database can be cut, too
    */
   static async start({ tmpfs, trailingLogs, authorityTtl, command = serverCommand(), database, proxiesDatabase }) {
-    const cluster = new ChaosCluster(mkdtempSync(join(tmpdir(), 'coffer-chaos-')));
-    cluster.command = command;
+    const cluster = new ChaosCluster(mkdtempSync(join(tmpdir(), 'coffer-chaos-')), command);
     cluster.trailingLogs = trailingLogs;
-    cluster.settings = authorityTtl === undefined ? '' : `cluster_authority_ttl = "${authorityTtl}"\n`;
+    cluster.#launcher.settings = authorityTtl === undefined ? '' : `cluster_authority_ttl = "${authorityTtl}"\n`;
     cluster.database = database?.program;
     cluster.storage = database?.storage;
     try {
@@ -83,24 +85,16 @@ export class ChaosCluster {
 
   async #prepare(tmpfs) {
     for (let number = 1; number <= 4; number++) {
-      const [apiPort, clusterPort, advertisedPort] = [await freePort(), await freePort(), await freePort()];
-      const node = {
-        id: `node-${number}`,
-        url: `http://127.0.0.1:${apiPort}`,
-        apiPort,
-        clusterPort,
-        advertisedPort,
-        folder: join(this.folder, `node-${number}`),
-        configFile: join(this.folder, `node-${number}.hcl`),
-        logFile: join(this.folder, `node-${number}.log`),
-        process: undefined,
+      const node = Object.assign(await this.#launcher.place(`node-${number}`), {
+        advertisedPort: await freePort(),
+        storageLines: this.trailingLogs === undefined ? '' : `  trailing_logs = ${this.trailingLogs}\n`,
+        retryJoin: number <= 3 ? this.nodes : [],
         // what the keeper sees to
         wantUp: number <= 3,
         wantUnsealed: number <= 3,
         // faults under which the process may end by itself
         mayEnd: 0,
-      };
-      mkdirSync(node.folder);
+      });
       if (tmpfs && (number === 2 || number === 3)) {
         execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${SMALL_DISK_BYTES}`, 'tmpfs', node.folder]);
         this.#mounts.push(node.folder);
@@ -111,11 +105,7 @@ export class ChaosCluster {
       else this.guest = node;
     }
     for (const node of [...this.nodes, this.guest]) {
-      const others = node === this.guest ? [] : this.nodes.filter((other) => other !== node);
-      writeFileSync(
-        node.configFile,
-        configOf(node, this.storage ?? raftStorage(node, others, this.trailingLogs), 'chaos') + this.settings,
-      );
+      this.#launcher.configure(node, this.storage);
       await this.network.front(node.id, node.advertisedPort, node.clusterPort, () =>
         node.process?.alive ? node.process.pid : undefined,
       );
@@ -153,7 +143,7 @@ export class ChaosCluster {
           if (node.process && !node.endExpected && node.mayEnd === 0)
             this.incidents.push(`${node.id} ended by itself: ${lastLines(node.process.log)}`);
           node.endExpected = false;
-          node.process = new ServerProcess([...this.command, `-config=${node.configFile}`], node.logFile);
+          this.#launcher.spawn(node);
         }
         if (node.wantUp && node.wantUnsealed && !node.paused) await this.#unseal(node);
       } catch {
@@ -290,17 +280,8 @@ export class ChaosCluster {
       execFileSync('umount', ['-l', folder]);
       mounted.delete(folder);
     }
-    if (!keepData) rmSync(this.folder, { recursive: true, force: true });
+    if (!keepData) this.#launcher.remove();
   }
 }
 
 const lastLines = (text, count = 4) => text.trimEnd().split('\n').slice(-count).join('\n');
-
-function raftStorage(node, others, trailingLogs) {
-  const joins = others.map(({ url }) => `  retry_join {\n    leader_api_addr = "${url}"\n  }\n`).join('');
-  return `storage "raft" {
-  path    = "${node.folder}"
-  node_id = "${node.id}"
-${trailingLogs === undefined ? '' : `  trailing_logs = ${trailingLogs}\n`}${joins}}
-`;
-}

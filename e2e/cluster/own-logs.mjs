@@ -4,9 +4,12 @@ import { serverCommand } from '../program.mjs';
 /** All nodes are told the same path: each sees its own folder there. */
 const SEE_OWN_FOLDER = `for config; do :; done
 config=\${config#-config=}
-logs=$(dirname "$config")/logs
+logs=\${1:-$(dirname "$config")/logs}
+shift
 mkdir -p "$logs" "\${config%.hcl}-logs" && mount --bind "\${config%.hcl}-logs" "$logs" && exec "$@"`;
-export const commandWithOwnLogs = () => [
+
+/** @param {string} logs another path than `CLUSTER_FOLDER/logs`, for clusters that share an audit device */
+export const commandWithOwnLogs = (command = serverCommand(), logs = '') => [
   'unshare',
   '-m',
   '--propagation',
@@ -15,7 +18,8 @@ export const commandWithOwnLogs = () => [
   '-c',
   SEE_OWN_FOLDER,
   'sh',
-  ...serverCommand(),
+  logs,
+  ...command,
 ];
 export const noMounts = process.platform !== 'linux' || process.getuid() !== 0;
 

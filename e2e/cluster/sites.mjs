@@ -7,6 +7,10 @@ import { eventually } from '../program.mjs';
 
 export const DR = 'sys/replication/dr';
 
+/** A `seal` block. @param {string} key 32 bytes in hex */
+export const staticSeal = (key, moreLines = '') =>
+  `seal "static" {\n  current_key_id = "1"\n  current_key = "${key}"\n${moreLines}}\n`;
+
 /** A TCP load balancer before the cluster ports of a site, which can be cut and slowed. */
 export class Balancer {
   #sockets = new Set();
@@ -68,7 +72,7 @@ export class Site {
    */
   static async start({ balanced = false, sealKey, settings = '', nodes = 1, ...options } = {}) {
     const site = new Site();
-    if (sealKey) settings += `seal "static" {\n  current_key_id = "1"\n  current_key = "${sealKey}"\n}\n`;
+    if (sealKey) settings += staticSeal(sealKey);
     const cluster = await Cluster.start({ nodes, settings, initialise: !sealKey, ...options });
     site.cluster = cluster;
     if (sealKey) {
