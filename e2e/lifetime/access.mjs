@@ -1,0 +1,188 @@
+/**
+ * The ways to grant access and to withdraw it. Each grant has objects of its own, so no withdrawal affects another.
+ *
+ * @typedef {import('./tenant.mjs').Tenant} Tenant
+ * @typedef {object} Access
+ * @property {(tenant: Tenant, name: string) => Promise<object>} grant returns the handle
+ * @property {(tenant: Tenant, handle: object, name: string) => Promise<unknown>} withdraw
+ * @property {(tenant: Tenant, handle: object, name: string) => Promise<boolean>} works
+ * @property {boolean} [isExternal] a user in PostgreSQL
+ * @property {boolean} [isRootOnly] only in the root namespace
+ * @property {number} [format] the data format that the withdrawal needs
+ */
+import bcrypt from 'bcrypt';
+import { DATABASE_ROLE, LOGIN, PROBE, READER } from './tenant.mjs';
+
+const CHEAPEST_COST = 4;
+const [FIRST_HASH, SECOND_HASH] = ['first', 'second'].map((password) => bcrypt.hashSync(password, CHEAPEST_COST));
+const CREATOR = { policies: ['reader', 'creator'] };
+
+const handleOf = ({ auth }) => ({ token: auth.client_token, accessor: auth.accessor, entity: auth.entity_id });
+
+/** @param {Tenant} tenant @returns {Promise<{token: string, accessor: string, entity: string}>} */
+export async function createToken(tenant, fields = {}, { path = 'create', ...options } = {}) {
+  return handleOf(await tenant.write(`auth/token/${path}`, { policies: ['reader'], ...fields }, options));
+}
+
+/** @param {Tenant} tenant */
+export const tokenWorks = (tenant, { token }) => tenant.accepts('GET', PROBE, undefined, token);
+
+const token = (grant, withdraw) => ({ grant, withdraw, works: tokenWorks });
+const tokenWith = (fields) => (tenant) => createToken(tenant, fields);
+const revoke = (tenant, { token }) => tenant.once('POST', 'auth/token/revoke', { token });
+const revokeParent = (tenant, { parent }) => revoke(tenant, parent);
+const deleting = (prefix) => (tenant, _, name) => tenant.once('DELETE', `${prefix}/${name}`);
+const updating = (prefix, body) => (tenant, _, name) => tenant.write(`${prefix}/${name}`, body);
+
+const childToken = (type) => async (tenant) => {
+  const parent = await createToken(tenant, CREATOR);
+  return { ...(await createToken(tenant, { type }, { token: parent.token })), parent };
+};
+
+async function policyToken(tenant, name) {
+  await tenant.write(`sys/policies/acl/${name}`, { policy: READER });
+  return createToken(tenant, { policies: [name] });
+}
+
+async function entityToken(tenant, name, policies = ['default']) {
+  const handle = await createToken(tenant, { entity_alias: name, policies: ['default'] }, { path: 'create/entity' });
+  await tenant.write(`identity/entity/id/${handle.entity}`, { name, policies });
+  return handle;
+}
+
+const readerEntity = (tenant, name) => entityToken(tenant, name, ['reader']);
+
+async function groupToken(tenant, name) {
+  const handle = await entityToken(tenant, name);
+  await tenant.write(`identity/group/name/${name}`, { policies: ['reader'], member_entity_ids: [handle.entity] });
+  return handle;
+}
+
+async function roleToken(tenant, name) {
+  await tenant.write(`auth/token/roles/${name}`, { orphan: true });
+  return createToken(tenant, {}, { path: `create/${name}` });
+}
+
+async function authMountToken(tenant, name) {
+  await tenant.once('POST', `sys/auth/${name}`, { type: 'userpass' });
+  await tenant.write(`auth/${name}/users/user`, { password_hash: FIRST_HASH, token_policies: ['reader'] });
+  return handleOf(await tenant.write(`auth/${name}/login/user`, { password: 'first' }, { token: '' }));
+}
+
+const user = (withdraw) => ({
+  async grant(tenant, name) {
+    await tenant.write(`auth/userpass/users/${name}`, { ...LOGIN, password_hash: FIRST_HASH });
+    return { password: 'first' };
+  },
+  withdraw,
+  works: (tenant, handle, name) => tenant.accepts('POST', `auth/userpass/login/${name}`, handle),
+});
+
+const secretId = (withdraw) => ({
+  async grant(tenant, name) {
+    await tenant.write(`auth/approle/role/${name}`, { ...LOGIN, role_id: name });
+    return (await tenant.write(`auth/approle/role/${name}/secret-id`)).data;
+  },
+  withdraw,
+  works: (tenant, { secret_id }, name) => tenant.accepts('POST', 'auth/approle/login', { role_id: name, secret_id }),
+});
+
+async function credentials(tenant, role, options) {
+  const { lease_id, data } = await tenant.must('GET', `db/creds/${role}`, undefined, options);
+  return { lease_id, ...data };
+}
+
+const databaseUser = (grant, withdraw) => ({
+  grant,
+  withdraw,
+  works: (tenant, handle) => tenant.database.accepts(handle),
+  isExternal: true,
+});
+
+/** @type {Record<string, Access>} */
+export const ACCESS = {
+  'revoke-token': token(tokenWith({}), revoke),
+  'revoke-root-token': { ...token(tokenWith({ policies: ['root'] }), revoke), isRootOnly: true },
+  'revoke-batch-token': {
+    ...token(tokenWith({ type: 'batch', no_parent: true }), (tenant, { token }) =>
+      tenant.once('POST', 'auth/token/revoke', { token, batch: true }),
+    ),
+    format: 5,
+  },
+  'revoke-accessor': token(tokenWith({ period: '24h' }), (tenant, { accessor }) =>
+    tenant.once('POST', 'auth/token/revoke-accessor', { accessor }),
+  ),
+  'revoke-self': token(tokenWith({ no_parent: true }), (tenant, { token }) =>
+    tenant.once('POST', 'auth/token/revoke-self', {}, { token }),
+  ),
+  'revoke-orphan': token(tokenWith({ num_uses: 100_000 }), (tenant, { token }) =>
+    tenant.once('POST', 'auth/token/revoke-orphan', { token }),
+  ),
+  'revoke-parent': token(childToken('service'), revokeParent),
+  'revoke-batch-parent': token(childToken('batch'), revokeParent),
+  'revoke-token-prefix': token(roleToken, updating('sys/leases/revoke-prefix/auth/token/create', { sync: true })),
+  'revoke-wrapping-token': {
+    async grant(tenant) {
+      const headers = { 'X-Vault-Namespace': tenant.namespace, 'X-Vault-Wrap-TTL': '24h' };
+      return (await tenant.must('GET', PROBE, undefined, { headers })).wrap_info;
+    },
+    withdraw: revoke,
+    works: (tenant, { token }) => tenant.accepts('POST', 'sys/wrapping/lookup', { token }),
+  },
+  'delete-policy': token(policyToken, deleting('sys/policies/acl')),
+  'narrow-policy': token(policyToken, updating('sys/policies/acl', { policy: READER.replace('"read"', '"deny"') })),
+  'disable-entity': token(readerEntity, updating('identity/entity/name', { disabled: true })),
+  'delete-entity': token(readerEntity, deleting('identity/entity/name')),
+  'leave-group': token(groupToken, updating('identity/group/name', { member_entity_ids: [] })),
+  'delete-group': token(groupToken, deleting('identity/group/name')),
+  'disable-auth-method': token(authMountToken, deleting('sys/auth')),
+  'delete-namespace': {
+    async grant(tenant, name) {
+      await tenant.once('POST', `sys/namespaces/${name}`);
+      return handleOf(await tenant.write(`${name}/auth/token/create`, { policies: ['default'] }));
+    },
+    withdraw: deleting('sys/namespaces'),
+    works: async (tenant, { token }, name) =>
+      (await tenant.request('GET', `${name}/auth/token/lookup-self`, undefined, { token })).status === 200,
+  },
+  'delete-user': user(deleting('auth/userpass/users')),
+  'change-password': user(updating('auth/userpass/users', { password_hash: SECOND_HASH })),
+  'destroy-secret-id': secretId((tenant, { secret_id }, name) =>
+    tenant.once('POST', `auth/approle/role/${name}/secret-id/destroy`, { secret_id }),
+  ),
+  'destroy-secret-id-accessor': secretId((tenant, { secret_id_accessor }, name) =>
+    tenant.once('POST', `auth/approle/role/${name}/secret-id-accessor/destroy`, { secret_id_accessor }),
+  ),
+  'delete-role': secretId(deleting('auth/approle/role')),
+  'revoke-certificate': {
+    async grant(tenant, name) {
+      const { data } = await tenant.write(`${tenant.mount('pki')}/issue/web`, { common_name: name });
+      return { serial_number: data.serial_number };
+    },
+    withdraw: (tenant, handle) => tenant.write(`${tenant.mount('pki')}/revoke`, handle),
+    works: async (tenant, { serial_number }) =>
+      (await tenant.read(`${tenant.mount('pki')}/cert/${serial_number}`)).revocation_time === 0,
+  },
+  'revoke-lease': databaseUser(
+    (tenant) => credentials(tenant, 'app'),
+    (tenant, { lease_id }) => tenant.write('sys/leases/revoke', { lease_id, sync: true }),
+  ),
+  'revoke-lease-prefix': databaseUser(
+    async (tenant, name) => {
+      await tenant.write(`db/roles/${name}`, DATABASE_ROLE);
+      return credentials(tenant, name);
+    },
+    updating('sys/leases/revoke-prefix/db/creds', { sync: true }),
+  ),
+};
+
+/** What a leaked token creates, and an incident response withdraws. @type {Record<string, Omit<Access, 'grant'>>} */
+export const LEAKED = {
+  'leaked-token': { works: tokenWorks, withdraw: revoke },
+  'leaked-child': { works: tokenWorks, withdraw: revoke },
+  'leaked-orphan': { works: tokenWorks, withdraw: revoke },
+  'leaked-secret-id': {
+    works: (tenant, handle) => ACCESS['destroy-secret-id'].works(tenant, handle, 'shared'),
+    withdraw: (tenant, handle) => ACCESS['destroy-secret-id'].withdraw(tenant, handle, 'shared'),
+  },
+};
