@@ -18,6 +18,7 @@ jobs:
           - npm run test:long
           - npm run test:releases
           - npm run test:chaos -- --minutes=60 --rounds=0
+          - npm run test:lifetime
           - npm run test:plugins
           - npm run simulate
     steps:

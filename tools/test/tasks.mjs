@@ -15,6 +15,7 @@ const FOLDERS = [
   'storage',
   'releases',
   'chaos',
+  'lifetime',
   'operations',
   'interface',
   'kubernetes',
