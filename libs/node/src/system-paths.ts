@@ -36,6 +36,7 @@ import {
 } from '@coffer/core-system';
 import type { Counters, Introspection, NodeOperations } from '@coffer/core-system';
 import { recoverPaths } from '@coffer/core-secrets';
+import { withEffect } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
 import type { NodeParts } from './node-parts.ts';
 import { ProcessProfiles } from './monitoring/process-profiles.ts';
@@ -86,26 +87,32 @@ export function systemPaths(
   };
   return forNamespaces([
     ...healthPaths(node),
-    ...sealPaths(node),
+    ...withEffect('site', sealPaths(node)),
     ...sealBackendPaths(node),
     ...mountPaths('secret', mountDeps),
     ...mountPaths('auth', mountDeps),
     ...remountPaths({ mounts, namespaces: readers.namespaces }),
     ...(raft
       ? [
-          ...raftPaths(raft),
-          ...raftStatusPaths(raft, () => services().audit.figures.freeBytes),
-          ...autopilotPaths(raft),
+          ...withEffect('site', raftPaths(raft)),
+          ...withEffect(
+            'site',
+            raftStatusPaths(raft, () => services().audit.figures.freeBytes),
+          ),
+          ...withEffect('site', autopilotPaths(raft)),
         ]
       : []),
     ...(parts.snapshots
       ? [
-          ...raftSnapshotPaths(parts.snapshots),
-          ...snapshotAutoPaths(parts.snapshots.schedules),
+          ...withEffect('site', raftSnapshotPaths(parts.snapshots)),
+          ...withEffect('site', snapshotAutoPaths(parts.snapshots.schedules)),
           ...recoverPaths(parts.snapshots, () => services().secrets),
         ]
       : []),
-    ...keyStatusPaths(() => services().barrier),
+    ...withEffect(
+      'ordinary',
+      keyStatusPaths(() => services().barrier),
+    ),
     ...introspectionPaths(parts.introspection),
     ...loggerPaths(parts.logLevels),
     ...(parts.logStreams ? monitorPaths(parts.logStreams) : []),
@@ -115,8 +122,8 @@ export function systemPaths(
     compatibilityPath(() => services().compatibility()),
     ...activationFlagPaths,
     ...corsPaths,
-    ...importPaths,
-    ...(parts.importJobs ? importJobPaths(parts.importJobs) : []),
+    ...withEffect('ordinary', importPaths),
+    ...(parts.importJobs ? withEffect('ordinary', importJobPaths(parts.importJobs)) : []),
     ...uiHeaderPaths,
     ...uiPaths,
     ...openApiPaths(readers),
@@ -129,11 +136,14 @@ export function systemPaths(
 
 function partPaths(node: NodeOperations, parts: SystemParts): readonly PathDeclaration<unknown>[] {
   return [
-    ...rekeyPaths({ rekey: () => node.attempts.rekey(), recovery: () => node.attempts.recoveryRekey() }),
-    ...generateRootPaths({ generateRoot: () => node.attempts.generateRoot() }),
-    ...replicationStatusPaths(parts.replication),
-    ...primaryPaths(parts.replication),
-    ...secondaryPaths(parts.replication),
+    ...withEffect(
+      'ordinary',
+      rekeyPaths({ rekey: () => node.attempts.rekey(), recovery: () => node.attempts.recoveryRekey() }),
+    ),
+    ...withEffect('ordinary', generateRootPaths({ generateRoot: () => node.attempts.generateRoot() })),
+    ...withEffect('site', replicationStatusPaths(parts.replication)),
+    ...withEffect('site', primaryPaths(parts.replication)),
+    ...withEffect('site', secondaryPaths(parts.replication)),
     ...pluginRuntimePaths,
     ...absentFeaturePaths,
     ...toolsPaths(parts.random),

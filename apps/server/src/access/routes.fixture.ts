@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { Express } from 'express';
+import { effectOf, isServedWhileLocked } from '@coffer/core-api';
 import type { LiveMount } from '@coffer/core-api';
 import { WELL_KNOWN } from '@coffer/gateway';
 import { assert, silentLog } from '@coffer/kernel';
@@ -21,8 +22,23 @@ export interface Route {
 }
 
 /** The class of each route by its name, from route-table.txt. */
-export function readRouteTable(): ReadonlyMap<string, string> {
+export const readRouteTable = (): ReadonlyMap<string, string> => parseRouteTable().table;
+
+/** What follows `=` in route-table.txt, by the name of the route. */
+export const readRouteEffects = (): ReadonlyMap<string, string> => parseRouteTable().effects;
+
+/** What route-table.txt must say after `=`, by the route's declarations; undefined for a plain read. */
+export function declaredEffectOf({ declared, operation }: Route): string | undefined {
+  const effect = effectOf(declared, operation) ?? 'none';
+  // With the only body that passes on an entity.
+  if (isServedWhileLocked(declared, { operation, data: { disabled: true } })) return `${effect},while-locked`;
+  const isWrite = ['update', 'patch', 'delete'].includes(operation);
+  return isWrite || !['none', 'ordinary', 'site'].includes(effect) ? effect : undefined;
+}
+
+function parseRouteTable(): Record<'table' | 'effects', ReadonlyMap<string, string>> {
   const table = new Map<string, string>();
+  const effects = new Map<string, string>();
   let routeClass = '';
   for (const line of readFileSync(new URL('route-table.txt', import.meta.url), 'utf8').split('\n')) {
     if (line === '' || line.startsWith('#')) continue;
@@ -33,12 +49,13 @@ export function readRouteTable(): ReadonlyMap<string, string> {
       continue;
     }
     const [pattern = '', ...operations] = line.split(' ');
-    for (const operation of operations) {
+    for (const [operation = '', effect] of operations.map((text) => text.split('='))) {
+      if (effect !== undefined) effects.set(`${pattern} ${operation}`, effect);
       assert(!table.has(`${pattern} ${operation}`), `"${line}" is listed once`);
       table.set(`${pattern} ${operation}`, routeClass);
     }
   }
-  return table;
+  return { table, effects };
 }
 
 /** Mounts every type of this program at its name. @param namespace '' or a path with a slash at its end */

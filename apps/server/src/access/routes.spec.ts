@@ -7,7 +7,15 @@ import { ENDINGS, NAMESPACES, POLICY, createToken, grantAll } from './endings.fi
 import type { Ending, Grant, Setup } from './endings.fixture.ts';
 import { CANARY, INDIRECT, PROBES, isAuditedAsRejected, isShown, labelled, snapshotOf } from './probes.fixture.ts';
 import type { Client } from './probes.fixture.ts';
-import { callOf, mountAllTypes, readRouteTable, routesOf, routesOutsideApi } from './routes.fixture.ts';
+import {
+  callOf,
+  declaredEffectOf,
+  mountAllTypes,
+  readRouteEffects,
+  readRouteTable,
+  routesOf,
+  routesOutsideApi,
+} from './routes.fixture.ts';
 import type { Route } from './routes.fixture.ts';
 import { TestServer } from './test-server.fixture.ts';
 
@@ -139,6 +147,14 @@ describe('route-table.txt', () => {
     };
     const wrong = routesOf(server, ROOT_NAMESPACE).filter((route) => !classesOf(route).includes(TABLE.get(route.name)));
     expect(wrong.map(({ name }) => name)).toEqual([]);
+  });
+
+  it('states the declared effect of every write, and which routes pass a namespace lock', () => {
+    const stated = readRouteEffects();
+    const wrong = routesOf(server, ROOT_NAMESPACE).filter(
+      (route) => stated.get(route.name) !== declaredEffectOf(route),
+    );
+    expect(wrong.map((route) => `${route.name}=${declaredEffectOf(route) ?? ''}`)).toEqual([]);
   });
 
   it('has a probe for each route that is neither plain nor public', () => {

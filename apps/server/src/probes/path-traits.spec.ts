@@ -1,3 +1,4 @@
+import { jest } from '@jest/globals';
 import { ROOT_NAMESPACE, definePath, field } from '@coffer/sdk';
 import type { EngineType, PathDeclaration, PathTraits, Request, RequestContext, Response } from '@coffer/sdk';
 import type { DelegatedLogin } from '@coffer/sdk';
@@ -58,6 +59,8 @@ const type: EngineType<null> = {
   help: { synopsis: 'Has a path for each trait.', description: '' },
   paths: [
     pathWith('plain', {}),
+    pathWith('revoke', { effect: 'ordinary' }),
+    pathWith('while-locked', { whileLocked: true }),
     pathWith('unauthenticated', { unauthenticated: true }),
     pathWith('own-limit', { unauthenticated: true, bodyBytesMax: 5000 }),
     pathWith('optional-token', { unauthenticated: true, optionalToken: true }),
@@ -121,6 +124,26 @@ const nobody = { token: '' } as const;
 
 /** Each trait is seen to do something. The compiler refuses one that has no probe. */
 const PROBES: Readonly<Record<keyof PathTraits, () => Promise<void>>> = {
+  async effect() {
+    const gate = jest.spyOn(node.node, 'replicationGate').mockReturnValue({
+      isSecondary: false,
+      operationToken: () => undefined,
+      admit: () => undefined,
+      confirm: (effect) => (effect === 'withdrawal' ? Promise.reject(new RequestError('in-doubt')) : undefined),
+    });
+    try {
+      expect(await both('revoke', (path) => node.ask('POST', path, {}))).toEqual([200, 503]);
+      expect(await both('revoke', (path) => node.ask('GET', path))).toEqual([200, 200]);
+    } finally {
+      gate.mockRestore();
+    }
+  },
+  async whileLocked() {
+    await node.ask('POST', 'sys/namespaces/locked', {});
+    await node.ask('POST', 'locked/sys/mounts/probe', { type: 'probe' });
+    await node.ask('POST', 'sys/namespaces/api-lock/lock/locked', {});
+    expect(await both('while-locked', (path) => node.ask('GET', `locked/${path}`))).toEqual([200, 503]);
+  },
   async unauthenticated() {
     expect(await both('unauthenticated', (path) => node.ask('GET', path, undefined, nobody))).toEqual([200, 403]);
   },

@@ -1,8 +1,9 @@
 import { ROOT_NAMESPACE, RequestError, isAllowedFrom } from '@coffer/sdk';
-import type { Connection, JsonObject, Operation, Request } from '@coffer/sdk';
+import type { Connection, JsonObject, NamespaceRef, Operation, Request } from '@coffer/sdk';
 import type { Transaction, Transactor } from '@coffer/storage';
 import { isApproved } from './approvals.ts';
 import type { Authorization } from './approvals.ts';
+import { isServedWhileLocked } from './declared-effect.ts';
 import type { Router } from './mount-table.ts';
 import { isWithin } from './namespaces.ts';
 import type { Located, NamespaceTree } from './namespaces.ts';
@@ -53,7 +54,7 @@ const NO_DATA: JsonObject = Object.freeze({});
 
 /**
  * Decides whether a client may do something now. `authorize` is the whole check. A plain request runs its four steps
- * (`requireOpen`, `authenticate`, `principalOf`, `decide`) as pipeline stages; whatever acts later or on another path
+ * (`requireOpenTo`, `authenticate`, `principalOf`, `decide`) as pipeline stages; whatever acts later or on another path
  * (streams, unwrap, copy, move, search, explain) calls `authorize` at the time of use.
  */
 export class Authorizer {
@@ -78,17 +79,36 @@ export class Authorizer {
    * @throws RequestError `sealed`, `no-route`, `locked`, `missing-token`, `invalid-token`, `permission-denied`
    */
   async authorize(credentials: Credentials, access: Access, tx?: Transaction): Promise<Authorized> {
-    await this.requireOpen(access);
+    await this.requireOpenTo(credentials, access, tx);
     const principal = await this.principalOf(await this.authenticate(credentials, tx), credentials.request);
     const decision = decide(principal, access, this.#deps.router());
     if (!isGranted(decision, access)) throw new RequestError('permission-denied');
     return { ...principal, decision };
   }
 
-  /** @throws RequestError `sealed`; `no-route` for a namespace that is gone; `locked` */
-  async requireOpen(located: Located): Promise<void> {
+  /** As `requireOpen`, but a valid token from above a lock passes it on the paths that declare so. */
+  async requireOpenTo(credentials: Credentials, access: Access, tx?: Transaction): Promise<void> {
+    try {
+      await this.requireOpen(access);
+    } catch (closed) {
+      if (!(closed instanceof RequestError && closed.code === 'locked')) throw closed;
+      if (!isServedWhileLocked(this.#deps.router().route(access.namespace, access.path)?.path, access)) throw closed;
+      const token = await this.authenticate(credentials, tx).catch((error: unknown) => {
+        // A locked namespace does not reveal which of its tokens are valid.
+        throw error instanceof RequestError ? closed : error;
+      });
+      await this.requireOpen(access, token.namespace);
+    }
+  }
+
+  /**
+   * @param ignoreLocksBelow see `NamespaceTree.refuseClosed`
+   * @throws RequestError `sealed`; `no-route` for a namespace that is gone; `locked`
+   */
+  async requireOpen(located: Located, ignoreLocksBelow?: NamespaceRef): Promise<void> {
     if (this.#isSealed) throw new RequestError('sealed');
-    if (located.namespace.id !== ROOT_NAMESPACE.id) await this.#deps.namespaces().refuseClosed(located);
+    if (located.namespace.id !== ROOT_NAMESPACE.id)
+      await this.#deps.namespaces().refuseClosed(located, ignoreLocksBelow);
   }
 
   /** @throws RequestError `missing-token`, `invalid-token`; `permission-denied` outside of the bound CIDRs */

@@ -56,6 +56,7 @@ export * from './outside-work.ts';
 export * from './begun-intents.ts';
 export * from './must-wait.ts';
 export * from './needs-sudo.ts';
+export * from './declared-effect.ts';
 export * from './ordinary-access.ts';
 export * from './permit.ts';
 export * from './receipts.ts';

@@ -63,7 +63,8 @@ export interface NamespaceTree extends Namespaces {
   /**
    * Lets requests go on whose namespace is open.
    *
+   * @param ignoreLocksBelow the locks of this namespace's descendants do not count; its own does
    * @throws RequestError `no-route` where it is gone or ends, `locked` where it or one above is locked
    */
-  refuseClosed(located: Located): MaybePromise<void>;
+  refuseClosed(located: Located, ignoreLocksBelow?: NamespaceRef): MaybePromise<void>;
 }

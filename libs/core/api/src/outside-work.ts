@@ -42,6 +42,11 @@ export class OutsideWork {
     this.#request = request;
   }
 
+  /** Whether the request has begun to change another system. */
+  get hasIntents(): boolean {
+    return this.#effects.some(({ begun }) => [...begun.ids].length > 0);
+  }
+
   /** The handler runs, perhaps not for the first time. */
   beginRun(): void {
     this.#claimed = new Set();

@@ -9,4 +9,10 @@ export interface ExternalEffects {
   admit(): void;
   /** Waits until a secondary has all that was written so far. @throws RequestError in strict mode, if none confirms */
   confirm(): Promise<void>;
+  /**
+   * Whether a scheduled rotation may begin: no secondary is expected, or one confirms a write now.
+   *
+   * @param write commits something harmless, since a link that has just failed still counts as connected
+   */
+  mayRotate(write: () => Promise<void>): Promise<boolean>;
 }

@@ -31,6 +31,7 @@ export const auditPaths: readonly PathDeclaration<AuditService>[] = [
     },
     help: { synopsis: 'Enables and disables an audit device.' },
     sudo: true,
+    effect: 'ordinary',
     update: {
       summary: 'Enable a device',
       handler: async (
@@ -77,6 +78,7 @@ export const auditPaths: readonly PathDeclaration<AuditService>[] = [
     },
     help: { synopsis: 'Configures the auditing of a request header.' },
     sudo: true,
+    effect: 'ordinary',
     read: {
       summary: 'Read the audit settings of a header',
       handler: (audit: AuditService, { header }): Response => {

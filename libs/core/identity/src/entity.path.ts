@@ -1,5 +1,5 @@
 import { IDS_MAX, badRequest, definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
-import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import type { FieldValues, PathDeclaration, Request, RequestContext, Response } from '@coffer/sdk';
 import { checkMetadata, metadataAfter } from './check-metadata.ts';
 import { createOnlyField, refuseExisting } from './create-only.ts';
 import { entitiesById, entityById, entityByName, entityRegister, putEntity } from './entities.ts';
@@ -137,6 +137,7 @@ export function entityPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
     definePath('entity/id/:id', {
       fields: { ...entityFields, id: field.name('ID of the entity.') },
       help: { synopsis: 'Reads, updates or deletes an entity.' },
+      whileLocked: onlyDisables,
       read: {
         summary: 'Read an entity',
         handler: async (_: null, { id }, context) => entityAnswer(deps, await byId(id, context), context),
@@ -150,6 +151,7 @@ export function entityPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
     definePath('entity/name/:name+', {
       fields: { ...entityFields, name: field.name('Name of the entity.', { spelling: 'folded', asWritten: true }) },
       help: { synopsis: 'Reads, creates, updates or deletes an entity by name.' },
+      whileLocked: onlyDisables,
       read: {
         summary: 'Read an entity',
         handler: async (_: null, { name }, context) => entityAnswer(deps, await byName(name, context), context),
@@ -179,4 +181,10 @@ export function entityPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
       },
     }),
   ];
+}
+
+/** Any other field could grant access. */
+function onlyDisables({ operation, data }: Pick<Request, 'operation' | 'data'>): boolean {
+  const { disabled, ...others } = data;
+  return operation === 'update' && (disabled === true || disabled === 'true') && Object.keys(others).length === 0;
 }

@@ -85,6 +85,7 @@ const renewPath = (pattern: string): PathDeclaration<LeaseService> =>
   definePath(pattern, {
     fields: leaseFields,
     help: { synopsis: 'Renews a lease.' },
+    effect: 'ordinary',
     update: { summary: 'Renew', handler: (leases: LeaseService, fields, context) => renew(leases, fields, context) },
   });
 
@@ -92,6 +93,7 @@ const revokePath = (pattern: string): PathDeclaration<LeaseService> =>
   definePath(pattern, {
     fields: leaseFields,
     help: { synopsis: 'Revokes a lease.' },
+    effect: 'revocation',
     update: { summary: 'Revoke', handler: (leases: LeaseService, fields, context) => revoke(leases, fields, context) },
   });
 
@@ -104,6 +106,7 @@ const prefixPath = (pattern: string, force: boolean): PathDeclaration<LeaseServi
         : 'Revokes all leases under a prefix.',
     },
     sudo: true,
+    effect: 'revocation',
     update: {
       summary: 'Revoke',
       handler: (leases: LeaseService, { prefix, sync }, context) => revokePrefix(leases, prefix, sync, force, context),
@@ -191,6 +194,7 @@ export const leasePaths: readonly PathDeclaration<LeaseService>[] = [
   definePath('leases/tidy', {
     fields: {},
     help: { synopsis: 'Checks for expired leases immediately.' },
+    effect: 'ordinary',
     update: {
       summary: 'Tidy',
       handler: (leases: LeaseService, _fields, { request }): Response => {

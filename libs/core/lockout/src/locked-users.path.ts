@@ -39,6 +39,7 @@ export const lockedUserPaths: readonly PathDeclaration<LockoutService>[] = [
       }),
     },
     help: { synopsis: 'Lets a locked user log in again.' },
+    effect: 'ordinary',
     update: {
       summary: 'Unlock a user',
       handler: async (

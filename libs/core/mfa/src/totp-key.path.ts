@@ -46,6 +46,7 @@ export const totpKeyPaths: readonly PathDeclaration<MfaService>[] = [
     fields: { method_id: methodField },
     help: { synopsis: "Generates a TOTP secret for the caller's entity, unless it has one." },
     secretAnswer: true,
+    effect: 'ordinary',
     update: {
       summary: 'Generate a TOTP secret for the caller',
       handler: (service: MfaService, { method_id: methodId }, context) =>
@@ -56,6 +57,7 @@ export const totpKeyPaths: readonly PathDeclaration<MfaService>[] = [
     fields: { method_id: methodField, entity_id: entityField },
     help: { synopsis: 'Generates a TOTP secret for an entity, unless it has one.' },
     secretAnswer: true,
+    effect: 'ordinary',
     update: {
       summary: 'Generate a TOTP secret for an entity',
       handler: (service: MfaService, { method_id: methodId, entity_id: entityId }, context) =>
@@ -89,6 +91,7 @@ export const totpKeyPaths: readonly PathDeclaration<MfaService>[] = [
     },
     unauthenticated: true,
     secretAnswer: true,
+    effect: 'ordinary',
     update: {
       summary: 'Generate a TOTP secret during login',
       handler: async (service: MfaService, sent, context): Promise<Response> => {

@@ -17,6 +17,7 @@ export const validatePath: PathDeclaration<MfaService> = definePath('mfa/validat
   },
   help: { synopsis: 'Completes a login that requires MFA and returns its token.' },
   unauthenticated: true,
+  effect: 'ordinary',
   update: {
     summary: 'Validate MFA for a login',
     handler: async (

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { equalInConstantTime, withoutEndSlashes } from '@coffer/kernel';
 import type { MaybePromise, Random } from '@coffer/kernel';
-import { EMPTY, NAMESPACE_ID_LENGTH, isNowhere, namespacePathOf, nowhere } from '@coffer/core-api';
+import { EMPTY, NAMESPACE_ID_LENGTH, isNowhere, isWithin, namespacePathOf, nowhere } from '@coffer/core-api';
 import type { BuiltInMount, Located, Mounts, NamespaceTree, Router } from '@coffer/core-api';
 import { ROOT_NAMESPACE, RequestError, badRequest } from '@coffer/sdk';
 import type { NamespaceRef, Page } from '@coffer/sdk';
@@ -129,17 +129,22 @@ export class NamespaceService implements NamespaceTree {
     return isRoot(namespace) || (await tx.getParsed(pathKey(namespace.id), parsePath)) !== undefined;
   }
 
-  refuseClosed({ namespace, path }: Located): MaybePromise<void> {
+  refuseClosed({ namespace, path }: Located, ignoreLocksBelow?: NamespaceRef): MaybePromise<void> {
     // Clients of OpenBao match the first message, and clients of Vault the second.
     if (isNowhere(namespace))
       throw new RequestError('no-route', [
         'namespace not found',
         `no handler for route "${namespacePathOf(namespace.path)}${path}". route entry not found.`,
       ]);
-    return this.#refuseClosed(ROOT_NAMESPACE, namespace, path);
+    return this.#refuseClosed(ROOT_NAMESPACE, namespace, path, ignoreLocksBelow);
   }
 
-  async #refuseClosed(above: NamespaceRef, namespace: NamespaceRef, path: string): Promise<void> {
+  async #refuseClosed(
+    above: NamespaceRef,
+    namespace: NamespaceRef,
+    path: string,
+    ignoreLocksBelow: NamespaceRef | undefined,
+  ): Promise<void> {
     if (above.path === namespace.path) {
       if (above.id !== namespace.id) throw notFound();
       return undefined;
@@ -147,12 +152,12 @@ export class NamespaceService implements NamespaceTree {
     const name = namespace.path.slice(above.path.length, namespace.path.indexOf('/', above.path.length));
     const child = await this.#child(this.#deps.backend, above, name);
     if (!child || (child.ending && !path.startsWith(LEASES))) throw notFound();
-    if (child.lock !== undefined && path !== UNLOCKING)
+    if (child.lock !== undefined && path !== UNLOCKING && !(ignoreLocksBelow && isWithin(above, ignoreLocksBelow)))
       throw new RequestError(
         'locked',
         `API access to this namespace has been locked by an administrator - "${child.path}" must be unlocked to gain access.`,
       );
-    return this.#refuseClosed(child, namespace, path);
+    return this.#refuseClosed(child, namespace, path, ignoreLocksBelow);
   }
 
   // ---- sys/namespaces

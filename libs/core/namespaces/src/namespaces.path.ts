@@ -40,6 +40,7 @@ const onePath: PathDeclaration<NamespaceService> = definePath('namespaces/:path+
   },
   update: {
     summary: 'Create a namespace, or replace its metadata',
+    effect: 'ordinary',
     handler: async (namespaces: NamespaceService, fields, { request }): Promise<Response> => {
       const metadata = strings(fields.custom_metadata ?? {});
       return { data: describeNamespace(await namespaces.put(request.namespace, nameIn(fields.path), metadata)) };
@@ -47,6 +48,7 @@ const onePath: PathDeclaration<NamespaceService> = definePath('namespaces/:path+
   },
   patch: {
     summary: 'Patch the metadata of a namespace',
+    effect: 'ordinary',
     handler: async (namespaces: NamespaceService, fields, { request }): Promise<Response> => {
       const { custom_metadata: patch } = request.data;
       const after = await namespaces.change(request.namespace, nameIn(fields.path), (before) => ({
@@ -90,6 +92,8 @@ function lockPaths(pattern: '' | '/:path+'): readonly PathDeclaration<NamespaceS
     definePath(`namespaces/api-lock/lock${pattern}`, {
       fields,
       help: { synopsis: 'Blocks API access to a namespace and its descendants until it is unlocked.' },
+      effect: 'revocation',
+      whileLocked: false,
       update: {
         summary: 'Lock a namespace',
         handler: async (namespaces: NamespaceService, sent, context): Promise<Response> => ({
@@ -106,6 +110,7 @@ function lockPaths(pattern: '' | '/:path+'): readonly PathDeclaration<NamespaceS
         ),
       },
       help: { synopsis: 'Restores API access to a locked namespace.' },
+      effect: 'ordinary',
       update: {
         summary: 'Unlock a namespace',
         handler: async (namespaces: NamespaceService, sent, context): Promise<Response | undefined> => {

@@ -13,6 +13,7 @@ import { isOutcome } from './stage.ts';
 import type { Forward, Passage, StageContext } from './stage.ts';
 import { auditFailure, auditOutcome, auditRejection, auditStart, isRecorded } from './stages/audit.stage.ts';
 import { authorizeCaller } from './stages/authorize.stage.ts';
+import { serveReplicated } from './stages/confirm.stage.ts';
 import { requireDataFormat, requireDataFormatToForward } from './stages/data-format.stage.ts';
 import { logInFor, mayDelegate } from './stages/delegated-login.ts';
 import { auditEarlyRejection, auditUncountedRejection } from './stages/early-rejection.ts';
@@ -22,7 +23,7 @@ import { locate, refuseWriteToFolder, tryTypeFields } from './stages/locate.stag
 import { refuseClosedNamespace } from './stages/namespace.stage.ts';
 import { limitRate } from './stages/rate-limit.stage.ts';
 import { recall } from './stages/recall.stage.ts';
-import { restrictSecondary, serveReplicated } from './stages/replication.stage.ts';
+import { restrictSecondary } from './stages/replication.stage.ts';
 import { checkNodePath, serveSealed } from './stages/sealed.stage.ts';
 import { serveRequest } from './stages/serve-request.stage.ts';
 import { awaitState } from './stages/state.stage.ts';

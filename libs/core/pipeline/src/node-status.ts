@@ -21,7 +21,7 @@ import type {
 import type { Barrier } from '@coffer/barrier';
 import type { Transactor } from '@coffer/storage';
 import type { MaybePromise, Secret } from '@coffer/kernel';
-import type { IsLegacy } from '@coffer/sdk';
+import type { IsLegacy, WriteEffect } from '@coffer/sdk';
 import type { StateTokens } from './state-tokens.ts';
 
 /** The services of an unsealed node; made at unsealing, dropped at sealing. */
@@ -50,23 +50,20 @@ export interface CoreServices {
   readonly offLoop: OffLoop;
 }
 
-/** What a request may have changed, for the decision whether its response waits for a secondary. */
-export type RequestEffect = 'nothing' | 'write' | 'revocation';
-
 /** Disaster recovery replication, as far as serving a request is concerned. */
 export interface ReplicationGate {
   readonly isSecondary: boolean;
   /** What stands for an operation token of this secondary; undefined for any other text. */
   operationToken(token: Secret<string>): TokenEntry | undefined;
   /** @throws RequestError if the response would have to wait, and no secondary is connected in strict mode */
-  admit(effect: RequestEffect): void;
+  admit(effect: WriteEffect | undefined): void;
   /**
    * Waits until a secondary has what the response depends on.
    *
    * @returns a warning if it does not
    * @throws RequestError instead, in strict mode
    */
-  confirm(effect: RequestEffect, mountUuid: string): Promise<string | undefined> | undefined;
+  confirm(effect: WriteEffect | undefined, mountUuid: string): Promise<string | undefined> | undefined;
 }
 
 /** The data formats that the members of the cluster support. */

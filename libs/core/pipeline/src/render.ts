@@ -74,7 +74,7 @@ function renderAnswer(request: Asked, outcome: Outcome & { readonly kind: 'answe
 }
 
 /** Whether there is nothing to tell: then the status alone says so. */
-function isEmpty({ response, auth, demand, warnings }: Outcome & { readonly kind: 'answered' }): boolean {
+export function isEmpty({ response, auth, demand, warnings }: Outcome & { readonly kind: 'answered' }): boolean {
   if (auth || demand) return false;
   if (!response) return warnings.length === 0;
   return (

@@ -12,12 +12,13 @@ import type {
   TokenEntry,
 } from '@coffer/core-api';
 import type {
-  Fields,
   FieldValues,
+  Fields,
   Operation,
   OperationDeclaration,
   PathDeclaration,
   Request,
+  RequestContext,
   RequestError,
   TokenAuth,
 } from '@coffer/sdk';
@@ -93,6 +94,8 @@ export interface CallerRun extends UnsealedRun {
   isUseSettled: boolean;
   /** See `CoreRequestContext.subrequest`. */
   subrequest?: Subrequest;
+  /** Set while the cluster is replicated. */
+  declareEffect?: RequestContext['declareEffect'];
 }
 
 /** Its path exists and its fields are valid: engine code may be called, such as `exists`. */

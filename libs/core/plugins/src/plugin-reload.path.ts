@@ -84,6 +84,7 @@ const backendPath = definePath('plugins/reload/backend', {
     scope: scopeField,
   },
   help: { synopsis: 'Reloads mounts. Their stored data is kept.', description },
+  effect: 'ordinary',
   update: {
     summary: 'Reload a plugin or some mounts',
     handler: async (service: PluginService, { plugin, mounts, scope }, context): Promise<Response> => {
@@ -106,6 +107,7 @@ const pluginPath = definePath('plugins/reload/:type/:name', {
     scope: scopeField,
   },
   help: { synopsis: 'Reloads the mounts of one plugin.', description },
+  effect: 'ordinary',
   update: {
     summary: 'Reload a plugin',
     handler: (service: PluginService, fields, context): Promise<Response> => {

@@ -97,6 +97,7 @@ export function recoverPaths(
           'capabilities as a copy.',
       },
       streamedBody: true,
+      effect: 'ordinary',
       update: {
         summary: 'Recover secrets from a snapshot',
         handler: (_: unknown, { path, to, overwrite, dry_run: isPreview }, context): Response => {

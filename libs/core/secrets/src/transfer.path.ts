@@ -25,6 +25,7 @@ function transferPath(kind: 'copy' | 'move', summary: string): PathDeclaration<S
       synopsis: `${kind === 'copy' ? 'Copies' : 'Moves'} a secret or a whole prefix, with versions and metadata.`,
       description: `The operation is atomic. ${RIGHTS}`,
     },
+    effect: kind === 'move' ? 'withdrawal' : 'ordinary',
     update: {
       summary,
       handler: async (service: SecretsService, fields, context): Promise<Response> => {

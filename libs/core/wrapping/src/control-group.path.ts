@@ -29,6 +29,7 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
         'The approval counts for each factor whose groups include the caller. Requesters cannot approve their ' +
         'own requests.',
     },
+    effect: 'ordinary',
     update: {
       summary: 'Approve a request',
       handler: async (deps: ControlGroups, { accessor }, context): Promise<Response> => {
@@ -65,6 +66,7 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
   definePath('control-group/request', {
     fields: accessorField,
     help: { synopsis: 'Returns a pending control group request and its approvals.' },
+    effect: 'ordinary',
     update: {
       summary: 'Read the status of a control group request',
       handler: async (deps: ControlGroups, { accessor }, context): Promise<Response> => {

@@ -35,6 +35,7 @@ export const wrappingPaths: readonly PathDeclaration<WrappingService>[] = [
     fields: {},
     help: { synopsis: 'Wraps the request data in a wrapping token.' },
     arbitraryFields: true,
+    effect: 'ordinary',
     update: {
       summary: 'Wrap data',
       handler: (_: WrappingService, _fields, { request }): Response => {
@@ -49,6 +50,7 @@ export const wrappingPaths: readonly PathDeclaration<WrappingService>[] = [
     help: { synopsis: 'Returns the wrapped response and invalidates the wrapping token.' },
     unauthenticated: true,
     secretAnswer: true,
+    effect: 'irreversible',
     update: {
       summary: 'Unwrap',
       handler: async (wrapping: WrappingService, { token }, context): Promise<Response> => {
@@ -66,6 +68,7 @@ export const wrappingPaths: readonly PathDeclaration<WrappingService>[] = [
     help: { synopsis: 'Replaces a wrapping token with a new one.' },
     unauthenticated: true,
     neverWrapped: true,
+    effect: 'irreversible',
     update: {
       summary: 'Rewrap',
       handler: async (wrapping: WrappingService, { token }, context): Promise<Response> => {

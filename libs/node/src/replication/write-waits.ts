@@ -1,10 +1,10 @@
 import { workForCore } from '@coffer/core-api';
 import type { ExternalEffects } from '@coffer/core-api';
-import type { RequestEffect } from '@coffer/core-pipeline';
 import { AssertionFailure, LogGate, sleep } from '@coffer/kernel';
 import { enabledSite } from '@coffer/replication';
 import type { Records, ReplicationConfig, Site } from '@coffer/replication';
 import { RequestError, badRequest } from '@coffer/sdk';
+import type { WriteEffect } from '@coffer/sdk';
 import type { WriteOp } from '@coffer/storage';
 import { mountOfKey } from './describe-key.ts';
 import { KeyMarkers } from './key-markers.ts';
@@ -25,6 +25,8 @@ export class WriteWaits implements ExternalEffects {
   readonly #leader: () => Site | undefined;
   readonly #gate: LogGate;
   #isReleasing = false;
+  /** The Raft index of the last write that waited in vain. */
+  #overdueIndex: number | undefined;
 
   constructor(deps: ReplicationDeps, records: () => Records, leader: () => Site | undefined) {
     this.markers = new KeyMarkers(deps);
@@ -67,17 +69,32 @@ export class WriteWaits implements ExternalEffects {
     if (config) await this.#confirmAll(config);
   }
 
-  /** See `ReplicationGate.admit`. A revocation is never refused: it does its work here at least. */
-  admitRequest(effect: RequestEffect): void {
-    if (effect === 'write' && this.#config()?.wait === 'all') this.#requireSecondary();
+  async mayRotate(write: () => Promise<void>): Promise<boolean> {
+    const config = this.#config();
+    if (!config) return true;
+    const acknowledgements = this.#leader()?.shipper.acknowledgements;
+    if (!acknowledgements?.mayCome) return false;
+    await write();
+    return acknowledgements.confirm(this.#deps.raft.appliedIndex(), config.waitTimeoutMs);
+  }
+
+  /** See `ReplicationGate.admit`. A withdrawal is never rejected: containing a leak must not depend on the link. */
+  admitRequest(effect: WriteEffect | undefined): void {
+    if (effect === 'irreversible' || (effect === 'ordinary' && this.#config()?.wait === 'all'))
+      this.#requireSecondary();
   }
 
   /** See `ReplicationGate.confirm`. */
-  confirmRequest(effect: RequestEffect, mountUuid: string): Promise<string | undefined> | undefined {
+  confirmRequest(effect: WriteEffect | undefined, mountUuid: string): Promise<string | undefined> | undefined {
     const config = this.#config();
     if (!config) return undefined;
-    if (effect === 'revocation' || (effect === 'write' && config.wait === 'all')) return this.#confirmAll(config);
     const markers = this.markers.of(mountUuid);
+    if (effect === 'withdrawal' && markers.length === 0 && this.#skipsWithdrawals(config)) {
+      this.#noteUnconfirmed();
+      return Promise.resolve(UNCONFIRMED);
+    }
+    const waits = effect === 'ordinary' ? config.wait === 'all' : effect !== undefined && effect !== 'site';
+    if (waits) return this.#confirmAll(config);
     if (markers.length === 0) return undefined;
     const index = Math.max(...markers.map((marker) => marker.index));
     const confirmed =
@@ -86,9 +103,17 @@ export class WriteWaits implements ExternalEffects {
     return confirmed.then((isConfirmed) => verdict(isConfirmed, config));
   }
 
+  /** Otherwise a secondary that lags would cost each configuration write the whole timeout. */
+  #skipsWithdrawals({ strict, wait }: ReplicationConfig): boolean {
+    if (strict || wait === 'all' || this.#overdueIndex === undefined) return false;
+    if (this.#leader()?.shipper.acknowledgements.covers(this.#overdueIndex)) this.#overdueIndex = undefined;
+    return this.#overdueIndex !== undefined;
+  }
+
   async #confirmAll(config: ReplicationConfig): Promise<string | undefined> {
     const index = this.#deps.raft.appliedIndex();
     const isConfirmed = (await this.#leader()?.shipper.acknowledgements.confirm(index, config.waitTimeoutMs)) === true;
+    this.#overdueIndex = isConfirmed ? undefined : index;
     if (!isConfirmed) this.#noteUnconfirmed();
     return verdict(isConfirmed, config);
   }

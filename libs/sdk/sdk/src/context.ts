@@ -51,6 +51,13 @@ export interface RequestContext {
   readonly isLegacy?: IsLegacy | undefined;
   /** Adds a warning to the answer. */
   warn(text: string): void;
+  /**
+   * For an `ordinary` operation of which only some requests have another `WriteEffect`, such as a login that consumes a
+   * single-use credential. Call it before the write. Absent without replication, and in external plugins.
+   *
+   * @throws RequestError 503 for `irreversible`, while strict replication has no secondary
+   */
+  readonly declareEffect?: ((effect: 'withdrawal' | 'irreversible') => void) | undefined;
   /** Whether the caller may send a stored credential to a new address. Engines call `credentialGuard`. */
   readonly mayMoveCredentials?: () => Promise<boolean>;
   /**

@@ -37,6 +37,7 @@ export const countingConfigPath: PathDeclaration<ActivityService> = definePath('
     retention_months: field.int('Number of months of data to retain.'),
   },
   help: { synopsis: 'Configures client counting and its retention.' },
+  effect: 'ordinary',
   read: {
     summary: 'Read the client count configuration',
     runs: 'active',

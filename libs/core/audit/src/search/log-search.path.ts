@@ -44,6 +44,7 @@ export const logSearchPaths: readonly PathDeclaration<LogSearch>[] = [
         'cursor for the next page.',
     },
     sudo: true,
+    effect: 'ordinary',
     update: {
       summary: 'Search the audit log',
       handler: async (service: LogSearch, fields, context): Promise<Response> => {

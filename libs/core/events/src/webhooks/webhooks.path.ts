@@ -167,6 +167,7 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
     fields: { name },
     help: { synopsis: 'Sends a test message to the receiver.' },
     sudo: true,
+    effect: 'ordinary',
     update: {
       summary: 'Test a webhook',
       handler: async ({ webhooks }: EventService, fields, context): Promise<Response> => {

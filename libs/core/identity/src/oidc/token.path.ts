@@ -91,6 +91,7 @@ export function oidcTokenPaths(deps: IdentityPathDeps): readonly PathDeclaration
         client_id: field.string('Expected audience of the token.', { default: '' }),
       },
       help: { synopsis: 'Verifies an identity token and checks that its entity is enabled.' },
+      effect: 'ordinary',
       update: {
         summary: 'Verify an identity token',
         ...ONE_ISSUER,

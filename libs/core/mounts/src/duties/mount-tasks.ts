@@ -33,6 +33,9 @@ interface StoredTask {
 const TASK_MS_MAX = 60_000;
 const FIRST_PAUSE_MS = 10_000;
 const PAUSE_MS_MAX = 5 * 60_000;
+const POSTPONED_MS_MIN = 5000;
+/** Postponing is a write, which is kept for the secondary: many tasks are each tried less often. */
+const POSTPONED_MS_EACH = 500;
 /** Clocks by which nodes lead are closer to each other. */
 const AHEAD_MS_MIN = 60_000;
 /** Tasks that are planned anew in one transaction. */
@@ -44,7 +47,7 @@ const PAGE = 64;
  */
 export class MountTasks implements Tasks {
   readonly index: DueIndex;
-  /** Kind and name of those whose last attempt has failed. */
+  /** Kind and name of those whose last attempt has failed or was postponed. */
   readonly failing = new Set<string>();
   readonly #deps: DutyDeps;
   readonly #intents: MountIntents;
@@ -143,8 +146,10 @@ export class MountTasks implements Tasks {
 
   async #runStored(mount: LiveMount, id: string, dueMs: number, until: readonly AbortSignal[]): Promise<void> {
     const { barrier, log, clock } = this.#deps;
+    const mayRun = await this.#mayRun(mount, id);
     const stored = (await barrier.getParsed(this.#records + id, parseTask)) as StoredTask | undefined;
     if (stored?.dueMs !== dueMs) return this.#move(id, dueMs, undefined);
+    if (!mayRun) return this.#postpone(mount, id, stored);
     try {
       await this.#run(mount, id, stored, until);
     } catch (error) {
@@ -161,6 +166,27 @@ export class MountTasks implements Tasks {
     }
     this.failing.delete(id);
     await this.#move(id, dueMs, undefined);
+  }
+
+  async #mayRun({ type }: LiveMount, id: string): Promise<boolean> {
+    const { effects, transactor } = this.#deps;
+    if (!effects || !type.taskTypes?.find(({ kind }) => kind === MountTasks.kindOf(id))?.rotates) return true;
+    return effects.mayRotate(() =>
+      transactor.run(async (transaction) => {
+        const task = await transaction.getParsed(this.#records + id, parseTask);
+        if (task) transaction.put(this.#records + id, encodeJson(task));
+      }),
+    );
+  }
+
+  #postpone({ entry, prefix }: LiveMount, id: string, stored: StoredTask): Promise<void> {
+    const { log, clock } = this.#deps;
+    const level = this.failing.has(id) ? 'debug' : 'warn';
+    const fields = { mount: entry.namespace.path + prefix, task: id };
+    log[level]('scheduled rotation postponed until a DR secondary confirms writes', fields);
+    this.failing.add(id);
+    const pauseMs = Math.min(Math.max(POSTPONED_MS_MIN, POSTPONED_MS_EACH * this.failing.size), PAUSE_MS_MAX);
+    return this.#move(id, stored.dueMs, { ...stored, dueMs: clock.nowMs() + pauseMs, plannedMs: clock.nowMs() });
   }
 
   async #run(mount: LiveMount, id: string, stored: StoredTask, until: readonly AbortSignal[]): Promise<void> {

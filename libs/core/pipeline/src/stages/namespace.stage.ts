@@ -2,9 +2,9 @@ import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { UnsealedRun } from '../run.ts';
 
-/** As Vault does, before it is asked who the client is. @throws RequestError as `Authorizer.requireOpen` */
+/** As Vault does, before a token or policy can be rejected. @throws RequestError as `Authorizer.requireOpenTo` */
 export async function refuseClosedNamespace({ request, aboutNode, services }: UnsealedRun): Promise<void> {
-  if (!aboutNode) await services.authorizer.requireOpen(request);
+  if (!aboutNode) await services.authorizer.requireOpenTo({ request }, request);
 }
 
 /**

@@ -2,12 +2,13 @@ import type { Former, Route } from '@coffer/core-api';
 import { RequestError } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
-import type { Answered } from '../outcome.ts';
+import type { Answered, Outcome } from '../outcome.ts';
 import { withCaller } from '../run.ts';
 import type { UnsealedRun } from '../run.ts';
 import { isRead } from '../runs-where.ts';
 import type { StageContext } from '../stage.ts';
 import { auditOutcome, auditRequest, auditResponse } from './audit.stage.ts';
+import { confirmReplayed } from './confirm.stage.ts';
 
 /**
  * Looks whether the request was done already: it may be sent again where its answer was lost. A standby that does so
@@ -16,7 +17,7 @@ import { auditOutcome, auditRequest, auditResponse } from './audit.stage.ts';
  *
  * @throws RequestError `in-doubt` for a request that has begun to take effect, `bad-request`
  */
-export async function recall(run: UnsealedRun, context: StageContext): Promise<Answered | undefined> {
+export async function recall(run: UnsealedRun, context: StageContext): Promise<Outcome | undefined> {
   const { request, route } = run;
   const { slot } = request;
   const key = keyOf(run);
@@ -51,14 +52,20 @@ export function isKnownAgain(request: Request, route: Route | undefined): boolea
   return route !== undefined && !route.mount.builtIn?.changesNodes && !request.bodyStream;
 }
 
-async function replay(recalled: UnsealedRun, former: Former, context: StageContext): Promise<Answered> {
+async function replay(recalled: UnsealedRun, former: Former, context: StageContext): Promise<Outcome> {
   const run = withCaller(recalled);
   const { request, services } = run;
   run.token = request.token && (await services.tokens.lookup(request.token));
   await auditRequest(run);
-  if (former.kind === 'unknown')
-    await auditResponse(run, services, { kind: 'failed', error: new RequestError('in-doubt') }, context.clock.nowMs());
-  const outcome = asBefore(former);
+  const gate = context.node.replicationGate?.();
+  let outcome: Outcome;
+  try {
+    outcome = gate ? await confirmReplayed(run, gate, asBefore(former)) : asBefore(former);
+  } catch (error) {
+    if (error instanceof RequestError)
+      await auditResponse(run, services, { kind: 'failed', error }, context.clock.nowMs());
+    throw error;
+  }
   // What it made is taken back if no device takes the answer: it was made then.
   const atMs = former.kind === 'answered' ? former.atMs : run.nowMs;
   await auditOutcome({ ...run, nowMs: atMs }, outcome, context);

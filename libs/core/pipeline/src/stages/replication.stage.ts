@@ -1,9 +1,8 @@
 import { Secret } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError, badRequest } from '@coffer/sdk';
-import type { ReplicationGate, RequestEffect } from '../node-status.ts';
-import type { Outcome } from '../outcome.ts';
+import type { ReplicationGate } from '../node-status.ts';
 import type { CallerRun, UnsealedRun } from '../run.ts';
-import { isRead, runsWhere } from '../runs-where.ts';
+import { isRead } from '../runs-where.ts';
 import type { StageContext } from '../stage.ts';
 import { unlessOpened } from './opened-path.stage.ts';
 
@@ -19,11 +18,6 @@ const ON_SECONDARY = new RegExp(
   ].join('|')})$`,
 );
 const SNAPSHOT = 'sys/storage/raft/snapshot';
-
-/** They must work while no secondary does. */
-const NEVER_WAITS = /^sys\/(?:replication\/|storage\/raft\/|step-down$|seal$)/;
-/** Patterns of paths, by the names that Vault's API gives to revocations. */
-const REVOKES = /(?:^|\/)revoke[a-z-]*(?:\/|$)|secret-id(?:-accessor)?\/destroy$/;
 
 /**
  * On a secondary: rejects all but its own paths, and takes `dr_operation_token` for the request's token. It follows
@@ -63,28 +57,4 @@ export async function identifyOnSecondary(run: CallerRun, gate: ReplicationGate)
     run.token = token;
     run.acl = (await services.authorizer.principalOf(token, request)).acl;
   });
-}
-
-function effectOf({ request, path, declared }: CallerRun): RequestEffect {
-  if (!path || !declared || NEVER_WAITS.test(request.path)) return 'nothing';
-  if (runsWhere(declared.runs, request.operation) !== 'active') return 'nothing';
-  return !isRead(request.operation) && REVOKES.test(path.pattern) ? 'revocation' : 'write';
-}
-
-/**
- * Serves a request, and holds its response back until a secondary has what must not be lost.
- *
- * @throws RequestError as `serve`, and as the gate in strict mode
- */
-export async function serveReplicated(
-  run: CallerRun,
-  gate: ReplicationGate,
-  serve: () => Promise<Outcome>,
-): Promise<Outcome> {
-  const effect = effectOf(run);
-  gate.admit(effect);
-  const outcome = await serve();
-  const warning = await gate.confirm(effect, run.route?.mount.entry.uuid ?? '');
-  if (warning === undefined || outcome.kind !== 'answered') return outcome;
-  return { ...outcome, warnings: [...outcome.warnings, warning] };
 }

@@ -60,6 +60,7 @@ export function contextFor(run: AtLeast<RoutedRun>, transaction: Transaction, wa
       run.request = { ...run.request, wrapTtlSeconds: Math.min(ttlSeconds, run.request.wrapTtlSeconds ?? ttlSeconds) };
     },
     subrequest: run.subrequest,
+    declareEffect: run.declareEffect,
     auditAccesses: (accesses) => auditAccesses(run, accesses),
     leadToReason: () => {
       leadToReason(run);

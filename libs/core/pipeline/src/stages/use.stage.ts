@@ -7,7 +7,7 @@ import { isRetryable } from '../retryable.ts';
 import type { AtLeast, CallerRun, ServingRun } from '../run.ts';
 
 /** The token of a request that costs it a use. */
-const payingToken = ({ token, path }: CallerRun): TokenEntry | undefined =>
+export const payingToken = ({ token, path }: CallerRun): TokenEntry | undefined =>
   token && token.numUses > 0 && !path?.keepsUseCount ? token : undefined;
 
 /** A wrapping token at the older way to unwrap. A read that cannot return the response must not destroy it. */

@@ -35,7 +35,7 @@ async function world() {
     after: () => () => undefined,
     every: () => () => undefined,
   };
-  const sealed = { sudo: true } as unknown as PathDeclaration<unknown>;
+  const sealed = { sudo: true, operations: {} } as unknown as PathDeclaration<unknown>;
   const store2 = {
     prefix: 'secret/',
     type: { paths: ['data/:path*', 'metadata/:path*'].map((pattern) => ({ pattern })) },

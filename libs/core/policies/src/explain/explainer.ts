@@ -1,9 +1,8 @@
 import { PLACEHOLDER, ROOT_NAMESPACE, RequestError, badRequest, isAllowedFrom } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
-import { decide, isWithin, namespaceIdOf, permits, tokenLike } from '@coffer/core-api';
+import { decide, isServedWhileLocked, isWithin, namespaceIdOf, permits, tokenLike } from '@coffer/core-api';
 import type {
   Authorizer,
-  Located,
   NamespaceTree,
   PolicyStore,
   Principal,
@@ -121,9 +120,13 @@ export class Explainer {
   }
 
   /** Why the namespace of the path, or that of the token, serves no request; undefined where both do. */
-  async #closed({ namespace }: TokenEntry, located: Located): Promise<string | undefined> {
+  async #closed({ namespace }: TokenEntry, asked: AskedOf): Promise<string | undefined> {
+    const { router, authorizer } = this.#deps;
+    const path = router.route(asked.namespace, asked.path)?.path;
+    const passesLocks = asked.operations.every((operation) => isServedWhileLocked(path, { ...asked, operation }));
     try {
-      for (const place of [located, { ...located, namespace }]) await this.#deps.authorizer.requireOpen(place);
+      await authorizer.requireOpen(asked, passesLocks ? namespace : undefined);
+      await authorizer.requireOpen({ ...asked, namespace });
       return undefined;
     } catch (error) {
       if (error instanceof RequestError && (error.code === 'locked' || error.code === 'no-route')) return error.message;

@@ -148,7 +148,9 @@ const failingTasksPath = (node: Introspection): PathDeclaration<unknown> =>
     fields: {},
     help: {
       synopsis: "Lists the rotations and other background tasks of this namespace's mounts whose last attempt failed.",
-      description: `Returns their total and the first ${String(FAILING_TASKS_MAX)}. The active node logs the causes.`,
+      description:
+        `Returns their total and the first ${String(FAILING_TASKS_MAX)}. The active node logs the causes. ` +
+        'Rotations that are postponed for a DR secondary are included.',
     },
     read: {
       summary: 'List failing background tasks',

@@ -104,6 +104,7 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
     },
     update: {
       summary: `Enable the ${noun}`,
+      effect: 'ordinary',
       handler: async (_: unknown, fields, context): Promise<Response | undefined> => {
         const type = typeOf(fields.type, fields.plugin_name);
         const config = fields.config ?? {};

@@ -50,6 +50,8 @@ export function remountPaths({ mounts, namespaces }: RemountDeps): readonly Path
       read: {
         summary: 'Read the remount status',
         runs: 'active',
+        // The move revokes tokens and leases in the background, and this response acknowledges that.
+        effect: 'withdrawal',
         handler: async (_: unknown, { migration_id: id }, { request }): Promise<Response | undefined> => {
           const move = await mounts().moveStatus(id);
           const isOfNamespace = (path: string): boolean => path.startsWith(request.namespace.path);

@@ -304,6 +304,7 @@ export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
     definePath('create', {
       fields: createFields,
       help: { synopsis: 'Creates a child of the calling token.' },
+      effect: 'ordinary',
       update: {
         summary: 'Create a token',
         onlyStores: true,
@@ -317,6 +318,7 @@ export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
         synopsis: 'Creates an orphan token, which has no parent.',
         description: 'Access to this path is sufficient: sudo is not required.',
       },
+      effect: 'ordinary',
       update: {
         summary: 'Create an orphan token',
         onlyStores: true,
@@ -327,6 +329,7 @@ export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
     definePath('create/:role_name', {
       fields: { ...createFields, role_name: field.name('Name of the role.') },
       help: { synopsis: 'Creates a token with the settings of a token role.' },
+      effect: 'ordinary',
       update: {
         summary: 'Create a token from a role',
         onlyStores: true,

@@ -89,6 +89,7 @@ export function lookupPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
     definePath('lookup-accessor', {
       fields: { accessor: field.string('Accessor of the token.', { default: '' }) },
       help: { synopsis: 'Returns the properties of a token, given its accessor.' },
+      effect: 'ordinary',
       update: {
         summary: 'Look up a token and its last use by accessor',
         // That is known there alone.

@@ -119,6 +119,7 @@ export function renewPaths(deps: TokenEngineDeps): readonly PathDeclaration<null
     definePath('renew', {
       fields: { token: field.string('The token to renew.', { default: '', secret: true }), increment },
       help: { synopsis: 'Renews a token.' },
+      effect: 'ordinary',
       update: {
         summary: 'Renew a token',
         handler: (_: null, { token, increment: seconds }, context) => byText(token, seconds, context),
@@ -127,6 +128,7 @@ export function renewPaths(deps: TokenEngineDeps): readonly PathDeclaration<null
     definePath('renew-self', {
       fields: { token: field.string('Ignored: the calling token is renewed.', { secret: true }), increment },
       help: { synopsis: 'Renews the calling token.' },
+      effect: 'ordinary',
       update: {
         summary: 'Renew the calling token',
         handler: (_: null, { increment: seconds }, context) => byText(ownToken(context), seconds, context),
@@ -135,6 +137,7 @@ export function renewPaths(deps: TokenEngineDeps): readonly PathDeclaration<null
     definePath('renew-accessor', {
       fields: { accessor: field.string('Accessor of the token.', { default: '' }), increment },
       help: { synopsis: 'Renews a token, by its accessor.' },
+      effect: 'ordinary',
       update: {
         summary: 'Renew a token',
         handler: async (_: null, { accessor, increment: seconds }, context): Promise<Response | undefined> => {

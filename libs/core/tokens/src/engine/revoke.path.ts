@@ -75,6 +75,7 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
     definePath('revoke', {
       fields: { token: field.string('The token to revoke.', { default: '', secret: true }), batch },
       help: { synopsis: 'Revokes a token, its child tokens and their leases.' },
+      effect: 'revocation',
       update: {
         summary: 'Revoke a token',
         handler: (_: null, sent, context) => revoke(deps, sent.token, sent.batch, context),
@@ -83,6 +84,7 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
     definePath('revoke-self', {
       fields: { token: field.string('Ignored: the calling token is revoked.', { secret: true }), batch },
       help: { synopsis: 'Revokes the calling token, its child tokens and their leases.' },
+      effect: 'revocation',
       update: {
         summary: 'Revoke the calling token',
         handler: (_: null, sent, context) => revokeSelf(deps, sent.batch, context),
@@ -91,6 +93,7 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
     definePath('revoke-orphan', {
       fields: { token: field.string('The token to revoke.', { default: '', secret: true }) },
       help: { synopsis: 'Revokes a token; its children become orphans.' },
+      effect: 'revocation',
       update: {
         summary: 'Revoke a token and orphan its children',
         handler: async (_: null, { token }, context): Promise<undefined> => {
@@ -106,6 +109,7 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
     definePath('revoke-accessor', {
       fields: { accessor: field.string('Accessor of the token.', { default: '' }) },
       help: { synopsis: 'Revokes a token, its child tokens and their leases, given its accessor.' },
+      effect: 'revocation',
       update: {
         summary: 'Revoke a token',
         handler: async (_: null, { accessor }, context): Promise<Response | undefined> => {

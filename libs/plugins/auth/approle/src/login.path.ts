@@ -72,7 +72,7 @@ async function judge(
   engine: AppRole,
   role: Role,
   text: string | undefined,
-  { view, request }: RequestContext,
+  { view, request, declareEffect }: RequestContext,
 ): Promise<{ readonly secretId: SecretId | undefined } | undefined> {
   // Looked for whatever else is wrong: an unknown role id takes one look that finds nothing, and so does a known one.
   const sent = text?.trim() ?? '';
@@ -84,6 +84,7 @@ async function judge(
   if (sent === '' || !found || !isAllowed(found.secretId.cidrList)) return undefined;
   // In the login's own batch: two logins cannot share the last use.
   const { name, secretId } = found;
+  if (secretId.numUses > 0) declareEffect?.('irreversible');
   if (secretId.numUses === 1) engine.destroy(view, name, secretId);
   else if (secretId.numUses > 1)
     secretIds.put(view, name, { ...secretId, numUses: secretId.numUses - 1, updatedMs: engine.mount.clock.nowMs() });

@@ -100,6 +100,7 @@ const secretIdPath = definePath('role/:role_name/secret-id', {
   fields: issueFields,
   issues: issuedSecretId,
   help: { synopsis: 'Issues secret IDs of a role, and lists their accessors.' },
+  effect: 'ordinary',
   update: {
     summary: 'Issue a secret ID',
     handler: (engine: AppRole, fields, context) => issue(engine, fields, context, engine.mount.random.uuid()),
@@ -118,6 +119,7 @@ const customSecretIdPath = definePath('role/:role_name/custom-secret-id', {
   fields: secretIdFields,
   issues: issuedSecretId,
   help: { synopsis: 'Registers a custom secret ID.' },
+  effect: 'ordinary',
   update: {
     summary: 'Register a secret ID',
     handler: (engine: AppRole, fields, context) => {
@@ -159,6 +161,7 @@ const destroyOperation = {
 const destroyPath = definePath('role/:role_name/secret-id/destroy', {
   fields: { role_name: secretIdFields.role_name, secret_id: customSecretId },
   help: { synopsis: 'Destroys a secret ID.' },
+  effect: 'revocation',
   update: destroyOperation,
   delete: destroyOperation,
 });
@@ -208,6 +211,7 @@ const destroyAccessorOperation = {
 const destroyAccessorPath = definePath('role/:role_name/secret-id-accessor/destroy', {
   fields: accessorFields,
   help: { synopsis: 'Destroys a secret ID by its accessor.' },
+  effect: 'revocation',
   update: destroyAccessorOperation,
   delete: destroyAccessorOperation,
 });

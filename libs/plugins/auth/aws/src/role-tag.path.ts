@@ -24,6 +24,7 @@ export const roleTagPath = definePath('role/:role/tag', {
   },
   inDrill: 'reject',
   help: { synopsis: 'Creates a role tag, which restricts an instance further than its role does.' },
+  effect: 'ordinary',
   update: {
     summary: 'Create a role tag',
     handler: async ({ mount }: AwsMount, sent, { view, warn }): Promise<Response> => {

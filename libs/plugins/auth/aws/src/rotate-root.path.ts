@@ -58,6 +58,7 @@ export const rootRotation = defineRootRotation({
 export const rotateRootPath = definePath('config/rotate-root', {
   fields: {},
   help: { synopsis: 'Rotates the access key of the mount. The new secret key is never returned.' },
+  effect: 'irreversible',
   update: {
     summary: 'Rotate the access key',
     handler: async (aws: AwsMount, _fields, context): Promise<Response> => ({

@@ -98,6 +98,7 @@ export const rotateRootPath = definePath('rotate-root', {
     synopsis: 'Rotates the client secret of the mount. The new secret is never returned.',
     description: 'The mount switches to the new secret after a minute, and then removes the former one.',
   },
+  effect: 'irreversible',
   update: {
     summary: 'Rotate the client secret',
     handler: async (azure: AzureMount, _fields, context): Promise<undefined> => {

@@ -61,6 +61,7 @@ export const rootRotation = defineRootRotation({
 export const rotateRootPath = definePath('config/rotate-root', {
   fields: {},
   help: { synopsis: 'Rotates the service account key of the mount. The new private key is never returned.' },
+  effect: 'irreversible',
   update: {
     summary: 'Rotate the service account key',
     handler: async (gcp: GcpMount, _fields, context): Promise<Response> => {

@@ -10,6 +10,7 @@ export const checkPath = definePath('check', {
     synopsis: "Tests that the issuer's discovery document and signing keys can be fetched. Changes nothing.",
     description: 'Without fields it tests the stored configuration, otherwise the one that config would store.',
   },
+  effect: 'ordinary',
   update: {
     summary: 'Test the connection',
     handler: async ({ mount }: JwtMount, sent, { view, request, warn }): Promise<undefined> => {

@@ -14,6 +14,7 @@ export const checkPath = definePath('check', {
       'Tests that the API server is reachable and lets the reviewer token create TokenReviews. Changes nothing.',
     description: 'Without fields it tests the stored configuration, otherwise the one that config would store.',
   },
+  effect: 'ordinary',
   update: {
     summary: 'Test the connection',
     handler: async (kubernetes: Kubernetes, fields, context): Promise<undefined> => {

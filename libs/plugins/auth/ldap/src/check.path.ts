@@ -35,6 +35,7 @@ export const checkPath = definePath('check', {
     synopsis: 'Tests the connection, the bind credentials, userdn and groupdn. Changes nothing.',
     description: 'Fields take the place of the stored ones for this test. A new address needs bindpass again.',
   },
+  effect: 'ordinary',
   update: {
     summary: 'Test the connection',
     handler: async ({ mount }: Ldap, sent, { view, request, warn }): Promise<undefined> => {

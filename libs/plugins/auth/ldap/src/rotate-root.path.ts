@@ -63,6 +63,7 @@ export const rootRotation = defineRootRotation({
 export const rotateRootPath = definePath('config/rotate-root', {
   fields: {},
   help: { synopsis: 'Rotates the password of binddn. The new password is never returned.' },
+  effect: 'irreversible',
   update: {
     summary: 'Rotate the password of binddn',
     handler: async (ldap: Ldap, _fields, context): Promise<undefined> => {

@@ -40,6 +40,7 @@ export const loginOptionsPath = definePath('login/options', {
   fields: {},
   help: { synopsis: 'Starts a login: returns the WebAuthn challenge and request options.' },
   unauthenticated: true,
+  effect: 'ordinary',
   update: {
     summary: 'Options for `navigator.credentials.get`',
     handler: async ({ challenges, mount }: PasskeyMount, _fields, { view, request }): Promise<Response> => {

@@ -24,6 +24,7 @@ export const registrationOptionsPath = definePath('registration/options', {
   fields: { code: codeField },
   help: { synopsis: 'Starts a registration: returns the WebAuthn creation options.' },
   unauthenticated: true,
+  effect: 'ordinary',
   update: {
     summary: 'Options for `navigator.credentials.create`',
     handler: async (engine: PasskeyMount, { code }, context): Promise<Response> => {

@@ -66,6 +66,7 @@ export const certificatePath = definePath('certificates/:name', {
 export const renewPath = definePath('renew/:name', {
   fields: { name: nameField },
   help: { synopsis: 'Orders a new certificate as soon as the limits allow.' },
+  effect: 'ordinary',
   update: {
     summary: 'Renew now, unless an order is in progress',
     handler: async ({ mount }: Acme, { name }, { view, nowMs }) => {

@@ -53,6 +53,7 @@ export const revokePath = definePath('revoke/:name', {
     reissue: field.bool('Order a replacement for the current certificate.', { default: true }),
   },
   help: { synopsis: 'Requests revocation of a certificate from the CA.' },
+  effect: 'revocation',
   update: {
     summary: 'Revoke a certificate',
     runs: 'active',

@@ -6,6 +6,7 @@ import type { Aws } from './aws.ts';
 export const checkPath = definePath('check', {
   fields: {},
   help: { synopsis: 'Tests that AWS is reachable, and returns the caller identity of the mount. Changes nothing.' },
+  effect: 'ordinary',
   update: {
     summary: 'Test the credentials',
     handler: async (aws: Aws, _fields, { request }): Promise<Response> => {

@@ -22,6 +22,7 @@ const credsAt = (pattern: 'creds/:name' | 'sts/:name') =>
   definePath(pattern, {
     fields: credsFields,
     help: { synopsis: 'Generates AWS credentials.' },
+    effect: 'ordinary',
     read: { summary: 'New credentials', runs: 'active', handler: makeCreds },
     update: { summary: 'New credentials', handler: makeCreds },
   });

@@ -170,6 +170,7 @@ export const rootRotation = defineRootRotation({
 export const rotateRootPath = definePath('config/rotate-root', {
   fields: {},
   help: { synopsis: 'Rotates the access key of the mount. The new secret key cannot be read.' },
+  effect: 'irreversible',
   update: {
     summary: 'Rotate the access key',
     handler: async (aws: Aws, _fields, context): Promise<Response> => ({

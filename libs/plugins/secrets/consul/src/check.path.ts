@@ -4,6 +4,7 @@ import type { Consul } from './consul.ts';
 export const checkPath = definePath('check', {
   fields: {},
   help: { synopsis: 'Tests that Consul is reachable and that the token has ACL write permission. Changes nothing.' },
+  effect: 'ordinary',
   update: {
     summary: 'Test the credentials',
     handler: async (consul: Consul, _fields, { request }): Promise<undefined> => {

@@ -26,6 +26,7 @@ const ownSpacePath = definePath(':path*', {
   },
   arbitraryFields: true,
   exists: (_: null, { path }, context) => entries.has(context.view, spaceOf(context) + path),
+  effect: 'ordinary',
   read: {
     summary: 'Read',
     handler: async (_: null, { path }, context) => {

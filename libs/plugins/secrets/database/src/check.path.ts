@@ -5,6 +5,7 @@ import type { Database } from './database.ts';
 export const checkPath = definePath('check/:name', {
   fields: { name: field.name('Name of the connection.', { word: true }) },
   help: { synopsis: "Tests that the database is reachable and accepts the connection's credentials. Changes nothing." },
+  effect: 'ordinary',
   update: {
     summary: 'Test a connection',
     handler: async (database: Database, { name }, { request, view }): Promise<undefined> => {

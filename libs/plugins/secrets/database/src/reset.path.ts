@@ -13,6 +13,7 @@ async function reset(database: Database, name: string, signal: AbortSignal): Pro
 export const resetPath = definePath('reset/:name', {
   fields: { name: field.name('Name of the connection.', { word: true }) },
   help: { synopsis: 'Closes and reopens a connection.' },
+  effect: 'ordinary',
   update: {
     summary: 'Reset a connection',
     handler: async (database: Database, { name }, { request, view }): Promise<undefined> => {
@@ -25,6 +26,7 @@ export const resetPath = definePath('reset/:name', {
 export const reloadPath = definePath('reload/:plugin_name', {
   fields: { plugin_name: field.name('Name of the database plugin.') },
   help: { synopsis: 'Closes and reopens all connections of a plugin.' },
+  effect: 'ordinary',
   update: {
     summary: 'Reload all connections of a plugin',
     handler: async (database: Database, { plugin_name: plugin }, { view, request, warn }): Promise<Response> => {

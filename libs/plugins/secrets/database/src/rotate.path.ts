@@ -8,6 +8,7 @@ import { staticPassword } from './static-rotation.ts';
 export const rotateRootPath = definePath('rotate-root/:name', {
   fields: { name: field.name('Name of the connection.', { word: true }) },
   help: { synopsis: 'Rotates the root credentials of a connection. The new password cannot be read.' },
+  effect: 'irreversible',
   update: {
     summary: 'Rotate the root credentials',
     handler: async (database: Database, { name }, context): Promise<undefined> => {
@@ -21,6 +22,8 @@ export const rotateRootPath = definePath('rotate-root/:name', {
 export const rotateRolePath = definePath('rotate-role/:name', {
   fields: { name: field.name('Name of the static role.', { word: true }) },
   help: { synopsis: 'Rotates the password of a static role immediately.' },
+  effect: 'irreversible',
+  whileLocked: true,
   update: {
     summary: 'Rotate the password of a static role',
     handler: async (database: Database, { name }, context): Promise<undefined> => {

@@ -54,6 +54,7 @@ export const credsPath = definePath('creds/:name', {
   },
   help: { synopsis: 'Generates a service account token and, depending on the role, the service account.' },
   secretAnswer: true,
+  effect: 'ordinary',
   update: {
     summary: 'A new token',
     handler: async (cluster: Cluster, sent, context): Promise<Response> => {

@@ -18,6 +18,7 @@ export const checkOutPath = definePath('library/:name+/check-out', {
   fields: { ...nameField, ttl: field.duration('Check-out TTL, if shorter than that of the library.') },
   help: { synopsis: 'Checks out an available account.' },
   secretAnswer: true,
+  effect: 'ordinary',
   update: {
     summary: 'Check an account out',
     handler: async ({ mount }: Ldap, { name, ttl }, { view, caller }): Promise<Response> => {

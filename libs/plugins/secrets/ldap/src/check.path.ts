@@ -4,6 +4,7 @@ import type { Ldap } from './ldap.ts';
 export const checkPath = definePath('check', {
   fields: {},
   help: { synopsis: 'Tests that the LDAP server is reachable and accepts the bind credentials. Changes nothing.' },
+  effect: 'ordinary',
   update: {
     summary: 'Test the connection',
     handler: async (ldap: Ldap, _fields, { request }): Promise<undefined> => {

@@ -31,6 +31,7 @@ export const rootRotation = defineRootRotation({
 export const rotateRootPath = definePath('rotate-root', {
   fields: {},
   help: { synopsis: 'Rotates the password of binddn. The new password cannot be read.' },
+  effect: 'irreversible',
   update: {
     summary: 'Rotate the password of binddn',
     handler: async (ldap: Ldap, _fields, context): Promise<undefined> => {

@@ -43,6 +43,8 @@ export const rotateRolePath = definePath('rotate-role/:name+', {
     dn: field.string('Distinguished name of the account.', OF_THE_ROLE),
   },
   help: { synopsis: 'Rotates the password of a static role immediately.' },
+  effect: 'irreversible',
+  whileLocked: true,
   update: {
     summary: 'Rotate the password of a static role',
     handler: async (ldap: Ldap, { name }, context): Promise<undefined> => {

@@ -4,6 +4,7 @@ import type { Rabbitmq } from './rabbitmq.ts';
 export const checkPath = definePath('check', {
   fields: {},
   help: { synopsis: 'Tests that RabbitMQ is reachable and accepts the configured credentials. Changes nothing.' },
+  effect: 'ordinary',
   update: {
     summary: 'Test the connection',
     handler: async (rabbitmq: Rabbitmq, _fields, { request }): Promise<undefined> => {

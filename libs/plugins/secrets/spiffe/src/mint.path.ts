@@ -50,6 +50,7 @@ export const mintPath = definePath('role/:name/mintjwt', {
   inDrill: 'reject',
   help: { synopsis: 'Issues a JWT-SVID for the caller.' },
   secretAnswer: true,
+  effect: 'ordinary',
   update: {
     summary: 'A token',
     handler: async (mount: MountContext, { name, audience }, context): Promise<Response> => {

@@ -65,6 +65,7 @@ export const credsPath = definePath('creds/:role', {
     description: 'The host validates the OTP at verify, usually through vault-ssh-helper.',
   },
   secretAnswer: true,
+  effect: 'ordinary',
   update: {
     summary: 'A password for a host',
     handler: async ({ mount }: Ssh, { role: name, username: wanted, ...sent }, { view }): Promise<Response> => {
@@ -91,6 +92,7 @@ export const verifyPath = definePath('verify', {
   fields: { otp: field.string('The one-time password to verify.', { default: '', secret: true }) },
   help: { synopsis: 'Verifies and consumes an OTP, and returns its username and IP address. No token is required.' },
   unauthenticated: true,
+  effect: 'irreversible',
   update: {
     summary: 'Verify an OTP',
     handler: async ({ mount }: Ssh, { otp }, { view }): Promise<Response> => {

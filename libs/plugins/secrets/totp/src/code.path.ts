@@ -35,6 +35,7 @@ export const codePath = definePath('code/:name', {
     description:
       'Using a code invalidates it and all earlier codes. After five wrong codes in a row, the key is locked for an increasing time.',
   },
+  effect: 'ordinary',
   read: {
     summary: 'The current code',
     handler: async (_: MountContext, { name }, { view, nowMs }) => {

@@ -168,6 +168,7 @@ export function defineRootRotation<E extends { readonly mount: MountContext }, C
   }
 
   const task = defineTask('root-rotation', {
+    rotates: true,
     run: (engine: E, _name, run): Promise<void> =>
       rotate(engine, run).catch(async (error: unknown) => {
         await recordFailure(engine.mount, error);

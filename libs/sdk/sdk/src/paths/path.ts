@@ -27,7 +27,7 @@ export interface OperationDeclaration<E, F extends Fields> {
    * the read barrier; the default of read, list and scan. `local`: about this very node (seal status, metrics).
    */
   readonly runs?: 'active' | 'any' | 'local';
-  /** Overrides the `effect` of the path. A read has an effect only if it is declared here. */
+  /** Overrides the `effect` of the path. Only this applies to a read, or where `runs` is not `active`. */
   readonly effect?: WriteEffect;
   /**
    * The handler usually writes, and has no effect but by its view. On a busy cluster it may then run before the node

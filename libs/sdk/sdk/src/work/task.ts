@@ -25,6 +25,11 @@ export interface TaskType<E> {
    * server and write nothing but derived data, such as a CRL or an index.
    */
   readonly runsWhileHeld?: true;
+  /**
+   * It replaces a credential or key that a promoted disaster recovery secondary would need, so it is postponed while no
+   * secondary confirms writes. The tasks of external plugins are not postponed.
+   */
+  readonly rotates?: true;
 }
 
 export interface DefinedTask<E> extends TaskType<E> {

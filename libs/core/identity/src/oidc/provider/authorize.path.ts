@@ -134,6 +134,7 @@ export function authorizePath(deps: IdentityPathDeps): PathDeclaration<null> {
     fields,
     help: { synopsis: 'OIDC authorization endpoint: issues an authorization code for the caller.' },
     secretAnswer: true,
+    effect: 'ordinary',
     read: { summary: 'Request an authorization code', runs: 'active', handler },
     update: { summary: 'Request an authorization code', handler },
   });

@@ -183,6 +183,7 @@ export function exchangePath(deps: IdentityPathDeps): PathDeclaration<null> {
     unauthenticated: true,
     headers: ['authorization'],
     secretAnswer: true,
+    effect: 'ordinary',
     update: {
       summary: 'Exchange an authorization code for tokens',
       handler: (_: null, sent, context) => answerProtocol(() => exchange(deps, sent, context)),

@@ -67,6 +67,7 @@ export function userInfoPath(deps: IdentityPathDeps): PathDeclaration<null> {
     help: { synopsis: 'OIDC UserInfo endpoint: returns claims about the subject of an access token.' },
     // The access token is none of ours, but says who made it.
     unauthenticated: true,
+    effect: 'ordinary',
     read: { summary: 'Read claims about the user', ...ONE_ISSUER, handler },
     update: { summary: 'Read claims about the user', ...ONE_ISSUER, handler },
   });

@@ -39,6 +39,7 @@ export const authUrlPath = definePath('oidc/auth_url', {
   },
   help: { synopsis: 'Starts an OIDC login.' },
   unauthenticated: true,
+  effect: 'ordinary',
   update: {
     summary: 'Get the authorization URL',
     handler: async (engine: JwtMount, sent, context): Promise<Response> => {

@@ -58,6 +58,7 @@ const entryPath = definePath(':path*', {
   update: {
     summary: 'Write a secret',
     onlyStores: true,
+    effect: 'ordinary',
     handler: async ({ mount }: Kv1, { path }, { view, request }): Promise<undefined> => {
       refuseFolder(path);
       if (Object.keys(request.data).length === 0) throw badRequest('missing data fields');

@@ -64,6 +64,7 @@ export const dataPath = definePath('data/:path*', {
   update: {
     summary: 'Write a new version',
     onlyStores: true,
+    effect: 'ordinary',
     handler: async (engine: Kv2, { path, options }, context): Promise<Response> => {
       const { view, nowMs } = context;
       refuseFolder(path);
@@ -80,6 +81,7 @@ export const dataPath = definePath('data/:path*', {
   patch: {
     summary: 'Merge into the latest version (RFC 7396)',
     onlyStores: true,
+    effect: 'ordinary',
     handler: async (engine: Kv2, { path, options }, context): Promise<Response> => {
       const { view, nowMs } = context;
       refuseFolder(path);

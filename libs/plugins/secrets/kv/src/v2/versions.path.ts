@@ -54,6 +54,7 @@ export const deletePath = definePath('delete/:path*', {
 export const undeletePath = definePath('undelete/:path*', {
   fields,
   help: { synopsis: 'Restores soft-deleted versions of a secret.' },
+  effect: 'ordinary',
   update: {
     summary: 'Undelete versions',
     handler: async (engine: Kv2, { path, versions }, context) => {

@@ -107,6 +107,7 @@ function ownAccount(exchange: Exchange, id: string): ReturnType<typeof byAccount
 }
 
 const accountPaths = signedPaths('account/:account_id', {
+  effect: 'withdrawal',
   fields: accountField,
   synopsis: 'Reads, updates or deactivates an ACME account.',
   summary: 'The account',
@@ -168,6 +169,7 @@ async function ordersAnswer(exchange: Exchange, id: string, after: string | unde
 }
 
 const keyChangePaths = signedPaths('key-change', {
+  effect: 'withdrawal',
   fields: {},
   synopsis: 'Changes the key of an account (RFC 8555, section 7.3.5).',
   summary: 'The account with its new key',

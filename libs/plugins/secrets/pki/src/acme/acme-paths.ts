@@ -1,5 +1,5 @@
 import { RequestError, definePath, field } from '@coffer/sdk';
-import type { Fields, FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import type { FieldValues, Fields, PathDeclaration, RequestContext, Response, WriteEffect } from '@coffer/sdk';
 import type { Pki } from '../pki.ts';
 import { directoryFor } from './directory.ts';
 import type { Directory, Named } from './directory.ts';
@@ -54,6 +54,8 @@ interface SignedSpec<F extends Fields> {
   readonly fields: F;
   readonly synopsis: string;
   readonly summary: string;
+  /** `ordinary` if left out. */
+  readonly effect?: WriteEffect;
   readonly handler: (exchange: Exchange, fields: FieldValues<F>) => Promise<AcmeAnswer>;
 }
 
@@ -71,6 +73,7 @@ export const signedPaths = <const F extends Fields>(
       help: { synopsis: spec.synopsis },
       unauthenticated: true,
       rawBody: true,
+      effect: spec.effect ?? 'ordinary',
       answerHeaders: HEADERS,
       update: {
         summary: spec.summary,

@@ -25,6 +25,7 @@ const authorizationPaths = signedPaths('authorization/:authorization_id', {
     if (payload.status !== 'deactivated') throw malformed('status: expected deactivated');
     if (found.status !== 'pending' && found.status !== 'valid')
       throw malformed(`unable to deactivate authorization in '${found.status}' status`);
+    context.declareEffect?.('withdrawal');
     const ended: Authorization = { ...found, status: 'deactivated' };
     authorizations.put(context.view, `${signer.id}/${id}`, ended);
     return { body: describeAuthorization(directory, id, ended) };

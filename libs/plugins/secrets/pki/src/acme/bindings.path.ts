@@ -21,6 +21,7 @@ const newBindingPaths = PLACES.map(([place, placeFields]) =>
     fields: placeFields,
     help: { synopsis: 'Creates an external account binding (EAB) key for one ACME account.' },
     secretAnswer: true,
+    effect: 'ordinary',
     update: {
       summary: 'A new EAB key, returned only once',
       handler: ({ mount }: Pki, _fields, { view, nowMs, relativePath }): Response => {

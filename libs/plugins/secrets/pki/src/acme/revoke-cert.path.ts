@@ -51,6 +51,7 @@ async function holdsNames(
 const PROOFS_MAX = 1000;
 
 export const revokeCertPaths = signedPaths('revoke-cert', {
+  effect: 'revocation',
   fields: {},
   synopsis:
     'Revokes a certificate. The request is signed by its key, the ordering account, or an account authorized for its names.',

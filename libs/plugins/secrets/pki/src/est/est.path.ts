@@ -108,6 +108,7 @@ const enrollPath = ([place, fields]: Place, operation: 'simpleenroll' | 'simpler
       const config = await servingConfig(view, role);
       return config && loginOf(config.authenticators, request);
     },
+    effect: 'ordinary',
     update: {
       summary: 'The signed certificate',
       handler: async (pki: Pki, named: Named, context): Promise<Response> => {

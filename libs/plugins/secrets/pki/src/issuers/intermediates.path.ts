@@ -71,6 +71,7 @@ const generateAt = (pattern: 'intermediate/generate/:exported' | 'issuers/genera
   definePath(pattern, {
     fields: requestFields,
     help: { synopsis: 'Generates a key and a CSR for an intermediate CA.' },
+    effect: 'ordinary',
     update: {
       summary: 'The CSR',
       handler: async (pki: Pki, sent, context): Promise<Response> => {
@@ -91,6 +92,7 @@ const crossSignPath = definePath('intermediate/cross-sign', {
     ...withoutEffect({ key_name, key_type, key_bits, parameter_set }, EXISTING_KEY),
   },
   help: { synopsis: 'Generates a CSR for an existing key, to be cross-signed by another CA.' },
+  effect: 'ordinary',
   update: {
     summary: 'The CSR for cross-signing',
     handler: async (_: Pki, sent, context): Promise<Response> => {
@@ -176,6 +178,7 @@ const importAt = (
       }),
     },
     help: { synopsis: 'Imports CA certificates.' },
+    effect: 'ordinary',
     update: {
       summary: 'Import certificates',
       handler: (pki: Pki, sent, context): Promise<Response> => {

@@ -47,6 +47,7 @@ const generatePath = definePath('keys/generate/:exported', {
     ...managedKeyFields,
   },
   help: { synopsis: 'Generates a private key for use by issuers.' },
+  effect: 'ordinary',
   update: {
     summary: 'A new key',
     handler: async (pki: Pki, sent, { view, offLoop }): Promise<Response> => {
@@ -72,6 +73,7 @@ const importPath = definePath('keys/import', {
     key_name: field.string('Name of the key.', { default: '' }),
   },
   help: { synopsis: 'Imports a private key.' },
+  effect: 'ordinary',
   update: {
     summary: 'Import a key',
     handler: async (pki: Pki, sent, context): Promise<Response> => {

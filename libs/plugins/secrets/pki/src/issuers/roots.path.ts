@@ -60,6 +60,7 @@ const generateAt = (pattern: 'root/generate/:exported' | 'issuers/generate/root/
       issuer_name: field.string('Name of the new issuer.', { default: '' }),
     },
     help: { synopsis: 'Generates a self-signed root CA.' },
+    effect: 'ordinary',
     update: {
       summary: 'The new root CA',
       handler: async (pki: Pki, sent, context): Promise<Response> => {
@@ -169,6 +170,7 @@ const signIntermediateAt = (pattern: 'root/sign-intermediate' | 'issuer/:issuer_
     },
     issues: issuedCertificate,
     help: { synopsis: 'Signs the CSR of an intermediate CA.' },
+    effect: 'ordinary',
     update: {
       summary: 'The intermediate CA certificate',
       handler: async (pki: Pki, sent, context): Promise<Response> => {

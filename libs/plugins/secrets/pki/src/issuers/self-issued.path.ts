@@ -38,6 +38,7 @@ const signSelfIssuedAt = (pattern: 'root/sign-self-issued' | 'issuer/:issuer_ref
         'Cross-signs a self-issued root certificate, so that clients that trust the issuer also trust that root.',
     },
     ...(pattern === 'root/sign-self-issued' ? { sudo: true } : {}),
+    effect: 'ordinary',
     update: {
       summary: 'Cross-sign a root certificate',
       handler: async (_: Pki, sent, { view, offLoop }): Promise<Response> => {

@@ -167,6 +167,7 @@ const issuePath = (place: Place) =>
     },
     issues: issuedCertificate,
     help: { synopsis: 'Issues a certificate with a new private key.' },
+    effect: 'ordinary',
     update: {
       summary: 'A new certificate with its key',
       handler: async (pki: Pki, sent, context): Promise<Response> => {
@@ -188,6 +189,7 @@ const signPath = (place: Place) =>
     fields: { ...roleName, ...csrField, ...subjectFields, ...timeFields, ...answerFields, ...refOf(place) },
     issues: issuedCertificate,
     help: { synopsis: 'Signs a CSR within the constraints of a role.' },
+    effect: 'ordinary',
     update: {
       summary: 'The signed certificate',
       handler: async (pki: Pki, sent, context): Promise<Response> => {
@@ -221,6 +223,7 @@ const verbatimPath = (place: Place, end: '' | '/:role') =>
     },
     issues: issuedCertificate,
     help: { synopsis: 'Signs a CSR verbatim, without restricting its names.' },
+    effect: 'ordinary',
     update: {
       summary: 'The signed certificate',
       handler: async (pki: Pki, sent, context): Promise<Response> => {

@@ -8,6 +8,7 @@ import { listRevokedIssuer, markIssuerRevoked } from './revoke-issuer.ts';
 export const revokeIssuerPath = definePath('issuer/:issuer_ref/revoke', {
   fields: { issuer_ref: field.name('Issuer ID, issuer name, or "default".') },
   help: { synopsis: 'Revokes an issuer permanently. It can no longer issue certificates.' },
+  effect: 'revocation',
   update: {
     summary: 'Revoke an issuer',
     handler: async (pki: Pki, { issuer_ref: reference }, context): Promise<Response> => {

@@ -50,6 +50,7 @@ async function revokeOne(
 export const revokePath = definePath('revoke', {
   fields,
   help: { synopsis: 'Revokes a certificate.' },
+  effect: 'revocation',
   update: { summary: 'Revoke a certificate', handler: revokeOne },
 });
 
@@ -57,6 +58,7 @@ export const revokePath = definePath('revoke', {
 export const revokeWithKeyPath = definePath('revoke-with-key', {
   fields: { ...fields, private_key: field.string('Private key of the certificate in PEM format.', { secret: true }) },
   help: { synopsis: 'Revokes a certificate, given its private key as proof of possession.' },
+  effect: 'revocation',
   update: {
     summary: 'Revoke a certificate by its key',
     handler: (pki: Pki, sent, context): Promise<Response> => {

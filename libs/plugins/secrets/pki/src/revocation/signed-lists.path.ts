@@ -95,6 +95,7 @@ const resignPath = definePath('issuer/:issuer_ref/resign-crls', {
   },
   inDrill: 'reject',
   help: { synopsis: 'Combines several CRLs of one issuer into one.' },
+  effect: 'ordinary',
   update: {
     summary: 'Combine and re-sign CRLs',
     handler: async (_: Pki, sent, context): Promise<Response> => {
@@ -176,6 +177,7 @@ const signPath = definePath('issuer/:issuer_ref/sign-revocation-list', {
   },
   inDrill: 'reject',
   help: { synopsis: 'Signs a CRL built from the entries in the request.' },
+  effect: 'ordinary',
   update: {
     summary: 'Sign a CRL',
     handler: async (_: Pki, sent, context): Promise<Response> => {

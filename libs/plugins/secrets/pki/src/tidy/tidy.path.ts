@@ -94,6 +94,7 @@ const statusPath = definePath('tidy-status', {
 const cancelPath = definePath('tidy-cancel', {
   fields: {},
   help: { synopsis: 'Cancels the running tidy operation.' },
+  effect: 'ordinary',
   update: {
     summary: 'Cancel the tidy operation',
     handler: async ({ mount }: Pki, _fields, { view, nowMs }): Promise<Response> => {

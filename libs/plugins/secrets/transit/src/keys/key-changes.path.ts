@@ -49,6 +49,7 @@ export const keyConfigPath = definePath('keys/:name/config', {
 export const rotatePath = definePath('keys/:name/rotate', {
   fields: { ...nameField, ...managedKeyFields },
   help: { synopsis: 'Creates a new key version, which is used for encryption from now on.' },
+  effect: 'irreversible',
   update: {
     summary: 'Rotate a key',
     handler: async ({ mount }: Transit, { name }, { view, offLoop, nowMs }): Promise<Response> => {

@@ -59,6 +59,7 @@ export const keyPath = definePath('keys/:name', {
   },
   update: {
     summary: 'Create a key; an existing key is left unchanged',
+    effect: 'ordinary',
     handler: async ({ mount }: Transit, sent, { view, offLoop, nowMs, warn }): Promise<Response> => {
       const { name } = sent;
       const wish = {

@@ -1,0 +1,87 @@
+import { effectOf } from '@coffer/core-api';
+import { RequestError } from '@coffer/sdk';
+import type { WriteEffect } from '@coffer/sdk';
+import type { ReplicationGate } from '../node-status.ts';
+import type { Outcome } from '../outcome.ts';
+import { isEmpty } from '../render.ts';
+import type { CallerRun, LocatedRun } from '../run.ts';
+import { payingToken } from './use.stage.ts';
+
+const declaredEffect = ({ path, request }: LocatedRun): WriteEffect | undefined =>
+  path && effectOf(path, request.operation);
+
+const isOrdinary = (effect: WriteEffect | undefined): boolean => effect === undefined || effect === 'ordinary';
+
+/**
+ * Serves a request, and holds its response back until a secondary has what must not be lost.
+ *
+ * @throws RequestError as `serve`, and as the gate in strict mode
+ */
+export async function serveReplicated(
+  run: CallerRun,
+  gate: ReplicationGate,
+  serve: () => Promise<Outcome>,
+): Promise<Outcome> {
+  const declared = declaredEffect(run);
+  const spendsUse = isOrdinary(declared) && payingToken(run) !== undefined;
+  admit(run, gate, spendsUse ? 'irreversible' : declared);
+  let isWithdrawal = spendsUse;
+  run.declareEffect = (effect) => {
+    gate.admit(effect);
+    isWithdrawal = true;
+  };
+  let outcome: Outcome;
+  try {
+    outcome = await serve();
+  } catch (error) {
+    // To a client that retries, "not found" and "already locked" acknowledge its first attempt.
+    const isRemoval = declared === 'revocation' || (declared === 'withdrawal' && run.operation === 'delete');
+    if (isRemoval && error instanceof RequestError && error.status !== 503) await gate.confirm('withdrawal', '');
+    throw error;
+  }
+  // A promoted site that has the intent of a dynamic credential, but not its lease, would remove the credential.
+  const mustWait = isOrdinary(declared) && (isWithdrawal || run.outside?.hasIntents);
+  return confirmed(run, gate, mustWait ? 'withdrawal' : declared, outcome);
+}
+
+/**
+ * Holds back the stored response of a request that a standby has sent again: the node that served it may have failed
+ * before a secondary had the write.
+ *
+ * @throws RequestError as the gate in strict mode
+ */
+export function confirmReplayed(run: LocatedRun, gate: ReplicationGate, outcome: Outcome): Promise<Outcome> {
+  const declared = declaredEffect(run);
+  // What the handler declared at run time was not stored.
+  return confirmed(run, gate, isOrdinary(declared) ? 'withdrawal' : declared, outcome);
+}
+
+function admit(run: CallerRun, gate: ReplicationGate, effect: WriteEffect | undefined): void {
+  try {
+    gate.admit(effect);
+  } catch (error) {
+    // The client is asked to retry, so its token keeps the use.
+    run.isUseSettled = true;
+    throw error;
+  }
+}
+
+async function confirmed(
+  { route }: LocatedRun,
+  gate: ReplicationGate,
+  effect: WriteEffect | undefined,
+  outcome: Outcome,
+): Promise<Outcome> {
+  let warning: string | undefined;
+  try {
+    warning = await gate.confirm(effect, route?.mount.entry.uuid ?? '');
+  } catch (error) {
+    // It took effect here, and a retry would not return its report or unlock key again.
+    const data = effect === 'revocation' && outcome.kind === 'answered' && outcome.response?.data;
+    throw data && error instanceof RequestError ? new RequestError(error.code, error.clientTexts, { data }) : error;
+  }
+  if (warning === undefined || outcome.kind !== 'answered') return outcome;
+  // A warning would turn 204 into 200 for most configuration writes.
+  if (effect === 'withdrawal' && isEmpty(outcome)) return outcome;
+  return { ...outcome, warnings: [...outcome.warnings, warning] };
+}
