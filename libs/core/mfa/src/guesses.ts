@@ -51,6 +51,14 @@ export class Guesses {
     return 0;
   }
 
+  /** Takes back an attempt that could not be checked, and the pause that it helped to cause. */
+  refund(tenant: string, key: string, requestId: string): void {
+    const tally = this.#tallies.get(tenant, key);
+    if (!tally?.requestIds.includes(requestId)) return;
+    const requestIds = tally.requestIds.filter((id) => id !== requestId);
+    this.#tallies.set(tenant, key, { ...tally, failures: tally.failures - 1, pausedUntilMs: 0, requestIds });
+  }
+
   /** A code was right: earlier failures are forgotten. */
   forget(tenant: string, key: string): void {
     this.#tallies.delete(tenant, key);

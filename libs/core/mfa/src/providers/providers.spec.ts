@@ -1,9 +1,10 @@
+import { jest } from '@jest/globals';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { MustWait } from '@coffer/core-api';
 import { silentLog } from '@coffer/kernel';
-import { NEVER_ABORTED } from '@coffer/sdk';
+import { NEVER_ABORTED, RequestError } from '@coffer/sdk';
 import type { EntityView } from '@coffer/sdk';
 import { ManualClock } from '@coffer/testing';
 import { world } from '../mfa-world.fixture.ts';
@@ -72,6 +73,47 @@ describe('methods of MFA providers', () => {
   );
 });
 
+describe.each([duo, okta, pingid])('attempts with $title', (provider) => {
+  afterEach(() => void jest.restoreAllMocks());
+
+  function setUp(failure: 'permission-denied' | 'outside-failed') {
+    const clock = new ManualClock();
+    const verifier = new Verifier(clock, silentLog);
+    const verify = jest.spyOn(provider, 'verify').mockRejectedValue(new RequestError(failure, 'no'));
+    const method = { type: provider.type, id: 'an-id', name: '', usernameFormat: '', settings: {} };
+    const logIn = async (name = 'ann'): Promise<string | undefined> => {
+      const request = { connection: { remoteAddress: '10.0.0.7', remotePort: 1 }, signal: NEVER_ABORTED };
+      const check = () => verifier.check({ request }, method, { entity: { name } as EntityView, isNew: false }, '');
+      try {
+        return check();
+      } catch (error) {
+        await (error as MustWait).wait();
+        return check();
+      }
+    };
+    return { clock, verify, logIn, flood: () => Promise.all(Array.from({ length: 15 }, () => logIn())) };
+  }
+
+  it('count per user across logins, with a growing block that an approval resets', async () => {
+    const { clock, verify, logIn, flood } = setUp('permission-denied');
+    await flood();
+    expect(verify).toHaveBeenCalledTimes(5);
+    expect(await logIn('Ann')).toContain('try again in 30 seconds');
+    expect(await logIn('bob')).toBe('no');
+    await clock.advance(30_000);
+    expect((await flood()).at(-1)).toContain('60 seconds');
+    await clock.advance(60_000);
+    verify.mockResolvedValueOnce(undefined);
+    expect(await logIn()).toBeUndefined();
+    expect((await flood()).at(-1)).toContain('30 seconds');
+  });
+
+  it('do not count while the provider fails', async () => {
+    const { logIn } = setUp('outside-failed');
+    for (let count = 0; count < 7; count++) expect(await logIn()).toBe('no');
+  });
+});
+
 describe('a verification that gets no response', () => {
   const server = createServer();
   beforeAll(() => once(server.listen(0, '127.0.0.1'), 'listening'));
@@ -119,7 +161,7 @@ describe('a verification that gets no response', () => {
   });
 
   it('counts as one of the five attempts of its login, also if the client hangs up', async () => {
-    const { deadline, verifier, method, ended } = await begin('a-login');
+    const { clock, deadline, verifier, method, ended } = await begin('a-login');
     deadline.abort();
     await ended;
     const attempt = async (waitingId: string): Promise<unknown> => {
@@ -134,6 +176,8 @@ describe('a verification that gets no response', () => {
     };
     for (let count = 2; count <= 5; count++) expect(await attempt('a-login')).toBe('pushed');
     expect(await attempt('a-login')).toContain('too many attempts');
+    expect(await attempt('another-login')).not.toBe('pushed');
+    await clock.advance(30_000);
     expect(await attempt('another-login')).toBe('pushed');
   });
 

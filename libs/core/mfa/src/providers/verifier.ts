@@ -6,6 +6,7 @@ import { within } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
 import { FairTurns, RequestError, badRequest } from '@coffer/sdk';
 import type { EntityView } from '@coffer/sdk';
+import { Guesses } from '../guesses.ts';
 import type { ProviderMethod } from '../records.ts';
 import { providerOf } from './providers.ts';
 import { usernameOf } from './username.ts';
@@ -32,6 +33,8 @@ const LIMIT_MS = 5 * 60_000;
 /** Verifications of one pending login by one method, and how many such counts are kept. */
 const ATTEMPTS_MAX = 5;
 const COUNTS_MAX = 65_536;
+/** The first block of a user who has had that many verifications in a row without an approval. */
+const BLOCK_SECONDS = 30;
 
 /** Has Duo, Okta or PingID verify users: once for each request and method, and outside of any transaction. */
 export class Verifier {
@@ -44,11 +47,15 @@ export class Verifier {
   readonly #validating = new Set<string>();
   /** By pending login and method. In memory, since the transaction of a failed validation is not committed. */
   readonly #attempts = new TenantCache<number>(COUNTS_MAX);
+  /** By method and the provider's username: a new login must not allow more pushes. */
+  readonly #userAttempts: Guesses;
+  #attemptCount = 0;
   readonly #closing = new AbortController();
 
   constructor(clock: Clock, log: Log) {
     this.#clock = clock;
     this.#log = log;
+    this.#userAttempts = new Guesses(clock);
   }
 
   /**
@@ -107,6 +114,10 @@ export class Verifier {
 
   /** @throws RequestError 503 where too many are under way or the node was sealed, 504 at the request's deadline */
   async #ask(request: FactorRequest, method: ProviderMethod, username: string, passcode: string) {
+    const [tenant, user] = [namespaceIdOf(method.id), `${method.id}/${username.toLowerCase()}`];
+    const attempt = String(++this.#attemptCount);
+    const waitSeconds = this.#userAttempts.count(tenant, user, attempt, ATTEMPTS_MAX, BLOCK_SECONDS);
+    if (waitSeconds > 0) return `too many MFA attempts for this user: try again in ${String(waitSeconds)} seconds`;
     const [clock, provider] = [this.#clock, providerOf(method)];
     const { remoteAddress } = request.connection;
     const late = new RequestError('outside-failed', `${provider.title} gave no result within five minutes`);
@@ -123,10 +134,14 @@ export class Verifier {
             });
         }),
       );
+      this.#userAttempts.forget(tenant, user);
       return undefined;
     } catch (error) {
       if (this.#closing.signal.aborted) throw new RequestError('sealed');
       if (request.signal.aborted) throw new RequestError('gateway-timeout', undefined, { cause: error });
+      // An outage blocks nobody. A push that was denied, ignored or abandoned counts.
+      if (error instanceof RequestError && error.code !== 'permission-denied' && error !== late)
+        this.#userAttempts.refund(tenant, user, attempt);
       if (!(error instanceof RequestError) || error.code === 'standby') throw error;
       if (error.code !== 'permission-denied')
         this.#log.warn('failed to verify a login with an MFA provider', { method: method.id, error: error.message });
