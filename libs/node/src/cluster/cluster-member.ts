@@ -8,6 +8,7 @@ import {
   JoinTargets,
   challengeToJson,
   createClusterTls,
+  encryptAddresses,
   fromBase64,
   toBase64,
 } from '@coffer/cluster';
@@ -86,7 +87,7 @@ export class ClusterMember implements RaftOperations, RaftStatusOperations, Auto
     this.#server = new JoinServer(clock, random);
     this.#targets = new JoinTargets(retryJoin, directories, log);
     this.#seeker = new ClusterSeeker(deps, () => this.#seal);
-    this.#finder = new AddressFinder(raft, this.#targets, { clock, log });
+    this.#finder = new AddressFinder(raft, this.#targets, { clock, log, sealer: () => this.#seal?.sealKey() });
     this.#requests = new JoinRequests({
       ...deps,
       configured: this.#targets,
@@ -255,7 +256,17 @@ export class ClusterMember implements RaftOperations, RaftStatusOperations, Auto
     const clusterId = (raft.get(SEAL_CONFIG_KEY) && raft.clusterId()) ?? '';
     const { logLastTerm: term, logLastIndex: index } = raft.status();
     const isActive = state.role === 'active';
-    return { nodeId, clusterAddress, clusterId, isActive, logEnd: { term, index }, ...(leader && { leader }) };
+    const sealer = this.#seal?.sealKey();
+    const encryptedAddresses = sealer && encryptAddresses(sealer, clusterAddress, leader?.clusterAddress);
+    return {
+      nodeId,
+      clusterAddress,
+      encryptedAddresses,
+      clusterId,
+      isActive,
+      logEnd: { term, index },
+      ...(leader && { leader }),
+    };
   }
 
   trouble(): StorageTrouble | undefined {

@@ -31,6 +31,8 @@ export interface RaftOperations {
 export interface Whereabouts {
   readonly nodeId: string;
   readonly clusterAddress: string;
+  /** Its own and the leader's, under the seal key; undefined while sealed. */
+  readonly encryptedAddresses?: string | undefined;
   /** Empty: it belongs to none yet. */
   readonly clusterId: string;
   readonly leader?: { readonly nodeId: string; readonly clusterAddress: string };
@@ -152,11 +154,12 @@ function addressPath(raft: RaftOperations): PathDeclaration<unknown> {
       summary: 'Read the cluster address',
       runs: 'local',
       handler: (): Response => {
-        const { nodeId, clusterAddress, clusterId, leader, isActive, logEnd } = raft.whereabouts();
+        const { nodeId, clusterAddress, encryptedAddresses, clusterId, leader, isActive, logEnd } = raft.whereabouts();
         return {
           data: {
             node_id: nodeId,
             cluster_addr: clusterAddress,
+            ...(encryptedAddresses && { encrypted_addrs: encryptedAddresses }),
             cluster_id: clusterId,
             active: isActive,
             log_last_term: logEnd.term,

@@ -1,5 +1,5 @@
 import type { CancelTimer, Clock, Log } from '@coffer/kernel';
-import type { JoinTarget, RaftNode } from '../cluster.ts';
+import type { JoinSealer, JoinTarget, RaftNode } from '../cluster.ts';
 import { JoinError } from './join-error.ts';
 import type { JoinTargets } from './join-targets.ts';
 import { askWhereabouts } from './whereabouts.ts';
@@ -30,15 +30,21 @@ export class AddressFinder {
   #started = false;
   readonly #clock: Clock;
   readonly #log: Log;
+  readonly #sealer: (() => JoinSealer | undefined) | undefined;
   #cancel: CancelTimer | undefined;
   #asking = false;
   #toldOfOther = false;
 
-  constructor(raft: FindingNode, targets: JoinTargets, means: { readonly clock: Clock; readonly log: Log }) {
+  constructor(
+    raft: FindingNode,
+    targets: JoinTargets,
+    means: { readonly clock: Clock; readonly log: Log; readonly sealer?: () => JoinSealer | undefined },
+  ) {
     this.#raft = raft;
     this.#targets = targets;
     this.#clock = means.clock;
     this.#log = means.log;
+    this.#sealer = means.sealer;
   }
 
   start(): void {
@@ -71,7 +77,7 @@ export class AddressFinder {
 
   /** Asks a node that must be another one of this cluster. @throws JoinError */
   async #meet(target: JoinTarget): Promise<void> {
-    const found = await askWhereabouts(target, this.#clock);
+    const found = await askWhereabouts(target, this.#clock, this.#sealer?.());
     const { nodeId, clusterId } = found;
     if (clusterId !== this.#raft.clusterId()) {
       const where = clusterId === '' ? 'is not initialized' : 'belongs to a different one';
@@ -106,7 +112,7 @@ export class AddressFinder {
 
   async #ask(target: JoinTarget): Promise<void> {
     try {
-      const found = await askWhereabouts(target, this.#clock);
+      const found = await askWhereabouts(target, this.#clock, this.#sealer?.());
       const { clusterId } = found;
       if (clusterId !== '' && clusterId !== this.#raft.clusterId()) {
         if (!this.#toldOfOther) {
@@ -127,6 +133,7 @@ export class AddressFinder {
 
   /** It may know the leader where this node cannot: no other knows where this one is now, so that nobody tells it. */
   #hint({ nodeId, clusterAddress, leader }: Found): void {
+    if (clusterAddress === '') return;
     this.#raft.hint(nodeId, clusterAddress);
     if (leader !== undefined) this.#raft.hint(leader.nodeId, leader.clusterAddress);
   }

@@ -1,6 +1,6 @@
 export { AddressFinder } from './address-finder.ts';
 export { askMembers } from './ask-members.ts';
-export { WHEREABOUTS_PATH, askWhereabouts } from './whereabouts.ts';
+export { WHEREABOUTS_PATH, askWhereabouts, encryptAddresses } from './whereabouts.ts';
 export { JoinClient } from './join-client.ts';
 export type { Joiner } from './join-client.ts';
 export { JOIN_STATUS, JoinError } from './join-error.ts';

@@ -23,7 +23,7 @@ export const ANSWER_BYTES_MAX = 8192;
  * What each encrypted thing is for, so that none can be sent in place of another. A `return` is the answer of a member
  * that holds its disk; a leader of an earlier version refuses it, and would else give the member's place to a new one.
  */
-export type Purpose = 'challenge' | 'answer' | 'return' | 'grant';
+export type Purpose = 'challenge' | 'answer' | 'return' | 'grant' | 'addresses';
 
 /** A node that asks to join, and the challenge that it could read. */
 export interface JoinAnswer {

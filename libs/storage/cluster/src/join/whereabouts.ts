@@ -1,9 +1,9 @@
 import { within } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
-import type { JoinTarget } from '../cluster.ts';
+import type { JoinSealer, JoinTarget } from '../cluster.ts';
 import type { LogEnd } from '../host/recovery/member-survey.ts';
 import { JoinError } from './join-error.ts';
-import { fieldsOf, text } from './join-wire.ts';
+import { fieldsOf, fromBase64, openFor, sealFor, text, toBase64 } from './join-wire.ts';
 import { askNode } from './leader-http.ts';
 
 /** Path below `/v1/`, unauthenticated and served sealed or not: which node this is and where its cluster port is. */
@@ -14,6 +14,7 @@ const ASK_MS_MAX = 5000;
 /** What a node says of itself, and of the leader if it follows one. It proves nothing. */
 export interface Found {
   readonly nodeId: string;
+  /** Empty, like the leader's, if the listener redacts addresses and they could not be decrypted. */
   readonly clusterAddress: string;
   /** Empty: it belongs to none, or cannot tell. */
   readonly clusterId: string;
@@ -23,22 +24,44 @@ export interface Found {
   readonly logEnd?: LogEnd;
 }
 
-/** Asks a node, for five seconds at most. @throws JoinError */
-export async function askWhereabouts(target: JoinTarget, clock: Clock): Promise<Found> {
+/** The cluster addresses of a node and its leader, for members that ask through a listener with `redact_addresses`. */
+export const encryptAddresses = (sealer: JoinSealer, own: string, leader = ''): string =>
+  toBase64(sealFor('addresses', sealer, Buffer.from(`${own}\n${leader}`)));
+
+/** @throws JoinError */
+function addressesIn(fields: ReadonlyMap<string, unknown>, sealer: JoinSealer | undefined): readonly string[] {
+  if (fields.get('cluster_addr') !== '')
+    return [text(fields, 'cluster_addr'), fields.has('leader_node_id') ? text(fields, 'leader_cluster_addr') : ''];
+  if (!sealer || !fields.has('encrypted_addrs')) return [];
+  try {
+    return openFor('addresses', sealer, fromBase64(text(fields, 'encrypted_addrs')))
+      .toString()
+      .split('\n');
+  } catch (error) {
+    // Callers recognize a node of another cluster by its cluster ID.
+    if (error instanceof JoinError && error.code === 'wrong-key') return [];
+    throw error;
+  }
+}
+
+/** Asks a node, for five seconds at most. @param sealer decrypts redacted addresses @throws JoinError */
+export async function askWhereabouts(target: JoinTarget, clock: Clock, sealer?: JoinSealer): Promise<Found> {
   const said = await within(clock, ASK_MS_MAX, new JoinError('unreachable', 'no response'), (signal) =>
     askNode(target, WHEREABOUTS_PATH, { clock, signal }),
   );
   const answer = fieldsOf(said, 'answer');
   const clusterId = answer.get('cluster_id');
   const [term, index] = [answer.get('log_last_term'), answer.get('log_last_index')];
+  const nodeId = text(answer, 'node_id');
+  const [clusterAddress = '', leaderAddress = ''] = addressesIn(answer, sealer);
   return {
-    nodeId: text(answer, 'node_id'),
-    clusterAddress: text(answer, 'cluster_addr'),
+    nodeId,
+    clusterAddress,
     clusterId: typeof clusterId === 'string' ? clusterId : '',
     isActive: answer.get('active') === true,
     ...(typeof term === 'number' && typeof index === 'number' && { logEnd: { term, index } }),
     ...(answer.has('leader_node_id') && {
-      leader: { nodeId: text(answer, 'leader_node_id'), clusterAddress: text(answer, 'leader_cluster_addr') },
+      leader: { nodeId: text(answer, 'leader_node_id'), clusterAddress: leaderAddress },
     }),
   };
 }
