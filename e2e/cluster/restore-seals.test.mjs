@@ -1,7 +1,10 @@
 /** A cluster that can decrypt a snapshot keeps its own seal. One that cannot says so. */
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
 import { it } from 'node:test';
 import { isLong } from '../long.mjs';
 import { eventually } from '../program.mjs';
@@ -180,4 +183,24 @@ it('reports seal-wrapped values and snapshots that no configured seal decrypts',
   await reconfigure(b, sealBlock('a', KEY_A));
   await b.cluster.ready();
   assert.equal(await valueOn(b), 'undecryptable');
+});
+
+it('ends subscriptions and notifies webhooks, whose cached secrets are stale', async (test) => {
+  const site = await start(test);
+  const types = [];
+  const receiver = createServer(async (request, response) => {
+    types.push((await json(request)).data.event_type);
+    response.end();
+  });
+  await once(receiver.listen(0, '127.0.0.1'), 'listening');
+  test.after(() => receiver.close());
+  await site.must('POST', 'sys/events/config', { allowed_internal_addresses: ['127.0.0.1/32'] });
+  await site.must('POST', 'sys/events/webhooks/hook', { url: `http://127.0.0.1:${receiver.address().port}/` });
+  const [{ cluster }, [node]] = [site, site.nodes];
+  const headers = { 'X-Vault-Token': cluster.token };
+  const socket = new WebSocket(`${node.url}/v1/sys/events/subscribe/kv*?json=true`, { headers });
+  await once(socket, 'open');
+  assert.equal((await restore(cluster, node, await save(cluster, node))).status, 204);
+  await eventually('the subscription ends', async () => socket.readyState === WebSocket.CLOSED);
+  await eventually('the webhook is notified', async () => types.includes('events/missed'));
 });

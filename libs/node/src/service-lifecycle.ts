@@ -14,7 +14,7 @@ import type { OffLoopPools } from './off-loop-pools.ts';
 import { PeerFormats } from './peer-formats.ts';
 import { PartCalls } from './forwarding/part-calls.ts';
 import type { NodeReplication } from './replication/node-replication.ts';
-import { rotateRestored } from './snapshots/restoring.ts';
+import { notifyRestored, rotateRestored } from './snapshots/restoring.ts';
 import { makeServices } from './services.ts';
 import type { NodeServices } from './services.ts';
 
@@ -169,6 +169,7 @@ export class ServiceLifecycle {
     try {
       // First: the rotation removes the mark of the restore.
       await this.compatibility.update();
+      await notifyRestored(this.#deps.parts.backend, services.events, log);
       await rotateRestored(this.#deps.barrier, log);
       await services.sequence.activate(isPaused);
       await this.formats.start();

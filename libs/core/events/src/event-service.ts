@@ -105,6 +105,17 @@ export class EventService implements EventSender {
     });
   }
 
+  /** Queues `events/missed` for every webhook, after changes that had no events. @throws StorageError */
+  async invalidateWebhooks(): Promise<void> {
+    const { transactor, random, clock } = this.#deps;
+    await transactor.run(async (tx) => {
+      for (const webhook of (await readListeners(tx)).webhooks) {
+        const event = missedEvent(random.uuid(), clock.nowMs(), webhook.namespace, 1);
+        await this.webhooks.queue.add(tx, webhook, encodeJson(event));
+      }
+    });
+  }
+
   forgetNamespace(tx: Transaction, path: string): MaybePromise<void> {
     return whenReady(readListeners(tx), ({ webhooks }) => {
       const left = webhooks.filter(({ namespace }) => namespace.path !== path);

@@ -4,6 +4,7 @@ import type { StateRecord } from '@coffer/cluster';
 import { AssertionFailure } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import type { ArchiveMeta } from '@coffer/snapshot';
+import type { Reader } from '@coffer/storage';
 
 /** Marks a restored state. Its second byte is 1 if the archive names no layout, as those of 851e0565 and before. */
 export function restoreMark({ Layout }: Pick<ArchiveMeta, 'Layout'>): StateRecord {
@@ -13,6 +14,21 @@ export function restoreMark({ Layout }: Pick<ArchiveMeta, 'Layout'>): StateRecor
 /** Reads the value of `restoreMark`. Undefined without a restore, and after one by a release before 0.4.0. */
 export function wasSavedByLegacyRelease(mark: Uint8Array | undefined): boolean | undefined {
   return mark?.[1] === undefined ? undefined : mark[1] === 1;
+}
+
+/** On a node that becomes active, before `rotateRestored`. A failure keeps no node from leading. */
+export async function notifyRestored(
+  storage: Reader,
+  events: { invalidateWebhooks(): Promise<void> },
+  log: Log,
+): Promise<void> {
+  try {
+    // The mark of a promotion has one byte.
+    if ((await storage.get(RESTORED_KEY))?.[1] !== undefined) await events.invalidateWebhooks();
+  } catch (error) {
+    if (error instanceof AssertionFailure) throw error;
+    log.warn('failed to notify webhooks of a restore', { error });
+  }
 }
 
 /**

@@ -90,6 +90,28 @@ describe('the cache of static secrets', () => {
   });
 
   it.each([
+    'kv/import/a',
+    'sys/secrets/copy',
+    'sys/secrets/move',
+    'sys/secrets/recover?path=kv/a',
+    'sys/storage/raft/snapshot',
+    'sys/storage/raft/snapshot-force',
+  ])('does not serve the former value after a write to %s', async (path) => {
+    await start();
+    await read();
+    await read(request(`/v1/${path}`, {}, 'POST'), answer({}, 204));
+    expect(found() ?? '').not.toContain('one');
+  });
+
+  it('keeps its secrets when a restore is rejected', async () => {
+    await start();
+    await read();
+    for (const status of [403, 503])
+      await read(request('/v1/sys/storage/raft/snapshot', {}, 'POST'), answer({}, status));
+    expect(found()).toContain('one');
+  });
+
+  it.each([
     ['a list', request('/v1/kv/data/a?list=true'), answer()],
     ['another engine', request(), answer({ ...KV, mount_type: 'cubbyhole' })],
     ['metadata', request(), answer({ ...KV, data: { versions: {} } })],

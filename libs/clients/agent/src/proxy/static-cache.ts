@@ -42,6 +42,8 @@ const UNCACHED_HEADERS = [
 ];
 /** Where version 2 of KV changes a secret; a subscriber needs the right to each. */
 const CHANGED_AT = ['data', 'metadata', 'delete', 'undelete', 'destroy'];
+/** These change secrets that their path does not name. */
+const BULK_WRITE = /\/sys\/(secrets\/(copy|move|recover)|storage\/raft\/snapshot(-force)?)$/;
 /** How Coffer and Vault say that they are sealed or have no leader. */
 const UNAVAILABLE = /^(Vault is sealed|no active node|local node not active|deadline exceeded)/;
 
@@ -113,6 +115,7 @@ export class StaticCache {
     const secret = token === '' ? undefined : secretOf(request);
     const read = secret && { secret };
     const grant = secret && this.#readers.expect(token, secret);
+    const isWrite = !['GET', 'HEAD', 'LIST', 'SCAN'].includes(request.method);
     if (read) this.#reads.add(read);
     try {
       const answer = await ask();
@@ -120,13 +123,13 @@ export class StaticCache {
       if (secret && !entry && !isOutage(answer)) this.#readers.deny(token, secret.key);
       if (secret && answer.status === 404) this.#drop(({ key }) => key === secret.key);
       if (isTokenInvalid(answer)) this.#readers.deny(token);
+      if (isWrite && answer.status < 300 && BULK_WRITE.test(fullPathOf(request))) this.#reread(this.#drop(() => true));
       if (read && entry && grant) await this.#keepFor(read, entry, grant);
       return answer;
     } finally {
       if (read) this.#reads.delete(read);
       // The event may come after the client's next read.
-      if (!['GET', 'HEAD', 'LIST', 'SCAN'].includes(request.method))
-        this.#drop((one) => isSameSecret(one.fullPath, fullPathOf(request)));
+      if (isWrite) this.#drop((one) => isSameSecret(one.fullPath, fullPathOf(request)));
     }
   }
 
@@ -297,5 +300,9 @@ function secretOf(request: Forwarded): Secret | undefined {
 function isSameSecret(read: string, written: string): boolean {
   const [a, b] = [read.split('/'), written.split('/')];
   const differing = b.filter((name, at) => name !== a[at]);
-  return a.length === b.length && differing.length <= 1 && differing.every((name) => CHANGED_AT.includes(name));
+  return (
+    a.length === b.length &&
+    differing.length <= 1 &&
+    differing.every((name) => name === 'import' || CHANGED_AT.includes(name))
+  );
 }
