@@ -1,9 +1,10 @@
+import { jest } from '@jest/globals';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { Operation } from '@coffer/sdk';
 import { readFileSync } from 'node:fs';
 import { policyOf, testNode } from '../upgrade/test-node.fixture.ts';
 
-const { node, write, read, status, tokenWith, explain, close } = await testNode();
+const { node, send, write, read, status, tokenWith, explain, close } = await testNode();
 afterAll(close);
 
 const ALL = 'create read update delete list scan sudo';
@@ -33,6 +34,10 @@ describe('the import routes of engines and auth methods', () => {
     ['kv-v2/import/new', 'kv-v2/metadata/new'],
     ['kv-v2/import/new', 'kv-v2/destroy/new', { replace: 'true' }],
     ['kv-v2/detailed-metadata/hr/', 'kv-v2/metadata/hr/*', {}, 'list'],
+    ['kv-v2/detailed-metadata/hr/', 'kv-v2/metadata/hr/', {}, 'scan'],
+    ['kv-v2/import/new', 'kv-v2/undelete/new', { replace: true, versions: { 1: { staged: true } } }],
+    ['pki/certs/detailed/', 'pki/certs/', {}, 'list'],
+    ['sys/policies/detailed/acl/', 'sys/policies/acl/', {}, 'list'],
     ['database/import/static-roles/a', 'database/static-roles/*'],
     ['database/import/config/a', 'database/config/a'],
     ['aws/import/static-roles/a', 'aws/static-roles/a'],
@@ -82,5 +87,42 @@ describe('the import routes of engines and auth methods', () => {
     expect(await status('update', 'kv-v2/import/a', SECRET, token)).toBe(403);
     const data = await explain(token, 'update', 'kv-v2/import/a');
     expect(data).toMatchObject({ allowed: false, message: expect.stringContaining('"kv-v2/data/a"') as string });
+  });
+});
+
+it('sends the event of a static role that is imported', async () => {
+  const events = node.services()?.events;
+  if (!events) throw new Error('the node is sealed');
+  const sent = jest.spyOn(events, 'send');
+  const connection = { plugin_name: 'postgresql-database-plugin', connection_url: 'postgres://db.invalid/a' };
+  await write('database/import/config/pg', connection);
+  await write('database/import/static-roles/s', {
+    db_name: 'pg',
+    username: 'u',
+    password: 'p',
+    rotation_period: '99h',
+  });
+  expect(sent.mock.calls.map(([, , { type, path }]) => `${type} ${path}`)).toEqual([
+    'database/config-write config/pg',
+    'database/static-role-create static-roles/s',
+  ]);
+});
+
+describe.each([
+  ['kv-v2/detailed-metadata/hr/', 'kv-v2/metadata/hr/', 'pay'],
+  ['sys/policies/detailed/acl/', 'sys/policies/acl/', 'default'],
+])('the details in %s', (path, folder, name) => {
+  it.each([
+    ['capabilities = ["read"]', true],
+    ['capabilities = ["update"]', true],
+    ['capabilities = ["deny"]', false],
+    ['capabilities = ["read"] min_wrapping_ttl = "1m"', false],
+    ['capabilities = ["read"] control_group = { factor "hr" { identity { group_names = ["hr"] } } }', false],
+  ])('follow the rule %s of the ordinary path', async (rule, isShown) => {
+    const policy = `${policyOf({ [`${path}*`]: 'list' })} path "${folder}${name}" { ${rule} }`;
+    await write('sys/policies/acl/details', { policy });
+    const token = String((await write('auth/token/create', { policies: ['details'] })).auth?.client_token);
+    const info = (await send('list', path, {}, token)).data.key_info as Record<string, object>;
+    expect(Object.keys(info[name] ?? {}).length > 0).toBe(isShown);
   });
 });

@@ -33,6 +33,7 @@ export * from './tokens.ts';
 export * from './second-factor.ts';
 export * from './core-context.ts';
 export * from './detailed-list.ts';
+export * from './restricted-access.ts';
 export * from './lockout.ts';
 export * from './lease-ttl.ts';
 export * from './mount-view.ts';

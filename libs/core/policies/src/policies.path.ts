@@ -1,5 +1,5 @@
 import { withEndSlash } from '@coffer/kernel';
-import { badRequest, definePath, field, foldName, listResponse, policyText } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, foldName, listResponse, policyText } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-api';
 import type { StoredPolicy } from '@coffer/core-api';
@@ -99,6 +99,23 @@ const below = async (
   return (await policies.list(request.namespace)).filter((key) => key.startsWith(prefix));
 };
 
+/** A detailed list obeys the restrictions on the ordinary list, and on reading each policy. */
+async function detailed(
+  policies: PolicyService,
+  context: RequestContext,
+  folder: string,
+): Promise<Response | undefined> {
+  const { caller, request } = context;
+  if (caller?.isRestricted?.(`policies/acl/${folder}`, 'list')) throw new RequestError('permission-denied');
+  const keys = await (folder === '' ? policies.list(request.namespace) : below(policies, context, folder));
+  if (keys.length === 0) return undefined;
+  const info = keys.map(async (name) => {
+    const isHidden = caller?.isRestricted?.(`policies/acl/${name}`, 'read');
+    return [name, isHidden ? {} : ((await read(policies, context, name, 'policy'))?.data ?? {})] as const;
+  });
+  return { data: { keys, key_info: Object.fromEntries(await Promise.all(info)) } };
+}
+
 const remove = (policies: PolicyService, context: RequestContext, name: string): undefined => {
   policies.delete(coreContext(context).transaction, context.request.namespace, name);
 };
@@ -141,13 +158,7 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
     help: { synopsis: 'Lists the ACL policies with their rules.' },
     list: {
       summary: 'List policies with their rules',
-      handler: async (policies: PolicyService, _fields, context): Promise<Response> => {
-        const keys = await policies.list(context.request.namespace);
-        const info = await Promise.all(
-          keys.map(async (name) => [name, (await read(policies, context, name, 'policy'))?.data ?? {}] as const),
-        );
-        return { data: { keys, key_info: Object.fromEntries(info) } };
-      },
+      handler: (policies: PolicyService, _fields, context) => detailed(policies, context, ''),
     },
   }),
   definePath('policies/detailed/acl/:name+', {
@@ -155,14 +166,7 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
     help: { synopsis: 'Lists the ACL policies under a name prefix, with their rules.' },
     list: {
       summary: 'List policies with their rules',
-      handler: async (policies: PolicyService, { name }, context): Promise<Response | undefined> => {
-        const keys = await below(policies, context, name);
-        if (keys.length === 0) return undefined;
-        const info = await Promise.all(
-          keys.map(async (key) => [key, (await read(policies, context, key, 'policy'))?.data ?? {}] as const),
-        );
-        return { data: { keys, key_info: Object.fromEntries(info) } };
-      },
+      handler: (policies: PolicyService, { name }, context) => detailed(policies, context, withEndSlash(name)),
     },
   }),
   definePath('policies/acl/:name+', {

@@ -59,7 +59,16 @@ export class HostSystem {
   }
 
   callerOf({ clientTokenAccessor: accessor, displayName, entityId }: WireRequest): Caller {
-    const missing = ['policies', 'metadata', 'tokenType', 'numUses', 'orphan', 'isDenied', 'actsForAnother'] as const;
+    const missing = [
+      'policies',
+      'metadata',
+      'tokenType',
+      'numUses',
+      'orphan',
+      'isDenied',
+      'isRestricted',
+      'actsForAnother',
+    ] as const;
     const entity = async (): Promise<EntityView | undefined> => (entityId === '' ? undefined : this.#entity(entityId));
     const known = { accessor, saltedTokenId: accessor, displayName, entityId, entity };
     return withUnavailable<Caller, (typeof missing)[number]>('caller', missing, known);

@@ -25,6 +25,11 @@ export interface Caller {
    * @param path below the mount
    */
   readonly isDenied?: (path: string, operation: Request['operation']) => boolean;
+  /**
+   * As `isDenied`, and also where the path has a control group, or a parameter or wrapping constraint that this request
+   * does not meet. For responses that include what another path returns.
+   */
+  readonly isRestricted?: (path: string, operation: Request['operation']) => boolean;
   readonly policies: readonly string[];
   /** To show, not to judge by: who makes a token for another chooses it. */
   readonly metadata: Readonly<Record<string, string>>;

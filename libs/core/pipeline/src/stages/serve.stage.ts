@@ -2,7 +2,15 @@ import { RequestError } from '@coffer/sdk';
 import type { Caller, LoginAuth, OffLoopWork, Operation, Request, Response } from '@coffer/sdk';
 import type { CoreRequestContext, LiveMount, LoginOutcome, TokenEntry } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
-import { MountView, MustWait, askEngine, headersFor, sudoMovesCredentials, withAllowedHeaders } from '@coffer/core-api';
+import {
+  MountView,
+  MustWait,
+  askEngine,
+  headersFor,
+  isRestricted,
+  sudoMovesCredentials,
+  withAllowedHeaders,
+} from '@coffer/core-api';
 import { codesOfHeader } from '@coffer/core-mfa';
 import { stillServes } from '@coffer/core-mounts';
 import { MountVisit } from '../mount-visit.ts';
@@ -107,6 +115,7 @@ function callerOf({ services, acl, request }: RoutedRun, token: TokenEntry, moun
     entity: () => services.identity.entityOf(token),
     actsForAnother: token.limits?.some(({ entityId }) => entityId !== token.entityId) ?? false,
     isDenied: (path, operation) => acl?.denies(request.namespace, mount.prefix + path, operation) ?? true,
+    isRestricted: (path, operation) => !acl || isRestricted(acl, request, mount.prefix + path, operation),
     policies: token.policies,
     metadata: token.metadata ?? {},
     tokenType: token.type,

@@ -10,6 +10,7 @@ import { roles } from './role.ts';
 import { statementsField } from './statements-field.ts';
 import { staticRoles } from './static-role.ts';
 import { staticRotation } from './static-rotation.ts';
+import { tell } from './tell.ts';
 
 const connectionPath = definePath('import/config/:name', {
   fields: connectionFields,
@@ -47,7 +48,7 @@ const staticRolePath = definePath('import/static-roles/:name', {
   actsAs: ({ name }) => [['create', `static-roles/${name}`]],
   update: {
     summary: 'Import a static role',
-    handler: async ({ mount }: Database, sent, { view, nowMs }): Promise<undefined> => {
+    handler: async (database: Database, sent, { view, nowMs }): Promise<undefined> => {
       const { name, db_name: dbName } = sent;
       refuseLongTexts(sent);
       if ((await roles.has(view, name)) || (await staticRoles.has(view, name)))
@@ -65,7 +66,8 @@ const staticRolePath = definePath('import/static-roles/:name', {
         rotationStatements: sent.rotation_statements ?? [],
         skippedImportRotation: sent.skip_import_rotation,
       });
-      await staticRotation.at(mount, view, name, user.nextChangeMs);
+      await staticRotation.at(database.mount, view, name, user.nextChangeMs);
+      await tell(database, view, 'static-role-create', 'static-roles', name);
     },
   },
 });

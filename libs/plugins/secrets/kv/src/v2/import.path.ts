@@ -79,7 +79,12 @@ async function changesData(
   return false;
 }
 
-function ordinaryAccesses(path: string, replaces: boolean, stages: boolean): readonly OrdinaryAccess[] {
+function ordinaryAccesses(
+  path: string,
+  replaces: boolean,
+  stages: boolean,
+  versions: unknown,
+): readonly OrdinaryAccess[] {
   const [data, metadata] = [`data/${path}`, `metadata/${path}`];
   const accesses: OrdinaryAccess[] = [
     ['create', data, { data: {} }],
@@ -89,6 +94,11 @@ function ordinaryAccesses(path: string, replaces: boolean, stages: boolean): rea
   if (replaces) accesses.push(['update', data], ['update', metadata], ['update', `destroy/${path}`]);
   // The status reveals whether the staged data equals the stored data.
   else if (stages) accesses.push(['read', data]);
+  // A staged version keeps its stored data, even if that was deleted.
+  const sent = Object.values((typeof versions === 'object' && versions) || {}) as ({
+    readonly staged?: unknown;
+  } | null)[];
+  if (replaces && sent.some((version) => version?.staged === true)) accesses.push(['update', `undelete/${path}`]);
   return accesses;
 }
 
@@ -130,7 +140,7 @@ export const importPath = definePath('import/:path*', {
     description: 'An existing secret is overwritten only with `replace`.',
   },
   sudo: true,
-  actsAs: ({ path, replace, stage }) => ordinaryAccesses(path, replace, stage),
+  actsAs: ({ path, replace, stage, versions }) => ordinaryAccesses(path, replace, stage, versions),
   update: {
     summary: 'Import a secret',
     handler: async (engine: Kv2, sent, { view }): Promise<undefined> => {

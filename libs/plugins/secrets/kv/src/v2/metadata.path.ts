@@ -1,6 +1,6 @@
 import { formatDuration } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
-import type { Page, ReadableView, RequestContext } from '@coffer/sdk';
+import type { Page, RequestContext } from '@coffer/sdk';
 import { folderOf } from '../folder-of.ts';
 import { isPaged, scanBelow } from '../scan-below.ts';
 import { notDenied } from '../scan-filter.ts';
@@ -223,15 +223,22 @@ const detailedFields = { path: field.name('Path prefix to list.'), ...pageFields
 const showsDetails = (context: RequestContext, folder: string): ((name: string) => boolean) =>
   notDenied(context, `metadata/${folder}`, `detailed-metadata/${folder}`);
 
+/** @throws RequestError `permission-denied` */
+function requireListable({ caller }: RequestContext, folder: string): void {
+  if (caller?.isRestricted?.(`metadata/${folder}`, 'list')) throw new RequestError('permission-denied');
+}
+
 async function details(
-  view: ReadableView,
+  { view, caller }: RequestContext,
   folder: string,
   names: readonly string[],
   isShown: (name: string) => boolean = () => true,
 ): Promise<Readonly<Record<string, unknown>>> {
   const info: [string, unknown][] = [];
   for (const name of names) {
-    const key = name.endsWith('/') || !isShown(name) ? undefined : await keyRecords.get(view, folder + name);
+    const isHidden =
+      name.endsWith('/') || !isShown(name) || caller?.isRestricted?.(`metadata/${folder}${name}`, 'read');
+    const key = isHidden ? undefined : await keyRecords.get(view, folder + name);
     info.push([name, key ? keyData(key) : {}]);
   }
   return Object.fromEntries(info);
@@ -244,17 +251,18 @@ export const detailedMetadataPath = definePath('detailed-metadata/:path*', {
     summary: 'List the secrets at a path, with metadata',
     handler: async (_: Kv2, { path, ...page }, context) => {
       const [folder, { view }] = [folderOf(path), context];
-      if (context.caller?.isDenied?.(`metadata/${folder}`, 'list')) throw new RequestError('permission-denied');
+      requireListable(context, folder);
       const names = await keyRecords.list(view, folder, pageOf(page));
-      return listResponse(names, await details(view, folder, names, showsDetails(context, folder)));
+      return listResponse(names, await details(context, folder, names, showsDetails(context, folder)));
     },
   },
   scan: {
     summary: 'List the secrets below a path recursively, with metadata',
     handler: async (_: Kv2, { path, ...page }, context) => {
       const [folder, { view }] = [folderOf(path), context];
+      requireListable(context, folder);
       const names = await scanBelow(view, keyRecords.key(folder), pageOf(page), showsDetails(context, folder));
-      return scanResponse(names, isPaged(page), await details(view, folder, names));
+      return scanResponse(names, isPaged(page), await details(context, folder, names));
     },
   },
 });

@@ -59,7 +59,8 @@ const detailedCertsPath = definePath('certs/detailed', {
   help: { synopsis: 'Lists stored certificates with details.' },
   list: {
     summary: 'The serial numbers, with names, key types and validity periods',
-    handler: async (_: Pki, page, { view }) => {
+    handler: async (_: Pki, page, { view, caller }) => {
+      if (caller?.isRestricted?.('certs/', 'list')) throw new RequestError('permission-denied');
       const info: Record<string, unknown> = {};
       for (const key of await certificates.list(view, '', serialPageOf(page))) {
         const found = await certificates.get(view, key);
