@@ -26,7 +26,7 @@ const below = (parent, rest) => () =>
 
 /** @type {[string, () => boolean, RegExp][]} */
 const DEBIAN_TABLE = [
-  ['curl jq', programs('curl', 'jq'), /['"`]curl[ '"`]/],
+  ['curl jq', programs('curl', 'jq'), /['"`]curl[ '"`]|\| jq /],
   [
     'python3-venv python3-pip',
     () => spawnSync('python3', ['-c', 'import venv, pip']).status === 0,

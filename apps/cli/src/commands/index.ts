@@ -41,6 +41,8 @@ import { operatorCommands } from './operator/operator.ts';
 import { operatorRaftCommands } from './operator/operator-raft.ts';
 import { raftStatusCommand } from './operator/operator-raft-status.ts';
 import { replicationStatusCommand } from './operator/replication-status.ts';
+import { lostWritesCommand } from './operator/lost-writes.ts';
+import { repeatRevocationsCommand } from './operator/repeat-revocations.ts';
 import { replicationSwitchCommand } from './operator/replication-switch.ts';
 import { policyCommands } from './policy/policy.ts';
 import { sshCommands } from './ssh.ts';
@@ -93,6 +95,8 @@ export const COMMANDS: readonly Command[] = [
   raftStatusCommand,
   replicationStatusCommand,
   replicationSwitchCommand,
+  lostWritesCommand,
+  repeatRevocationsCommand,
   ...policyCommands,
   ...sshCommands,
   ...statusCommands,

@@ -229,7 +229,10 @@ const upgradeOnce = (): Promise<void> => (upgrading ??= upgrade());
  * quotas of a role: nobody asks it before there are any.
  */
 // `keyPrefixes` takes two clusters: e2e/cluster/replication-waits.test.mjs probes it.
-const TYPE_PROBES: Readonly<Record<Exclude<keyof EngineType, 'loginRole' | 'keyPrefixes'>, () => Promise<void>>> = {
+// So does `lostWrites`: e2e/cluster/lost-writes.test.mjs.
+const TYPE_PROBES: Readonly<
+  Record<Exclude<keyof EngineType, 'loginRole' | 'keyPrefixes' | 'lostWrites'>, () => Promise<void>>
+> = {
   async help() {
     expect((await node.ask('GET', `${await mount()}/?help=1`)).body.help).toContain('Tells of each call.');
   },

@@ -20,6 +20,10 @@ export const namespaceIdOf = (id: string): string => ENDING.exec(id)?.[1] ?? ROO
 /** The place of what an id is of. */
 export const placeOfId = (id: string): string => placeOf(namespaceIdOf(id));
 
+/** The id of the namespace in whose place a storage key lies. */
+export const namespaceIdOfKey = (key: string): string =>
+  key.startsWith(PLACES) ? key.slice(PLACES.length, key.indexOf('/', PLACES.length)) : ROOT_NAMESPACE.id;
+
 /** Whether a key is of a kind of records, which begin with `prefix`, in whatever namespace. */
 export function isRecordOf(key: string, prefix: string): boolean {
   return key.startsWith(prefix, key.startsWith(PLACES) ? key.indexOf('/', PLACES.length) + 1 : 0);

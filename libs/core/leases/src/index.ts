@@ -2,3 +2,4 @@ export * from './lease-service.ts';
 export * from './leases.path.ts';
 export * from './leases.part.ts';
 export { leaseIdOfKey } from './records.ts';
+export * as leaseRecords from './records.ts';

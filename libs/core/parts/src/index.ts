@@ -1,3 +1,5 @@
 export * from './core-parts.ts';
 export * from './make-parts.ts';
 export * from './part-sequence.ts';
+export { lostCoreRecords } from './lost-writes/core-records.ts';
+export { policyDeletionCheck } from '@coffer/core-policies';

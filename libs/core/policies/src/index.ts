@@ -14,3 +14,4 @@ export * from './authorizer.part.ts';
 export * from './evaluate/evaluate.part.ts';
 export type { Evaluator } from './evaluate/evaluator.ts';
 export * from './legacy-differences.ts';
+export * from './lost-writes.ts';

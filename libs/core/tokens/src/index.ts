@@ -6,3 +6,4 @@ export type { TidyResult } from './tidy.ts';
 export type { TokenEngineDeps } from './engine/deps.ts';
 export { createTokenEngine } from './engine/token-engine.ts';
 export * from './tokens.part.ts';
+export * as tokenRecords from './records.ts';

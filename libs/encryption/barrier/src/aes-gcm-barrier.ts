@@ -23,6 +23,7 @@ import type { CachedValue } from './cached-value.ts';
 import { isWrappedEnvelope } from './envelope.ts';
 import { KeyHolder } from './key-holder.ts';
 import type { StoredKeys } from './key-holder.ts';
+import { Keyring } from './keyring.ts';
 import { decrypt, sealedOp } from './open-keys.ts';
 import type { OpenKeys } from './open-keys.ts';
 import { ValueCache } from './value-cache.ts';
@@ -49,6 +50,14 @@ export interface BarrierDeps {
   /** Called when the barrier seals itself, since it cannot follow the cluster's keys any more. */
   readonly lost?: () => void;
   readonly meter?: Meter;
+}
+
+/** The keys of another site of the replication set. */
+export interface OtherKeyring {
+  /** Of the newest key that this cluster has too; 0 if there is none. */
+  readonly sharedTerm: number;
+  /** @throws BarrierError */
+  readonly decrypt: (key: string, envelope: Uint8Array) => MaybePromise<Uint8Array>;
 }
 
 /** Encrypts all that goes down and decrypts all that comes up; see `Barrier`. */
@@ -191,6 +200,22 @@ export class AesGcmBarrier implements Barrier {
    */
   opsUnderKeyring(serialized: Uint8Array, values: ReadonlyMap<string, Uint8Array>): WriteOp[] {
     return this.#keys.opsUnderKeyring(serialized, values);
+  }
+
+  /** Lends another site's keyring to `work`, and wipes it afterwards. @throws BarrierError `sealed`, `corrupt` */
+  async withOtherKeyring<T>(serialized: Uint8Array, work: (keyring: OtherKeyring) => Promise<T>): Promise<T> {
+    const other = Keyring.parse(serialized);
+    try {
+      return await work({
+        sharedTerm: this.#keys.open().keyring.sharedTerm(other),
+        decrypt: (key, envelope) => {
+          const plaintext = decrypt(other, key, envelope);
+          return isWrappedEnvelope(envelope) ? this.#unwrapped(key, plaintext) : plaintext;
+        },
+      });
+    } finally {
+      other.wipe();
+    }
   }
 
   derive(purpose: string, length: number): Secret<Uint8Array> {

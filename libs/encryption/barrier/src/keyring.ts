@@ -89,6 +89,12 @@ export class Keyring {
     });
   }
 
+  /** The term of the newest key that both have; 0 if there is none. */
+  sharedTerm(other: Keyring): number {
+    const shared = [...other.#keys.values()].filter((key) => this.includes(new Keyring([key])));
+    return Math.max(0, ...shared.map(({ term }) => term));
+  }
+
   serialize(): Uint8Array {
     const [keys, retired] = [[...this.#keys.values()].map(storedKey), this.#retired.map(storedKey)];
     const stored: StoredKeyring = { version: 1, keys, ...(retired.length > 0 && { retired }) };

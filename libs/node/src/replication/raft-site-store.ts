@@ -1,12 +1,13 @@
 import { DERIVATION_KEY, RESTORED_KEY } from '@coffer/barrier';
 import type { StateRecord } from '@coffer/cluster';
 import { DATA_FORMAT_RECORD, encodeDataFormat, encodeJson } from '@coffer/core-api';
-import { LOST_WRITES_KEY, POSITION_KEY, ReplicationError, SET_KEY, SITE_KEY } from '@coffer/replication';
+import { POSITION_KEY, ReplicationError, SET_KEY, SITE_KEY } from '@coffer/replication';
 import type { Addresses, Capacity, Change, Records, SharedKeys, SiteStore, StagedCopy } from '@coffer/replication';
 import { RequestError } from '@coffer/sdk';
 import type { WriteOp } from '@coffer/storage';
 import { REPLICATION_FORMAT } from '../version.ts';
-import { keyDescriber } from './describe-key.ts';
+import { buildReport } from './lost-writes/build-report.ts';
+import { encodeReport } from './lost-writes/stored-report.ts';
 import type { ReplicationDeps } from './replication-deps.ts';
 import type { ReplicationFolder } from './replication-folder.ts';
 import type { SiteKeys } from './site-keys.ts';
@@ -31,12 +32,11 @@ export class RaftSiteStore implements SiteStore {
   readonly log: SiteStore['log'];
   readonly records: () => Records;
   readonly allowWrites: (isAllowed: boolean) => void;
-  readonly describe: SiteStore['describe'];
   readonly #host: StoreHost;
   readonly #deps: ReplicationDeps;
 
   constructor(host: StoreHost, epoch: number) {
-    const { raft, services } = host.deps;
+    const { raft } = host.deps;
     this.#host = host;
     this.#deps = host.deps;
     this.epoch = epoch;
@@ -45,7 +45,6 @@ export class RaftSiteStore implements SiteStore {
     this.log = raft.committed;
     this.records = host.records;
     this.allowWrites = host.allowWrites;
-    this.describe = keyDescriber(services);
   }
 
   appliedIndex(): number {
@@ -88,15 +87,21 @@ export class RaftSiteStore implements SiteStore {
         // Behind all writes that were under way.
         await this.#write([]);
         const { site, position, lostWrites } = records();
-        const more = new Map([[SITE_KEY, encodeJson(site)]]);
-        if (lostWrites) more.set(LOST_WRITES_KEY, encodeJson(lostWrites));
+        const more = new Map([[SITE_KEY, encodeJson(site)], ...(lostWrites ?? [])]);
         const kept = await this.#host.keys.ownRecords(raft, keys, more);
         kept.push([POSITION_KEY, encodeJson(position)]);
         await raft.restore(() => download.contents(signal), [DERIVATION_KEY, SET_KEY], kept);
       });
       meter.count('replication.dr.snapshots');
     };
-    return { install, discard: () => download.remove() };
+    const reportLostWrites: StagedCopy['reportLostWrites'] = async (keys, fork, saved, signal) => {
+      await this.#importWrapKeys(keys);
+      const report = await this.#host.keys.withKeyring(keys, (keyring) =>
+        buildReport(this.#deps, { contents: download.contents(signal), keyring }, fork, saved),
+      );
+      return encodeReport(report, Math.floor(this.#deps.entryBytesMax / 2));
+    };
+    return { install, reportLostWrites, discard: () => download.remove() };
   }
 
   async backUp(): Promise<string> {

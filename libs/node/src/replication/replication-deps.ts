@@ -1,5 +1,6 @@
 import type { AesGcmBarrier, SealManager } from '@coffer/barrier';
 import type { RaftNode, SharedPortServer } from '@coffer/cluster';
+import type { PluginSource } from '@coffer/core-api';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import type { Meter } from '@coffer/metrics';
 import type { FormatKeeper } from '../format-keeper.ts';
@@ -21,6 +22,7 @@ export interface ReplicationParts {
 export interface ReplicationDeps extends ReplicationParts {
   readonly barrier: AesGcmBarrier;
   readonly seal: SealManager;
+  readonly plugins: PluginSource;
   /** Undefined while sealed. */
   readonly services: () => NodeServices | undefined;
   readonly formats: () => FormatKeeper;

@@ -1,17 +1,16 @@
-import { parseFrozen } from '@coffer/core-api';
 import { operationTokenField, operationTokenPaths } from '@coffer/core-system';
 import {
-  LOST_WRITES_KEY,
   asSecondary,
   decodeActivationToken,
   enabledSite,
   newActivationKey,
   publicActivationKey,
 } from '@coffer/replication';
-import type { Invitation, LostWrites, PrimaryUpdate, ReplicationSet } from '@coffer/replication';
-import { ROOT_NAMESPACE, RequestError, badRequest, definePath, field } from '@coffer/sdk';
-import type { PathDeclaration, Response } from '@coffer/sdk';
+import type { Invitation, PrimaryUpdate, ReplicationSet } from '@coffer/replication';
+import { ROOT_NAMESPACE, RequestError, badRequest, field } from '@coffer/sdk';
+import type { PathDeclaration } from '@coffer/sdk';
 import type { NodeServices } from '../services.ts';
+import { lostWritesPaths } from './lost-writes/lost-writes.path.ts';
 import type { NodeReplication } from './node-replication.ts';
 import { clusterAddress, operationPath, requireUpgradedNodes, supported } from './operation-path.ts';
 import { deleteOperationToken } from './operation-tokens.ts';
@@ -117,41 +116,6 @@ const publicKeyPath = (available: Available): PathDeclaration<unknown> =>
     },
   });
 
-function lostWritesPath(available: Available): PathDeclaration<unknown> {
-  const report = {
-    summary: 'Read the lost writes',
-    runs: 'any',
-    handler: async (): Promise<Response> => {
-      const { records, deps } = supported(available);
-      const lost =
-        records.site && ((await deps.barrier.getParsed(LOST_WRITES_KEY, parseFrozen)) as LostWrites | undefined);
-      if (!lost) throw new RequestError('not-found');
-      const incomplete =
-        'this report is incomplete: secrets, keys, leases and revocations may have been lost that it does not list. ' +
-        `The former state is in the snapshot at snapshot_path, on the node "${lost.nodeId}"`;
-      return {
-        ...(!lost.isComplete && { warnings: [incomplete] }),
-        data: {
-          time: new Date(lost.timeMs).toISOString(),
-          snapshot_path: lost.snapshotPath,
-          node_id: lost.nodeId,
-          fork_wal: lost.forkWal,
-          complete: lost.isComplete,
-          mounts: lost.mounts,
-          leases_to_revoke: lost.leasesToRevoke,
-          revocations_to_repeat: lost.revocationsToRepeat,
-        },
-      };
-    },
-  } as const;
-  return definePath('replication/dr/secondary/lost-writes', {
-    fields: operationTokenField,
-    help: { synopsis: 'Reports what this cluster had written that the primary which replaced it never got.' },
-    read: report,
-    update: report,
-  });
-}
-
 const checkPath = (available: Available): PathDeclaration<unknown> =>
   operationPath(available, 'dr/secondary/merkle-check', {
     synopsis: 'Compares a hash of the copy with one of the primary, at the same position.',
@@ -194,7 +158,7 @@ export const secondaryPaths = (available: Available): readonly PathDeclaration<u
   promotePath(available),
   updatePrimaryPath(available),
   publicKeyPath(available),
-  lostWritesPath(available),
+  ...lostWritesPaths(available),
   checkPath(available),
   ...['recover', 'reindex', 'dr/secondary/recover', 'dr/secondary/reindex'].map((name) => resyncPath(available, name)),
   operationPath(available, 'dr/secondary/disable', {

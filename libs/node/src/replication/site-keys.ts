@@ -1,5 +1,5 @@
 import { WRAP_KEYS_KEY } from '@coffer/barrier';
-import type { AesGcmBarrier, SealManager } from '@coffer/barrier';
+import type { AesGcmBarrier, OtherKeyring, SealManager } from '@coffer/barrier';
 import type { StateRecord } from '@coffer/cluster';
 import { wipe } from '@coffer/kernel';
 import type { SharedKeys } from '@coffer/replication';
@@ -45,6 +45,11 @@ export class SiteKeys {
   /** See `SiteStore.importKeys`. */
   importKeyring({ keyring }: SharedKeys): Promise<boolean> {
     return withBytes(keyring, (bytes) => this.#barrier.adoptKeyring(bytes));
+  }
+
+  /** See `AesGcmBarrier.withOtherKeyring`. */
+  withKeyring<T>({ keyring }: SharedKeys, work: (keyring: OtherKeyring) => Promise<T>): Promise<T> {
+    return withBytes(keyring, (bytes) => this.#barrier.withOtherKeyring(bytes, work));
   }
 
   /** @returns what stores the seal wrap keys that this site lacks @throws BarrierError */

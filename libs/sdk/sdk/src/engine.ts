@@ -3,6 +3,7 @@ import type { IsLegacy } from './compatibility.ts';
 import type { DatabasePlugins } from './database-plugin.ts';
 import type { ImportedLogin, LoginRenewal, LoginToRenew } from './login.ts';
 import type { IntentType } from './work/intent.ts';
+import type { LostWritesDeclaration } from './lost-writes.ts';
 import type { MountEvents } from './mount-event.ts';
 import type { OffLoopWork } from './work/off-loop-work.ts';
 import type { PathDeclaration } from './paths/path.ts';
@@ -184,6 +185,8 @@ export interface EngineType<E = unknown> {
    * responses wait after a write there until a secondary has it.
    */
   readonly keyPrefixes?: readonly string[];
+  /** Names the objects and remedies in the report of a DR failback. Other records are listed as needing review. */
+  readonly lostWrites?: LostWritesDeclaration;
   /** Of a type that keeps secrets by path: the core finds, copies and moves them by it. */
   readonly secrets?: SecretTree;
   /** Types whose paths depend on a mount's options (KV's versions): the type that serves these. */

@@ -11,6 +11,7 @@ export * from './fields/field.ts';
 export * from './fields/header-name.ts';
 export * from './login.ts';
 export * from './login-bounds.ts';
+export * from './lost-writes.ts';
 export * from './mount-event.ts';
 export type * from './paths/issued-credential.ts';
 export * from './paths/path.ts';

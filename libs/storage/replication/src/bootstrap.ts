@@ -1,5 +1,5 @@
 import type { StateRecord } from '@coffer/cluster';
-import { LostWritesSurvey } from './lost-writes.ts';
+import { readFork } from './lost-writes.ts';
 import type { Copy, SecondaryInfo, SiteCalls } from './messages.ts';
 import type { InstalledRecords, StagedCopy } from './ports.ts';
 import { isSiteLocal } from './records.ts';
@@ -14,12 +14,9 @@ export function requireCopied(key: string): void {
   if (isSiteLocal(key)) throw rejected('the primary sent a record that each site keeps for itself');
 }
 
-async function* checked({ pages }: Copy, survey: LostWritesSurvey | undefined): AsyncIterable<readonly StateRecord[]> {
+async function* checked({ pages }: Copy): AsyncIterable<readonly StateRecord[]> {
   for await (const page of pages) {
-    for (const [key] of page) {
-      requireCopied(key);
-      survey?.found(key);
-    }
+    for (const [key] of page) requireCopied(key);
     yield page;
   }
 }
@@ -36,7 +33,7 @@ export async function bootstrap(
   { info, divergedFrom }: { readonly info: SecondaryInfo; readonly divergedFrom?: readonly Timeline[] | undefined },
   signal: AbortSignal,
 ): Promise<void> {
-  const survey = divergedFrom && (await LostWritesSurvey.of(store, divergedFrom));
+  const fork = divergedFrom && (await readFork({ store, clock }, divergedFrom));
   const timeMs = clock.nowMs();
   const download = new AbortController();
   let copy: Copy;
@@ -44,18 +41,20 @@ export async function bootstrap(
   try {
     copy = await primary.snapshot(info, AbortSignal.any([signal, download.signal]));
     log.info('downloading a snapshot from the DR primary', { wal: copy.wal });
-    staged = await store.stage(checked(copy, survey));
+    staged = await store.stage(checked(copy));
   } finally {
     download.abort(new Error('the download has ended'));
   }
   try {
     const keys = await primary.keys({ timelineId: copy.timelineId, wal: copy.wal }, signal);
-    const snapshotPath = survey || !store.records().position ? await store.backUp() : undefined;
+    const snapshotPath = fork || !store.records().position ? await store.backUp() : undefined;
     if (snapshotPath) log.warn('saved the state of this cluster before replacing it', { path: snapshotPath });
+    const saved = snapshotPath === undefined ? undefined : { timeMs, snapshotPath, nodeId: store.nodeId };
+    const lostWrites = fork && saved && (await staged.reportLostWrites(keys, fork, saved, signal));
     const records = (): InstalledRecords => ({
       site: { ...following(asSecondary(store.records())), isCorrupted: undefined },
       position: { wal: copy.wal, timeMs, isFinal: false, keyVersion: keys.version },
-      lostWrites: snapshotPath ? survey?.report({ timeMs, snapshotPath, nodeId: store.nodeId }) : undefined,
+      lostWrites,
     });
     await staged.install(keys, records, signal);
     log.info('installed a snapshot from the DR primary', { wal: copy.wal });

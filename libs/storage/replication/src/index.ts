@@ -17,3 +17,4 @@ export * from './replication-error.ts';
 export { asSecondary } from './site-context.ts';
 export * from './site.ts';
 export { restored } from './transitions.ts';
+export { canBeLost } from './lost-writes.ts';

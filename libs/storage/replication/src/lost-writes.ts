@@ -1,75 +1,58 @@
-import { currentTimeline, forkOf, indexOf } from './history.ts';
-import type { SiteStore } from './ports.ts';
+import { sleep } from '@coffer/kernel';
+import { forkOf } from './history.ts';
+import type { Fork, SiteDeps } from './ports.ts';
 import { SET_KEY, enabledSite, isSiteLocal } from './records.ts';
-import type { LostWrites, Timeline } from './records.ts';
+import type { Timeline } from './records.ts';
 
-/** The report is one record. */
-const LEASES_MAX = 2000;
+const KEYS_MAX = 500_000;
 const READ_BYTES = 1 << 20;
+/** Raft's heartbeats share the event loop. */
+const OPS_PER_TURN = 2000;
 
-/** Works out what a site loses when it takes the state of a primary whose history has diverged from its own. */
-export class LostWritesSurvey {
-  readonly #mounts = new Map<string, { path: string; writes: number; deletes: number }>();
-  /** By storage key: the last thing that this site did to each lease. */
-  readonly #leases = new Map<string, { readonly id: string; readonly hasEnded: boolean; isInNewState?: true }>();
-  #forkWal = 0;
-  #isComplete = false;
+type Deps = Pick<SiteDeps, 'store' | 'clock'>;
 
-  /** Reads this site's log after the fork. Only a former primary has these writes one by one. */
-  static async of(store: SiteStore, otherHistory: readonly Timeline[]): Promise<LostWritesSurvey> {
-    const survey = new LostWritesSurvey();
-    const records = store.records();
-    const { set, position } = records;
-    const fork = set && position && forkOf(set.history, position.wal, otherHistory);
-    if (!set || !position || fork === undefined) return survey;
-    survey.#forkWal = fork;
-    const { siteId, offset } = currentTimeline(set.history);
-    const from = siteId === enabledSite(records)?.id ? indexOf(set.history, fork) : undefined;
-    if (from !== undefined) await survey.#read(store, from, position.wal - offset);
-    return survey;
-  }
+/** Whether a storage key holds users' data, which a fork can lose. */
+export const canBeLost = (key: string): boolean => !isSiteLocal(key) && key !== SET_KEY;
 
-  async #read(store: SiteStore, from: number, end: number): Promise<void> {
-    this.#isComplete = true;
-    for (let read = from; read < end;) {
-      const entries = store.log.read(read, end, READ_BYTES);
-      if (!entries?.length) {
-        this.#isComplete = false;
-        return;
-      }
-      for (const { index, ops } of entries) {
-        read = index;
-        for (const { key, kind } of ops)
-          if (!isSiteLocal(key) && key !== SET_KEY) this.#count(key, kind === 'delete', await store.describe(key));
+async function readLog({ store, clock }: Deps, after: number): Promise<Pick<Fork, 'written' | 'isLogComplete'>> {
+  const written = new Map<string, { writes: number; deletes: number }>();
+  const end = store.appliedIndex();
+  let count = 0;
+  for (let read = after; read < end;) {
+    const entries = store.log.read(read, end, READ_BYTES);
+    if (!entries?.length || written.size > KEYS_MAX) return { written, isLogComplete: false };
+    for (const { index, ops } of entries) {
+      read = index;
+      for (const { key, kind } of ops.filter((op) => canBeLost(op.key))) {
+        const counts = written.get(key) ?? { writes: 0, deletes: 0 };
+        counts[kind === 'delete' ? 'deletes' : 'writes']++;
+        written.set(key, counts);
+        if (++count % OPS_PER_TURN === 0) await sleep(clock, 1);
       }
     }
   }
+  return { written, isLogComplete: true };
+}
 
-  #count(key: string, isDelete: boolean, { mount, leaseId }: Awaited<ReturnType<SiteStore['describe']>>): void {
-    const counts = this.#mounts.get(mount) ?? { path: mount, writes: 0, deletes: 0 };
-    this.#mounts.set(mount, counts);
-    counts[isDelete ? 'deletes' : 'writes']++;
-    if (leaseId === undefined) return;
-    if (this.#leases.size < LEASES_MAX || this.#leases.has(key))
-      this.#leases.set(key, { id: leaseId, hasEnded: isDelete });
-    else this.#isComplete = false;
-  }
-
-  /** The new state has this key. */
-  found(key: string): void {
-    const lease = this.#leases.get(key);
-    if (lease) lease.isInNewState = true;
-  }
-
-  report(saved: Pick<LostWrites, 'timeMs' | 'snapshotPath' | 'nodeId'>): LostWrites {
-    const leases = [...this.#leases.values()];
-    return {
-      ...saved,
-      forkWal: this.#forkWal,
-      isComplete: this.#isComplete,
-      mounts: [...this.#mounts.values()].sort((one, other) => (one.path < other.path ? -1 : 1)),
-      leasesToRevoke: leases.filter(({ hasEnded, isInNewState }) => !hasEnded && !isInNewState).map(({ id }) => id),
-      revocationsToRepeat: leases.filter(({ hasEnded, isInNewState }) => hasEnded && isInNewState).map(({ id }) => id),
-    };
-  }
+/** Finds where this site left the history of a primary, and reads its log from there on. */
+export async function readFork(deps: Deps, other: readonly Timeline[]): Promise<Fork> {
+  const records = deps.store.records();
+  const { set, position } = records;
+  const wal = set && position && forkOf(set.history, position.wal, other);
+  const unread: Fork = {
+    wal,
+    // A site that was not the primary may have received writes later than its position says.
+    endMs: position && enabledSite(records)?.formerPrimary ? position.timeMs : deps.clock.nowMs(),
+    isPromotion: false,
+    written: new Map(),
+    isLogComplete: false,
+  };
+  if (!set || wal === undefined) return unread;
+  const [shared, next] = other.slice(other.findLastIndex(({ id }) => set.history.some((own) => own.id === id)));
+  const fork = { ...unread, isPromotion: next?.start === wal && next.generation !== shared?.generation };
+  // A WAL number maps to a Raft index only on the site that wrote it.
+  const since = set.history.slice(set.history.findLastIndex(({ start }) => start <= wal));
+  const [first] = since;
+  if (!first || first.start > wal || since.some(({ siteId }) => siteId !== enabledSite(records)?.id)) return fork;
+  return { ...fork, ...(await readLog(deps, wal - first.offset)) };
 }

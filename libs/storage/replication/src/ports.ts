@@ -31,11 +31,35 @@ export interface Change {
 export interface InstalledRecords {
   readonly site: SiteRecord;
   readonly position: Position;
-  readonly lostWrites: LostWrites | undefined;
+  /** See `StagedCopy.reportLostWrites`. */
+  readonly lostWrites: ReadonlyMap<string, Uint8Array> | undefined;
 }
+
+/** Where a site left the history of its primary, and what it wrote afterwards. */
+export interface Fork {
+  /** The last WAL number that both have; undefined if they share no history. */
+  readonly wal: number | undefined;
+  /** This site's state has no write after this wall-clock time. */
+  readonly endMs: number;
+  /** The primary's history goes on with a promotion, so all its later writes have a new encryption key. */
+  readonly isPromotion: boolean;
+  /** From this site's log, by storage key. */
+  readonly written: ReadonlyMap<string, { readonly writes: number; readonly deletes: number }>;
+  readonly isLogComplete: boolean;
+}
+
+/** Where and when a site saved its state before replacing it. */
+export type SavedState = Pick<LostWrites, 'timeMs' | 'snapshotPath' | 'nodeId'>;
 
 /** A downloaded snapshot. */
 export interface StagedCopy {
+  /** Compares it with the present state. @returns the report's records in plaintext, by storage key */
+  reportLostWrites(
+    keys: SharedKeys,
+    fork: Fork,
+    saved: SavedState,
+    signal: AbortSignal,
+  ): Promise<ReadonlyMap<string, Uint8Array>>;
   /**
    * Puts it in place of the state on all nodes, in one step, and keeps the site's seal.
    *
@@ -75,8 +99,6 @@ export interface SiteStore {
   format(): number;
   /** Those of all nodes. */
   addresses(): Addresses;
-  /** The path of the mount that a storage key belongs to, and the lease that it is the record of, if any. */
-  describe(key: string): Promise<{ readonly mount: string; readonly leaseId?: string }>;
 }
 
 /** Calls to one other site. */

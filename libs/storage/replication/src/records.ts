@@ -211,13 +211,15 @@ export interface LostWrites {
   readonly nodeId: string;
   /** The last WAL number that both had; 0 if unknown. */
   readonly forkWal: number;
-  /** False if the log no longer had all of these writes, or a list was cut. */
+  /** Only 0.3 reads it. */
   readonly isComplete: boolean;
   readonly mounts: readonly { readonly path: string; readonly writes: number; readonly deletes: number }[];
   /** Leases that only the former state has. */
   readonly leasesToRevoke: readonly string[];
   /** Leases that ended in the former state, and live in the new one. */
   readonly revocationsToRepeat: readonly string[];
+  /** How many further records hold the whole report. Absent if 0.3 wrote it. */
+  readonly pages?: number;
 }
 
 /** The records of a site at one moment. */

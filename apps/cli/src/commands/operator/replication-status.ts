@@ -20,6 +20,9 @@ interface Peer {
 export interface ReplicationStatus {
   readonly mode: 'disabled' | 'primary' | 'secondary';
   readonly cluster_id?: string;
+  readonly site_id?: string;
+  readonly last_wal?: number;
+  readonly last_remote_wal?: number;
   readonly state?: string;
   readonly paused?: string;
   readonly secondaries?: readonly Peer[];

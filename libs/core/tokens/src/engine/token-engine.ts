@@ -1,4 +1,4 @@
-import { definePath, foldName } from '@coffer/sdk';
+import { definePath, foldName, lostAccessRecord } from '@coffer/sdk';
 import type { EngineType, NamespaceRef, PathDeclaration, Response } from '@coffer/sdk';
 import { createPaths } from './create.path.ts';
 import type { TokenEngineDeps } from './deps.ts';
@@ -49,6 +49,7 @@ export function createTokenEngine(deps: TokenEngineDeps): EngineType<null> {
       synopsis: 'The token auth method.',
       description: 'Creates, looks up, renews and revokes tokens. Always mounted at auth/token/.',
     },
+    lostWrites: { records: { 'role/': lostAccessRecord('role', 'roles/') } },
     paths: [
       ...createPaths(deps),
       ...importPaths(deps),

@@ -7,6 +7,7 @@ import { loginPath } from './login.path.ts';
 import { boundsOf, roles } from './role.ts';
 import { ownFieldPaths, roleIdPath, rolePath, rolesPath } from './roles.path.ts';
 import { secretIdPaths } from './secret-ids.path.ts';
+import { lostWrites } from './lost-writes.ts';
 
 /** Machines log in with a role id and a secret id. */
 @AuthMethod()
@@ -16,6 +17,7 @@ export class AppRoleMethod implements EngineType<AppRole> {
     description:
       'A role defines the policies of its tokens. The role ID acts as a username. Secret IDs act as passwords, and can be limited by TTL, number of uses and source address.',
   };
+  readonly lostWrites = lostWrites;
   readonly paths = [rolesPath, rolePath, roleIdPath, ...ownFieldPaths, ...secretIdPaths, importPath, loginPath];
 
   create(mount: MountContext): AppRole {

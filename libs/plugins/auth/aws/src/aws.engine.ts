@@ -1,3 +1,4 @@
+import { lostAccessRecord } from '@coffer/sdk';
 import type { EngineType, LoginRenewal, LoginToRenew, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { accessListPaths } from './access-list.path.ts';
@@ -24,6 +25,7 @@ export class AwsMethod implements EngineType<AwsMount> {
     description:
       'IAM principals sign an sts:GetCallerIdentity request, which the server forwards to STS. EC2 instances present their signed instance identity document. A role defines who may log in, and the policies of their tokens.',
   };
+  readonly lostWrites = { records: { 'role/': lostAccessRecord('role', 'role/') } };
   readonly paths = [
     loginPath,
     ...rolePaths,

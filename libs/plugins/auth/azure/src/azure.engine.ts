@@ -1,6 +1,6 @@
 import type { Connect } from '@coffer/cloud-client';
 import { httpClient } from '@coffer/http-client';
-import { badRequest, requireSameBounds } from '@coffer/sdk';
+import { badRequest, lostAccessRecord, requireSameBounds } from '@coffer/sdk';
 import type { EngineType, LoginRenewal, LoginToRenew, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import type { Environment } from '@coffer/cloud-client/azure-access';
@@ -20,6 +20,7 @@ export class AzureMethod implements EngineType<AzureMount> {
     description:
       'A client presents an access token from Microsoft Entra ID. A role defines which principals, groups and Azure resources may log in, and the properties of their tokens.',
   };
+  readonly lostWrites = { records: { 'role/': lostAccessRecord('role', 'role/') } };
   readonly paths = [configPath, rotateRootPath, rolesPath, rolePath, loginPath];
   readonly intentTypes = [addingSecret];
   readonly taskTypes = [switchingSecret, rootRotation];

@@ -1,3 +1,4 @@
+import { lostAccessRecord } from '@coffer/sdk';
 import type { EngineType, LoginRenewal, LoginToRenew, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { CertLogins } from './cert-logins.ts';
@@ -19,6 +20,7 @@ export class CertMethod implements EngineType<CertLogins> {
     description:
       'certs/ holds the certificate roles: trusted CAs or client certificates, and the properties of their tokens. crls/ holds certificate revocation lists (CRLs).',
   };
+  readonly lostWrites = { records: { 'cert/': lostAccessRecord('role', 'certs/') } };
   readonly paths = [configPath, certsPath, certPath, listsPath, revocationListPath, importListPath, loginPath];
 
   create(mount: MountContext): CertLogins {

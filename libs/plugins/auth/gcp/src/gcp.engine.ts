@@ -1,5 +1,6 @@
 import type { Connect } from '@coffer/cloud-client';
 import { httpClient } from '@coffer/http-client';
+import { lostAccessRecord } from '@coffer/sdk';
 import type { EngineType, LoginRenewal, LoginToRenew, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { configPath } from './config.path.ts';
@@ -19,6 +20,7 @@ export class GcpMethod implements EngineType<GcpMount> {
     description:
       'A service account presents a JWT that it signed, an instance its identity token. A role defines who may log in, and the properties of their tokens.',
   };
+  readonly lostWrites = { records: { 'role/': lostAccessRecord('role', 'role/') } };
   readonly paths = [configPath, rotateRootPath, ...rolePaths, loginPath];
   readonly intentTypes = [creatingKey];
   readonly taskTypes = [deletingFormerKey, rootRotation];

@@ -1,4 +1,4 @@
-import { foldName } from '@coffer/sdk';
+import { foldName, lostAccessRecord } from '@coffer/sdk';
 import type {
   EngineType,
   ImportedLogin,
@@ -22,6 +22,7 @@ export class GithubMethod implements EngineType<Github> {
     synopsis: 'Authenticates members of a GitHub organization with a personal access token.',
     description: 'config names the organization. map/teams and map/users map its teams and members to policies.',
   };
+  readonly lostWrites = { records: { 'user/': lostAccessRecord('user'), 'team/': lostAccessRecord('group') } };
   readonly paths = [configPath, ...mapPaths, loginPath];
 
   create(mount: MountContext): Github {

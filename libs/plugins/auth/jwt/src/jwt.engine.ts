@@ -1,4 +1,4 @@
-import { RequestError, requireSameBounds } from '@coffer/sdk';
+import { RequestError, lostAccessRecord, requireSameBounds } from '@coffer/sdk';
 import type {
   EngineType,
   ImportedLogin,
@@ -28,6 +28,7 @@ export class JwtMethod implements EngineType<JwtMount> {
     description:
       'config names the issuer, and role/<name> defines which of its JWTs are accepted. Machines send their JWT to login. Browser logins start at oidc/auth_url.',
   };
+  readonly lostWrites = { records: { 'role/': lostAccessRecord('role', 'role/') } };
   readonly paths = [configPath, checkPath, rolesPath, rolePath, loginPath, authUrlPath, callbackPath, pollPath];
   readonly intentTypes = [askingForCode, exchangingCode];
 

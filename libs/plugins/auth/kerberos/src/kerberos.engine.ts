@@ -1,4 +1,4 @@
-import { foldName } from '@coffer/sdk';
+import { foldName, lostAccessRecord } from '@coffer/sdk';
 import type { EngineType, MountContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { configPath } from './config.path.ts';
@@ -15,6 +15,7 @@ export class KerberosMethod implements EngineType<Kerberos> {
     description:
       'config holds the keytab of the service, and config/ldap the LDAP server that supplies groups. groups/ maps those groups to policies. Clients authenticate at login.',
   };
+  readonly lostWrites = { records: { 'group/': lostAccessRecord('group') } };
   readonly paths = [configPath, directoryConfigPath, groupsPath, groupPath, loginPath];
 
   create(mount: MountContext): Kerberos {

@@ -1,3 +1,4 @@
+import { lostAccessRecord } from '@coffer/sdk';
 import type { EngineType, LoginAuth, LoginRenewal, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { PodFiles } from '@coffer/kubernetes-api';
@@ -18,6 +19,7 @@ export class KubernetesMethod implements EngineType<Kubernetes> {
     description:
       'config names the Kubernetes API server, which validates each token through the TokenReview API. A role defines which service accounts may log in, and the properties of their tokens.',
   };
+  readonly lostWrites = { records: { 'role/': lostAccessRecord('role', 'role/') } };
   readonly paths = [configPath, checkPath, rolesPath, rolePath, loginPath];
   protected readonly pod: PodFiles = new PodFiles();
   protected readonly environment: Environment = process.env;

@@ -20,6 +20,7 @@ import { loginPath } from './login.path.ts';
 import { mappedTo } from './mappings.ts';
 import { rootRotation, rotateRootPath, servicePassword } from './rotate-root.path.ts';
 import { userPath, usersPath } from './users.path.ts';
+import { lostWrites } from './lost-writes.ts';
 
 /** People log in as an LDAP directory knows them. */
 @AuthMethod()
@@ -29,6 +30,7 @@ export class LdapMethod implements EngineType<Ldap> {
     description:
       'config names the LDAP server. groups/ maps LDAP groups to policies, and users/ maps individual users. Clients authenticate at login/<name>.',
   };
+  readonly lostWrites = lostWrites;
   readonly paths = [configPath, checkPath, rotateRootPath, usersPath, userPath, groupsPath, groupPath, loginPath];
   readonly intentTypes = [servicePassword];
   readonly taskTypes = [rootRotation];

@@ -1,5 +1,5 @@
 import { userName } from '@coffer/outside-login';
-import { foldName } from '@coffer/sdk';
+import { foldName, lostAccessRecord } from '@coffer/sdk';
 import type {
   EngineType,
   ImportedLogin,
@@ -25,6 +25,7 @@ export class OktaMethod implements EngineType<Okta> {
     description:
       'config names the organization. groups/ maps Okta groups to policies, and users/ maps individual users.',
   };
+  readonly lostWrites = { records: { 'user/': lostAccessRecord('user'), 'group/': lostAccessRecord('group') } };
   readonly paths = [configPath, ...mappingPaths, loginPath, verifyPath];
   /** In place of Okta's address, in tests. */
   protected readonly base: string | undefined = undefined;

@@ -1,4 +1,4 @@
-import { badRequest, foldName } from '@coffer/sdk';
+import { badRequest, foldName, lostAccessRecord } from '@coffer/sdk';
 import type { EngineType, LoginAuth, LoginRenewal, MountContext, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { configPath } from './config.path.ts';
@@ -18,6 +18,7 @@ export class PasskeyMethod implements EngineType<PasskeyMount> {
     description:
       'config names the origins of this server. Create users under users/, and invite them to register a passkey with users/<name>/enrolment. Logins start at login/options.',
   };
+  readonly lostWrites = { records: { 'user/': lostAccessRecord('user', 'users/'), 'handle/': null } };
   readonly paths = [
     configPath,
     ...userPaths,

@@ -1,5 +1,5 @@
 import { userName } from '@coffer/outside-login';
-import { RequestError, badRequest, foldName } from '@coffer/sdk';
+import { RequestError, badRequest, foldName, lostAccessRecord } from '@coffer/sdk';
 import type {
   EngineType,
   ImportedLogin,
@@ -24,6 +24,7 @@ export class RadiusMethod implements EngineType<Radius> {
     description:
       'config names the RADIUS server. users/ maps users to policies, and all other users get unregistered_user_policies. Clients authenticate at login/<name>.',
   };
+  readonly lostWrites = { records: { 'user/': lostAccessRecord('user') } };
   readonly paths = [configPath, usersPath, userPath, loginPath];
 
   create(mount: MountContext): Radius {

@@ -1,5 +1,5 @@
 import type { SpiffeId } from '@coffer/jwt-keys';
-import { badRequest } from '@coffer/sdk';
+import { badRequest, lostAccessRecord } from '@coffer/sdk';
 import type { EngineType, LoginAuth, LoginRenewal, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { configPath } from './config.path.ts';
@@ -16,6 +16,7 @@ export class SpiffeMethod implements EngineType<SpiffeMount> {
     synopsis: 'Authenticates workloads of a SPIFFE trust domain with their JWT-SVIDs.',
     description: 'config names the trust domain and its bundle, and role/<name> defines which workloads may log in.',
   };
+  readonly lostWrites = { records: { 'role/': lostAccessRecord('role', 'role/') } };
   readonly paths = [configPath, rolesPath, rolePath, loginPath];
 
   create(mount: MountContext): SpiffeMount {

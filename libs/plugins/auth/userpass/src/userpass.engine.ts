@@ -1,3 +1,4 @@
+import { lostAccessRecord } from '@coffer/sdk';
 import type { EngineType, LoginRenewal, LoginToRenew, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { loginPath } from './login.path.ts';
@@ -11,6 +12,7 @@ export class UserpassMethod implements EngineType<null> {
     synopsis: 'Authenticates with a username and password.',
     description: 'Create users under users/. Clients authenticate at login/<name>. Usernames are case-insensitive.',
   };
+  readonly lostWrites = { records: { 'user/': lostAccessRecord('user', 'users/'), 'outlier/': null } };
   readonly paths = [usersPath, userPath, userPasswordPath, userPoliciesPath, importedUserPath, loginPath];
 
   create(): null {

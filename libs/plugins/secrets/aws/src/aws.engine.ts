@@ -13,6 +13,7 @@ import { removingFormerKey, rootPath, rootRotation, rotateRootPath } from './roo
 import { openingSession, sessionSecret } from './session.ts';
 import { rotatingKey } from './static-rotation.ts';
 import { staticCredsPath, staticRolePath, staticRolesPath } from './static-roles.path.ts';
+import { lostWrites } from './lost-writes.ts';
 
 /** Makes credentials for AWS that end. */
 @SecretsEngine()
@@ -23,6 +24,7 @@ export class AwsEngine implements EngineType<Aws> {
       'config/root holds the AWS credentials, roles/<name> defines what is issued, and creds/<name> issues it. ' +
       'static-roles/<name> rotates the access keys of an existing IAM user.',
   };
+  readonly lostWrites = lostWrites;
   readonly paths = [
     rootPath,
     checkPath,

@@ -1,3 +1,4 @@
+import { lostAccessRecord } from '@coffer/sdk';
 import type { EngineType, MountContext } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { accessPath, bootstrapping } from './access.path.ts';
@@ -15,6 +16,7 @@ export class ConsulEngine implements EngineType<Consul> {
     description:
       'config/access defines the connection, roles/<name> defines permissions, and creds/<name> creates a token.',
   };
+  readonly lostWrites = { records: { 'role/': lostAccessRecord('role', 'roles/') }, leaseDetails: ['accessor'] };
   readonly paths = [accessPath, checkPath, rolesPath, rolePath, credsPath];
   readonly secretTypes = [tokenSecret, sharedToken.secretType];
   readonly intentTypes = [makingToken, bootstrapping];

@@ -1,5 +1,5 @@
 import { RequestError, badRequest, collection, definePath, field, listResponse } from '@coffer/sdk';
-import type { Caller, EngineType, RequestContext } from '@coffer/sdk';
+import type { Caller, EngineType, LostObject, LostRecord, RequestContext } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 
 type Entry = Readonly<Record<string, unknown>>;
@@ -57,6 +57,14 @@ const ownSpacePath = definePath(':path*', {
   },
 });
 
+const lostEntry = ({ name, change }: LostRecord): LostObject => ({
+  type: 'secret',
+  name: name.slice(name.indexOf('/') + 1),
+  change,
+  impact: 'data',
+  remedy: 'Only the holder of its token can make the change again.',
+});
+
 /** A space for each token; the token store removes it with the token. */
 @SecretsEngine()
 export class CubbyholeEngine implements EngineType<null> {
@@ -64,6 +72,7 @@ export class CubbyholeEngine implements EngineType<null> {
     synopsis: 'Per-token private secret storage.',
     description: 'What is written can be read by the same token only, and is destroyed with the token.',
   };
+  readonly lostWrites = { records: { '': lostEntry } };
   readonly paths = [ownSpacePath];
 
   create(): null {

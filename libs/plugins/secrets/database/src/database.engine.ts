@@ -15,6 +15,7 @@ import { staticRolePath, staticRolesPath, takingOver } from './static-roles.path
 import { staticPassword, staticRotation } from './static-rotation.ts';
 import { warnOfUnusableConnections } from './unusable-connections.ts';
 import { makingUser, sharedUser, userSecret } from './user.ts';
+import { lostWrites } from './lost-writes.ts';
 
 /** Makes users in databases, and changes the passwords of those that are there. */
 @SecretsEngine()
@@ -25,6 +26,7 @@ export class DatabaseEngine implements EngineType<Database> {
       'config/<name> defines a connection, roles/<name> defines how users are created, and creds/<name> creates one. ' +
       'static-roles/<name> rotates the password of an existing user.',
   };
+  readonly lostWrites = lostWrites;
   readonly paths = [
     connectionsPath,
     connectionPath,

@@ -1,4 +1,5 @@
 import { PodFiles } from '@coffer/kubernetes-api';
+import { lostAccessRecord } from '@coffer/sdk';
 import type { EngineType, MountContext } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { checkPath } from './check.path.ts';
@@ -14,6 +15,10 @@ export class KubernetesEngine implements EngineType<Cluster> {
     synopsis: 'Generates Kubernetes service account tokens.',
     description:
       'config defines the API server, roles/<name> defines the service account, and creds/<name> generates a token. Service accounts, roles and bindings created for a token are deleted with its lease.',
+  };
+  readonly lostWrites = {
+    records: { 'role/': lostAccessRecord('role', 'roles/'), 'leased-object/': null },
+    leaseDetails: ['objects'],
   };
   readonly paths = [configPath, checkPath, rolesPath, rolePath, credsPath];
   readonly secretTypes = [tokenSecret];

@@ -17,6 +17,7 @@ import { bindPassword, rootRotation, rotateRootPath } from './rotate-root.path.t
 import { rotateRolePath, staticCredPath } from './static-cred.path.ts';
 import { staticRolePath, staticRolesPath } from './static-roles.path.ts';
 import { staticPassword, staticRotation } from './static-rotation.ts';
+import { lostWrites } from './lost-writes.ts';
 
 /** Manages accounts of an LDAP directory. */
 @SecretsEngine()
@@ -26,6 +27,7 @@ export class LdapEngine implements EngineType<Ldap> {
     description:
       'config defines the LDAP server. role/ creates leased accounts, static-role/ rotates the passwords of existing accounts, and library/ checks accounts out to one client at a time.',
   };
+  readonly lostWrites = lostWrites;
   readonly paths = [
     configPath,
     checkPath,

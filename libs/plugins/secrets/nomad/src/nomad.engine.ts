@@ -1,3 +1,4 @@
+import { lostAccessRecord } from '@coffer/sdk';
 import type { EngineType, MountContext } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { accessPath, bootstrapping } from './access.path.ts';
@@ -15,6 +16,7 @@ export class NomadEngine implements EngineType<Nomad> {
     description:
       'config/access defines the connection, role/<name> defines permissions, and creds/<name> creates a token.',
   };
+  readonly lostWrites = { records: { 'role/': lostAccessRecord('role', 'role/') }, leaseDetails: ['accessorId'] };
   readonly paths = [accessPath, leasePath, rolesPath, rolePath, credsPath];
   readonly secretTypes = [tokenSecret];
   readonly intentTypes = [creatingToken, bootstrapping];

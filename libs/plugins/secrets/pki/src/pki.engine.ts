@@ -30,6 +30,7 @@ import { signedListPaths } from './revocation/signed-lists.path.ts';
 import { tidyPaths } from './tidy/tidy.path.ts';
 import { backOffTidy, tidying } from './tidy/tidy.ts';
 import { clusterPath, urlsPath } from './issuers/urls.path.ts';
+import { lostWrites } from './lost-writes.ts';
 
 /** An authority that certifies servers, clients and other authorities. */
 @SecretsEngine()
@@ -40,6 +41,7 @@ export class PkiEngine implements EngineType<Pki> {
       'root/generate/internal creates a root CA, roles/<name> constrains certificates, and issue/<name> issues one ' +
       'with its key. revoke revokes a certificate; crl and ocsp publish revocations.',
   };
+  readonly lostWrites = lostWrites;
   readonly paths = [
     ...rootPaths,
     ...selfIssuedPaths,

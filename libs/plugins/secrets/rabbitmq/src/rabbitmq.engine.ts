@@ -1,3 +1,4 @@
+import { lostAccessRecord } from '@coffer/sdk';
 import type { EngineType, MountContext } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { checkPath } from './check.path.ts';
@@ -15,6 +16,10 @@ export class RabbitmqEngine implements EngineType<Rabbitmq> {
     synopsis: 'Generates dynamic RabbitMQ credentials.',
     description:
       'config/connection defines the broker, roles/<name> defines permissions, and creds/<name> creates a user.',
+  };
+  readonly lostWrites = {
+    records: { 'role/': lostAccessRecord('role', 'roles/'), 'named-user/': null },
+    leaseDetails: ['username'],
   };
   readonly paths = [connectionPath, checkPath, leaseConfigPath, rolesPath, rolePath, credsPath];
   readonly secretTypes = [userSecret, sharedUser.secretType];

@@ -1,3 +1,4 @@
+import { lostAccessRecord } from '@coffer/sdk';
 import type { EngineType, MountContext } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { bundlePath, discoveryPath, keysPath } from './bundle.path.ts';
@@ -14,6 +15,7 @@ export class SpiffeEngine implements EngineType<MountContext> {
     description:
       "A mount represents one trust domain. Roles derive a SPIFFE ID from the caller's entity. Verifiers read the public keys at trust_bundle/web.",
   };
+  readonly lostWrites = { records: { 'role/': lostAccessRecord('role', 'role/') } };
   readonly paths = [configPath, rolesPath, rolePath, mintPath, bundlePath, discoveryPath, keysPath];
   readonly taskTypes = [rotation];
 

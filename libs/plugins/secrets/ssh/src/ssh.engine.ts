@@ -1,3 +1,4 @@
+import { lostAccessRecord, lostKeyRecord } from '@coffer/sdk';
 import type { EngineType, MountContext } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { dynamicKeysPath } from './dynamic-keys.path.ts';
@@ -24,6 +25,9 @@ export class SshEngine implements EngineType<Ssh> {
     synopsis: 'Issues SSH certificates and one-time passwords.',
     description:
       'config/ca creates the CA key that hosts trust, roles/<name> constrains access, and sign/<name> signs a user or host key. creds/<name> generates one-time passwords, which hosts check at verify.',
+  };
+  readonly lostWrites = {
+    records: { 'role/': lostAccessRecord('role', 'roles/'), 'issuer/': lostKeyRecord('issuer') },
   };
   readonly paths = [
     caPath,

@@ -1,3 +1,4 @@
+import { lostKeyRecord } from '@coffer/sdk';
 import type { EngineType, MountContext } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { codePath } from './code.path.ts';
@@ -11,6 +12,7 @@ export class TotpEngine implements EngineType<MountContext> {
     description:
       'Acts as an authenticator for keys imported from other services, or as a provider that validates the codes of your users.',
   };
+  readonly lostWrites = { records: { 'key/': lostKeyRecord('key') } };
   readonly paths = [keysPath, keyPath, codePath];
 
   create(mount: MountContext): MountContext {

@@ -16,6 +16,7 @@ import { keysConfigPath } from './keys/keys-config.path.ts';
 import { hmacPaths, signPaths, verifyPaths } from './signing/sign.path.ts';
 import { importWrappingKeyPath } from './import-export/import-wrapping-key.path.ts';
 import type { Transit } from './transit.ts';
+import { lostWrites } from './lost-writes.ts';
 
 /** Encrypts and signs for applications that never see the keys. */
 @SecretsEngine()
@@ -26,6 +27,7 @@ export class TransitEngine implements EngineType<Transit> {
       'keys/<name> creates a key. encrypt/<name>, decrypt/<name>, sign/<name>, verify/<name> and hmac/<name> use it; ' +
       'the data is not stored. datakey/… generates keys for envelope encryption.',
   };
+  readonly lostWrites = lostWrites;
   readonly paths = [
     keysPath,
     keyPath,

@@ -280,8 +280,9 @@ describe('a primary that was down', () => {
     await world.operate(a, (site) => site.updatePrimary({ kind: 'known' }));
     await world.clock.advance(3000);
     expect(decode(a.state.get(LOST_WRITES_KEY))).toMatchObject({
-      isComplete: true,
-      mounts: [{ path: 'kv/', writes: 3 }],
+      isLogComplete: true,
+      isPromotion: true,
+      written: ['kv/0', 'kv/1', 'kv/2'],
     });
     expect(a.backups[0]?.has('kv/2')).toBe(true);
   });

@@ -221,12 +221,14 @@ export class SimCluster {
       await this.#enter(epoch, () => {
         const { site, position, lostWrites } = records();
         const own = { [SITE_KEY]: site, [POSITION_KEY]: position, [KEYRING]: keyring.split(' ') };
-        const kept = Object.entries({ ...own, ...(lostWrites && { [LOST_WRITES_KEY]: lostWrites }) });
+        const kept = Object.entries(own).map(([key, value]) => [key, encode(value)] as const);
         this.installs++;
-        return this.#replace(new Map([...copied, ...kept.map(([key, value]) => [key, encode(value)] as const)]));
+        return this.#replace(new Map([...copied, ...kept, ...(lostWrites ?? [])]));
       });
     };
-    return { install, discard: () => Promise.resolve() };
+    const reportLostWrites: StagedCopy['reportLostWrites'] = (_, fork) =>
+      Promise.resolve(new Map([[LOST_WRITES_KEY, encode({ ...fork, written: [...fork.written.keys()] })]]));
+    return { install, reportLostWrites, discard: () => Promise.resolve() };
   }
 
   #commit(epoch: number, { site, set, position, ops = [], rotatesKey }: Change): Promise<number> {
@@ -267,7 +269,6 @@ export class SimCluster {
       capacity: () => this.capacity,
       format: () => 4,
       addresses: () => ({ clusterAddresses: [this.name], apiAddress: this.name }),
-      describe: (key) => Promise.resolve({ mount: key.slice(0, key.indexOf('/') + 1) }),
     };
   }
 }

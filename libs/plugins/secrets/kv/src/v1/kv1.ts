@@ -18,6 +18,7 @@ import { scanResponse } from '../scan-response.ts';
 import { entryRecords } from './entry-records.ts';
 import type { Entry } from './entry-records.ts';
 import { kv1Secrets } from './secret-tree.ts';
+import { lostWrites } from '../lost-writes.ts';
 
 /** KV version 1: values as they are, the last one only. */
 export interface Kv1 {
@@ -111,6 +112,7 @@ function hintOf(entry: Entry, mount: MountContext): number {
 }
 
 export const kv1Type: EngineType<Kv1> = {
+  lostWrites,
   help: {
     synopsis: 'Key/value store, version 1.',
     description: 'Stores the latest value written to each path, without versions.',

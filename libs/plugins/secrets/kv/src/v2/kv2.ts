@@ -9,6 +9,7 @@ import { kv2Secrets } from './secret-tree.ts';
 import { subkeysPath } from './subkeys.path.ts';
 import { upgradeToVersion2 } from './upgrade.ts';
 import { deletePath, destroyPath, undeletePath } from './versions.path.ts';
+import { lostWrites } from '../lost-writes.ts';
 
 /** KV version 2: each write makes a version. */
 export interface Kv2 {
@@ -73,6 +74,7 @@ function belowSlash(declared: PathDeclaration<Kv2>): PathDeclaration<Kv2> {
 }
 
 export const kv2Type: EngineType<Kv2> = {
+  lostWrites,
   help: {
     synopsis: 'Key/value store, version 2.',
     description: 'Stores versioned secrets, with check-and-set, soft deletion and metadata.',

@@ -88,7 +88,7 @@ const decoder = new TextDecoder('utf-8', { fatal: true });
 export const recordBytes = (text: string): Uint8Array => encoder.encode(text);
 
 const KEYS = 'metadata/';
-const parseKeyBytes = (bytes: Uint8Array): KeyRecord => parseKey(decoder.decode(bytes));
+export const parseKeyBytes = (bytes: Uint8Array): KeyRecord => parseKey(decoder.decode(bytes));
 
 /** What `get` gives is shared with other readers, and not frozen: that would cost as much as to parse it. */
 export const keyRecords: Collection<KeyRecord> = {

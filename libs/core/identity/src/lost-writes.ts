@@ -1,0 +1,63 @@
+import { lostAccessRecord, lostVersions } from '@coffer/sdk';
+import type { LostObject, LostRecord, LostRecordDescribers } from '@coffer/sdk';
+import { GROUP_RECORDS, groupKey } from './group/records.ts';
+import type { StoredGroup } from './group/records.ts';
+import { entityKey } from './records.ts';
+import type { StoredEntity } from './records.ts';
+
+const INDEXES = [
+  ...['entity', 'group'].flatMap((kind) => ['name', 'id', 'count', 'alias', 'alias-name'].map((by) => `${kind}-${by}`)),
+  ...['entity-external', 'member-count', 'subgroup', 'gone', 'oidc/rotation'],
+];
+
+type Named = StoredEntity | StoredGroup;
+
+/** A deletion is never repeated: it would also remove deny policies and MFA requirements. */
+function lostNamed(type: string, { name: id, change }: LostRecord, former?: Named, current?: Named): LostObject {
+  const removed = current?.policies?.filter((policy) => !former?.policies?.includes(policy)) ?? [];
+  return {
+    ...lostAccessRecord(type)({ name: (current ?? former)?.name ?? id, change }),
+    details: { id, ...(removed.length > 0 && { removed_policies: removed }) },
+  };
+}
+
+async function lostEntity(record: LostRecord): Promise<LostObject> {
+  const [former, current] = await lostVersions<StoredEntity>(record);
+  const object = lostNamed('entity', record, former, current);
+  if (!current) {
+    // A login creates the entity again, and it is not disabled then.
+    if (former?.disabled)
+      return { ...object, change: 'disabled', impact: 'access', remedy: 'Create it with its aliases, and disable it.' };
+    return former?.policies.length ? object : { ...object, impact: 'data' };
+  }
+  if (!former?.disabled || current.disabled) return object;
+  return {
+    ...object,
+    change: 'disabled',
+    remedy: 'Disable it again. Check its policies and aliases before you enable it.',
+    repeat: { method: 'POST', path: `entity/id/${record.name}`, body: { disabled: true } },
+    resolvedBy: { member: 'disabled' },
+  };
+}
+
+async function lostMember({ name, change, former, current }: LostRecord): Promise<LostObject> {
+  const [groupId = '', entityId = ''] = name.split('/');
+  const view = change === 'deleted' ? current : former;
+  const [group, entity] = [
+    await view.getJson<Named>(groupKey(groupId)),
+    await view.getJson<Named>(entityKey(entityId)),
+  ];
+  return {
+    ...lostAccessRecord('group-member')({ name: entity?.name ?? entityId, change }),
+    details: { group: group?.name, group_id: groupId, entity_id: entityId },
+    remedy: change === 'deleted' ? 'Remove the entity from the group again.' : 'Add the entity to the group again.',
+  };
+}
+
+/** Describes entities and groups in a report of lost writes. */
+export const lostIdentityRecords: LostRecordDescribers = {
+  ...Object.fromEntries(INDEXES.map((index) => [`sys/identity/${index}/`, null])),
+  'sys/identity/entity/': lostEntity,
+  'sys/identity/member/': lostMember,
+  [GROUP_RECORDS]: async (record) => lostNamed('group', record, ...(await lostVersions<StoredGroup>(record))),
+};

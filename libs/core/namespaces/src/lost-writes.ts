@@ -1,0 +1,44 @@
+import { ROOT_NAMESPACE, lostVersions } from '@coffer/sdk';
+import type { LostObject, LostRecord, LostRecordDescribers } from '@coffer/sdk';
+import { childrenOf, endings, parsePath, pathKey, splitPath } from './records.ts';
+import type { StoredNamespace } from './records.ts';
+
+async function lostNamespace(record: LostRecord): Promise<LostObject> {
+  const [former, current] = await lostVersions<StoredNamespace>(record);
+  const object = { type: 'namespace', name: (current ?? former)?.path ?? record.name, change: record.change };
+  if (!current) return { ...object, impact: 'review', remedy: 'Create it again if it is needed.' };
+  if (former?.id !== current.id || former.ending)
+    return {
+      ...object,
+      change: 'deleted',
+      impact: 'access',
+      remedy: 'Lock it, or delete it again with all that it holds.',
+    };
+  if (former.lock === undefined || current.lock !== undefined)
+    return { ...object, impact: 'review', remedy: 'An unlock or a change of its metadata is lost. Make it again.' };
+  return {
+    ...object,
+    change: 'locked',
+    impact: 'access',
+    remedy: 'Lock it again, and keep the new unlock key.',
+    repeat: { method: 'POST', path: `namespaces/api-lock/lock/${splitPath(current.path).name}` },
+    resolvedBy: { member: 'lock' },
+  };
+}
+
+/** Describes namespaces in a report of lost writes. */
+export const lostNamespaceRecords: LostRecordDescribers = {
+  [childrenOf(ROOT_NAMESPACE)]: lostNamespace,
+  [pathKey(ROOT_NAMESPACE.id)]: null,
+  [endings.prefix]: null,
+};
+
+/** The path of a namespace that either side has. */
+export async function namespacePathIn(
+  { former, current }: Pick<LostRecord, 'former' | 'current'>,
+  id: string,
+): Promise<string> {
+  if (id === ROOT_NAMESPACE.id) return '';
+  const path = (await former.getParsed(pathKey(id), parsePath)) ?? (await current.getParsed(pathKey(id), parsePath));
+  return path ?? `(deleted namespace ${id})/`;
+}

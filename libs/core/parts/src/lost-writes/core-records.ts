@@ -1,0 +1,74 @@
+import { prefixOf } from '@coffer/core-api';
+import type { MountEntry } from '@coffer/core-api';
+import { lostIdentityRecords } from '@coffer/core-identity';
+import { storagePrefixOf } from '@coffer/core-mounts';
+import { lostPolicyRecords } from '@coffer/core-policies';
+import { lostVersions } from '@coffer/sdk';
+import type { LostObject, LostRecord, LostRecordDescribers } from '@coffer/sdk';
+import type { Comparison } from './comparison.ts';
+import { lostTokensAndLeases } from './tokens-and-leases.ts';
+
+/** Indexes, counters, and parts of objects that another record stands for. */
+const DERIVED = [
+  ...['parent', 'elsewhere', 'revoking', 'created', 'summary', 'due'].map((index) => `sys/token/${index}/`),
+  ...['due', 'away', 'token', 'irrevocable', 'batch-owner'].map((index) => `sys/expire/${index}/`),
+  'sys/wrapping/response/',
+  'sys/activity/clients/',
+  'sys/lease-counts/',
+  'sys/mfa/waiting-end/',
+  'core/audit-coverage',
+  'core/events/live/',
+  'core/events/listeners',
+  'core/mounts-at-work/',
+  'core/moves/',
+  'core/receipts/',
+];
+
+async function lostMount(record: LostRecord, { formerMounts, isBuiltIn }: Comparison): Promise<LostObject | undefined> {
+  const [former, current] = await lostVersions<MountEntry>(record);
+  const entry = current ?? former;
+  if (!entry || (isBuiltIn(entry) && record.change !== 'changed')) return undefined;
+  const object = { type: 'mount', name: prefixOf(entry), details: { type: entry.type } };
+  if (!current) return { ...object, change: 'created', impact: 'review', remedy: 'Enable it again if it is needed.' };
+  // It may have moved to another namespace.
+  const kept = formerMounts.get(entry.uuid);
+  if (kept && !kept.isGoing) {
+    const details = { ...object.details, former_path: kept.namespace.path + prefixOf(kept) };
+    const remedy = 'It was tuned or moved, or was about to be disabled. Make the change again.';
+    return { ...object, details, change: 'changed', impact: 'review', remedy };
+  }
+  return {
+    ...object,
+    change: 'disabled',
+    impact: 'access',
+    remedy: 'Disable it again, which deletes all that it holds.',
+    contents: [storagePrefixOf(entry)],
+    repeat: entry.table === 'auth' ? { method: 'DELETE', path: prefixOf(entry).slice(0, -1) } : undefined,
+  };
+}
+
+/** Tasks follow from the records that they are about. An intent may be the only trace of a change elsewhere. */
+async function lostDuty(record: LostRecord, { formerMounts }: Comparison): Promise<LostObject | undefined> {
+  const [uuid = '', kind] = record.name.split('/');
+  if (kind !== 'intent' || record.change !== 'created') return undefined;
+  const entry = formerMounts.get(uuid);
+  const [intent] = await lostVersions<{ readonly kind: string }>(record);
+  return {
+    type: 'unfinished-operation',
+    name: entry ? entry.namespace.path + prefixOf(entry) : uuid,
+    change: 'created',
+    impact: 'external',
+    details: { kind: intent?.kind },
+    remedy: 'This mount was changing another system. Check it for an account without a lease, or a changed password.',
+  };
+}
+
+/** Describes the records of the core's parts in a report of lost writes, by their prefix within a namespace. */
+export const lostCoreRecords = (comparison: Comparison): LostRecordDescribers => ({
+  ...Object.fromEntries(DERIVED.map((prefix) => [prefix, null])),
+  ...lostTokensAndLeases(comparison),
+  ...lostIdentityRecords,
+  ...lostPolicyRecords,
+  'core/mounts/': (record) => lostMount(record, comparison),
+  'core/duties/': (record) => lostDuty(record, comparison),
+});

@@ -1,0 +1,49 @@
+import { Readable } from 'node:stream';
+import { leaseRecords } from '@coffer/core-leases';
+import type { Comparison } from './comparison.ts';
+import { RevocationChecks } from './revocation-checks.ts';
+
+const END_MS = 1000;
+
+/** @param parents of the tokens in one state */
+const view = (parents: Record<string, string>) => ({
+  getParsed(key: string) {
+    const parent = parents[key.replace('sys/token/id/', '')];
+    return parent === undefined ? undefined : { parent, path: 'login', namespace: { id: 'root' } };
+  },
+});
+
+/** By default the three tokens ended on the former primary, and the new one has renewed the topmost. */
+const checks = (dueMs: number, more: object = {}) =>
+  new RevocationChecks({
+    endMs: END_MS,
+    isLogComplete: true,
+    former: view({}),
+    current: view({ top: '', middle: 'top', leaf: 'middle' }),
+    isFromBeforeFork: (key: string) => !key.endsWith('top'),
+    loggedKeys: () => Readable.from([leaseRecords.dueKey(dueMs, 'root', 'login/htop')]),
+    lostKeys: () => Readable.from(['sys/token/id/leaf']),
+    ...more,
+  } as unknown as Comparison);
+
+describe('a token that ended on the former primary', () => {
+  it.each(['top', 'leaf'])('may have expired only if it or an ancestor was due there: %s', async (id) => {
+    expect(await checks(END_MS).tokenMayHaveExpired(id)).toBe(true);
+    expect(await checks(END_MS + 1).tokenMayHaveExpired(id)).toBe(false);
+  });
+
+  it('was revoked if its renewed ancestor outlived it', async () => {
+    expect(await checks(END_MS, { former: view({ top: '' }) }).tokenMayHaveExpired('leaf')).toBe(false);
+  });
+
+  it('may have expired if nothing is known of its parent', async () => {
+    expect(
+      await checks(0, { isLogComplete: false, current: view({ leaf: 'middle' }) }).tokenMayHaveExpired('leaf'),
+    ).toBe(true);
+  });
+
+  it('has survivors if any descendant became an orphan', async () => {
+    expect(await checks(0, { former: view({ leaf: '' }) }).hasSurvivors('top')).toBe(true);
+    expect(await checks(0).hasSurvivors('top')).toBe(false);
+  });
+});

@@ -1,0 +1,78 @@
+import { isRecordOf } from '@coffer/core-api';
+import type { TokenEntry } from '@coffer/core-api';
+import { leaseRecords } from '@coffer/core-leases';
+import { tokenRecords } from '@coffer/core-tokens';
+import type { Comparison } from './comparison.ts';
+
+const { DUE_INDEX, idKey, tokenLeaseId } = leaseRecords;
+const { parseRevocation, parseToken, revokingKey, tokenKey } = tokenRecords;
+
+/** Finds the tokens and leases that ended on the former primary, and that must still not be revoked on the new one. */
+export class RevocationChecks {
+  readonly #comparison: Comparison;
+  #unexpired: Promise<ReadonlySet<string>> | undefined;
+  #aboveOrphans: Promise<ReadonlySet<string>> | undefined;
+
+  constructor(comparison: Comparison) {
+    this.#comparison = comparison;
+  }
+
+  /** Whether a lease may have run out on the former primary while the new one renewed it. */
+  async leaseMayHaveExpired(namespaceId: string, id: string): Promise<boolean> {
+    if (this.#comparison.isFromBeforeFork(idKey(namespaceId, id))) return false;
+    return !(await (this.#unexpired ??= this.#readUnexpired())).has(`${namespaceId}/${id}`);
+  }
+
+  /** The same of a token, or of an ancestor that it ended with. */
+  async tokenMayHaveExpired(saltedId: string): Promise<boolean> {
+    for await (const [id, token] of this.#endedAncestry(saltedId)) {
+      if (!token) return !this.#comparison.isLogComplete;
+      if (await this.leaseMayHaveExpired(token.namespace.id, tokenLeaseId(token.path, id))) return true;
+    }
+    return false;
+  }
+
+  /** Whether descendants of a token outlived it, by `revoke-orphan`. */
+  async hasSurvivors(saltedId: string): Promise<boolean> {
+    const revocation = await this.#comparison.former.getParsed(revokingKey(saltedId), parseRevocation);
+    return (
+      revocation?.children === 'orphaned' || (await (this.#aboveOrphans ??= this.#readAboveOrphans())).has(saltedId)
+    );
+  }
+
+  /** A token and its ancestors on the new primary, as far as they ended on the former one. */
+  async *#endedAncestry(saltedId: string): AsyncGenerator<readonly [string, TokenEntry | undefined]> {
+    const { former, current } = this.#comparison;
+    const seen = new Set(['']);
+    for (let id = saltedId; !seen.has(id);) {
+      seen.add(id);
+      const own = await former.getParsed(tokenKey(id), parseToken);
+      if (own && !own.revoking) return;
+      const token = await current.getParsed(tokenKey(id), parseToken);
+      yield [id, token];
+      id = token?.parent ?? '';
+    }
+  }
+
+  /** The end of a lease deletes its key in the expiry index, which holds the time that it was due. */
+  async #readUnexpired(): Promise<ReadonlySet<string>> {
+    const { loggedKeys, endMs } = this.#comparison;
+    const names = new Set<string>();
+    for await (const key of loggedKeys())
+      if (key.startsWith(DUE_INDEX.prefix) && DUE_INDEX.dueMsOf(key) > endMs) names.add(DUE_INDEX.nameOf(key));
+    return names;
+  }
+
+  async #readAboveOrphans(): Promise<ReadonlySet<string>> {
+    const { lostKeys, former, current } = this.#comparison;
+    const ids = new Set<string>();
+    for await (const key of lostKeys()) {
+      const token = isRecordOf(key, 'sys/token/id/') ? await former.getParsed(key, parseToken) : undefined;
+      if (token?.parent !== '' || token.revoking) continue;
+      // An ancestor that was revoked may lie above one that was not.
+      let id = (await current.getParsed(key, parseToken))?.parent;
+      for (; id && !ids.has(id); id = (await current.getParsed(tokenKey(id), parseToken))?.parent) ids.add(id);
+    }
+    return ids;
+  }
+}

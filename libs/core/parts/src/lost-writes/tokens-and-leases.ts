@@ -1,0 +1,158 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { LeaseEntry, TokenEntry } from '@coffer/core-api';
+import { leaseRecords } from '@coffer/core-leases';
+import { tokenRecords } from '@coffer/core-tokens';
+import { isoTime } from '@coffer/kernel';
+import { lostVersions } from '@coffer/sdk';
+import type { LostObject, LostRecord, LostRecordDescribers } from '@coffer/sdk';
+import type { Comparison } from './comparison.ts';
+import { RevocationChecks } from './revocation-checks.ts';
+
+const { parseAccessor, parseToken, tokenKey } = tokenRecords;
+const { parseLease } = leaseRecords;
+
+const MAY_HAVE_EXPIRED =
+  'It may only have expired on the former primary, and was renewed on the new one. ' +
+  'Revoke it if the audit log has a revocation.';
+const HAS_SURVIVORS =
+  'Its children were kept. Use revoke-orphan if you have the token; revoking its accessor revokes them too.';
+const UNKNOWN_LEASE =
+  'The new primary will never revoke this credential. Do so in its system: drop a generated user that no other ' +
+  'lease shares.';
+const LOST_RENEWAL = 'A renewal or another update is lost: it may expire sooner than its holder expects.';
+
+const tokenDetails = (token: TokenEntry | undefined): Readonly<Record<string, unknown>> =>
+  token ? { display_name: token.displayName, policies: token.policies, path: token.path } : {};
+
+async function revokedToken(
+  { saltedId, accessor }: Pick<TokenEntry, 'saltedId' | 'accessor'>,
+  { current }: LostRecord,
+  checks: RevocationChecks,
+): Promise<LostObject> {
+  const details = tokenDetails(await current.getParsed(tokenKey(saltedId), parseToken));
+  const object = { type: 'token', name: accessor, change: 'revoked', impact: 'access', details } as const;
+  if (await checks.tokenMayHaveExpired(saltedId)) return { ...object, remedy: MAY_HAVE_EXPIRED };
+  if (await checks.hasSurvivors(saltedId)) return { ...object, remedy: HAS_SURVIVORS };
+  const repeat = { method: 'POST', path: 'revoke-accessor', body: { accessor } } as const;
+  return { ...object, remedy: 'Revoke it again by its accessor.', repeat };
+}
+
+/** The accessor's record is never rewritten, so it shows a revocation even if the new primary has renewed the token. */
+async function lostAccessor(record: LostRecord, checks: RevocationChecks): Promise<LostObject | undefined> {
+  const index = record.change === 'deleted' ? await record.current.getParsed(record.key, parseAccessor) : undefined;
+  return index && revokedToken(index, record, checks);
+}
+
+async function lostToken(record: LostRecord, checks: RevocationChecks): Promise<LostObject | undefined> {
+  const former = await record.former.getParsed(record.key, parseToken);
+  const current = await record.current.getParsed(record.key, parseToken);
+  if (!former) return undefined;
+  if (former.revoking || former.numUses < 0) return current && revokedToken(former, record, checks);
+  const object = { type: 'token', name: former.accessor, change: record.change, details: tokenDetails(former) };
+  if (!current)
+    return { ...object, impact: 'data', remedy: 'It is not valid on the new primary. Its holder needs a new one.' };
+  if (former.numUses < current.numUses || former.expiresMs < current.expiresMs)
+    return {
+      ...object,
+      impact: 'review',
+      remedy: 'It has more uses or time left than it had. Revoke it if that matters.',
+    };
+  return { ...object, impact: 'data', remedy: LOST_RENEWAL };
+}
+
+async function leaseDetails(
+  { secret, mountAccessor }: LeaseEntry,
+  comparison: Comparison,
+): Promise<Record<string, unknown>> {
+  // The lease of a shared secret has the engine's data one level down.
+  const internal = { ...secret?.internal, ...(secret?.internal.internal as object | undefined) };
+  const names = await comparison.leaseDetails(mountAccessor);
+  return Object.fromEntries(Object.entries(internal).filter(([name]) => names.includes(name)));
+}
+
+async function lostLease(
+  record: LostRecord,
+  comparison: Comparison,
+  checks: RevocationChecks,
+): Promise<LostObject | undefined> {
+  const former = await record.former.getParsed(record.key, parseLease);
+  const current = await record.current.getParsed(record.key, parseLease);
+  const lease = former ?? current;
+  // A revocation that is queued, or that failed, has only moved the expiry.
+  const isEnding = former && current && former.expiresMs <= comparison.endMs && former.expiresMs < current.expiresMs;
+  if (!lease || (!lease.secret && !isEnding)) return undefined;
+  const object = {
+    type: 'lease',
+    name: lease.id,
+    change: record.change,
+    details: await leaseDetails(lease, comparison),
+  };
+  if (!current) return { ...object, impact: 'external', remedy: UNKNOWN_LEASE };
+  if (former && !isEnding) return { ...object, impact: 'data', remedy: LOST_RENEWAL };
+  const revoked = { ...object, change: 'revoked', impact: 'access' } as const;
+  if (
+    (await checks.leaseMayHaveExpired(lease.namespace.id, lease.id)) ||
+    (await checks.tokenMayHaveExpired(lease.saltedTokenId))
+  )
+    return { ...revoked, remedy: MAY_HAVE_EXPIRED };
+  const repeat = { method: 'POST', path: 'leases/revoke', body: { lease_id: lease.id, sync: true } } as const;
+  return { ...revoked, remedy: 'Revoke the lease again.', repeat };
+}
+
+const batchRevocation = (type: string, name: string, body: Readonly<Record<string, unknown>>): LostObject => ({
+  type,
+  name,
+  change: 'revoked',
+  impact: 'access',
+  details: body,
+  remedy: 'Write these details to auth/token/revoke-batch.',
+  repeat: { method: 'POST', path: 'revoke-batch', body },
+});
+
+async function lostBatchToken(record: LostRecord): Promise<LostObject | undefined> {
+  const [former] = await lostVersions<{ readonly expiresMs: number }>(record);
+  if (!former) return undefined;
+  const body = { id: record.name, expire_time: isoTime(former.expiresMs) };
+  return {
+    ...batchRevocation('batch-token', record.name, body),
+    resolvedBy: { member: 'expiresMs' },
+    expiresMs: former.expiresMs,
+  };
+}
+
+interface BatchRanges {
+  readonly ranges: readonly { readonly fromMs: number; readonly toMs: number; readonly ttlSeconds?: number }[];
+}
+
+async function lostBatchRanges(record: LostRecord): Promise<readonly LostObject[]> {
+  const [former, current] = await lostVersions<BatchRanges>(record);
+  const lost = former?.ranges.filter((range) => !current?.ranges.some((other) => isDeepStrictEqual(range, other)));
+  return (lost ?? []).map((range) => ({
+    ...batchRevocation('batch-tokens', record.name, {
+      ...(record.name !== '-' && { entity_id: record.name }),
+      issued_after: isoTime(range.fromMs),
+      issued_before: isoTime(range.toMs),
+      creation_ttl: range.ttlSeconds,
+    }),
+    resolvedBy: { member: 'ranges', item: range },
+  }));
+}
+
+/** Describes the records of tokens and leases. */
+export function lostTokensAndLeases(comparison: Comparison): LostRecordDescribers {
+  const checks = new RevocationChecks(comparison);
+  return {
+    'sys/token/accessor/': (record) => lostAccessor(record, checks),
+    'sys/token/id/': (record) => lostToken(record, checks),
+    'sys/token/batch-revoked/id/': lostBatchToken,
+    'sys/token/batch-revoked/entity/': lostBatchRanges,
+    'core/batch-token-keys': () => ({
+      type: 'batch-token-key',
+      name: 'rotate/batch-token-key',
+      change: 'rotated',
+      impact: 'access',
+      remedy: 'If the key was rotated or retired to invalidate batch tokens, do that again.',
+    }),
+    'sys/expire/id/': (record) => lostLease(record, comparison, checks),
+  };
+}

@@ -1,0 +1,63 @@
+import type { Barrier } from '@coffer/barrier';
+import { parseFrozen } from '@coffer/core-api';
+import type { MaybePromise } from '@coffer/kernel';
+import type { ComparedView, LostRecord } from '@coffer/sdk';
+import type { Difference } from './differences.ts';
+
+type Views = Pick<LostRecord, 'former' | 'current'>;
+type Decrypt = (key: string, ciphertext: Uint8Array) => MaybePromise<Uint8Array>;
+
+/** The plaintext of this site's state, with and without its lost writes. */
+export class ComparedStates {
+  readonly differences: ReadonlyMap<string, Difference>;
+  readonly #barrier: Pick<Barrier, 'get' | 'list'>;
+  readonly #decrypt: Decrypt;
+  readonly #views = new Map<string, Views>();
+
+  /** @param decrypt with the new primary's keys */
+  constructor(barrier: Pick<Barrier, 'get' | 'list'>, differences: ReadonlyMap<string, Difference>, decrypt: Decrypt) {
+    this.#barrier = barrier;
+    this.differences = differences;
+    this.#decrypt = decrypt;
+  }
+
+  /** Whether both sites have the same value, though they wrote it apart. */
+  async isEqual(key: string): Promise<boolean> {
+    const [former, current] = [await this.#barrier.get(key), await this.#current(key)];
+    return former !== undefined && current !== undefined && Buffer.compare(former, current) === 0;
+  }
+
+  /** The same objects for the same storage prefix, so that describers can cache by them. */
+  views(prefix: string): Views {
+    const views = this.#views.get(prefix) ?? {
+      former: this.#view(prefix, (key) => this.#barrier.get(key)),
+      current: this.#view(prefix, (key) => this.#current(key)),
+    };
+    this.#views.set(prefix, views);
+    return views;
+  }
+
+  #current(key: string): MaybePromise<Uint8Array | undefined> {
+    const difference = this.differences.get(key);
+    return difference ? difference.current && this.#decrypt(key, difference.current) : this.#barrier.get(key);
+  }
+
+  #view(prefix: string, get: (key: string) => MaybePromise<Uint8Array | undefined>): ComparedView {
+    const getParsed = async <T>(key: string, parse: (bytes: Uint8Array) => T): Promise<T | undefined> => {
+      const bytes = await get(prefix + key);
+      return bytes && parse(bytes);
+    };
+    return {
+      getParsed,
+      getJson: <T>(key: string) => getParsed(key, (bytes) => parseFrozen(bytes) as T),
+      list: (below) => this.#list(prefix + below),
+    };
+  }
+
+  async #list(prefix: string): Promise<readonly string[]> {
+    const names = new Set(await this.#barrier.list(prefix));
+    for (const key of this.differences.keys())
+      if (key.startsWith(prefix)) names.add(key.slice(prefix.length, key.indexOf('/', prefix.length) + 1 || undefined));
+    return [...names];
+  }
+}

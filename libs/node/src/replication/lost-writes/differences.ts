@@ -1,0 +1,81 @@
+import { termOf } from '@coffer/barrier';
+import type { StateRecord } from '@coffer/cluster';
+import { loopShare } from '@coffer/kernel';
+import { canBeLost } from '@coffer/replication';
+import type { Fork } from '@coffer/replication';
+import { compareKeys } from '@coffer/storage';
+
+const BYTES_MAX = 128 << 20;
+/** What an entry takes in memory beside its key and value. */
+const ENTRY_BYTES = 200;
+
+/** A record that differs between the two sites, and that this site may have written after the fork. */
+export interface Difference {
+  readonly isInFormer: boolean;
+  /** The new primary's ciphertext. */
+  readonly current: Uint8Array | undefined;
+  /** The new primary's version is proven to be from before the fork. */
+  readonly isFromBeforeFork: boolean;
+}
+
+export interface Differences {
+  readonly byKey: ReadonlyMap<string, Difference>;
+  readonly isTruncated: boolean;
+}
+
+type Pages = AsyncIterable<readonly StateRecord[]>;
+type Pair = readonly [key: string, former: Uint8Array | undefined, current: Uint8Array | undefined];
+
+async function* recordsOf(pages: Pages): AsyncGenerator<StateRecord, undefined> {
+  for await (const page of pages) {
+    yield* page.filter(([key]) => canBeLost(key));
+    await loopShare();
+  }
+  return undefined;
+}
+
+/** Both states come in the order of their keys. */
+async function* unequalRecords(former: Pages, current: Pages): AsyncGenerator<Pair> {
+  const own = recordsOf(former);
+  try {
+    let next = (await own.next()).value;
+    for await (const [key, value] of recordsOf(current)) {
+      for (; next && compareKeys(next[0], key) < 0; next = (await own.next()).value)
+        yield [next[0], next[1], undefined];
+      if (next?.[0] === key) {
+        if (Buffer.compare(next[1], value) !== 0) yield [key, next[1], value];
+        next = (await own.next()).value;
+      } else yield [key, undefined, value];
+    }
+    for (; next; next = (await own.next()).value) yield [next[0], next[1], undefined];
+  } finally {
+    await own.return(undefined);
+  }
+}
+
+/**
+ * Compares the ciphertext of two states, and leaves out what only the new primary wrote. A promotion rotates the
+ * encryption key, so the term of a record tells whether the new primary wrote it, also without a log.
+ *
+ * @param sharedTerm of the newest encryption key that both sites have
+ */
+export async function findDifferences(
+  states: { readonly former: Pages; readonly current: Pages },
+  fork: Fork,
+  sharedTerm: number,
+  bytesMax = BYTES_MAX,
+): Promise<Differences> {
+  const byKey = new Map<string, Difference>();
+  let bytes = 0;
+  for await (const [key, former, current] of unequalRecords(states.former, states.current)) {
+    const isUnderSharedKey = current !== undefined && termOf(current) <= sharedTerm;
+    const isFromBeforeFork = fork.isPromotion && isUnderSharedKey;
+    const isPossible = !fork.isLogComplete && (former !== undefined || isUnderSharedKey);
+    if (!fork.written.has(key) && !isFromBeforeFork && !isPossible) continue;
+    bytes += ENTRY_BYTES + key.length + (current?.length ?? 0);
+    if (bytes > bytesMax) return { byKey, isTruncated: true };
+    // The copy lets go of the record's page.
+    byKey.set(key, { isInFormer: former !== undefined, current: current && new Uint8Array(current), isFromBeforeFork });
+  }
+  return { byKey, isTruncated: false };
+}

@@ -1,0 +1,105 @@
+import { keyPages } from '@coffer/core-api';
+import { operationTokenField } from '@coffer/core-system';
+import { LOST_WRITES_KEY, enabledSite } from '@coffer/replication';
+import type { Site } from '@coffer/replication';
+import { RequestError, definePath, field } from '@coffer/sdk';
+import type { PathDeclaration, Response } from '@coffer/sdk';
+import type { NodeReplication } from '../node-replication.ts';
+import { operate, supported } from '../operation-path.ts';
+import { hasDiverged } from '../site-report.ts';
+import { inTurns } from './in-turns.ts';
+import { PresentState, isHandled } from './present-state.ts';
+import { REPORT_PREFIX, dismissalKey, readReport } from './stored-report.ts';
+import type { Report, StoredObject } from './stored-report.ts';
+
+const DELETES_PER_BATCH = 256;
+const OUTDATED = 'this cluster has diverged again: its newest writes are reported once it follows the primary';
+
+async function reportOf({ records, deps }: NodeReplication): Promise<Report> {
+  const report = records.site && (await readReport(deps.barrier));
+  if (!report) throw new RequestError('not-found');
+  return report;
+}
+
+async function objectOf(replication: NodeReplication, id: string): Promise<StoredObject> {
+  const object = (await reportOf(replication)).objects.find((each) => each.id === id);
+  if (!object) throw new RequestError('not-found', 'id: the report has no such object');
+  return object;
+}
+
+async function showReport(replication: NodeReplication): Promise<Response> {
+  const report = await reportOf(replication);
+  const state = await PresentState.of(replication.deps);
+  const objects = await Array.fromAsync(inTurns(report.objects), (object) => state.show(object));
+  const unhandled = objects.filter(({ status }) => !isHandled(status));
+  const site = enabledSite(replication.records);
+  const isOutdated = site && (hasDiverged(replication, site) || site.resync !== undefined);
+  const reasons = [...(isOutdated ? [OUTDATED] : []), ...report.incompleteReasons];
+  const incomplete =
+    'this report is incomplete: secrets, keys, leases and revocations may have been lost that it does not list. ' +
+    `The former state is in the snapshot at snapshot_path, on the node "${report.nodeId}"`;
+  return {
+    ...(reasons.length > 0 && { warnings: [incomplete] }),
+    data: {
+      complete: reasons.length === 0,
+      incomplete_reasons: reasons,
+      remaining: unhandled.filter(({ impact }) => impact !== 'data').length,
+      objects: [...unhandled, ...objects.filter(({ status }) => isHandled(status))],
+      time: new Date(report.timeMs).toISOString(),
+      snapshot_path: report.snapshotPath,
+      node_id: report.nodeId,
+      fork_wal: report.forkWal,
+      mounts: report.mounts,
+      leases_to_revoke: report.leasesToRevoke,
+      revocations_to_repeat: report.revocationsToRepeat,
+    },
+  };
+}
+
+async function discard(site: Site, { deps }: NodeReplication): Promise<void> {
+  const remove = (keys: readonly string[]): Promise<void> =>
+    site.context.update(() => ({ ops: keys.map((key) => ({ kind: 'delete' as const, key })) }));
+  await remove([LOST_WRITES_KEY]);
+  for await (const keys of keyPages(deps.raft, REPORT_PREFIX, DELETES_PER_BATCH)) await remove(keys);
+}
+
+/** `sys/replication/dr/secondary/lost-writes`, and its objects. */
+export function lostWritesPaths(available: NodeReplication | undefined): readonly PathDeclaration<unknown>[] {
+  // Only the leader knows whether the site has diverged again.
+  const read = {
+    summary: 'Read the lost writes',
+    runs: 'active',
+    handler: () => showReport(supported(available)),
+  } as const;
+  return [
+    definePath('replication/dr/secondary/lost-writes', {
+      fields: operationTokenField,
+      help: { synopsis: 'Reports what this cluster had written that the primary which replaced it never got.' },
+      sudo: ['delete'],
+      read,
+      update: read,
+      delete: { summary: 'Discard the report', handler: () => operate(available, discard) },
+    }),
+    definePath('replication/dr/secondary/lost-writes/:id', {
+      fields: { ...operationTokenField, id: field.string('The ID of an object in the report.') },
+      help: { synopsis: 'One object of the report of lost writes.' },
+      sudo: ['delete'],
+      read: {
+        summary: 'Read a lost object',
+        handler: async (_: unknown, { id = '' }): Promise<Response> => {
+          const replication = supported(available);
+          const object = await objectOf(replication, id);
+          return { data: await (await PresentState.of(replication.deps)).show(object) };
+        },
+      },
+      delete: {
+        summary: 'Dismiss a lost object',
+        handler: (_: unknown, { id = '' }): Response =>
+          operate(available, async (site, replication) => {
+            const key = dismissalKey((await objectOf(replication, id)).id);
+            await site.context.update(() => ({ ops: [replication.deps.barrier.ownOp(key, Uint8Array.of(1))] }));
+          }),
+      },
+    }),
+  ];
+}

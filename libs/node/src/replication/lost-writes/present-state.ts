@@ -1,0 +1,118 @@
+import { isDeepStrictEqual } from 'node:util';
+import { termOf } from '@coffer/barrier';
+import { keyPages, parseFrozen, prefixOf } from '@coffer/core-api';
+import type { MountEntry } from '@coffer/core-api';
+import { policyDeletionCheck } from '@coffer/core-parts';
+import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
+import type { NamespaceRef } from '@coffer/sdk';
+import type { NodeServices } from '../../services.ts';
+import { mountOfKey } from '../describe-key.ts';
+import type { ReplicationDeps } from '../replication-deps.ts';
+import { inTurns } from './in-turns.ts';
+import { digestOf, dismissalKey } from './stored-report.ts';
+import type { StoredObject } from './stored-report.ts';
+
+const KEYS_PER_PAGE = 1000;
+
+/** `changed`: the new primary has written the object itself, so only an operator can tell what is left to do. */
+export type Status = 'open' | 'changed' | 'resolved' | 'dismissed';
+
+export const isHandled = (status: Status): boolean => status === 'resolved' || status === 'dismissed';
+
+/** An object as the API returns it. */
+export type ShownObject = Readonly<Record<string, unknown>> &
+  Pick<StoredObject, 'impact'> & { readonly status: Status };
+
+/** This site's state as it is now, by which the objects of a report are judged. It is for one request. */
+export class PresentState {
+  readonly services: NodeServices;
+  /** Of all namespaces, by uuid. */
+  readonly mounts: ReadonlyMap<string, MountEntry>;
+  readonly #deps: ReplicationDeps;
+  readonly #whyDeletionMayGrant: (key: string) => Promise<string | undefined>;
+
+  /** @throws RequestError `sealed` */
+  static async of(deps: ReplicationDeps): Promise<PresentState> {
+    const services = deps.services();
+    if (!services) throw new RequestError('sealed');
+    const namespaces = [ROOT_NAMESPACE, ...(await Array.fromAsync(services.namespaces.below(ROOT_NAMESPACE)))];
+    const mounts = new Map<string, MountEntry>();
+    for await (const namespace of inTurns(namespaces))
+      for await (const { entry } of services.mounts.stored(namespace)) mounts.set(entry.uuid, entry);
+    return new PresentState(deps, services, namespaces, mounts);
+  }
+
+  private constructor(
+    deps: ReplicationDeps,
+    services: NodeServices,
+    namespaces: readonly NamespaceRef[],
+    mounts: ReadonlyMap<string, MountEntry>,
+  ) {
+    this.#deps = deps;
+    this.services = services;
+    this.mounts = mounts;
+    this.#whyDeletionMayGrant = policyDeletionCheck(deps.barrier, namespaces);
+  }
+
+  async statusOf(object: StoredObject): Promise<Status> {
+    const { raft, clock } = this.#deps;
+    const { id, key, digest, sharedTerm, impact, change, expiresMs = Infinity } = object;
+    if (raft.get(dismissalKey(id))) return 'dismissed';
+    if (expiresMs <= clock.nowMs()) return 'resolved';
+    const ciphertext = raft.get(key);
+    if (!ciphertext) {
+      if (digest === '') return 'open';
+      // What was disabled can come back enabled once its record is gone.
+      return impact === 'access' && !object.resolvedBy ? 'resolved' : 'changed';
+    }
+    if (await this.#isRepeated(object)) return 'resolved';
+    if (change === 'revoked') return 'open';
+    const isUnchanged = digestOf(ciphertext) === digest && termOf(ciphertext) <= sharedTerm;
+    return isUnchanged && !(await this.#hasNewContents(object)) ? 'open' : 'changed';
+  }
+
+  async #isRepeated({ key, resolvedBy }: StoredObject): Promise<boolean> {
+    if (!resolvedBy) return false;
+    const bytes = await this.#deps.barrier.get(key);
+    const value = bytes && (parseFrozen(bytes) as Readonly<Record<string, unknown>>)[resolvedBy.member];
+    return Array.isArray(value) ? value.some((item) => isDeepStrictEqual(item, resolvedBy.item)) : Boolean(value);
+  }
+
+  async #hasNewContents({ contents = [], sharedTerm }: StoredObject): Promise<boolean> {
+    const { raft } = this.#deps;
+    for (const prefix of contents)
+      for await (const keys of keyPages(raft, prefix, KEYS_PER_PAGE))
+        for await (const key of inTurns(keys)) {
+          const ciphertext = raft.get(key);
+          if (ciphertext && termOf(ciphertext) > sharedTerm) return true;
+        }
+    return false;
+  }
+
+  async show(object: StoredObject): Promise<ShownObject> {
+    const { id, key, impact, type, name, change, details = {}, remedy } = object;
+    const status = await this.statusOf(object);
+    const uuid = mountOfKey(key)?.uuid;
+    // The mount may have moved, and another one may be at its former path.
+    const entry = uuid === undefined ? undefined : this.mounts.get(uuid);
+    const mount = entry ? prefixOf(entry) : object.mount;
+    const repeat = status === 'open' && (entry || uuid === undefined) ? object.repeat : undefined;
+    const caution = repeat && (await this.#whyDeletionMayGrant(key));
+    return {
+      id,
+      status,
+      impact,
+      type,
+      namespace: entry?.namespace.path ?? object.namespace,
+      mount,
+      name,
+      change,
+      details,
+      remedy: caution ? `${caution} ${remedy}` : remedy,
+      request: repeat && !caution ? { ...repeat, path: mount + repeat.path } : null,
+      storage_key: key,
+      snapshot_path: object.snapshotPath,
+      node_id: object.nodeId,
+    };
+  }
+}

@@ -1,0 +1,121 @@
+import { isRecordOf, namespaceIdOfKey, placeOf, prefixOf } from '@coffer/core-api';
+import type { MountEntry } from '@coffer/core-api';
+import { mountOfRecord, storagePrefixOf } from '@coffer/core-mounts';
+import { lostNamespaceRecords, namespacePathIn } from '@coffer/core-namespaces';
+import { lostCoreRecords } from '@coffer/core-parts';
+import type { Fork } from '@coffer/replication';
+import { ROOT_NAMESPACE } from '@coffer/sdk';
+import type { EngineType, LostObject, LostRecord, LostRecordDescribers } from '@coffer/sdk';
+import { mountOfKey } from '../describe-key.ts';
+import type { ReplicationDeps } from '../replication-deps.ts';
+import type { ComparedStates } from './compared-states.ts';
+import type { Difference } from './differences.ts';
+import { inTurns } from './in-turns.ts';
+import type { PresentState } from './present-state.ts';
+
+const withinNamespace = (key: string): string => key.slice(placeOf(namespaceIdOfKey(key)).length);
+
+function changeOf({ isInFormer, current }: Difference): LostRecord['change'] {
+  if (!isInFormer) return 'deleted';
+  return current ? 'changed' : 'created';
+}
+
+/** What is reported of a record that nothing explains. */
+export const unknownRecord = (key: string, difference: Difference): LostObject => ({
+  type: 'record',
+  name: mountOfKey(key)?.within ?? withinNamespace(key),
+  change: changeOf(difference),
+  impact: 'review',
+  remedy: "Find the request in the former primary's audit log or the value in the saved snapshot, and repeat it.",
+});
+
+/** Turns storage records into the objects that users know, by asking the engine or part of the core that owns each. */
+export class RecordDescriber {
+  readonly #plugins: ReplicationDeps['plugins'];
+  readonly #former: PresentState;
+  readonly #written: Fork['written'];
+  readonly #states: ComparedStates;
+  /** Of both states, by uuid. */
+  readonly #mounts: Map<string, MountEntry>;
+  readonly #byAccessor = new Map<string, MountEntry>();
+  readonly #core: LostRecordDescribers;
+
+  constructor({ plugins }: ReplicationDeps, former: PresentState, states: ComparedStates, fork: Fork) {
+    this.#plugins = plugins;
+    this.#former = former;
+    this.#written = fork.written;
+    this.#states = states;
+    this.#mounts = new Map(former.mounts);
+    const core = lostCoreRecords({
+      ...states.views(''),
+      endMs: fork.endMs,
+      isLogComplete: fork.isLogComplete,
+      lostKeys: () => inTurns(states.differences.keys()),
+      loggedKeys: () => inTurns(fork.written.keys()),
+      isFromBeforeFork: (key) => states.differences.get(key)?.isFromBeforeFork ?? true,
+      formerMounts: former.mounts,
+      isBuiltIn: (entry) => this.#builtInType(entry) !== undefined,
+      leaseDetails: async (accessor) =>
+        (await this.#typeOf(this.#byAccessor.get(accessor)))?.lostWrites?.leaseDetails ?? [],
+    });
+    this.#core = { ...core, ...lostNamespaceRecords };
+  }
+
+  /** Reads the mounts that the former primary removed. Call it first. */
+  async load(): Promise<void> {
+    const { current } = this.#states.views('');
+    for await (const key of inTurns(this.#states.differences.keys())) {
+      const entry = mountOfRecord(key) && (await current.getJson<MountEntry>(key));
+      if (entry && !this.#mounts.has(entry.uuid)) this.#mounts.set(entry.uuid, entry);
+    }
+    for (const entry of this.#mounts.values()) this.#byAccessor.set(entry.accessor, entry);
+  }
+
+  /** The paths of the namespace and of the mount that a storage key belongs to. */
+  async locate(key: string): Promise<{ readonly namespace: string; readonly mount: string }> {
+    const uuid = mountOfKey(key)?.uuid;
+    if (uuid !== undefined) {
+      const entry = this.#mounts.get(uuid);
+      return { namespace: entry?.namespace.path ?? '', mount: entry ? prefixOf(entry) : `(disabled mount ${uuid})` };
+    }
+    const namespace = await namespacePathIn(this.#states.views(''), namespaceIdOfKey(key));
+    if (isRecordOf(key, 'sys/token/')) return { namespace, mount: 'auth/token/' };
+    return { namespace, mount: isRecordOf(key, 'sys/identity/') ? 'identity/' : 'sys/' };
+  }
+
+  /** @throws for a record that cannot be decrypted or parsed */
+  async describe(key: string, difference: Difference): Promise<readonly LostObject[]> {
+    const place = mountOfKey(key);
+    const entry = place && this.#mounts.get(place.uuid);
+    const describers = place ? ((await this.#typeOf(entry))?.lostWrites?.records ?? {}) : this.#core;
+    const within = place?.within ?? withinNamespace(key);
+    const [prefix, describe] = Object.entries(describers)
+      .filter(([each]) => within.startsWith(each))
+      .sort(([one], [other]) => other.length - one.length)[0] ?? ['', undefined];
+    if (describe === null || (await this.#states.isEqual(key))) return [];
+    if (!describe) return [unknownRecord(key, difference)];
+    const root = entry ? storagePrefixOf(entry) : '';
+    const described = await describe({
+      ...this.#states.views(root),
+      key: key.slice(root.length),
+      wasWritten: (this.#written.get(key)?.writes ?? 0) > 0,
+      name: within.slice(prefix.length),
+      change: changeOf(difference),
+    });
+    return [described ?? []]
+      .flat()
+      .map((object) => ({ ...object, contents: (object.contents ?? []).map((below) => root + below) }));
+  }
+
+  /** Every namespace has these mounts at the same paths. */
+  #builtInType(entry: MountEntry): EngineType | undefined {
+    const live = this.#former.services.router.mount(ROOT_NAMESPACE, prefixOf(entry));
+    return live?.partOfCore ? live.type : undefined;
+  }
+
+  async #typeOf(entry: MountEntry | undefined): Promise<EngineType | undefined> {
+    if (!entry || entry.external) return undefined;
+    const type = this.#builtInType(entry) ?? (await this.#plugins.engine(entry.table, entry.type));
+    return type?.forOptions?.(entry.options) ?? type;
+  }
+}

@@ -1,0 +1,57 @@
+import { lostAccessRecord, lostVersions } from '@coffer/sdk';
+import type { ComparedView, LostObject, LostRecord, LostWritesDeclaration } from '@coffer/sdk';
+import { roleIds, roles, secretIdAccessors, secretIds } from './role.ts';
+import type { Role, SecretId } from './role.ts';
+
+const namesBySalt = new WeakMap<ComparedView, ReadonlyMap<string | undefined, string>>();
+
+/** @param name of a secret ID's record, which begins with its role's salt */
+async function roleOf(view: ComparedView, name: string): Promise<string | undefined> {
+  if (!namesBySalt.has(view)) {
+    const names = new Map<string | undefined, string>();
+    for (const role of await view.list(roles.prefix))
+      names.set((await view.getJson<Role>(roles.key(role)))?.secretIdSalt, role);
+    namesBySalt.set(view, names);
+  }
+  return namesBySalt.get(view)?.get(name.slice(0, name.indexOf('/')));
+}
+
+async function lostAccessor({ name, change, former, current }: LostRecord): Promise<LostObject> {
+  const accessor = name.slice(name.indexOf('/') + 1);
+  const role = await roleOf(change === 'deleted' ? current : former, name);
+  const object = { type: 'secret-id', name: accessor, details: { role } };
+  if (change !== 'deleted')
+    return { ...object, change, impact: 'data', remedy: 'It is not valid on the new primary. Issue a new one.' };
+  const body = { secret_id_accessor: accessor };
+  return {
+    ...object,
+    change: 'revoked',
+    impact: 'access',
+    remedy: 'It was destroyed or used up. Destroy it by its accessor.',
+    repeat: role === undefined ? undefined : { method: 'POST', path: `role/${role}/secret-id-accessor/destroy`, body },
+  };
+}
+
+async function lostUses(record: LostRecord): Promise<LostObject | undefined> {
+  const [former, current] = await lostVersions<SecretId>(record);
+  if (!former || former.accessor !== current?.accessor) return undefined;
+  const details = { role: await roleOf(record.current, record.name) };
+  const remedy = 'Logins on the former primary are not counted against its uses. Destroy it if that matters.';
+  return { type: 'secret-id', name: former.accessor, change: 'changed', impact: 'review', details, remedy };
+}
+
+async function lostRole(record: LostRecord): Promise<LostObject> {
+  const [former, current] = await lostVersions<Role>(record);
+  const contents = current && !former ? [secretIdAccessors.key(`${current.secretIdSalt}/`)] : [];
+  return { ...lostAccessRecord('role', 'role/')(record), contents };
+}
+
+/** See `EngineType.lostWrites`. */
+export const lostWrites: LostWritesDeclaration = {
+  records: {
+    [roles.prefix]: lostRole,
+    [roleIds.prefix]: null,
+    [secretIds.prefix]: lostUses,
+    [secretIdAccessors.prefix]: lostAccessor,
+  },
+};

@@ -1,0 +1,64 @@
+import { isoTime } from '@coffer/kernel';
+import { lostAccessRecord, lostKeyRecord, lostVersions } from '@coffer/sdk';
+import type { LostObject, LostRecord, LostWritesDeclaration } from '@coffer/sdk';
+import { pemOf } from '@coffer/x509';
+import type { StoredCertificate } from './inventory/certificate-store.ts';
+import type { Issuer } from './issuers/issuers.ts';
+import { fromSerialKey } from './pki.ts';
+
+const REVOKED = { change: 'revoked', impact: 'access', resolvedBy: { member: 'revokedMs' } } as const;
+
+async function lostCertificate(record: LostRecord): Promise<LostObject | undefined> {
+  const [former, current] = await lostVersions<StoredCertificate>(record);
+  const name = fromSerialKey(record.name);
+  if (!former) {
+    if (!record.wasWritten || current?.revokedMs !== 0) return undefined;
+    const remedy = 'It was probably revoked before its record or its mount was deleted. Revoke it again.';
+    return { type: 'certificate', name, ...REVOKED, remedy, expiresMs: current.notAfterMs };
+  }
+  const certificate = pemOf('CERTIFICATE', former.certificate);
+  const details = { issuer_id: former.issuerId, not_after: isoTime(former.notAfterMs) };
+  const object = { type: 'certificate', name, details, expiresMs: former.notAfterMs };
+  if (former.revokedMs > 0) {
+    const repeat = {
+      method: 'POST',
+      path: 'revoke',
+      body: current ? { serial_number: name } : { certificate },
+    } as const;
+    return { ...object, ...REVOKED, remedy: 'Revoke it again.', repeat };
+  }
+  if (current) return undefined;
+  const remedy = 'It is valid, and missing from the inventory. To revoke it, send the certificate itself.';
+  return { ...object, details: { ...details, certificate }, change: 'created', impact: 'data', remedy };
+}
+
+async function lostIssuer(record: LostRecord): Promise<LostObject> {
+  const [former, current] = await lostVersions<Issuer>(record);
+  const object = { ...lostKeyRecord('issuer')(record), details: { issuer_name: (current ?? former)?.name } };
+  if (!former?.revokedMs || current?.revokedMs !== 0) return object;
+  const remedy = 'Revoke it again. That invalidates what it has issued on the new primary, too.';
+  return { ...object, ...REVOKED, remedy };
+}
+
+/** See `EngineType.lostWrites`. */
+export const lostWrites: LostWritesDeclaration = {
+  records: {
+    'cert/': lostCertificate,
+    'issuer/': lostIssuer,
+    'key/': lostKeyRecord('key'),
+    'role/': lostAccessRecord('role', 'roles/'),
+    ...Object.fromEntries(
+      [
+        'revoked/',
+        'end/',
+        'config/ends',
+        'crl/',
+        'crl-piece/',
+        'asked-crl/',
+        'issuer-ids',
+        'tidy/status',
+        'acme/nonces',
+      ].map((prefix) => [prefix, null]),
+    ),
+  },
+};

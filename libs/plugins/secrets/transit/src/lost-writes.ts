@@ -1,0 +1,41 @@
+import { lostAccessRecord, lostVersions } from '@coffer/sdk';
+import type { LostObject, LostRecord, LostWritesDeclaration } from '@coffer/sdk';
+import { keys } from './keys/key.ts';
+import type { Key } from './keys/key.ts';
+
+const RECOVER =
+  'Only the saved snapshot has these versions, and the new primary gives their numbers to other keys. Restore the ' +
+  'snapshot into an isolated cluster, back the key up there, and restore it here under another name. Decrypt with ' +
+  'that one what this key rejects, and encrypt it again. Rotate this key if the rotation had a reason.';
+
+const settingsOf = (key: Key): Readonly<Record<string, unknown>> => ({
+  min_decryption_version: key.minDecryptionVersion,
+  min_encryption_version: key.minEncryptionVersion,
+  min_available_version: key.minAvailableVersion,
+  deletion_allowed: key.allowsDeletion,
+  soft_deleted: key.isSoftDeleted,
+  auto_rotate_period: key.autoRotateSeconds,
+});
+
+async function lostKey(record: LostRecord): Promise<readonly LostObject[]> {
+  const [former, current] = await lostVersions<Key>(record);
+  const object = lostAccessRecord('key')(record);
+  if (!former) return [object];
+  const lost = Object.entries(former.versions)
+    .filter(([number, { secret, publicKey }]) => {
+      const other = current?.versions[number];
+      return other?.secret !== secret || other.publicKey !== publicKey;
+    })
+    .map(([number]) => Number(number));
+  const settings = Object.entries(settingsOf(former)).filter(
+    ([name, value]) => current && settingsOf(current)[name] !== value,
+  );
+  const changed = { ...object, details: Object.fromEntries(settings) };
+  if (lost.length === 0) return [changed];
+  const change = current ? 'rotated' : 'created';
+  const versions: LostObject = { ...object, change, impact: 'key', details: { lost_versions: lost }, remedy: RECOVER };
+  return settings.length > 0 ? [changed, versions] : [versions];
+}
+
+/** See `EngineType.lostWrites`. */
+export const lostWrites: LostWritesDeclaration = { records: { [keys.prefix]: lostKey } };

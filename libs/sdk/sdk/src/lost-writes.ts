@@ -1,0 +1,149 @@
+/* How an engine explains its records in the report of the writes that a DR failover lost. */
+import type { MaybePromise } from '@coffer/kernel';
+import type { ReadableView } from './storage-view.ts';
+
+/** One side of the comparison. */
+export interface ComparedView extends Pick<ReadableView, 'getJson' | 'getParsed'> {
+  /** Names directly below a prefix on either side, in no order. */
+  list(prefix: string): MaybePromise<readonly string[]>;
+}
+
+/** A record that the former primary wrote, and that is different on the new one. */
+export interface LostRecord {
+  /** In both views. */
+  readonly key: string;
+  /** The key without the prefix that its describer is declared for. */
+  readonly name: string;
+  readonly change: 'created' | 'changed' | 'deleted';
+  /** The log shows that the former primary wrote a value, even if it deleted the record later. */
+  readonly wasWritten: boolean;
+  /** The former primary's state. */
+  readonly former: ComparedView;
+  /** The same state, with the new primary's version of each lost record. */
+  readonly current: ComparedView;
+}
+
+/**
+ * Most urgent first. `access`: withdrawn access may be back. `external`: another system has a credential that the new
+ * primary does not know. `key`: key material is missing. `review`: unknown. `data`: missing, and exposes nothing.
+ */
+export const LOST_IMPACTS = ['access', 'external', 'key', 'review', 'data'] as const;
+
+/** A request that withdraws access again. It must not grant anything, nor destroy secrets or keys. */
+export interface RepeatRequest {
+  readonly method: 'POST' | 'DELETE';
+  /** Relative to the mount. */
+  readonly path: string;
+  readonly body?: Readonly<Record<string, unknown>>;
+}
+
+/** An entry of the report. It must hold no secret. */
+export interface LostObject {
+  readonly type: string;
+  readonly name: string;
+  readonly change: LostRecord['change'] | 'revoked' | 'rotated' | 'disabled' | 'locked';
+  readonly impact: (typeof LOST_IMPACTS)[number];
+  /** What an operator does about it on the new primary, in whole sentences. */
+  readonly remedy: string;
+  readonly details?: Readonly<Record<string, unknown>>;
+  /**
+   * Offered only while the new primary has not written the record. The exception is the change `revoked`, whose
+   * request must address something that cannot be created again, such as an accessor or a serial number.
+   */
+  readonly repeat?: RepeatRequest | undefined;
+  /** Storage prefixes that `repeat` deletes too: it is not offered once the new primary has written there. */
+  readonly contents?: readonly string[];
+  /** The JSON record's member that is set, or has this item, once the write is repeated. A deletion needs none. */
+  readonly resolvedBy?: { readonly member: string; readonly item?: unknown };
+  /** From this wall-clock time on, the loss does not matter. */
+  readonly expiresMs?: number;
+}
+
+/** @returns undefined if nothing is lost, or another record tells of it */
+export type LostRecordDescriber = (record: LostRecord) => MaybePromise<LostObject | readonly LostObject[] | undefined>;
+
+/** By storage prefix; the longest one counts. Null: an index or other derived data, which is not reported. */
+export type LostRecordDescribers = Readonly<Record<string, LostRecordDescriber | null>>;
+
+/** See `EngineType.lostWrites`. */
+export interface LostWritesDeclaration {
+  readonly records: LostRecordDescribers;
+  /** Members of a lease's internal data that identify the credential in its system, and are no secret. */
+  readonly leaseDetails?: readonly string[];
+}
+
+/** The JSON record on the former primary, and on the new one. */
+export async function lostVersions<T>({
+  key,
+  former,
+  current,
+}: LostRecord): Promise<readonly [T | undefined, T | undefined]> {
+  return [await former.getJson<T>(key), await current.getJson<T>(key)];
+}
+
+/**
+ * Describes users, roles and other named records that control access.
+ *
+ * @param deletePath the API path before the name. Leave it out if a deletion could grant access
+ */
+export function lostAccessRecord(
+  type: string,
+  deletePath?: string,
+): (record: Pick<LostRecord, 'name' | 'change'>) => LostObject {
+  return ({ name, change }) => {
+    const object = { type, name, change };
+    if (change === 'created') return { ...object, impact: 'review', remedy: 'Create it again if it is needed.' };
+    if (change === 'changed')
+      return {
+        ...object,
+        impact: 'access',
+        remedy: 'Its earlier settings and credentials apply. Make the change again.',
+      };
+    const repeat = deletePath === undefined ? undefined : { method: 'DELETE' as const, path: deletePath + name };
+    return { ...object, impact: 'access', remedy: 'Delete it again.', repeat };
+  };
+}
+
+/** Describes records that hold key material. */
+export function lostKeyRecord(type: string): (record: Pick<LostRecord, 'name' | 'change'>) => LostObject {
+  const remedy = 'Only the saved snapshot has it. Replace it, and all that was made with it.';
+  return ({ name, change }) =>
+    change === 'created' ? { type, name, change, impact: 'key', remedy } : lostAccessRecord(type)({ name, change });
+}
+
+/** An account in another system. The secret is compared, and never reported. */
+export interface ManagedAccount {
+  readonly username: unknown;
+  readonly secret: unknown;
+}
+
+/** Describes records that hold the credential of an account in another system. @param remedy for a lost rotation */
+export function lostAccountRecord<T>(
+  type: string,
+  accountOf: (stored: T) => ManagedAccount,
+  remedy: (name: string) => string,
+): LostRecordDescriber {
+  return async (record) => {
+    const { change } = record;
+    const name = record.name || record.key;
+    const [former, current] = (await lostVersions<T>(record)).map((stored) => (stored ? accountOf(stored) : undefined));
+    const object = {
+      ...lostAccessRecord(type)({ name, change }),
+      details: { username: (former ?? current)?.username },
+    };
+    if (!former || JSON.stringify(former.secret) === JSON.stringify(current?.secret)) return object;
+    if (current) return { ...object, change: 'rotated', impact: 'external', remedy: remedy(name) };
+    const created = 'Create it again. If its credential was rotated, only the saved snapshot has the valid one.';
+    return { ...object, impact: 'external', remedy: created };
+  };
+}
+
+/** Describes the configuration that holds an engine's own credential. */
+export const lostRootCredential = <T>(accountOf: (stored: T) => ManagedAccount): LostRecordDescriber =>
+  lostAccountRecord(
+    'connection',
+    accountOf,
+    () =>
+      'The stored credential is outdated. Reset it in the other system, or read it from the saved snapshot. ' +
+      'Write it to this configuration, check the other settings, and rotate the root credential.',
+  );
