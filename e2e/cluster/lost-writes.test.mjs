@@ -354,11 +354,11 @@ for (const writer of ['this build', ...(isLong ? ['59bc3c2b'] : [])])
       assert.match(String((await get(a, LOST)).incomplete_reasons), /diverged again/);
       const second = await failBack(a, b);
       assert.deepEqual(
-        second.objects.map(({ name }) => name),
+        second.objects.filter(({ type }) => type === 'token' || type === 'user').map(({ name }) => name),
         [token.accessor, 'dan'],
       );
       assert.equal(find(second, 'user', 'dan').snapshot_path, report.snapshot_path);
-      await a.must('DELETE', `${LOST}/${find(second, 'user', 'dan').id}`);
+      for (const { id, type } of second.objects) if (type !== 'token') await a.must('DELETE', `${LOST}/${id}`);
       await switchOver(b, a);
       assert.deepEqual([(await repeat(a, a)).code, await isValid(a, token)], [0, false]);
       await a.must('DELETE', LOST);

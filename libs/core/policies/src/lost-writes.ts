@@ -31,7 +31,8 @@ const restricts = (rule: PathRule): boolean =>
 
 /** Only the most specific rule for a path applies, so a narrow rule can hide a wider one. Errs towards true. */
 function mayHide(rule: PathRule, other: PathRule): boolean {
-  if (rule.path === other.path || isDeny(other) || other.capabilities.isSubsetOf(rule.capabilities)) return false;
+  const grantsMore = [...other.capabilities].some((capability) => !rule.capabilities.has(capability));
+  if (rule.path === other.path || isDeny(other) || !grantsMore) return false;
   const [own = '', theirs = ''] = [rule, other].map(({ path }) => withoutEndSlashes(path.split(WILDCARD, 1).join()));
   return (
     (WILDCARD.test(other.path) ? own.startsWith(theirs) : own === theirs) ||

@@ -57,9 +57,9 @@ export class PresentState {
   async statusOf(object: StoredObject): Promise<Status> {
     const { raft, clock } = this.#deps;
     const { id, key, digest, sharedTerm, impact, change, expiresMs = Infinity } = object;
-    if (raft.get(dismissalKey(id))) return 'dismissed';
+    if (await raft.get(dismissalKey(id))) return 'dismissed';
     if (expiresMs <= clock.nowMs()) return 'resolved';
-    const ciphertext = raft.get(key);
+    const ciphertext = await raft.get(key);
     if (!ciphertext) {
       if (digest === '') return 'open';
       // What was disabled can come back enabled once its record is gone.
@@ -83,7 +83,7 @@ export class PresentState {
     for (const prefix of contents)
       for await (const keys of keyPages(raft, prefix, KEYS_PER_PAGE))
         for await (const key of inTurns(keys)) {
-          const ciphertext = raft.get(key);
+          const ciphertext = await raft.get(key);
           if (ciphertext && termOf(ciphertext) > sharedTerm) return true;
         }
     return false;
